@@ -4,8 +4,8 @@
  */
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { ruleEntries } from '../src/corpus/rule-entries.js';
-import { storedTraces } from '../src/corpus/testing/stored.nodejs.js';
+import { ruleEntries } from '../src/trace-generator/rule-entries.js';
+import { storedTraces } from '../src/testing/stored.nodejs.js';
 import { hasFormulas } from '../src/prove/system/variants.js';
 import { synodOverrides } from '../src/tools/tla/mutants.js';
 import { draft } from './draft.js';
@@ -111,7 +111,7 @@ const ruleRequirements = ({ id }: Rule): Requirement[] => [
   ],
   [
     examples.has(`rule-${id}-kept`) && examples.has(`rule-${id}-broken`),
-    `src/corpus/rule-examples.ts: { rule: '${id}', keeps: [events], breaks: ` +
+    `src/trace-generator/rule-examples.ts: { rule: '${id}', keeps: [events], breaks: ` +
       '[events], line: the violating line, verdict, because }',
   ],
   [traces.has(`rule-${id}-kept`), 'traces/: run "npm run traces"'],

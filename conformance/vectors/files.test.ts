@@ -3,7 +3,7 @@ import { readFileSync, readdirSync, statSync } from 'node:fs';
 import { Ajv2020 } from 'ajv/dist/2020.js';
 import { describe, expect, it } from 'vitest';
 import schema from '../../spec/schema/vectors.schema.json' with { type: 'json' };
-import { discoverSources } from '../../src/cli/check/discovery.js';
+import { discoverSources } from '../../src/inputs/discovery.js';
 import { companionTexts } from '../../src/cli/vectors.js';
 import { VECTOR_FILE_IDS } from '../../src/vectors/vectors.js';
 import { loadShipped, shippedVectorPath } from './testing/shipped-files.js';

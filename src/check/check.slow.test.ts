@@ -6,10 +6,10 @@ import { FAST_MUTANTS } from '../../model/mutants/fast-mutants.js';
 import type { Mutant } from '../../model/mutants/mutant.js';
 import { MUTANTS } from '../../model/mutants/mutants.js';
 import { initialCluster, messageHistoryOf, synod } from '../../model/synod.js';
-import { coveringRuns } from '../corpus/coverage-entries.js';
-import { bytesOf, storedTraces, traceIn } from '../corpus/testing/stored.nodejs.js';
-import { eventOf } from '../corpus/notation.js';
-import { ruleEntries } from '../corpus/rule-entries.js';
+import { coveringRuns } from '../trace-generator/coverage-entries.js';
+import { bytesOf, storedTraces, traceIn } from '../testing/stored.nodejs.js';
+import { eventOf } from '../trace-generator/notation.js';
+import { ruleEntries } from '../trace-generator/rule-entries.js';
 import { describeCheck } from '../report/check/check-report.js';
 import type { Trace } from '../trace/trace.js';
 import { positionInTrace } from '../trace/trace.js';
@@ -53,7 +53,7 @@ describe('the trace corpus', () => {
     for (const { id } of RULES)
       expect(
         [examples.has(`rule-${id}-kept`), examples.has(`rule-${id}-broken`)],
-        `${id}: write its logs into src/corpus/rule-examples.ts`,
+        `${id}: write its logs into src/trace-generator/rule-examples.ts`,
       ).toEqual([true, true]);
   });
 

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { storedCorpus } from '../corpus/testing/stored.nodejs.js';
+import { storedCorpus } from '../testing/stored.nodejs.js';
 import { TraceError } from '../trace/parse/errors.js';
 import type { TraceEvent } from '../trace/wire/wire.js';
 import { check } from './testing/harness.js';

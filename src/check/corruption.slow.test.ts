@@ -1,7 +1,7 @@
 import { gzipSync } from 'node:zlib';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { bytesOf, storedTraces } from '../corpus/testing/stored.nodejs.js';
+import { bytesOf, storedTraces } from '../testing/stored.nodejs.js';
 import { describeError, TRACE_ERROR_CODES, TraceError } from '../trace/parse/errors.js';
 import type { Trace } from '../trace/trace.js';
 import { readTraces } from '../trace/trace.js';

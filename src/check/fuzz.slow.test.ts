@@ -15,7 +15,7 @@ import type { Cluster, Transition } from '../../model/synod.js';
 import { synod } from '../../model/synod.js';
 import type { Reply, Vote } from '../../model/types.js';
 import { sameVote } from '../../model/types.js';
-import { storedCorpus, tracesIn } from '../corpus/testing/stored.nodejs.js';
+import { storedCorpus, tracesIn } from '../testing/stored.nodejs.js';
 import { TraceError } from '../trace/parse/errors.js';
 import type { Trace } from '../trace/trace.js';
 import type { PromiseEvent, TraceEvent } from '../trace/wire/wire.js';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { storedCorpus } from '../corpus/testing/stored.nodejs.js';
+import { storedCorpus } from '../testing/stored.nodejs.js';
 import type { Trace, TracedEvent } from '../trace/trace.js';
 import type { TraceEvent } from '../trace/wire/wire.js';
 import type { CheckResult } from './pipeline.js';

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { randomNumbers } from '../base/random.js';
-import { LOG_BUGS, logHeader, logRun } from '../corpus/testing/multi-paxos-simulator.js';
+import { LOG_BUGS, logHeader, logRun } from '../testing/multi-paxos-simulator.js';
 import { describeCheck } from '../report/check/check-report.js';
 import type { TraceEvent, TraceHeader } from '../trace/wire/wire.js';
 import type { CheckResult } from './pipeline.js';

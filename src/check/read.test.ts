@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { logHeader } from '../corpus/testing/multi-paxos-simulator.js';
+import { logHeader } from '../testing/multi-paxos-simulator.js';
 import { consumeTraces } from '../trace/trace.js';
 import { withCompleteLogging } from '../trace/wire/fields.js';
 import type { TraceEvent, TraceHeader } from '../trace/wire/wire.js';

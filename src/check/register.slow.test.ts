@@ -6,7 +6,7 @@ import type { StateInvariant } from '../../model/properties/properties.js';
 import { register } from '../../model/register.js';
 import type { Synod, Transition } from '../../model/synod.js';
 import { initialCluster, successors } from '../../model/synod.js';
-import { tracesIn } from '../corpus/testing/stored.nodejs.js';
+import { tracesIn } from '../testing/stored.nodejs.js';
 import { traceOfRun } from '../trace/from-run.js';
 import type { Trace } from '../trace/trace.js';
 import { writeTrace } from '../trace/write.js';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { LOG_BUGS, logHeader, logRun } from '../corpus/testing/multi-paxos-simulator.js';
-import { storedCorpus, traceIn } from '../corpus/testing/stored.nodejs.js';
+import { LOG_BUGS, logHeader, logRun } from '../testing/multi-paxos-simulator.js';
+import { storedCorpus, traceIn } from '../testing/stored.nodejs.js';
 import { randomNumbers } from '../base/random.js';
 import type { Trace } from '../trace/trace.js';
 import { positionInTrace } from '../trace/trace.js';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { mayDeleteVote } from '../../model/deletion/guard.js';
-import { storedCorpus, traceIn } from '../corpus/testing/stored.nodejs.js';
+import { storedCorpus, traceIn } from '../testing/stored.nodejs.js';
 import type { Trace, TracedEvent } from '../trace/trace.js';
 import { writeTrace } from '../trace/write.js';
 import { check, checkWithBlindSpots } from './testing/harness.js';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { bytesOf, storedTraces, traceIn } from '../corpus/testing/stored.nodejs.js';
+import { bytesOf, storedTraces, traceIn } from '../testing/stored.nodejs.js';
 import { checkJson, describeCheck } from '../report/check/check-report.js';
 import type { CheckResult } from './testing/harness.js';
 import { checkWithBlindSpots } from './testing/harness.js';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { bytesOf, storedTraces, traceIn } from '../corpus/testing/stored.nodejs.js';
+import { bytesOf, storedTraces, traceIn } from '../testing/stored.nodejs.js';
 import type { Trace } from '../trace/trace.js';
 import type { TraceEvent } from '../trace/wire/wire.js';
 import { withoutGuessedCounterexample } from './single-decree/guessed-values.js';

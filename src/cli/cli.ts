@@ -55,7 +55,7 @@ export const COMMANDS: Readonly<Record<string, CommandEntry>> = {
   merge: {
     group: GROUPS.logs,
     summary: 'Combine the JSON results of several check or drive jobs',
-    load: async () => (await import('./check/merge/merge.js')).mergeCommand(),
+    load: async () => (await import('./merge/merge.js')).mergeCommand(),
   },
   convert: {
     group: GROUPS.logs,

@@ -4,7 +4,7 @@
  */
 import type { ImportOptions } from '../convert/from-states.js';
 import type { QuorumRule } from '../trace/wire/wire.js';
-import { UsageError } from './terminal/usage-error.js';
+import { UsageError } from '../base/usage-error.js';
 
 const splitNames = (text: string): string[] => text.split(',').map((name) => name.trim());
 

@@ -6,7 +6,7 @@ import { basename } from 'node:path';
 import { TRACE_CONFIG, formatTraceSpec } from '../convert/trace-spec.js';
 import type { Trace } from '../trace/trace.js';
 import { saveText } from './terminal/save-text.js';
-import { UsageError } from './terminal/usage-error.js';
+import { UsageError } from '../base/usage-error.js';
 
 /**
  * Writes the .tla and .cfg files. `recordsFile` is the path of the converted trace, or undefined if

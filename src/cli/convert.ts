@@ -23,7 +23,7 @@ import { toPrintable } from '../trace/parse/show.js';
 import type { Trace } from '../trace/trace.js';
 import { isFastPaxos } from '../trace/wire/profiles.js';
 import { numberedLines, traceLines } from '../trace/write.js';
-import { detectFormat, leadingText } from './check/detect-format.js';
+import { detectFormat, leadingText } from '../inputs/detect-format.js';
 import type { InputOptions } from './check/runs/input-options.js';
 import { INPUT_PATHS_DESCRIPTION, INPUTS_NOTE, INPUT_OPTIONS } from './check/runs/input-options.js';
 import { loadAllRuns } from './check/runs/load-runs.js';
@@ -38,8 +38,8 @@ import { integerParser } from './terminal/options.js';
 import { printChunks } from './terminal/print.js';
 import { inChunks, savePieces } from './terminal/save-text.js';
 import { assertNotAnInput } from './terminal/target-file.js';
-import { UsageError } from './terminal/usage-error.js';
-import { isFile } from './terminal/paths.js';
+import { UsageError } from '../base/usage-error.js';
+import { isFile } from '../inputs/paths.js';
 
 const HELP: HelpPage = {
   commonOptions: ['--to', '--output', '--slot', '--map', '--id'],

@@ -11,7 +11,7 @@ import { MessageShapes } from '../map/propose/shapes.js';
 import type { LogRecord } from '../map/records.js';
 import { TraceError } from '../trace/parse/errors.js';
 import { toPrintable } from '../trace/parse/show.js';
-import { listFilesRecursively, loadMap, openLogFiles } from './check/mapped.js';
+import { listFilesRecursively, loadMap, openLogFiles } from '../inputs/mapped.js';
 import { exitCodeOf } from '../base/exit-code.js';
 import { reportFailure } from './terminal/failure.js';
 import { withHelp } from './terminal/help.js';

@@ -8,12 +8,12 @@ import { builtInMapNames, builtInMapText } from '../map/map-folder.js';
 import { proposeMap } from '../map/propose/propose.js';
 import { toPrintable } from '../trace/parse/show.js';
 import { didYouMean } from '../trace/parse/spelling.js';
-import { listFilesRecursively, openLogFiles } from './check/mapped.js';
+import { listFilesRecursively, openLogFiles } from '../inputs/mapped.js';
 import { mapTryCommand } from './map-try.js';
 import { withHelp } from './terminal/help.js';
 import { print } from './terminal/print.js';
 import { shippedPath } from './terminal/shipped.js';
-import { UsageError } from './terminal/usage-error.js';
+import { UsageError } from '../base/usage-error.js';
 
 export const mapCommand = () =>
   withHelp(

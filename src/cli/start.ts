@@ -6,7 +6,7 @@ import { CommanderError } from '@commander-js/extra-typings';
 import { createProgram } from './cli.js';
 import { exitCodeOf } from '../base/exit-code.js';
 import { reportFailure } from './terminal/failure.js';
-import { goToUserFolder } from './terminal/paths.js';
+import { goToUserFolder } from '../inputs/paths.js';
 import { ignoreBrokenPipes } from './terminal/print.js';
 
 /**

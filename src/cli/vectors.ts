@@ -16,7 +16,7 @@ import { print } from './terminal/print.js';
 import { createProgressLine } from './terminal/progress.js';
 import { vectorSpecTexts } from './terminal/shipped.js';
 import { outFolderGuard } from './terminal/save-text.js';
-import { UsageError } from './terminal/usage-error.js';
+import { UsageError } from '../base/usage-error.js';
 
 const HELP: HelpPage = {
   examples: [

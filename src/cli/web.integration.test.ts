@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { request } from 'node:http';
 import { afterEach, describe, expect, it } from 'vitest';
-import { UsageError } from './terminal/usage-error.js';
+import { UsageError } from '../base/usage-error.js';
 import type { PageServer } from './terminal/web-server.js';
 import { servePage } from './terminal/web-server.js';
 

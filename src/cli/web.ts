@@ -18,8 +18,8 @@ import { findBuiltPage, loadPageHtml, serveUntilInterrupted } from './terminal/b
 import type { HelpPage } from './terminal/help.js';
 import { withHelp } from './terminal/help.js';
 import { flagOf, integerParser } from './terminal/options.js';
-import { isFile } from './terminal/paths.js';
-import { UsageError } from './terminal/usage-error.js';
+import { isFile } from '../inputs/paths.js';
+import { UsageError } from '../base/usage-error.js';
 import type { EmbeddedTrace } from './terminal/web-server.js';
 
 /** Returns false for an unreadable file, so that the trace reader reports it. */

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { mergeIntoTotalOrder } from '../check/run-in-order.js';
-import { logHeader } from '../corpus/testing/multi-paxos-simulator.js';
+import { logHeader } from '../testing/multi-paxos-simulator.js';
 import type { Trace } from '../trace/trace.js';
 import type { TraceEvent } from '../trace/wire/wire.js';
 import { findCauses } from './causes-by-slot.js';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { check } from '../check/testing/harness.js';
-import { storedCorpus, traceIn } from '../corpus/testing/stored.nodejs.js';
+import { storedCorpus, traceIn } from '../testing/stored.nodejs.js';
 import { TraceError } from '../trace/parse/errors.js';
 import { writeTrace } from '../trace/write.js';
 import { formatTraceSpec } from './trace-spec.js';

@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { check } from '../check/testing/harness.js';
-import { traceIn } from '../corpus/testing/stored.nodejs.js';
+import { traceIn } from '../testing/stored.nodejs.js';
 import type { Trace } from '../trace/trace.js';
 import { readDocument } from './document.js';
 import { fromItf } from './from-itf.js';

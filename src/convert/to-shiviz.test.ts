@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { traceIn } from '../corpus/testing/stored.nodejs.js';
+import { traceIn } from '../testing/stored.nodejs.js';
 import type { Trace } from '../trace/trace.js';
 import { formatShiviz } from './to-shiviz.js';
 

@@ -3,7 +3,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'n
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { traceIn } from '../corpus/testing/stored.nodejs.js';
+import { traceIn } from '../testing/stored.nodejs.js';
 import type { Trace } from '../trace/trace.js';
 import { formatTlaRecords } from './to-tla.js';
 import { TRACE_CONFIG, formatTraceSpec } from './trace-spec.js';

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { parseWithReferenceParser, storedLines } from '../corpus/testing/stored-lines.js';
+import { parseWithReferenceParser, storedLines } from '../testing/stored-lines.js';
 import { FastPathReader } from './fast-path-reader.js';
 import type { TraceEvent } from './wire/wire.js';
 

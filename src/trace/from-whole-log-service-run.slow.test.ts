@@ -10,7 +10,7 @@ import type {
 } from '../../model/whole-log/service/state.js';
 import type { Stamp } from '../../model/whole-log/whole-log.js';
 import { randomBelow, randomSequence } from '../base/random.js';
-import { traceIn } from '../corpus/testing/stored.nodejs.js';
+import { traceIn } from '../testing/stored.nodejs.js';
 import type { ProtocolRun } from '../engine/general/protocol.js';
 import { exploreProtocol } from '../engine/general/protocol.js';
 import { check } from '../index.js';

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { parseWithReferenceParser, storedLines } from '../corpus/testing/stored-lines.js';
+import { parseWithReferenceParser, storedLines } from '../testing/stored-lines.js';
 import { LineCache } from './line-cache.js';
 import { IndexedLineCache } from './indexed-line-cache.js';
 import { validateHeader } from './wire/validate.js';

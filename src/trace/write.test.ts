@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { traceIn } from '../corpus/testing/stored.nodejs.js';
+import { traceIn } from '../testing/stored.nodejs.js';
 import type { Trace } from './trace.js';
 import type { TraceEvent, TraceHeader } from './wire/wire.js';
 import { writeTrace } from './write.js';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { clientEntries } from '../../corpus/client-entries.js';
+import { clientEntries } from '../../trace-generator/client-entries.js';
 import type { Trace } from '../../trace/trace.js';
 import { consumeTraces } from '../../trace/trace.js';
 import type { TraceEvent, TraceHeader } from '../../trace/wire/wire.js';

@@ -4,9 +4,9 @@ import { referenceLeader } from '../../../model/leader.js';
 import { propertyNamed } from '../../../model/properties/invariants.js';
 import type { StepInvariant } from '../../../model/properties/properties.js';
 import { proposalContext } from '../../../model/synod.js';
-import { storedCorpus } from '../../corpus/testing/stored.nodejs.js';
-import { eventOf } from '../../corpus/notation.js';
-import { ruleEntries } from '../../corpus/rule-entries.js';
+import { storedCorpus } from '../../testing/stored.nodejs.js';
+import { eventOf } from '../../trace-generator/notation.js';
+import { ruleEntries } from '../../trace-generator/rule-entries.js';
 import type { CheckResult } from '../pipeline.js';
 import { check } from '../testing/harness.js';
 

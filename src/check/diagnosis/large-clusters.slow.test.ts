@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { storedCorpus } from '../../corpus/testing/stored.nodejs.js';
+import { storedCorpus } from '../../testing/stored.nodejs.js';
 import { cloneAcceptors } from './testing/clone-acceptors.js';
 import { check } from '../testing/harness.js';
 

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { eventOf } from '../../corpus/notation.js';
-import { ruleEntries } from '../../corpus/rule-entries.js';
+import { eventOf } from '../../trace-generator/notation.js';
+import { ruleEntries } from '../../trace-generator/rule-entries.js';
 import type { Trace } from '../../trace/trace.js';
 import { compileTrace } from '../rules/compile.js';
 import { createCheckerContext } from '../rules/context.js';

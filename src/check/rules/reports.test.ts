@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { designEntries } from '../../corpus/design-entries.js';
+import { designEntries } from '../../trace-generator/design-entries.js';
 import type { Trace } from '../../trace/trace.js';
 import type { BallotToken, TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
 import { checkNodeLogs, checkTrace, toNodeLogs } from '../pipeline.js';

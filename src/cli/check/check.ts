@@ -13,8 +13,8 @@ import type { FollowOptions } from './follow.js';
 import { followTraceFile, createInterruptSignal, printLiveResult } from './follow.js';
 import type { OutputFormat } from '../terminal/options.js';
 import { OUTPUT_FORMATS, MAX_THREADS, integerParser } from '../terminal/options.js';
-import { discoverSources } from './discovery.js';
-import { detectMap } from './detect-format.js';
+import { discoverSources } from '../../inputs/discovery.js';
+import { detectMap } from '../../inputs/detect-format.js';
 import type { HelpPage } from '../terminal/help.js';
 import { withHelp } from '../terminal/help.js';
 import { toPrintableJson } from '../../report/text/terminal.js';
@@ -35,7 +35,7 @@ import {
   formatTally,
 } from './tally.js';
 import { assertNotAnInput } from '../terminal/target-file.js';
-import { UsageError } from '../terminal/usage-error.js';
+import { UsageError } from '../../base/usage-error.js';
 
 const HELP: HelpPage = {
   commonOptions: ['--map', '--strict', '--verbose', '--format', '--follow'],
@@ -207,7 +207,7 @@ async function checkLive(
       ? undefined
       : mapName === undefined
         ? await detectMap(files)
-        : (await import('./mapped.js')).loadMap(mapName);
+        : (await import('../../inputs/mapped.js')).loadMap(mapName);
   const [file, ...extraFiles] = files;
   if (map === undefined && extraFiles.length > 0)
     throw new UsageError(

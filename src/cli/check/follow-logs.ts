@@ -12,7 +12,7 @@ import { isInternalError, TraceError } from '../../trace/parse/errors.js';
 import { createProgressLine } from '../terminal/progress.js';
 import type { FollowOptions, LiveResult } from './follow.js';
 import { findingsKeyOf, printLiveResult } from './follow.js';
-import { mappedSources } from './mapped.js';
+import { mappedSources } from '../../inputs/mapped.js';
 import { CheckRun } from './run.js';
 
 /** The minimum interval between two polls of the log files for new lines. */

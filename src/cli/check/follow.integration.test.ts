@@ -11,7 +11,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { bundled } from '../../../.ci/bundled.mjs';
-import { logEntries, ruleEntries } from '../../corpus/rule-entries.js';
+import { logEntries, ruleEntries } from '../../trace-generator/rule-entries.js';
 import { writeTrace } from '../../trace/write.js';
 
 const folder = mkdtempSync(join(tmpdir(), 'paxcheck-test-'));

@@ -1,5 +1,5 @@
 /** Creates the reporter for each output format of `paxcheck check`. */
-import type { HistoryOptions } from '../../map/history/options.js';
+import type { HistoryOptions } from '../../history/options.js';
 import type { CheckResult } from '../../check/pipeline.js';
 import type { NextCommand } from '../../report/check/summary-text.js';
 import type { GithubReporter } from '../../report/formats/check-github.js';

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, expect, it, vi } from 'vitest';
 import type { CheckTask } from './check-file.js';
-import { recognisedSources } from './discovery.js';
+import { recognisedSources } from '../../inputs/discovery.js';
 import { finishReport } from './formats.js';
 import { CheckRun } from './run.js';
 import { exitCodeForTally } from './tally.js';

@@ -2,7 +2,7 @@
 import type { HistoryFile } from '../../inputs/sources.js';
 import { createHash } from 'node:crypto';
 import { checkTrace } from '../../check/pipeline.js';
-import { readHistoryFile } from '../../map/history/history-file.js';
+import { readHistoryFile } from '../../history/history-file.js';
 import type { CheckReporter } from '../../report/formats/check-reporter.js';
 import { addHash, hashOfText } from '../../trace/files/hashes.js';
 import type { Trace } from '../../trace/trace.js';

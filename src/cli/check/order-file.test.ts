@@ -13,13 +13,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { check } from '../../check/testing/harness.js';
-import { logHeader } from '../../corpus/testing/multi-paxos-simulator.js';
-import { tracesIn } from '../../corpus/testing/stored.nodejs.js';
+import { logHeader } from '../../testing/multi-paxos-simulator.js';
+import { tracesIn } from '../../testing/stored.nodejs.js';
 import type { Trace } from '../../trace/trace.js';
 import type { TraceEvent } from '../../trace/wire/wire.js';
 import { OrderFile } from './order-file.js';
 import { assertNotAnInput } from '../terminal/target-file.js';
-import { UsageError } from '../terminal/usage-error.js';
+import { UsageError } from '../../base/usage-error.js';
 import { asLogged } from '../../check/single-decree/infer-fields.js';
 
 let folder = '';

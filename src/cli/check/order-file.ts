@@ -21,8 +21,8 @@ import type { OrderedEventConsumer } from '../../check/types/profile.js';
 import type { TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
 import { eventLine, headerLine } from '../../trace/write.js';
 import { resolveOutputPaths } from '../terminal/target-file.js';
-import type { FileGuard } from '../terminal/usage-error.js';
-import { UsageError, fileGuard } from '../terminal/usage-error.js';
+import type { FileGuard } from '../../base/usage-error.js';
+import { UsageError, fileGuard } from '../../base/usage-error.js';
 
 const CHUNK_BYTES = 1 << 20;
 /** The largest event count that a trace header may declare. */

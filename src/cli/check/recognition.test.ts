@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
-import { recognisedSources } from './discovery.js';
+import { recognisedSources } from '../../inputs/discovery.js';
 
 const folder = mkdtempSync(join(tmpdir(), 'recognition-test-'));
 afterAll(() => rmSync(folder, { recursive: true }));

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { InputSummary } from '../../report/formats/inputs.js';
-import { recognisedSources } from './discovery.js';
+import { recognisedSources } from '../../inputs/discovery.js';
 import { CheckRun } from './run.js';
 import { exitCodeForTally } from './tally.js';
 

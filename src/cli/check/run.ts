@@ -27,7 +27,7 @@ import type {
 import { checkFile, outcomeOfCheck, checkOptionsOf, trustOf } from './check-file.js';
 import { reporterFor } from './formats.js';
 import type { CheckSource } from '../../inputs/sources.js';
-import { planThreads, findShareableFile } from './sources.js';
+import { planThreads, findShareableFile } from './thread-plan.js';
 import { checkInThreads, checkSharedFile } from './threads.js';
 import { reportFailure, toInputError } from '../terminal/failure.js';
 import { checkHistory } from './histories.js';

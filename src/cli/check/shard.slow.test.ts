@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { bytesOf, storedTraces } from '../../corpus/testing/stored.nodejs.js';
+import { bytesOf, storedTraces } from '../../testing/stored.nodejs.js';
 import { jsonReporter } from '../../report/formats/check-json.js';
 import type { FileOutcome, CheckTask } from './check-file.js';
 import { checkFile } from './check-file.js';

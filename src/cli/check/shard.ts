@@ -3,7 +3,7 @@ import type { Shard } from '../../base/shard.js';
 import { parseShard } from '../../base/shard.js';
 import type { TraceFingerprint, TraceHasher } from '../../trace/files/hashes.js';
 import { hashOfText } from '../../trace/files/hashes.js';
-import { UsageError } from '../terminal/usage-error.js';
+import { UsageError } from '../../base/usage-error.js';
 
 /** Parses the `--shard` option. Throws UsageError. */
 export function parseShardOption(text: string): Shard {

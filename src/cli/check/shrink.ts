@@ -14,7 +14,7 @@ import type { HelpPage } from '../terminal/help.js';
 import { withHelp } from '../terminal/help.js';
 import { saveText } from '../terminal/save-text.js';
 import { assertNotAnInput } from '../terminal/target-file.js';
-import { UsageError } from '../terminal/usage-error.js';
+import { UsageError } from '../../base/usage-error.js';
 import type { InputOptions } from './runs/input-options.js';
 import { INPUT_PATHS_DESCRIPTION, INPUTS_NOTE, INPUT_OPTIONS } from './runs/input-options.js';
 import { describePaths, loadRuns } from './runs/load-runs.js';

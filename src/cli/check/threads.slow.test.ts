@@ -3,14 +3,14 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { bytesOf, storedTraces } from '../../corpus/testing/stored.nodejs.js';
+import { bytesOf, storedTraces } from '../../testing/stored.nodejs.js';
 import { jsonReporter } from '../../report/formats/check-json.js';
 import type { TraceSourceFile } from '../../trace/files/files.js';
 import type { FileOutcome, CheckTask } from './check-file.js';
 import { checkFile } from './check-file.js';
 import type { CheckSource } from '../../inputs/sources.js';
-import { traceSources } from './discovery.js';
-import { planThreads, findShareableFile } from './sources.js';
+import { traceSources } from '../../inputs/discovery.js';
+import { planThreads, findShareableFile } from './thread-plan.js';
 import { checkInThreads, checkSharedFile } from './threads.js';
 
 let folder = '';

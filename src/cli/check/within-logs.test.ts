@@ -2,10 +2,10 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, expect, it, vi } from 'vitest';
-import { ruleEntries } from '../../corpus/rule-entries.js';
+import { ruleEntries } from '../../trace-generator/rule-entries.js';
 import type { CheckTask } from './check-file.js';
 import { CheckRun } from './run.js';
-import { traceSources } from './discovery.js';
+import { traceSources } from '../../inputs/discovery.js';
 
 let folder = '';
 beforeAll(() => void (folder = mkdtempSync(join(tmpdir(), 'within-logs-test-'))));

@@ -33,7 +33,7 @@ import type { DriveOutput } from './formats.js';
 import { toDriveOutput } from './formats.js';
 import { MAX_THREADS, parsePositive, integerParser } from '../terminal/options.js';
 import { saveText } from '../terminal/save-text.js';
-import { UsageError } from '../terminal/usage-error.js';
+import { UsageError } from '../../base/usage-error.js';
 import { checkShardUsage, parseShardArgument, withShardOrigin } from './shard.js';
 import { prepareSubjectModule } from './subject-module.js';
 

@@ -42,7 +42,7 @@ import type { DriveFormat } from '../terminal/options.js';
 import { appendSummary } from '../terminal/save-text.js';
 import { VERSION } from '../terminal/version.js';
 import { paintVerdict } from '../terminal/terminal.js';
-import { isFile } from '../terminal/paths.js';
+import { isFile } from '../../inputs/paths.js';
 
 /** The settings for printing a report. */
 export interface DriveOutputOptions {

@@ -10,7 +10,7 @@ import type { SubjectFinding, SubjectReport } from '../../report/formats/subject
 import { readTextFile } from '../../trace/files/encoding.js';
 import { didYouMean } from '../../trace/parse/spelling.js';
 import { showJson } from '../../trace/parse/show.js';
-import { UsageError } from '../terminal/usage-error.js';
+import { UsageError } from '../../base/usage-error.js';
 
 /** Maps a rule or property ID to the issue that tracks its violation. */
 export type KnownFailures = ReadonlyMap<string, string>;

@@ -37,7 +37,7 @@ import { invocationOf } from './invocation.js';
 import { shippedPath } from '../terminal/shipped.js';
 import type { CommonSuiteOptions } from './suite-options.js';
 import { FORMAT_NOTE, SUITE_EXIT_CODES, SUITE_OPTIONS, withSuiteOptions } from './suite-options.js';
-import { UsageError } from '../terminal/usage-error.js';
+import { UsageError } from '../../base/usage-error.js';
 import { createAcceptorTarget } from './subject-module.js';
 
 const HELP: HelpPage = {

@@ -25,12 +25,12 @@ import {
 } from '../terminal/options.js';
 import { saveText } from '../terminal/save-text.js';
 import { paintVerdict } from '../terminal/terminal.js';
-import { UsageError, fileGuard } from '../terminal/usage-error.js';
+import { UsageError, fileGuard } from '../../base/usage-error.js';
 import { VERSION } from '../terminal/version.js';
 import type { DriveOutput } from './formats.js';
 import { adapterFile } from './formats.js';
 import { displayedFlagOf, listGivenOptions } from './invocation.js';
-import { isFile } from '../terminal/paths.js';
+import { isFile } from '../../inputs/paths.js';
 
 /** The options that apply only to `--maelstrom`. */
 export const MAELSTROM_OPTIONS = {

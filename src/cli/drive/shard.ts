@@ -5,9 +5,9 @@ import { InvalidArgumentError } from '@commander-js/extra-typings';
 import type { Shard } from '../../base/shard.js';
 import { parseShard } from '../../base/shard.js';
 import type { ClusterReport, DriveClusterOptions } from '../../drive/drive.js';
-import { UsageError } from '../terminal/usage-error.js';
+import { UsageError } from '../../base/usage-error.js';
 import { VERSION } from '../terminal/version.js';
-import { isFile } from '../terminal/paths.js';
+import { isFile } from '../../inputs/paths.js';
 
 export function parseShardArgument(text: string): Shard {
   const shard = parseShard(text);

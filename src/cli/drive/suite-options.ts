@@ -5,7 +5,7 @@ import { SUITE_DEFAULTS } from '../../drive/drive.js';
 import type { DriveFormat } from '../terminal/options.js';
 import { DRIVE_FORMATS, parsePositive, integerParser } from '../terminal/options.js';
 import { createProgressLine } from '../terminal/progress.js';
-import { fileGuard } from '../terminal/usage-error.js';
+import { fileGuard } from '../../base/usage-error.js';
 
 const { restartLength, extraStates, ballots, values, seed, maxStates } = SUITE_DEFAULTS;
 

@@ -7,7 +7,7 @@ import { SUITE_DEFAULTS, describePlan, planSuite } from '../../drive/drive.js';
 import type { HelpPage } from '../terminal/help.js';
 import { withHelp } from '../terminal/help.js';
 import { integerParser } from '../terminal/options.js';
-import { UsageError } from '../terminal/usage-error.js';
+import { UsageError } from '../../base/usage-error.js';
 import { SUITE_OPTIONS } from './suite-options.js';
 
 const HELP: HelpPage = {

@@ -17,7 +17,7 @@ import { violationLines } from '../../report/explore/explore-text.js';
 import { synodModel } from '../../report/explore/synod-model.js';
 import type { HelpPage } from '../terminal/help.js';
 import { withHelp } from '../terminal/help.js';
-import { UsageError } from '../terminal/usage-error.js';
+import { UsageError } from '../../base/usage-error.js';
 
 const HELP: HelpPage = {
   examples: [

@@ -16,7 +16,7 @@ import { exploreConfig } from '../../engine/threads/threads.nodejs.js';
 import type { Run } from '../../engine/paxos/counterexample/run.js';
 import type { SearchReport } from '../../report/explore/explore-report.js';
 import { quorumsFor, maxUsableThreads } from '../terminal/options.js';
-import { UsageError } from '../terminal/usage-error.js';
+import { UsageError } from '../../base/usage-error.js';
 import { PROTOCOL_NAMES, protocolRowOf } from './protocols.js';
 import type { SearchLimitOptions } from './search-limits.js';
 import { withSearchLimits } from './search-limits.js';

@@ -15,7 +15,7 @@ import { replicaModel } from '../../report/explore/general/replica-report.js';
 import { serviceModel } from '../../report/explore/general/service-report.js';
 import { wholeLogModel } from '../../report/explore/general/whole-log-report.js';
 import { wholeServiceModel } from '../../report/explore/general/whole-log-service-report.js';
-import { UsageError } from '../terminal/usage-error.js';
+import { UsageError } from '../../base/usage-error.js';
 import { deletionModel } from './deletion-model.js';
 import type { ExploreOptions } from './explore-options.js';
 import { exploreGeneralModel } from './general.js';

@@ -12,7 +12,7 @@ import type { ExploreReport } from '../../report/explore/explore-report.js';
 import { describeGeneralGraph } from '../../report/explore/general/general-graph.js';
 import type { GeneralModel } from '../../report/explore/general/general-model.js';
 import { toPrintable } from '../../trace/parse/show.js';
-import { UsageError } from '../terminal/usage-error.js';
+import { UsageError } from '../../base/usage-error.js';
 import type { ExploreOptions } from './explore-options.js';
 import { saveGraph } from './graph-file.js';
 import { printReport } from './print-report.js';

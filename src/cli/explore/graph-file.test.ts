@@ -19,7 +19,7 @@ import type { Symmetry } from '../../engine/paxos/space/symmetry.js';
 import { buildStateGraph } from '../../engine/paxos/state-graph.js';
 import { describeSynodGraph } from '../../report/explore/synod-graph.js';
 import { graphFormatOf, writeGraph } from './graph-file.js';
-import { UsageError } from '../terminal/usage-error.js';
+import { UsageError } from '../../base/usage-error.js';
 
 let folder = '';
 beforeEach(() => {

@@ -11,7 +11,7 @@ import type { DescribedGraph } from '../../report/explore/graph-export.js';
 import { graphDot, graphNdjson } from '../../report/explore/graph-export.js';
 import { inChunks } from '../terminal/save-text.js';
 import { closeQuietly, resolveOutputPaths } from '../terminal/target-file.js';
-import { fileGuard } from '../terminal/usage-error.js';
+import { fileGuard } from '../../base/usage-error.js';
 import type { SearchLimitOptions } from './search-limits.js';
 import { runInterruptibly, withSearchLimits } from './search-limits.js';
 

@@ -13,7 +13,7 @@ import { integerParser } from '../terminal/options.js';
 import type { HelpPage } from '../terminal/help.js';
 import { withHelp } from '../terminal/help.js';
 import { paint, textWidth } from '../terminal/terminal.js';
-import { UsageError } from '../terminal/usage-error.js';
+import { UsageError } from '../../base/usage-error.js';
 
 const HELP: HelpPage = {
   examples: [

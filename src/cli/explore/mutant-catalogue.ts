@@ -21,7 +21,7 @@ import { explore } from '../../engine/paxos/engine.js';
 import { buildProtocol, mutantsOf } from '../../engine/paxos/model-config.js';
 import { exploreProtocol } from '../../engine/general/protocol.js';
 import { selectViolation } from '../../report/explore/explore-report.js';
-import { UsageError } from '../terminal/usage-error.js';
+import { UsageError } from '../../base/usage-error.js';
 import { requireMutant } from './exploration.js';
 import type { AnyProtocolName, ProtocolName } from './protocols.js';
 import {

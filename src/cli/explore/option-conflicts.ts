@@ -4,7 +4,7 @@ import { modelProfileOf } from '../../../model/profiles.js';
 import type { MembershipBounds } from '../../../model/whole-log/membership-cluster.js';
 import { IRREDUCIBLE_PROPERTIES } from '../../engine/paxos/space/reduce.js';
 import { flagOf } from '../terminal/options.js';
-import { UsageError } from '../terminal/usage-error.js';
+import { UsageError } from '../../base/usage-error.js';
 import type { AnyProtocolName, ProtocolName } from './protocols.js';
 import { impliedProtocol, protocolRowOf } from './protocols.js';
 

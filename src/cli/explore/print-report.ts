@@ -15,7 +15,7 @@ import type { TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
 import { writeTrace } from '../../trace/write.js';
 import { print } from '../terminal/print.js';
 import { paintVerdict } from '../terminal/terminal.js';
-import { UsageError } from '../terminal/usage-error.js';
+import { UsageError } from '../../base/usage-error.js';
 import type { ExploreOptions } from './explore-options.js';
 import { formatExploreCommand } from './repeat-command.js';
 

@@ -33,7 +33,7 @@ import { saveText } from '../terminal/save-text.js';
 import type { HelpPage } from '../terminal/help.js';
 import { withHelp } from '../terminal/help.js';
 import { paint } from '../terminal/terminal.js';
-import { UsageError, fileGuard } from '../terminal/usage-error.js';
+import { UsageError, fileGuard } from '../../base/usage-error.js';
 
 const HELP: HelpPage = {
   examples: [

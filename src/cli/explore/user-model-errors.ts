@@ -6,7 +6,7 @@ import { LimitError } from '../../base/base.js';
 import { ModelError } from '../../engine/general/model-error.js';
 import { formatValue } from '../../report/explore/general/state-text.js';
 import { toPrintable } from '../../trace/parse/show.js';
-import { UsageError } from '../terminal/usage-error.js';
+import { UsageError } from '../../base/usage-error.js';
 
 /** The folders of paxcheck's own code, in a checkout and in the build. */
 const OWN_FOLDERS = ['src', 'model', 'parts'].map((name) =>

@@ -12,11 +12,11 @@ import { formatValue } from '../../report/explore/general/state-text.js';
 import { showText } from '../../trace/parse/show.js';
 import { NODE_MODEL_HINT } from '../../web/playback/model-file.js';
 import { redirectModuleOutput } from '../terminal/print.js';
-import { UsageError } from '../terminal/usage-error.js';
+import { UsageError } from '../../base/usage-error.js';
 import type { ExploreOptions } from './explore-options.js';
 import { exploreGeneralModel } from './general.js';
 import { withModelErrors } from './user-model-errors.js';
-import { isFile } from '../terminal/paths.js';
+import { isFile } from '../../inputs/paths.js';
 
 type Fields = Readonly<Record<string, unknown>>;
 

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { dirname, resolve } from 'node:path';
 import { createInterface } from 'node:readline/promises';
 import { quoteArgument } from '../../base/shell.js';
-import { UsageError } from '../terminal/usage-error.js';
+import { UsageError } from '../../base/usage-error.js';
 import { detectLanguages } from './detect-languages.js';
 import { LANGUAGES, languagesFor } from './languages.js';
 import type { TemplateKind } from './languages.js';

@@ -14,7 +14,7 @@ import { withHelp } from '../terminal/help.js';
 import { collectRepeated } from '../terminal/options.js';
 import { print } from '../terminal/print.js';
 import { packagePath } from '../terminal/shipped.js';
-import { UsageError } from '../terminal/usage-error.js';
+import { UsageError } from '../../base/usage-error.js';
 import { chooseLanguage } from './choose-language.js';
 import { ciInstallFor } from './ci-install.js';
 import { CI_JOB_GENERATORS } from './ci.js';

@@ -4,7 +4,7 @@ import { join, relative, resolve } from 'node:path';
 import { quoteArgument } from '../../base/shell.js';
 import { print } from '../terminal/print.js';
 import { packagePath } from '../terminal/shipped.js';
-import { UsageError } from '../terminal/usage-error.js';
+import { UsageError } from '../../base/usage-error.js';
 import { chooseLanguage } from './choose-language.js';
 import { VECTOR_JOB_GENERATORS } from './ci.js';
 import { LANGUAGES, languagesFor } from './languages.js';

@@ -3,7 +3,7 @@ import { mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { print } from '../terminal/print.js';
 import { packagePath } from '../terminal/shipped.js';
-import { UsageError } from '../terminal/usage-error.js';
+import { UsageError } from '../../base/usage-error.js';
 import type { Starter } from './starter.js';
 
 export interface NewFile {

@@ -2,7 +2,7 @@
 import { spawn, spawnSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { UsageError } from './usage-error.js';
+import { UsageError } from '../../base/usage-error.js';
 import type { EmbeddedTrace } from './web-server.js';
 import { servePage } from './web-server.js';
 

@@ -15,7 +15,7 @@ import type { Trace } from '../../trace/trace.js';
 import { escapeWorkflowCommands } from '../../report/text/terminal.js';
 import type { Outcome } from '../../base/exit-code.js';
 import { exitCodeOf } from '../../base/exit-code.js';
-import { UsageError } from './usage-error.js';
+import { UsageError } from '../../base/usage-error.js';
 
 /** Errors can quote log text, which a CI runner must not take for a command. */
 const printSafely = (text: string): void => console.error(escapeWorkflowCommands(text));

@@ -2,12 +2,12 @@
 import { readdirSync } from 'node:fs';
 import { quoteArgument } from '../../base/shell.js';
 import type { CheckResult } from '../../check/pipeline.js';
-import type { HistoryOptions } from '../../map/history/options.js';
+import type { HistoryOptions } from '../../history/options.js';
 import { commonFolder, headerPlace, inputFilesOf, isMapped } from '../../report/check/places.js';
 import type { NextCommand } from '../../report/check/summary-text.js';
 import { toPrintable } from '../../trace/parse/show.js';
 import { isFastPaxos, isWholeLog } from '../../trace/wire/profiles.js';
-import { isFile } from './paths.js';
+import { isFile } from '../../inputs/paths.js';
 
 /** Returns the command that started paxcheck, because a project's copy is not on the PATH. */
 function programName(): string {

@@ -6,7 +6,7 @@ import { availableParallelism } from 'node:os';
 import { InvalidArgumentError } from '@commander-js/extra-typings';
 import type { Quorums } from '../../../model/quorum.js';
 import { flexible, grid, majorities } from '../../../model/quorum.js';
-import { UsageError } from './usage-error.js';
+import { UsageError } from '../../base/usage-error.js';
 
 export const MAX_THREADS = 32;
 export const maxUsableThreads = (): number => Math.min(availableParallelism(), MAX_THREADS);

@@ -1,8 +1,8 @@
 /** Writes the output files named on the command line. */
 import { appendFileSync, closeSync, openSync, statSync, writeFileSync } from 'node:fs';
 import { MAX_SUMMARY_BYTES } from '../../report/formats/github-actions.js';
-import type { FileGuard } from './usage-error.js';
-import { fileGuard } from './usage-error.js';
+import type { FileGuard } from '../../base/usage-error.js';
+import { fileGuard } from '../../base/usage-error.js';
 
 const guardFor = (file: string): FileGuard =>
   fileGuard(

@@ -3,7 +3,7 @@ import { randomBytes } from 'node:crypto';
 import { accessSync, closeSync, constants, existsSync, realpathSync, statSync } from 'node:fs';
 import { dirname, join, sep } from 'node:path';
 import { mayBeTrace } from '../../trace/files/folder.js';
-import { UsageError } from './usage-error.js';
+import { UsageError } from '../../base/usage-error.js';
 
 /**
  * Returns two paths for an output file. `target` is the final path, with links resolved.

@@ -6,7 +6,7 @@ import { createHash } from 'node:crypto';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { UsageError } from './usage-error.js';
+import { UsageError } from '../../base/usage-error.js';
 
 const HOST = '127.0.0.1';
 const LOOPBACK_NAMES = [HOST, 'localhost', '[::1]'];

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { CheckResult } from '../../check/pipeline.js';
 import { check } from '../../check/testing/harness.js';
 import type { Assumption, BlindSpot, Evidence, EvidenceGap } from '../../check/evidence/types.js';
-import { ruleEntries } from '../../corpus/rule-entries.js';
+import { ruleEntries } from '../../trace-generator/rule-entries.js';
 import { githubReporter } from '../formats/check-github.js';
 import { htmlReporter } from '../formats/check-html.js';
 import { junitReporter } from '../formats/check-junit.js';

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Finding } from '../../check/rules/finding.js';
-import { eventOf } from '../../corpus/notation.js';
-import { ruleEntries } from '../../corpus/rule-entries.js';
+import { eventOf } from '../../trace-generator/notation.js';
+import { ruleEntries } from '../../trace-generator/rule-entries.js';
 import type { Trace } from '../../trace/trace.js';
 import type { TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
 import { buildFindingChart } from './finding-chart.js';

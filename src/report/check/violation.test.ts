@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { checkNodeTraces } from '../../check/pipeline.js';
 import type { CheckResult } from '../../check/pipeline.js';
 import { check } from '../../check/testing/harness.js';
-import { ruleEntries } from '../../corpus/rule-entries.js';
+import { ruleEntries } from '../../trace-generator/rule-entries.js';
 import type { Trace } from '../../trace/trace.js';
 import type { TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
 import { traceSection } from '../html/html-trace.js';

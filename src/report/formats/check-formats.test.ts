@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { check } from '../../check/testing/harness.js';
-import { storedCorpus } from '../../corpus/testing/stored.nodejs.js';
+import { storedCorpus } from '../../testing/stored.nodejs.js';
 import { traceError } from '../../trace/parse/errors.js';
 import { githubReporter } from './check-github.js';
 import { junitReporter } from './check-junit.js';

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import type { CheckResult } from '../../check/pipeline.js';
 import { check, checkNodeTraces } from '../../check/testing/harness.js';
-import { eventOf } from '../../corpus/notation.js';
-import { ruleEntries } from '../../corpus/rule-entries.js';
+import { eventOf } from '../../trace-generator/notation.js';
+import { ruleEntries } from '../../trace-generator/rule-entries.js';
 import type { Trace } from '../../trace/trace.js';
 import type { TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
 import { githubReporter } from './check-github.js';

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import type { CheckResult } from '../../check/pipeline.js';
 import { checkNodeLogs, checkTrace, toNodeLogs } from '../../check/pipeline.js';
-import { registerEntries } from '../../corpus/register-entries.js';
-import { storedCorpus, traceIn } from '../../corpus/testing/stored.nodejs.js';
+import { registerEntries } from '../../trace-generator/register-entries.js';
+import { storedCorpus, traceIn } from '../../testing/stored.nodejs.js';
 import type { Trace } from '../../trace/trace.js';
 import { positionInTrace } from '../../trace/trace.js';
 import { checkJson, describeCheck } from '../check/check-report.js';

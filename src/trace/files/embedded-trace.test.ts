@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { ruleEntries } from '../../corpus/rule-entries.js';
+import { ruleEntries } from '../../trace-generator/rule-entries.js';
 import { check } from '../../check/testing/harness.js';
 import type { Trace } from '../trace.js';
 import { readTraces } from '../trace.js';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { registerEntries } from '../../../corpus/register-entries.js';
-import { eventOf } from '../../../corpus/notation.js';
+import { registerEntries } from '../../../trace-generator/register-entries.js';
+import { eventOf } from '../../../trace-generator/notation.js';
 import type { Trace } from '../../../trace/trace.js';
 import type { TraceEvent, TraceHeader } from '../../../trace/wire/wire.js';
 import { createChecker } from '../../checker.js';

@@ -13,7 +13,7 @@ import { isSafetyFinding } from '../../rules/finding.js';
 import {
   createClassicDetector,
   createSingleDecreeMonitor,
-} from '../multi/single-decree-monitor.js';
+} from './single-decree-monitor.js';
 import { analyzeRegister, looksLikeRegister } from '../register/register.js';
 import { findSingleDecreeViolations } from '../../single-decree/findings.js';
 

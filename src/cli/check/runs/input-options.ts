@@ -1,8 +1,8 @@
 /** The command-line options with which `check`, `shrink`, `web` and `convert` read their input. */
 import { InvalidArgumentError, Option } from '@commander-js/extra-typings';
-import { parseEdnValue } from '../../../map/history/edn.js';
-import type { HistoryOptions } from '../../../map/history/options.js';
-import { LAYOUT_NAMES } from '../../../map/history/options.js';
+import { parseEdnValue } from '../../../history/edn.js';
+import type { HistoryOptions } from '../../../history/options.js';
+import { LAYOUT_NAMES } from '../../../history/options.js';
 import { integerParser } from '../../terminal/options.js';
 
 export interface InputOptions extends HistoryOptions {

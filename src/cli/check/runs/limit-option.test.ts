@@ -5,8 +5,8 @@ import type { Limits } from '../../../check/evidence/limits.js';
 import { DEFAULT_LIMITS } from '../../../check/evidence/limits.js';
 import { cloneAcceptors } from '../../../check/diagnosis/testing/clone-acceptors.js';
 import { check } from '../../../check/testing/harness.js';
-import { eventOf } from '../../../corpus/notation.js';
-import { ruleEntries } from '../../../corpus/rule-entries.js';
+import { eventOf } from '../../../trace-generator/notation.js';
+import { ruleEntries } from '../../../trace-generator/rule-entries.js';
 import { describeCheck } from '../../../report/check/check-report.js';
 import { parseLimitOption } from './limit-option.js';
 

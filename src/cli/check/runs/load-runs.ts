@@ -12,8 +12,8 @@ import { provenanceOf } from '../../../trace/provenance.js';
 import type { Trace } from '../../../trace/trace.js';
 import { readTraces } from '../../../trace/trace.js';
 import { reportSkippedFiles } from '../../terminal/input-files.js';
-import { UsageError } from '../../terminal/usage-error.js';
-import { discoverSources } from '../discovery.js';
+import { UsageError } from '../../../base/usage-error.js';
+import { discoverSources } from '../../../inputs/discovery.js';
 import { LineRelocator, repeatedHeaderError } from '../rotated.js';
 import type { CheckSource } from '../../../inputs/sources.js';
 import type { InputOptions } from './input-options.js';
@@ -65,7 +65,7 @@ async function* tracesIn(source: CheckSource, options: InputOptions): AsyncGener
   else if (source.kind === 'misread')
     throw traceError(source.code, source.location, source.finding);
   else {
-    const { readHistoryFile } = await import('../../../map/history/history-file.js');
+    const { readHistoryFile } = await import('../../../history/history-file.js');
     yield* await readHistoryFile(source.file, options);
   }
 }

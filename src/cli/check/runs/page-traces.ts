@@ -4,7 +4,7 @@ import { TraceError } from '../../../trace/parse/errors.js';
 import type { Trace } from '../../../trace/trace.js';
 import { tracesOnOriginalLines } from '../../../trace/write.js';
 import { MAX_PAGE_EVENTS, pageProfileOf } from '../../../web/playback/profiles.js';
-import { UsageError } from '../../terminal/usage-error.js';
+import { UsageError } from '../../../base/usage-error.js';
 import type { EmbeddedTrace } from '../../terminal/web-server.js';
 import type { Run } from './run.js';
 

@@ -6,8 +6,8 @@ import {
   COMMAND_KINDS,
   commandEntries,
   replicaEvent,
-} from '../../../../corpus/command-entries.js';
-import { logHeader } from '../../../../corpus/headers.js';
+} from '../../../../trace-generator/command-entries.js';
+import { logHeader } from '../../../../trace-generator/headers.js';
 import type { Trace } from '../../../../trace/trace.js';
 import type { TraceEvent } from '../../../../trace/wire/wire.js';
 import {

@@ -1,12 +1,12 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { isSafetySeverity } from '../../../../../model/rules/rules.js';
-import type { ConfigurationBug } from '../../../../corpus/testing/multi-paxos-simulator.js';
+import type { ConfigurationBug } from '../../../../testing/multi-paxos-simulator.js';
 import {
   CONFIGURATION_BUGS,
   configuredHeader,
   logRun,
-} from '../../../../corpus/testing/multi-paxos-simulator.js';
+} from '../../../../testing/multi-paxos-simulator.js';
 import { randomNumbers } from '../../../../base/random.js';
 import type { Trace } from '../../../../trace/trace.js';
 import type { EpochConfigureEvent } from '../../../../trace/wire/slots.js';

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { chosenBatches } from '../../../../corpus/command-entries.js';
-import { logHeader } from '../../../../corpus/headers.js';
+import { chosenBatches } from '../../../../trace-generator/command-entries.js';
+import { logHeader } from '../../../../trace-generator/headers.js';
 import type { TraceEvent, TraceHeader } from '../../../../trace/wire/wire.js';
 import { checkWithBlindSpots } from '../../../testing/harness.js';
 

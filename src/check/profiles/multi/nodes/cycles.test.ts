@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { RandomNumbers } from '../../../../base/random.js';
 import { randomBelow, randomSequence } from '../../../../base/random.js';
-import { logHeader } from '../../../../corpus/headers.js';
+import { logHeader } from '../../../../trace-generator/headers.js';
 import { positionInTrace } from '../../../../trace/trace.js';
 import type { TraceEvent, TraceHeader } from '../../../../trace/wire/wire.js';
 import type { Trust } from '../../../evidence/types.js';

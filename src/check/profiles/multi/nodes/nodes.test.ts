@@ -1,10 +1,10 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { isSafetySeverity } from '../../../../../model/rules/rules.js';
-import { LOG_BUGS, logHeader, logRun } from '../../../../corpus/testing/multi-paxos-simulator.js';
-import type { LogBug } from '../../../../corpus/testing/multi-paxos-simulator.js';
+import { LOG_BUGS, logHeader, logRun } from '../../../../testing/multi-paxos-simulator.js';
+import type { LogBug } from '../../../../testing/multi-paxos-simulator.js';
 import { randomNumbers } from '../../../../base/random.js';
-import { traceIn } from '../../../../corpus/testing/stored.nodejs.js';
+import { traceIn } from '../../../../testing/stored.nodejs.js';
 import { describeCheck } from '../../../../report/check/check-report.js';
 import type { PartEvent } from '../../../../trace/node-cursor.js';
 import type { TracedEvent } from '../../../../trace/trace.js';

@@ -2,7 +2,7 @@ import { impactOf } from '../../../types/analysis.js';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { randomNumbers } from '../../../../base/random.js';
-import { logHeader } from '../../../../corpus/testing/multi-paxos-simulator.js';
+import { logHeader } from '../../../../testing/multi-paxos-simulator.js';
 import type { TraceEvent } from '../../../../trace/wire/wire.js';
 import { readDecision } from '../../../single-decree/reading.js';
 import { findViolations } from '../../../diagnosis/contradiction.js';

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { randomNumbers } from '../../../../base/random.js';
-import { LOG_BUGS, logHeader, logRun } from '../../../../corpus/testing/multi-paxos-simulator.js';
+import { LOG_BUGS, logHeader, logRun } from '../../../../testing/multi-paxos-simulator.js';
 import type { TraceEvent } from '../../../../trace/wire/wire.js';
 import { StreamingChecker } from './streaming-checker.js';
 

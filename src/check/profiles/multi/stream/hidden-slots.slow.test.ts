@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { isSafetySeverity } from '../../../../../model/rules/rules.js';
-import { LOG_BUGS, logHeader, logRun } from '../../../../corpus/testing/multi-paxos-simulator.js';
+import { LOG_BUGS, logHeader, logRun } from '../../../../testing/multi-paxos-simulator.js';
 import { randomNumbers } from '../../../../base/random.js';
 import { describeCheck } from '../../../../report/check/check-report.js';
 import type { Trace, TracedEvent } from '../../../../trace/trace.js';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { logHeader } from '../../../../corpus/testing/multi-paxos-simulator.js';
+import { logHeader } from '../../../../testing/multi-paxos-simulator.js';
 import type { Trace } from '../../../../trace/trace.js';
 import type { TraceEvent } from '../../../../trace/wire/wire.js';
 import { checkMultiPaxos } from '../../../testing/harness.js';

@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { isSafetySeverity } from '../../../../../model/rules/rules.js';
-import { LOG_BUGS, logHeader, logRun } from '../../../../corpus/testing/multi-paxos-simulator.js';
-import type { LogBug } from '../../../../corpus/testing/multi-paxos-simulator.js';
+import { LOG_BUGS, logHeader, logRun } from '../../../../testing/multi-paxos-simulator.js';
+import type { LogBug } from '../../../../testing/multi-paxos-simulator.js';
 import { randomNumbers } from '../../../../base/random.js';
 import type { Trace } from '../../../../trace/trace.js';
 import type { TraceEvent } from '../../../../trace/wire/wire.js';

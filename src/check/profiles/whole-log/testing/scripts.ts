@@ -1,5 +1,5 @@
 /** Checks whole-log runs that are written in a short notation, in both orders. */
-import { nodesWith, SYNOD_HEADER } from '../../../../corpus/headers.js';
+import { nodesWith, SYNOD_HEADER } from '../../../../trace-generator/headers.js';
 import type { Trace } from '../../../../trace/trace.js';
 import type { TraceEvent, TraceHeader } from '../../../../trace/wire/wire.js';
 import type { CheckResult } from '../../../testing/harness.js';

@@ -1,0 +1,80 @@
+/** Parses the output of `paxcheck drive --role cluster --json --shard i/n`. */
+import type { Shard } from '../../base/shard.js';
+import { parseShard } from '../../base/shard.js';
+import type { ClusterReport } from '../../drive/drive.js';
+import { NO_COVERAGE } from '../../drive/drive.js';
+import type { SourcePosition } from '../../trace/parse/errors.js';
+import { traceError } from '../../trace/parse/errors.js';
+import type { JsonObject } from '../../trace/parse/parse.js';
+import { isBoolean, isCount, isList, isShard, isVerdict, fieldReader } from './fields.js';
+
+export interface ShardResult {
+  readonly file: string;
+  readonly shard: Shard;
+  readonly report: ClusterReport & Required<Pick<ClusterReport, 'shard'>>;
+}
+
+/** A job whose adapter failed, so that the job has no verdict. */
+export interface FailedJob {
+  readonly file: string;
+  readonly message: string;
+}
+
+type Test = (value: unknown) => boolean;
+
+const isString: Test = (value) => typeof value === 'string';
+const isObject = (value: unknown): value is JsonObject =>
+  typeof value === 'object' && value !== null;
+const isCounts: Test = (value) => isObject(value) && Object.values(value).every(isCount);
+const listOf =
+  (test: Test): Test =>
+  (value) =>
+    isList(value) && value.every(test);
+const objectWith =
+  (tests: Readonly<Record<string, Test>>): Test =>
+  (value) =>
+    isObject(value) && Object.entries(tests).every(([name, test]) => test(value[name]));
+
+const isCoverage: Test = (value) =>
+  isObject(value) &&
+  Object.entries(NO_COVERAGE).every(([name, zero]) =>
+    isObject(zero) ? isCounts(value[name]) : isCount(value[name]) || value[name] === zero,
+  );
+
+/** The fields that merging reads, each with its test and its description for errors. */
+const FIELDS: Readonly<Record<string, readonly [Test, string]>> = {
+  shard: [objectWith({ name: isShard, options: isCounts }), 'a shard and its options'],
+  implementation: [objectWith({ name: isString }), 'an object with a name'],
+  verdict: [isVerdict, 'a verdict'],
+  tested: [isBoolean, 'true or false'],
+  summary: [isString, 'a string'],
+  findings: [listOf(objectWith({ rule: isString })), 'a list of findings'],
+  rules: [listOf(objectWith({ id: isString, exercised: isCount })), 'a list of rules'],
+  reached: [isCoverage, 'the counters of the search'],
+  assumptions: [listOf(isString), 'a list of strings'],
+  notChecked: [listOf(isString), 'a list of strings'],
+};
+
+/** Throws TraceError. */
+export function parseDriveLine(
+  data: JsonObject,
+  sourcePosition: Required<SourcePosition>,
+): ShardResult | FailedJob {
+  const { file } = sourcePosition;
+  if (isObject(data.error)) return { file, message: String(data.error.message).split('\n')[0]! };
+  if (data.shard === undefined)
+    throw traceError(
+      'MISSING_FIELD',
+      { ...sourcePosition, field: 'shard' },
+      {
+        expected: 'the report of one shard',
+        got: 'a report without a shard',
+        hint: 'run each job with "paxcheck drive --role cluster --json --shard i/n"',
+      },
+    );
+  const field = fieldReader(data, sourcePosition);
+  for (const [name, [test, expected]] of Object.entries(FIELDS))
+    field(name, (value): value is unknown => test(value), expected);
+  const report = data as unknown as ShardResult['report'];
+  return { file, shard: parseShard(report.shard.name)!, report };
+}

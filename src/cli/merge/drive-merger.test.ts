@@ -1,0 +1,84 @@
+import { describe, expect, it } from 'vitest';
+import { NO_COVERAGE } from '../../drive/drive.js';
+import { parseDriveLine } from './drive-lines.js';
+import { mergeDriveJobs } from './drive-merger.js';
+import { exitCodeForMergedDrive } from './drive-output.js';
+
+const job = (name: string, fields: object = {}, options: object = { seed: 1 }) =>
+  parseDriveLine(
+    {
+      shard: { name, options },
+      implementation: { name: 'node' },
+      verdict: 'conforms',
+      tested: true,
+      summary: `summary of ${name}`,
+      findings: [],
+      rules: [{ id: 'agreement', exercised: 2, result: 'kept' }],
+      reached: {
+        ...NO_COVERAGE,
+        runs: 10,
+        evidenceRuns: 6,
+        simulatedRuns: 10,
+        simulatedEvidenceRuns: 6,
+      },
+      assumptions: [],
+      notChecked: [],
+      ...fields,
+    },
+    { file: `${name}.json`, line: 1 },
+  );
+const merge = (...jobs: ReturnType<typeof job>[]) => mergeDriveJobs(jobs, []);
+const UNSAFE = { verdict: 'unsafe' };
+
+describe('merging the shards of a cluster search', () => {
+  it('adds up the coverage, and counts a repeated shard once', () => {
+    expect(merge(job('2/2'), job('1/2'), job('2/2'))).toMatchObject({
+      verdict: 'conforms',
+      duplicates: 1,
+      reached: { runs: 20, evidenceRuns: 12 },
+      rules: [{ exercised: 4 }],
+    });
+  });
+
+  it('judges the evidence of all shards together', () => {
+    const thin = { verdict: 'inconclusive', tooLittleEvidence: true, cutShort: true };
+    expect(merge(job('1/2', thin), job('2/2', thin)).verdict).toBe('conforms');
+    expect(merge(job('1/1', thin)).verdict).toBe('inconclusive');
+  });
+
+  it.each([
+    ['a missing shard', [job('1/2')], 2],
+    ['a repeated shard in place of another', [job('1/2'), job('1/2')], 2],
+    ['another number of shards', [job('1/2'), job('2/2'), job('3/3')], 2],
+    ['an extra option', [job('1/2'), job('2/2', {}, { seed: 1, nodes: 3 })], 2],
+    ['a repeated shard with another seed', [job('1/1'), job('1/1', {}, { seed: 2 })], 2],
+    ['another implementation', [job('1/2'), job('2/2', { implementation: { name: 'b' } })], 2],
+    ['an inconclusive shard', [job('1/2'), job('2/2', { verdict: 'inconclusive' })], 2],
+    ['an unsafe repetition', [job('1/1'), job('1/1', UNSAFE)], 1],
+    ['an unsafe shard beside a missing one', [job('2/2', UNSAFE)], 1],
+    ['a failed adapter', [job('1/2'), job('2/2', { error: { message: 'exited' } })], 4],
+    ['no decision at all', [job('1/1', { verdict: 'inconclusive', tested: false })], 5],
+  ])('does not pass with %s', (_, jobs, exitCode) => {
+    expect(exitCodeForMergedDrive(merge(...jobs), false)).toBe(exitCode);
+  });
+
+  it('fails on a deviation only with --strict', () => {
+    const merged = merge(job('1/1', { verdict: 'deviates' }));
+    expect([false, true].map((strict) => exitCodeForMergedDrive(merged, strict))).toEqual([0, 1]);
+  });
+
+  it('fails on a violation of unknown impact only with --strict', () => {
+    const merged = merge(
+      job('1/1', { verdict: 'inconclusive', findings: [{ rule: 'promise-kept' }] }),
+    );
+    expect([false, true].map((strict) => exitCodeForMergedDrive(merged, strict))).toEqual([2, 1]);
+  });
+
+  it('reports a deviation after too few runs, as a single job does', () => {
+    expect(merge(job('1/1', { verdict: 'deviates', cutShort: true })).verdict).toBe('deviates');
+  });
+
+  it.each(['shard', 'verdict', 'reached'])('rejects a report without %s', (field) => {
+    expect(() => job('1/1', { [field]: undefined })).toThrow(field);
+  });
+});

@@ -1,0 +1,66 @@
+/** Prints the merged result of a cluster search, and derives its exit code. */
+import { plural } from '../../base/base.js';
+import { coverageLines } from '../../drive/drive.js';
+import { formatHeadline, labelledLines } from '../../report/text/drive-layout.js';
+import { toPrintableJson } from '../../report/text/terminal.js';
+import { toPrintable } from '../../trace/parse/show.js';
+import { exitCodeOf } from '../../base/exit-code.js';
+import { paintVerdict } from '../terminal/terminal.js';
+import type { MergedDrive } from './drive-merger.js';
+
+const MAX_LISTED_LINES = 10;
+
+function describeMergedDrive(merged: MergedDrive): string[] {
+  const { implementation, shards, assumptions, notChecked, verdict } = merged;
+  const failingShards = shards.filter(({ findings }) => findings.length > 0);
+  const body = [
+    '',
+    ...labelledLines('Failed', [
+      ...failingShards.slice(0, MAX_LISTED_LINES).map(({ file, summary }) => `${file}: ${summary}`),
+      ...(failingShards.length > MAX_LISTED_LINES
+        ? [`and ${plural(failingShards.length - MAX_LISTED_LINES, 'more shard')}`]
+        : []),
+    ]),
+    ...labelledLines(
+      'Reproduce',
+      failingShards
+        .slice(0, 1)
+        .map(({ shard }) => `repeat the drive command with --shard ${shard} and without --json`),
+    ),
+    ...labelledLines('Reached', coverageLines(merged)),
+    ...labelledLines('Assumed', assumptions),
+    ...labelledLines('Untested', verdict === 'unsafe' ? [] : notChecked),
+  ];
+  return [
+    formatHeadline(
+      { ...merged, implementation: implementation ?? { name: 'adapter' } },
+      { paint: paintVerdict },
+    ),
+    ...body.map(toPrintable),
+  ];
+}
+
+export function printMergedDrive(merged: MergedDrive, isJson: boolean): void {
+  for (const reason of merged.incomplete.slice(0, MAX_LISTED_LINES))
+    console.error(toPrintable(`paxcheck: incomplete: ${reason}`));
+  if (merged.duplicates > 0)
+    console.error(
+      `paxcheck: Ignored ${plural(merged.duplicates, 'repeated result')}; each shard counts once.`,
+    );
+  console.log(isJson ? toPrintableJson(merged) : describeMergedDrive(merged).join('\n'));
+}
+
+export function exitCodeForMergedDrive(merged: MergedDrive, strict: boolean): number {
+  const { verdict, shards, rules, failedJobs, tested, complete } = merged;
+  return exitCodeOf(
+    {
+      error: failedJobs.length > 0 ? 'adapter' : undefined,
+      verdict,
+      hasViolation: tested
+        ? shards.some(({ findings }) => findings.length > 0)
+        : rules.some(({ result }) => result === 'broken'),
+      isUntested: !tested && complete,
+    },
+    strict,
+  );
+}

@@ -1,0 +1,156 @@
+/**
+ * Converts a Jepsen history to one trace per register, in which only clients log events. steps.ts
+ * reads the entries, layout.ts decides what their values mean, and operations.ts interprets them as
+ * register operations.
+ */
+import type { HistoryProvenance } from '../trace/provenance.js';
+import type { Trace, TracedEvent } from '../trace/trace.js';
+import { canonicalJson } from '../trace/wire/values.js';
+import type { TraceEvent, TraceHeader } from '../trace/wire/wire.js';
+import { hasMissingKeyError, inferInitialValue, withMissingKeyAsResult } from './initial-value.js';
+import { layoutOf } from './layout.js';
+import type { Operation } from './operations.js';
+import { OperationReader, pairSteps } from './operations.js';
+import type { HistoryOptions } from './options.js';
+import type { Call } from './step.js';
+import { readSteps } from './steps.js';
+import type { Register } from './versions.js';
+import { withVersions } from './versions.js';
+
+/** The system under test is declared as a single node that logs no events. */
+const SYSTEM_NODE = 'register';
+/** The trace line of the history's first entry. The header is line 1. */
+const FIRST_EVENT_LINE = 2;
+const VERSIONS_GAP =
+  'Too many updates have an unknown outcome and version, so only the values were checked.';
+
+/**
+ * Returns one trace for each register in a history. Throws a TraceError if it is not a valid
+ * register history.
+ */
+export async function readJepsenHistory(
+  file: string,
+  input: AsyncIterable<Uint8Array>,
+  options: HistoryOptions = {},
+): Promise<readonly Trace[]> {
+  const history = await readSteps(input, file);
+  const calls = pairSteps(history.steps, file);
+  const layout = layoutOf(calls, file, options.historyLayout);
+  const registers = groupByRegister(calls, new OperationReader(file, layout));
+  const statedValue =
+    options.initialValue === undefined ? history.initialValue : options.initialValue.value;
+  // All keys of a Maelstrom test start missing.
+  const isMaelstrom = registers.some(([, operations]) => operations.some(hasMissingKeyError));
+  const commonValue = statedValue === undefined && isMaelstrom ? null : statedValue;
+  const plainRegisters = registers.flatMap(([id, loggedOperations]) => {
+    const hasSuccess = loggedOperations.some(({ outcome }) => outcome === 'ok');
+    const operations =
+      isMaelstrom && hasSuccess ? loggedOperations.map(withMissingKeyAsResult) : loggedOperations;
+    const initialValue = commonValue === undefined ? inferInitialValue(operations) : commonValue;
+    const register: Register = { id, operations, initialValue };
+    return layout.isVersioned ? withVersions(register) : [register];
+  });
+  return plainRegisters.map((register) => {
+    const gaps = register.isIncomplete === true ? [VERSIONS_GAP] : [];
+    // The register of an unreadable entry is unknown. One gap is enough to keep the file from
+    // passing, so the last register gets it.
+    if (history.unreadable !== undefined && register === plainRegisters.at(-1)) {
+      const { line, reason } = history.unreadable;
+      gaps.push(`${file}:${line}: ${reason} Only the entries before it were checked.`);
+    }
+    const events = eventsOf(register.operations, file);
+    return { file, header: headerOf(register, gaps), headerLine: 1, events, warnings: [] };
+  });
+}
+
+/**
+ * Returns each register's id and operations. A history without operations still gets a register,
+ * so that its verdict is inconclusive.
+ */
+function groupByRegister(
+  calls: readonly Call[],
+  reader: OperationReader,
+): [string | undefined, Operation[]][] {
+  const operationsByKey = new Map<string | undefined, Operation[]>();
+  for (const call of calls) {
+    const operation = reader.operationOf(call);
+    if (operation === undefined) continue;
+    const key = operation.key === undefined ? undefined : canonicalJson(operation.key);
+    const operations = operationsByKey.get(key);
+    if (operations === undefined) operationsByKey.set(key, [operation]);
+    else operations.push(operation);
+  }
+  if (operationsByKey.size === 0) return [[undefined, []]];
+  return [...operationsByKey].map(([json, operations]) => {
+    const { key } = operations[0]!;
+    // A string keeps its quotes if it would otherwise look like another key, as "1" does.
+    const isPlainName = typeof key === 'string' && key !== '' && !operationsByKey.has(key);
+    return [isPlainName ? key : json, operations];
+  });
+}
+
+function eventsOf(operations: readonly Operation[], file: string): TracedEvent[] {
+  const events: TracedEvent[] = [];
+  for (const operation of operations) {
+    const { invocation, start, completion, end } = operation.call;
+    const at = clientOf(operation);
+    events.push({
+      line: start + FIRST_EVENT_LINE,
+      event: requestOf(operation, at, `${file}:${invocation.line}`) as TraceEvent,
+    });
+    if (completion !== undefined)
+      events.push({
+        line: end + FIRST_EVENT_LINE,
+        event: responseOf(operation, at, `${file}:${completion.line}`) as TraceEvent,
+      });
+  }
+  return events.sort((a, b) => a.line - b.line);
+}
+
+/** Returns the node id of the operation's process. */
+function clientOf({ call: { invocation } }: Operation): string {
+  const { process } = invocation;
+  return process === SYSTEM_NODE || process === '' ? `"${process}"` : String(process);
+}
+
+function requestOf({ does, value, expected }: Operation, at: string, loc: string): object {
+  if (does === 'compare-and-set') return { at, kind: 'propose', does, value, expected, loc };
+  return { at, kind: 'propose', does, value: does === 'read' ? null : value, loc };
+}
+
+function responseOf({ does, outcome, value }: Operation, at: string, loc: string): object {
+  if (outcome === 'ok' && does === 'read') return { at, kind: 'returned', value, loc };
+  return {
+    at,
+    kind: outcome === 'ok' ? 'returned' : outcome === 'fail' ? 'failed' : 'unknown',
+    loc,
+  };
+}
+
+const headerOf = (
+  { id, operations, initialValue }: Register,
+  gaps: readonly string[],
+): TraceHeader & { readonly 'x-mapped': true; readonly 'x-history': HistoryProvenance } => ({
+  format: 'paxos-trace',
+  version: '1.1',
+  ...(id !== undefined && { id, title: `register ${id}` }),
+  profile: 'register',
+  nodes: [
+    { id: SYSTEM_NODE, roles: ['acceptor'] },
+    ...[...new Set(operations.map(clientOf))].map((client) => ({
+      id: client,
+      roles: ['client' as const],
+    })),
+  ],
+  quorums: { kind: 'majority' },
+  ballots: { kind: 'integer' },
+  order: 'total',
+  complete: ['propose'],
+  durable: 'before-send',
+  source: { implementation: 'clients of a Jepsen test' },
+  initial: initialValue,
+  // This flag makes reports cite the lines of the Jepsen history instead of the generated trace
+  // lines.
+  'x-mapped': true,
+  'x-history': { unreadable: gaps.map((reason) => ({ reason, count: 1 })) },
+});
