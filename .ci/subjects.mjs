@@ -93,11 +93,11 @@ if (!process.argv.includes('--install')) {
     '.ci/vitest.config.mjs',
     '--mode',
     'integration',
-    'conformance/etcd-raft.integration.test.ts',
-    'conformance/rust-libraries.integration.test.ts',
-    'conformance/third-party.integration.test.ts',
-    'conformance/vectors/third-party.integration.test.ts',
-    'conformance/whole-logs.integration.test.ts',
+    'conformance/self-tests/etcd-raft.integration.test.ts',
+    'conformance/self-tests/rust-libraries.integration.test.ts',
+    'conformance/self-tests/third-party.integration.test.ts',
+    'conformance/self-tests/vectors/third-party.integration.test.ts',
+    'conformance/self-tests/whole-logs.integration.test.ts',
   ];
   const { status } = spawnSync('npx', vitestArguments, {
     stdio: 'inherit',

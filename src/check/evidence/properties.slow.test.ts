@@ -1,11 +1,11 @@
 /**
  * Compares the checker with a brute-force oracle on small, incomplete traces. A failure prints the
- * trace, which `paxcheck check` accepts as it is. conformance/erasure tests realistic runs, and
+ * trace, which `paxcheck check` accepts as it is. conformance/self-tests/erasure tests realistic runs, and
  * src/cli/check/properties.integration.test.ts tests rotated files and the entry points.
  */
 import fc from 'fast-check';
 import { describe, it } from 'vitest';
-import type { Erasure } from '../../../conformance/erasure/erasures.js';
+import type { Erasure } from '../../../conformance/self-tests/erasure/erasures.js';
 import type { CheckResult, Trace, Verdict } from '../../index.js';
 import { checkAll, readTraces } from '../../index.js';
 import { BranchCounts } from '../testing/branch-counts.js';

@@ -1,9 +1,9 @@
-/** Applies the erasures of conformance/erasure to the small runs that the oracle can search. */
+/** Applies the erasures of conformance/self-tests/erasure to the small runs that the oracle can search. */
 import type fc from 'fast-check';
-import { erasuresFor } from '../../../conformance/erasure/cases.js';
-import type { Erasure } from '../../../conformance/erasure/erasures.js';
-import { erase, removesLine } from '../../../conformance/erasure/erasures.js';
-import type { Run } from '../../../conformance/erasure/run.js';
+import { erasuresFor } from '../../../conformance/self-tests/erasure/cases.js';
+import type { Erasure } from '../../../conformance/self-tests/erasure/erasures.js';
+import { erase, removesLine } from '../../../conformance/self-tests/erasure/erasures.js';
+import type { Run } from '../../../conformance/self-tests/erasure/run.js';
 import { OracleBlindSpots } from './blind-spots.js';
 import type { GeneratedLog, Kind, LogEvent, Order, SimulatedRun } from './log.js';
 import { NODES } from './log.js';

@@ -1,0 +1,76 @@
+/**
+ * Checks the erasure properties on more cases than the tests do, and writes the smallest trace of
+ * each kind of failure to a folder. docs/internals/scripts.md describes the options.
+ */
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { parseArgs } from 'node:util';
+import * as checker from '../../../src/index.js';
+import type { Case } from './cases.js';
+import { describeCase, filesOf, textOf } from './cases.js';
+import { reencode } from './encodings.js';
+import { ORDERS } from './run.js';
+import { conformingPercent } from './shares.js';
+import { shrink } from './shrink.js';
+import { SOURCES } from './sources.js';
+import type { Failure } from './survey.js';
+import { survey } from './survey.js';
+
+/** Shrinking is slow, so only the first failures with each problem are shrunk and written. */
+const SHRUNK_PER_PROBLEM = 4;
+
+const { values: options } = parseArgs({
+  options: {
+    source: { type: 'string', default: '' },
+    order: { type: 'string' },
+    cases: { type: 'string', default: '200' },
+    seed: { type: 'string', default: '1' },
+    shares: { type: 'boolean', default: false },
+    out: { type: 'string' },
+  },
+});
+
+function print(line: string): void {
+  process.stdout.write(`${line}\n`);
+}
+
+function writeCase(folder: string, testCase: Case): void {
+  mkdirSync(folder, { recursive: true });
+  for (const [index, file] of filesOf(testCase).entries())
+    writeFileSync(join(folder, `${index + 1}.ndjson`), textOf(file));
+}
+
+const lineCountOf = ({ testCase }: Failure): number =>
+  filesOf(testCase).flatMap(({ events }) => events).length;
+
+async function writeSmallest(out: string, name: string, failures: Failure[]): Promise<void> {
+  failures.sort((a, b) => lineCountOf(a) - lineCountOf(b));
+  for (const [index, failure] of failures.slice(0, SHRUNK_PER_PROBLEM).entries()) {
+    const small = await shrink(checker, failure);
+    const { testCase, problem, encoding } = small;
+    const folder = join(out, `${name} ${problem} ${index + 1}`.replace(/\W+/g, '-'));
+    writeCase(folder, testCase);
+    if (encoding !== undefined && /re-encod|throws/.test(problem))
+      writeCase(`${folder}-re-encoded`, reencode(testCase, encoding));
+    print(`      ${describeCase(testCase)}, ${lineCountOf(small)} lines: ${folder}`);
+  }
+}
+
+for (const source of SOURCES.filter(({ name }) => name.includes(options.source)))
+  for (const order of ORDERS.filter((each) => each === (options.order ?? each))) {
+    const surveyOptions = { order, seed: Number(options.seed), caseCount: Number(options.cases) };
+    if (options.shares) {
+      const percent = await conformingPercent(checker, source, surveyOptions);
+      print(`${source.name}, ${order}: ${percent}% of the healthy cut traces conform`);
+      continue;
+    }
+    const { failures } = await survey(checker, source, surveyOptions);
+    print(`${source.name}, ${order}: ${failures.length} failures`);
+    for (const problem of new Set(failures.map((failure) => failure.problem))) {
+      const group = failures.filter((failure) => failure.problem === problem);
+      print(`  ${group.length} ${problem}`);
+      if (options.out !== undefined)
+        await writeSmallest(options.out, `${source.name} ${order}`, group);
+    }
+    if (failures.length > 0) process.exitCode = 1;
+  }

@@ -1,0 +1,13 @@
+/** Loads the shipped leader files. */
+import { fileURLToPath } from 'node:url';
+import type { VectorFile } from '../../vectors/typescript/runner.js';
+import { load } from '../../vectors/typescript/runner.js';
+
+export const loadLeaderFiles = (prefix: 'leader' | 'multi-leader'): VectorFile[] =>
+  [3, 4, 5].map((acceptors) =>
+    load(
+      fileURLToPath(
+        new URL(`../../../traces/vectors/${prefix}-${acceptors}.json`, import.meta.url),
+      ),
+    ),
+  );

@@ -1,0 +1,103 @@
+import { describe, expect, it } from 'vitest';
+import { loadLeaderFiles } from './leader-files.js';
+import type { Adapter, Message } from '../../vectors/typescript/runner.js';
+import { run } from '../../vectors/typescript/runner.js';
+
+/** When a leader acts. All of these leaders are safe. */
+interface Timing {
+  readonly startsOnTimer?: boolean;
+  /** The number of timeouts that pass before the leader acts on its timer. */
+  readonly backOff?: number;
+  readonly refusalRestartsBackOff?: boolean;
+  /** By default, the leader retries on its timer. */
+  readonly retries?: 'never' | 'in phase 1' | 'in phase 2' | { readonly refusals: number };
+  readonly dropsRefusedRequest?: boolean;
+  readonly proposes?: 'never' | 'on timer' | 'without reports';
+}
+
+function createLeader(timing: Timing, { nodes, noop }: Message): Adapter {
+  const { backOff = 1, retries, proposes } = timing;
+  const slot = noop === undefined ? {} : { slot: 1 };
+  const promises = new Map<unknown, { ballot: number; value: string }[]>();
+  const refusers = new Set<unknown>();
+  let [ballot, ticks, hasProposed] = [0, 0, false];
+  let request: unknown;
+  const prepare = (): Message[] => {
+    for (const replies of [promises, refusers]) replies.clear();
+    [ballot, hasProposed] = [ballot + 3, false];
+    return [{ kind: 'prepare', ballot }];
+  };
+  const isReady = (): boolean => !hasProposed && promises.size > (nodes as []).length / 2;
+  const propose = (): Message[] => {
+    const [highest] = [...promises.values()].flat().sort((a, b) => b.ballot - a.ballot);
+    if (proposes === 'never' || (proposes === 'without reports' && highest)) return [];
+    hasProposed = true;
+    return [{ kind: 'accept', ...slot, ballot, value: highest?.value ?? request }];
+  };
+  const fire = (): Message[] => {
+    if (++ticks % backOff !== 0) return [];
+    if (proposes === 'on timer' && isReady()) return propose();
+    const isRetryDue = retries === undefined || retries === `in phase ${hasProposed ? 2 : 1}`;
+    return ballot === 0 || isRetryDue ? prepare() : [];
+  };
+  const refuse = (from: unknown): Message[] => {
+    if (timing.refusalRestartsBackOff) ticks = 0;
+    if (timing.dropsRefusedRequest) request = undefined;
+    return typeof retries === 'object' && refusers.add(from).size === retries.refusals
+      ? prepare()
+      : [];
+  };
+  return ({ command, value, from, message }) => {
+    if (command === 'propose') {
+      const isIdle = request === undefined;
+      request ??= value;
+      return isIdle && !timing.startsOnTimer ? prepare() : [];
+    }
+    if (request === undefined) return [];
+    if (command === 'timeout') return fire();
+    const reply = message as Message;
+    if (reply.ballot !== ballot) return [];
+    if (reply.kind === 'nack') return refuse(from);
+    promises.set(from, reply.votes as []);
+    return isReady() && proposes !== 'on timer' ? propose() : [];
+  };
+}
+
+const FILES = [loadLeaderFiles('leader')[0]!, loadLeaderFiles('multi-leader')[0]!].map((file) => ({
+  ...file,
+  groups: file.groups.filter(({ progress }) => progress),
+}));
+
+async function failedGroups(timing: Timing, abilities = ['retry']): Promise<string[]> {
+  const start = (init: Message): Adapter => createLeader(timing, init);
+  const summaries = await Promise.all(FILES.map((file) => run(file, start, abilities)));
+  const ids = summaries.flatMap(({ failures }) => failures.map(({ id }) => id.split(/[/+]/)[1]!));
+  return [...new Set(ids)];
+}
+
+describe('the progress groups of the leader vectors', () => {
+  it.each<Timing>([
+    { startsOnTimer: true, backOff: 60 },
+    { backOff: 60, refusalRestartsBackOff: true },
+    { retries: { refusals: 1 } },
+    { retries: { refusals: 2 } },
+    { retries: 'never', dropsRefusedRequest: true },
+    { proposes: 'on timer', backOff: 40 },
+  ])('pass a leader with %j', async (timing) => {
+    expect(await failedGroups(timing)).toEqual([]);
+  });
+
+  it.each<[Timing, string]>([
+    [{ startsOnTimer: true, backOff: Infinity }, 'proposes'],
+    [{ proposes: 'never' }, 'proposes'],
+    [{ proposes: 'without reports' }, 'proposes-after-report'],
+    [{ retries: 'in phase 2' }, 'recovers-in-phase-1'],
+    [{ retries: 'in phase 1' }, 'recovers-in-phase-2'],
+  ])('fail a leader with %j in the group %s [progress]', async (timing, group) => {
+    expect(await failedGroups(timing)).toContain(group);
+  });
+
+  it('pass a leader that never retries and does not claim to', async () => {
+    expect(await failedGroups({ retries: 'never' }, [])).toEqual([]);
+  });
+});

@@ -1,0 +1,9 @@
+/** Reads the vector files in traces/vectors. */
+import { fileURLToPath } from 'node:url';
+import type { VectorFile } from '../../vectors/typescript/runner.js';
+import { load } from '../../vectors/typescript/runner.js';
+
+export const shippedVectorPath = (path: string): string =>
+  fileURLToPath(new URL(`../../../traces/vectors/${path}`, import.meta.url));
+
+export const loadShipped = (id: string): VectorFile => load(shippedVectorPath(`${id}.json`));
