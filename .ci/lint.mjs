@@ -6,7 +6,7 @@ import { dirname, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { ESLint } from 'eslint';
 import tseslint from 'typescript-eslint';
-import config from './eslint.config.mjs';
+import config from '../eslint.config.mjs';
 
 process.chdir(fileURLToPath(new URL('..', import.meta.url)));
 const paths = process.argv.length > 2 ? process.argv.slice(2) : ['.'];
@@ -39,7 +39,7 @@ function passesOxlint(files) {
 }
 
 const eslint = new ESLint({
-  overrideConfigFile: '.ci/eslint.config.mjs',
+  overrideConfigFile: 'eslint.config.mjs',
   overrideConfig: { languageOptions: { parserOptions: { projectService: false } } },
   ruleFilter: ({ ruleId }) => !needsTypes(ruleId),
 });

@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
-import { bundled } from '../../.ci/bundled.mjs';
+import { bundled } from '../../src/testing/bundled.mjs';
 import type { DriveOptions } from '../../src/drive/drive.js';
 import { driveCommandLine } from '../../src/drive/drive.js';
 

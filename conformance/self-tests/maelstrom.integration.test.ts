@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
 import { afterAll, describe, expect, test, vi } from 'vitest';
-import { bundled } from '../../.ci/bundled.mjs';
+import { bundled } from '../../src/testing/bundled.mjs';
 
 const EXAMPLE = [fileURLToPath(new URL('../adapters/maelstrom/caspaxos.mjs', import.meta.url))];
 

@@ -13,7 +13,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, describe, expect, test, vi } from 'vitest';
-import { bundled } from '../../.ci/bundled.mjs';
+import { bundled } from '../../src/testing/bundled.mjs';
 import { initProject as writeStarter } from '../../src/cli/init/init.js';
 import { paxosTrace, traceFolder } from '../starters/typescript/paxos-trace.js';
 

@@ -1,5 +1,5 @@
 /**
- * Guards the released public API. `.ci/consumer/surface.json` lists the released exports, options
+ * Guards the released public API. `conformance/self-tests/package/consumer/surface.json` lists the released exports, options
  * and JSON fields. These tests fail if one is removed, and allow additions. When you release a new
  * export, option or field, add it to that file.
  */
@@ -9,7 +9,7 @@ import { fileURLToPath } from 'node:url';
 import type { CommandUnknownOpts } from '@commander-js/extra-typings';
 import ts from 'typescript';
 import { describe, expect, it } from 'vitest';
-import { bundled } from '../../.ci/bundled.mjs';
+import { bundled } from '../testing/bundled.mjs';
 import * as drive from '../drive.js';
 import * as index from '../index.js';
 import * as model from '../model.js';
@@ -28,7 +28,7 @@ interface PublicApi {
 const MODULES = { index, model, drive };
 const root = fileURLToPath(new URL('../../', import.meta.url));
 const releasedApi = JSON.parse(
-  readFileSync(`${root}.ci/consumer/surface.json`, 'utf8'),
+  readFileSync(`${root}conformance/self-tests/package/consumer/surface.json`, 'utf8'),
 ) as PublicApi;
 
 const missingNames = (releasedNames: string, actualNames: readonly string[]): string[] =>

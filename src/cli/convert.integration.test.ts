@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { gzipSync } from 'node:zlib';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { bundled } from '../../.ci/bundled.mjs';
+import { bundled } from '../testing/bundled.mjs';
 
 const TRACE_PATH = fileURLToPath(
   new URL('../../traces/rejected/rule-promise-reports-highest-vote-broken.ndjson', import.meta.url),

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { bundled } from '../../.ci/bundled.mjs';
+import { bundled } from '../testing/bundled.mjs';
 
 test('paxcheck map try reports a log that seems to start mid-run, and suggests a fix', () => {
   const folder = mkdtempSync(join(tmpdir(), 'map-test-'));

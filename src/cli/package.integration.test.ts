@@ -13,7 +13,7 @@ const root = fileURLToPath(new URL('../../', import.meta.url));
  * stale in a checkout.
  */
 const { entries: buildEntries } = (await import(
-  new URL('../../.ci/bundle.mjs', import.meta.url).href
+  new URL('../tools/build/bundle.mjs', import.meta.url).href
 )) as { readonly entries: readonly string[] };
 
 function listPackedFiles(): string[] {

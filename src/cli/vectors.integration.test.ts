@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { Ajv2020 } from 'ajv/dist/2020.js';
 import { afterAll, expect, test } from 'vitest';
-import { bundled } from '../../.ci/bundled.mjs';
+import { bundled } from '../testing/bundled.mjs';
 
 const folder = mkdtempSync(join(tmpdir(), 'vectors-test-'));
 afterAll(() => rmSync(folder, { recursive: true }));

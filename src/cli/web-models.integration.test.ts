@@ -4,7 +4,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { bundled } from '../../.ci/bundled.mjs';
+import { bundled } from '../testing/bundled.mjs';
 import { loadModelRuns } from '../web/playback/model-file.js';
 
 const folder = mkdtempSync(join(tmpdir(), 'paxcheck-web-model-'));

@@ -5,7 +5,7 @@ import ts from 'typescript';
 import * as drive from '../drive.js';
 import * as index from '../index.js';
 import * as model from '../model.js';
-import { examplesIn } from '../../.ci/examples.mjs';
+import { examplesIn } from '../testing/examples.mjs';
 
 const MODULES: Readonly<Record<string, object>> = {
   paxcheck: index,

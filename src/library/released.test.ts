@@ -5,7 +5,7 @@ import * as library from '../index.js';
 import * as model from '../model.js';
 
 const releasedSource = readFileSync(
-  new URL('../../.ci/consumer/released.ts', import.meta.url),
+  new URL('../../conformance/self-tests/package/consumer/released.ts', import.meta.url),
   'utf8',
 );
 const releasedNames = /export \{([^}]*)\}/.exec(releasedSource)![1]!.match(/\w+/g)!;

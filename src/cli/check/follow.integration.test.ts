@@ -10,7 +10,7 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { bundled } from '../../../.ci/bundled.mjs';
+import { bundled } from '../../testing/bundled.mjs';
 import { logEntries, ruleEntries } from '../../trace-generator/rule-entries.js';
 import { writeTrace } from '../../trace/write.js';
 

@@ -9,7 +9,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { afterAll, describe, expect, it } from 'vitest';
-import { bundled } from '../../../.ci/bundled.mjs';
+import { bundled } from '../../testing/bundled.mjs';
 import { hasDisagreement, isContradictory } from '../../../conformance/self-tests/erasure/contradictions.js';
 import { BranchCounts } from '../../check/testing/branch-counts.js';
 import { asRun, cutLogsOf } from '../../check/testing/cuts.js';

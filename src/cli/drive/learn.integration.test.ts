@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, describe, expect, test } from 'vitest';
-import { bundled } from '../../../.ci/bundled.mjs';
+import { bundled } from '../../testing/bundled.mjs';
 import { learnCommand } from './learn.js';
 
 const root = fileURLToPath(new URL('../../..', import.meta.url));

@@ -3,7 +3,7 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'no
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { bundled } from '../../../.ci/bundled.mjs';
+import { bundled } from '../../testing/bundled.mjs';
 import { driveCommand } from './drive.js';
 
 const folder = mkdtempSync(join(tmpdir(), 'maelstrom-command-test-'));

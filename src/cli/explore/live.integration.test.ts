@@ -1,6 +1,6 @@
 import { spawnSync } from 'node:child_process';
 import { describe, expect, it } from 'vitest';
-import { bundled } from '../../../.ci/bundled.mjs';
+import { bundled } from '../../testing/bundled.mjs';
 
 const runLive = (...args: readonly string[]) =>
   spawnSync(process.execPath, [bundled('src/cli/main.js'), 'live', ...args], {

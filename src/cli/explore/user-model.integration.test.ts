@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, describe, expect, it } from 'vitest';
-import { bundled } from '../../../.ci/bundled.mjs';
+import { bundled } from '../../testing/bundled.mjs';
 
 /** The user's project. It is outside the checkout, so Node itself cannot resolve `paxcheck`. */
 const folder = mkdtempSync(join(tmpdir(), 'paxcheck-module-'));

@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { readFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { bundled } from '../../../.ci/bundled.mjs';
+import { bundled } from '../../testing/bundled.mjs';
 import { packagePath } from '../terminal/shipped.js';
 import { createProject } from './testing/projects.js';
 

@@ -31,7 +31,7 @@ export function loadPageHtml(): string {
  * if it cannot be built.
  */
 function buildPage(): URL | undefined {
-  const buildScript = new URL('../../../.ci/page.mjs', import.meta.url);
+  const buildScript = new URL('../../tools/build/page.mjs', import.meta.url);
   if (!existsSync(buildScript)) return undefined;
   console.error('paxcheck: Building the teaching page (first run only)...');
   spawnSync(process.execPath, [fileURLToPath(buildScript), fileURLToPath(PAGE_LOCATIONS.at(-1)!)], {

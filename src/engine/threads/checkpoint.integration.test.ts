@@ -11,7 +11,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { bundled } from '../../../.ci/bundled.mjs';
+import { bundled } from '../../testing/bundled.mjs';
 import type { ModelConfig } from '../paxos/model-config.js';
 import { exploreConfig } from './threads.nodejs.js';
 

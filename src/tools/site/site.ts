@@ -31,7 +31,7 @@ for (const [path, content] of pages) {
 const teachingPagePath = join(folder, 'learn.html');
 // The build script writes the teaching page even if the page exceeds its size budget. The budget is
 // checked elsewhere.
-const { stderr } = spawnSync(process.execPath, [join(ROOT, '.ci/page.mjs'), teachingPagePath], {
+const { stderr } = spawnSync(process.execPath, [join(ROOT, 'src/tools/build/page.mjs'), teachingPagePath], {
   encoding: 'utf8',
 });
 if (!existsSync(teachingPagePath)) throw new Error(stderr);

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { afterAll, describe, expect, it } from 'vitest';
-import { bundled } from '../../../../.ci/bundled.mjs';
+import { bundled } from '../../../testing/bundled.mjs';
 import type { ClusterReport } from '../report/report.js';
 
 const folder = mkdtempSync(join(tmpdir(), 'parallel-test-'));

@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, describe, expect, test } from 'vitest';
-import { bundled } from '../../../../.ci/bundled.mjs';
+import { bundled } from '../../../testing/bundled.mjs';
 import { driveClusterCommand } from './drive.js';
 import { describeClusterReport } from '../report/report-text.js';
 

@@ -32,7 +32,7 @@ function latestSourceChangeMs(): number {
 
 function compileInto(folder: string): void {
   try {
-    execFileSync(process.execPath, [join(REPO_ROOT, '.ci/bundle.mjs'), join(folder, 'dist')], {
+    execFileSync(process.execPath, [join(REPO_ROOT, 'src/tools/build/bundle.mjs'), join(folder, 'dist')], {
       stdio: ['ignore', 2, 2],
     });
   } catch {

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
-import { bundled } from '../../../../.ci/bundled.mjs';
+import { bundled } from '../../../testing/bundled.mjs';
 import { modelTask } from '../model-tasks.js';
 import { measureInRounds } from '../rounds.js';
 import { REPO_ROOT } from './dist.js';

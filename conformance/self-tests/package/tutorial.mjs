@@ -1,5 +1,5 @@
 // Follows docs/tutorial.md in empty projects, and runs the generated CI jobs after each commit.
-// Usage: node .ci/tutorial.mjs PACKED.tgz [--write]. With --write, it updates the page's report.
+// Usage: node conformance/self-tests/package/tutorial.mjs PACKED.tgz [--write]. With --write, it updates the page's report.
 //
 // Each line of a `bash` block must exit with 0, or with 1 if it ends in "# fails". A `diff` block
 // edits the program. A `text` block is the output of the preceding command.
@@ -10,8 +10,8 @@ import { parse } from 'yaml';
 import { applyDiff, newFolder, runIfInstalled, UserShell } from './user-shell.mjs';
 
 const [archive, option] = process.argv.slice(2);
-assert(archive !== undefined, 'Usage: node .ci/tutorial.mjs PACKED.tgz [--write]');
-const pageUrl = new URL('../docs/tutorial.md', import.meta.url);
+assert(archive !== undefined, 'Usage: node conformance/self-tests/package/tutorial.mjs PACKED.tgz [--write]');
+const pageUrl = new URL('../../../docs/tutorial.md', import.meta.url);
 const page = readFileSync(pageUrl, 'utf8');
 const [, installSection, pythonSection, goSection] = page.split(/^## (?=1\.|2\.|The same in Go)/m);
 

@@ -8,7 +8,7 @@ import { fileURLToPath, URL } from 'node:url';
  * workers inherit the path through the environment.
  */
 const bundleFolder = (process.env.PAXCHECK_BUNDLE ??= fileURLToPath(
-  new URL(`../dist-tests-${process.pid}/`, import.meta.url),
+  new URL(`../../dist-tests-${process.pid}/`, import.meta.url),
 ));
 
 /**

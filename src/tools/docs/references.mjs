@@ -3,7 +3,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 
-const root = fileURLToPath(new URL('..', import.meta.url));
+const root = fileURLToPath(new URL('../../..', import.meta.url));
 const FOLDERS = ['.ci', 'conformance', 'docs', 'model', 'spec', 'src'];
 const GENERATED_FOLDERS = ['node_modules', 'build', 'target'];
 
@@ -66,6 +66,6 @@ function problemsIn(file) {
 const problems = files.flatMap(problemsIn);
 if (problems.length > 0) {
   console.error(problems.join('\n'));
-  console.error("Correct each name. Add a user's own file to EXAMPLE_NAMES in .ci/references.mjs.");
+  console.error("Correct each name. Add a user's own file to EXAMPLE_NAMES in src/tools/docs/references.mjs.");
   process.exitCode = 1;
 }

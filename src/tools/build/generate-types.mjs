@@ -7,7 +7,7 @@ import { compile } from 'json-schema-to-typescript';
 const suffix = '.schema.json';
 // Test vectors are only written, never parsed, and src/vectors/table/format.ts has their types.
 const excluded = `vectors${suffix}`;
-const root = fileURLToPath(new URL('..', import.meta.url));
+const root = fileURLToPath(new URL('../../..', import.meta.url));
 const output = `${root}src/trace/wire/wire.ts`;
 const banner =
   '// Generated from spec/schema by `npm run types`: change the schemas, not this file.';

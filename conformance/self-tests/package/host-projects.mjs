@@ -1,12 +1,12 @@
 // Checks that an installed paxcheck, with its dependencies, does not disturb the build or the tests
-// of a project in another language. Usage: node .ci/host-projects.mjs PACKED.tgz
+// of a project in another language. Usage: node conformance/self-tests/package/host-projects.mjs PACKED.tgz
 import assert from 'node:assert/strict';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { newFolder, runIfInstalled, UserShell } from './user-shell.mjs';
 
 const archive = process.argv[2];
-assert(archive !== undefined, 'Usage: node .ci/host-projects.mjs PACKED.tgz');
+assert(archive !== undefined, 'Usage: node conformance/self-tests/package/host-projects.mjs PACKED.tgz');
 
 const PROJECT_FILES = {
   'package.json': '{}',

@@ -1,6 +1,6 @@
 // Follows the guide's recipe for Go code with blocking RPC, in a project that has no go.mod. The
 // correct implementation must pass and each planted bug must fail, with sequential and with parallel
-// calls. Usage: node .ci/go-rpc.mjs PAXCHECK
+// calls. Usage: node conformance/self-tests/package/go-rpc.mjs PAXCHECK
 import assert from 'node:assert/strict';
 import { cpSync } from 'node:fs';
 import { join, resolve } from 'node:path';
@@ -8,8 +8,8 @@ import { fileURLToPath } from 'node:url';
 import { applyDiff, newFolder, runIfInstalled, UserShell } from './user-shell.mjs';
 
 const paxcheck = process.argv[2];
-assert(paxcheck !== undefined, 'Usage: node .ci/go-rpc.mjs PAXCHECK');
-const recipe = fileURLToPath(new URL('../conformance/vectors/go-rpc', import.meta.url));
+assert(paxcheck !== undefined, 'Usage: node conformance/self-tests/package/go-rpc.mjs PAXCHECK');
+const recipe = fileURLToPath(new URL('../../vectors/go-rpc', import.meta.url));
 
 const SEQUENTIAL = '';
 const PARALLEL = '-tags parallel';

@@ -2,7 +2,7 @@
 // Then adds the runner's fixture test, and runs the language's static checks in the same project, so
 // that nothing is compiled twice. Then plants a bug in the example, which the test must report.
 // Finally replaces the vectors with those of a model, whose unfilled adapter must fail the test.
-// Usage: node .ci/vectors.mjs PAXCHECK [LANGUAGE...]
+// Usage: node conformance/self-tests/package/vectors.mjs PAXCHECK [LANGUAGE...]
 import assert from 'node:assert/strict';
 import { existsSync, readFileSync, readdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { basename, delimiter, join, resolve } from 'node:path';
@@ -10,8 +10,8 @@ import { fileURLToPath } from 'node:url';
 import { applyDiff, newFolder, runIfInstalled, UserShell } from './user-shell.mjs';
 
 const [paxcheck, ...requestedLanguages] = process.argv.slice(2);
-assert(paxcheck !== undefined, 'Usage: node .ci/vectors.mjs PAXCHECK [LANGUAGE...]');
-const root = fileURLToPath(new URL('..', import.meta.url));
+assert(paxcheck !== undefined, 'Usage: node conformance/self-tests/package/vectors.mjs PAXCHECK [LANGUAGE...]');
+const root = fileURLToPath(new URL('../../..', import.meta.url));
 const vectorIds = readdirSync(`${root}traces/vectors`, { recursive: true })
   .filter((name) => name.endsWith('.json') && !/^(fixtures|schema)\//.test(name))
   .map((name) => name.replace(/\.json$/, ''));

@@ -1,5 +1,5 @@
 // Follows the worked example of docs/guides/custom-models.md with the installed package.
-// Usage: node .ci/model-example.mjs NODE_MODULES
+// Usage: node conformance/self-tests/package/model-example.mjs NODE_MODULES
 //
 // Each line of a `bash` block must exit with 0, or with 1 if it ends in "# fails". A `diff` block
 // edits the replica. A `text` block is a part of the preceding command's output.
@@ -9,8 +9,8 @@ import { join, resolve } from 'node:path';
 import { applyDiff, newFolder, runIfInstalled, UserShell } from './user-shell.mjs';
 
 const nodeModules = process.argv[2];
-assert(nodeModules !== undefined, 'Usage: node .ci/model-example.mjs NODE_MODULES');
-const page = readFileSync(new URL('../docs/guides/custom-models.md', import.meta.url), 'utf8');
+assert(nodeModules !== undefined, 'Usage: node conformance/self-tests/package/model-example.mjs NODE_MODULES');
+const page = readFileSync(new URL('../../../docs/guides/custom-models.md', import.meta.url), 'utf8');
 const section = page.split(/^## /m).find((text) => text.startsWith('4. Test an implementation'));
 
 function followExample() {

@@ -8,10 +8,10 @@ import { fileURLToPath } from 'node:url';
 import { bundle } from './bundle.mjs';
 import { buildPage } from './page.mjs';
 
-process.chdir(fileURLToPath(new URL('..', import.meta.url)));
+process.chdir(fileURLToPath(new URL('../../..', import.meta.url)));
 const tsc = join(
   createRequire(import.meta.url).resolve('typescript-native/package.json'),
-  '../bin/tsc',
+  '../../../bin/tsc',
 );
 
 const GENERATED_FOLDERS = ['__pycache__', 'node_modules', 'build'];
@@ -47,7 +47,7 @@ function keepReleasedTypes() {
 
 rmSync('dist', { recursive: true, force: true });
 try {
-  execFileSync(process.execPath, [tsc, '--project', '.ci/tsconfig.build.json'], {
+  execFileSync(process.execPath, [tsc, '--project', 'src/tools/build/tsconfig.build.json'], {
     stdio: 'inherit',
   });
 } catch (error) {

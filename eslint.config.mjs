@@ -76,7 +76,7 @@ export default defineConfig(
       'dist-tests-*/',
       'coverage/',
       'src/trace/wire/wire.ts',
-      '.ci/consumer/',
+      'conformance/self-tests/package/consumer/',
       // These adapters and starters predate the linter.
       'conformance/{adapters,starters}/**/*.{js,mjs,cjs}',
       '!conformance/adapters/maelstrom/*.mjs',

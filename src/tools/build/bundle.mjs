@@ -6,7 +6,7 @@ import { dirname, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { rolldown } from 'rolldown';
 
-const root = fileURLToPath(new URL('..', import.meta.url));
+const root = fileURLToPath(new URL('../../..', import.meta.url));
 
 const FIXED_ENTRY_POINTS = [
   'src/index.ts',
@@ -79,11 +79,11 @@ const lazyBuiltinsPlugin = {
 const CHUNK_GROUPS = [
   {
     name: 'start',
-    test: /node:|src.(base|cli.terminal.(failure|paths|print|usage-error|version))/,
+    test: /node:|src.(base|inputs.paths|cli.terminal.(failure|print|version))/,
   },
   { name: 'model', test: /\/model.(?!lease|mutants|refinement)/ },
   { name: 'trace-writing', test: /src.trace.(from-|write)/ },
-  { name: 'trace', test: /src.trace/ },
+  { name: 'trace', test: /src.trace(?!-generator)/ },
 ];
 
 const isExternal = (id) => /^[^./\0]/.test(id) && !(id in LAZY_BUILTINS);

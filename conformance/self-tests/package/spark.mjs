@@ -1,5 +1,5 @@
 // Lints the packaged Spark job, and runs it with PySpark in local mode on loopback.
-// Usage: node .ci/spark.mjs PAXCHECK PACKAGE_FOLDER. PAXCHECK is the path of an installed command.
+// Usage: node conformance/self-tests/package/spark.mjs PAXCHECK PACKAGE_FOLDER. PAXCHECK is the path of an installed command.
 // Python packages go into a temporary folder; SPARK_TOOLS names a folder that already has them.
 import assert from 'node:assert/strict';
 import { readFileSync, readdirSync, writeFileSync } from 'node:fs';
@@ -7,7 +7,7 @@ import { join, resolve } from 'node:path';
 import { newFolder, runIfInstalled, UserShell } from './user-shell.mjs';
 
 const [paxcheck, packageFolder] = process.argv.slice(2).map((path) => resolve(path));
-assert(packageFolder !== undefined, 'Usage: node .ci/spark.mjs PAXCHECK PACKAGE_FOLDER');
+assert(packageFolder !== undefined, 'Usage: node conformance/self-tests/package/spark.mjs PAXCHECK PACKAGE_FOLDER');
 
 const tools = process.env.SPARK_TOOLS ?? newFolder();
 // The versions are pinned, because new releases format and lint differently.

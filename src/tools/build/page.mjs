@@ -1,5 +1,5 @@
 // Builds the teaching page: one self-contained HTML file that makes no network requests.
-// Run as `node .ci/page.mjs [FILE]`, it also checks the page's size budgets.
+// Run as `node src/tools/build/page.mjs [FILE]`, it also checks the page's size budgets.
 import { createHash } from 'node:crypto';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
@@ -7,7 +7,7 @@ import { fileURLToPath } from 'node:url';
 import { gzipSync } from 'node:zlib';
 import { build } from 'vite';
 
-const root = fileURLToPath(new URL('..', import.meta.url));
+const root = fileURLToPath(new URL('../../..', import.meta.url));
 
 /** Escapes `</script` and `<!--`, which change how the HTML parser ends an inline script. */
 const escapeInlineScript = (code) => code.replace(/<(?=\/script|!--)/gi, '\\x3C');
@@ -129,7 +129,7 @@ async function checkSizeBudgets(html) {
     `the lessons, ${core} also without the checker of traces`;
   if (core > LIMITS.core || withoutLessons > LIMITS.withoutLessons)
     throw new Error(
-      `${summary}; at most ${LIMITS.withoutLessons} and ${LIMITS.core}: see LIMITS in .ci/page.mjs`,
+      `${summary}; at most ${LIMITS.withoutLessons} and ${LIMITS.core}: see LIMITS in src/tools/build/page.mjs`,
     );
   return summary;
 }

@@ -10,9 +10,9 @@ import { mkdtempSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
-import { buildPage } from './page.mjs';
+import { buildPage } from '../../src/tools/build/page.mjs';
 
-const SCREENSHOT_PATH = fileURLToPath(new URL('../src/web/page.png', import.meta.url));
+const SCREENSHOT_PATH = fileURLToPath(new URL('../../src/web/page.png', import.meta.url));
 /** The same engine without the browser's own interface, which takes half of the tests' time. */
 const HEADLESS_SHELL = 'chromium-headless-shell';
 const CHROMIUM_COMMANDS = [
@@ -61,7 +61,7 @@ async function runPageTests(executablePath, page, extraArguments) {
     'vitest',
     'run',
     '--config',
-    '.ci/vitest.config.mjs',
+    'vitest.config.mjs',
     '--mode',
     'integration',
     'src/web/chromium',

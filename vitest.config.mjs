@@ -2,10 +2,10 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { defineConfig } from 'vitest/config';
-import { bundled } from './bundled.mjs';
+import { bundled } from './src/testing/bundled.mjs';
 
-const root = fileURLToPath(new URL('..', import.meta.url));
-const register = new URL('../src/cli/loader/register.mjs', import.meta.url).href;
+const root = fileURLToPath(new URL('./.', import.meta.url));
+const register = new URL('./src/cli/loader/register.mjs', import.meta.url).href;
 
 const testFiles = ['model', 'src', 'conformance'].flatMap((folder) =>
   readdirSync(root + folder, { recursive: true })
@@ -49,8 +49,8 @@ export default defineConfig(({ mode }) => {
       root,
       include: testFiles.filter(includes),
       // Unit tests start no programs, so they do not wait for the bundle.
-      globalSetup: isUnitSuite ? [] : [`${root}.ci/bundle-tests.mjs`],
-      setupFiles: [`${root}.ci/fast-check.mjs`],
+      globalSetup: isUnitSuite ? [] : [`${root}src/testing/bundle-tests.mjs`],
+      setupFiles: [`${root}src/testing/fast-check.mjs`],
       // The timeouts only catch hangs: on a busy machine a test can take ten times as long.
       testTimeout: isUnitSuite ? 180_000 : 600_000,
       hookTimeout: 180_000,

@@ -1,4 +1,4 @@
-// Compiles the programs in .ci/consumer and the docstring examples against the packed package.
+// Compiles the programs in conformance/self-tests/package/consumer and the docstring examples against the packed package.
 // Covers the oldest supported TypeScript and newer versions, and both module resolution modes, with
 // library type checks on. Run `npm run build` first.
 import { execFileSync, spawnSync } from 'node:child_process';
@@ -6,7 +6,7 @@ import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } f
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { examplesIn } from './examples.mjs';
+import { examplesIn } from '../../../src/testing/examples.mjs';
 
 const TYPESCRIPT_VERSIONS = ['5.2', '5.9', '6.0'];
 const MODULE_SETTINGS = [
@@ -14,7 +14,7 @@ const MODULE_SETTINGS = [
   { moduleResolution: 'bundler', module: 'esnext' },
 ];
 
-const root = fileURLToPath(new URL('..', import.meta.url));
+const root = fileURLToPath(new URL('../../..', import.meta.url));
 const folder = mkdtempSync(join(tmpdir(), 'paxcheck-consumers-'));
 const npm = (/** @type {string[]} */ ...args) =>
   execFileSync('npm', args, {
@@ -33,7 +33,7 @@ function unpackPackage() {
 
 /** Copies the consumer programs and writes one file per docstring example. */
 function writePrograms() {
-  cpSync(join(root, '.ci/consumer'), folder, { recursive: true });
+  cpSync(join(root, 'conformance/self-tests/package/consumer'), folder, { recursive: true });
   const examples = ['check', 'drive', 'explore', 'explore-protocol', 'traces'].flatMap((name) =>
     examplesIn(readFileSync(join(root, `src/library/${name}.ts`), 'utf8')),
   );

@@ -1,7 +1,7 @@
 // Measures how reliably `drive --maelstrom` with default options tells the example node's bugs from
 // its correct version. It takes many minutes and depends on real timing, so CI does not run it.
 //
-//   node .ci/maelstrom.mjs [--jobs N] [--seeds N] [--first-seed N] [correct | BUG]...
+//   node conformance/self-tests/maelstrom.mjs [--jobs N] [--seeds N] [--first-seed N] [correct | BUG]...
 import { execFile } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 
-const root = fileURLToPath(new URL('..', import.meta.url));
+const root = fileURLToPath(new URL('../..', import.meta.url));
 const PAXCHECK = ['--import', './src/cli/loader/register.mjs', 'src/cli/main.ts'];
 const EXAMPLE_NODE = [process.execPath, 'conformance/adapters/maelstrom/caspaxos.mjs'];
 

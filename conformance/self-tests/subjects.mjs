@@ -7,7 +7,7 @@
 import { spawnSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 
-const adapters = fileURLToPath(new URL('../conformance/adapters/', import.meta.url));
+const adapters = fileURLToPath(new URL('../adapters/', import.meta.url));
 const npmInstall = [['npm', 'ci', '--ignore-scripts', '--no-audit', '--no-fund']];
 const cargoBuild = [['cargo', 'build', '--locked', '--target-dir', 'build']];
 const pipInstall = [
@@ -90,7 +90,7 @@ if (!process.argv.includes('--install')) {
     'vitest',
     'run',
     '--config',
-    '.ci/vitest.config.mjs',
+    'vitest.config.mjs',
     '--mode',
     'integration',
     'conformance/self-tests/etcd-raft.integration.test.ts',

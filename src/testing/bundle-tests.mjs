@@ -1,6 +1,6 @@
 // Vitest's global setup: bundles the programs that the tests start (see bundled.mjs).
 import { rmSync } from 'node:fs';
-import { bundle } from './bundle.mjs';
+import { bundle } from '../tools/build/bundle.mjs';
 import { bundled } from './bundled.mjs';
 
 export async function setup() {

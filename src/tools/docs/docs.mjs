@@ -6,10 +6,10 @@ import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync }
 import { tmpdir } from 'node:os';
 import { extname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { setup as bundleSources } from './bundle-tests.mjs';
-import { bundled } from './bundled.mjs';
+import { setup as bundleSources } from '../../testing/bundle-tests.mjs';
+import { bundled } from '../../testing/bundled.mjs';
 
-const root = fileURLToPath(new URL('..', import.meta.url));
+const root = fileURLToPath(new URL('../../..', import.meta.url));
 const pagesIn = (folder) =>
   readdirSync(root + folder, { recursive: true })
     .filter((name) => name.endsWith('.md'))
@@ -75,7 +75,7 @@ for (const page of PAGES) {
     return `<!-- ${kind}:${argument} -->\n\n\`\`\`${language}\n${text}\n\`\`\`\n`;
   });
   if (currentText !== generatedText && process.argv.includes('--check'))
-    problems.push(`${page} has outdated generated blocks. Run: node .ci/docs.mjs ${page}`);
+    problems.push(`${page} has outdated generated blocks. Run: node src/tools/docs/docs.mjs ${page}`);
   else if (currentText !== generatedText) writeFileSync(root + page, generatedText);
 }
 

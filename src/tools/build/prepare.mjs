@@ -5,9 +5,9 @@ import { existsSync, readdirSync, statSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { fileURLToPath } from 'node:url';
 
-process.chdir(fileURLToPath(new URL('..', import.meta.url)));
+process.chdir(fileURLToPath(new URL('../../..', import.meta.url)));
 const LAST_BUILD_OUTPUT = 'dist/src/web/page.html';
-const SOURCES = ['model', 'src', 'conformance', 'spec/schema', '.ci'];
+const SOURCES = ['model', 'src', 'conformance', 'spec/schema'];
 
 function canBuild() {
   const require = createRequire(import.meta.url);
