@@ -1,10 +1,11 @@
+// The lint rules that need no type information. .oxlintrc.json has the others.
 import js from '@eslint/js';
 import { defineConfig } from 'eslint/config';
 import tseslint from 'typescript-eslint';
 
 const tests = ['**/*.test.ts'];
-const scripts = ['.ci/*.mjs', '.dependency-cruiser.cjs'];
-const nodeOnly = ['**/worker*.ts', '**/*-node.ts', ...tests];
+const scripts = ['*.{mjs,cjs}', '{src/tools,src/testing,conformance/self-tests}/**/*.mjs'];
+const nodeOnly = ['**/worker*.ts', '**/*.nodejs.ts', ...tests];
 
 const nodeGlobals = ['Buffer', 'global', 'process', 'setImmediate'].map((name) => ({
   name,
@@ -13,39 +14,17 @@ const nodeGlobals = ['Buffer', 'global', 'process', 'setImmediate'].map((name) =
 
 const typescriptRules = {
   '@typescript-eslint/consistent-type-imports': 'error',
-  '@typescript-eslint/switch-exhaustiveness-check': [
-    'error',
-    { considerDefaultExhaustiveForUnions: true },
-  ],
   '@typescript-eslint/no-unused-vars': [
     'error',
     { argsIgnorePattern: '^_', varsIgnorePattern: '^_' },
   ],
-  '@typescript-eslint/restrict-template-expressions': [
-    'error',
-    { allowNumber: true, allowBoolean: true },
-  ],
   '@typescript-eslint/no-invalid-void-type': ['error', { allowAsThisParameter: true }],
-  '@typescript-eslint/no-confusing-void-expression': ['error', { ignoreArrowShorthand: true }],
-  '@typescript-eslint/no-unnecessary-condition': ['error', { allowConstantLoopConditions: true }],
 
   // Indexes into typed arrays are in range by construction, and `!` costs nothing at run time.
   '@typescript-eslint/no-non-null-assertion': 'off',
   // Both forms are acceptable.
   '@typescript-eslint/consistent-type-definitions': 'off',
   '@typescript-eslint/prefer-for-of': 'off',
-  // An interface can require a promise although one implementation has nothing to await.
-  '@typescript-eslint/require-await': 'off',
-};
-
-// Tests read untyped JSON that they have just written, and pass invalid input on purpose.
-const relaxedForTests = {
-  '@typescript-eslint/no-unsafe-argument': 'off',
-  '@typescript-eslint/no-unsafe-assignment': 'off',
-  '@typescript-eslint/no-unsafe-call': 'off',
-  '@typescript-eslint/no-unsafe-member-access': 'off',
-  '@typescript-eslint/no-unsafe-return': 'off',
-  '@typescript-eslint/no-empty-function': 'off',
 };
 
 /** The only files that may branch on the name of a protocol family (see CONTRIBUTING.md). */
@@ -86,13 +65,12 @@ export default defineConfig(
   { rules: { 'no-unused-vars': ['error', { argsIgnorePattern: '^_', varsIgnorePattern: '^_' }] } },
   {
     files: ['**/*.{ts,tsx}', 'src/cli/loader/*.mjs', 'conformance/adapters/maelstrom/*.mjs'],
-    extends: [tseslint.configs.strictTypeChecked, tseslint.configs.stylisticTypeChecked],
-    languageOptions: { parserOptions: { projectService: true } },
+    extends: [tseslint.configs.strict, tseslint.configs.stylistic],
     rules: typescriptRules,
   },
   {
     files: ['{model,src,conformance}/**'],
-    ignores: ['src/cli/**', 'conformance/adapters/**'],
+    ignores: ['src/cli/**', 'conformance/adapters/**', ...scripts],
     rules: { 'no-console': 'error' },
   },
   {
@@ -105,7 +83,7 @@ export default defineConfig(
     ignores: [...profileTables, ...tests, '**/testing/**'],
     rules: { 'no-restricted-syntax': ['error', ...profileComparisons] },
   },
-  { files: tests, rules: relaxedForTests },
+  { files: tests, rules: { '@typescript-eslint/no-empty-function': 'off' } },
   {
     files: scripts,
     languageOptions: {

@@ -60,9 +60,7 @@ async function runPageTests(executablePath, page, extraArguments) {
   const vitestArguments = [
     'vitest',
     'run',
-    '--config',
-    'vitest.config.mjs',
-    '--mode',
+    '--project',
     'integration',
     'src/web/chromium',
     ...extraArguments,

@@ -89,9 +89,7 @@ if (!process.argv.includes('--install')) {
   const vitestArguments = [
     'vitest',
     'run',
-    '--config',
-    'vitest.config.mjs',
-    '--mode',
+    '--project',
     'integration',
     'conformance/self-tests/etcd-raft.integration.test.ts',
     'conformance/self-tests/rust-libraries.integration.test.ts',
