@@ -3,9 +3,11 @@ const mayImport = {
   tools: ['cli', 'drive', 'report', 'prove', 'check', 'trace', 'engine'],
   cli: [
     'drive',
+    'inputs',
+    'history',
     'map',
     'web',
-    'corpus',
+    'trace-generator',
     'vectors',
     'convert',
     'report',
@@ -15,7 +17,8 @@ const mayImport = {
     'engine',
   ],
   library: ['drive', 'report', 'check', 'trace', 'engine'],
-  corpus: ['report', 'trace', 'engine'],
+  inputs: ['map', 'history', 'report', 'trace'],
+  'trace-generator': ['report', 'trace', 'engine'],
   convert: ['check', 'trace'],
   web: ['convert', 'report', 'check', 'trace', 'engine'],
   drive: ['vectors', 'report', 'check', 'trace', 'engine'],
@@ -23,6 +26,7 @@ const mayImport = {
   check: ['trace', 'engine'],
   prove: ['engine'],
   map: ['trace'],
+  history: ['trace'],
   vectors: ['engine'],
   trace: [],
   engine: [],
@@ -30,7 +34,8 @@ const mayImport = {
 
 /**
  * The subfolders of each folder, in import order: each may import only later ones. '.' stands for
- * the files directly in the folder. A new subfolder must be added here, unless it is `testing`.
+ * the files directly in the folder. '(a|b)' is one layer of two folders.
+ * A new subfolder must be added here, unless it is `testing`.
  */
 const subfolderOrder = {
   model: [
@@ -47,14 +52,11 @@ const subfolderOrder = {
     '.',
     'util',
   ],
-  'src/engine': [
-    'threads',
+  'src/engine': ['threads', 'paxos', 'general', '.'],
+  'src/engine/paxos': [
     'walk',
     '.',
     'custom',
-    'nodes',
-    'general',
-    'coverage',
     'liveness',
     'count',
     'sweep',
@@ -78,7 +80,7 @@ const subfolderOrder = {
     'rules',
     'evidence',
   ],
-  'src/check/profiles': ['.', 'synod', 'register', 'fast', 'whole-log', 'multi'],
+  'src/check/profiles': ['.', 'register', 'fast', 'synod', 'whole-log', 'multi'],
   'src/check/profiles/multi': [
     '.',
     'nodes',
@@ -89,22 +91,10 @@ const subfolderOrder = {
     'slots',
   ],
   'src/report': ['formats', 'html', 'check', 'explore', 'text'],
-  'src/drive': [
-    '.',
-    'maelstrom',
-    'schedules',
-    'parallel',
-    'simulation',
-    'shrink',
-    'cluster',
-    'roles',
-    'scenario',
-    'suite',
-    'learn',
-    'acceptor',
-    'module',
-    'adapter',
-  ],
+  'src/drive': ['.', 'maelstrom', 'cluster', 'leader-learner', 'acceptor', 'adapter'],
+  'src/drive/acceptor': ['(suite|report)', 'learn', '.'],
+  'src/drive/adapter': ['module', '.'],
+  'src/drive/cluster': ['(search|report)', 'threads', 'simulation', 'shrink', '.'],
   'src/drive/maelstrom': ['report', '.', 'network'],
   'src/web': [
     '.',
@@ -118,32 +108,23 @@ const subfolderOrder = {
     'run',
   ],
   'src/vectors': ['.', 'model', 'fixtures', 'cases', 'table'],
-  'src/map': ['propose', 'history', '.', 'replies', 'fields', 'syntax', 'storage'],
-  'src/cli': ['.', 'check', 'drive', 'init', 'explore', 'terminal', 'loader'],
-  'src/tools': ['site', 'results', 'tla', 'bench'],
+  'src/map': ['propose', '.', 'replies', 'fields', 'syntax', 'storage'],
+  'src/cli': ['.', 'merge', 'check', 'drive', 'init', 'explore', 'terminal', 'loader'],
+  'src/tools': ['site', 'results', 'tla', 'bench', 'docs', 'build'],
   'src/tools/bench': ['histories', '.', 'loops', 'peers'],
-  conformance: [
-    'routes',
-    'erasure',
-    'vectors',
-    'systems',
-    'mutation-score',
-    'subjects',
-    'adapters',
-    'starters',
-  ],
+  conformance: ['vectors', 'subjects', 'adapters', 'starters'],
 };
 
-// The erasure properties and the mutation score are tests too, with commands of their own.
-const test = '\\.test\\.ts$|/testing/|^conformance/(erasure|mutation-score)/';
+const test = '\\.test\\.ts$|/testing/|^conformance/self-tests/';
 const thirdPartyAdapter = '^conformance/adapters/gryadka/';
 // The files directly in src are the package's entry points.
 const entryPoints = '^src/[^/]+\\.ts$';
 // Shared utilities and errors, which every folder may import.
 const baseFolder = '^src/base/';
 // These files are the lowest layer of src/drive, although they lie directly in that folder.
-const driveBase = '^src/drive/(verdict|common-report)\\.ts$';
-const nodeOnly = '^src/(engine/(threads|general)|prove/formula|web)/(worker[^/]*|[^/]*-node)\\.ts$';
+const driveBase = '^src/drive/(verdict|common-report|defaults|undeclared-register)\\.ts$';
+const nodeOnly =
+  '^src/(engine/(threads|general)|prove/formula|web)/(worker[^/]*|[^/]*\\.nodejs)\\.ts$';
 
 const folderRules = Object.entries(mayImport).map(([folder, targets]) => ({
   name: `direction-of-src-${folder}`,
@@ -189,6 +170,16 @@ const rules = [
     to: { couldNotResolve: true },
   },
   {
+    name: 'scenarios-are-below-their-suites',
+    from: { path: '^src/drive/leader-learner/scenario/', pathNot: test },
+    to: { path: '^src/drive/leader-learner/(?!scenario/)' },
+  },
+  {
+    name: 'only-the-entry-point-of-the-general-engine-knows-node-models',
+    from: { path: '^src/engine/general/(?!nodes/|protocol\\.ts)', pathNot: test },
+    to: { path: '^src/engine/general/(nodes/|protocol\\.ts)' },
+  },
+  {
     name: 'spec-imports-nothing',
     from: { path: '^spec/' },
     to: {},
@@ -220,9 +211,9 @@ const rules = [
     to: { path: '^src/drive/', pathNot: '^src/drive/drive\\.ts$' },
   },
   {
-    name: 'src-imports-neither-data-nor-tools',
+    name: 'src-imports-no-stored-traces',
     from: { path: '^src/', pathNot: test },
-    to: { path: '^(traces|\\.ci)/' },
+    to: { path: '^traces/' },
   },
   {
     name: 'base-imports-model-only',
@@ -283,6 +274,8 @@ module.exports = {
     ...folderRules,
   ],
   options: {
+    // These programs import the packed package.
+    exclude: '^conformance/self-tests/package/consumer/',
     doNotFollow: { path: 'node_modules' },
     tsConfig: { fileName: 'tsconfig.json' },
     enhancedResolveOptions: {

@@ -12,9 +12,9 @@ const subjectCommand = (name: string, ...args: string[]): string[] => [
   ...args,
 ];
 
-const PYTHON = ['python3', resolvePath('adapters/python/acceptor.py')];
-const JAVASCRIPT = [process.execPath, resolvePath('adapters/javascript/acceptor.mjs')];
-const NPM_PAXOS = [process.execPath, resolvePath('adapters/npm-paxos/adapter.mjs')];
+const PYTHON = ['python3', resolvePath('../adapters/python/acceptor.py')];
+const JAVASCRIPT = [process.execPath, resolvePath('../adapters/javascript/acceptor.mjs')];
+const NPM_PAXOS = [process.execPath, resolvePath('../adapters/npm-paxos/adapter.mjs')];
 const isPythonMissing = spawnSync('python3', ['-c', '']).status !== 0;
 
 /** The timeouts are generous because other tests may keep the machine busy. */

@@ -2,7 +2,11 @@ import { existsSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
 import type { DriveOptions } from '../../src/drive/drive.js';
-import { driveClusterCommand, driveCommandLine, driveRoleCommandLine } from '../../src/drive/drive.js';
+import {
+  driveClusterCommand,
+  driveCommandLine,
+  driveRoleCommandLine,
+} from '../../src/drive/drive.js';
 
 /**
  * Test options with two ballots. adapters/README.md has the results for three ballots, and the

@@ -5,7 +5,11 @@
 import type { AcceptorMachine, AcceptorState } from '../../model/acceptor.js';
 import type { DriveReply, DriveVote } from '../../src/trace/wire/wire.js';
 import { referenceAcceptor } from '../../model/acceptor.js';
-import type { AcceptorModule, LocalAcceptor, Released } from '../../src/drive/adapter/module/module.js';
+import type {
+  AcceptorModule,
+  LocalAcceptor,
+  Released,
+} from '../../src/drive/adapter/module/module.js';
 import { modelAcceptor } from '../../src/drive/adapter/module/model-acceptor.js';
 import { groupCommit } from './group-commit.js';
 import { mutantModule } from './mutant.js';

@@ -1,6 +1,6 @@
 /** The report on an implementation that behaves like a register without declaring one. */
 import { LOOKS_LIKE_REGISTER } from '../report/check/safety-failure.js';
-import type { CommonReport } from './common-report.js';
+import type { SingleRoleReport } from './common-report.js';
 
 /** Advice on how to declare the register profile. */
 export const DECLARE_REGISTER_ADVICE =
@@ -13,7 +13,7 @@ export const DECLARE_REGISTER_ADVICE =
  * did not declare itself a register. Its suite has already counted that as a gap.
  */
 export function explainUndeclaredRegister<
-  R extends Pick<CommonReport<string>, 'verdict' | 'summary' | 'next'>,
+  R extends Pick<SingleRoleReport<string, unknown>, 'verdict' | 'summary' | 'next'>,
 >(
   registerReport: R,
   hasNoViolation: (registerReport: R) => boolean,

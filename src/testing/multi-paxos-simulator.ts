@@ -3,7 +3,12 @@
  * injected bug.
  */
 import type { ReportedVote, TraceEvent } from '../trace/wire/wire.js';
-import { ACCEPTORS, LEADERS, LEARNERS, RECONFIGURABLE_ACCEPTORS } from '../trace-generator/headers.js';
+import {
+  ACCEPTORS,
+  LEADERS,
+  LEARNERS,
+  RECONFIGURABLE_ACCEPTORS,
+} from '../trace-generator/headers.js';
 
 export { configuredHeader, logHeader } from '../trace-generator/headers.js';
 

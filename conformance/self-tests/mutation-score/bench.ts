@@ -15,7 +15,10 @@ import type { AcceptorModule } from '../../../src/drive/adapter/module/module.js
 import { LocalConnection } from '../../../src/drive/adapter/module/module.js';
 import { openAcceptorSubject } from '../../../src/drive/acceptor/acceptor.js';
 import type { Disks } from '../../../src/drive/adapter/temp-folder.js';
-import { createNameOnlyDisks, createTemporaryDisks } from '../../../src/drive/adapter/temp-folder.js';
+import {
+  createNameOnlyDisks,
+  createTemporaryDisks,
+} from '../../../src/drive/adapter/temp-folder.js';
 
 const CALL_COUNT = 20_000;
 const RUN_COUNT = 3;

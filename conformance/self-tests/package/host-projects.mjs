@@ -6,7 +6,10 @@ import { dirname, join, resolve } from 'node:path';
 import { newFolder, runIfInstalled, UserShell } from './user-shell.mjs';
 
 const archive = process.argv[2];
-assert(archive !== undefined, 'Usage: node conformance/self-tests/package/host-projects.mjs PACKED.tgz');
+assert(
+  archive !== undefined,
+  'Usage: node conformance/self-tests/package/host-projects.mjs PACKED.tgz',
+);
 
 const PROJECT_FILES = {
   'package.json': '{}',

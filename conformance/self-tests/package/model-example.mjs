@@ -9,8 +9,14 @@ import { join, resolve } from 'node:path';
 import { applyDiff, newFolder, runIfInstalled, UserShell } from './user-shell.mjs';
 
 const nodeModules = process.argv[2];
-assert(nodeModules !== undefined, 'Usage: node conformance/self-tests/package/model-example.mjs NODE_MODULES');
-const page = readFileSync(new URL('../../../docs/guides/custom-models.md', import.meta.url), 'utf8');
+assert(
+  nodeModules !== undefined,
+  'Usage: node conformance/self-tests/package/model-example.mjs NODE_MODULES',
+);
+const page = readFileSync(
+  new URL('../../../docs/guides/custom-models.md', import.meta.url),
+  'utf8',
+);
 const section = page.split(/^## /m).find((text) => text.startsWith('4. Test an implementation'));
 
 function followExample() {

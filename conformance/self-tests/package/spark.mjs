@@ -7,7 +7,10 @@ import { join, resolve } from 'node:path';
 import { newFolder, runIfInstalled, UserShell } from './user-shell.mjs';
 
 const [paxcheck, packageFolder] = process.argv.slice(2).map((path) => resolve(path));
-assert(packageFolder !== undefined, 'Usage: node conformance/self-tests/package/spark.mjs PAXCHECK PACKAGE_FOLDER');
+assert(
+  packageFolder !== undefined,
+  'Usage: node conformance/self-tests/package/spark.mjs PAXCHECK PACKAGE_FOLDER',
+);
 
 const tools = process.env.SPARK_TOOLS ?? newFolder();
 // The versions are pinned, because new releases format and lint differently.

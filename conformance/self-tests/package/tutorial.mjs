@@ -10,7 +10,10 @@ import { parse } from 'yaml';
 import { applyDiff, newFolder, runIfInstalled, UserShell } from './user-shell.mjs';
 
 const [archive, option] = process.argv.slice(2);
-assert(archive !== undefined, 'Usage: node conformance/self-tests/package/tutorial.mjs PACKED.tgz [--write]');
+assert(
+  archive !== undefined,
+  'Usage: node conformance/self-tests/package/tutorial.mjs PACKED.tgz [--write]',
+);
 const pageUrl = new URL('../../../docs/tutorial.md', import.meta.url);
 const page = readFileSync(pageUrl, 'utf8');
 const [, installSection, pythonSection, goSection] = page.split(/^## (?=1\.|2\.|The same in Go)/m);

@@ -10,7 +10,10 @@ import { fileURLToPath } from 'node:url';
 import { applyDiff, newFolder, runIfInstalled, UserShell } from './user-shell.mjs';
 
 const [paxcheck, ...requestedLanguages] = process.argv.slice(2);
-assert(paxcheck !== undefined, 'Usage: node conformance/self-tests/package/vectors.mjs PAXCHECK [LANGUAGE...]');
+assert(
+  paxcheck !== undefined,
+  'Usage: node conformance/self-tests/package/vectors.mjs PAXCHECK [LANGUAGE...]',
+);
 const root = fileURLToPath(new URL('../../..', import.meta.url));
 const vectorIds = readdirSync(`${root}traces/vectors`, { recursive: true })
   .filter((name) => name.endsWith('.json') && !/^(fixtures|schema)\//.test(name))

@@ -16,7 +16,10 @@ import { isSafetyRule } from '../../../src/drive/acceptor/review.js';
 import type { Finding } from '../../../src/check/rules/finding.js';
 import { isSafetyFinding } from '../../../src/check/rules/finding.js';
 import { RoleFindings } from '../../../src/drive/leader-learner/explore.js';
-import { checkLastStep, toCaseTrace } from '../../../src/drive/leader-learner/scenario/check-scenario.js';
+import {
+  checkLastStep,
+  toCaseTrace,
+} from '../../../src/drive/leader-learner/scenario/check-scenario.js';
 import type { Scenario } from '../../../src/drive/leader-learner/scenario/scenario.js';
 import { inputsKeyOf } from '../../../src/drive/leader-learner/scenario/scenario.js';
 import type { RoleName } from '../../../src/drive/leader-learner/scenario/subject.js';

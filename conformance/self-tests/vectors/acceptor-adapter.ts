@@ -1,5 +1,9 @@
 /** Translates between the test vectors and an acceptor written for `paxcheck drive --module`. */
-import type { LocalAcceptor, NodeModule, Released } from '../../../src/drive/adapter/module/module.js';
+import type {
+  LocalAcceptor,
+  NodeModule,
+  Released,
+} from '../../../src/drive/adapter/module/module.js';
 import type {
   BallotToken,
   DriveDecision,

@@ -13,7 +13,11 @@ import type { Quorums } from '../../../model/quorum.js';
 import { majorities } from '../../../model/quorum.js';
 import { inSlot, slotOf, slotsOf } from '../../../model/slots.js';
 import type { Ballot, Value, Vote } from '../../../model/types.js';
-import type { Announced, LocalLeader, NodeModule } from '../../../src/drive/adapter/module/module.js';
+import type {
+  Announced,
+  LocalLeader,
+  NodeModule,
+} from '../../../src/drive/adapter/module/module.js';
 import type { DriveAnnouncement, DriveReply, InitCommand } from '../../../src/trace/wire/wire.js';
 import { SLOT_LAYOUT, NOOP, repliesOf, slotValue, tokenOf, valueAt } from './slot-encoding.js';
 

@@ -9,7 +9,11 @@ import { referenceLearner } from '../../../model/learner.js';
 import { majorities } from '../../../model/quorum.js';
 import { valuesInSlot } from '../../../model/slots.js';
 import type { Value, Vote } from '../../../model/types.js';
-import type { Announced, LocalLearner, NodeModule } from '../../../src/drive/adapter/module/module.js';
+import type {
+  Announced,
+  LocalLearner,
+  NodeModule,
+} from '../../../src/drive/adapter/module/module.js';
 import type { DriveReply, InitCommand } from '../../../src/trace/wire/wire.js';
 import { SLOT_LAYOUT, repliesOf, slotValue } from './slot-encoding.js';
 

@@ -4,7 +4,11 @@
  */
 import { applyRegisterRequest } from '../../../src/drive/adapter/client-request.js';
 import type { ClientRequest } from '../../../src/drive/adapter/client-request.js';
-import type { Announced, LocalLeader, NodeModule } from '../../../src/drive/adapter/module/module.js';
+import type {
+  Announced,
+  LocalLeader,
+  NodeModule,
+} from '../../../src/drive/adapter/module/module.js';
 import type { DriveReply, InitCommand } from '../../../src/trace/wire/wire.js';
 
 interface Vote {

@@ -10,7 +10,10 @@ import { join } from 'node:path';
 import fc from 'fast-check';
 import { afterAll, describe, expect, it } from 'vitest';
 import { bundled } from '../../testing/bundled.mjs';
-import { hasDisagreement, isContradictory } from '../../../conformance/self-tests/erasure/contradictions.js';
+import {
+  hasDisagreement,
+  isContradictory,
+} from '../../../conformance/self-tests/erasure/contradictions.js';
 import { BranchCounts } from '../../check/testing/branch-counts.js';
 import { asRun, cutLogsOf } from '../../check/testing/cuts.js';
 import type { GeneratedLog, Order } from '../../check/testing/log.js';

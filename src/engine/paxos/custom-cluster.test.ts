@@ -7,7 +7,11 @@ import type { Learner } from '../../../model/learner.js';
 import { distinct, referenceLearner } from '../../../model/learner.js';
 import { log, logAcceptor } from '../../../model/log.js';
 import { propertiesOf, propertyNamed } from '../../../model/properties/invariants.js';
-import type { Property, StateInvariant, StepInvariant } from '../../../model/properties/properties.js';
+import type {
+  Property,
+  StateInvariant,
+  StepInvariant,
+} from '../../../model/properties/properties.js';
 import { majorities } from '../../../model/quorum.js';
 import type { Synod } from '../../../model/synod.js';
 import { messageHistoryOf, synod } from '../../../model/synod.js';

@@ -16,7 +16,11 @@
  * walk/ and state-graph.ts use the same tables. threads/ runs the strategies on worker
  * threads, and liveness/ is a separate checker for runs that never decide.
  */
-import type { Property, StateInvariant, StepInvariant } from '../../../model/properties/properties.js';
+import type {
+  Property,
+  StateInvariant,
+  StepInvariant,
+} from '../../../model/properties/properties.js';
 import { safetyPropertyNames, propertiesOf } from '../../../model/properties/invariants.js';
 import { namesOf } from '../../../model/names.js';
 import type { Cluster, Synod } from '../../../model/synod.js';

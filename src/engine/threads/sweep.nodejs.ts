@@ -4,7 +4,12 @@
  */
 import { PeerThreadError } from './errors.js';
 import type { ExplorationPlan, SweepStrategy } from '../paxos/engine.js';
-import { nullIfOutOfMemory, planSweep, sweepOnOneThread, runUntilInterrupted } from '../paxos/engine.js';
+import {
+  nullIfOutOfMemory,
+  planSweep,
+  sweepOnOneThread,
+  runUntilInterrupted,
+} from '../paxos/engine.js';
 import type { SearchLimits } from '../search-limits.js';
 import { runToCompletion } from '../search-limits.js';
 import type { SharedSweepMemory } from './shared-sweep.js';

@@ -34,7 +34,10 @@ for (const file of process.argv.slice(1)) {
 }`;
 
 /** Runs as a process of its own, because src does not import the test subjects. */
-const SHORT_TRACES_SCRIPT = new URL('../../../conformance/self-tests/erasure/bench.ts', import.meta.url);
+const SHORT_TRACES_SCRIPT = new URL(
+  '../../../conformance/self-tests/erasure/bench.ts',
+  import.meta.url,
+);
 
 interface LogBenchCase {
   readonly name: string;

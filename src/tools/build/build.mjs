@@ -11,7 +11,7 @@ import { buildPage } from './page.mjs';
 process.chdir(fileURLToPath(new URL('../../..', import.meta.url)));
 const tsc = join(
   createRequire(import.meta.url).resolve('typescript-native/package.json'),
-  '../../../bin/tsc',
+  '../bin/tsc',
 );
 
 const GENERATED_FOLDERS = ['__pycache__', 'node_modules', 'build'];

@@ -75,7 +75,9 @@ for (const page of PAGES) {
     return `<!-- ${kind}:${argument} -->\n\n\`\`\`${language}\n${text}\n\`\`\`\n`;
   });
   if (currentText !== generatedText && process.argv.includes('--check'))
-    problems.push(`${page} has outdated generated blocks. Run: node src/tools/docs/docs.mjs ${page}`);
+    problems.push(
+      `${page} has outdated generated blocks. Run: node src/tools/docs/docs.mjs ${page}`,
+    );
   else if (currentText !== generatedText) writeFileSync(root + page, generatedText);
 }
 

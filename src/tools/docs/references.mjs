@@ -41,6 +41,8 @@ const files = [
   'README.md',
   'CONTRIBUTING.md',
   '.dependency-cruiser.cjs',
+  'eslint.config.mjs',
+  'vitest.config.mjs',
   ...FOLDERS.flatMap(filesIn),
 ];
 
@@ -66,6 +68,8 @@ function problemsIn(file) {
 const problems = files.flatMap(problemsIn);
 if (problems.length > 0) {
   console.error(problems.join('\n'));
-  console.error("Correct each name. Add a user's own file to EXAMPLE_NAMES in src/tools/docs/references.mjs.");
+  console.error(
+    "Correct each name. Add a user's own file to EXAMPLE_NAMES in src/tools/docs/references.mjs.",
+  );
   process.exitCode = 1;
 }

@@ -31,9 +31,13 @@ for (const [path, content] of pages) {
 const teachingPagePath = join(folder, 'learn.html');
 // The build script writes the teaching page even if the page exceeds its size budget. The budget is
 // checked elsewhere.
-const { stderr } = spawnSync(process.execPath, [join(ROOT, 'src/tools/build/page.mjs'), teachingPagePath], {
-  encoding: 'utf8',
-});
+const { stderr } = spawnSync(
+  process.execPath,
+  [join(ROOT, 'src/tools/build/page.mjs'), teachingPagePath],
+  {
+    encoding: 'utf8',
+  },
+);
 if (!existsSync(teachingPagePath)) throw new Error(stderr);
 const brokenLinks = findDeadLinks(new Map([...pages, ['learn.html', '']]));
 for (const link of brokenLinks) process.stderr.write(`${link}\n`);

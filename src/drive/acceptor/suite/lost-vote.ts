@@ -6,17 +6,19 @@
  */
 import { chosenValues } from '../../../../model/learner.js';
 import type { Action, Cluster, Transition } from '../../../../model/synod.js';
-import { initialCluster, isEnabled, messageHistoryOf, synod, take } from '../../../../model/synod.js';
+import {
+  initialCluster,
+  isEnabled,
+  messageHistoryOf,
+  synod,
+  take,
+} from '../../../../model/synod.js';
 import type { Ballot, Value } from '../../../../model/types.js';
 import type { Run } from '../../../engine/paxos/counterexample/run.js';
 import type { Alphabet } from '../alphabet.js';
 import type { ObservedSequence } from '../case.js';
 import type { ImpactSearchResult } from '../impact.js';
-import {
-  CLUSTER_SIZE,
-  mixWithReferenceAcceptors,
-  createReplayMachine,
-} from '../impact.js';
+import { CLUSTER_SIZE, mixWithReferenceAcceptors, createReplayMachine } from '../impact.js';
 import { actionOf } from '../format.js';
 
 /**

@@ -25,11 +25,7 @@ import {
 } from '../impact.js';
 import { VERDICTS } from '../../../../model/rules/rules.js';
 import { DriverError } from '../../adapter/error.js';
-import {
-  withRepeatedMessages,
-  copiesNeeded,
-  withImmediatePersist,
-} from '../immediate-answers.js';
+import { withRepeatedMessages, copiesNeeded, withImmediatePersist } from '../immediate-answers.js';
 import { findViolatingPrefix, runWalks, generateWalks } from '../learn/random-walks.js';
 import { acceptsLaterBallots } from '../later-ballots.js';
 import { toModelAcceptor } from '../learn/machine.js';

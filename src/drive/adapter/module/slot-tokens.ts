@@ -4,7 +4,14 @@
  * (model/slots.ts).
  */
 import { slotOf, valuesInSlot } from '../../../../model/slots.js';
-import type { Names, PromiseMessage, Reply, Request, Value, Vote } from '../../../../model/types.js';
+import type {
+  Names,
+  PromiseMessage,
+  Reply,
+  Request,
+  Value,
+  Vote,
+} from '../../../../model/types.js';
 import type {
   DriveDecision,
   DriveKnowledge,

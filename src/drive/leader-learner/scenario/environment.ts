@@ -15,7 +15,13 @@ import { log, trimmingAcceptor } from '../../../../model/log.js';
 import { membersOf } from '../../../../model/quorum.js';
 import { historyIn, slotOf, slotsOf, votesIn } from '../../../../model/slots.js';
 import { highestVote, votedFor } from '../../../../model/history.js';
-import { initialCluster, isEnabled, messageHistoryOf, synod, take } from '../../../../model/synod.js';
+import {
+  initialCluster,
+  isEnabled,
+  messageHistoryOf,
+  synod,
+  take,
+} from '../../../../model/synod.js';
 import type { BallotNumbering } from './ballots.js';
 import { initialFastBallots, withFastBallot } from './fast.js';
 import { cachedJson } from './scenario.js';

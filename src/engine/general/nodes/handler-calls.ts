@@ -3,7 +3,11 @@
  * A step runs once for a local state, and again for each inbox only if it reads the inbox.
  */
 import type { Cluster } from '../../../../model/nodes/cluster.js';
-import { receiveEffects, restartEffects, stepEffects } from '../../../../model/nodes/local-steps.js';
+import {
+  receiveEffects,
+  restartEffects,
+  stepEffects,
+} from '../../../../model/nodes/local-steps.js';
 import type { Effect } from '../../../../model/nodes/local-steps.js';
 import type { Inbox } from '../../../../model/nodes/network.js';
 import { literalOf } from '../../../../model/nodes/text.js';

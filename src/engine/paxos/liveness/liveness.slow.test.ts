@@ -2,7 +2,11 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { AcceptorMachine, AcceptorState } from '../../../../model/acceptor.js';
 import { referenceAcceptor } from '../../../../model/acceptor.js';
-import type { Duel, DuelState, DuelEnvironment } from '../../../../model/liveness/dueling-leaders.js';
+import type {
+  Duel,
+  DuelState,
+  DuelEnvironment,
+} from '../../../../model/liveness/dueling-leaders.js';
 import {
   duelSteps,
   initialDuel,

@@ -3,7 +3,11 @@
  * and no further message loss. The analysis explores the reachable states, then propagates outcomes
  * backwards from the decided states.
  */
-import type { Duel, DuelState, DuelEnvironment } from '../../../../model/liveness/dueling-leaders.js';
+import type {
+  Duel,
+  DuelState,
+  DuelEnvironment,
+} from '../../../../model/liveness/dueling-leaders.js';
 import { duelSteps, renumberBallots } from '../../../../model/liveness/dueling-leaders.js';
 import type { AcceptorSet } from '../../../../model/quorum.js';
 import { setOf } from '../../../../model/quorum.js';

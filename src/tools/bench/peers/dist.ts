@@ -32,9 +32,13 @@ function latestSourceChangeMs(): number {
 
 function compileInto(folder: string): void {
   try {
-    execFileSync(process.execPath, [join(REPO_ROOT, 'src/tools/build/bundle.mjs'), join(folder, 'dist')], {
-      stdio: ['ignore', 2, 2],
-    });
+    execFileSync(
+      process.execPath,
+      [join(REPO_ROOT, 'src/tools/build/bundle.mjs'), join(folder, 'dist')],
+      {
+        stdio: ['ignore', 2, 2],
+      },
+    );
   } catch {
     throw new ToolError('The sources do not compile. Run "npm run typecheck"');
   }
