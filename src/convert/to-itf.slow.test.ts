@@ -7,8 +7,7 @@ import { readDocument } from './document.js';
 import { fromItf } from './from-itf.js';
 import { formatItf } from './to-itf.js';
 
-const SPEC = readFileSync(new URL('../../spec/trace-format.md', import.meta.url), 'utf8');
-const EXAMPLE = /```ndjson\n([^`]*)```/.exec(SPEC)![1]!;
+const EXAMPLE = readFileSync(new URL('testing/one-decision.ndjson', import.meta.url), 'utf8');
 
 /** Any parsed JSON value. */
 type Json = ReturnType<typeof JSON.parse>;
@@ -134,7 +133,7 @@ describe('ITF export', () => {
     }
   });
 
-  it("shows the promises, votes, chosen value and decisions of the specification's example", () => {
+  it('shows the promises, votes, chosen value and decisions of the example trace', () => {
     const { states, vars } = exportToItf(traceIn(EXAMPLE));
     expect(vars).toEqual([
       'action',

@@ -5,8 +5,7 @@ import { traceIn } from '../testing/stored.nodejs.js';
 import type { Trace } from '../trace/trace.js';
 import { formatMermaid } from './to-mermaid.js';
 
-const SPEC = readFileSync(new URL('../../spec/trace-format.md', import.meta.url), 'utf8');
-const EXAMPLE = /```ndjson\n([^`]*)```/.exec(SPEC)![1]!;
+const EXAMPLE = readFileSync(new URL('testing/one-decision.ndjson', import.meta.url), 'utf8');
 const header = { ...JSON.parse(EXAMPLE.split('\n')[0]!), events: undefined };
 const diagram = (trace: Trace): string => [...formatMermaid(trace)].join('');
 
@@ -60,7 +59,7 @@ function parseDiagram(text: string): ParsedDiagram {
 }
 
 describe('Mermaid export', () => {
-  it("draws the specification's example line by line", () => {
+  it('draws the example trace line by line', () => {
     const { labels, lines } = parseDiagram(diagram(traceIn(EXAMPLE)));
     expect([...labels.keys()]).toEqual(['a1', 'a2', 'a3', 'p1', 'l1']);
     expect(lines).toEqual([

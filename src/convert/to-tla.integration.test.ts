@@ -11,8 +11,7 @@ import { TRACE_CONFIG, formatTraceSpec } from './trace-spec.js';
 /** Any parsed JSON value. */
 type Json = ReturnType<typeof JSON.parse>;
 
-const SPEC = readFileSync(new URL('../../spec/trace-format.md', import.meta.url), 'utf8');
-const EXAMPLE = /```ndjson\n([^`]*)```/.exec(SPEC)![1]!;
+const EXAMPLE = readFileSync(new URL('testing/one-decision.ndjson', import.meta.url), 'utf8');
 const header = { ...JSON.parse(EXAMPLE.split('\n')[0]!), events: undefined };
 const traceOf = (events: readonly object[], headerOverrides: object = {}): Trace =>
   traceIn(
@@ -24,7 +23,7 @@ const corpusTrace = (id: string): Trace =>
   traceIn(readFileSync(new URL(`../../traces/${id}.ndjson`, import.meta.url), 'utf8'));
 
 describe('TLA+ records', () => {
-  it("encode the specification's example", () => {
+  it('encode the example trace', () => {
     const rows = recordsOf(traceIn(EXAMPLE)).map(
       ({ kind, at, bal, val, mbal, mval, quorum, named }) => [
         kind,

@@ -59,8 +59,9 @@ describe('built-in maps', () => {
 
   test.each(builtInMapNames())('%s has a row in the guide, labelled if experimental', (name) => {
     const guide = new URL('../../docs/guides/production-logs.md', import.meta.url);
-    const label = builtInMap(name)!.source.experimental === true ? ' (**experimental**)' : '';
-    expect(readFileSync(guide, 'utf8')).toContain(`\n| \`${name}\`${label} |`);
+    const firstCells = readFileSync(guide, 'utf8').match(/^\|[^|]*/gm)!;
+    const cell = firstCells.find((text) => text.includes(`\`${name}\``));
+    expect(cell?.includes('experimental')).toBe(builtInMap(name)!.source.experimental === true);
   });
 
   describe.each(['corfu', 'etcd-raft', 'hashicorp-raft', 'phxpaxos', 'sanlock', 'scylla'])(

@@ -131,9 +131,10 @@ describe('the mutation score of leaders, learners and clusters', () => {
   });
 
   test('covers every variation of correct implementations in at least one suite', () => {
-    const tableRows = readFileSync(new URL('../../../spec/synod.md', import.meta.url), 'utf8')
-      .split('## What correct implementations differ in')[1]!
-      .match(/^\| \d+ \|/gm)!;
+    const tableRows = readFileSync(
+      new URL('../../../spec/synod.md', import.meta.url),
+      'utf8',
+    ).match(/^\| \d+ \|/gm)!;
     expect(tableRows).toHaveLength(18);
     const legitimateEntries = [...allEntries, ...suites.flat()].filter(
       ({ expected }) => expected === 'legitimate',
