@@ -1,14 +1,11 @@
 /**
- * Checks that every finished mutant, property and rule appears in the documentation, the proofs and
- * the recorded results. A failure names the file to edit.
+ * Checks that no finished mutant, property or rule lacks its generated files, documentation or
+ * examples. A failure names the command to run or the file to edit.
  */
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { ruleEntries } from '../src/trace-generator/rule-entries.js';
 import { storedTraces } from '../src/testing/stored.nodejs.js';
-import { hasFormulas } from '../src/prove/system/variants.js';
-import { synodOverrides } from '../src/tools/tla/mutants.js';
-import { draft } from './draft.js';
 import { smallestBounds } from './mutants/known-lengths.js';
 import type { Mutant } from './mutants/mutant.js';
 import { MUTANTS } from './mutants/mutants.js';
@@ -20,21 +17,10 @@ import { RULES } from './rules/rules.js';
 
 const readSpec = (name: string): string =>
   readFileSync(new URL(`../spec/${name}`, import.meta.url), 'utf8');
-const [bugs, invariants, synod] = ['../docs/reference/bugs.md', 'invariants.md', 'synod.md'].map(
-  readSpec,
-) as [string, string, string];
-const { proofs, searches } = JSON.parse(readSpec('results.json')) as Record<
-  'proofs' | 'searches',
-  { id?: string }[]
->;
-const { rows: tlcResults } = JSON.parse(readSpec('tla/results.json')) as {
-  rows: { name: string }[];
-};
-const [operators, examples, traces] = [
-  synodOverrides(),
-  new Set(ruleEntries().map(({ id }) => id)),
-  new Set(storedTraces().map(({ id }) => id)),
-];
+const invariants = readSpec('invariants.md');
+const synod = readSpec('synod.md');
+const examples = new Set(ruleEntries().map(({ id }) => id));
+const traces = new Set(storedTraces().map(({ id }) => id));
 
 /** A requirement: whether it is met, and the instruction to show if it is not. */
 type Requirement = readonly [isMet: boolean, instruction: string];
@@ -44,53 +30,13 @@ const ruleSection = (id: string): string =>
     .split(/^### /m)
     .find((section) => section.startsWith('S') && section.includes(`\`${id}\`\n`)) ?? '';
 
-function mutantRequirements({ id, title, role, rule, breaks, machine }: Mutant): Requirement[] {
-  const isBug = role !== 'legitimate';
-  const hasModule = role !== 'quorum' && id !== 'H9';
-  const driveColumn = machine !== undefined && isBug ? ' `drive` |' : '';
-  return [
-    [
-      smallestBounds(id) !== undefined,
-      `model/mutants/known-lengths.ts, in SMALLEST, OTHER_PROPERTIES or SAFE: ['${id}', ` +
-        'acceptors, ballots, values, length] of the smallest cluster in which "npm start -- ' +
-        `explore --mutant ${id}" finds a counterexample; the length is null in SAFE`,
-    ],
-    [
-      bugs.includes(`\n| ${id} | ${title} |`),
-      `docs/reference/bugs.md, in the table of its role: | ${id} | ${title} | ` +
-        `${rule === undefined ? '-' : `\`${rule}\``} |${driveColumn}`,
-    ],
-    [
-      rule === undefined || new RegExp(`^- Mutants: .*\\b${id}\\b`, 'm').test(ruleSection(rule)),
-      `spec/synod.md, under "Mutants" of ${rule}: ${id}`,
-    ],
-    [
-      !isBug || new RegExp(`^- First to fail: .*\\b${id}\\b`, 'm').test(invariants),
-      'spec/invariants.md, under "First to fail" of the property that "npm start ' +
-        `-- explore --mutant ${id}" reports as violated first: ${id}`,
-    ],
-    [
-      hasFormulas(id),
-      `src/prove/system/variants-acceptor.ts or variants-leader.ts: ${id}: { what it changes, as formulas }`,
-    ],
-    [
-      !hasModule || operators.has(id),
-      `spec/tla/AcceptorMutants.tla or one beside it: ${id}_Operator(...) == what stands for Operator of Synod.tla`,
-    ],
-    [
-      breaks === 'nothing' || breaks === 'progress' || traces.has(`mutant-${id}`),
-      'traces/: run "npm run traces" after adding the row to known-lengths.ts',
-    ],
-    [
-      proofs.some((proof) => proof.id === id) && searches.some((search) => search.id === id),
-      'spec/results.json: run "npm run results -- --record"',
-    ],
-    [
-      id === 'H9' || tlcResults.some(({ name }) => name.startsWith(`${id} (`)),
-      `spec/tla/results.json: run "npm run tla -- --tlc tla2tools.jar --only ${id} --record", then "npm run results"`,
-    ],
-  ];
-}
+const mutantRequirements = ({ id, breaks }: Mutant): Requirement[] => [
+  [smallestBounds(id) !== undefined, 'model/mutants/measured.ts: run "npm run generate"'],
+  [
+    breaks === 'nothing' || breaks === 'progress' || traces.has(`mutant-${id}`),
+    'traces/: run "npm run generate"',
+  ],
+];
 
 const propertyRequirements = ({ name }: Property): Requirement[] => [
   [
@@ -114,7 +60,7 @@ const ruleRequirements = ({ id }: Rule): Requirement[] => [
     `src/trace-generator/rule-examples.ts: { rule: '${id}', keeps: [events], breaks: ` +
       '[events], line: the violating line, verdict, because }',
   ],
-  [traces.has(`rule-${id}-kept`), 'traces/: run "npm run traces"'],
+  [traces.has(`rule-${id}-kept`), 'traces/: run "npm run generate"'],
 ];
 
 /** Returns the instructions for the unmet requirements. */
@@ -126,7 +72,7 @@ describe(
     'failure names, or wrap the entry in draft(...))',
   () => {
     it.each(MUTANTS.map((mutant) => [mutant.id, mutant] as const))(
-      'mutant %s is documented, proved and recorded',
+      'mutant %s has its bounds and its trace',
       (_id, mutant) => {
         expect(unmetInstructions(mutantRequirements(mutant))).toEqual([]);
       },
@@ -145,29 +91,5 @@ describe(
         expect(unmetInstructions(ruleRequirements(rule))).toEqual([]);
       },
     );
-
-    it('lists every file to edit for a new mutant', () => {
-      const newMutant: Mutant = draft({
-        id: 'A99',
-        role: 'acceptor',
-        title: 'new',
-        breaks: 'agreement',
-        rule: 'promise-kept',
-      });
-      const files = unmetInstructions(mutantRequirements(newMutant)).map(
-        (instruction) => /^[\w./-]+/.exec(instruction)![0],
-      );
-      expect(files).toEqual([
-        'model/mutants/known-lengths.ts',
-        'docs/reference/bugs.md',
-        'spec/synod.md',
-        'spec/invariants.md',
-        'src/prove/system/variants-acceptor.ts',
-        'spec/tla/AcceptorMutants.tla',
-        'traces/',
-        'spec/results.json',
-        'spec/tla/results.json',
-      ]);
-    });
   },
 );

@@ -1,21 +1,11 @@
 /**
  * The expected length of each mutant's shortest counterexample, for agreement and for weaker
  * invariants. The agreement lengths were found by exhaustive search in three independent programs.
- * The model checker is tested against these numbers. See docs/reference/bugs.md.
+ * The model checker is tested against these numbers. A new mutant needs no row here, because
+ * `npm run generate` measures it.
  */
-export interface KnownLength {
-  readonly id: string;
-  readonly acceptors: number;
-  readonly ballots: number;
-  readonly values: number;
-  /**
-   * The number of actions in the shortest counterexample, or null if there is none within these
-   * bounds.
-   */
-  readonly length: number | null;
-  /** The violated property. Defaults to Agreement. */
-  readonly property?: string;
-}
+import { MEASURED_LENGTHS } from './measured.js';
+import type { KnownLength } from './mutant.js';
 
 type KnownLengthTuple = readonly [
   id: string,
@@ -152,12 +142,14 @@ const toKnownLength = ([
   ...(property !== undefined && { property }),
 });
 
-export const KNOWN_LENGTHS: readonly KnownLength[] = [
+export const REFERENCE_LENGTHS: readonly KnownLength[] = [
   ...SMALLEST_CLUSTER_LENGTHS,
   ...LARGER_CLUSTER_LENGTHS,
   ...OTHER_PROPERTY_LENGTHS,
   ...SAFE_VARIANT_BOUNDS,
 ].map(toKnownLength);
+
+export const KNOWN_LENGTHS: readonly KnownLength[] = [...REFERENCE_LENGTHS, ...MEASURED_LENGTHS];
 
 /**
  * Returns the smallest numbers of acceptors, ballots and values that expose the mutant's behaviour,

@@ -29,6 +29,21 @@ export interface Mutant {
   readonly quorums?: (acceptors: number) => Quorums;
 }
 
+/** The result of model-checking a single-decree mutant within some bounds. */
+export interface KnownLength {
+  readonly id: string;
+  readonly acceptors: number;
+  readonly ballots: number;
+  readonly values: number;
+  /**
+   * The number of actions in the shortest counterexample, or null if there is none within these
+   * bounds.
+   */
+  readonly length: number | null;
+  /** The violated property. Defaults to Agreement. */
+  readonly property?: string;
+}
+
 /** Creates a mutant that violates agreement. Each protocol has its own type of buggy `parts`. */
 export const unsafeMutant = <Parts>(
   id: string,

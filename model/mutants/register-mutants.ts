@@ -24,6 +24,7 @@ import {
 import type { Synod } from '../synod.js';
 import type { Ballot } from '../types.js';
 import { NO_BALLOT } from '../types.js';
+import { THREE_BALLOT_IDS } from './measured.js';
 import type { Mutant } from './mutant.js';
 import { acceptorWith, synodWith } from './mutant.js';
 import { MUTANTS } from './mutants.js';
@@ -178,15 +179,12 @@ export const REGISTER_MUTANTS: readonly Mutant[] = [
   ...REGISTER_ONLY_MUTANTS,
 ];
 
-/** The mutants that need three ballots to lose an update. */
-const THREE_BALLOT_IDS: ReadonlySet<string> = new Set(['A1', 'A9', 'A12', 'A14', 'C4']);
-
 /**
  * Returns the number of ballots needed to expose the mutant. It returns two where possible, because
  * three ballots make some state spaces too large.
  */
 export const ballotsForRegisterMutant = ({ id, breaks }: Mutant): number =>
-  THREE_BALLOT_IDS.has(id) || (breaks === 'nothing' && id !== 'H3' && id !== 'H4') ? 3 : 2;
+  THREE_BALLOT_IDS.includes(id) || (breaks === 'nothing' && id !== 'H3' && id !== 'H4') ? 3 : 2;
 
 /**
  * Creates a register model that contains the mutant's bug. Each value is represented by the number

@@ -1,4 +1,3 @@
-import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { exploreProtocol } from '../../src/engine/general/protocol.js';
 import { SERVICE_MUTANTS } from './service-mutants.js';
@@ -44,13 +43,10 @@ it.each(SERVICE_MUTANTS)('$id has the expected shortest counterexample [$rule]',
   expect(kinds.sort()).toEqual(SHORTEST_STEPS[mutant.id]!.split(' ').sort());
 });
 
-it('every rule has a mutant, and the list of known bugs has every mutant', () => {
+it('every rule has a mutant', () => {
   expect(new Set(SERVICE_MUTANTS.map(({ rule }) => rule))).toEqual(
     new Set(Object.keys(SERVICE_INVARIANTS)),
   );
-  const bugs = readFileSync(new URL('../../docs/reference/bugs.md', import.meta.url), 'utf8');
-  for (const { id, title, rule } of SERVICE_MUTANTS)
-    expect(bugs).toContain(`| ${id} | ${title} | \`${rule}\` |`);
 });
 
 it.each([{ id: 'the reference', parts: {} }, ...SERVICE_MUTANTS])(

@@ -19,7 +19,7 @@ import { SHARED_QUORUM_SORT, smtFile } from './formula/smt.js';
 import type { Solver } from './formula/solver.js';
 import { atomsOf, clusterOf } from './system/structure.js';
 import { guardOf, signatureOf } from './system/system.js';
-import { registerSystemNamed, quorumRuleFor, systemNamed } from './system/variants.js';
+import { hasFormulas, registerSystemNamed, quorumRuleFor, systemNamed } from './system/variants.js';
 import { z3Solver } from './formula/z3.nodejs.js';
 
 const PROVES_EVERYTHING = process.env.PAXCHECK_SLOW === 'all';
@@ -132,6 +132,7 @@ describe('the proof', () => {
     fastIds: readonly string[],
   ) =>
     mutants
+      .filter(hasFormulas)
       .filter(({ id }) => PROVES_EVERYTHING || fastIds.includes(id))
       .map((mutant) => ({ ...mutant, protocol, of: createSystem }));
 

@@ -103,9 +103,9 @@ export const proveCommand = () =>
       );
     const mutant =
       options.mutant === undefined ? undefined : requireMutant(options.mutant, protocol);
-    if (mutant !== undefined && protocol === undefined && !hasFormulas(mutant.id))
+    if (mutant !== undefined && !hasFormulas(mutant))
       throw new UsageError(
-        `${mutant.id} is a draft and has no proof formulas yet.`,
+        `${mutant.id} has no proof formulas yet.`,
         `Use "paxcheck explore --mutant ${mutant.id}", or add the formulas to ` +
           'src/prove/system/variants-acceptor.ts or variants-leader.ts.',
       );
@@ -202,7 +202,7 @@ async function proveAll(
   const progressLine = createProgressLine(json);
   const cachingSolver = withCache(solver);
   const proofs: { mutant: Mutant; proof: Proof }[] = [];
-  const mutants = mutantsOf(protocol);
+  const mutants = mutantsOf(protocol).filter(hasFormulas);
   for (const mutant of mutants) {
     progressLine.update(() => `${proofs.length + 1} of ${mutants.length}: ${mutant.id}`);
     const quorumRule = quorumRuleFor(mutant.id, quorums);

@@ -5,14 +5,21 @@ import { acceptor, all, and, atom, ballot, not, some } from './formula.js';
 import { alternations, findShadowedVariable, findCyclicSort } from './fragment.js';
 import { obligationsOf, sortNamesFor, undecidableSort } from '../obligations.js';
 import { SHARED_QUORUM_SORT, SEPARATE_QUORUM_SORTS } from './smt.js';
-import { registerSystemNamed, quorumRuleFor, systemNamed } from '../system/variants.js';
+import {
+  hasFormulas,
+  registerSystemNamed,
+  quorumRuleFor,
+  systemNamed,
+} from '../system/variants.js';
 
 const [A, B] = [acceptor('A'), ballot('B')];
 
 describe('the decidable fragment', () => {
   const cases = [
-    ...MUTANTS.map(({ id }) => [id, 'synod', systemNamed] as const),
-    ...REGISTER_MUTANTS.map(({ id }) => [id, 'register', registerSystemNamed] as const),
+    ...MUTANTS.filter(hasFormulas).map(({ id }) => [id, 'synod', systemNamed] as const),
+    ...REGISTER_MUTANTS.filter(hasFormulas).map(
+      ({ id }) => [id, 'register', registerSystemNamed] as const,
+    ),
   ];
 
   test.each(cases)(

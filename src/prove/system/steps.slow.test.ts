@@ -20,7 +20,7 @@ import {
 } from './structure.js';
 import { logSystem } from './log.js';
 import type { Move, System } from './system.js';
-import { registerSystemNamed, systemNamed } from './variants.js';
+import { hasFormulas, registerSystemNamed, systemNamed } from './variants.js';
 
 const RUNS_ALL_SLOW_TESTS = process.env.PAXCHECK_SLOW === 'all';
 
@@ -158,7 +158,7 @@ describe('the formulas of the prover allow exactly the steps of the model', () =
     ).toBe(29);
   });
 
-  test.each(MUTANTS.map(({ id }) => id))(
+  test.each(MUTANTS.filter(hasFormulas).map(({ id }) => id))(
     '%s: same steps (A=2 B=2 V=2, a sample of states)',
     (id) => {
       const mutant = MUTANTS.find((candidate) => candidate.id === id)!;
@@ -172,7 +172,7 @@ describe('the formulas of the prover allow exactly the steps of the model', () =
     },
   );
 
-  test.runIf(RUNS_ALL_SLOW_TESTS).each(MUTANTS.map(({ id }) => id))(
+  test.runIf(RUNS_ALL_SLOW_TESTS).each(MUTANTS.filter(hasFormulas).map(({ id }) => id))(
     '%s: same steps (A=3 B=3 V=2, a sample of states)',
     (id) => {
       const mutant = MUTANTS.find((candidate) => candidate.id === id)!;
@@ -295,7 +295,7 @@ describe('the formulas of a register allow exactly the steps of the model', () =
     ).toBeGreaterThan(1000);
   });
 
-  test.each(REGISTER_MUTANTS.map((mutant) => [mutant.id, mutant] as const))(
+  test.each(REGISTER_MUTANTS.filter(hasFormulas).map((mutant) => [mutant.id, mutant] as const))(
     '%s: same steps (A=2 B=2, a sample of states)',
     (id, mutant) => {
       const { steps } = compareSteps(
@@ -310,7 +310,7 @@ describe('the formulas of a register allow exactly the steps of the model', () =
 
   test
     .runIf(RUNS_ALL_SLOW_TESTS)
-    .each(REGISTER_MUTANTS.map((mutant) => [mutant.id, mutant] as const))(
+    .each(REGISTER_MUTANTS.filter(hasFormulas).map((mutant) => [mutant.id, mutant] as const))(
     '%s: same steps (A=3 B=3, a sample of states)',
     (id, mutant) => {
       expect(

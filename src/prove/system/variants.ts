@@ -50,15 +50,18 @@ export const quorumRuleFor = (
 ): QuorumRule => (id !== undefined && QUORUM_MUTANT_IDS.has(id) ? 'any' : requestedRule);
 
 /**
- * Returns true if the mutant has a first-order definition for the prover. Only a draft (unfinished)
- * mutant may lack one.
+ * Returns true if the mutant has a first-order definition for the prover. These definitions are
+ * written by hand, and a mutant need not have one.
  */
-export const hasFormulas = (id: string): boolean =>
-  QUORUM_MUTANT_IDS.has(id) || id in LEARNER_FORMULAS || id in PARTS_BY_MUTANT;
+export const hasFormulas = ({ id }: { readonly id: string }): boolean =>
+  QUORUM_MUTANT_IDS.has(id) ||
+  id in LEARNER_FORMULAS ||
+  id in PARTS_BY_MUTANT ||
+  id in REGISTER_FORMULAS;
 
 /**
  * Returns the system for a mutant, or for the reference if `id` is undefined. Throws if the mutant
- * has no formulas, which finished.test.ts allows only for drafts.
+ * has no formulas.
  */
 export function systemNamed(id: string | undefined, rule: QuorumRule): System {
   if (id === undefined)

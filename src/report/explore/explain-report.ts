@@ -7,7 +7,7 @@ import { DERIVATION, LEVELS, RULES_BEHIND } from '../../../model/properties/deri
 import type { DerivationStep } from '../../../model/properties/derivation.js';
 import { PROPERTIES } from '../../../model/properties/invariants.js';
 import { KNOWN_LENGTHS, knownCounterexample } from '../../../model/mutants/known-lengths.js';
-import type { KnownLength } from '../../../model/mutants/known-lengths.js';
+import type { KnownLength } from '../../../model/mutants/mutant.js';
 import type { Mutant } from '../../../model/mutants/mutant.js';
 import { MUTANTS } from '../../../model/mutants/mutants.js';
 import type { PropertyDescription } from '../../../model/properties/properties.js';

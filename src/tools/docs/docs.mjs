@@ -1,6 +1,7 @@
-// Keeps the manual consistent with the product. Regenerates each code block that follows a `file`
-// or `output` marker. With --check, compares the blocks instead, and runs every `npx paxcheck`
-// line of the `sh` blocks on the files in docs/examples. Arguments select pages; the default is all.
+// Keeps the manual consistent with the product. Regenerates the lists of mutants, and each code
+// block that follows a `file` or `output` marker, then checks the pages' structure. With --check,
+// compares instead of writing, and runs every `npx paxcheck` line of the `sh` blocks on the files
+// in docs/examples. Arguments select pages; the default is all.
 import { spawnSync } from 'node:child_process';
 import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -8,6 +9,11 @@ import { extname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { setup as bundleSources } from '../../testing/bundle-tests.mjs';
 import { bundled } from '../../testing/bundled.mjs';
+import '../../cli/loader/register.mjs';
+
+// TypeScript can be imported only once the loader is registered.
+const { withMutantLists } = await import('./mutant-lists.ts');
+const { structureProblems } = await import('./structure.ts');
 
 const root = fileURLToPath(new URL('../../..', import.meta.url));
 const pagesIn = (folder) =>
@@ -66,11 +72,13 @@ const BLOCK_GENERATORS = {
 
 /** Matches a marker and its code block, which may be absent or empty. */
 const markedBlockPattern = /<!-- (file|output):([^\n]+?) -->\n(?:\n```\w*\n(?:[^\n]*\n)*?```\n)?/g;
+const { searches } = JSON.parse(readFileSync(`${root}spec/results.json`, 'utf8'));
 const problems = [];
 
 for (const page of PAGES) {
   const currentText = readFileSync(root + page, 'utf8');
-  const generatedText = currentText.replace(markedBlockPattern, (marker, kind, argument) => {
+  const textWithLists = withMutantLists(page, currentText, searches);
+  const generatedText = textWithLists.replace(markedBlockPattern, (marker, kind, argument) => {
     const [language, text] = BLOCK_GENERATORS[kind](argument);
     return `<!-- ${kind}:${argument} -->\n\n\`\`\`${language}\n${text}\n\`\`\`\n`;
   });
@@ -79,6 +87,7 @@ for (const page of PAGES) {
       `${page} has outdated generated blocks. Run: node src/tools/docs/docs.mjs ${page}`,
     );
   else if (currentText !== generatedText) writeFileSync(root + page, generatedText);
+  problems.push(...structureProblems(page, generatedText));
 }
 
 if (process.argv.includes('--check')) {

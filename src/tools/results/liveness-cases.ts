@@ -5,6 +5,7 @@
 import type { AcceptorMachine, AcceptorState } from '../../../model/acceptor.js';
 import type { Duel } from '../../../model/liveness/dueling-leaders.js';
 import { RETRY_POLICIES } from '../../../model/liveness/dueling-leaders.js';
+import { MUTANTS } from '../../../model/mutants/mutants.js';
 import { checkLiveness } from '../../engine/paxos/liveness/liveness.js';
 import { buildProtocol } from '../../engine/paxos/model-config.js';
 import { plural } from '../../base/base.js';
@@ -30,16 +31,16 @@ export interface RecordedLiveness extends LivenessCase {
   readonly endless: readonly [stem: number, cycle: number] | null;
 }
 
-/**
- * The liveness checks to record. Each uses the smallest cluster that shows its result. A test
- * compares this list with the catalogue of mutants (deliberately buggy protocol variants).
- */
+/** The liveness checks to record. They use three acceptors, unless two are known to be enough. */
 export const LIVENESS_CASES: readonly LivenessCase[] = [
   { acceptors: 2, mutant: 'A23' },
   { acceptors: 2, retry: 'never' },
   { acceptors: 2, retry: 'own' },
   { acceptors: 3 },
-  { acceptors: 3, mutant: 'A24' },
+  ...MUTANTS.filter(({ id, breaks }) => breaks === 'progress' && id !== 'A23').map(({ id }) => ({
+    acceptors: 3,
+    mutant: id,
+  })),
 ];
 
 export const isSameLivenessCase = (a: LivenessCase, b: LivenessCase): boolean =>

@@ -14,7 +14,12 @@ import type { Proof } from '../../prove/prove.js';
 import { prove } from '../../prove/prove.js';
 import type { Solver } from '../../prove/formula/solver.js';
 import type { System } from '../../prove/system/system.js';
-import { registerSystemNamed, quorumRuleFor, systemNamed } from '../../prove/system/variants.js';
+import {
+  hasFormulas,
+  registerSystemNamed,
+  quorumRuleFor,
+  systemNamed,
+} from '../../prove/system/variants.js';
 
 /** What to prove: the reference protocol, or the mutant with this id. */
 export interface ProofTarget {
@@ -44,7 +49,7 @@ const REFERENCE_TARGETS: readonly ProofTarget[] = [
   { quorums: 'any' },
 ];
 const mutantTargets = (mutants: readonly Mutant[]): ProofTarget[] =>
-  mutants.map(({ id }) => ({ id, quorums: quorumRuleFor(id) }));
+  mutants.filter(hasFormulas).map(({ id }) => ({ id, quorums: quorumRuleFor(id) }));
 
 export const PROOF_TARGETS: readonly ProofTarget[] = [
   ...[...REFERENCE_TARGETS, ...mutantTargets(MUTANTS)],

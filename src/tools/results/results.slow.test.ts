@@ -4,6 +4,7 @@ import type { Mutant } from '../../../model/mutants/mutant.js';
 import { MUTANTS } from '../../../model/mutants/mutants.js';
 import { REGISTER_MUTANTS } from '../../../model/mutants/register-mutants.js';
 import { obligationsOf } from '../../prove/obligations.js';
+import { hasFormulas } from '../../prove/system/variants.js';
 import type { RecordedComparisons } from '../tla/comparison.js';
 import type { RecordedSearch } from './searches.js';
 import type { RecordedLiveness } from './liveness-cases.js';
@@ -53,6 +54,7 @@ describe('the recorded results (spec/results.json)', () => {
   it('have a failing obligation for each unsafe or deviating mutant, and no undecided obligation', () => {
     const faultyMutantIds = (mutants: readonly Mutant[]) =>
       mutants
+        .filter(hasFormulas)
         .filter(({ breaks }) => breaks !== 'nothing' && breaks !== 'progress')
         .map(({ id }) => id);
     expect(

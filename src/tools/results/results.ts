@@ -4,6 +4,7 @@
  * page.ts renders the page.
  */
 import { readFileSync, writeFileSync } from 'node:fs';
+import { MEASURED_LENGTHS } from '../../../model/mutants/measured.js';
 import { z3Solver } from '../../prove/formula/z3.nodejs.js';
 import { cachingSolver } from '../../prove/prove.js';
 import { print } from '../bench/script.js';
@@ -56,6 +57,13 @@ async function recordMissing<Case, Result extends Case>(
 ): Promise<void> {
   const recordOf = (wanted: Case): Result | undefined =>
     records.find((other) => job.isSame(wanted, other));
+  // Drop the records of cases that no longer exist.
+  records.splice(
+    0,
+    records.length,
+    ...cases.map(recordOf).filter((result) => result !== undefined),
+  );
+  save();
   for (const pendingCase of cases) {
     const oldRecord = recordOf(pendingCase);
     if (oldRecord !== undefined && job.isOutdated?.(oldRecord) !== true) continue;
@@ -70,6 +78,8 @@ async function recordMissing<Case, Result extends Case>(
 async function record(): Promise<void> {
   await recordMissing(searches, SEARCHES, {
     isSame: isSameSearch,
+    // These mutants were just measured again, and their definitions may have changed.
+    isOutdated: (search) => MEASURED_LENGTHS.some(({ id }) => id === search.id),
     run: runSearch,
     describe: (search) => `explore: ${JSON.stringify(search)}`,
   });

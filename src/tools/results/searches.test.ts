@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { KNOWN_LENGTHS } from '../../../model/mutants/known-lengths.js';
+import { REFERENCE_LENGTHS } from '../../../model/mutants/known-lengths.js';
 import type { RecordedComparisons } from '../tla/comparison.js';
 import type { RecordedSearch } from './searches.js';
 import { runSearch, SEARCHES } from './searches.js';
@@ -31,7 +31,7 @@ const findSearch = (protocol: string, id: string, bounds: string): RecordedSearc
   );
 
 describe('the recorded searches (spec/results.json)', () => {
-  it('cover every mutant and safe variant (if not: npm run results -- --record)', () => {
+  it('cover every mutant and safe variant (if not: npm run generate)', () => {
     expect(searches.map(({ protocol, id, bounds }) => ({ protocol, id, bounds }))).toEqual(
       SEARCHES.map((search) => ({ id: undefined, ...search })),
     );
@@ -48,7 +48,7 @@ describe('the recorded searches (spec/results.json)', () => {
   );
 
   it('match the lengths that three other programs found', () => {
-    const knownLengths = KNOWN_LENGTHS.filter(({ acceptors }) => acceptors === 3);
+    const knownLengths = REFERENCE_LENGTHS.filter(({ acceptors }) => acceptors === 3);
     expect(knownLengths.length).toBeGreaterThan(50);
     for (const { id, acceptors, ballots, values, length, property = 'Agreement' } of knownLengths)
       expect([

@@ -5,6 +5,7 @@
  */
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
+import type { Mutant } from '../../../model/mutants/mutant.js';
 import { REGISTER_MUTANTS } from '../../../model/mutants/register-mutants.js';
 
 const MODULES = ['Consensus', 'Voting', 'Synod', 'Register', 'Log'] as const;
@@ -52,6 +53,15 @@ function scanOverrides(modules: readonly string[]): Map<string, OperatorOverride
   }
   return mutants;
 }
+
+/** The quorum mutants that TLC receives as constants, without overriding an operator. */
+const QUORUM_MUTANT_IDS = ['Q1', 'Q3'];
+
+/** Selects the mutants that have a TLA+ version. These are written by hand, and are optional. */
+export const mutantsInTla = (
+  mutants: readonly Mutant[],
+  overrides: ReadonlyMap<string, OperatorOverrides>,
+): Mutant[] => mutants.filter(({ id }) => overrides.has(id) || QUORUM_MUTANT_IDS.includes(id));
 
 export const synodOverrides = (): Map<string, OperatorOverrides> => scanOverrides(MUTANT_MODULES);
 

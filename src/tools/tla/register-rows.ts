@@ -9,7 +9,7 @@ import {
   REGISTER_MUTANTS,
 } from '../../../model/mutants/register-mutants.js';
 import type { TlcQuery, NamedQuery } from './query.js';
-import { registerOverrides } from './mutants.js';
+import { mutantsInTla, registerOverrides } from './mutants.js';
 
 type RegisterBounds = readonly [acceptors: number, ballots: number];
 
@@ -71,7 +71,7 @@ export function registerRows(): NamedQuery[] {
   return [
     ...REFERENCE_BOUNDS.map((bounds) => referenceRow(bounds, false)),
     ...SYMMETRIC_BOUNDS.map((bounds) => referenceRow(bounds, true)),
-    ...REGISTER_MUTANTS.filter(({ id }) => id !== 'H9').map((mutant) =>
+    ...mutantsInTla(REGISTER_MUTANTS, overridesByMutant).map((mutant) =>
       mutantRow(mutant, ballotsForRegisterMutant(mutant), overridesByMutant),
     ),
   ];

@@ -5,7 +5,7 @@
 import { smallestBounds } from '../../../model/mutants/known-lengths.js';
 import { MUTANTS } from '../../../model/mutants/mutants.js';
 import type { NamedQuery } from './query.js';
-import { synodOverrides } from './mutants.js';
+import { mutantsInTla, synodOverrides } from './mutants.js';
 import { logRows } from './log-rows.js';
 import { registerRows } from './register-rows.js';
 
@@ -126,12 +126,9 @@ const referenceRows: readonly NamedQuery[] = [
 
 function mutantRows(): NamedQuery[] {
   const overridesByMutant = synodOverrides();
-  return MUTANTS.filter(({ id }) => id !== 'H9').map(({ id, role }): NamedQuery => {
+  return mutantsInTla(MUTANTS, overridesByMutant).map(({ id, role }): NamedQuery => {
     const knownBounds = smallestBounds(id);
-    if (knownBounds === undefined)
-      throw new Error(
-        `${id} has no bounds: write its smallest cluster into model/mutants/known-lengths.ts`,
-      );
+    if (knownBounds === undefined) throw new Error(`${id} has no bounds: run "npm run generate"`);
     const operators = overridesByMutant.get(id);
     const [acceptors, ballots, property] =
       role === 'legitimate'

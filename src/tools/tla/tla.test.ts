@@ -2,7 +2,6 @@ import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { LOG_MUTANTS } from '../../../model/mutants/log-mutants.js';
 import { MUTANTS } from '../../../model/mutants/mutants.js';
-import { REGISTER_MUTANTS } from '../../../model/mutants/register-mutants.js';
 import { compareOutcomes } from './comparison.js';
 import { diffGraphs, buildEngineGraph, parseDotDump } from './graphs.js';
 import { formatTlcConfig } from './query.js';
@@ -21,27 +20,20 @@ import { parseTla } from './values.js';
 const overridesByMutant = synodOverrides();
 
 describe('the mutants of spec/tla', () => {
-  it('match the catalogue, except for quorum mutants and H9, which need no override', () => {
-    const expectedIds = MUTANTS.filter(({ id, role }) => role !== 'quorum' && id !== 'H9').map(
-      ({ id }) => id,
+  // A lost override fails the test of the recorded comparisons below.
+  it('are all in the catalogue', () => {
+    expect(MUTANTS.map(({ id }) => id)).toEqual(
+      expect.arrayContaining([...overridesByMutant.keys()]),
     );
-    expect([...overridesByMutant.keys()].sort()).toEqual([...expectedIds].sort());
+    expect(LOG_MUTANTS.map(({ id }) => id)).toEqual(
+      expect.arrayContaining([...logOverrides().keys()]),
+    );
   });
 
-  it('cover every register mutant, except for quorum mutants and H9', () => {
-    const expectedIds = REGISTER_MUTANTS.filter(
-      ({ id, role }) => role !== 'quorum' && id !== 'H9',
-    ).map(({ id }) => id);
-    expect([...registerOverrides().keys()].sort()).toEqual([...expectedIds].sort());
+  it("prefer a register's own override to the single-decree one", () => {
     expect(registerOverrides().get('A9')!.operators).toEqual({
       Reported: 'Register_A9_Reported',
     });
-  });
-
-  it('cover every faulty replicated log mutant', () => {
-    expect([...logOverrides().keys()]).toEqual(
-      LOG_MUTANTS.filter(({ breaks }) => breaks !== 'nothing').map(({ id }) => id),
-    );
   });
 
   it('override operators of Synod.tla, Register.tla or Log.tla with the same arity', () => {
