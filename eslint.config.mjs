@@ -55,6 +55,7 @@ export default defineConfig(
       'dist-tests-*/',
       'coverage/',
       'src/trace/wire/wire.ts',
+      'src/trace/wire/validators.js',
       'conformance/self-tests/package/consumer/',
       // These adapters and starters predate the linter.
       'conformance/{adapters,starters}/**/*.{js,mjs,cjs}',

@@ -1,14 +1,15 @@
-// Generates src/trace/wire/wire.ts from spec/schema/*.schema.json. With --check, only compares.
+// Generates the wire types and the trace validator from spec/schema/*.schema.json. With --check,
+// only compares.
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { compile } from 'json-schema-to-typescript';
+import { generateValidator } from './generate-validator.mjs';
 
 const suffix = '.schema.json';
 // Test vectors are only written, never parsed, and src/vectors/table/format.ts has their types.
 const excluded = `vectors${suffix}`;
 const root = fileURLToPath(new URL('../../..', import.meta.url));
-const output = `${root}src/trace/wire/wire.ts`;
 const banner =
   '// Generated from spec/schema by `npm run types`: change the schemas, not this file.';
 
@@ -100,16 +101,23 @@ function indent(text) {
   return `${lines.join('\n')}\n`;
 }
 
+/** Returns the text of each generated file, by its path. */
 async function generate() {
+  const schemas = readSchemas();
   const options = { bannerComment: banner, format: false };
-  return indent(await compile(mergeSchemas(readSchemas()), 'Wire', options));
+  const validator = generateValidator(new Map(schemas).get('trace'));
+  return {
+    'src/trace/wire/wire.ts': indent(await compile(mergeSchemas(schemas), 'Wire', options)),
+    'src/trace/wire/validators.js': `${banner}\n${validator}`,
+  };
 }
 
 try {
-  const text = await generate();
-  if (!process.argv.includes('--check')) writeFileSync(output, text);
-  else if (!existsSync(output) || readFileSync(output, 'utf8') !== text) {
-    throw new Error('src/trace/wire/wire.ts differs from spec/schema: run `npm run types`');
+  for (const [path, text] of Object.entries(await generate())) {
+    const output = root + path;
+    if (!process.argv.includes('--check')) writeFileSync(output, text);
+    else if (!existsSync(output) || readFileSync(output, 'utf8') !== text)
+      throw new Error(`${path} differs from spec/schema: run \`npm run types\``);
   }
 } catch (error) {
   console.error(`generate-types: ${error.message}`);

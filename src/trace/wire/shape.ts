@@ -2,42 +2,39 @@
  * Validates a line against the JSON Schema and turns the first violation into a readable
  * TraceError.
  */
-import schema from '../../../spec/schema/trace.schema.json' with { type: 'json' };
 import type { ErrorDetails, SourcePosition, TraceError } from '../parse/errors.js';
 import { traceError } from '../parse/errors.js';
 import type { SchemaDefinition } from './fields.js';
-import { EVENT_FIELDS, fieldsOf, kindsOf } from './fields.js';
+import { fieldsOf, kindsOf } from './fields.js';
 import { incompleteHeaderHint } from './header-hint.js';
 import { didYouMean } from '../parse/spelling.js';
 import type { JsonObject } from '../parse/parse.js';
 import type { FieldPath } from '../parse/show.js';
 import { showJson, showChoice, showPath } from '../parse/show.js';
-import type { SchemaViolation } from './schema.js';
-import { SchemaCompiler } from './schema.js';
+import type { SchemaValidator, SchemaViolation } from './validators.js';
+import { isEvent, isHeader } from './validators.js';
 import type { TraceEvent, TraceHeader } from './wire.js';
-
-const schemaCompiler = new SchemaCompiler(schema.$defs);
 
 /**
  * Validates `data` as a header. Throws TraceSchemaError MISSING_FIELD, UNKNOWN_FIELD or BAD_VALUE.
  */
 export const validateHeaderShape = (data: JsonObject, position: SourcePosition): TraceHeader =>
-  validateShape('header', data, position) as unknown as TraceHeader;
+  validateShape(isHeader, data, position);
 
 /**
  * Validates `data` as an event. Throws TraceSchemaError MISSING_FIELD, UNKNOWN_FIELD or BAD_VALUE.
  */
 export const validateEventShape = (data: JsonObject, position: SourcePosition): TraceEvent =>
-  validateShape(
-    EVENT_FIELDS.has(data.kind as string) ? `${data.kind as string}Event` : 'event',
-    data,
-    position,
-  ) as unknown as TraceEvent;
+  validateShape(isEvent, data, position);
 
-function validateShape(definition: string, data: JsonObject, position: SourcePosition): JsonObject {
-  const violation = schemaCompiler.validatorFor(definition)(data);
-  if (violation !== null) throw toTraceError(violation, position);
-  return data;
+function validateShape<Line>(
+  isValid: SchemaValidator<Line>,
+  data: JsonObject,
+  position: SourcePosition,
+): Line {
+  if (isValid(data)) return data;
+  // Ajv stops at the first violation. For `anyOf`, it first lists why each alternative failed.
+  throw toTraceError(isValid.errors!.at(-1)!, position);
 }
 
 function toTraceError(
