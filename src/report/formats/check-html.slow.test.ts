@@ -14,6 +14,7 @@ import { describeCheck, describeVerdict } from '../check/check-report.js';
 interface Element {
   readonly name: string;
   readonly attributes: Readonly<Record<string, string>>;
+  readonly children: Element[];
   /** The element's text, including that of its descendants. */
   text: string;
 }
@@ -63,8 +64,10 @@ function parseElements(page: string): Element[] {
             unescapeHtml(value!),
           ]),
         ),
+        children: [],
         text: '',
       };
+      openElements.at(-1)?.children.push(element);
       if (selfClosingSlash === '/') closedElements.push(element);
       else openElements.push(element);
     }
@@ -85,6 +88,8 @@ const resultById = (id: string): CheckResult =>
   results.find(({ trace }) => trace.header.id === id)!;
 const elementsNamed = (pageElements: readonly Element[], name: string): Element[] =>
   pageElements.filter((element) => element.name === name);
+const tableRows = (elements: readonly Element[]): string[][] =>
+  elementsNamed(elements, 'tr').map((row) => row.children.map((cell) => cell.text));
 
 const forgottenVoteResult = resultById('rule-promise-reports-highest-vote-broken');
 const [forgottenVoteFinding] = forgottenVoteResult.findings;
@@ -238,12 +243,14 @@ describe('a finding in the HTML report', () => {
   });
 
   it('shows the node states before and after the violating line', () => {
-    const rows = elementsNamed(pageElements, 'tr').map((row) => row.text);
-    expect(rows).toContain(
-      'a2promised ballot 1, "x" in ballot 1promised ballot 2, no vote (changed)',
-    );
-    expect(rows).toContain('a3nothing promised, no votenothing promised, no vote');
-    expect(rows).toContain('chosen"x""x"');
+    const rows = tableRows(pageElements);
+    expect(rows).toContainEqual([
+      'a2',
+      'promised ballot 1, "x" in ballot 1',
+      'promised ballot 2, no vote (changed)',
+    ]);
+    expect(rows).toContainEqual(['a3', 'nothing promised, no vote', 'nothing promised, no vote']);
+    expect(rows).toContainEqual(['chosen', '"x"', '"x"']);
   });
 
   it('lists the steps of the safety impact counterexample and its outcome', () => {
@@ -303,9 +310,11 @@ it('a finding in a replicated log shows the chart and node states of its slot', 
       attributes.id === undefined ? [] : [attributes.id],
     ),
   ).toEqual(expect.arrayContaining(['t1-f1-l12', 't1-f1-l14']));
-  expect(elementsNamed(pageElements, 'tr').map(({ text }) => text)).toContain(
-    'a2promised ballot 1, "x" in ballot 1promised ballot 2, no vote (changed)',
-  );
+  expect(tableRows(pageElements)).toContainEqual([
+    'a2',
+    'promised ballot 1, "x" in ballot 1',
+    'promised ballot 2, no vote (changed)',
+  ]);
 });
 
 it('a trace from several files identifies each line by file and line number', () => {

@@ -79,26 +79,19 @@ describe('benchmark rounds', () => {
     },
   );
 
-  it("show no ratios if paxcheck's own count is wrong", async () => {
-    const { tasks } = await runRounds(
-      createFakeTask(fakeContender('paxcheck', 16), fakeContender('peer', 17)),
-    );
-    expect(exitCodeOf(tasks)).toBe(1);
-    expect(describeTask(tasks[0]!).find((line) => line.includes('peer '))).toMatch(
-      /1\.00 +one run +- +-$/,
-    );
-  });
-
-  it("show each peer's median time divided by paxcheck's", async () => {
-    const { tasks } = await runRounds(
-      createFakeTask(fakeContender('paxcheck', 17), fakeContender('peer', 17)),
-      1,
-      {
-        paxcheck: 2,
-        peer: 5,
-      },
-    );
-    expect(describeTask(tasks[0]!).find((line) => line.includes('peer '))).toContain('2.50');
+  it("show a peer's time divided by paxcheck's only if paxcheck's count is right", async () => {
+    const measure = async (paxcheckCount: number) => {
+      const task = createFakeTask(
+        fakeContender('paxcheck', paxcheckCount),
+        fakeContender('peer', 17),
+      );
+      const { tasks } = await runRounds(task, 1, { paxcheck: 2, peer: 5 });
+      const peerRow = describeTask(tasks[0]!).find((line) => line.includes('peer'))!;
+      const peerFigures = peerRow.match(/[0-9.]+|NaN|Infinity/g)?.map(Number);
+      return { peerFigures: new Set(peerFigures), exitCode: exitCodeOf(tasks) };
+    };
+    expect(await measure(17)).toEqual({ peerFigures: new Set([17, 5, 5 / 2]), exitCode: 0 });
+    expect(await measure(16)).toEqual({ peerFigures: new Set([17, 5]), exitCode: 1 });
   });
 
   it.each([
