@@ -19,7 +19,6 @@ import { OTHER_CHECKOUT_NAME, PAXCHECK_NAME } from './peers/paxcheck.js';
 import type { Peer, ModelEncoding } from './peers/peers.js';
 import { CLI_ENTRY, REPO_ROOT, createBuiltCopy } from './peers/dist.js';
 import type { TempDirs } from './peers/files.js';
-import { handWrittenC } from './peers/limit.js';
 import { describeHost, currentHostInfo } from './machine.js';
 import { runMicroBenchmarks } from './loops/loops.js';
 import { modelTask } from './model-tasks.js';
@@ -28,8 +27,6 @@ import type { BenchOptions } from './options.js';
 import type { BenchResults, TaskResults } from './results.js';
 import type { BenchHarness } from './rounds.js';
 import { measureInRounds } from './rounds.js';
-import { rumur } from './peers/rumur.js';
-import { spin } from './peers/spin.js';
 import { stateright } from './peers/stateright.js';
 import type { Stopwatch } from './stopwatch.js';
 import type { BenchTask } from './task.js';
@@ -113,7 +110,7 @@ function tasksFor(
 /** Returns the other model checkers that the selected parts of the benchmark need. */
 function peersFor({ only, tlc }: BenchOptions): Peer[] {
   if (only === 'micro' || only === 'commands') return [];
-  const peers = [stateright, rumur, spin, createTlcPeer(tlc), handWrittenC];
+  const peers = [stateright, createTlcPeer(tlc)];
   return only === 'models' ? peers.filter((peer) => peer.modelContenders !== undefined) : peers;
 }
 

@@ -71,8 +71,7 @@ const DEFAULT_RUNS = 3;
 export function parseBenchOptions(args: readonly string[]): BenchOptions {
   const command = new Command('npm run bench --')
     .description(
-      'Benchmark the model checker against Stateright, Rumur, SPIN, TLC and ' +
-        'hand-written C on the same model, and time its inner loops.',
+      'Benchmark the model checker against Stateright and TLC on the same model, and time its inner loops.',
     )
     .option('--quick', 'Use small bounds and one run per program')
     .option(

@@ -4,13 +4,7 @@ import { modelTask } from '../model-tasks.js';
 import { measureInRounds } from '../rounds.js';
 import { REPO_ROOT } from './dist.js';
 import { QUICK_MODEL_WORKLOADS } from './models/workloads.js';
-import type { Peer, ModelEncoding } from './peers.js';
 import { TempDirs } from './files.js';
-import { handWrittenC } from './limit.js';
-import { rumur } from './rumur.js';
-import { generatePackedRumurModel as rumurModel } from './rumur-model.js';
-import { spin } from './spin.js';
-import { generatePackedSpinModel as spinModel } from './spin-packed.js';
 import { stateright } from './stateright.js';
 import { Stopwatch } from '../stopwatch.js';
 import type { Workload } from './workloads.js';
@@ -39,41 +33,15 @@ beforeAll(() => {
 });
 afterAll(() => vi.unstubAllEnvs());
 
-const countMatches = (text: string, pattern: RegExp): number => text.match(pattern)?.length ?? 0;
+const hasStateright = stateright.findMissingTools() === undefined;
 
-describe('generated peer models', () => {
-  it('have a step for each prepare, promise, vote and proposal (A=3 B=2 V=2)', () => {
-    const steps = 2 + 2 * 3 * 2 + 2 * 2;
-    expect(countMatches(rumurModel(synodWorkload), /^rule "/gm)).toBe(steps);
-    expect(countMatches(spinModel(synodWorkload), /:: d_step/g)).toBe(steps);
-  });
-
-  it('include the canonical form only with symmetry reduction', () => {
-    expect(rumurModel(synodWorkload)).toContain('settle');
-    expect(rumurModel({ ...synodWorkload, symmetry: 'none' })).not.toContain('settle');
-    expect(spinModel({ ...synodWorkload, symmetry: 'none' })).not.toContain('settle');
-  });
-
-  it('throw a ToolError if the bounds do not fit (A=9 B=4)', () => {
-    expect(() => spinModel({ ...synodWorkload, acceptors: 9, ballots: 4 })).toThrow(
-      expect.objectContaining({ name: 'ToolError' }),
-    );
-  });
-
-  const peers: readonly Peer[] = [rumur, spin, handWrittenC, stateright];
-  const installedPeers = peers.filter((peer) => peer.findMissingTools() === undefined);
-  const encodings: readonly ModelEncoding[] = ['packed', 'faithful'];
-  const cases = installedPeers.flatMap((peer) =>
-    [synodWorkload, ...(peer.supportsAllProtocols ? [logWorkload, registerWorkload] : [])].flatMap(
-      (bounds) =>
-        encodings.flatMap((encoding) =>
-          peer
-            .contenders(bounds, encoding)
-            .map((contender) => ({ ...contender, states: bounds.states })),
-        ),
-    ),
+describe("Stateright's Paxos model", () => {
+  const cases = [synodWorkload, logWorkload, registerWorkload].flatMap((bounds) =>
+    stateright
+      .contenders(bounds, 'packed')
+      .map((contender) => ({ ...contender, states: bounds.states })),
   );
-  it.runIf(installedPeers.length > 0).each(cases)(
+  it.runIf(hasStateright).each(cases)(
     '$who, $mode finds $states states (A=3 B=2 V=2, two slots in a replicated log)',
     async ({ prepare, states }) => {
       const program = await prepare(tempDirs.newFolder());
@@ -84,7 +52,7 @@ describe('generated peer models', () => {
 });
 
 describe('custom models', () => {
-  const peers = stateright.findMissingTools() === undefined ? [stateright] : [];
+  const peers = hasStateright ? [stateright] : [];
   const forms = {
     paxos: ['plain Protocol', 'node model'],
     commit: ['plain Protocol', 'node model'],

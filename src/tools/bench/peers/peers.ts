@@ -2,11 +2,10 @@
  * The types of the programs that the benchmark measures. A peer is another model checker that
  * paxcheck is compared with.
  *
- * Each program has its own file in this folder: stateright, spin, rumur, tlc, limit (hand-written
- * C) and paxcheck. workloads.ts has the bounds that the programs explore, and tools.ts and files.ts
- * help to build the programs. A peer's model either packs its state into bits by hand or keeps
- * every variable of Paxos.tla. models/ and node-models.ts have the custom models, which measure
- * paxcheck's general engine.
+ * Each program has its own file in this folder: stateright, tlc and paxcheck. workloads.ts has the
+ * bounds that the programs explore, and tools.ts and files.ts help to build the programs. A peer's
+ * model either packs its state into bits by hand or keeps every variable of Paxos.tla. models/ and
+ * node-models.ts have the custom models, which measure paxcheck's general engine.
  */
 import type { ModelSize } from './models/workloads.js';
 import type { Workload } from './workloads.js';

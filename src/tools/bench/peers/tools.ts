@@ -69,10 +69,6 @@ export async function runTool(
   }
 }
 
-/** Compiles C code, using the same compiler flags for every benchmarked program. */
-export const compileC = (folder: string, args: readonly string[]): Promise<void> =>
-  runTool(folder, 'gcc', ['-O3', '-march=native', '-w', ...args]);
-
 /**
  * Returns the first non-empty line that the tool prints, whatever its exit code, or an empty
  * string.

@@ -1,4 +1,4 @@
-//! The synod model, a log of several slots with one promise for all of them, or a register, for Stateright, packed by hand: a state is the set of messages sent, in one word, as in `../limit.c`.
+//! The synod model, a log of several slots with one promise for all of them, or a register, for Stateright, packed by hand: a state is the set of messages sent, in one word.
 //!
 //! What acceptors remember, and what a promise reports, are functions of it. Bounds are constants, so that loops unroll. An action is the
 //! state that it leads to, for Stateright wants both, and this is the cheapest way to give them.
