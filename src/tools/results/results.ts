@@ -1,7 +1,7 @@
 /**
- * `npm run results`: writes docs/reference/measurements.md from the recorded results. With --record, it first runs
- * the missing searches (searches.ts), proofs (proofs.ts) and liveness checks (liveness-cases.ts).
- * page.ts renders the page.
+ * `npm run results`: updates the tables of docs/reference/measurements.md from the recorded results.
+ * With --record, it first runs the missing searches (searches.ts), proofs (proofs.ts) and liveness
+ * checks (liveness-cases.ts).
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { MEASURED_LENGTHS } from '../../../model/mutants/measured.js';
@@ -18,7 +18,8 @@ import {
   isSameLivenessCase,
   describeLiveness,
 } from './liveness-cases.js';
-import { renderResultsPage } from './page.js';
+import { replaceTables } from './page.js';
+import { resultTables } from './tables.js';
 import type { RecordedProof } from './proofs.js';
 import { fingerprint, isSameProofTarget, PROOF_TARGETS, runProof } from './proofs.js';
 
@@ -101,12 +102,11 @@ async function record(): Promise<void> {
 }
 
 if (process.argv.includes('--record')) await record();
-writeFileSync(
-  new URL('../../../docs/reference/measurements.md', import.meta.url),
-  renderResultsPage({
-    tlc: readSpecJson('tla/results.json') as RecordedComparisons,
-    searches,
-    proofs,
-    lives,
-  }),
-);
+const pageFile = new URL('../../../docs/reference/measurements.md', import.meta.url);
+const tables = resultTables({
+  tlc: readSpecJson('tla/results.json') as RecordedComparisons,
+  searches,
+  proofs,
+  lives,
+});
+writeFileSync(pageFile, replaceTables(readFileSync(pageFile, 'utf8'), tables));
