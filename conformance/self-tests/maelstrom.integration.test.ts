@@ -1,13 +1,10 @@
 /** Runs `paxcheck drive --maelstrom` from the command line, on the example node and broken nodes. */
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { text } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
 import { afterAll, describe, expect, test, vi } from 'vitest';
-import { bundled } from '../../src/testing/bundled.mjs';
+import { resultOf, startPaxcheck } from '../../src/testing/cli.js';
 
 const EXAMPLE = [fileURLToPath(new URL('../adapters/maelstrom/caspaxos.mjs', import.meta.url))];
 
@@ -15,16 +12,13 @@ const tempFolder = mkdtempSync(join(tmpdir(), 'maelstrom-test-'));
 afterAll(() => rmSync(tempFolder, { recursive: true }));
 const createFolder = (): string => mkdtempSync(join(tempFolder, 'run-'));
 
-function startPaxcheck(args: readonly string[]) {
-  const child = spawn(process.execPath, [bundled('src/cli/main.js'), ...args]);
-  const finished = Promise.all([once(child, 'exit'), text(child.stdout), text(child.stderr)]).then(
-    ([[status], stdout, stderr]) => ({ status, stdout, stderr }),
-  );
-  return { child, finished };
+function startCommand(args: readonly string[]) {
+  const child = startPaxcheck(args);
+  return { child, finished: resultOf(child) };
 }
 
 const startDrive = (options: string, nodeArguments: readonly string[]) =>
-  startPaxcheck([
+  startCommand([
     ...`drive --maelstrom --node-count 3 --seed 1 ${options}`.split(' '),
     ...['--out', createFolder(), '--', process.execPath, ...nodeArguments],
   ]);
@@ -62,7 +56,7 @@ describe('paxcheck drive --maelstrom', () => {
     expect(result.counts.succeeded).toBeGreaterThan(0);
     expect(result.traces.verdicts.conforms).toBeGreaterThan(0);
     expect(result.traces.violation).toBeUndefined();
-    expect((await startPaxcheck(['check', result.files.history]).finished).status).toBe(0);
+    expect((await startCommand(['check', result.files.history]).finished).status).toBe(0);
   });
 
   // The latency makes every write take long enough for a stale read, even on a slow machine.
@@ -72,7 +66,7 @@ describe('paxcheck drive --maelstrom', () => {
     const result = JSON.parse(stdout);
     expect([status, result.verdict]).toEqual([1, 'unsafe']);
     expect(result.violation.operations.length).toBeGreaterThan(0);
-    expect((await startPaxcheck(['check', result.files.history]).finished).status).toBe(1);
+    expect((await startCommand(['check', result.files.history]).finished).status).toBe(1);
   });
 
   test('reports a violated rule that only the trace events show', async () => {

@@ -13,7 +13,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, describe, expect, test, vi } from 'vitest';
-import { bundled } from '../../src/testing/bundled.mjs';
+import { CLI_MAIN } from '../../src/testing/cli.js';
 import { initProject as writeStarter } from '../../src/cli/init/init.js';
 import { paxosTrace, traceFolder } from '../starters/typescript/paxos-trace.js';
 
@@ -111,7 +111,7 @@ async function initProject({
   // Both the paxcheck command and the trace folder have a space in their paths.
   const traces = join(dir, 'shared traces');
   const paxcheckMain = join(dir, 'pax check.mjs');
-  writeFileSync(paxcheckMain, `import ${JSON.stringify(bundled('src/cli/main.js'))};`);
+  writeFileSync(paxcheckMain, `import ${JSON.stringify(CLI_MAIN)};`);
   const commands = [
     ...outcome.next.slice(0, -1),
     // The JavaScript case keeps the PAXCHECK command that init suggests.
@@ -162,6 +162,6 @@ test('traces of several tests in one folder are checked as separate runs', () =>
       from: 1,
     });
   vi.unstubAllEnvs();
-  const { output } = runShell(`node "${bundled('src/cli/main.js')}" check "${folder}"`);
+  const { output } = runShell(`node "${CLI_MAIN}" check "${folder}"`);
   expect(output).toContain('\n2 traces: ');
 });

@@ -3,13 +3,12 @@
  * and JSON fields. These tests fail if one is removed, and allow additions. When you release a new
  * export, option or field, add it to that file.
  */
-import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import type { CommandUnknownOpts } from '@commander-js/extra-typings';
 import ts from 'typescript';
 import { describe, expect, it } from 'vitest';
-import { bundled } from '../testing/bundled.mjs';
+import { runPaxcheck } from '../testing/cli.js';
 import * as drive from '../drive.js';
 import * as index from '../index.js';
 import * as model from '../model.js';
@@ -84,11 +83,7 @@ describe('the command line', () => {
   it.each(Object.entries(releasedApi.commands))(
     '%s keeps its exit code and JSON fields',
     (line, { exit, fields }) => {
-      const { status, stdout } = spawnSync(
-        process.execPath,
-        [bundled('src/cli/main.js'), ...line.split(' ')],
-        { cwd: root, encoding: 'utf8' },
-      );
+      const { status, stdout } = runPaxcheck(line.split(' '), { cwd: root });
       const outputLines = stdout.split('\n').filter((text) => text !== '');
       expect(status).toBe(exit);
       expect(

@@ -1,11 +1,10 @@
-import { spawnSync } from 'node:child_process';
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { gzipSync } from 'node:zlib';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { bundled } from '../testing/bundled.mjs';
+import { runPaxcheck } from '../testing/cli.js';
 
 const TRACE_PATH = fileURLToPath(
   new URL('../../traces/rejected/rule-promise-reports-highest-vote-broken.ndjson', import.meta.url),
@@ -17,26 +16,19 @@ beforeAll(() => {
 });
 afterAll(() => rmSync(folder, { recursive: true }));
 
-function runCli(...args: string[]): { code: number | null; stdout: string; stderr: string } {
-  const { status, stdout, stderr } = spawnSync(
-    process.execPath,
-    [bundled('src/cli/main.js'), ...args],
-    { cwd: folder, encoding: 'utf8' },
-  );
-  return { code: status, stdout, stderr };
-}
+const runCli = (...args: string[]) => runPaxcheck(args, { cwd: folder });
 const readOutput = (file: string): string => readFileSync(join(folder, file), 'utf8');
 
 describe('paxcheck convert', () => {
   it('round-trips a trace through compressed ITF byte for byte', () => {
     expect(runCli('convert', '--to', 'itf', '-o', 'run.itf.json', TRACE_PATH)).toEqual({
-      code: 0,
+      status: 0,
       stdout: '',
       stderr: '',
     });
     writeFileSync(join(folder, 'run.itf.json.gz'), gzipSync(readOutput('run.itf.json')));
     expect(runCli('convert', '--to', 'paxos-trace', 'run.itf.json.gz')).toEqual({
-      code: 0,
+      status: 0,
       stdout: readFileSync(TRACE_PATH, 'utf8'),
       stderr: '',
     });
@@ -53,7 +45,7 @@ describe('paxcheck convert', () => {
         '-o',
         'records.ndjson',
         TRACE_PATH,
-      ).code,
+      ).status,
     ).toBe(0);
     expect(readOutput('TraceSpec.tla')).toMatch(
       /^---- MODULE TraceSpec ----\n[^]*ELSE "records.ndjson"/,
@@ -87,8 +79,8 @@ describe('paxcheck convert', () => {
         join(folder, `${at}.ndjson`),
         [header, { at, i: 0, ...event }].map((line) => `${JSON.stringify(line)}\n`).join(''),
       );
-    const { code, stdout } = runCli('convert', '--to', 'mermaid', 'a1.ndjson', 'p1.ndjson');
-    expect([code, stdout.split('\n').slice(3)]).toEqual([
+    const { status, stdout } = runCli('convert', '--to', 'mermaid', 'a1.ndjson', 'p1.ndjson');
+    expect([status, stdout.split('\n').slice(3)]).toEqual([
       0,
       ['  Note over p1: prepare 1', '  p1->>a1: prepare 1', '  a1-->>p1: promise 1, no vote', ''],
     ]);
@@ -103,7 +95,7 @@ describe('paxcheck convert', () => {
       join(folder, 'dump.json'),
       JSON.stringify({ counterexample: { state: [[1, state]], action: [] }, vars: [] }),
     );
-    const { code, stdout } = runCli(
+    const { status, stdout } = runCli(
       'convert',
       '--to',
       'paxos-trace',
@@ -111,7 +103,7 @@ describe('paxcheck convert', () => {
       '{a1,a2},{a2,a3}',
       'dump.json',
     );
-    expect([code, stdout.split('\n')[1]]).toEqual([
+    expect([status, stdout.split('\n')[1]]).toEqual([
       0,
       '{"at":"a1","kind":"accepted","ballot":0,"value":"v"}',
     ]);
@@ -130,7 +122,7 @@ describe('paxcheck convert', () => {
     expect(
       runCli('convert', '--to', 'paxos-trace', '--acceptors', 'n1', 'dump.json'),
     ).toMatchObject({
-      code: 3,
+      status: 3,
       stdout: '',
       stderr: expect.stringContaining(
         'field "state 1.msgs.acc": expected an acceptor: "n1", got "a1"',
@@ -141,16 +133,16 @@ describe('paxcheck convert', () => {
   it('exits with 3 on bad input, reporting the location and a hint', () => {
     writeFileSync(join(folder, 'bad.json'), '{"states":[{"maxBal":{},\n"msgs":[}]}');
     expect(runCli('convert', '--to', 'itf', 'bad.json')).toMatchObject({
-      code: 3,
+      status: 3,
       stderr: expect.stringContaining(
         'bad.json:2:9: The syntax is invalid. [INVALID_JSON]',
       ) as unknown,
     });
     expect(runCli('convert', '--from', 'itf', '--to', 'itf', TRACE_PATH)).toMatchObject({
-      code: 3,
+      status: 3,
       stderr: expect.stringContaining('--from paxos-trace') as unknown,
     });
-    expect(runCli('convert', '--to', 'itf', 'none.ndjson')).toMatchObject({ code: 3 });
+    expect(runCli('convert', '--to', 'itf', 'none.ndjson')).toMatchObject({ status: 3 });
   });
 
   it('exits with 64 on wrong usage and writes nothing', () => {
@@ -174,7 +166,7 @@ describe('paxcheck convert', () => {
     for (const [args, message] of cases)
       expect([args, runCli('convert', ...args)]).toEqual([
         args,
-        { code: 64, stdout: '', stderr: expect.stringContaining(message) as unknown },
+        { status: 64, stdout: '', stderr: expect.stringContaining(message) as unknown },
       ]);
     expect(['out.itf.json', 'x.tla', '1.tla'].some((file) => existsSync(join(folder, file)))).toBe(
       false,

@@ -1,9 +1,8 @@
-import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { bundled } from '../testing/bundled.mjs';
+import { runPaxcheck } from '../testing/cli.js';
 
 test('paxcheck map try reports a log that seems to start mid-run, and suggests a fix', () => {
   const folder = mkdtempSync(join(tmpdir(), 'map-test-'));
@@ -17,11 +16,7 @@ test('paxcheck map try reports a log that seems to start mid-run, and suggests a
     );
     writeFileSync(join(folder, 'n1.log'), 'open 1\npropose 1\n');
     writeFileSync(join(folder, 'n2.log'), 'propose 2\nopen 4\npropose 4\n');
-    const { stdout } = spawnSync(
-      process.execPath,
-      [bundled('src/cli/main.js'), 'map', 'try', 'map.yaml', 'n1.log', 'n2.log'],
-      { cwd: folder, encoding: 'utf8' },
-    );
+    const { stdout } = runPaxcheck(['map', 'try', 'map.yaml', 'n1.log', 'n2.log'], { cwd: folder });
     expect(stdout).toMatch(
       /^n2\.log:1: n2 proposes in ballot 2, but no earlier line shows its prepare\.\n.*"since" in the header/m,
     );

@@ -1,10 +1,10 @@
-import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { bundled } from '../testing/bundled.mjs';
+import { startPaxcheck } from '../testing/cli.js';
 import { loadModelRuns } from '../web/playback/model-file.js';
 
 const folder = mkdtempSync(join(tmpdir(), 'paxcheck-web-model-'));
@@ -33,10 +33,10 @@ writeFileSync(pageFile, '<script id="code"></script>');
 
 /** Runs a command. If it serves the page, returns the embedded runs and stops the server. */
 async function paxcheck(command: string) {
-  const child = spawn(process.execPath, [bundled('src/cli/main.js'), ...command.split(' ')], {
+  const child = startPaxcheck(command.split(' '), {
     cwd: folder,
     // Without a PATH, --open finds no browser to start.
-    env: { ...process.env, PATH: folder },
+    env: { PATH: folder },
   });
   const output = { stdout: '', stderr: '' };
   let page: Promise<string> | undefined;

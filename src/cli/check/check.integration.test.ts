@@ -1,11 +1,10 @@
-import { spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { bundled } from '../../testing/bundled.mjs';
+import { runPaxcheck } from '../../testing/cli.js';
 import { TraceError } from '../../trace/parse/errors.js';
 import { shrinkCommand } from './shrink.js';
 import { UsageError } from '../../base/usage-error.js';
@@ -55,22 +54,12 @@ beforeAll(() => {
 });
 afterAll(() => rmSync(folder, { recursive: true }));
 
-function runCli(
-  args: readonly string[],
-  input?: string,
-): { code: number | null; stdout: string; stderr: string } {
-  const { status, stdout, stderr } = spawnSync(
-    process.execPath,
-    [bundled('src/cli/main.js'), ...args],
-    {
-      cwd: folder,
-      encoding: 'utf8',
-      ...(input !== undefined && { input }),
-      env: { ...process.env, GITHUB_STEP_SUMMARY: join(folder, 'summary.md') },
-    },
-  );
-  return { code: status, stdout, stderr };
-}
+const runCli = (args: readonly string[], input?: string) =>
+  runPaxcheck(args, {
+    cwd: folder,
+    input,
+    env: { GITHUB_STEP_SUMMARY: join(folder, 'summary.md') },
+  });
 
 /**
  * Returns a function that runs the CLI once and caches the result. Several tests inspect the same
@@ -86,12 +75,12 @@ describe('paxcheck check: per-node logs, one of them compressed', () => {
   const runWithJsonOutput = cachedRun(['check', '--json', '.']);
 
   it('locates the violation in its file, and writes the event order', () => {
-    const { code, stdout } = runWithTextOutput();
-    expect(code).toBe(1);
+    const { status, stdout } = runWithTextOutput();
+    expect(status).toBe(1);
     expect(stdout).toContain('Cause: a1.ndjson:4 [promise-reports-highest-vote] at a1');
     expect(stdout).toContain('    a1.ndjson:3  a1 voted');
     const orderedCheck = runCli(['check', 'order.txt']);
-    expect([orderedCheck.code, orderedCheck.stdout]).toEqual([
+    expect([orderedCheck.status, orderedCheck.stdout]).toEqual([
       1,
       expect.stringContaining('[promise-reports-highest-vote] at a1'),
     ]);
@@ -162,7 +151,7 @@ describe('paxcheck check: per-node logs, one of them compressed', () => {
     expect(shards.map(({ stdout }) => / of 2: (\d) of 1 trace: /.exec(stdout)?.[1]).sort()).toEqual(
       ['0', '1'],
     );
-    expect(shards.map(({ code }) => code).sort()).toEqual([0, 1]);
+    expect(shards.map(({ status }) => status).sort()).toEqual([0, 1]);
   });
 
   it('hashes a single trace as its file, and reports an unknown event kind as a JSON error under --strict', () => {
@@ -189,8 +178,8 @@ describe('paxcheck check: per-node logs, one of them compressed', () => {
   });
 
   it('writes GitHub annotations and a job summary', () => {
-    const { code, stdout } = runCli(['check', '-f', 'github', '.']);
-    expect([code, stdout]).toEqual([
+    const { status, stdout } = runCli(['check', '-f', 'github', '.']);
+    expect([status, stdout]).toEqual([
       1,
       expect.stringMatching(/^::error file=a1.ndjson,line=4,title=promise-reports-highest-vote::/),
     ]);
@@ -198,8 +187,8 @@ describe('paxcheck check: per-node logs, one of them compressed', () => {
   });
 
   it('writes an HTML report that locates the violation in its file', () => {
-    const { code, stdout } = runCli(['check', '-f', 'html', '.']);
-    expect([code, stdout]).toEqual([
+    const { status, stdout } = runCli(['check', '-f', 'html', '.']);
+    expect([status, stdout]).toEqual([
       1,
       expect.stringMatching(
         /^<!DOCTYPE html>[^]*Cause: a1\.ndjson:4 <code>\[promise-reports-highest-vote\]<\/code> at a1[^]*<\/html>\n$/,
@@ -212,13 +201,13 @@ describe('paxcheck check: per-node logs, one of them compressed', () => {
       '"kind":"prepare"',
       '"kind":"ask"',
     );
-    const { code, stdout } = runCli(['check', '--strict', '--json', '-'], traceWithUnknownKind);
-    expect([code, JSON.parse(stdout.split('\n')[0]!)]).toMatchObject([
+    const { status, stdout } = runCli(['check', '--strict', '--json', '-'], traceWithUnknownKind);
+    expect([status, JSON.parse(stdout.split('\n')[0]!)]).toMatchObject([
       3,
       { format: 'paxcheck-verdict', line: 2, error: { code: 'UNKNOWN_KIND' } },
     ]);
     expect(runCli(['check', '--strict', '-f', 'html', '-'], traceWithUnknownKind)).toMatchObject({
-      code: 3,
+      status: 3,
       stdout: expect.stringContaining('UNKNOWN_KIND') as unknown,
     });
   });
@@ -236,8 +225,8 @@ describe('paxcheck check: per-node logs, one of them compressed', () => {
   });
 
   it("reports inconclusive and names the missing log if a leader's file is absent", () => {
-    const { code, stdout } = runCli(['check', 'a1.ndjson', 'a2.ndjson', 'p2.ndjson']);
-    expect([code, stdout.replace(/\s+/g, ' ')]).toEqual([
+    const { status, stdout } = runCli(['check', 'a1.ndjson', 'a2.ndjson', 'p2.ndjson']);
+    expect([status, stdout.replace(/\s+/g, ' ')]).toEqual([
       2,
       expect.stringContaining('supply the log file of p1'),
     ]);
@@ -248,7 +237,7 @@ describe('paxcheck check: per-node logs, one of them compressed', () => {
       join(folder, 'cut.txt'),
       readFileSync(join(folder, 'a2.ndjson')).subarray(0, -20),
     );
-    const { code, stdout, stderr } = runCli([
+    const { status, stdout, stderr } = runCli([
       'check',
       'a1.ndjson',
       'cut.txt',
@@ -256,19 +245,22 @@ describe('paxcheck check: per-node logs, one of them compressed', () => {
       'p2.ndjson',
     ]);
     rmSync(join(folder, 'cut.txt'));
-    expect([code, stdout]).toEqual([3, expect.stringContaining('0 traces: 1 file not understood')]);
+    expect([status, stdout]).toEqual([
+      3,
+      expect.stringContaining('0 traces: 1 file not understood'),
+    ]);
     expect(stderr).toContain('TRACE_CUT');
     expect(stderr).toContain('The per-node traces were not checked');
   });
 
   it('rejects the same file given twice, and --linearize without per-node logs', () => {
     expect(runCli(['check', 'a1.ndjson', 'a1.ndjson'])).toMatchObject({
-      code: 3,
+      status: 3,
       stderr: expect.stringContaining('INDEX_TWICE') as unknown,
     });
     const { stdout } = runCli(['shrink', 'a1.ndjson']);
     expect(runCli(['check', '-', '--linearize', 'x'], stdout)).toMatchObject({
-      code: 64,
+      status: 64,
       stderr: expect.stringContaining('There is nothing to linearize') as unknown,
     });
   });
@@ -276,17 +268,17 @@ describe('paxcheck check: per-node logs, one of them compressed', () => {
 
 describe('paxcheck shrink', () => {
   it('writes a trace that violates the same rule, and reports how many events remain', () => {
-    const { code, stdout, stderr } = runCli(['shrink', '.']);
-    expect(code).toBe(0);
+    const { status, stdout, stderr } = runCli(['shrink', '.']);
+    expect(status).toBe(0);
     expect(stderr).toMatch(
       /^Kept \d of 8 events\. a1.ndjson:4 violates promise-reports-highest-vote/m,
     );
-    expect(runCli(['check', '-'], stdout)).toMatchObject({ code: 1 });
+    expect(runCli(['check', '-'], stdout)).toMatchObject({ status: 1 });
   });
 
   it('fails with a clear error if there is no violation or nothing to read', async () => {
     expect(runCli(['shrink', 'p2.ndjson'])).toMatchObject({
-      code: 64,
+      status: 64,
       stdout: '',
       stderr: expect.stringContaining('There is nothing to shrink') as unknown,
     });

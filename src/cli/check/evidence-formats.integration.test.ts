@@ -2,12 +2,11 @@
  * Runs `paxcheck check` on incomplete logs, and verifies that every output format says which files
  * were read and which rules could not be checked.
  */
-import { spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { bundled } from '../../testing/bundled.mjs';
+import { runPaxcheck } from '../../testing/cli.js';
 
 const HEADER = {
   format: 'paxos-trace',
@@ -53,11 +52,10 @@ afterAll(() => rmSync(folder, { recursive: true }));
 function check(format: string, ...paths: string[]) {
   const summary = join(folder, 'summary.md');
   writeFileSync(summary, '');
-  const { status, stdout } = spawnSync(
-    process.execPath,
-    [bundled('src/cli/main.js'), 'check', '--format', format, ...paths],
-    { cwd: folder, encoding: 'utf8', env: { ...process.env, GITHUB_STEP_SUMMARY: summary } },
-  );
+  const { status, stdout } = runPaxcheck(['check', '--format', format, ...paths], {
+    cwd: folder,
+    env: { GITHUB_STEP_SUMMARY: summary },
+  });
   const outputs = format === 'github' ? [stdout, readFileSync(summary, 'utf8')] : [stdout];
   // The text format wraps long lines.
   return { status, outputs: outputs.map((output) => output.replace(/\s+/g, ' ')) };

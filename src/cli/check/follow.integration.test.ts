@@ -1,4 +1,3 @@
-import { spawn } from 'node:child_process';
 import {
   appendFileSync,
   mkdirSync,
@@ -10,7 +9,7 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { bundled } from '../../testing/bundled.mjs';
+import { startPaxcheck } from '../../testing/cli.js';
 import { logEntries, ruleEntries } from '../../trace-generator/rule-entries.js';
 import { writeTrace } from '../../trace/write.js';
 
@@ -32,9 +31,9 @@ interface RunningCheck {
 }
 
 function startCheck(args: readonly string[]): RunningCheck {
-  const child = spawn(process.execPath, [bundled('src/cli/main.js'), 'check', ...args], {
+  const child = startPaxcheck(['check', ...args], {
     cwd: folder,
-    env: { ...process.env, INIT_CWD: folder, NO_COLOR: '1', TMPDIR: folder },
+    env: { INIT_CWD: folder, NO_COLOR: '1', TMPDIR: folder },
   });
   let stdout = '';
   let notifyOutput: () => void = () => undefined;

@@ -1,10 +1,9 @@
-import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { bundled } from '../../testing/bundled.mjs';
+import { CLI_MAIN, runPaxcheck, startPaxcheck } from '../../testing/cli.js';
 
 const folder = mkdtempSync(join(tmpdir(), 'paxcheck-test-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
@@ -54,14 +53,13 @@ const PER_NODE_FILE = writeFile(
   trace('later', ['x', 'y'], { order: 'per-node' }),
 );
 
-const SPAWN_OPTIONS = { cwd: folder, env: { ...process.env, INIT_CWD: folder, NO_COLOR: '1' } };
-const nodeArguments = (args: readonly string[], fault = FAULT): string[] => [
-  `--require=./${fault}`,
-  bundled('src/cli/main.js'),
-  ...args,
-];
+const launchOptions = (fault = FAULT) => ({
+  cwd: folder,
+  env: { INIT_CWD: folder, NO_COLOR: '1' },
+  nodeArgs: [`--require=./${fault}`, CLI_MAIN],
+});
 const paxcheck = (args: readonly string[], fault?: string) =>
-  spawnSync(process.execPath, nodeArguments(args, fault), { ...SPAWN_OPTIONS, encoding: 'utf8' });
+  runPaxcheck(args, launchOptions(fault));
 
 describe('an internal error', () => {
   it.each([
@@ -103,8 +101,7 @@ describe('an internal error', () => {
   });
 
   it('does not stop --follow', async () => {
-    const args = nodeArguments(['check', '--follow', '--json', SHARED_FILE]);
-    const child = spawn(process.execPath, args, SPAWN_OPTIONS);
+    const child = startPaxcheck(['check', '--follow', '--json', SHARED_FILE], launchOptions());
     let stdout = '';
     child.stdout.setEncoding('utf8').on('data', (text: string) => {
       stdout += text;

@@ -1,4 +1,3 @@
-import { spawnSync } from 'node:child_process';
 import {
   existsSync,
   mkdirSync,
@@ -13,7 +12,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { gzipSync } from 'node:zlib';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { bundled } from '../../testing/bundled.mjs';
+import { runPaxcheck } from '../../testing/cli.js';
 
 let folder = '';
 /**
@@ -69,17 +68,8 @@ beforeAll(() => {
 });
 afterAll(() => rmSync(folder, { recursive: true }));
 
-function runCli(
-  args: readonly string[],
-  input?: string,
-): { code: number | null; stdout: string; stderr: string } {
-  const { status, stdout, stderr } = spawnSync(
-    process.execPath,
-    [bundled('src/cli/main.js'), ...args],
-    { cwd: folder, encoding: 'utf8', ...(input !== undefined && { input }) },
-  );
-  return { code: status, stdout, stderr };
-}
+const runCli = (args: readonly string[], input?: string) =>
+  runPaxcheck(args, { cwd: folder, input });
 const parseJsonLines = (text: string): Record<string, unknown>[] =>
   text
     .trimEnd()
@@ -88,8 +78,8 @@ const parseJsonLines = (text: string): Record<string, unknown>[] =>
 
 describe('commands on per-node Multi-Paxos logs', () => {
   it('check --linearize writes all events in one order that gives the same finding', () => {
-    const { code, stdout } = runCli(['check', 'logs', '--linearize', 'order.ndjson']);
-    expect([code, stdout]).toEqual([
+    const { status, stdout } = runCli(['check', 'logs', '--linearize', 'order.ndjson']);
+    expect([status, stdout]).toEqual([
       1,
       expect.stringContaining('logs/a1.ndjson:5 [promise-covers-slots] at a1 in slot 1'),
     ]);
@@ -106,14 +96,14 @@ describe('commands on per-node Multi-Paxos logs', () => {
         nodeEvents.map((event, i) => ({ at, i, ...event })),
       );
     const orderedCheck = runCli(['check', 'order.ndjson']);
-    expect([orderedCheck.code, orderedCheck.stdout]).toEqual([
+    expect([orderedCheck.status, orderedCheck.stdout]).toEqual([
       1,
       expect.stringContaining('[promise-covers-slots] at a1 in slot 1'),
     ]);
   });
 
   it('check accepts a pipe as one of the per-node logs', () => {
-    const { code, stdout } = runCli(
+    const { status, stdout } = runCli(
       [
         'check',
         '-',
@@ -125,7 +115,7 @@ describe('commands on per-node Multi-Paxos logs', () => {
       ],
       nodeLogText('a1'),
     );
-    expect([code, stdout]).toEqual([1, expect.stringContaining('-:5 [promise-covers-slots]')]);
+    expect([status, stdout]).toEqual([1, expect.stringContaining('-:5 [promise-covers-slots]')]);
     expect(readFileSync(join(folder, 'piped.ndjson'), 'utf8')).toBe(
       readFileSync(join(folder, 'order.ndjson'), 'utf8'),
     );
@@ -135,7 +125,7 @@ describe('commands on per-node Multi-Paxos logs', () => {
     const input = `${nodeLogText('p2')}{"at":"p2","i":1,"kind":"gossip"}\n`;
     const warning = expect.stringContaining('-:3: Ignored 1 line') as unknown;
     expect(runCli(['check', '-'], input)).toMatchObject({ stdout: warning });
-    expect(runCli(['check', '--strict', '-'], input)).toMatchObject({ code: 3, stderr: warning });
+    expect(runCli(['check', '--strict', '-'], input)).toMatchObject({ status: 3, stderr: warning });
   });
 
   it('no command overwrites an input, and --linearize writes nothing after a usage or input error', () => {
@@ -163,18 +153,18 @@ describe('commands on per-node Multi-Paxos logs', () => {
     ] as const)
       expect([args, runCli(args)]).toEqual([
         args,
-        { code: 64, stdout: '', stderr: expect.stringContaining(stderr) as unknown },
+        { status: 64, stdout: '', stderr: expect.stringContaining(stderr) as unknown },
       ]);
     expect(
       runCli(['check', 'logs', 'logs/a2.ndjson', '--linearize', 'twice.ndjson']),
     ).toMatchObject({
-      code: 3,
+      status: 3,
       stderr: expect.stringMatching(
         /logs\/a2\.ndjson:2: .*\[INDEX_TWICE\][^]*twice\.ndjson/,
       ) as unknown,
     });
     expect(runCli(['check', '-', 'logs', '--linearize', 'twice.ndjson'], '')).toMatchObject({
-      code: 3,
+      status: 3,
       stderr: expect.stringContaining('EMPTY_FILE') as unknown,
     });
     expect([
@@ -186,8 +176,8 @@ describe('commands on per-node Multi-Paxos logs', () => {
   });
 
   it('shrink writes one trace with only the necessary events', () => {
-    const { code, stdout, stderr } = runCli(['shrink', 'logs']);
-    expect([code, stderr]).toEqual([
+    const { status, stdout, stderr } = runCli(['shrink', 'logs']);
+    expect([status, stderr]).toEqual([
       0,
       'Kept 6 of 11 events. logs/a1.ndjson:5 violates promise-covers-slots.\n',
     ]);
@@ -200,7 +190,7 @@ describe('commands on per-node Multi-Paxos logs', () => {
         .map(({ at, kind }) => `${String(at)} ${String(kind)}`),
     ).toEqual(['p1 accept', 'p1 accept', 'a1 accepted', 'a1 accepted', 'a1 promise']);
     expect(runCli(['check', '-'], stdout)).toMatchObject({
-      code: 1,
+      status: 1,
       stdout: expect.stringContaining('promise-covers-slots') as unknown,
     });
   });
@@ -211,17 +201,17 @@ describe('commands on per-node Multi-Paxos logs', () => {
       `${JSON.stringify({ ...HEADER, order: 'total', quorums: { kind: 'flexible', phase1: 1, phase2: 1 } })}\n`,
     );
     expect(runCli(['shrink', 'apart.ndjson'])).toMatchObject({
-      code: 64,
+      status: 64,
       stdout: '',
       stderr: expect.stringContaining(
         'The header at apart.ndjson:1 violates quorums-intersect',
       ) as unknown,
     });
-    const { code, stderr } = runCli([
+    const { status, stderr } = runCli([
       'shrink',
       fileURLToPath(new URL('../../../traces/rejected/mutant-D7.ndjson', import.meta.url)),
     ]);
-    expect([code, stderr]).toEqual([
+    expect([status, stderr]).toEqual([
       0,
       expect.stringContaining(
         'violates restart-remembers.\nThe minimized trace alone has the verdict "deviates".',
@@ -244,7 +234,7 @@ describe('commands on per-node Multi-Paxos logs', () => {
       'accepted 1 "y" in slot 1\na2 {',
     );
     expect(runCli(['convert', '--to', 'itf', 'logs'])).toMatchObject({
-      code: 64,
+      status: 64,
       stderr: expect.stringContaining('--slot 7') as unknown,
     });
     expect(parseJsonLines(runCli(['convert', '--to', 'paxos-trace', 'logs']).stdout)).toHaveLength(

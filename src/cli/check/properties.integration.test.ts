@@ -3,13 +3,12 @@
  * checker is invoked. Starting the CLI is slow, so each invocation checks
  * many generated runs. A failure prints the shortest failing run.
  */
-import { spawn } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { afterAll, describe, expect, it } from 'vitest';
-import { bundled } from '../../testing/bundled.mjs';
+import { startPaxcheck } from '../../testing/cli.js';
 import {
   hasDisagreement,
   isContradictory,
@@ -86,10 +85,8 @@ function writeFiles(folder: string, files: readonly LogFile[]): string[] {
  * the output contains `interruptOnOutput`.
  */
 async function runCheck(args: string[], interruptOnOutput?: string): Promise<Map<string, Outcome>> {
-  const child = spawn(process.execPath, [bundled('src/cli/main.js'), 'check', '--json', ...args], {
-    stdio: ['ignore', 'pipe', 'ignore'],
-    timeout: 170_000,
-  });
+  const child = startPaxcheck(['check', '--json', ...args], { timeoutMs: 170_000 });
+  child.stderr.resume();
   let stdout = '';
   child.stdout.setEncoding('utf8').on('data', (text: string) => {
     stdout += text;

@@ -1,24 +1,17 @@
-import { spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, describe, expect, test } from 'vitest';
 import { bundled } from '../../testing/bundled.mjs';
+import { runPaxcheck } from '../../testing/cli.js';
 import { driveCommand } from './drive.js';
 
 const root = fileURLToPath(new URL('../../..', import.meta.url));
 const tempFolder = mkdtempSync(join(tmpdir(), 'drive-test-'));
 afterAll(() => rmSync(tempFolder, { recursive: true }));
 
-function runDrive(...args: string[]) {
-  const { status, stdout, stderr } = spawnSync(
-    process.execPath,
-    [bundled('src/cli/main.js'), 'drive', ...args],
-    { cwd: root, encoding: 'utf8' },
-  );
-  return { status, stdout, stderr };
-}
+const runDrive = (...args: string[]) => runPaxcheck(['drive', ...args], { cwd: root });
 
 function moduleFile(name: string, deliverBody: string): string {
   const file = join(tempFolder, name);

@@ -1,24 +1,17 @@
-import { spawnSync } from 'node:child_process';
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, describe, expect, test } from 'vitest';
 import { bundled } from '../../testing/bundled.mjs';
+import { runPaxcheck } from '../../testing/cli.js';
 import { learnCommand } from './learn.js';
 
 const root = fileURLToPath(new URL('../../..', import.meta.url));
 const tempFolder = mkdtempSync(join(tmpdir(), 'learn-test-'));
 afterAll(() => rmSync(tempFolder, { recursive: true }));
 
-function runLearn(...args: string[]) {
-  const { status, stdout, stderr } = spawnSync(
-    process.execPath,
-    [bundled('src/cli/main.js'), 'learn', ...args],
-    { cwd: root, encoding: 'utf8' },
-  );
-  return { status, stdout, stderr };
-}
+const runLearn = (...args: string[]) => runPaxcheck(['learn', ...args], { cwd: root });
 
 describe('paxcheck learn', () => {
   test('exits with 1 for the seed acceptor, writes its machine and diagram, and gives the same verdict after --load', () => {

@@ -1,9 +1,8 @@
-import { spawnSync } from 'node:child_process';
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { bundled } from '../../testing/bundled.mjs';
+import { runPaxcheck } from '../../testing/cli.js';
 import { driveCommand } from './drive.js';
 
 const folder = mkdtempSync(join(tmpdir(), 'maelstrom-command-test-'));
@@ -19,17 +18,12 @@ function driveNode(answer: string, ...options: string[]) {
       console.log(JSON.stringify({ src: dest, dest: src, body: { ...reply, in_reply_to: body.msg_id } }));
     });`,
   );
-  return spawnSync(
-    process.execPath,
+  return runPaxcheck(
     [
-      ...[bundled('src/cli/main.js'), 'drive', '--maelstrom', '--node-count', '1', ...options],
+      ...['drive', '--maelstrom', '--node-count', '1', ...options],
       ...['--', process.execPath, 'node.cjs'],
     ],
-    {
-      cwd: folder,
-      encoding: 'utf8',
-      env: { ...process.env, TMPDIR: folder, INIT_CWD: folder, GITHUB_STEP_SUMMARY: '' },
-    },
+    { cwd: folder, env: { TMPDIR: folder, INIT_CWD: folder, GITHUB_STEP_SUMMARY: '' } },
   );
 }
 

@@ -1,25 +1,12 @@
-import { spawn } from 'node:child_process';
 import { setTimeout } from 'node:timers/promises';
 import { describe, expect, it } from 'vitest';
-import { bundled } from '../../testing/bundled.mjs';
+import { resultOf, startPaxcheck } from '../../testing/cli.js';
 
-interface ProcessResult {
-  readonly code: number | null;
-  readonly stdout: string;
-  readonly stderr: string;
-}
-
-async function explore(args: readonly string[], interruptAfterMs?: number): Promise<ProcessResult> {
-  const child = spawn(process.execPath, [bundled('src/cli/main.js'), 'explore', ...args], {
-    stdio: ['ignore', 'pipe', 'pipe'],
-  });
-  let [stdout, stderr] = ['', ''];
-  child.stdout.on('data', (chunk: Buffer) => (stdout += chunk.toString()));
-  child.stderr.on('data', (chunk: Buffer) => (stderr += chunk.toString()));
-  const exitCode = new Promise<number | null>((resolve) => child.on('close', resolve));
+function explore(args: readonly string[], interruptAfterMs?: number) {
+  const child = startPaxcheck(['explore', ...args]);
   if (interruptAfterMs !== undefined)
     void setTimeout(interruptAfterMs).then(() => child.kill('SIGINT'));
-  return { code: await exitCode, stdout, stderr };
+  return resultOf(child);
 }
 
 describe('paxcheck explore rejects conflicting options with exit code 64', () => {
@@ -37,7 +24,7 @@ describe('paxcheck explore rejects conflicting options with exit code 64', () =>
     ],
   ])('rejects %j', async (args, message) => {
     expect(await explore(args)).toMatchObject({
-      code: 64,
+      status: 64,
       stdout: '',
       stderr: expect.stringContaining(message) as unknown,
     });
@@ -46,8 +33,8 @@ describe('paxcheck explore rejects conflicting options with exit code 64', () =>
 
 describe('the text report of paxcheck explore', () => {
   it('leads with the verdict, bounds, bug and counterexample, and ends with working commands', async () => {
-    const { code, stdout } = await explore(['-m', 'A7', '-b', '2']);
-    expect(code).toBe(1);
+    const { status, stdout } = await explore(['-m', 'A7', '-b', '2']);
+    expect(status).toBe(1);
     expect(stdout).toMatch(
       /^UNSAFE {2}mutant A7: two different values[^]*Bounds: [^]*Bug: [^]*Violated: Agreement[^]*Shortest counterexample, 12 steps:[^]*3 other violations; use --verbose/,
     );
@@ -71,11 +58,11 @@ describe('paxcheck explore reports partial results as inconclusive, with exit co
     // With grid quorums the acceptors are not interchangeable, so symmetry reduction cannot
     // shorten the search. It is therefore certain to be still running when the test interrupts it
     // after 5 seconds.
-    const { code, stdout } = await explore(
+    const { status, stdout } = await explore(
       ['-a', '6', '-b', '4', '--quorums', '2x3', '-t', threads, '--json'],
       5000,
     );
-    expect(code).toBe(2);
+    expect(status).toBe(2);
     expect(JSON.parse(stdout)).toMatchObject({
       verdict: 'inconclusive',
       limit: 'interrupt',

@@ -1,12 +1,8 @@
-import { spawnSync } from 'node:child_process';
 import { describe, expect, it } from 'vitest';
-import { bundled } from '../../testing/bundled.mjs';
+import { runPaxcheck } from '../../testing/cli.js';
 
 const runLive = (...args: readonly string[]) =>
-  spawnSync(process.execPath, [bundled('src/cli/main.js'), 'live', ...args], {
-    encoding: 'utf8',
-    timeout: 60_000,
-  });
+  runPaxcheck(['live', ...args], { timeoutMs: 60_000 });
 
 describe('paxcheck live', () => {
   it('exits with 0 for the reference, showing the liveness guarantees and a livelock (A=2)', () => {

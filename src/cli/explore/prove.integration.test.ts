@@ -1,21 +1,15 @@
 import { mkdtempSync, readFileSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { spawnSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { afterAll, describe, expect, test } from 'vitest';
-import { bundled } from '../../testing/bundled.mjs';
+import { runPaxcheck } from '../../testing/cli.js';
 
 const root = fileURLToPath(new URL('../../..', import.meta.url));
 const folder = mkdtempSync(join(tmpdir(), 'paxcheck-prove-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-const paxcheck = (...args: string[]) =>
-  spawnSync(process.execPath, [bundled('src/cli/main.js'), ...args], {
-    cwd: root,
-    encoding: 'utf8',
-    env: { ...process.env, NO_COLOR: '1' },
-  });
+const paxcheck = (...args: string[]) => runPaxcheck(args, { cwd: root, env: { NO_COLOR: '1' } });
 
 describe('paxcheck prove', () => {
   test('exits with 1 for a mutant, showing the failed obligation and a state, and writes SMT-LIB files', () => {

@@ -1,16 +1,15 @@
-import { spawn } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, describe, expect, it } from 'vitest';
-import { bundled } from '../../testing/bundled.mjs';
+import { CLI_MAIN, resultOf, startPaxcheck } from '../../testing/cli.js';
 
 /** The user's project. It is outside the checkout, so Node itself cannot resolve `paxcheck`. */
 const folder = mkdtempSync(join(tmpdir(), 'paxcheck-module-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-const BUILT_CLI = [bundled('src/cli/main.js')];
+const BUILT_CLI = [CLI_MAIN];
 const SOURCE_CLI = [
   '--import',
   new URL('../loader/register.mjs', import.meta.url).href,
@@ -24,25 +23,18 @@ function write(file: string, text: string): string {
 }
 
 /** Runs `explore`, and presses Ctrl-C as soon as the model prints "interrupt me". */
-async function explore(args: readonly string[], cli = BUILT_CLI) {
-  const child = spawn(process.execPath, [...cli, 'explore', ...args], {
-    cwd: folder,
-    stdio: ['ignore', 'pipe', 'pipe'],
+function explore(args: readonly string[], cli = BUILT_CLI) {
+  const child = startPaxcheck(['explore', ...args], { cwd: folder, nodeArgs: cli });
+  child.stderr.on('data', (text: string) => {
+    if (text.includes('interrupt me')) child.kill('SIGINT');
   });
-  let [stdout, stderr] = ['', ''];
-  child.stdout.on('data', (chunk: Buffer) => (stdout += chunk.toString()));
-  child.stderr.on('data', (chunk: Buffer) => {
-    stderr += chunk.toString();
-    if (chunk.includes('interrupt me')) child.kill('SIGINT');
-  });
-  const code = await new Promise<number | null>((resolve) => child.on('close', resolve));
-  return { code, stdout, stderr };
+  return resultOf(child);
 }
 
 async function exploreJson(args: readonly string[], cli = BUILT_CLI) {
-  const { code, stdout, stderr } = await explore([...args, '--json'], cli);
+  const { status, stdout, stderr } = await explore([...args, '--json'], cli);
   expect(stdout, stderr).not.toBe('');
-  return { code, stderr, ...(JSON.parse(stdout) as object) };
+  return { status, stderr, ...(JSON.parse(stdout) as object) };
 }
 
 /** Two counters from 0 to `max`: (max + 1)^2 states, or (max + 1)(max + 2) / 2 up to symmetry. */
@@ -69,7 +61,7 @@ describe('explore --module', () => {
     ['named.cjs', `exports.model = ${COUNTERS};`],
   ])('loads %s', async (file, text) => {
     expect(await exploreJson([`--module=${write(file, text)}`])).toMatchObject({
-      code: 0,
+      status: 0,
       verdict: 'conforms',
       distinct: 10,
       symmetry: 'verified',
@@ -78,32 +70,32 @@ describe('explore --module', () => {
   });
 
   it.each([
-    [['--symmetry', 'none', '--threads', '1'], { code: 0, distinct: 16, symmetry: 'none' }],
+    [['--symmetry', 'none', '--threads', '1'], { status: 0, distinct: 16, symmetry: 'none' }],
     [
       ['--param', 'max=4', '--exact'],
       { distinct: 15, params: { max: 4 }, collisionProbability: 0 },
     ],
-    [['--param', 'max=2', '--strict'], { code: 1, verdict: 'deviates' }],
+    [['--param', 'max=2', '--strict'], { status: 1, verdict: 'deviates' }],
     [
       ['--param', 'max=2', '--invariant', 'Bounded'],
       { verdict: 'conforms', skipped: ['CanReachThree'] },
     ],
     [
       ['--param', 'sum=2'],
-      { code: 1, violation: { length: 2 }, invariants: [{ holds: false }, { holds: null }] },
+      { status: 1, violation: { length: 2 }, invariants: [{ holds: false }, { holds: null }] },
     ],
     [
       ['--param', 'sum=2', '--continue'],
-      { code: 1, complete: true, invariants: [{ holds: false }, { holds: true }] },
+      { status: 1, complete: true, invariants: [{ holds: false }, { holds: true }] },
     ],
     [
       ['--param', 'sum=6', '--random', '1', '--seed', '7'],
-      { code: 1, format: 'paxcheck-random', violation: { length: 6 } },
+      { status: 1, format: 'paxcheck-random', violation: { length: 6 } },
     ],
-    [['--param', 'sum=6', '--random', '3', '--depth', '5'], { code: 2, runs: 3, steps: 15 }],
-    [['--param', 'max=1e9', '--max-states', '50'], { code: 2, limit: 'states' }],
-    [['--param', 'max=1e9', '--max-seconds', '0.05'], { code: 2, limit: 'time' }],
-    [['--param', 'max=1e9', '--max-memory', '1k'], { code: 2, limit: 'memory' }],
+    [['--param', 'sum=6', '--random', '3', '--depth', '5'], { status: 2, runs: 3, steps: 15 }],
+    [['--param', 'max=1e9', '--max-states', '50'], { status: 2, limit: 'states' }],
+    [['--param', 'max=1e9', '--max-seconds', '0.05'], { status: 2, limit: 'time' }],
+    [['--param', 'max=1e9', '--max-memory', '1k'], { status: 2, limit: 'memory' }],
     [
       ['--param', 'maks=9'],
       { stderr: expect.stringContaining('never read --param maks') as unknown },
@@ -119,13 +111,13 @@ describe('explore --module', () => {
   });
 
   it('states the assumptions of a pass', async () => {
-    const { code, stdout } = await explore([
+    const { status, stdout } = await explore([
       ...counters,
       '--param',
       'max=150',
       '--assume-symmetry',
     ]);
-    expect(code).toBe(0);
+    expect(status).toBe(0);
     expect(stdout).toMatch(/^Assumed: +The model's symmetries/m);
     expect(stdout).toMatch(/fingerprint collision[^]*\de-\d+/);
   });
@@ -135,8 +127,8 @@ describe('explore --module', () => {
       'empty.mjs',
       'export default { initial: 0, next: () => [], properties: [] };',
     );
-    const { code, stdout } = await explore(['--module', file, '--verbose']);
-    expect([code, stdout]).toEqual([5, expect.stringContaining('The model has no invariant')]);
+    const { status, stdout } = await explore(['--module', file, '--verbose']);
+    expect([status, stdout]).toEqual([5, expect.stringContaining('The model has no invariant')]);
   });
 
   it("escapes the user's text in the report and in DOT labels", async () => {
@@ -226,7 +218,7 @@ describe('the report of a node model', () => {
   it('names what never ran, and gives witnesses with --verbose', async () => {
     const args = [...withParams('type=pnig'), '--verbose'];
     expect(await exploreJson(args)).toMatchObject({
-      code: 0,
+      status: 0,
       warnings: [
         /wait of servers was never enabled/,
         /pnig to servers was always ignored/,
@@ -257,8 +249,11 @@ describe('the report of a node model', () => {
     ['restart', '--exact', /s of servers, in restart/],
     ['property', '--threads=1', /Property: Few/],
   ])('locates an exception in a %s with %s', async (fault, option, place) => {
-    const { code, stderr } = await explore([...withParams(`fault=${fault}`, 'crashes=1'), option]);
-    expect([code, stderr]).toEqual([3, expect.stringMatching(place)]);
+    const { status, stderr } = await explore([
+      ...withParams(`fault=${fault}`, 'crashes=1'),
+      option,
+    ]);
+    expect([status, stderr]).toEqual([3, expect.stringMatching(place)]);
     expect(stderr).toMatch(/takes step start[^]*s.pings: 0 -> 1/);
     expect(stderr).not.toContain('next');
   });
@@ -308,15 +303,15 @@ describe('the report points out slips in a node model', () => {
   });
 
   it('locates the handler that returned a value that is not plain data', async () => {
-    const { code, stderr } = await explore(withSlip('nan'));
-    expect(code).toBe(3);
+    const { status, stderr } = await explore(withSlip('nan'));
+    expect(status).toBe(3);
     expect(stderr).toMatch(/NaN[^]*s of servers, in receive[^]*"ping" from c[^]*takes step start/);
   });
 
   it('asks for nodeProtocol if the module exports only its argument', async () => {
     const file = write('bare.mjs', 'export default { nodes: {}, properties: [] };');
-    const { code, stderr } = await explore(['--module', file]);
-    expect([code, stderr]).toEqual([3, expect.stringContaining('Export nodeProtocol(')]);
+    const { status, stderr } = await explore(['--module', file]);
+    expect([status, stderr]).toEqual([3, expect.stringContaining('Export nodeProtocol(')]);
   });
 });
 
@@ -378,8 +373,8 @@ describe('--graph obeys the limits', () => {
     [[...counters, '--param=max=450', '--symmetry=none'], 2, 'limit of 200,000 states'],
     [['--reduce', '--symmetry=none', '-b2', '--max-states=3000'], 2, 'limit of 3,000 states'],
   ])('%j', async (args, expectedCode, message) => {
-    const { code, stderr } = await explore([...args, '--graph=limited.dot']);
-    expect([code, stderr]).toEqual([expectedCode, expect.stringContaining(message)]);
+    const { status, stderr } = await explore([...args, '--graph=limited.dot']);
+    expect([status, stderr]).toEqual([expectedCode, expect.stringContaining(message)]);
     expect(existsSync(join(folder, 'limited.dot'))).toBe(false);
   });
 });
@@ -405,7 +400,7 @@ describe('a search that cannot finish is inconclusive', () => {
     expect(
       await exploreJson(['--module', endless, '--param', 'message=interrupt me', ...args]),
     ).toMatchObject({
-      code: 2,
+      status: 2,
       verdict: 'inconclusive',
       limit: 'interrupt',
     });
@@ -415,7 +410,7 @@ describe('a search that cannot finish is inconclusive', () => {
     expect(
       await exploreJson(['--module', endless], ['--max-old-space-size=128', ...BUILT_CLI]),
     ).toMatchObject({
-      code: 2,
+      status: 2,
       verdict: 'inconclusive',
       limit: 'memory',
     });
@@ -447,16 +442,16 @@ describe('a faulty module is invalid input, with exit code 3', () => {
     ['set.mjs', withNext('() => [{ action: 0, next: new Set() }]'), /set.mjs: .*Set/],
   ])('%s', async (file, text, message) => {
     if (text !== undefined) write(file, text);
-    const { code, stdout, stderr } = await explore(['--module', file]);
+    const { status, stdout, stderr } = await explore(['--module', file]);
     expect(stderr).toMatch(message);
-    expect([code, stdout]).toEqual([3, '']);
+    expect([status, stdout]).toEqual([3, '']);
   });
 });
 
 describe('the built-in models of the general model checker', () => {
   it('find a bug with random runs', async () => {
     expect(await exploreJson(['--mutant', 'M10', '--random', '1000'])).toMatchObject({
-      code: 1,
+      status: 1,
       protocol: 'execution',
       violation: { invariant: 'ExecutedInOrder' },
     });
@@ -469,7 +464,7 @@ describe('the built-in models of the general model checker', () => {
     [['-p', 'whole-log', '-b', '1', '--symmetry', 'none', '--exact'], false],
   ])('with %j merge symmetric states: %s', async (args, isMerged) => {
     expect(await exploreJson(args)).toMatchObject({
-      code: 0,
+      status: 0,
       merged: { acceptors: isMerged },
       symmetry: isMerged ? 'verified' : 'none',
     });
@@ -485,7 +480,7 @@ describe('an option that cannot apply is a usage error', () => {
     [[...counters, '--invariant', 'Typo'], 'Use one of: Bounded, CanReachThree'],
     [['--param', 'max=1'], '--param needs --module'],
   ])('%j', async (args, message) => {
-    const { code, stderr } = await explore(args);
-    expect([code, stderr]).toEqual([64, expect.stringContaining(message)]);
+    const { status, stderr } = await explore(args);
+    expect([status, stderr]).toEqual([64, expect.stringContaining(message)]);
   });
 });

@@ -1,9 +1,8 @@
 /** `init --vectors --module` runs in a process of its own, because loading a model redirects stdout. */
-import { spawnSync } from 'node:child_process';
 import { readFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { bundled } from '../../testing/bundled.mjs';
+import { runPaxcheck } from '../../testing/cli.js';
 import { packagePath } from '../terminal/shipped.js';
 import { createProject } from './testing/projects.js';
 
@@ -20,11 +19,7 @@ function createRepository() {
   return {
     root,
     read: (path: string) => readFileSync(join(root, path), 'utf8'),
-    run: (...args: string[]) =>
-      spawnSync(process.execPath, [bundled('src/cli/main.js'), ...args], {
-        cwd: root,
-        encoding: 'utf8',
-      }),
+    run: (...args: string[]) => runPaxcheck(args, { cwd: root }),
   };
 }
 

@@ -1,10 +1,9 @@
-import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { bundled } from '../../testing/bundled.mjs';
+import { runPaxcheck, startPaxcheck } from '../../testing/cli.js';
 import { bytesOf, storedTraces } from '../../testing/stored.nodejs.js';
 import { exitCodeForTally } from '../check/tally.js';
 import { VerdictMerger } from './merger.js';
@@ -21,17 +20,7 @@ beforeAll(() => {
 });
 afterAll(() => rmSync(folder, { recursive: true }));
 
-function run(
-  args: readonly string[],
-  input?: string,
-): { code: number | null; stdout: string; stderr: string } {
-  const { status, stdout, stderr } = spawnSync(
-    process.execPath,
-    [bundled('src/cli/main.js'), ...args],
-    { cwd: folder, encoding: 'utf8', ...(input !== undefined && { input }) },
-  );
-  return { code: status, stdout, stderr };
-}
+const run = (args: readonly string[], input?: string) => runPaxcheck(args, { cwd: folder, input });
 
 const fakeHash = (digit: string): string => digit.repeat(64);
 const verdict = (fields: object = {}): string =>
@@ -93,15 +82,15 @@ describe('paxcheck merge', () => {
     for (const [index, { stdout }] of shards.entries())
       writeFileSync(join(folder, `${index}.verdicts`), stdout);
     const fullMerge = run(['merge', '0.verdicts', '1.verdicts', '2.verdicts', '0.verdicts']);
-    expect([fullMerge.code, fullMerge.stdout]).toEqual([
-      fullCheck.code,
+    expect([fullMerge.status, fullMerge.stdout]).toEqual([
+      fullCheck.status,
       fullCheck.stdout.split('\n').at(-2)!.concat('\n'),
     ]);
     const partialMerge = run(
       ['merge', '--json', '-'],
       [0, 2].map((index) => readFileSync(join(folder, `${index}.verdicts`), 'utf8')).join(''),
     );
-    expect([partialMerge.code, JSON.parse(partialMerge.stdout)]).toEqual([
+    expect([partialMerge.status, JSON.parse(partialMerge.stdout)]).toEqual([
       2,
       expect.objectContaining({ format: 'paxcheck-merge', complete: false, missing: ['2/3'] }),
     ]);
@@ -116,12 +105,12 @@ describe('paxcheck merge', () => {
       ['', 'has no summary line'],
     ] as const) {
       expect(run(['merge', '-'], text)).toMatchObject({
-        code: 2,
+        status: 2,
         stderr: expect.stringContaining(`incomplete: - ${reason}`) as unknown,
       });
     }
     expect(run(['merge', '-'], stdout)).toMatchObject({
-      code: 0,
+      status: 0,
       stderr: '',
       stdout: '1 trace: 1 conforms\n',
     });
@@ -130,25 +119,25 @@ describe('paxcheck merge', () => {
   it('exits with 3 and cites the lines for contradictory verdicts or a foreign format', () => {
     const lines = [verdict(), verdict({ verdict: 'unsafe' }), summaryLine({ lines: 2 })];
     expect(run(['merge', '-'], lines.join('\n'))).toMatchObject({
-      code: 3,
+      status: 3,
       stdout: '',
       stderr: expect.stringMatching(
         /^-:2: .*\n.*expected "conforms", as in -:1 .*, got "unsafe"\n {2}hint: /,
       ) as unknown,
     });
     expect(run(['merge', 'logs/0.ndjson'])).toMatchObject({
-      code: 3,
+      status: 3,
       stderr: expect.stringMatching(
         /^logs\/0.ndjson:1: .*UNKNOWN_FORMAT.*\n.*got "paxos-trace"\n {2}hint: /,
       ) as unknown,
     });
-    expect(run(['merge', 'none.ndjson'])).toMatchObject({ code: 3 });
+    expect(run(['merge', 'none.ndjson'])).toMatchObject({ status: 3 });
   });
 
   it('check rejects an invalid shard, and reports how many traces its shard has', () => {
     for (const shard of ['0/4', '5/4', 'a/b'])
       expect(run(['check', 'logs', '--shard', shard])).toMatchObject({
-        code: 64,
+        status: 64,
         stdout: '',
         stderr: expect.stringContaining(
           `--shard must have the form i/n, with i from 1 to n, but is "${shard}"`,
@@ -160,11 +149,10 @@ describe('paxcheck merge', () => {
   });
 
   it('Ctrl-C ends a check and its threads', async () => {
-    const child = spawn(
-      process.execPath,
-      [bundled('src/cli/main.js'), 'check', '--verbose', '--threads', '2', 'logs', '-'],
-      { cwd: folder, stdio: ['pipe', 'pipe', 'ignore'] },
-    );
+    const child = startPaxcheck(['check', '--verbose', '--threads', '2', 'logs', '-'], {
+      cwd: folder,
+    });
+    child.stderr.resume();
     await once(child.stdout, 'data');
     child.kill('SIGINT');
     expect(await once(child, 'exit')).toEqual([null, 'SIGINT']);

@@ -1,4 +1,3 @@
-import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -6,7 +5,7 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { bundled } from '../../testing/bundled.mjs';
+import { startPaxcheck } from '../../testing/cli.js';
 
 const UNSAFE_TRACE = fileURLToPath(
   new URL('../../../traces/rejected/mutant-A1.ndjson', import.meta.url),
@@ -16,17 +15,12 @@ let folder = '';
 beforeAll(() => void (folder = mkdtempSync(join(tmpdir(), 'print-test-'))));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-const startCli = (args: readonly string[]) =>
-  spawn(process.execPath, [bundled('src/cli/main.js'), ...args], {
-    stdio: ['ignore', 'pipe', 'pipe'],
-  });
-
 describe('closing the output pipe does not change the exit code', () => {
   it.each([
     ['the report', ['check', UNSAFE_TRACE], 1],
     ['more than a pipe holds', ['convert', '--to', 'itf', UNSAFE_TRACE], 0],
   ])('when printing %s', async (_, args, code) => {
-    const child = startCli(args);
+    const child = startPaxcheck(args);
     child.stdout.destroy();
     child.stderr.destroy();
     expect(await once(child, 'exit')).toEqual([code, null]);
@@ -55,7 +49,7 @@ describe('a user module cannot corrupt the report', () => {
   ])('even if it %s', async (name, prelude) => {
     const file = join(folder, `${name.replaceAll(' ', '-')}.mjs`);
     writeFileSync(file, moduleSource(prelude));
-    const child = startCli(['drive', '--json', '--length', '2', '--module', file]);
+    const child = startPaxcheck(['drive', '--json', '--length', '2', '--module', file]);
     const [report, stderr] = await Promise.all([text(child.stdout), text(child.stderr)]);
     expect(JSON.parse(report)).toMatchObject({ format: 'paxcheck-drive', verdict: 'unsafe' });
     expect(stderr.includes('got prepare')).toBe(prelude === '');

@@ -1,10 +1,11 @@
-import { execFileSync, spawn } from 'node:child_process';
+import { execFileSync } from 'node:child_process';
 import { existsSync, mkdtempSync, readFileSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
 import { bundled } from '../../testing/bundled.mjs';
+import { startPaxcheck } from '../../testing/cli.js';
 import { AdapterProcess } from './driver.js';
 import type { DriverOptions } from './driver.js';
 import { DriverError } from './error.js';
@@ -258,10 +259,7 @@ describe('adapter failures are reported as adapter errors, not as violations', (
 
 describe('cleanup of adapter processes and temporary folders', () => {
   const spawnDrive = (args: readonly string[], tempDir: string) =>
-    spawn(process.execPath, [bundled('src/cli/main.js'), 'drive', ...args], {
-      env: { ...process.env, TMPDIR: tempDir },
-      stdio: ['ignore', 'pipe', 'pipe'],
-    });
+    startPaxcheck(['drive', ...args], { env: { TMPDIR: tempDir } });
   const leftoverFolders = (tempDir: string): string[] =>
     readdirSync(tempDir).filter((name) => name.startsWith('paxcheck-'));
 

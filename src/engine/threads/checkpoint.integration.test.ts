@@ -1,4 +1,3 @@
-import { spawn } from 'node:child_process';
 import {
   appendFileSync,
   mkdtempSync,
@@ -11,7 +10,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { bundled } from '../../testing/bundled.mjs';
+import { resultOf, startPaxcheck } from '../../testing/cli.js';
 import type { ModelConfig } from '../paxos/model-config.js';
 import { exploreConfig } from './threads.nodejs.js';
 
@@ -112,33 +111,26 @@ describe('a checkpointed search', () => {
 
 /** Runs the CLI and returns its output. Kills it after `killAfterMs` unless it has finished. */
 async function runCli(threads: number, killAfterMs?: number): Promise<string> {
-  const child = spawn(
-    process.execPath,
-    [
-      bundled('src/cli/main.js'),
-      'explore',
-      '-b',
-      '3',
-      '--symmetry',
-      'none',
-      '--json',
-      '-t',
-      String(threads),
-      '--checkpoint',
-      dir,
-      '--checkpoint-seconds',
-      '0',
-      '--resume',
-    ],
-    { stdio: ['ignore', 'pipe', 'inherit'] },
-  );
-  let output = '';
-  child.stdout.on('data', (chunk: Buffer) => (output += chunk.toString()));
-  const processClosed = new Promise<void>((resolve) => child.on('close', () => resolve()));
+  const child = startPaxcheck([
+    'explore',
+    '-b',
+    '3',
+    '--symmetry',
+    'none',
+    '--json',
+    '-t',
+    String(threads),
+    '--checkpoint',
+    dir,
+    '--checkpoint-seconds',
+    '0',
+    '--resume',
+  ]);
+  child.stderr.pipe(process.stderr);
+  const result = resultOf(child);
   if (killAfterMs !== undefined)
-    await Promise.race([processClosed, setTimeout(killAfterMs).then(() => child.kill('SIGKILL'))]);
-  await processClosed;
-  return output;
+    await Promise.race([result, setTimeout(killAfterMs).then(() => child.kill('SIGKILL'))]);
+  return (await result).stdout;
 }
 
 describe('a search that is killed at a random moment', () => {

@@ -1,9 +1,8 @@
-import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { bundled } from '../../../testing/bundled.mjs';
+import { runPaxcheck } from '../../../testing/cli.js';
 
 const folder = mkdtempSync(join(tmpdir(), 'paxcheck-threads-'));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -34,11 +33,10 @@ export default ({ levels = 30, event }) => {
 writeFileSync(join(folder, 'model.mjs'), MODEL);
 
 const explore = (args: string) =>
-  spawnSync(
-    process.execPath,
-    [bundled('src/cli/main.js'), ...`explore --module model.mjs -t 2 --json ${args}`.split(' ')],
-    { cwd: folder, encoding: 'utf8', timeout: 60_000 },
-  );
+  runPaxcheck(`explore --module model.mjs -t 2 --json ${args}`.split(' '), {
+    cwd: folder,
+    timeoutMs: 60_000,
+  });
 
 describe('explore --module --threads', () => {
   it.each([

@@ -1,4 +1,4 @@
-import { spawn, spawnSync } from 'node:child_process';
+import { spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { afterAll, describe, expect, it } from 'vitest';
 import { bundled } from '../../../testing/bundled.mjs';
+import { runPaxcheck, startPaxcheck } from '../../../testing/cli.js';
 import type { ClusterReport } from '../report/report.js';
 
 const folder = mkdtempSync(join(tmpdir(), 'parallel-test-'));
@@ -39,14 +40,10 @@ export function createNode(init) {
 writeFileSync(join(folder, 'node.mjs'), MODULE);
 writeFileSync(join(folder, 'node.mts'), `${MODULE}\nenum NeedsLoader { Yes }`);
 
-const CLI = bundled('src/cli/main.js');
 const DRIVE = 'drive --role cluster --json --max-schedules 3 --actions 80';
 
-function run(args: readonly string[], fault = '') {
-  const env = { ...process.env, FAULT: fault };
-  return spawnSync(process.execPath, args, { cwd: folder, encoding: 'utf8', env });
-}
-const paxcheck = (line: string, fault = '') => run([CLI, ...line.split(' ')], fault);
+const paxcheck = (line: string, fault = '') =>
+  runPaxcheck(line.split(' '), { cwd: folder, env: { FAULT: fault } });
 const drive = (options: string, fault = '') =>
   paxcheck(`${DRIVE} --runs 24 --module node.mjs ${options}`, fault);
 const reportOf = ({ stdout }: { stdout: string }) => JSON.parse(stdout) as ClusterReport;
@@ -101,7 +98,11 @@ describe('drive --threads', () => {
       const options = { runs: 24, schedules: 3, actions: 80, threads: 2 };
       console.error(JSON.stringify(await driveCluster(new URL('node.mjs', import.meta.url), options)));`,
     );
-    const { stdout, stderr } = run(['library.mjs']);
+    const { stdout, stderr } = spawnSync(process.execPath, ['library.mjs'], {
+      cwd: folder,
+      encoding: 'utf8',
+      env: { ...process.env, FAULT: '' },
+    });
     expect(stdout).toContain('a worker runs');
     expect(stderr).toBe(singleThreaded.stdout);
   });
@@ -109,10 +110,9 @@ describe('drive --threads', () => {
   it('ends on Ctrl-C and leaves no folder behind', async () => {
     const temporaryFolder = join(folder, 'temporary');
     mkdirSync(temporaryFolder);
-    const child = spawn(
-      process.execPath,
-      [CLI, ...`${DRIVE} --runs 1000000 --threads 2 --module node.mjs`.split(' ')],
-      { cwd: folder, env: { ...process.env, TMPDIR: temporaryFolder } },
+    const child = startPaxcheck(
+      `${DRIVE} --runs 1000000 --threads 2 --module node.mjs`.split(' '),
+      { cwd: folder, env: { TMPDIR: temporaryFolder } },
     );
     await once(child.stderr, 'data');
     child.kill('SIGINT');

@@ -2,13 +2,13 @@
  * Tests clusters of real processes, with one process per node or one process for all nodes. Also
  * tests that no process or folder is left behind, however a run ends.
  */
-import { spawn } from 'node:child_process';
 import { mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, describe, expect, test } from 'vitest';
 import { bundled } from '../../../testing/bundled.mjs';
+import { resultOf, startPaxcheck } from '../../../testing/cli.js';
 import { driveClusterCommand } from './drive.js';
 import { describeClusterReport } from '../report/report-text.js';
 
@@ -66,26 +66,13 @@ async function waitUntil(condition: () => boolean): Promise<void> {
 }
 
 /** Runs `paxcheck drive --role cluster` as a user would, with its own temporary folder. */
-async function runDriveCommand(...args: string[]): Promise<{
-  readonly status: number | null;
-  readonly stdout: string;
-  readonly stderr: string;
-  readonly leftoverFolders: readonly string[];
-}> {
+async function runDriveCommand(...args: string[]) {
   const folder = mkdtempSync(join(tempDir, 'run-'));
-  const driveProcess = spawn(
-    process.execPath,
-    [bundled('src/cli/main.js'), 'drive', '--role', 'cluster', ...args],
-    { env: { ...process.env, TMPDIR: folder }, stdio: ['ignore', 'pipe', 'pipe'] },
-  );
-  let [stdout, stderr] = ['', ''];
-  driveProcess.stdout.on('data', (chunk: Buffer) => (stdout += chunk.toString()));
-  driveProcess.stderr.on('data', (chunk: Buffer) => (stderr += chunk.toString()));
-  const status = await new Promise<number | null>((resolve) => driveProcess.once('close', resolve));
+  const driveProcess = startPaxcheck(['drive', '--role', 'cluster', ...args], {
+    env: { TMPDIR: folder },
+  });
   return {
-    status,
-    stdout,
-    stderr,
+    ...(await resultOf(driveProcess)),
     leftoverFolders: readdirSync(folder).filter((name) => name.startsWith('paxcheck-')),
   };
 }

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
-import { bundled } from '../../../testing/bundled.mjs';
+import { CLI_MAIN } from '../../../testing/cli.js';
 import { modelTask } from '../model-tasks.js';
 import { measureInRounds } from '../rounds.js';
 import { REPO_ROOT } from './dist.js';
@@ -62,7 +62,7 @@ describe('custom models', () => {
   it.each(QUICK_MODEL_WORKLOADS)(
     '$model $bounds has $states states in the built package and in Stateright',
     async (workload) => {
-      const build = { name: 'paxcheck', main: bundled('src/cli/main.js'), root: REPO_ROOT };
+      const build = { name: 'paxcheck', main: CLI_MAIN, root: REPO_ROOT };
       const stopwatch = new Stopwatch(tempDirs.folder, 30);
       const results = await measureInRounds(
         modelTask(workload, peers, [build]),
