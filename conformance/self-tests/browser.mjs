@@ -29,16 +29,6 @@ const findInstalledChromium = () =>
     (name) => name !== undefined && succeeds(name, '--version'),
   );
 
-function findOrInstallChromium() {
-  const install = (name) =>
-    succeeds('apt-get', 'install', '--yes', '--no-install-recommends', name);
-  const mayInstall = process.env.CI === 'true' && process.getuid?.() === 0;
-  const isInstalled = succeeds(process.env.PAXCHECK_CHROMIUM ?? HEADLESS_SHELL, '--version');
-  if (mayInstall && !isInstalled && !install(HEADLESS_SHELL) && succeeds('apt-get', 'update'))
-    [HEADLESS_SHELL, 'chromium'].some(install);
-  return findInstalledChromium();
-}
-
 const resolveExecutable = (name) =>
   name.includes('/')
     ? name
@@ -90,7 +80,7 @@ async function takeScreenshot(executablePath, page) {
   console.log(`${SCREENSHOT_PATH}: ${statSync(SCREENSHOT_PATH).size} bytes`);
 }
 
-const chromium = findOrInstallChromium();
+const chromium = findInstalledChromium();
 const isFindOnly = process.argv.includes('--find');
 if (chromium === undefined) {
   console.log(

@@ -1,4 +1,5 @@
 import { spawnSync } from 'node:child_process';
+import { hash } from 'node:crypto';
 import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
@@ -15,7 +16,14 @@ const runVectors = (...options: string[]) =>
     encoding: 'utf8',
   });
 
-test('paxcheck vectors creates the folder, and --json describes each file', () => {
+const hashesIn = (root: string) =>
+  Object.fromEntries(
+    readdirSync(root, { recursive: true, encoding: 'utf8' })
+      .filter((path) => statSync(join(root, path)).isFile())
+      .map((path) => [path, hash('sha256', readFileSync(join(root, path)))]),
+  );
+
+test('paxcheck vectors regenerates the shipped files, and --json describes each file', () => {
   const { status, stdout } = runVectors('--out', 'new/out', '--json');
   expect(status).toBe(0);
   const { files } = JSON.parse(stdout) as { files: { file: string; bytes: number }[] };
@@ -25,7 +33,9 @@ test('paxcheck vectors creates the folder, and --json describes each file', () =
   expect(files.map(({ file }) => file).sort()).toEqual(shippedFiles.sort());
   for (const { file, bytes } of files)
     expect(statSync(join(folder, 'new/out', file)).size).toBe(bytes);
-  expect(readFileSync(join(folder, 'new/out/vectors.md'), 'utf8')).toContain('Checking a message');
+  expect(hashesIn(join(folder, 'new/out')), 'run: npm run traces').toEqual(
+    hashesIn('traces/vectors'),
+  );
 });
 
 test('paxcheck vectors reports a folder that cannot be written', () => {

@@ -27,7 +27,7 @@ const HASH_COMMENT = /(?:^|\s)#.*/;
 const PROSE_PATTERNS = [
   [/\.md$/, /.*/],
   [/\.(?:tsx?|[cm]js|go|rs|java|c)$/, SLASH_COMMENT],
-  [/\.(?:py|yaml)$|^\.ci\/run$/, HASH_COMMENT],
+  [/\.(?:py|yaml)$|^\.ci\//, HASH_COMMENT],
 ];
 
 const filesIn = (folder) =>

@@ -1,0 +1,98 @@
+# The functions with which .ci/run runs its steps and reports them.
+
+work=$(mktemp -d)
+trap 'rm -rf "$work"' EXIT
+export work CI=true NO_COLOR=1 HOME="${HOME:-$work/home}"
+mkdir -p "$HOME" "$work/packed" "$work/user"
+# One line per step: passed, failed or skipped. A file, because steps also run in a subshell.
+outcomes=$work/outcomes
+: >"$outcomes"
+
+# The tests start thousands of short Node and Python processes, so start-up time matters.
+# Node 20 parses these certificates at each start, in 0.1 s. Only npm needs certificates, and npm
+# ignores the variable if it has a `cafile`. The export keeps that setting under `npm --prefix`.
+cafile=$(npm config get cafile)
+if [ -f "$cafile" ]; then
+  export npm_config_cafile=$cafile
+  unset NODE_EXTRA_CA_CERTS
+fi
+# A pyenv shim takes twice as long to start as the Python that it selects.
+python=$(python3 -c 'import sys; print(sys.executable)' 2>/dev/null)
+if [[ $python == */.pyenv/versions/* ]]; then PATH=${python%/*}:$PATH; fi
+
+with_timeout=()
+# The timeout only catches hangs: on a shared machine a step can take three times as long as usual.
+if command -v timeout >/dev/null; then with_timeout=(timeout --kill-after=10 1500); fi
+
+# step NAME COMMAND: runs the command and reports the outcome. A failure does not stop later steps.
+step() {
+  local started=$SECONDS status=0 log
+  log=$(mktemp "$work/log.XXXXXX")
+  ${with_timeout[@]+"${with_timeout[@]}"} bash -euo pipefail -c "$2" >"$log" 2>&1 </dev/null || status=$?
+  if [ "$status" -eq 0 ]; then
+    echo passed >>"$outcomes"
+    echo "ok      $1 ($((SECONDS - started)) s)"
+  else
+    echo "failed  $1" >>"$outcomes"
+    echo "FAILED  $1 (exit code $status, $((SECONDS - started)) s): $2"
+    # List the failures first, because the end of a long log may show only passing tests.
+    {
+      grep -E '^ *(×|FAIL |[A-Za-z]*Error\b)|: error ' "$log" | cut -c1-300 | head -n 30
+      echo ...
+      tail -n 60 "$log"
+    } | sed 's/^/        /'
+  fi
+}
+
+# skip NAME REASON: the reason names the command that installs the missing program.
+skip() {
+  echo "skipped $1: $2" | tee -a "$outcomes"
+}
+
+# step_with_skips NAME COMMAND: a step whose command prints "skipped: REASON" for each part that it skips.
+step_with_skips() {
+  local output outcome reason
+  output=$(mktemp "$work/output.XXXXXX")
+  step "$1" "$2 | tee '$output'"
+  while read -r outcome reason; do
+    if [ "$outcome" = skipped: ]; then skip "$1" "$reason"; fi
+  done <"$output"
+}
+
+# install_node VERSION: installs that Node from npm, which has a plain binary for most machines.
+# Prints the folder of the binary, or nothing if it does not run here.
+install_node() {
+  local package bin
+  package=node-$(node -p 'process.platform + "-" + process.arch')
+  bin=$work/node-$1/node_modules/$package/bin
+  mkdir -p "$work/node-$1"
+  ${with_timeout[@]+"${with_timeout[@]}"} npm install --prefix "$work/node-$1" --ignore-scripts \
+    --no-audit --no-fund --loglevel=error "$package@$1" >/dev/null 2>&1 </dev/null &&
+    "$bin/node" --version >/dev/null 2>&1 && echo "$bin"
+}
+
+# step_with_node FOLDER NAME COMMAND: a step with the Node that install_node put in FOLDER.
+# An empty FOLDER selects the default Node.
+step_with_node() {
+  local path=${1:+$1:}$PATH
+  PATH=$path step "$2 (Node $(PATH=$path node --version))" "$3"
+}
+
+# in_background FUNCTION...: runs the function's steps beside the steps that follow, until `wait`.
+# The low priority lets them use the time in which a test waits, without making the test time out.
+in_background() {
+  (
+    with_timeout=(nice -n 5 ${with_timeout[@]+"${with_timeout[@]}"})
+    "$@"
+  ) &
+}
+
+# Repeats the skipped and failed steps, which are easy to miss in a long run. Fails if a step failed.
+summarize() {
+  local failed
+  failed=$(grep -c '^failed' "$outcomes")
+  printf '\nFinished in %d s.\n' "$SECONDS"
+  grep -v '^passed' "$outcomes"
+  echo "$(grep -c '^passed' "$outcomes") passed, $failed failed, $(grep -c '^skipped' "$outcomes") skipped"
+  [ "$failed" -eq 0 ]
+}
