@@ -80,7 +80,7 @@ const subfolderOrder = {
     'rules',
     'evidence',
   ],
-  'src/check/profiles': ['.', 'register', 'fast', 'synod', 'whole-log', 'multi'],
+  'src/check/profiles': ['.', 'synod', 'register', 'fast', 'whole-log', 'multi'],
   'src/check/profiles/multi': [
     '.',
     'nodes',
@@ -115,14 +115,18 @@ const subfolderOrder = {
   conformance: ['vectors', 'subjects', 'adapters', 'starters'],
 };
 
-const test = '\\.test\\.ts$|/testing/|^conformance/self-tests/';
+// docs.mjs tests the manual's commands.
+const test = '\\.test\\.ts$|/testing/|^conformance/self-tests/|^src/tools/docs/docs\\.mjs$';
 const thirdPartyAdapter = '^conformance/adapters/gryadka/';
 // The files directly in src are the package's entry points.
 const entryPoints = '^src/[^/]+\\.ts$';
 // Shared utilities and errors, which every folder may import.
 const baseFolder = '^src/base/';
-// These files are the lowest layer of src/drive, although they lie directly in that folder.
-const driveBase = '^src/drive/(verdict|common-report|defaults|undeclared-register)\\.ts$';
+// Subfolders may import these files, although their folder's other files are its top layer.
+const sharedFiles = [
+  '^src/drive/(verdict|common-report|defaults|undeclared-register)\\.ts$',
+  '^src/check/profiles/single-decree-monitor\\.ts$',
+];
 const nodeOnly =
   '^src/(engine/(threads|general)|prove/formula|web)/(worker[^/]*|[^/]*\\.nodejs)\\.ts$';
 
@@ -144,7 +148,7 @@ const subfolderRules = Object.entries(subfolderOrder).flatMap(([folder, names]) 
     from: { path: inSubfolder(folder, subfolder), pathNot: test },
     to: {
       path: names.slice(0, index + 1).map((above) => inSubfolder(folder, above)),
-      pathNot: driveBase,
+      pathNot: sharedFiles,
     },
   })),
   {

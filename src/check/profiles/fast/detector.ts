@@ -16,7 +16,7 @@ import { createCheckerContext } from '../../rules/context.js';
 import { checkEvent } from '../../rules/check-event.js';
 import { unrequestedValues } from '../../rules/learner.js';
 import type { SymbolTable } from '../../rules/symbol-table.js';
-import type { Detector } from '../synod/single-decree-monitor.js';
+import type { Detector } from '../single-decree-monitor.js';
 import { BallotRanks } from '../multi/slots/ranks.js';
 
 /** The Fast Paxos "any" value, which a leader proposes to let clients propose directly. */

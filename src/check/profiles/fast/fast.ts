@@ -10,8 +10,8 @@ import { onlyDecisions } from '../../single-decree/decisions-only.js';
 import { analyzeInOrder, analyzeUnordered } from '../../single-decree/single-decree.js';
 import { asLogged } from '../../single-decree/infer-fields.js';
 import { rulesLackingEvents } from '../../rules/unlogged.js';
-import type { Detector } from '../synod/single-decree-monitor.js';
-import { createSingleDecreeMonitor } from '../synod/single-decree-monitor.js';
+import type { Detector } from '../single-decree-monitor.js';
+import { createSingleDecreeMonitor } from '../single-decree-monitor.js';
 import { createFastDetector } from './detector.js';
 import { findSingleDecreeViolations } from '../../single-decree/findings.js';
 

@@ -6,7 +6,7 @@ import { ballotOrder } from '../../../trace/wire/ballots.js';
 import { canonicalJson } from '../../../trace/wire/values.js';
 import type { TraceHeader } from '../../../trace/wire/wire.js';
 import { RequestTable } from '../../clients/requests.js';
-import type { Detector } from '../synod/single-decree-monitor.js';
+import type { Detector } from '../single-decree-monitor.js';
 
 interface RequestedValue {
   readonly failedAttempts: Set<number>;

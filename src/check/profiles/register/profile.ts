@@ -2,11 +2,11 @@
 import type { CheckContext, CheckProfile, MonitorOptions } from '../../types/profile.js';
 import { withSlotlessClientRules } from '../../clients/slotless.js';
 import { withClockSkew } from '../../single-decree/clock-skew.js';
-import type { Detector } from '../synod/single-decree-monitor.js';
+import type { Detector } from '../single-decree-monitor.js';
 import {
   createClassicDetector,
   createSingleDecreeMonitor,
-} from '../synod/single-decree-monitor.js';
+} from '../single-decree-monitor.js';
 import { votesOf } from '../../single-decree/partial-events.js';
 import { isTombstoneIn, showsNoVote } from './deletion-replay.js';
 import { createTombstoneRestorer } from './live-deletions.js';

@@ -10,7 +10,7 @@ import { withClockSkew } from '../../single-decree/clock-skew.js';
 import { analyzeInOrder, analyzeUnordered } from '../../single-decree/single-decree.js';
 import { asLogged } from '../../single-decree/infer-fields.js';
 import { isSafetyFinding } from '../../rules/finding.js';
-import { createClassicDetector, createSingleDecreeMonitor } from './single-decree-monitor.js';
+import { createClassicDetector, createSingleDecreeMonitor } from '../single-decree-monitor.js';
 import { analyzeRegister, looksLikeRegister } from '../register/register.js';
 import { findSingleDecreeViolations } from '../../single-decree/findings.js';
 
