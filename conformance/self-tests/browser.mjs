@@ -2,7 +2,7 @@
 // and accessibility. Outside CI, screenshots go to screenshots/. Without Chromium, prints how to
 // install it and skips.
 //
-//   --find     Only reports whether Chromium is available. In CI, installs it first.
+//   --find     Only reports whether Chromium is available.
 //   --picture  Runs no tests; retakes the screenshot in README.md and docs/guides/teaching.md.
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';

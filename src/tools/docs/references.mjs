@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url';
 
 const root = fileURLToPath(new URL('../../..', import.meta.url));
 const FOLDERS = ['.ci', 'conformance', 'docs', 'model', 'spec', 'src'];
-const GENERATED_FOLDERS = ['node_modules', 'build', 'target'];
+const GENERATED_FOLDER = /^conformance\/.*\/(?:node_modules|build|target)$/;
 
 /** Names that stand for a user's own file in an example. */
 const EXAMPLE_NAMES = [
@@ -34,7 +34,7 @@ const filesIn = (folder) =>
   readdirSync(root + folder, { withFileTypes: true }).flatMap((entry) => {
     const path = `${folder}/${entry.name}`;
     if (!entry.isDirectory()) return [path];
-    return GENERATED_FOLDERS.includes(entry.name) ? [] : filesIn(path);
+    return GENERATED_FOLDER.test(path) ? [] : filesIn(path);
   });
 
 const files = [
