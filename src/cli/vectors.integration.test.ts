@@ -1,20 +1,15 @@
-import { spawnSync } from 'node:child_process';
 import { hash } from 'node:crypto';
 import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { Ajv2020 } from 'ajv/dist/2020.js';
 import { afterAll, expect, test } from 'vitest';
-import { bundled } from '../testing/bundled.mjs';
+import { runPaxcheck } from '../testing/cli.js';
 
 const folder = mkdtempSync(join(tmpdir(), 'vectors-test-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-const runVectors = (...options: string[]) =>
-  spawnSync(process.execPath, [bundled('src/cli/main.js'), 'vectors', ...options], {
-    cwd: folder,
-    encoding: 'utf8',
-  });
+const runVectors = (...options: string[]) => runPaxcheck(['vectors', ...options], { cwd: folder });
 
 const hashesIn = (root: string) =>
   Object.fromEntries(

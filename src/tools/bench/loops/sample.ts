@@ -26,7 +26,7 @@ export function successorSample(space: StateSpace, count: number): TabulatedStat
 /**
  * Canonicalizes the state under symmetry. Returns its sent messages and, for each acceptor, the
  * index of the acceptor's local state in the engine's transition arrays (see
- * engine/space/blocks.ts).
+ * engine/paxos/space/blocks.ts).
  */
 export function canonicalEntriesOf(
   space: StateSpace,
