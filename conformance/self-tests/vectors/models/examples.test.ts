@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import epaxos from '../../../docs/examples/epaxos.js';
-import paxosCommit from '../../../docs/examples/paxos-commit.js';
-import viewstampedReplication from '../../../docs/examples/viewstamped-replication.js';
-import type { Protocol } from '../../../model/protocol.js';
-import { exploreProtocol } from '../../../src/engine/general/protocol.js';
+import epaxos from '../../../../docs/examples/epaxos.js';
+import paxosCommit from '../../../../docs/examples/paxos-commit.js';
+import viewstampedReplication from '../../../../docs/examples/viewstamped-replication.js';
+import type { Protocol } from '../../../../model/protocol.js';
+import { exploreProtocol } from '../../../../src/engine/general/protocol.js';
 
 function explore<S, A>(protocol: Protocol<S, A>) {
   const { verdict, distinct, properties } = exploreProtocol(protocol);

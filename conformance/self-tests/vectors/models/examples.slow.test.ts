@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
-import epaxos from '../../../docs/examples/epaxos.js';
-import paxosCommit from '../../../docs/examples/paxos-commit.js';
-import viewstampedReplication from '../../../docs/examples/viewstamped-replication.js';
-import { exploreProtocol } from '../../../src/engine/general/protocol.js';
+import epaxos from '../../../../docs/examples/epaxos.js';
+import paxosCommit from '../../../../docs/examples/paxos-commit.js';
+import viewstampedReplication from '../../../../docs/examples/viewstamped-replication.js';
+import { exploreProtocol } from '../../../../src/engine/general/protocol.js';
 
 const OPTIONS = { maxStates: 2_000_000 };
 
