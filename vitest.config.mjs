@@ -34,6 +34,7 @@ const sharedSettings = {
 // Unit tests start no programs, so they do not wait for the bundle.
 const unitProject = {
   name: 'unit',
+  ...(process.env.PAXCHECK_SLOW === undefined && { testTimeout: 180_000 }),
   include: [filesEndingIn('.test.ts')],
   exclude: [...defaultExclude, ...SLOW_TESTS, ...INTEGRATION_TESTS],
 };

@@ -1,5 +1,8 @@
-/** The first step of `npm run generate`: writes model/mutants/measured.ts. */
-import { writeFileSync } from 'node:fs';
+/**
+ * The first step of `npm run generate`: writes model/mutants/measured.ts. With --check, only compares.
+ */
+import assert from 'node:assert/strict';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { format, resolveConfig } from 'prettier';
 import { REFERENCE_LENGTHS } from '../../../model/mutants/known-lengths.js';
@@ -24,4 +27,11 @@ export const THREE_BALLOT_IDS: readonly string[] = ${JSON.stringify(threeBallotI
 `;
 
 const filepath = fileURLToPath(new URL('../../../model/mutants/measured.ts', import.meta.url));
-writeFileSync(filepath, await format(source, { ...(await resolveConfig(filepath)), filepath }));
+const text = await format(source, { ...(await resolveConfig(filepath)), filepath });
+if (process.argv.includes('--check'))
+  assert.equal(
+    readFileSync(filepath, 'utf8'),
+    text,
+    `${filepath} is outdated. Run: npm run generate`,
+  );
+else writeFileSync(filepath, text);

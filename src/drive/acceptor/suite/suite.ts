@@ -4,7 +4,7 @@
  *
  * In this folder, study.ts tests and learns the acceptor, retest-tokens.ts retests it with other
  * ballots and values, and long-logs.ts tests more than two slots. findings.ts defines the collected
- * results, evidence.ts extracts the evidence for ../verdict.ts, compose-report.ts builds the report
+ * results, evidence.ts extracts the evidence for ../../verdict.ts, compose-report.ts builds the report
  * (acceptor-report.ts), and report-text.ts formats it.
  * plan.ts computes the suite's size without an implementation.
  */
