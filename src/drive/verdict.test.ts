@@ -39,6 +39,6 @@ describe('the verdict table of drive', () => {
       .filter((file) => file.endsWith('.ts') && !/\.test\.ts$|testing\//.test(file))
       .filter((file) => choosesVerdict.test(readFileSync(new URL(file, folder), 'utf8')));
     // lost-vote.ts fills in a result of the model checker, not a report.
-    expect(files.sort()).toEqual(['suite/lost-vote.ts', 'verdict.ts']);
+    expect(files.sort()).toEqual(['acceptor/suite/lost-vote.ts', 'verdict.ts']);
   });
 });

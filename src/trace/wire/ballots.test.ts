@@ -108,3 +108,9 @@ describe('ballot order', () => {
     });
   });
 });
+
+test('pair ballots without a list of owners break ties in the order of the nodes', () => {
+  const { compare } = ballotOrder({ ballots: { kind: 'pair' }, nodes: [...nodes].reverse() });
+  expect(compare([1, 'n3'], [1, 'n1'])).toBeLessThan(0);
+  expect(compare([2, 'n3'], [1, 'n1'])).toBeGreaterThan(0);
+});

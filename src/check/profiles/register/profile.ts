@@ -3,10 +3,7 @@ import type { CheckContext, CheckProfile, MonitorOptions } from '../../types/pro
 import { withSlotlessClientRules } from '../../clients/slotless.js';
 import { withClockSkew } from '../../single-decree/clock-skew.js';
 import type { Detector } from '../single-decree-monitor.js';
-import {
-  createClassicDetector,
-  createSingleDecreeMonitor,
-} from '../single-decree-monitor.js';
+import { createClassicDetector, createSingleDecreeMonitor } from '../single-decree-monitor.js';
 import { votesOf } from '../../single-decree/partial-events.js';
 import { isTombstoneIn, showsNoVote } from './deletion-replay.js';
 import { createTombstoneRestorer } from './live-deletions.js';
