@@ -66,6 +66,7 @@ function loadSchemas(): Ajv2020 {
     strictTuples: false,
     strictRequired: false,
     validateSchema: false,
+    verbose: true,
     code: { optimize: false },
   });
   for (const name of ['trace', 'drive', 'machine']) {
@@ -106,7 +107,23 @@ const ADVICE_BY_KIND = new Map<unknown, string>([
   ['accepted', OWN_REPLY_ADVICE],
 ]);
 
-const describeSchemaError = ({ instancePath, message, params }: ErrorObject): string => {
+interface ObjectSchema {
+  readonly properties?: Readonly<Record<string, { readonly type?: string | string[] }>>;
+}
+
+/** Shows the fields of an object that the answer has in another form. */
+function describeShape({ keyword, instancePath, parentSchema }: ErrorObject): string {
+  const { properties } = (parentSchema ?? {}) as ObjectSchema;
+  const isMisshapen = keyword === 'type' || keyword === 'additionalProperties';
+  if (!isMisshapen || properties === undefined || instancePath === '') return '';
+  const fields = Object.entries(properties).map(
+    ([name, { type = '...' }]) => `"${name}": ${[type].flat().join(' or ')}`,
+  );
+  return ` (its shape is {${fields.join(', ')}})`;
+}
+
+const describeSchemaError = (error: ErrorObject): string => {
+  const { instancePath, message, params } = error;
   const { tag, tagValue } = params as { readonly tag?: string; readonly tagValue?: unknown };
   if (tagValue !== undefined)
     return (
@@ -119,7 +136,8 @@ const describeSchemaError = ({ instancePath, message, params }: ErrorObject): st
     (params as Record<string, unknown>).allowedValue;
   return (
     `${instancePath || 'the answer'} ` +
-    `${message ?? 'is wrong'}${detail === undefined ? '' : `: ${JSON.stringify(detail)}`}`
+    `${message ?? 'is wrong'}${detail === undefined ? '' : `: ${JSON.stringify(detail)}`}` +
+    describeShape(error)
   );
 };
 
