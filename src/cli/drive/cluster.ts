@@ -14,6 +14,9 @@ import {
   CLUSTER_DEFAULTS,
   MAX_RUN_NUMBER,
   MAX_NODES,
+  DEFAULT_MAX_SECONDS,
+  MIN_RUNS,
+  USUAL_SECONDS,
   NodeFailure,
   describeNodeFailure,
   describeSchedule,
@@ -109,7 +112,8 @@ export const CLUSTER_OPTIONS = {
   ),
   maxSeconds: new Option(
     '--max-seconds <s>',
-    'Cluster: start no new run after this many seconds (default: 55 with --module, else 110; ' +
+    `Cluster: time limit (default: ${DEFAULT_MAX_SECONDS}, but ${USUAL_SECONDS.command}, or ` +
+      `${USUAL_SECONDS.module} with --module, once ${MIN_RUNS} runs are made; ` +
       'no limit with --random-runs or --max-schedules)',
   ).argParser(parsePositive),
   timeLimit: new Option('--time-limit <s>', 'Cluster, Maelstrom: same as --max-seconds')

@@ -42,7 +42,14 @@ describe('merging the shards of a cluster search', () => {
 
   it('judges the evidence of all shards together', () => {
     const thin = { verdict: 'inconclusive', tooLittleEvidence: true, cutShort: true };
-    expect(merge(job('1/2', thin), job('2/2', thin)).verdict).toBe('conforms');
+    const verdictWith = (simulatedRuns: number, findings: object[] = []) => {
+      const reached = { ...NO_COVERAGE, evidenceRuns: 6, simulatedEvidenceRuns: 6, simulatedRuns };
+      return merge(job('1/2', { ...thin, reached }), job('2/2', { ...thin, reached, findings }))
+        .verdict;
+    };
+    expect(verdictWith(250)).toBe('conforms');
+    expect(verdictWith(249)).toBe('inconclusive');
+    expect(verdictWith(250, [{ rule: 'stuck' }])).toBe('deviates');
     expect(merge(job('1/1', thin)).verdict).toBe('inconclusive');
   });
 
@@ -74,8 +81,8 @@ describe('merging the shards of a cluster search', () => {
     expect([false, true].map((strict) => exitCodeForMergedDrive(merged, strict))).toEqual([2, 1]);
   });
 
-  it('reports a deviation after too few runs, as a single job does', () => {
-    expect(merge(job('1/1', { verdict: 'deviates', cutShort: true })).verdict).toBe('deviates');
+  it('does not pass a deviation if time ran out below the minimum of runs', () => {
+    expect(merge(job('1/1', { verdict: 'deviates', cutShort: true })).verdict).toBe('inconclusive');
   });
 
   it.each(['shard', 'verdict', 'reached'])('rejects a report without %s', (field) => {

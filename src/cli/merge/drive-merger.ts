@@ -10,6 +10,8 @@ import {
   impactsBehind,
   mergeCoverage,
   missingEvidence,
+  missingRuns,
+  requiredRunsOf,
   ruleResultOf,
 } from '../../drive/drive.js';
 import { formatImplementation } from '../../report/text/lines.js';
@@ -43,7 +45,9 @@ const MAX_MISSING_IN_TEXT = 8;
 
 /** Too little evidence in one shard is no verdict, because the shards' evidence adds up. */
 const verdictOf = ({ report }: ShardResult): Verdict =>
-  report.tooLittleEvidence === true ? 'conforms' : report.verdict;
+  report.tooLittleEvidence === true
+    ? decideVerdict({ impacts: report.findings.map(() => 'harmless'), gaps: [], tested: true })
+    : report.verdict;
 
 /** Lists, by label, whatever must be equal in all shards. */
 const settingsOf = ({
@@ -129,12 +133,15 @@ export function mergeDriveJobs(
   const reached = reports.reduce((sum, report) => mergeCoverage(sum, report.reached), NO_COVERAGE);
   const wasCutShort = reports.some(({ cutShort }) => cutShort === true);
   const gaps = incomplete.length > 0 ? ['the results are incomplete'] : [];
+  const requiredRuns = requiredRunsOf(reports[0]?.shard.options.runs);
+  const lackOfTime = wasCutShort ? missingRuns(reached.simulatedRuns, requiredRuns) : null;
   const shortfall = missingEvidence(reached, wasCutShort);
   const tested = reports.some((report) => report.tested);
   const verdict = decideVerdict({
     impacts: results.map(verdictOf).flatMap(impactsBehind),
     gaps,
     tested,
+    isOutOfTime: lackOfTime !== null,
     hasTooFewRuns: shortfall !== null,
   });
   const decisiveResult = results.find((result) => verdictOf(result) === verdict);
@@ -147,7 +154,11 @@ export function mergeDriveJobs(
     summary:
       verdict === 'conforms'
         ? `no violations in ${plural(results.length, 'shard')} with ${plural(reached.simulatedRuns, 'simulated run')}`
-        : (decisiveResult?.report.summary ?? gaps[0] ?? shortfall ?? 'nothing was tested'),
+        : (decisiveResult?.report.summary ??
+          gaps[0] ??
+          lackOfTime ??
+          shortfall ??
+          'nothing was tested'),
     complete: incomplete.length === 0,
     incomplete,
     missing: missing.names,

@@ -43,9 +43,6 @@ export interface ClusterRun {
  */
 const OPERATION_CYCLE = ['write', 'read', 'compare-and-set', 'read', 'write'] as const;
 
-/** Confirming that a cluster is stuck is slow, and a few such runs are enough for a report. */
-const MAX_STUCK_RUNS = 3;
-
 export class ClusterHarness {
   readonly nodes: readonly string[];
   /** How often each rule has been exercised. */
@@ -63,7 +60,11 @@ export class ClusterHarness {
   crashCount = 0;
   /** What the runs of the search reached. Runs that shrink or replay a schedule do not count. */
   reached: ClusterCoverage = NO_COVERAGE;
-  stuckRunCount = 0;
+  /**
+   * If true, `finishRun` gives a busy cluster only the steps that a healthy one needs. Confirming
+   * that it is stuck costs as much as a hundred runs, so the search does that later.
+   */
+  postponesConfirmation = false;
   /** If false, every run goes to the checker from its first event. */
   usesPrecheck = true;
   private latestCluster: DrivenCluster | null = null;
@@ -109,8 +110,8 @@ export class ClusterHarness {
    * Returns true if a schedule may still crash a node. Crashes that kill a process are slow, so
    * their total is limited to the fraction `share` of `options.kills`.
    */
-  mayKill(share = 1): boolean {
-    const { hosts, options, crashCount } = this;
+  mayKill(share = 1, crashCount = this.crashCount): boolean {
+    const { hosts, options } = this;
     return hosts.caps.crash === true || crashCount < share * options.kills;
   }
 
@@ -127,16 +128,17 @@ export class ClusterHarness {
     );
   }
 
-  livenessPhaseAt(node: string, cluster: DrivenCluster): LivenessPhase {
+  livenessPhaseAt(node: string, cluster: DrivenCluster, maxSteps = Infinity): LivenessPhase {
     const {
       hosts,
-      options: { quietSteps: steps, values },
+      options: { quietSteps: steps, values, isLate },
     } = this;
     // These requests test liveness on a register. The read reveals lost updates, and the write lets
     // nodes that do not support reads make a decision.
     return {
       node,
       steps,
+      isCutOff: (stepCount) => stepCount >= maxSteps || isLate(),
       requests:
         hosts.operationTypes.size === 0
           ? [{ value: clientValueAt(values) }]
@@ -177,17 +179,14 @@ export class ClusterHarness {
     const actionsBeforeLiveness = [...cluster.performedActions];
     let stuckNode: StuckNode | null = null;
     const checksLiveness =
-      node !== null &&
-      this.options.quietSteps > 0 &&
-      this.stuckRunCount < MAX_STUCK_RUNS &&
-      !cluster.recorder.shouldStop('consensus');
+      node !== null && this.options.quietSteps > 0 && !cluster.recorder.shouldStop('consensus');
     if (checksLiveness) {
       this.livenessPhaseCount++;
-      stuckNode = await runLivenessPhase(cluster, this.livenessPhaseAt(node, cluster));
+      const maxSteps = this.postponesConfirmation ? this.options.quietSteps : Infinity;
+      stuckNode = await runLivenessPhase(cluster, this.livenessPhaseAt(node, cluster, maxSteps));
       // A stuck node may be a consequence of a rule violation, so do not report it if a rule was
       // violated.
       if (cluster.recorder.firstViolation !== undefined) stuckNode = null;
-      if (stuckNode !== null) this.stuckRunCount++;
     }
     this.reached = mergeCoverage(this.reached, {
       ...(simulated === undefined ? measured : asSimulatedRun(measured, simulated)),
@@ -242,7 +241,7 @@ export class ClusterHarness {
     }
     return this.recordStatistics({
       cluster,
-      stuckNode,
+      stuckNode: stuckNode?.isUnconfirmed ? null : stuckNode,
       impossibleActionIndex,
       actions: completedActions,
     });

@@ -21,6 +21,8 @@ export interface StuckNode {
   readonly node: string;
   readonly steps: number;
   readonly reason: string;
+  /** Set if the phase was cut off while the nodes were busy, so they might still recover. */
+  readonly isUnconfirmed?: true;
 }
 
 export interface LivenessPhase {
@@ -30,6 +32,8 @@ export interface LivenessPhase {
   readonly steps: number;
   /** The requests that the client cycles through. A value that is not new is replaced. */
   readonly requests: readonly [ClientRequest, ...ClientRequest[]];
+  /** Given the steps so far, returns true if the phase must end without a result. */
+  readonly isCutOff: (steps: number) => boolean;
 }
 
 /**
@@ -105,6 +109,7 @@ class HealedCluster {
       const [stepsBefore, eventsBefore] = [this.steps, recorder.events.length];
       await cluster.apply({ do: 'propose', node, ...request });
       if (await this.awaitCompletion(node, attempt)) return null;
+      if (phase.isCutOff(this.steps)) break;
       if (this.knowsDecisionSilently(node, eventsBefore)) return null;
       const staysAtNode = this.owesDecision(node);
       ignoredCount = this.steps === stepsBefore + 1 ? ignoredCount + 1 : 0;
@@ -116,8 +121,11 @@ class HealedCluster {
         );
       if (!staysAtNode) node = nodes[(nodes.indexOf(node) + 1) % nodes.length]!;
     }
+    if (recorder.shouldStop(this.stopCondition)) return null;
+    if (phase.isCutOff(this.steps))
+      return { ...this.stuck('the check was cut off'), isUnconfirmed: true };
     // A run that reached the size limits early has not had the time to recover.
-    if (recorder.shouldStop(this.stopCondition) || this.steps < phase.steps) return null;
+    if (this.steps < phase.steps) return null;
     return this.stuck(
       this.progress?.hasDecidedRequest === true
         ? 'a new request was decided, but no node applied or answered it'
@@ -136,7 +144,8 @@ class HealedCluster {
       this.steps < this.stepLimit &&
       recorder.events.length < 0.9 * MAX_EVENTS_PER_RUN &&
       inFlightCount < 0.9 * MAX_MESSAGES_IN_FLIGHT &&
-      !recorder.shouldStop(this.stopCondition)
+      !recorder.shouldStop(this.stopCondition) &&
+      !this.phase.isCutOff(this.steps)
     );
   }
 

@@ -3,10 +3,15 @@
  * checker's explanation.
  */
 import { count, plural } from '../../../base/base.js';
-import type { DriveTextOptions } from '../../../report/text/drive-layout.js';
-import { layOutDriveReport } from '../../../report/text/drive-layout.js';
+import type { DriveTextOptions, LabelledDetail } from '../../../report/text/drive-layout.js';
+import {
+  PLACEHOLDER_INVOCATION,
+  formatCommand,
+  layOutDriveReport,
+} from '../../../report/text/drive-layout.js';
 import { coverageLines } from './coverage-text.js';
 import { CONFIRMATION_FACTOR } from '../liveness-phase.js';
+import { MIN_SCHEDULES, requiredRunsOf } from '../search/budget.js';
 import type { ClusterReport } from './report.js';
 import {
   describeFinding,
@@ -22,7 +27,7 @@ export function describeClusterReport(
   const { findings } = report;
   const shownCount = options.verbose === true ? findings.length : 1;
   return layOutDriveReport(
-    report,
+    { ...report, summary: report.summary + describeWork(report) },
     {
       failure: [
         ...findings
@@ -30,7 +35,7 @@ export function describeClusterReport(
           .flatMap((finding) => describeFinding(finding, options.verbose === true)),
         ...describeNondeterminism(report),
       ],
-      commands: reproduceCommands(report, options),
+      commands: [...reproduceCommands(report, options), ...continueCommand(report, options)],
       otherViolations: findings
         .slice(shownCount)
         .map((finding) => `${describeScheduleFailure(finding)} (--verbose shows the schedule)`),
@@ -40,6 +45,31 @@ export function describeClusterReport(
     },
     options,
   );
+}
+
+const describeWork = ({ reached: { runs, simulatedRuns }, replay }: ClusterReport): string =>
+  replay === undefined ? ` (${plural(runs, 'run')}, ${count(simulatedRuns)} simulated)` : '';
+
+const TIME_FLAGS = ['--max-seconds', '--time-limit'];
+
+/** Gives the command that does the work of a pass, however long that takes. */
+function continueCommand(
+  { requiredRuns, shard }: ClusterReport,
+  { invocation = PLACEHOLDER_INVOCATION }: DriveTextOptions,
+): LabelledDetail[] {
+  if (requiredRuns === undefined || invocation === null) return [];
+  const { boundArguments: words, adapterArguments } = invocation;
+  const bounds = new Map([['--max-schedules', String(MIN_SCHEDULES)]]);
+  for (let index = 0; index < words.length; index += 2)
+    bounds.set(words[index]!, words[index + 1]!);
+  for (const flag of TIME_FLAGS) bounds.delete(flag);
+  // The command is for the whole test, because `merge` needs all shards to have the same bounds.
+  bounds.set(
+    '--random-runs',
+    String(shard === undefined ? requiredRuns : requiredRunsOf(shard.options.runs)),
+  );
+  const command = formatCommand([...[...bounds].flat(), ...adapterArguments]);
+  return [['Continue', `paxcheck drive --role cluster ${command}`]];
 }
 
 function boundsLines({ bounds, cutShort, replay }: ClusterReport): string[] {
@@ -61,7 +91,7 @@ function boundsLines({ bounds, cutShort, replay }: ClusterReport): string[] {
       random.runs > 0 &&
       `${plural(random.runs, 'simulated run')} (seed ${bounds.seed})`,
     cutShort === true &&
-      'the time limit ended the search early; raise --max-seconds to run the rest',
+      'the clock ended the search early; allow more time with --max-seconds to run the rest',
     bounds.kills !== undefined &&
       `${count(bounds.kills)} process kills in total; raise --max-kills to run the remaining crash schedules`,
   ].filter((line) => line !== false);

@@ -11,7 +11,6 @@ import type { Finding } from '../../../check/rules/finding.js';
 import { isSafetyFinding } from '../../../check/rules/finding.js';
 import type { TraceEvent } from '../../../trace/wire/wire.js';
 import { LINEARIZABILITY_RULE, RULES, ruleNamed, VERDICTS } from '../../../../model/rules/rules.js';
-import { canonicalJson } from '../../../trace/wire/values.js';
 import { describeCheck } from '../../../report/check/check-report.js';
 import { LOOKS_LIKE_REGISTER } from '../../../report/check/safety-failure.js';
 import type { CommonReport, RuleResult } from '../../common-report.js';
@@ -33,7 +32,10 @@ import type { ClusterHarness, ClusterRun } from '../harness.js';
 import type { NodeAction, Schedule } from '../schedule.js';
 import type { Shrinking } from '../shrink/shrink.js';
 import type { SearchCoverage, ReportedFailure } from '../search/failures.js';
+import { missingRuns } from '../search/budget.js';
 import { findingFor } from '../search/failures.js';
+import { quorumsFor } from '../trace-recorder.js';
+import { hintAtUnreportedOwnEvent } from './own-event-hint.js';
 import { KILL_SHARES } from '../options.js';
 
 /** A failing schedule with the checker's explanation. */
@@ -136,6 +138,8 @@ export interface ClusterReport extends CommonReport<'cluster'> {
   readonly cutShort?: true;
   /** Set if the verdict is `inconclusive` only because the search reached too little. */
   readonly tooLittleEvidence?: true;
+  /** The simulated runs that a pass needs. Present if time ran out before they were made. */
+  readonly requiredRuns?: number;
   readonly assumptions: readonly string[];
   readonly notChecked: readonly string[];
   readonly next: readonly string[];
@@ -145,6 +149,9 @@ interface ClusterSuiteResults {
   readonly harness: ClusterHarness;
   readonly coverage: SearchCoverage;
   readonly failures: readonly ReportedFailure[];
+  readonly requiredRuns?: number;
+  /** True if a liveness phase was cut off and never finished. */
+  readonly hasStuckSuspects?: boolean;
   readonly nondeterminism?: string | null;
   /** A simulated run that failed in a worker thread, but passed when the main thread repeated it. */
   readonly unrepeatedRunNumber?: number | null;
@@ -157,12 +164,13 @@ interface ClusterSuiteResults {
 }
 
 export function composeClusterReport(results: ClusterSuiteResults): ClusterReport {
-  const { harness, failures, replayed, nondeterminism = null } = results;
+  const { harness, failures, replayed, nondeterminism = null, requiredRuns = 0 } = results;
   const findings = failures
     .map((a) => buildFinding(a))
     .sort((a, b) => VERDICTS.indexOf(a.verdict) - VERDICTS.indexOf(b.verdict));
   const reached = replayed === undefined ? harness.reached : coverageOfRun(replayed.run.cluster);
   const isCutShort = wasCutShort(results);
+  const lackOfTime = isCutShort ? missingRuns(reached.simulatedRuns, requiredRuns) : null;
   const shortfall = replayed === undefined ? missingEvidence(reached, isCutShort) : null;
   const eventGaps = listEventGaps(reached);
   // Elections alone exercise whole-log rules, but without decisions every cluster looks stuck.
@@ -176,18 +184,21 @@ export function composeClusterReport(results: ClusterSuiteResults): ClusterRepor
       (harness.hasDecided && !omitsDecisions) ||
       (replayed !== undefined && (replayed.decidesWithoutFaults || findings.length > 0)) ||
       findings.some(({ severity }) => severity === 'consensus' || severity === 'safety'),
+    isOutOfTime: lackOfTime !== null,
     hasTooFewRuns: shortfall !== null,
   };
-  const onlyLacksRuns = verdictRowFor(evidence).name === 'too-few-runs';
+  const onlyLacksRuns = ['out-of-time', 'too-few-runs'].includes(verdictRowFor(evidence).name);
   const common = composeCommonReport(
     'cluster',
     harness.hosts.hello.implementation,
     evidence,
     (verdict) =>
-      (onlyLacksRuns ? shortfall! : summarize(results, verdict, evidence, findings)) +
+      ((onlyLacksRuns || !evidence.tested ? lackOfTime : null) ??
+        (onlyLacksRuns ? shortfall! : summarize(results, verdict, evidence, findings))) +
       (nondeterminism === null ? '' : '; the nodes are not deterministic'),
   );
   const { verdict } = common;
+  const needsTime = verdict === 'inconclusive' && (lackOfTime !== null || harness.options.isLate());
   return {
     ...common,
     ...(nondeterminism !== null && { nondeterminism }),
@@ -198,6 +209,7 @@ export function composeClusterReport(results: ClusterSuiteResults): ClusterRepor
     ...(replayed !== undefined && { replay: replayed.fit }),
     ...(isCutShort && { cutShort: true }),
     ...(onlyLacksRuns && { tooLittleEvidence: true }),
+    ...(needsTime && lackOfTime !== null && { requiredRuns }),
     assumptions: [
       ...describeLinkGuarantees(harness).map(
         (guarantee) => `The adapter declares that ${guarantee}, so only such schedules were run.`,
@@ -218,9 +230,12 @@ export function composeClusterReport(results: ClusterSuiteResults): ClusterRepor
         ? [adviseProtocolEvents(harness.hosts.hello)]
         : []),
       ...(verdict === 'inconclusive' ? eventGaps.map(({ remedy }) => remedy) : []),
-      ...suggestNextSteps(common, findings, results),
-      ...(verdict === 'inconclusive' ? suggestRaisingLimits(results) : []),
-      ...(onlyLacksRuns && !isCutShort
+      ...(needsTime
+        ? ['Raise --max-seconds, or replace it with --random-runs, which has no time limit.']
+        : []),
+      ...(needsTime && !evidence.tested ? [] : suggestNextSteps(common, findings, results)),
+      ...(verdict === 'inconclusive' && !needsTime ? suggestRaisingLimits(results) : []),
+      ...(onlyLacksRuns && !needsTime
         ? [
             'Raise --random-runs or --actions. If requests still do not complete, check that the ' +
               'adapter passes them to the node, sets its timers and reports its decisions.',
@@ -247,6 +262,8 @@ function listGaps(results: ClusterSuiteResults): string[] {
     harness.lostLineCount > 0 &&
       `the nodes report that ${harness.lostLineCount} of their events were lost`,
     harness.hosts.isUndeclaredRegister === true && LOOKS_LIKE_REGISTER,
+    results.hasStuckSuspects === true &&
+      'time ran out before it was clear whether a busy cluster is stuck',
   ].filter((gap) => typeof gap === 'string');
 }
 
@@ -389,7 +406,6 @@ const unknownImpacts = (failures: readonly ReportedFailure[]): UnknownImpact[] =
 function suggestRaisingLimits(results: ClusterSuiteResults): string[] {
   const { harness, failures } = results;
   const { options, lostLineCount } = harness;
-  if (wasCutShort(results)) return ['Raise --max-seconds.'];
   if (lostLineCount > 0)
     return ['Make the nodes report every event, because a lost event can hide a violation.'];
   const impacts = unknownImpacts(failures);
@@ -501,35 +517,8 @@ function listUnchecked(results: ClusterSuiteResults, reached: ClusterCoverage): 
     reached.livenessChecks === 0 && replayed === undefined
       ? 'liveness'
       : 'liveness during faults or on a slow network',
-    ...(wasCutShort(results) ? ['the schedules that remained when --max-seconds expired'] : []),
+    ...(wasCutShort(results) ? ['the schedules that remained when the time ran out'] : []),
   ];
-}
-
-/**
- * Maps each quorum rule to the kind of event that may be missing from a node's trace. A node may
- * obtain its own promise or vote by a local call and count it toward the quorum without reporting
- * it.
- */
-const SELF_COUNTED_KINDS: Readonly<Record<string, 'promise' | 'accepted'>> = {
-  'accept-has-quorum': 'promise',
-  'decision-has-quorum': 'accepted',
-  'leader-has-quorum': 'promise',
-};
-
-function hintAtUnreportedOwnEvent({ rule, at, line, events }: ClusterFinding): string | null {
-  const [kind, event] = [SELF_COUNTED_KINDS[rule], events[(line ?? 0) - 1]?.event];
-  if (kind === undefined || event === undefined) return null;
-  const ballot = 'ballot' in event ? canonicalJson(event.ballot) : null;
-  const isReported = events.some(
-    ({ event: candidate }) =>
-      candidate.kind === kind &&
-      candidate.at === at &&
-      (ballot === null || canonicalJson(candidate.ballot) === ballot),
-  );
-  return isReported
-    ? null
-    : `${at} reported no ${kind} event of its own. If the node counts itself toward ` +
-        'the quorum without sending a message, report that event too.';
 }
 
 function suggestNextSteps(
@@ -553,13 +542,24 @@ function suggestNextSteps(
       'Make the adapter deterministic (clocks, random numbers, ' +
         'threads), so that schedules can be replayed.',
     ];
-  const ownEventHints = findings.flatMap((finding) => hintAtUnreportedOwnEvent(finding) ?? []);
-  const staleStateHints = findings.some(
-    ({ rule, actions }) => rule === 'stuck' && actions.length === 1,
+  const { harness, failures } = results;
+  const ownEventHints = failures.flatMap(({ run, failureKind }) => {
+    const finding = findingFor(run, failureKind);
+    if (finding === undefined) return [];
+    const { nodes, recorder } = run.cluster;
+    const events = recorder.events.slice(0, finding.line);
+    return (
+      hintAtUnreportedOwnEvent(finding.rule, events, nodes, quorumsFor(harness.hosts.hello)) ?? []
+    );
+  });
+  // Nodes that decided in an earlier run, but are idle in a new one, may remember the earlier run.
+  const staleStateHints = failures.some(
+    ({ run: { stuckNode, actions } }) =>
+      stuckNode !== null && stuckNode.steps < harness.options.quietSteps && actions.length === 1,
   )
     ? [
-        'Reset all in-memory state on init. One adapter process serves many ' +
-          'runs, and no state may carry over between them.',
+        'A new cluster fell idle without any fault. If your nodes work outside this test, check ' +
+          'that init resets all in-memory state: one adapter process serves many runs.',
       ]
     : [];
   if (findings.length > 0)

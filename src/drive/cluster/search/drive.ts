@@ -29,6 +29,8 @@ import type { NodeFailure } from '../shrink/node-failure.js';
 import { isShrinkable, shrinkNodeFailure } from '../shrink/node-failure.js';
 import { asShardReport } from '../report/shard-report.js';
 import type { WorkSplit } from './simulated-runs.js';
+import type { TimeBudget } from './budget.js';
+import { USUAL_SECONDS, startBudget } from './budget.js';
 import { replaySchedule } from './replay.js';
 import { runClusterSuite } from './search.js';
 
@@ -42,8 +44,8 @@ export interface DriveClusterOptions
   /** Receives short descriptions of the current activity. */
   readonly progress?: (text: string) => void;
   /**
-   * The time in seconds after which no new run starts. Unless `runs` or `schedules` is given, the
-   * default is 55 for a module and 110 for a command.
+   * The time limit in seconds. Unless `runs` or `schedules` is given, the default is 30 minutes, and
+   * a search that has made 500 runs ends after 45 seconds for a module and 90 for a command.
    */
   readonly maxSeconds?: number | undefined;
   /** A schedule to replay instead of running the suite. */
@@ -58,10 +60,6 @@ export interface DriveClusterOptions
    */
   readonly threads?: number | undefined;
 }
-
-/** The default time limits. They leave time to finish the last run within one and two minutes. */
-const MODULE_SECONDS = 55;
-const COMMAND_SECONDS = 110;
 
 /**
  * Runs the cluster suite on an adapter command. The command is started without a shell, either once
@@ -88,7 +86,7 @@ export async function driveClusterCommand(
       }),
     disks,
     { ...options, threads: options.threads ?? 1 },
-    COMMAND_SECONDS,
+    USUAL_SECONDS.command,
     { command, limits: adapterLimits },
   );
 }
@@ -108,7 +106,7 @@ export async function driveClusterModule(
     () => new LocalClusterConnection(module, name, createRecorder(options, disks)),
     disks,
     options,
-    MODULE_SECONDS,
+    USUAL_SECONDS.module,
     file && { file, name },
   );
 }
@@ -123,15 +121,13 @@ async function replayOrSearch(
   connect: ConnectToNode,
   disks: Disks,
   options: DriveClusterOptions,
-  defaultSeconds: number,
+  usualSeconds: number,
   subject: WorkerSubject | undefined,
 ): Promise<ClusterReport> {
-  const hasExplicitBudget = options.runs !== undefined || options.schedules !== undefined;
-  const { replay, maxSeconds = hasExplicitBudget ? Infinity : defaultSeconds } = options;
-  const startMs = performance.now();
+  const { replay } = options;
   const searchOptions = {
-    isLate: (timeShare = 1) => performance.now() - startMs > 1000 * maxSeconds * timeShare,
     ...options,
+    ...startBudget(options, usualSeconds),
     // A transcript must contain every run, in order.
     subject: options.transcript === undefined ? subject : undefined,
   };
@@ -142,7 +138,10 @@ async function replayOrSearch(
             ? await shrinkOnNewNodes(error, connect, disks, searchOptions)
             : error;
         })
-      : withNodes(connect, replay.nodes, (hosts) => replaySchedule(hosts, disks, replay, options)),
+      : withNodes(connect, replay.nodes, (hosts) =>
+          // A replay that is cut off would pass.
+          replaySchedule(hosts, disks, replay, { ...options, isLate: () => false }),
+        ),
   );
   return options.shard === undefined ? report : asShardReport(report, options.shard, options);
 }
@@ -196,7 +195,7 @@ async function withNodes<R>(
 async function searchClusterSizes(
   connect: ConnectToNode,
   disks: Disks,
-  options: DriveClusterOptions & Pick<ClusterOptions, 'isLate'> & WorkSplit,
+  options: DriveClusterOptions & TimeBudget & WorkSplit,
 ): Promise<ClusterReport> {
   const nodes = options.nodes ?? CLUSTER_DEFAULTS.nodes;
   const runSuite = (
@@ -262,10 +261,10 @@ async function searchClusterSizes(
   // A shard with too little evidence may still pass together with the other shards.
   const hasPassed =
     report.verdict === 'conforms' ||
+    report.verdict === 'deviates' ||
     (options.run !== undefined && report.findings.length === 0) ||
     (options.shard !== undefined && report.tooLittleEvidence === true);
-  if (!hasPassed || evenSplitReport === null || !usesMajorityQuorums(hello) || options.isLate())
-    return report;
+  if (!hasPassed || evenSplitReport === null || !usesMajorityQuorums(hello)) return report;
   if (!driveProfileOf(hello).hasFastBallots)
     return mergeExtraNodeReport(report, false, evenSplitReport);
 
@@ -294,6 +293,7 @@ async function tryLargeCluster(
     ...options,
     nodes: LARGE_CLUSTER_NODES,
   });
+  harness.postponesConfirmation = true;
   await harness.finishRun(await harness.createCluster(), harness.nodes.at(-1)!);
   return null;
 }
@@ -301,7 +301,7 @@ async function tryLargeCluster(
 const withUncheckedSize = (
   report: ClusterReport,
   size: string,
-  { message }: DriverError,
+  { message }: Pick<DriverError, 'message'>,
 ): ClusterReport => ({
   ...report,
   notChecked: [...report.notChecked, `${size} (${message.split('\n')[0]!})`],
@@ -359,14 +359,17 @@ function mergeExtraNodeReport(
     );
   const { findings, verdict, tested, tooLittleEvidence = false } = extraNodeReport;
   const hasGap = ranFullSuite && verdict === 'inconclusive' && tested && !tooLittleEvidence;
-  return findings.length > 0 || hasGap
-    ? extraNodeReport
-    : {
-        ...report,
-        bounds: {
-          ...report.bounds,
-          halves: nodes,
-          ...(ranFullSuite && { oneMore: extraNodeReport.bounds.runs }),
-        },
-      };
+  const addsFindings =
+    findings.length > 0 && (report.findings.length === 0 || verdict === 'unsafe');
+  if (addsFindings || hasGap) return extraNodeReport;
+  if (ranFullSuite && tooLittleEvidence)
+    return withUncheckedSize(report, `${nodes} nodes`, { message: extraNodeReport.summary });
+  return {
+    ...report,
+    bounds: {
+      ...report.bounds,
+      halves: nodes,
+      ...(ranFullSuite && { oneMore: extraNodeReport.bounds.runs }),
+    },
+  };
 }

@@ -1,7 +1,7 @@
 /**
- * The cluster suite: searches for a schedule that makes a cluster fail. It runs delay-bounded
- * schedules exhaustively, then scripted schedules, then simulated runs. The trace checker checks the
- * events that nodes report, and systematic and simulated runs end with a liveness phase.
+ * The cluster suite: searches for a schedule that makes a cluster fail. After the scripted
+ * schedules, it alternates between delay-bounded schedules and simulated runs until the budget
+ * (budget.ts) is spent. The trace checker checks the events that nodes report.
  *
  * In this folder, systematic.ts has the delay-bounded search, and handovers.ts and its
  * neighbours have the scripts. triage.ts examines the runs, failures.ts classifies failing ones,
@@ -24,72 +24,79 @@ import { SimulatedRuns } from './simulated-runs.js';
 import type { ClusterReport } from '../report/report.js';
 import { composeClusterReport } from '../report/report.js';
 import { NodeFailure } from '../shrink/node-failure.js';
-import type { SystematicResult } from './systematic.js';
+import type { TimeBudget } from './budget.js';
+import { ROUND, SEARCH_TIME_SHARE, describeProgress, startBudget } from './budget.js';
+import { StuckSuspects } from './stuck-suspects.js';
 import { DelayBoundedSearch } from './systematic.js';
 import type { EdgeValueCoverage } from './failures.js';
+import { classifyFailure } from './failures.js';
 import { FailureTriage } from './triage.js';
 
 /** Runs the suite. Throws NodeFailure if a node or its adapter fails. Does not close the hosts. */
 export async function runClusterSuite(
   hosts: NodeHosts,
   disks: Disks,
-  options: Partial<ClusterOptions> & WorkSplit = {},
+  options: Partial<ClusterOptions & TimeBudget> & WorkSplit = {},
   progress: (text: string) => void = () => undefined,
   bounds = simulationBoundsFor(options),
 ): Promise<ClusterReport> {
   const harness = new ClusterHarness(hosts, disks, { ...CLUSTER_DEFAULTS, ...options });
+  harness.postponesConfirmation = true;
+  const budget = { ...startBudget(harness.options, Infinity), ...options };
   try {
-    return await new ClusterSuite(harness, bounds, options, progress).run();
+    return await new ClusterSuite(harness, bounds, options, budget, progress).run();
   } catch (error) {
     throw error instanceof DriverError ? new NodeFailure(error, harness.latestSchedule) : error;
   }
 }
-
-/**
- * The shares of the time limit after which the systematic search and the simulation start no new
- * run. The rest is left for the later tests and for shrinking.
- */
-const SYSTEMATIC_TIME_SHARE = 0.25;
-const SIMULATION_TIME_SHARE = 0.8;
 
 const MAX_STOPPED_RUNS_PER_RULE = 3;
 
 class ClusterSuite {
   private readonly triage: FailureTriage;
   private readonly simulatedRuns: SimulatedRuns;
+  private readonly suspects: StuckSuspects;
+  private readonly stoppedRunsByRule = new Map<string, number>();
   private wasCutShort = false;
 
   constructor(
     private readonly harness: ClusterHarness,
     private readonly bounds: SimulationBounds,
     private readonly split: WorkSplit,
+    private readonly budget: TimeBudget,
     private readonly progress: (text: string) => void,
   ) {
     this.simulatedRuns = new SimulatedRuns(harness, bounds, split);
+    this.suspects = new StuckSuspects(harness, progress);
     this.triage = new FailureTriage(harness, progress);
   }
 
   async run(): Promise<ClusterReport> {
     await this.examineAll(splitClusterRuns(this.harness));
-    const skipsSystematic = this.split.run !== undefined || (this.split.shard?.number ?? 1) > 1;
-    const systematicResult =
-      this.hasFoundUnsafe || skipsSystematic ? null : await this.runSystematic();
+    const skipsSystematic =
+      this.hasFoundUnsafe || this.split.run !== undefined || (this.split.shard?.number ?? 1) > 1;
+    const systematicSearch = skipsSystematic ? null : new DelayBoundedSearch(this.harness);
+    const schedules = systematicSearch?.runs(this.progress);
+    // The first schedules are the simplest, and so are their counterexamples.
+    await this.runSchedules(schedules);
     const handoverRuns =
       this.hasFoundUnsafe || skipsSystematic
         ? null
         : await this.examineAll(restartRuns(this.harness));
-    const randomRuns = this.hasFoundUnsafe ? null : await this.runSimulation();
+    const randomRuns = this.hasFoundUnsafe ? null : await this.runRounds(schedules);
     await this.triage.reportMilderFailures();
     const values = await this.runEdgeValues();
     return composeClusterReport({
       harness: this.harness,
       coverage: {
-        systematicResult,
+        systematicResult: systematicSearch?.result ?? null,
         handoverRuns,
         randomRuns,
         values,
         wasCutShort: this.wasCutShort,
       },
+      requiredRuns: this.simulatedRuns.requiredCount,
+      hasStuckSuspects: this.suspects.hasPending,
       failures: this.triage.reportedFailures,
       nondeterminism: this.triage.nondeterminism,
       unrepeatedRunNumber: this.simulatedRuns.unrepeatedRunNumber,
@@ -132,45 +139,73 @@ class ClusterSuite {
     return { testedValues };
   }
 
-  private async runSystematic(): Promise<SystematicResult> {
-    const systematicSearch = new DelayBoundedSearch(this.harness);
-    for await (const run of systematicSearch.runs(this.progress)) {
-      await this.triage.examine(run);
-      if (this.hasFoundUnsafe || this.isOutOfTime(SYSTEMATIC_TIME_SHARE)) break;
-    }
-    return systematicSearch.result;
-  }
-
-  private async runSimulation(): Promise<number> {
-    const { harness, bounds, simulatedRuns: runs } = this;
-    // A frequent violation that is not known to be unsafe would end every run early and hide other
-    // bugs, so later runs continue past it. A single run must get as far as it did in the search.
-    const stoppedRunsByRule = new Map<string, number>();
-    const stopsAt = ({ rule }: { readonly rule: string }): boolean =>
-      runs.plannedCount > 1 && (stoppedRunsByRule.get(rule) ?? 0) < MAX_STOPPED_RUNS_PER_RULE;
+  /** Returns the number of simulated runs. */
+  private async runRounds(schedules: AsyncGenerator<ClusterRun> | undefined): Promise<number> {
     try {
-      while (
-        runs.performedCount < runs.plannedCount &&
-        !this.hasFoundUnsafe &&
-        !this.isOutOfTime(SIMULATION_TIME_SHARE)
-      ) {
-        const performed = await runs.next((runNumber) =>
-          simulateRun(harness, bounds, runNumber, stopsAt),
-        );
-        const rule = performed?.run.cluster.recorder.firstViolation?.rule;
-        if (rule !== undefined) increment(stoppedRunsByRule, rule);
-        if (performed !== null) await this.triage.examine(performed.run, performed.runNumber);
-        this.progress(`${runs.performedCount} of ${runs.plannedCount} simulated runs`);
+      for (let hasMore = true; hasMore;) {
+        const hasMoreRuns = await this.runSimulation();
+        hasMore = (await this.runSchedules(schedules)) || hasMoreRuns;
+        if (this.hasRequiredRuns || !hasMore) await this.examineSuspects();
       }
     } finally {
-      await runs.close();
+      await this.simulatedRuns.close();
     }
-    return runs.performedCount;
+    return this.simulatedRuns.performedCount;
   }
 
-  private isOutOfTime(timeShare: number): boolean {
-    const isLate = this.harness.options.isLate(timeShare);
-    this.wasCutShort ||= isLate;
-    return isLate;
+  /** Performs one round's schedules. Returns true if another round should follow. */
+  private async runSchedules(schedules: AsyncGenerator<ClusterRun> | undefined): Promise<boolean> {
+    for (let left = ROUND.schedules; left > 0; left--) {
+      const next = this.hasFoundUnsafe ? undefined : await schedules?.next();
+      if (next === undefined || next.done === true) return false;
+      await this.examine(next.value);
+      if (this.mustStop()) return false;
+    }
+    return true;
+  }
+
+  /** Performs one round's simulated runs. Returns true if another round should follow. */
+  private async runSimulation(): Promise<boolean> {
+    const { harness, bounds, simulatedRuns: runs, stoppedRunsByRule } = this;
+    const { plannedCount: planned, requiredCount: required } = runs;
+    // A frequent violation that is not known to be unsafe would end every run early and hide other
+    // bugs, so later runs continue past it. A single run must get as far as it did in the search.
+    const stopsAt = ({ rule }: { readonly rule: string }): boolean =>
+      planned > 1 && (stoppedRunsByRule.get(rule) ?? 0) < MAX_STOPPED_RUNS_PER_RULE;
+    // The first shard performs the schedules of all, so a round's runs are divided among the shards.
+    for (let left = ROUND.runs / (this.split.shard?.shardCount ?? 1); left > 0; left--) {
+      if (runs.performedCount === planned || this.mustStop()) return false;
+      const next = await runs.next((runNumber) => simulateRun(harness, bounds, runNumber, stopsAt));
+      const rule = next?.run.cluster.recorder.firstViolation?.rule;
+      if (rule !== undefined) increment(stoppedRunsByRule, rule);
+      if (next !== null) await this.examine(next.run, next.runNumber);
+      this.progress(
+        describeProgress(this.budget, { performed: runs.performedCount, required, planned }),
+      );
+    }
+    return true;
+  }
+
+  private async examine(run: ClusterRun, simulatedRun?: number): Promise<void> {
+    if (!this.suspects.setAside(run, simulatedRun)) await this.triage.examine(run, simulatedRun);
+  }
+
+  private async examineSuspects(): Promise<void> {
+    while (this.suspects.hasPending && !this.hasFoundUnsafe && !this.budget.isLate()) {
+      const { run, simulatedRun } = await this.suspects.checkNext();
+      if (classifyFailure(run) !== null) await this.examine(run, simulatedRun);
+    }
+  }
+
+  private get hasRequiredRuns(): boolean {
+    return this.simulatedRuns.performedCount >= this.simulatedRuns.requiredCount;
+  }
+
+  private mustStop(): boolean {
+    if (this.hasFoundUnsafe) return true;
+    const { isLate, elapsedSeconds, usualSeconds } = this.budget;
+    this.wasCutShort ||=
+      isLate(SEARCH_TIME_SHARE) || (this.hasRequiredRuns && elapsedSeconds() > usualSeconds);
+    return this.wasCutShort;
   }
 }

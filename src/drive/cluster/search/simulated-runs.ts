@@ -13,6 +13,7 @@ import { addStatistics } from '../threads/statistics.js';
 import type { WorkerSubject, WorkerTask } from '../threads/task.js';
 import { runCountOf, runNumberAt } from '../threads/task.js';
 import { WorkerPool } from '../threads/worker-pool.js';
+import { requiredRunsOf } from './budget.js';
 import { classifyFailure } from './failures.js';
 
 /** How the simulated runs are divided among jobs and threads. */
@@ -42,6 +43,8 @@ const MIN_MS_PER_WORKER = 2000;
 export class SimulatedRuns {
   /** The number of runs that this shard should perform. */
   readonly plannedCount: number;
+  /** This shard's part of the runs that a pass needs. */
+  readonly requiredCount: number;
   performedCount = 0;
   /** A run that failed in a worker, but passed when the main thread repeated it. */
   unrepeatedRunNumber: number | null = null;
@@ -57,6 +60,8 @@ export class SimulatedRuns {
   ) {
     this.shard = split.shard ?? ONLY_SHARD;
     this.plannedCount = split.run === undefined ? runCountOf(this.shard, bounds.runs) : 1;
+    this.requiredCount =
+      split.run === undefined ? runCountOf(this.shard, requiredRunsOf(bounds.runs)) : 0;
   }
 
   /**
@@ -69,8 +74,6 @@ export class SimulatedRuns {
     const { harness } = this;
     // Nodes in this process never wait, so Ctrl-C would otherwise not be handled.
     await nextTurn();
-    // After stuck runs the harness omits the liveness phase, which workers would still perform.
-    if (harness.stuckRunCount > 0) await this.close();
     if (!this.isClosed) this.pool ??= this.startPoolIfUseful();
     const position = this.performedCount++;
     if (this.sharesWork) this.pool?.claimRuns();

@@ -78,6 +78,7 @@ export class DelayBoundedSearch {
    */
   private lowestSkippedLevel = Infinity;
   private runCount = 0;
+  private crashCount = 0;
   private currentDelayBound = 0;
 
   constructor(private readonly harness: ClusterHarness) {
@@ -125,18 +126,20 @@ export class DelayBoundedSearch {
       if (
         branch.deviationCount > 1 &&
         branch.moves.some(({ move }) => move === 'crash' || move === 'bounce') &&
-        !this.harness.mayKill(KILL_SHARES.systematic)
+        !this.harness.mayKill(KILL_SHARES.systematic, this.crashCount)
       ) {
         this.lowestSkippedLevel = Math.min(this.lowestSkippedLevel, branch.deviationCount);
         continue;
       }
       progress(`${++this.runCount} schedules with delay bound ${this.currentDelayBound}`);
+      const crashesBefore = this.harness.crashCount;
       const run = await runBranch(this.harness, branch, this.visitedStates, (newBranch) =>
         (newBranch.isPromising
           ? this.promisingBranches
           : this.queuesByDeviationCount[newBranch.deviationCount]!
         ).push(newBranch),
       );
+      this.crashCount += this.harness.crashCount - crashesBefore;
       if (run !== null) yield run;
     }
   }

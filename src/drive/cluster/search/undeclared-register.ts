@@ -23,8 +23,7 @@ async function behavesLikeRegister(harness: ClusterHarness): Promise<boolean> {
   for (const value of [0, 1, 2].map(clientValueAt))
     if (
       (await runLivenessPhase(cluster, {
-        node: node!,
-        steps: harness.options.quietSteps,
+        ...harness.livenessPhaseAt(node!, cluster),
         requests: [{ value }],
       })) !== null
     )

@@ -53,6 +53,7 @@ await withDisks(disks, async () => {
     for (const type of hosts.operationTypes)
       if (!operationTypes.includes(type)) hosts.operationTypes.delete(type);
     const harness = new ClusterHarness(hosts, disks, { ...options, isLate: () => false });
+    harness.postponesConfirmation = true;
     for (let position = takePosition(); position !== null; position = takePosition())
       parentPort!.postMessage(await performRun(harness, position));
   } finally {

@@ -100,6 +100,7 @@ export async function simulateRun(
     requestLimits: { proposals, values },
     mustStop: (cluster) =>
       cannotContinue(cluster) ||
+      harness.options.isLate() ||
       cluster.performedActions.length >= actions ||
       cluster.inFlightCount >= MAX_MESSAGES_IN_FLIGHT,
     mayCrash: (cluster) => cluster.canCrash && cluster.crashCount < maxCrashes,

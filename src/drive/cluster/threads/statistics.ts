@@ -30,7 +30,6 @@ export function resetHarness(harness: ClusterHarness): void {
   harness.skipReasons.clear();
   harness.hasDecided = false;
   harness.reached = NO_COVERAGE;
-  harness.stuckRunCount = 0;
 }
 
 export function addStatistics(harness: ClusterHarness, statistics: RunStatistics): void {
