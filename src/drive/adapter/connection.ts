@@ -23,8 +23,8 @@ export interface Connection {
   /** Sends the command and waits for its answer. Throws DriverError. */
   call(body: CommandBody): Promise<DriveAnswer>;
   /**
-   * A faster `call` for a node in this process. Returns undefined, having done nothing, if the
-   * request must go through `call`.
+   * A faster `call` for a cluster node, which returns a promise only if it must. Returns undefined,
+   * having done nothing, if the request must go through `call`.
    */
   callNode?(node: string, request: NodeRequest): NodeAnswer | Promise<NodeAnswer> | undefined;
   /**

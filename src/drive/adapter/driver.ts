@@ -9,17 +9,18 @@
  * answers against the schema. process-group.ts, temp-folder.ts, cleanup.ts and watchdog.ts ensure
  * that no processes or files are left behind.
  */
-import { isAscii } from 'node:buffer';
 import { randomUUID } from 'node:crypto';
-import type { DriveAnswer, DriveCommand, HelloAnswer } from '../../trace/wire/wire.js';
-import type { CommandBody, Connection, TranscriptRecorder } from './connection.js';
+import { isMainThread } from 'node:worker_threads';
+import type { DriveAnswer, DriveCommand, HelloAnswer, NodeAnswer } from '../../trace/wire/wire.js';
+import type { CommandBody, Connection, NodeRequest, TranscriptRecorder } from './connection.js';
 import { validateAnswer } from './connection.js';
 import { cleanUpAtExit } from './cleanup.js';
 import { Deadline } from './deadline.js';
+import { DirectPipes } from './direct-pipes.js';
 import type { DriverErrorCode } from './error.js';
 import { DriverError } from './error.js';
 import { isNestedDeeperThan } from './json.js';
-import { LineBuffer, escapeLineSeparators } from './line-buffer.js';
+import { escapeLineSeparators } from './line-buffer.js';
 import { StderrTail, describeExit, describeSpawnError } from './process-failure.js';
 import type { ProcessGroup } from './process-group.js';
 import { killMarkedProcesses, startProcessGroup } from './process-group.js';
@@ -46,8 +47,6 @@ interface PendingCall {
   readonly command: DriveCommand;
   readonly resolve: (answer: DriveAnswer) => void;
   readonly reject: (error: DriverError) => void;
-  /** True if an output line had already arrived before the command was sent. */
-  readonly wasAnsweredEarly: boolean;
 }
 
 /** How long to wait for the last output of a process that has exited. */
@@ -64,13 +63,16 @@ const PIPELINING_HINT =
  */
 const MAX_NESTING_DEPTH = 64;
 
+const NON_ASCII_BYTE = /[\x80-\xff]/;
+
 const utf8Decoder = new TextDecoder('utf-8', { fatal: true });
 
 export class AdapterProcess implements Connection {
   private processGroup: ProcessGroup | undefined;
   /** A process that was started in advance and has received no command yet. */
   private spareProcessGroup: ProcessGroup | undefined;
-  private stdoutLines = new LineBuffer();
+  /** The output that no call has taken yet, as Latin-1, in which each character is one byte. */
+  private output = '';
   private stderr = new StderrTail();
   private pendingCall: PendingCall | undefined;
   private readonly deadline = new Deadline(() =>
@@ -84,9 +86,14 @@ export class AdapterProcess implements Connection {
   /** Pipelined commands that have been written but not yet passed to `call`. */
   private pipelinedCommands: { readonly body: CommandBody; readonly line: string }[] = [];
 
+  /**
+   * Direct pipes pay off for cluster nodes, whose commands cannot be pipelined. A worker thread may
+   * use them only with `trackUnmanagedFds: false`, or Node would close their descriptors twice.
+   */
   constructor(
     private readonly command: readonly string[],
     private readonly options: DriverOptions = {},
+    private readonly usesDirectPipes = options.answering === 'node' && isMainThread,
   ) {}
 
   /** The id of the adapter's process group, or undefined before the adapter has started. */
@@ -95,11 +102,10 @@ export class AdapterProcess implements Connection {
   }
 
   async start(): Promise<HelloAnswer> {
-    this.stdoutLines = new LineBuffer();
+    this.output = '';
     this.killStrayProcesses ??= cleanUpAtExit(() => killMarkedProcesses(this.groupMarker));
     try {
-      this.processGroup =
-        this.takeSpareGroup() ?? startProcessGroup(this.command, this.groupMarker);
+      this.processGroup = this.takeSpareGroup() ?? this.startGroup();
     } catch (error) {
       // `spawn` throws synchronously for an empty or malformed program name.
       throw this.fail('ADAPTER_NOT_FOUND', `cannot be started: ${(error as Error).message}`);
@@ -120,27 +126,66 @@ export class AdapterProcess implements Connection {
   }
 
   call(body: CommandBody): Promise<DriveAnswer> {
-    const command = { id: ++this.lastCommandId, ...body };
-    return new Promise((resolve, reject) => {
-      if (this.failure !== undefined) {
-        reject(this.failure);
-        return;
+    return Promise.resolve(this.exchange({ id: ++this.lastCommandId, ...body }, body));
+  }
+
+  callNode(node: string, request: NodeRequest): NodeAnswer | Promise<NodeAnswer> {
+    const id = ++this.lastCommandId;
+    // Spreading is slow, and most commands are deliveries.
+    const command =
+      request.command === 'deliver'
+        ? { id, command: request.command, message: request.message, from: request.from, node }
+        : { id, ...request, node };
+    return this.exchange(command as DriveCommand, request) as NodeAnswer | Promise<NodeAnswer>;
+  }
+
+  /** Returns a promise only if the command fails, or if the event loop must wait for its answer. */
+  private exchange(command: DriveCommand, body: CommandBody): DriveAnswer | Promise<DriveAnswer> {
+    if (this.failure !== undefined) return Promise.reject(this.failure);
+    try {
+      this.send(command, body);
+      return this.readAnswerDirectly(command) ?? this.waitForAnswer(command);
+    } catch (error) {
+      return Promise.reject(error as Error);
+    }
+  }
+
+  /** Records the command, and writes it unless it was sent ahead. */
+  private send(command: DriveCommand, body: CommandBody): void {
+    const pipelinedCommand = this.pipelinedCommands.shift();
+    this.lastCommand =
+      pipelinedCommand?.body === body ? pipelinedCommand.line : JSON.stringify(command);
+    if (pipelinedCommand !== undefined && pipelinedCommand.line !== this.lastCommand)
+      throw new Error(`${pipelinedCommand.line} was sent ahead, and not ${this.lastCommand}`);
+    this.options.record?.({ command });
+    if (pipelinedCommand !== undefined) return;
+    if (this.takeAnswer(command) !== undefined)
+      throw this.fail(
+        'ADAPTER_WRONG_ID',
+        `answered command ${command.id} (${command.command}) before it was sent`,
+      );
+    this.write(escapeLineSeparators(`${this.lastCommand}\n`));
+  }
+
+  private readAnswerDirectly(command: DriveCommand): DriveAnswer | undefined {
+    // A process that is starting would only trigger the alarm.
+    const pipes = command.command === 'hello' ? undefined : this.processGroup?.pipes;
+    for (;;) {
+      const answer = this.takeAnswer(command);
+      if (answer !== undefined) {
+        this.options.record?.({ answer });
+        return answer;
       }
-      const pipelinedCommand = this.pipelinedCommands.shift();
-      this.lastCommand =
-        pipelinedCommand?.body === body ? pipelinedCommand.line : JSON.stringify(command);
-      if (pipelinedCommand !== undefined && pipelinedCommand.line !== this.lastCommand)
-        throw new Error(`${pipelinedCommand.line} was sent ahead, and not ${this.lastCommand}`);
-      this.deadline.set(this.timeoutMsFor(command));
-      this.pendingCall = {
-        command,
-        resolve,
-        reject,
-        wasAnsweredEarly: pipelinedCommand === undefined && this.stdoutLines.hasLine,
-      };
-      this.options.record?.({ command });
-      if (pipelinedCommand === undefined) this.write(escapeLineSeparators(`${this.lastCommand}\n`));
-      this.takeLine();
+      const text = pipes?.read() ?? '';
+      if (text === '') return undefined;
+      this.output += text;
+    }
+  }
+
+  private waitForAnswer(command: DriveCommand): Promise<DriveAnswer> {
+    this.deadline.set(this.timeoutMsFor(command));
+    return new Promise((resolve, reject) => {
+      this.pendingCall = { command, resolve, reject };
     });
   }
 
@@ -157,9 +202,14 @@ export class AdapterProcess implements Connection {
 
   startSpareProcess(): void {
     if (this.spareProcessGroup !== undefined || this.failure !== undefined) return;
-    this.spareProcessGroup = startProcessGroup(this.command, this.groupMarker);
+    this.spareProcessGroup = this.startGroup();
     // If the spare process fails to start, the next `start` reports the error.
     this.spareProcessGroup.child.on('error', () => undefined);
+  }
+
+  private startGroup(): ProcessGroup {
+    const pipes = this.usesDirectPipes ? DirectPipes.open() : undefined;
+    return startProcessGroup(this.command, this.groupMarker, pipes);
   }
 
   private takeSpareGroup(): ProcessGroup | undefined {
@@ -220,6 +270,7 @@ export class AdapterProcess implements Connection {
 
   private write(lines: string): void {
     const { processGroup } = this;
+    if (processGroup?.pipes?.write(lines) === true) return;
     // If the adapter closed its stdin, only a failed write reveals it.
     processGroup?.child.stdin.write(lines, (error) => {
       if (error) this.onProcessEnded(processGroup, 'closed its input');
@@ -234,9 +285,8 @@ export class AdapterProcess implements Connection {
 
   private describeTimeout(): string {
     const { command } = this.pendingCall!;
-    const partialLineNote = this.stdoutLines.hasPartialLine
-      ? ' (it wrote a partial line without a newline)'
-      : '';
+    const partialLineNote =
+      this.output !== '' ? ' (it wrote a partial line without a newline)' : '';
     return (
       `did not answer ${command.command} within ` +
       `${this.timeoutMsFor(command) / 1000} s${partialLineNote}`
@@ -254,7 +304,8 @@ export class AdapterProcess implements Connection {
         );
     });
     child.stdout.on('data', (chunk: Buffer) => {
-      if (isCurrentGroup()) this.onOutput(chunk);
+      const text = chunk.toString('latin1');
+      if (isCurrentGroup()) this.onOutput(group.pipes?.withoutWakeBytes(text) ?? text);
     });
     child.stderr.on('data', (chunk: Buffer) => this.stderr.push(chunk));
     child.on('exit', () => this.onProcessEnded(group, 'ended'));
@@ -274,15 +325,16 @@ export class AdapterProcess implements Connection {
     }, EXIT_GRACE_MS);
   }
 
-  private onOutput(chunk: Buffer): void {
-    this.stdoutLines.push(chunk);
-    this.takeLine();
-    // Check the size limit here only for unsolicited output. `takeLine` checks the size of answers
+  private onOutput(text: string): void {
+    if (this.failure !== undefined) return;
+    this.output += text;
+    this.resolvePendingCall();
+    // Check the size limit here only for unsolicited output. `takeAnswer` checks the size of answers
     // to pending or pipelined commands.
     if (
       this.pendingCall === undefined &&
       this.pipelinedCommands.length === 0 &&
-      this.stdoutLines.bufferedBytes > this.maxBytes
+      this.output.length > this.maxBytes
     )
       this.failWithFlood();
   }
@@ -299,24 +351,12 @@ export class AdapterProcess implements Connection {
    * Resolves the pending call with the next output line. Without a pending call, lines stay
    * buffered for the next command.
    */
-  private takeLine(): void {
+  private resolvePendingCall(): void {
     const { pendingCall } = this;
     if (pendingCall === undefined) return;
-    const line = this.stdoutLines.shift();
-    if ((line?.length ?? this.stdoutLines.bufferedBytes) >= this.maxBytes) this.failWithFlood();
-    if (line === undefined || this.failure !== undefined) return;
     try {
-      const answer = validateAnswer(
-        pendingCall.command,
-        this.parse(line, pendingCall.command),
-        (code, message) => this.fail(code, message),
-        this.options.answering,
-      );
-      if (pendingCall.wasAnsweredEarly)
-        throw this.fail(
-          'ADAPTER_WRONG_ID',
-          `answered command ${pendingCall.command.id} (${pendingCall.command.command}) before it was sent`,
-        );
+      const answer = this.takeAnswer(pendingCall.command);
+      if (answer === undefined) return;
       this.deadline.endWait();
       this.pendingCall = undefined;
       this.options.record?.({ answer });
@@ -327,11 +367,26 @@ export class AdapterProcess implements Connection {
     }
   }
 
-  private parse(line: Buffer, { command }: DriveCommand): unknown {
+  /** Removes and validates the next output line, if it is complete. Throws DriverError. */
+  private takeAnswer(command: DriveCommand): DriveAnswer | undefined {
+    const { output } = this;
+    if (output === '') return undefined;
+    const lineEnd = output.indexOf('\n');
+    if ((lineEnd < 0 ? output.length : lineEnd) >= this.maxBytes) throw this.failWithFlood();
+    if (lineEnd < 0) return undefined;
+    this.output = output.slice(lineEnd + 1);
+    return validateAnswer(
+      command,
+      this.parse(output.slice(0, lineEnd), command),
+      (code, message) => this.fail(code, message),
+      this.options.answering,
+    );
+  }
+
+  private parse(line: string, { command }: DriveCommand): unknown {
     let text: string;
     try {
-      // Latin-1 decoding is faster than the UTF-8 decoder and gives the same text for ASCII.
-      text = isAscii(line) ? line.toString('latin1') : utf8Decoder.decode(line);
+      text = NON_ASCII_BYTE.test(line) ? utf8Decoder.decode(Buffer.from(line, 'latin1')) : line;
     } catch {
       throw this.fail('ADAPTER_GARBAGE', `answered ${command} with bytes that are not UTF-8`);
     }
@@ -358,6 +413,8 @@ export class AdapterProcess implements Connection {
    */
   private fail(code: DriverErrorCode, message: string): DriverError {
     if (this.failure !== undefined) return this.failure;
+    const pipes = this.processGroup?.pipes;
+    if (pipes !== undefined) this.stderr.push(pipes.readStderr());
     const stderr = this.stderr.lines();
     const hint =
       code === 'ADAPTER_TIMEOUT' && this.pipelinedCommands.length > 0 ? PIPELINING_HINT : undefined;

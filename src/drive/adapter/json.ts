@@ -110,7 +110,11 @@ function shallowFingerprintOf(value: unknown): number {
 }
 
 /** Returns true if arrays and objects are nested more than `levels` deep. */
-export const isNestedDeeperThan = (value: unknown, levels: number): boolean =>
-  typeof value === 'object' &&
-  value !== null &&
-  (levels === 0 || Object.values(value).some((child) => isNestedDeeperThan(child, levels - 1)));
+export function isNestedDeeperThan(value: unknown, levels: number): boolean {
+  if (typeof value !== 'object' || value === null) return false;
+  if (levels === 0) return true;
+  if (Array.isArray(value)) return value.some((item) => isNestedDeeperThan(item, levels - 1));
+  for (const name in value)
+    if (isNestedDeeperThan((value as Fields)[name], levels - 1)) return true;
+  return false;
+}

@@ -55,4 +55,6 @@ export class LineBuffer {
  * readers, such as `readline` in Node 24, end a line at these characters.
  */
 export const escapeLineSeparators = (json: string): string =>
-  json.replaceAll('\u2028', '\\u2028').replaceAll('\u2029', '\\u2029');
+  /[\u2028\u2029]/.test(json)
+    ? json.replaceAll('\u2028', '\\u2028').replaceAll('\u2029', '\\u2029')
+    : json;

@@ -5,10 +5,13 @@ import type { ChildProcessWithoutNullStreams } from 'node:child_process';
 import { spawn } from 'node:child_process';
 import { readFileSync, readdirSync } from 'node:fs';
 import { cleanUpAtExit } from './cleanup.js';
+import type { DirectPipes } from './direct-pipes.js';
 import { watchGroup } from './watchdog.js';
 
 export interface ProcessGroup {
   readonly child: ChildProcessWithoutNullStreams;
+  /** If set, the child's standard streams are those of these pipes. */
+  readonly pipes: DirectPipes | undefined;
   /**
    * Suspends the group, calls `action` and resumes the group. Returns false if the platform cannot
    * suspend it or the child has exited.
@@ -62,14 +65,20 @@ export function killMarkedProcesses(marker: string): void {
  * `marker` is put into the child's environment so that `killMarkedProcesses` can find its
  * descendants.
  */
-export function startProcessGroup(command: readonly string[], marker: string): ProcessGroup {
+export function startProcessGroup(
+  command: readonly string[],
+  marker: string,
+  pipes?: DirectPipes,
+): ProcessGroup {
   const [file = '', ...args] = command;
-  const child = spawn(file, args, {
+  const options = {
     detached: hasProcessGroups,
-    stdio: ['pipe', 'pipe', 'pipe'],
     windowsHide: true,
     env: { ...process.env, [MARKER_VARIABLE]: marker },
-  });
+  };
+  const child =
+    pipes?.connect((stdio) => spawn(file, args, { ...options, stdio })) ??
+    spawn(file, args, options);
   const exitPromise = new Promise<void>((resolve) => {
     child.once('exit', () => resolve());
     child.once('error', () => resolve());
@@ -84,6 +93,7 @@ export function startProcessGroup(command: readonly string[], marker: string): P
   child.once('exit', cleanup);
   return {
     child,
+    pipes,
     whileSuspended(action) {
       if (!hasProcessGroups || child.pid === undefined || child.exitCode !== null) return false;
       process.kill(-child.pid, 'SIGSTOP');

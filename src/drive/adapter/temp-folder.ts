@@ -90,6 +90,17 @@ function createRootFolder(): { root: string; unwatch: () => void } {
 const forceRemove = (path: string): void =>
   rmSync(path, { recursive: true, force: true, maxRetries: 3 });
 
+/** Calls `work` with a private folder, and then removes the folder. */
+export function withTemporaryFolder<T>(work: (folder: string) => T): T {
+  const { root, unwatch } = createRootFolder();
+  try {
+    return work(root);
+  } finally {
+    forceRemove(root);
+    unwatch();
+  }
+}
+
 /**
  * Removes a data folder, faster than `rmSync` does in the usual case of few files. Returns true if
  * it held only `subfolders`, all empty. Pass `mayBeEmpty` as true if that was so for all folders so far.

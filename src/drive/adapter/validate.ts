@@ -24,6 +24,9 @@ const ANSWER_FIELDS: Readonly<Record<CommandName, readonly string[]>> = {
   stop: ['ok'],
 };
 
+/** The fields that identify the answers that any command may get. */
+const REFUSAL_FIELDS = ['unsupported', 'skip', 'error'];
+
 const ACCEPTOR_DEFINITIONS: Readonly<Record<string, string>> = {
   error: 'errorAnswer',
   skip: 'skipAnswer',
@@ -147,10 +150,12 @@ export function findAnswerProblem(
   answer: object,
   role: AnsweringRole = 'acceptor',
 ): string | null {
-  const allowedFields = [...ANSWER_FIELDS[command], 'unsupported', 'skip', 'error'];
-  const field = allowedFields.find((name) => name in answer);
-  if (field === undefined)
+  const isPresent = (name: string): boolean => name in answer;
+  const field = ANSWER_FIELDS[command].find(isPresent) ?? REFUSAL_FIELDS.find(isPresent);
+  if (field === undefined) {
+    const allowedFields = [...ANSWER_FIELDS[command], ...REFUSAL_FIELDS];
     return `an answer to ${command} needs one of the fields ${allowedFields.join(', ')}`;
+  }
   const validate = getValidator(DEFINITIONS_BY_ROLE[role][field]!);
   return validate(answer) ? null : (validate.errors ?? []).map(describeSchemaError).join('; ');
 }

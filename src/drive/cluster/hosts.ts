@@ -29,7 +29,7 @@ export interface NodeHosts {
   pipelineInit?(body: NodeInit): void;
   /** Starts or restarts a node on the given disk. Like the other methods, it throws DriverError. */
   init(body: NodeInit): Promise<NodeAnswer>;
-  /** Returns a promise unless the node is in this process and answers at once. */
+  /** Returns a promise unless the node answers at once. */
   callNode(node: string, body: NodeRequest): NodeAnswer | Promise<NodeAnswer>;
   /** Crashes the node abruptly, without letting it clean up. */
   crash(node: string): Promise<void>;
@@ -115,9 +115,7 @@ class SingleProcessHosts implements NodeHosts {
   }
 
   callNode(node: string, body: NodeRequest): NodeAnswer | Promise<NodeAnswer> {
-    return (
-      this.connection.callNode?.(node, body) ?? sendCommand(this.connection, { ...body, node })
-    );
+    return sendRequest(this.connection, node, body);
   }
 
   async crash(node: string): Promise<void> {
@@ -157,8 +155,8 @@ class ProcessPerNodeHosts implements NodeHosts {
     return answer;
   }
 
-  callNode(node: string, body: NodeRequest): Promise<NodeAnswer> {
-    return sendCommand(this.connections.get(node)!, { ...body, node });
+  callNode(node: string, body: NodeRequest): NodeAnswer | Promise<NodeAnswer> {
+    return sendRequest(this.connections.get(node)!, node, body);
   }
 
   async crash(node: string): Promise<void> {
@@ -178,6 +176,13 @@ class ProcessPerNodeHosts implements NodeHosts {
  */
 const sendCommand = (connection: Connection, body: CommandBody): Promise<NodeAnswer> =>
   connection.call(body) as unknown as Promise<NodeAnswer>;
+
+const sendRequest = (
+  connection: Connection,
+  node: string,
+  body: NodeRequest,
+): NodeAnswer | Promise<NodeAnswer> =>
+  connection.callNode?.(node, body) ?? sendCommand(connection, { ...body, node });
 
 async function callExpectingOk(connection: Connection, body: CommandBody): Promise<NodeAnswer> {
   const answer = await sendCommand(connection, body);

@@ -14,7 +14,8 @@ export async function prepareSubject(
 ): Promise<{ readonly connect: () => Connection; readonly disks: Disks }> {
   if ('command' in subject)
     return {
-      connect: () => new AdapterProcess(subject.command, { ...subject.limits, answering: 'node' }),
+      connect: () =>
+        new AdapterProcess(subject.command, { ...subject.limits, answering: 'node' }, true),
       disks: createTemporaryDisks(),
     };
   const { file, name } = subject;

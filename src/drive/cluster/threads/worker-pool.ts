@@ -34,7 +34,13 @@ export class WorkerPool {
     control[NEXT_POSITION] = firstPosition;
     this.workers = Array.from(
       { length: threadCount },
-      () => new Worker(script, { workerData: { ...task, control }, argv: process.argv.slice(2) }),
+      () =>
+        new Worker(script, {
+          workerData: { ...task, control },
+          argv: process.argv.slice(2),
+          // The streams of an adapter's direct pipes close their own descriptors.
+          trackUnmanagedFds: !('command' in task.subject),
+        }),
     );
     for (const worker of this.workers) {
       worker.on('message', (result: WorkerResult) => {
