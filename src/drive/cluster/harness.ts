@@ -72,7 +72,7 @@ export class ClusterHarness {
 
   constructor(
     readonly hosts: NodeHosts,
-    private readonly disks: Disks,
+    readonly disks: Disks,
     readonly options: ClusterOptions,
   ) {
     this.nodes = nodeIds(options.nodes);

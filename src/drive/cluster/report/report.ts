@@ -287,6 +287,7 @@ function buildFinding({
   rerunDifference,
   simulatedRun,
   shrinking,
+  isUnfinished,
 }: ReportedFailure): ClusterFinding {
   const { recorder, performedActions } = run.cluster;
   const events = recorder.events.map((event, index) => ({
@@ -331,7 +332,9 @@ function buildFinding({
     ...commonFields,
     rule,
     severity,
-    verdict: result.verdict,
+    verdict: isUnfinished
+      ? decideVerdict({ impacts: ['unknown'], gaps: [], tested: true })
+      : result.verdict,
     sentence: ruleNamed(rule).sentence,
     line,
     ...(at !== undefined && { at }),
@@ -382,9 +385,7 @@ function summarize(
       return primaryFinding?.verdict !== 'inconclusive'
         ? gaps[0]!
         : `a node violates ${primaryFinding.rule}, and the safety impact is unknown: ` +
-            (unknownImpacts(failures)[0]?.reason ??
-              gaps[0] ??
-              'too many different runs violate a rule');
+            (unknownImpacts(failures)[0]?.reason ?? gaps[0] ?? 'the search for it did not finish');
     case 'conforms':
       return replayed === undefined
         ? 'no violations in the tested schedules' +
@@ -412,9 +413,6 @@ function suggestRaisingLimits(results: ClusterSuiteResults): string[] {
   if (impacts.length === 0) return [];
   return [
     ...(impacts.some(({ limit }) => limit === 'impact-states') ? ['Raise --max-states.'] : []),
-    ...(impacts.some(({ isOutOfTime }) => isOutOfTime === true)
-      ? ['Raise --shrink-seconds, which also extends the search for the safety impact.']
-      : []),
     'Fix the violation and test again, or shrink the search for its safety impact with ' +
       (options.nodes > MIN_FAULT_TOLERANT_NODES ? `--nodes ${MIN_FAULT_TOLERANT_NODES}, or ` : '') +
       `--actions below ${options.actions} and --proposals below ${options.proposals}.`,

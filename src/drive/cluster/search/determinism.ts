@@ -4,6 +4,9 @@ import { canonicalJson } from '../../../trace/wire/values.js';
 import { isSameJson } from '../../adapter/json.js';
 import type { ClusterHarness, ClusterRun } from '../harness.js';
 
+/** A stuck run has tens of thousands of steps, which mostly repeat themselves. */
+const MAX_RERUN_ACTIONS = 3000;
+
 const MAX_ANSWER_CHARS = 160;
 /** The number of equal characters shown before the first difference between two long answers. */
 const CONTEXT_CHARS = 60;
@@ -20,17 +23,20 @@ function describeAnswers(index: number, firstAnswer: unknown, secondAnswer: unkn
 
 /**
  * Repeats up to `maxActions` actions of a run on a new cluster, without adding to the coverage.
- * Describes the first difference, or returns null if there is none. Throws DriverError.
+ * Describes the first difference, or returns null if there is none before the deadline.
+ * Throws DriverError.
  */
 export async function findRerunDifference(
   harness: ClusterHarness,
   { cluster }: ClusterRun,
-  maxActions = Infinity,
+  maxActions = MAX_RERUN_ACTIONS,
 ): Promise<string | null> {
+  const { isLate } = harness.options;
+  if (isLate()) return null;
   const secondCluster = await harness.createCluster(cluster.nodes.length);
   // An action is impossible only after a different answer, which is the better explanation.
   for (const action of cluster.performedActions.slice(0, maxActions))
-    if (action.do === 'quiet' || !(await secondCluster.apply(action))) break;
+    if (action.do === 'quiet' || isLate() || !(await secondCluster.apply(action))) break;
   const [first, second] = [cluster.answers, secondCluster.answers];
   const index = second.findIndex((answer, position) => !isSameJson(answer, first[position]));
   return index < 0 ? null : describeAnswers(index, first[index] ?? null, second[index]);
@@ -52,7 +58,7 @@ export class DeterminismCheck {
 
   /** Repeats a share of the runs that it receives, and every run for which `isSample` is true. */
   async sample(run: ClusterRun, isSample: boolean): Promise<void> {
-    const maxActions = this.firstRun === undefined ? MAX_FIRST_RUN_ACTIONS : Infinity;
+    const maxActions = this.firstRun === undefined ? MAX_FIRST_RUN_ACTIONS : MAX_RERUN_ACTIONS;
     const { length } = run.cluster.performedActions;
     this.firstRun ??= run;
     this.stepsUntilRerun -= length;
@@ -67,7 +73,6 @@ export class DeterminismCheck {
   }
 
   private async repeat(run: ClusterRun, maxActions: number): Promise<void> {
-    if (!this.harness.options.isLate())
-      this.difference ??= await findRerunDifference(this.harness, run, maxActions);
+    this.difference ??= await findRerunDifference(this.harness, run, maxActions);
   }
 }

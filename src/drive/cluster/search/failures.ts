@@ -1,30 +1,42 @@
-/** Classifies failing cluster runs, and estimates whether their rule violations can break safety. */
+/** Classifies failing cluster runs, and says when a shorter run has the same failure. */
 import type { ImpactSearchLimits } from '../../../check/diagnosis/impact-search.js';
 import type { CheckResult } from '../../../check/types/result.js';
-import { DEFAULT_MAX_IMPACT_SEARCHES } from '../../../check/types/result.js';
 import type { Finding } from '../../../check/rules/finding.js';
 import { isSafetyFinding } from '../../../check/rules/finding.js';
 import { canonicalJson } from '../../../trace/wire/values.js';
-import type { TraceRecorder } from '../trace-recorder.js';
-import type { ClusterRun } from '../harness.js';
-import type { Shrinking } from '../shrink/shrink.js';
+import type { DriverError } from '../../adapter/error.js';
+import type { ClusterHarness, ClusterRun } from '../harness.js';
+import type { ShrinkBudget } from '../shrink/budget.js';
+import type { Shrinking, ShrinkTarget } from '../shrink/shrink.js';
+import { shrinkSchedule } from '../shrink/shrink.js';
 import type { SystematicResult } from './systematic.js';
 
 /**
  * The kinds of failure, most severe first. `consensus` means that the run itself violates agreement
  * or validity, and `safety` that it violates a rule that agreement may depend on.
  */
-export type FailureKind = 'consensus' | 'safety' | 'stuck' | 'deviation';
+type FailureKind = 'consensus' | 'safety' | 'stuck' | 'deviation';
 
-/** A failing run after it has been shrunk, checked and rerun. */
-export interface ReportedFailure {
+export interface Failure {
   readonly failureKind: FailureKind;
   readonly run: ClusterRun;
+  /** The number of the simulated run that the failure comes from. */
+  readonly simulatedRun?: number | undefined;
+  readonly shrinking?: Shrinking | undefined;
+  /** False if the nodes did not repeat the failure when they were given the same schedule. */
+  readonly hasRecurred?: boolean | undefined;
+}
+
+export interface JudgedFailure extends Failure {
   readonly result: CheckResult;
+  /** Set if the deadline ended the search for an impact, which is then unknown despite `result`. */
+  readonly isUnfinished?: true;
+}
+
+/** A failing run after it has been judged, shrunk and rerun. */
+export interface ReportedFailure extends JudgedFailure {
   /** How a second run of the same schedule differed, or null if it did not. */
   readonly rerunDifference: string | null;
-  readonly simulatedRun?: number | undefined;
-  readonly shrinking?: Shrinking;
 }
 
 export interface SearchCoverage {
@@ -77,27 +89,57 @@ export function findingFor(
   }
 }
 
-/** Returns true if `run` has the same kind of failure as `originalRun`, with the same rule. */
-export const hasSameFailure = (
-  originalRun: ClusterRun,
-  failure: FailureKind,
-  run: ClusterRun,
-): boolean =>
-  failure === 'consensus' || failure === 'safety'
-    ? findingFor(run, failure)?.rule === findingFor(originalRun, failure)!.rule
-    : classifyFailure(run) === failure &&
-      findingFor(run, failure)?.rule === findingFor(originalRun, failure)?.rule;
+/** Accepts the runs that have the same kind of failure, with the same rule. */
+export function targetFor({ failureKind, run: originalRun }: Failure): ShrinkTarget {
+  const findingOf = (run: ClusterRun): Finding | undefined => findingFor(run, failureKind);
+  const rule = findingOf(originalRun)?.rule;
+  return {
+    stopCondition: 'consensus',
+    findingOf,
+    hasSameFailure: (run) =>
+      (failureKind === 'safety' || classifyFailure(run) === failureKind) &&
+      findingOf(run)?.rule === rule,
+  };
+}
 
-/**
- * Model-checking whether a rule violation can break safety is expensive. The number of such
- * searches is therefore limited, both per group of similar violations and in total.
- */
-const MAX_SEARCHES_PER_SIGNATURE = 2;
-const MAX_IMPACT_SEARCHES = 20;
+/** Accepts the runs that violate a safety rule, which need not be the first that `run` violates. */
+export function violationTarget(run: ClusterRun, rule: string): ShrinkTarget {
+  if (run.cluster.recorder.firstViolation?.rule === rule)
+    return { ...targetFor({ failureKind: 'safety', run }), stopCondition: 'rule' };
+  const findingOf = (trialRun: ClusterRun): Finding | undefined =>
+    firstFindingPerRule(trialRun).find((finding) => finding.rule === rule);
+  return {
+    stopCondition: 'consensus',
+    findingOf,
+    hasSameFailure: (trialRun) => findingOf(trialRun) !== undefined,
+  };
+}
+
+/** `error` is the failure of a node that ended shrinking early. */
+export async function shrinkFailure(
+  harness: ClusterHarness,
+  { failureKind, run: originalRun, simulatedRun, shrinking: earlier }: Failure,
+  target: ShrinkTarget,
+  budget: ShrinkBudget,
+): Promise<{ shrunk: Failure; error: DriverError | undefined }> {
+  const { run, runCount, stoppedBy, hasRecurred, error } = await shrinkSchedule(
+    harness,
+    originalRun,
+    target,
+    budget,
+  );
+  const shrinking = {
+    originalActions: earlier?.originalActions ?? originalRun.actions.length,
+    runs: (earlier?.runs ?? 0) + runCount,
+    ...(stoppedBy && { stoppedBy }),
+  };
+  return { shrunk: { failureKind, run, simulatedRun, shrinking, hasRecurred }, error };
+}
 
 /** Returns the first finding for each violated safety or consensus rule. */
-function firstFindingPerRule(recorder: TraceRecorder): readonly Finding[] {
-  const seriousFindings = recorder.summary().findings.filter(isSafetyFinding);
+export function firstFindingPerRule({ cluster: { recorder } }: ClusterRun): readonly Finding[] {
+  const { findings } = recorder.summary();
+  const seriousFindings = [recorder.firstViolation ?? [], findings].flat().filter(isSafetyFinding);
   return seriousFindings.filter(
     ({ rule }, index) =>
       seriousFindings.findIndex((otherFinding) => otherFinding.rule === rule) === index,
@@ -105,15 +147,13 @@ function firstFindingPerRule(recorder: TraceRecorder): readonly Finding[] {
 }
 
 /**
- * Returns a key that groups runs with similar rule violations. The key lists the violated rules,
+ * Returns a key that groups similar violations of one rule. The key lists
  * the numbers of values and ballots used before the violation, and whether a value was decided.
  * These details matter because the same bug is harmless if a value is already decided or only one
  * value was ever proposed.
  */
-export function violationSignature(recorder: TraceRecorder): string {
-  const { events } = recorder;
-  const violations = firstFindingPerRule(recorder);
-  const eventsBefore = events.slice(0, violations.at(-1)?.line);
+export function violationSignature({ cluster }: ClusterRun, { line }: Finding): string {
+  const eventsBefore = cluster.recorder.events.slice(0, line);
   const countDistinct = (kind: string, field: 'ballot' | 'value'): number =>
     new Set(
       eventsBefore.flatMap((event) =>
@@ -123,7 +163,6 @@ export function violationSignature(recorder: TraceRecorder): string {
       ),
     ).size;
   return [
-    ...violations.map(({ rule }) => rule),
     countDistinct('accept', 'value'),
     Math.min(3, countDistinct('accepted', 'ballot')),
     eventsBefore.some(({ kind }) => kind === 'decided' || kind === 'chosen'),
@@ -131,29 +170,21 @@ export function violationSignature(recorder: TraceRecorder): string {
 }
 
 /**
- * Model-checks whether a run's rule violations can break safety, assuming that all nodes behave
- * correctly after the run. If several rules are violated, later violations are examined too,
- * because the first may be harmless.
+ * Checks a run's trace, and model-checks whether its rule violations can break safety. A run that
+ * itself violates consensus needs no such search.
  */
-export const searchImpact = (recorder: TraceRecorder, limits: ImpactSearchLimits): CheckResult =>
-  recorder.analyze(
-    limits,
-    firstFindingPerRule(recorder).length === 1 ? 1 : DEFAULT_MAX_IMPACT_SEARCHES,
-  );
-
-/** Limits the number of impact searches. */
-export class ImpactSearchQuota {
-  private remainingSearches = MAX_IMPACT_SEARCHES;
-  private readonly searchesBySignature = new Map<string, number>();
-
-  /** Counts a search for this run, or returns false if none is left for it. */
-  claim({ cluster: { recorder } }: ClusterRun): boolean {
-    if (this.remainingSearches <= 0) return false;
-    const signature = violationSignature(recorder);
-    const searchCount = this.searchesBySignature.get(signature) ?? 0;
-    if (searchCount >= MAX_SEARCHES_PER_SIGNATURE) return false;
-    this.searchesBySignature.set(signature, searchCount + 1);
-    this.remainingSearches--;
-    return true;
-  }
+export function judgeFailure(failure: Failure, limits: ImpactSearchLimits): JudgedFailure {
+  const maxSearches = failure.failureKind === 'consensus' ? 0 : undefined;
+  return { ...failure, result: failure.run.cluster.recorder.analyze(limits, maxSearches) };
 }
+
+/** Finding a counterexample takes far fewer states than showing that there is none. */
+const QUICK_IMPACT_STATES = 20_000;
+
+export const quickLimits = ({
+  isLate,
+  maxStates = Infinity,
+}: ImpactSearchLimits): ImpactSearchLimits => ({
+  isLate,
+  maxStates: Math.min(maxStates, QUICK_IMPACT_STATES),
+});

@@ -20,10 +20,9 @@ import { AdaptedRun } from '../shrink/adapted-run.js';
 import { findFormatMismatch } from '../shrink/message-format.js';
 import { NodeFailure } from '../shrink/node-failure.js';
 import type { ReportedFailure } from './failures.js';
-import { classifyFailure } from './failures.js';
+import { classifyFailure, judgeFailure } from './failures.js';
 import type { ClusterReport, ReplayFit } from '../report/report.js';
 import { composeClusterReport } from '../report/report.js';
-import { analyzeRun } from './triage.js';
 
 /** A fix can prevent everything after the bug, but not the messages that lead up to it. */
 const MIN_MATCHED_SHARE = 0.25;
@@ -55,14 +54,7 @@ export async function replaySchedule(
   const failures: ReportedFailure[] =
     failureKind === null
       ? []
-      : [
-          {
-            failureKind,
-            run,
-            result: analyzeRun(harness, failureKind, run),
-            rerunDifference: null,
-          },
-        ];
+      : [{ ...judgeFailure({ failureKind, run }, harness.options), rerunDifference: null }];
   // A fixed node may decide nothing in the schedule, and send few kinds of message. A run without
   // faults shows whether the nodes report decisions, and what their messages look like.
   const probe = new ClusterHarness(hosts, disks, harness.options);

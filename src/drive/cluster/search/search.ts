@@ -68,7 +68,7 @@ class ClusterSuite {
   ) {
     this.simulatedRuns = new SimulatedRuns(harness, bounds, split);
     this.suspects = new StuckSuspects(harness, progress);
-    this.triage = new FailureTriage(harness, progress);
+    this.triage = new FailureTriage(harness, progress, bounds);
   }
 
   async run(): Promise<ClusterReport> {

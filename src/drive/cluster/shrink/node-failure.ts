@@ -5,7 +5,8 @@ import type { ClusterHarness, ClusterRun } from '../harness.js';
 import type { Schedule } from '../schedule.js';
 import { actingNode } from '../schedule.js';
 import type { Shrinking } from './shrink.js';
-import { deadlineIn, shrinkSchedule } from './shrink.js';
+import { UserShrinkBudget } from './budget.js';
+import { shrinkSchedule } from './shrink.js';
 
 /** A failure of a node or its adapter, with the schedule that led to it. */
 export class NodeFailure extends DriverError {
@@ -87,7 +88,7 @@ export async function shrinkNodeFailure(
   restartAdapter: RestartAdapter,
   progress: (text: string) => void = () => undefined,
 ): Promise<NodeFailure> {
-  const isOutOfShrinkTime = deadlineIn(harness.options.shrinkSeconds);
+  const budget = new UserShrinkBudget(harness.options, progress);
   const runner = new FailureTolerantRunner(harness, restartAdapter);
   const hasSameFailure = (run: ClusterRun): boolean => {
     const error = runner.errors.get(run);
@@ -99,11 +100,7 @@ export async function shrinkNodeFailure(
     runner,
     repeatedRun,
     { stopCondition: 'none', hasSameFailure, findingOf: () => undefined, isNodeFailure: true },
-    {
-      options: harness.options,
-      isOutOfShrinkTime,
-      progress,
-    },
+    budget,
   );
   const error = runner.errors.get(run)!;
   // The other errors are mistakes in the adapter, for which their own hints are more useful.

@@ -9,38 +9,25 @@
 import type { Finding } from '../../../check/rules/finding.js';
 import { DriverError } from '../../adapter/error.js';
 import type { ClusterHarness, ClusterRun } from '../harness.js';
-import type { ClusterOptions } from '../options.js';
 import type { NodeAction } from '../schedule.js';
 import { actingNode } from '../schedule.js';
 import type { StopCondition } from '../trace-recorder.js';
 import type { Matching, Step } from './adapted-run.js';
 import { AdaptedRun } from './adapted-run.js';
+import type { ShrinkBudget, ShrinkLimit } from './budget.js';
 import { causalPast } from './causal-past.js';
-
-/** Shrinking ends at this share of the suite's time limit, so that the result can still be judged. */
-const SHRINKING_TIME_SHARE = 0.95;
 
 /** The failure that a shrunk schedule must still produce. */
 export interface ShrinkTarget {
   /** The condition on which each trial run stops early. */
   readonly stopCondition: StopCondition;
   readonly hasSameFailure: (run: ClusterRun) => boolean;
+  /** A slow test, which is asked last. A run that passes it becomes the result. */
+  readonly confirms?: (run: ClusterRun) => boolean;
   /** Returns the violation in a failing run, or undefined for another kind of failure. */
   readonly findingOf: (run: ClusterRun) => Finding | undefined;
   /** True if the failure is that of the node that handles the run's last action. */
   readonly isNodeFailure?: boolean;
-}
-
-export interface ShrinkBudget {
-  readonly options: Pick<ClusterOptions, 'shrinkRuns' | 'isLate'>;
-  readonly isOutOfShrinkTime: () => boolean;
-  readonly progress: (text: string) => void;
-}
-
-/** Returns a function that tells whether `seconds` have passed since this call. */
-export function deadlineIn(seconds: number): () => boolean {
-  const deadlineMs = performance.now() + 1000 * seconds;
-  return () => performance.now() >= deadlineMs;
 }
 
 /** How a failing run was shrunk. */
@@ -49,12 +36,14 @@ export interface Shrinking {
   /** The number of shorter schedules that were tried. */
   readonly runs: number;
   /** The option whose limit ended shrinking early, or `error` if a node's failure did. */
-  readonly stoppedBy?: 'shrink-seconds' | 'shrink-runs' | 'max-seconds' | 'error';
+  readonly stoppedBy?: ShrinkLimit | 'error';
 }
 
 export interface ShrinkResult {
-  /** The shortest failing run. It is the original run only if the failure never recurred. */
+  /** The shortest failing run. */
   readonly run: ClusterRun;
+  /** Whether the original schedule failed again. Undefined if its repetition was interrupted. */
+  readonly hasRecurred: boolean | undefined;
   readonly runCount: number;
   readonly stoppedBy: Shrinking['stoppedBy'];
   /** The failure of a node or its adapter that ended shrinking early, if any. */
@@ -103,11 +92,19 @@ const ACTION_GROUPS = [
 const costOf = (steps: readonly Step[]): number =>
   steps.reduce((cost, { action }) => cost + (action.do === 'drop' ? 0.5 : 1), 0);
 
+function* takeUntil<T>(isOver: () => boolean, items: Iterable<T>): Generator<T> {
+  for (const item of items) {
+    if (isOver()) return;
+    yield item;
+  }
+}
+
 class Shrinker {
   private steps: readonly Step[];
   private cost = Infinity;
   private runCount = 0;
-  private limit: Shrinking['stoppedBy'];
+  private isStopped = false;
+  private hasRecurred: boolean | undefined;
 
   constructor(
     private readonly harness: Pick<ClusterHarness, 'run'>,
@@ -119,8 +116,9 @@ class Shrinker {
   }
 
   get result(): ShrinkResult {
-    const { run, runCount, limit } = this;
-    return { run, runCount, stoppedBy: limit };
+    const { run, runCount, hasRecurred, budget } = this;
+    const stoppedBy = budget.reachedLimit ?? (budget.isLate() ? 'max-seconds' : undefined);
+    return { run, runCount, hasRecurred, stoppedBy };
   }
 
   async shrink(): Promise<void> {
@@ -131,12 +129,12 @@ class Shrinker {
       await this.tryWithout(({ action }) => actingNode(action) === node, 'origin');
     // Every group loses its large chunks before any group is split finely, because a run costs time
     // in proportion to its length.
-    for (let chunkCount = 2; chunkCount < this.steps.length && !this.limit; chunkCount *= 2) {
+    for (let chunkCount = 2; chunkCount < this.steps.length && !this.isStopped; chunkCount *= 2) {
       const costBefore = this.cost;
       for (const group of ACTION_GROUPS) await this.removeChunks(group, chunkCount, 'substitute');
       if (this.cost < costBefore) await this.keepCausalPast();
     }
-    for (let costBefore = Infinity; this.cost < costBefore && !this.limit;) {
+    for (let costBefore = Infinity; this.cost < costBefore && !this.isStopped;) {
       costBefore = this.cost;
       await this.removeChunks(isAnyAction, Infinity, 'origin');
       await this.removeChunks(isAnyAction, Infinity, 'substitute');
@@ -179,7 +177,7 @@ class Shrinker {
   ): Promise<void> {
     const ids = this.steps.filter(({ action }) => isInGroup(action)).map(({ id }) => id);
     const chunkSize = Math.max(1, Math.ceil(ids.length / chunkCount));
-    for (let end = ids.length; end > 0 && !this.limit; end -= chunkSize) {
+    for (let end = ids.length; end > 0 && !this.isStopped; end -= chunkSize) {
       const chunk = new Set(ids.slice(Math.max(0, end - chunkSize), end));
       await this.tryWithout(({ id }) => chunk.has(id), matching);
     }
@@ -194,11 +192,8 @@ class Shrinker {
 
   private async trySteps(steps: readonly Step[], matching: Matching): Promise<boolean> {
     if (steps.length === this.steps.length) return false;
-    const { options, isOutOfShrinkTime } = this.budget;
-    if (this.runCount >= options.shrinkRuns) this.limit ??= 'shrink-runs';
-    if (isOutOfShrinkTime()) this.limit ??= 'shrink-seconds';
-    if (options.isLate(SHRINKING_TIME_SHARE)) this.limit ??= 'max-seconds';
-    if (this.limit !== undefined) return false;
+    this.isStopped ||= this.budget.isLate() || !this.budget.claimRun();
+    if (this.isStopped) return false;
     this.budget.progress(`shrinking the schedule: ${this.steps.length} actions`);
     this.runCount++;
     return this.runSteps(steps, matching);
@@ -206,15 +201,20 @@ class Shrinker {
 
   /** Runs the steps, and keeps the run if it is shorter and has the same failure. */
   private async runSteps(steps: readonly Step[], matching: Matching): Promise<boolean> {
+    const { isLate } = this.budget;
+    if (isLate()) return false;
     const adaptedRun = new AdaptedRun(steps, matching);
     const run = await this.harness.run(
-      (cluster) => adaptedRun.actionsFor(cluster),
+      (cluster) => takeUntil(isLate, adaptedRun.actionsFor(cluster)),
       this.target.stopCondition,
       true,
       this.run.cluster.nodes.length,
     );
     const cost = costOf(adaptedRun.performedSteps);
-    if (cost >= this.cost || !this.target.hasSameFailure(run)) return false;
+    if (isLate() || cost >= this.cost) return false;
+    const hasSameFailure = this.target.hasSameFailure(run);
+    this.hasRecurred ||= hasSameFailure;
+    if (!hasSameFailure || this.target.confirms?.(run) === false) return false;
     [this.run, this.steps, this.cost] = [run, adaptedRun.performedSteps, cost];
     return true;
   }

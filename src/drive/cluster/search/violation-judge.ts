@@ -1,0 +1,146 @@
+/**
+ * Decides whether the nodes' violations of safety rules are unsafe. The verdict depends on this, so
+ * every bound here counts work, and the user's limits on shrinking do not apply.
+ */
+import type { Finding } from '../../../check/rules/finding.js';
+import type { ClusterHarness } from '../harness.js';
+import type { SimulationBounds } from '../options.js';
+import type { ShrinkTarget } from '../shrink/shrink.js';
+import { continueRun } from './continuations.js';
+import type { Failure, JudgedFailure } from './failures.js';
+import {
+  firstFindingPerRule,
+  judgeFailure,
+  quickLimits,
+  shrinkFailure,
+  violationSignature,
+  violationTarget,
+} from './failures.js';
+
+/** The simulated runs and the other runs each have this many violations of a rule examined. */
+const MAX_SAMPLES_PER_RULE = 8;
+/** The steps for simplifying one sample, and for continuing all samples. */
+const SIMPLIFYING_STEPS = 10_000;
+const CONTINUING_STEPS = 15_000;
+
+export class ViolationJudge {
+  private readonly signaturesByGroup = new Map<string, Set<string>>();
+  /** Runs that end at a violation which is not known to be unsafe. */
+  private readonly suspects: Failure[] = [];
+  private spentSteps = 0;
+
+  constructor(
+    private readonly harness: ClusterHarness,
+    private readonly bounds: SimulationBounds,
+    private readonly progress: (text: string) => void,
+  ) {}
+
+  /** Takes a quick look at a run during the search. Returns an unsafe run, if it finds one. */
+  async examine(failure: Failure): Promise<JudgedFailure | undefined> {
+    const violations = firstFindingPerRule(failure.run).filter((violation) =>
+      this.claimSample(failure, violation),
+    );
+    if (violations.length === 0) return undefined;
+    const stepsBefore = this.harness.stepCount;
+    let unsafe = this.findQuickImpact(failure);
+    for (const violation of violations) unsafe ??= await this.examineSimplified(failure, violation);
+    this.spentSteps += this.harness.stepCount - stepsBefore;
+    return unsafe;
+  }
+
+  /**
+   * Returns the most severe of the violations examined since the last call. They are harmless only
+   * if both the real nodes and the model checker have continued each without a safety failure.
+   */
+  async conclude(): Promise<JudgedFailure | undefined> {
+    const { options } = this.harness;
+    const suspects = this.suspects
+      .splice(0)
+      .sort((a, b) => a.run.actions.length - b.run.actions.length);
+    if (suspects.length === 0) return undefined;
+    const unsafe = await this.searchOnwards(suspects);
+    if (unsafe !== undefined) return unsafe;
+    let shortest: JudgedFailure | undefined;
+    for (const suspect of suspects) {
+      const judged = judgeFailure(suspect, options);
+      if (judged.result.verdict !== 'deviates') return judged;
+      shortest ??= judged;
+      if (options.isLate()) return { ...shortest, isUnfinished: true };
+    }
+    return shortest;
+  }
+
+  /**
+   * A frequent violation must not starve the search. After the first of its rule, one is examined
+   * only if its circumstances are new, and most steps so far went into the search.
+   */
+  private claimSample({ run, simulatedRun }: Failure, violation: Finding): boolean {
+    const group = `${violation.rule} ${simulatedRun === undefined}`;
+    const signatures = this.signaturesByGroup.get(group) ?? new Set<string>();
+    const { size } = signatures;
+    const isOverBudget = this.spentSteps > SIMPLIFYING_STEPS + this.harness.stepCount / 4;
+    if (size >= MAX_SAMPLES_PER_RULE || (size > 0 && isOverBudget)) return false;
+    this.signaturesByGroup.set(group, signatures.add(violationSignature(run, violation)));
+    return signatures.size > size;
+  }
+
+  /** A shorter run may be unsafe, because fewer values are decided when its violation occurs. */
+  private async examineSimplified(
+    failure: Failure,
+    violation: Finding,
+  ): Promise<JudgedFailure | undefined> {
+    const sameRule = violationTarget(failure.run, violation.rule);
+    const signature = violationSignature(failure.run, violation);
+    const sameSignature: ShrinkTarget = {
+      ...sameRule,
+      hasSameFailure: (run) =>
+        sameRule.hasSameFailure(run) &&
+        violationSignature(run, sameRule.findingOf(run)!) === signature,
+    };
+    let suspect = await this.simplify(failure, sameRule, 0);
+    this.suspects.push(suspect);
+    // The signature counts the proposed values, so keeping it would keep a simulated run long.
+    const targets = failure.simulatedRun === undefined ? [sameSignature, sameRule] : [sameRule];
+    for (const target of targets) {
+      suspect = await this.simplify(suspect, target, SIMPLIFYING_STEPS);
+      const unsafe = this.findQuickImpact(suspect);
+      if (unsafe !== undefined) return unsafe;
+    }
+    this.suspects.push(suspect);
+    return undefined;
+  }
+
+  /** With no steps, only cuts the run off at its violation. Throws DriverError. */
+  private async simplify(failure: Failure, target: ShrinkTarget, steps: number): Promise<Failure> {
+    const { harness, progress } = this;
+    const lastStep = harness.stepCount + steps;
+    const { shrunk, error } = await shrinkFailure(harness, failure, target, {
+      isLate: harness.options.isLate,
+      claimRun: () => harness.stepCount < lastStep,
+      progress,
+    });
+    if (error !== undefined) throw error;
+    return shrunk;
+  }
+
+  private findQuickImpact(failure: Failure): JudgedFailure | undefined {
+    const judged = judgeFailure(failure, quickLimits(this.harness.options));
+    return judged.result.verdict === 'unsafe' ? judged : undefined;
+  }
+
+  /** Continues the suspects in turn, until a run violates consensus. */
+  private async searchOnwards(suspects: readonly Failure[]): Promise<JudgedFailure | undefined> {
+    const { harness, bounds } = this;
+    for (let index = 0, steps = 0; steps < CONTINUING_STEPS; index++)
+      for (const { run: start, simulatedRun } of suspects) {
+        if (harness.options.isLate()) return undefined;
+        this.progress('searching onwards from a rule violation');
+        const run = await continueRun(harness, bounds, start, index);
+        if (run.cluster.recorder.consensusViolation !== undefined)
+          return judgeFailure({ failureKind: 'consensus', run, simulatedRun }, harness.options);
+        // Starting a node is a step too, so even empty runs use up the budget.
+        steps += run.cluster.nodes.length + run.actions.length;
+      }
+    return undefined;
+  }
+}
