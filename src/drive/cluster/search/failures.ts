@@ -179,7 +179,7 @@ export function judgeFailure(failure: Failure, limits: ImpactSearchLimits): Judg
 }
 
 /** Finding a counterexample takes far fewer states than showing that there is none. */
-const QUICK_IMPACT_STATES = 20_000;
+const QUICK_IMPACT_STATES = 100_000;
 
 export const quickLimits = ({
   isLate,

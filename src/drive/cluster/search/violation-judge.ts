@@ -23,10 +23,15 @@ const MAX_SAMPLES_PER_RULE = 8;
 const SIMPLIFYING_STEPS = 10_000;
 const CONTINUING_STEPS = 15_000;
 
+/** Two runs that end at a violation which is not known to be unsafe. */
+interface Sample {
+  readonly original: Failure;
+  readonly simplified: Failure;
+}
+
 export class ViolationJudge {
   private readonly signaturesByGroup = new Map<string, Set<string>>();
-  /** Runs that end at a violation which is not known to be unsafe. */
-  private readonly suspects: Failure[] = [];
+  private readonly samples: Sample[] = [];
   private spentSteps = 0;
 
   constructor(
@@ -54,15 +59,18 @@ export class ViolationJudge {
    */
   async conclude(): Promise<JudgedFailure | undefined> {
     const { options } = this.harness;
-    const suspects = this.suspects
+    const samples = this.samples
       .splice(0)
-      .sort((a, b) => a.run.actions.length - b.run.actions.length);
-    if (suspects.length === 0) return undefined;
-    const unsafe = await this.searchOnwards(suspects);
+      .sort((a, b) => a.simplified.run.actions.length - b.simplified.run.actions.length);
+    if (samples.length === 0) return undefined;
+    const unsafe = await this.searchOnwards(
+      samples.flatMap(({ original, simplified }) => [simplified, original]),
+    );
     if (unsafe !== undefined) return unsafe;
     let shortest: JudgedFailure | undefined;
-    for (const suspect of suspects) {
-      const judged = judgeFailure(suspect, options);
+    // Most original runs have too many ballots for a complete search of the model.
+    for (const { simplified } of samples) {
+      const judged = judgeFailure(simplified, options);
       if (judged.result.verdict !== 'deviates') return judged;
       shortest ??= judged;
       if (options.isLate()) return { ...shortest, isUnfinished: true };
@@ -97,16 +105,16 @@ export class ViolationJudge {
         sameRule.hasSameFailure(run) &&
         violationSignature(run, sameRule.findingOf(run)!) === signature,
     };
-    let suspect = await this.simplify(failure, sameRule, 0);
-    this.suspects.push(suspect);
+    const original = await this.simplify(failure, sameRule, 0);
+    let simplified = original;
     // The signature counts the proposed values, so keeping it would keep a simulated run long.
     const targets = failure.simulatedRun === undefined ? [sameSignature, sameRule] : [sameRule];
     for (const target of targets) {
-      suspect = await this.simplify(suspect, target, SIMPLIFYING_STEPS);
-      const unsafe = this.findQuickImpact(suspect);
+      simplified = await this.simplify(simplified, target, SIMPLIFYING_STEPS);
+      const unsafe = this.findQuickImpact(simplified);
       if (unsafe !== undefined) return unsafe;
     }
-    this.suspects.push(suspect);
+    this.samples.push({ original, simplified });
     return undefined;
   }
 
@@ -128,11 +136,11 @@ export class ViolationJudge {
     return judged.result.verdict === 'unsafe' ? judged : undefined;
   }
 
-  /** Continues the suspects in turn, until a run violates consensus. */
-  private async searchOnwards(suspects: readonly Failure[]): Promise<JudgedFailure | undefined> {
+  /** Continues the runs in turn, until a run violates consensus. */
+  private async searchOnwards(failures: readonly Failure[]): Promise<JudgedFailure | undefined> {
     const { harness, bounds } = this;
     for (let index = 0, steps = 0; steps < CONTINUING_STEPS; index++)
-      for (const { run: start, simulatedRun } of suspects) {
+      for (const { run: start, simulatedRun } of failures) {
         if (harness.options.isLate()) return undefined;
         this.progress('searching onwards from a rule violation');
         const run = await continueRun(harness, bounds, start, index);
