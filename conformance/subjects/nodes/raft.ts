@@ -25,8 +25,10 @@ export interface RaftOptions {
   /**
    * When a leader answers a read. `confirmed` is correct: after it has committed an entry that it
    * appended for the read. `local` answers at once, although the leader may have been deposed.
+   * `polled` is correct too: after a majority has answered a numbered poll. `polled-in-any-term`
+   * also counts the answers to a poll with that number from an earlier term.
    */
-  readonly reads?: 'confirmed' | 'local';
+  readonly reads?: 'confirmed' | 'local' | 'polled' | 'polled-in-any-term';
 }
 
 interface Entry {
@@ -52,6 +54,7 @@ type MessageBody =
   | { readonly kind: 'forward'; readonly value: unknown }
   | { readonly kind: 'request-vote'; readonly last: Position }
   | { readonly kind: 'vote' }
+  | { readonly kind: 'poll' | 'polled'; readonly pollIndex: number }
   | { readonly kind: 'appended'; readonly matchIndex: number }
   | { readonly kind: 'rejected'; readonly nextIndex: number };
 
@@ -80,6 +83,7 @@ type Role =
       readonly ackCounts: Map<number, number>;
       /** The answers that are due when the entry at each index is committed. */
       readonly answers: Map<number, NodeEvent>;
+      readonly polls: { readonly answer: NodeEvent; readonly supporters: Set<string> }[];
     };
 
 /** The value with which a new leader commits the entries of earlier terms. */
@@ -130,6 +134,8 @@ class RaftNode extends BaseNode<Message, Disk> {
     if (message.term > this.disk.term) this.enterTerm(message.term);
     if (message.kind === 'forward') this.submit(message.value);
     else if (message.term === this.disk.term) this.receiveInCurrentTerm(message, from);
+    else if (message.kind === 'polled' && this.options.reads === 'polled-in-any-term')
+      this.onPolled(message.pollIndex, from);
     // The term of this reply makes a deposed leader step down.
     else if (message.kind === 'append') this.reject(message, from);
   }
@@ -151,6 +157,12 @@ class RaftNode extends BaseNode<Message, Disk> {
       case 'appended':
         this.onAppended(message.matchIndex, from);
         break;
+      case 'poll':
+        this.sendInTerm(from, { kind: 'polled', pollIndex: message.pollIndex });
+        break;
+      case 'polled':
+        this.onPolled(message.pollIndex, from);
+        break;
       case 'rejected':
         this.onRejected(message.nextIndex, from);
     }
@@ -169,11 +181,22 @@ class RaftNode extends BaseNode<Message, Disk> {
     if (role.name !== 'leader' || !this.hasEntry({ index: commitIndex, term: disk.term }))
       this.logEvent({ kind: 'failed', op });
     else if (this.options.reads === 'local') this.logEvent({ kind: 'read', op, upto: commitIndex });
-    else {
+    else if (this.options.reads === 'confirmed') {
       const upto = disk.log.length + 1;
       role.answers.set(upto, { kind: 'read', op, upto });
       this.submit(NOOP);
+    } else {
+      const pollIndex = role.polls.length;
+      role.polls.push({ answer: { kind: 'read', op, upto: commitIndex }, supporters: new Set() });
+      for (const peer of this.peers) this.sendInTerm(peer, { kind: 'poll', pollIndex });
+      this.onPolled(pollIndex, this.init.node);
     }
+  }
+
+  private onPolled(pollIndex: number, supporter: string): void {
+    const poll = this.role.name === 'leader' ? this.role.polls[pollIndex] : undefined;
+    if (poll === undefined || poll.supporters.has(supporter)) return;
+    if (poll.supporters.add(supporter).size === this.majority) this.logEvent(poll.answer);
   }
 
   /** Only a client that asks the leader gets an answer. */
@@ -230,6 +253,7 @@ class RaftNode extends BaseNode<Message, Disk> {
       followers: new Map(this.peers.map((peer) => [peer, { nextIndex, matchIndex: 0 }])),
       ackCounts: new Map(),
       answers: new Map(),
+      polls: [],
     };
     this.logInTerm({ kind: 'accept', upto: this.disk.log.length });
     this.setTimer('heartbeat', HEARTBEAT_MS);

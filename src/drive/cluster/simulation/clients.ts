@@ -67,6 +67,11 @@ export class Clients {
     return true;
   }
 
+  /** Sends a request whose answer would show that the node is out of date, preferably a read. */
+  async probe(node: string): Promise<void> {
+    await (wantsReads(this.harness.hosts.hello) ? this.sendRead(node) : this.sendRequestTo(node));
+  }
+
   /**
    * Reads of a replicated log come on top of the requests, which other bugs need. Any node may get
    * one, because a stale answer comes from a node that is no longer the leader, or only just.
@@ -74,10 +79,14 @@ export class Clients {
   private async sendReads(): Promise<void> {
     const { environment, random, settings } = this;
     for (const node of environment.cluster.nodes) {
-      if (!environment.isRunning(node) || !random.chance(settings.readShare)) continue;
-      const name = String(++this.readCount);
-      await environment.perform({ do: 'propose', node, does: 'read', value: name });
+      if (environment.isRunning(node) && random.chance(settings.readShare))
+        await this.sendRead(node);
     }
+  }
+
+  private sendRead(node: string): Promise<void> | undefined {
+    const value = String(++this.readCount);
+    return this.environment.perform({ do: 'propose', node, does: 'read', value });
   }
 
   /**

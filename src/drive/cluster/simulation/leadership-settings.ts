@@ -162,7 +162,31 @@ const SINGLE_DECREE: Theme = {
   challengeRate: [0, 1],
 };
 
-export type LeadershipSettings = Readonly<Record<keyof typeof CHOICES, number>>;
+/** The further settings of an aimed run. Other runs must not draw them, or they would change. */
+const AIM_CHOICES = {
+  /** The first message of a shape on a link is held back. Later ones are held less often. */
+  stragglerRate: [0, 0.3, 1],
+  /** Late messages of one shape arrive just after their recipient's role has changed. */
+  roleChangeRate: [0, 0.2, 0.7],
+  /** The replies to those messages arrive at once. */
+  echoRate: [0, 0.7],
+  /** A node restarts after the run's first step of a shape. Later ones cause fewer restarts. */
+  rareRestartRate: [0, 0.1, 0.4],
+  /** After a decision, a former leader that missed it gets a request and its late replies. */
+  probeRate: [0, 1],
+};
+
+const NO_AIM = {
+  stragglerRate: 0,
+  roleChangeRate: 0,
+  echoRate: 0,
+  rareRestartRate: 0,
+  probeRate: 0,
+};
+
+export type LeadershipSettings = Readonly<
+  Record<keyof typeof CHOICES | keyof typeof AIM_CHOICES, number>
+>;
 
 export function drawLeadershipSettings(
   random: RandomChoices,
@@ -171,5 +195,82 @@ export function drawLeadershipSettings(
   const theme = isSingleDecree
     ? { ...random.pick([NO_THEME, RIVALS, RIVALS, COMEBACKS]), ...SINGLE_DECREE }
     : random.pick([NO_THEME, RIVALS, COMEBACKS, BACKLOGS]);
-  return random.pickEach({ ...CHOICES, ...theme });
+  return { ...random.pickEach({ ...CHOICES, ...theme }), ...NO_AIM };
+}
+
+type AimedTheme = Theme & Partial<typeof AIM_CHOICES>;
+
+/** Leaders decide, are replaced behind their backs and lead again, which tests stale leaders. */
+const USURPERS: AimedTheme = {
+  ...COMEBACKS,
+  nodeCount: [3, 3, 5],
+  leaderships: [4, 6],
+  restartRate: [0, 0, 0.2],
+  unawareComebackRate: [0.4],
+  lateReplyRate: [0, 0.5],
+  bursts: [1, 2],
+  burstSize: [1, 2, 3],
+  requestRate: [0.8],
+  minorityRate: [0, 0.2],
+  predecessorRate: [0],
+  allWavesRate: [0.9],
+  duplicateRate: [0],
+  stragglerRate: [1],
+  roleChangeRate: [0, 0, 0.2],
+  rareRestartRate: [0],
+  probeRate: [1],
+};
+
+/** With five nodes, one stale reply can turn a minority into a quorum. */
+const STALE_QUORUMS: AimedTheme = {
+  ...COMEBACKS,
+  nodeCount: [5],
+  leaderships: [7],
+  unawareComebackRate: [0, 0, 0.7],
+  lateReplyRate: [1],
+  minorityRate: [1],
+  duplicateRate: [0, 1],
+  stragglerRate: [1],
+  roleChangeRate: [0],
+  rareRestartRate: [0],
+  probeRate: [0],
+};
+
+/** Nodes restart in the middle of overlapping elections. */
+const FORGETFUL_RIVALS: AimedTheme = {
+  ...RIVALS,
+  leaderships: [4],
+  restartRate: [0.3, 0.5],
+  abandonRate: [0],
+  duelRate: [0.5],
+  lateRate: [0],
+  roleChangeRate: [0, 0, 0.2],
+};
+
+/** Followers lag and restart between snapshots, and then receive old messages. */
+const FORGETFUL_FOLLOWERS: AimedTheme = {
+  ...BACKLOGS,
+  leaderships: [2, 3],
+  bursts: [3, 6],
+  stragglerRate: [0.3, 1],
+  rareRestartRate: [0.1, 0.4],
+};
+
+const AIMED_THEMES = [
+  NO_THEME,
+  USURPERS,
+  USURPERS,
+  STALE_QUORUMS,
+  STALE_QUORUMS,
+  FORGETFUL_RIVALS,
+  FORGETFUL_FOLLOWERS,
+];
+
+export function drawAimedSettings(
+  random: RandomChoices,
+  profile: DriveProfile,
+): LeadershipSettings {
+  return profile.isSingleDecree
+    ? { ...drawLeadershipSettings(random, profile), ...random.pickEach(AIM_CHOICES) }
+    : random.pickEach({ ...CHOICES, ...AIM_CHOICES, ...random.pick(AIMED_THEMES) });
 }

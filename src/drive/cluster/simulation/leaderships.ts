@@ -23,6 +23,7 @@ export class Leaderships {
   /** The current or latest leader, and the one before it. Either may have failed to get elected. */
   private leader: string;
   private predecessor: string;
+  private readonly formerLeaders = new Set<string>();
   /** The leader and the nodes that its bursts have reached. */
   private reachedNodes = new Set<string>();
   private readonly lastStepByNode = new Map<string, number>();
@@ -122,6 +123,22 @@ export class Leaderships {
     await network.spread(group, ALL_WAVES);
     await this.clients.sendRequestTo(this.leader);
     await network.spread(group, ALL_WAVES);
+    await this.probeFormerLeaders();
+  }
+
+  /** A leader that has not heard of its successor must not take old replies for a quorum. */
+  private async probeFormerLeaders(): Promise<void> {
+    const { network } = this;
+    const outsiders = this.nodes.filter((node) => !this.reachedNodes.has(node));
+    for (const node of this.formerLeaders) {
+      if (!outsiders.includes(node) || !this.random.chance(this.settings.probeRate)) continue;
+      await this.clients.probe(node);
+      await network.deliverLateReplies(node);
+      if (outsiders.length === 1) continue;
+      // Its remaining followers believe whatever it has concluded.
+      await network.timeOut(node, 'shortest');
+      await network.spread(outsiders, 2);
+    }
   }
 
   private spreadUntilCompletion(group: readonly string[], waves: number): Promise<void> {
@@ -147,6 +164,7 @@ export class Leaderships {
 
   private handOverTo(leader: string): void {
     if (leader !== this.leader) this.predecessor = this.leader;
+    this.formerLeaders.add(this.leader);
     this.leader = leader;
     this.reachedNodes = new Set([leader]);
   }
@@ -169,8 +187,9 @@ export class Leaderships {
       } else if (random.chance(settings.regroupRate)) group = this.chooseFollowers();
       if (random.chance(settings.catchUpRate)) network.release(group);
     }
-    if (this.completionCount > completionCount && random.chance(settings.challengeRate))
-      await this.challenge();
+    if (this.completionCount === completionCount) return;
+    await this.probeFormerLeaders();
+    if (random.chance(settings.challengeRate)) await this.challenge();
   }
 
   /** The first burst needs no heartbeat, because a new leader's first messages are still in flight. */

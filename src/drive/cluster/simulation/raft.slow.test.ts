@@ -24,3 +24,25 @@ describe('simulated Raft clusters that report only their decisions', () => {
     ).toMatchObject({ verdict: 'unsafe', findings: [{ severity: 'consensus' }] });
   });
 });
+
+describe('a Raft leader that confirms each read with a poll', () => {
+  const options = { schedules: 0, runs: 500, shrinkRuns: 10 };
+
+  test.each([{}, { once: true }])(
+    'is unsafe if it counts replies from an earlier term (links %j)',
+    async (links) => {
+      const module = { ...raftModule('right', { reads: 'polled-in-any-term' }), links };
+      expect(await driveClusterModule(module, 'polled', options)).toMatchObject({
+        verdict: 'unsafe',
+        findings: [{ rule: 'read-is-fresh' }],
+      });
+    },
+  );
+
+  test('conforms if it ignores them', async () => {
+    const module = raftModule('right', { reads: 'polled' });
+    expect(await driveClusterModule(module, 'polled', { ...options, runs: 150 })).toMatchObject({
+      verdict: 'conforms',
+    });
+  });
+});

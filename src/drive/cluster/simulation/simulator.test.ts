@@ -9,7 +9,7 @@ import { CLUSTER_DEFAULTS, simulationBoundsFor } from '../options.js';
 import { nodeIds } from '../schedule.js';
 import type { NodeModule } from '../../adapter/module/node.js';
 import { LocalClusterConnection } from '../../adapter/module/node.js';
-import { FIRST_LEADERSHIP_RUN, runNumberOf } from './run-numbers.js';
+import { FIRST_AIMED_RUN, FIRST_LEADERSHIP_RUN, runNumberOf } from './run-numbers.js';
 import { simulateRun } from './simulator.js';
 
 /** Nodes that broadcast a rising number on each request and timer. They never decide. */
@@ -78,7 +78,8 @@ it('gives a search each run once, and each of five shards some timed runs', () =
   const numbers = Array.from({ length: 100 }, (_, index) => runNumberOf(index));
   expect([...numbers].sort((a, b) => a - b)).toEqual([
     ...Array.from({ length: 20 }, (_, index) => index),
-    ...Array.from({ length: 80 }, (_, index) => FIRST_LEADERSHIP_RUN + index),
+    ...Array.from({ length: 40 }, (_, index) => FIRST_LEADERSHIP_RUN + index),
+    ...Array.from({ length: 40 }, (_, index) => FIRST_AIMED_RUN + index),
   ]);
   const shards = numbers.flatMap((number, index) => (number < 20 ? [index % 5] : []));
   expect(new Set(shards).size).toBe(5);
@@ -87,6 +88,7 @@ it('gives a search each run once, and each of five shards some timed runs', () =
 describe.each([
   ['timed runs', 0, ['drops', 'partitions', 'oneWayPartitions', 'pauses']],
   ['runs of short leaderships', FIRST_LEADERSHIP_RUN, []],
+  ['aimed runs', FIRST_AIMED_RUN, []],
 ])('the simulator of %s', (_, firstRun, ownFaults) => {
   const simulateRuns = simulateRunsFrom.bind(null, firstRun);
   const bounds = simulationBoundsFor({ actions: 200 }, [3, 5]);

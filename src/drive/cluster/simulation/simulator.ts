@@ -12,14 +12,15 @@ import type { DrivenCluster } from '../cluster.js';
 import { KILL_SHARES } from '../options.js';
 import type { Finding } from '../../../check/rules/finding.js';
 import { driveProfileOf } from '../../adapter/profiles.js';
+import { AimedWaveNetwork } from './aimed-waves.js';
 import { Clients } from './clients.js';
 import { Environment } from './environment.js';
 import { FaultInjector } from './faults.js';
 import { RandomChoices } from '../../../base/random-choices.js';
-import { drawLeadershipSettings } from './leadership-settings.js';
+import { drawAimedSettings, drawLeadershipSettings } from './leadership-settings.js';
 import { Leaderships } from './leaderships.js';
-import { FIRST_LEADERSHIP_RUN, isLeadershipRun } from './run-numbers.js';
-import type { Stepper } from './stepper.js';
+import { FIRST_LEADERSHIP_RUN, isAimedRun, isLeadershipRun } from './run-numbers.js';
+import type { NodeStep, Stepper } from './stepper.js';
 import { WaveNetwork } from './waves.js';
 import { drawSettings } from './swarm.js';
 
@@ -49,6 +50,8 @@ const AUDIT_INTERVAL = 200;
 
 function killAllowance({ hosts, options }: ClusterHarness, runNumber: number): number {
   if (hosts.caps.crash === true) return Infinity;
+  // The other runs use up the limit, and a smaller share would change them.
+  if (isAimedRun(runNumber)) return 0;
   const [share, earlierRuns] = isLeadershipRun(runNumber)
     ? [KILL_SHARES.leadershipRuns, runNumber - FIRST_LEADERSHIP_RUN]
     : [KILL_SHARES.timedRuns, runNumber];
@@ -59,6 +62,7 @@ function killAllowance({ hosts, options }: ClusterHarness, runNumber: number): n
 interface RunContext {
   readonly harness: ClusterHarness;
   readonly bounds: SimulationBounds;
+  readonly runNumber: number;
   readonly random: RandomChoices;
   readonly requestLimits: { readonly proposals: number; readonly values: number };
   readonly mustStop: (cluster: DrivenCluster) => boolean;
@@ -96,6 +100,7 @@ export async function simulateRun(
   const { stepper, virtualMs, livenessRate } = await performRun({
     harness,
     bounds,
+    runNumber,
     random,
     requestLimits: { proposals, values },
     mustStop: (cluster) =>
@@ -159,15 +164,20 @@ async function performTimedRun(context: RunContext): Promise<PerformedRun> {
 
 async function performLeadershipRun(context: RunContext): Promise<PerformedRun> {
   const { harness, bounds, random, requestLimits, mustStop, mayCrash } = context;
-  const settings = drawLeadershipSettings(random, driveProfileOf(harness.hosts.hello));
+  const isAimed = isAimedRun(context.runNumber);
+  const draw = isAimed ? drawAimedSettings : drawLeadershipSettings;
+  const settings = draw(random, driveProfileOf(harness.hosts.hello));
   const { nodeCount, livenessRate } = settings;
   const isSupported = bounds.sizes.includes(nodeCount) || nodeCount === bounds.evenSize;
   const cluster = await harness.createCluster(isSupported ? nodeCount : bounds.sizes[0]);
   const isOver = (): boolean => mustStop(cluster) || network.stepCount >= MAX_LEADERSHIP_RUN_STEPS;
-  const network: WaveNetwork = new WaveNetwork(cluster, settings, random, isOver, (step) => {
+  const observe = (step: NodeStep): void => {
     leaderships.observe(step);
     clients.observe(step);
-  });
+  };
+  const network: WaveNetwork = isAimed
+    ? new AimedWaveNetwork(cluster, settings, random, isOver, observe, () => mayCrash(cluster))
+    : new WaveNetwork(cluster, settings, random, isOver, observe);
   const clients = new Clients(harness, network, settings, random, requestLimits);
   const leaderships = new Leaderships(network, clients, settings, random, () => mayCrash(cluster));
   await leaderships.run();

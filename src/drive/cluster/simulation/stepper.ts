@@ -122,7 +122,7 @@ export abstract class Stepper {
     return this.cluster.recorder.events.length;
   }
 
-  private endStep(node: string, input: NodeStep['input'], firstEventIndex: number): void {
+  protected endStep(node: string, input: NodeStep['input'], firstEventIndex: number): void {
     const { sentCount, timerCount } = this;
     this.stepCount++;
     if (sentCount > 1 && input !== 'fire' && node !== this.leaders[0])

@@ -21,12 +21,12 @@ const isWithin = (group: readonly string[], { from, to }: InFlightMessage): bool
 export class WaveNetwork extends Stepper {
   /** If true, a wave holds the messages that a node sends to itself, as a slow disk would. */
   holdsOwnMessages = false;
-  private nextWave: InFlightMessage[];
-  private heldMessages: InFlightMessage[] = [];
-  private readonly lateMessagesByNode: ReadonlyMap<string, InFlightMessage[]>;
+  protected nextWave: InFlightMessage[];
+  protected heldMessages: InFlightMessage[] = [];
+  protected readonly lateMessagesByNode: ReadonlyMap<string, InFlightMessage[]>;
   /** The late messages that went to a leader in its own leadership, which are mostly replies. */
-  private readonly lateRepliesByNode: ReadonlyMap<string, InFlightMessage[]>;
-  private readonly droppedMessages = new Set<InFlightMessage>();
+  protected readonly lateRepliesByNode: ReadonlyMap<string, InFlightMessage[]>;
+  protected readonly droppedMessages = new Set<InFlightMessage>();
 
   constructor(
     cluster: DrivenCluster,
@@ -34,7 +34,7 @@ export class WaveNetwork extends Stepper {
       LeadershipSettings,
       'reverseRate' | 'holdRate' | 'lateRate' | 'duplicateRate' | 'promptCopyRate'
     >,
-    private readonly random: RandomChoices,
+    protected readonly random: RandomChoices,
     isOver: () => boolean,
     observe: (step: NodeStep) => void,
   ) {
@@ -76,7 +76,7 @@ export class WaveNetwork extends Stepper {
         continue;
       }
       if (random.chance(settings.lateRate)) await this.deliverLateMessages(message.to);
-      const outcome = this.arrive(message, random.chance(settings.duplicateRate));
+      const outcome = this.arriveInWave(message);
       if (outcome !== undefined) await outcome;
     }
     return this.stepCount > stepCount;
@@ -130,13 +130,17 @@ export class WaveNetwork extends Stepper {
     this.nextWave.push(message);
   }
 
+  protected arriveInWave(message: InFlightMessage): Promise<void> | undefined {
+    return this.arrive(message, this.random.chance(this.settings.duplicateRate));
+  }
+
   private async deliverLate(messages: readonly InFlightMessage[]): Promise<void> {
     this.faultCounts.delays += messages.length;
     for (const message of messages) await this.arrive(message, false);
   }
 
   /** Dropping and duplicating call no node, so they never return a promise. */
-  private arrive(message: InFlightMessage, isDuplicated: boolean): Promise<void> | undefined {
+  protected arrive(message: InFlightMessage, isDuplicated: boolean): Promise<void> | undefined {
     const { cluster } = this;
     if (cluster.links.fifo === true) {
       if (this.droppedMessages.has(message)) return undefined;

@@ -1,0 +1,180 @@
+/**
+ * Waves for the bugs that need one old message, or one restart, at one moment. Uniform choices spend
+ * nearly all faults on the commonest messages and steps, so this network chooses by shape instead.
+ */
+import type { RandomChoices } from '../../../base/random-choices.js';
+import type { DrivenCluster, InFlightMessage } from '../cluster.js';
+import type { LeadershipSettings } from './leadership-settings.js';
+import { shapeOf } from './message-shape.js';
+import type { NodeStep } from './stepper.js';
+import { WaveNetwork } from './waves.js';
+
+/** Without duplicates, a held message is missing from its wave, so fewer are held. */
+const UNCOPIED_SHARE = 0.25;
+
+/** Restarts are costly, so each is followed by several chances to show what the node has lost. */
+const SHAPES_AFTER_RESTART = 3;
+
+/** Counts an occurrence, and returns 1 for the first, 1/2 for the second, and so on. */
+function noteRarity(counts: Map<string, number>, key: string): number {
+  const count = (counts.get(key) ?? 0) + 1;
+  counts.set(key, count);
+  return 1 / count;
+}
+
+export class AimedWaveNetwork extends WaveNetwork {
+  private readonly shapes = new Map<unknown, string>();
+  private readonly stepCountsInRun = new Map<string, number>();
+  /** These two start anew with each leadership. */
+  private readonly stepCountsAtNodes = new Map<string, number>();
+  private readonly messageCountsOnLinks = new Map<string, number>();
+  /** The shape of the last message that the current step has sent. */
+  private sentShape = '';
+  private readonly nodesToRestart = new Set<string>();
+  private readonly nodesInNewRole = new Set<string>();
+
+  constructor(
+    cluster: DrivenCluster,
+    private readonly aim: LeadershipSettings,
+    random: RandomChoices,
+    isOver: () => boolean,
+    observe: (step: NodeStep) => void,
+    private readonly mayCrash: () => boolean,
+  ) {
+    super(cluster, aim, random, isOver, observe);
+  }
+
+  override async deliverWave(
+    group: readonly string[],
+    shouldStop?: () => boolean,
+  ): Promise<boolean> {
+    await this.injectAimedFaults();
+    return super.deliverWave(group, shouldStop);
+  }
+
+  override endLeadership(leader: string): void {
+    super.endLeadership(leader);
+    this.stepCountsAtNodes.clear();
+    this.messageCountsOnLinks.clear();
+  }
+
+  /** Delivers late replies of every shape, so that the common ones do not crowd out the rest. */
+  override async deliverLateReplies(node: string): Promise<void> {
+    const replies = this.lateRepliesByNode.get(node)!;
+    for (const shape of this.shapesIn(replies)) await this.deliverShape(replies, shape);
+  }
+
+  protected override send(message: InFlightMessage): void {
+    super.send(message);
+    this.sentShape = this.cachedShapeOf(message);
+  }
+
+  protected override deliver(message: InFlightMessage): Promise<void> | undefined {
+    // The network's own copies pass through `send` too.
+    this.sentShape = '';
+    return super.deliver(message);
+  }
+
+  /** Roles are not reported, but a node in a new role does what it has not done in this leadership. */
+  protected override endStep(
+    node: string,
+    input: NodeStep['input'],
+    firstEventIndex: number,
+  ): void {
+    super.endStep(node, input, firstEventIndex);
+    const { random, aim } = this;
+    if (aim.roleChangeRate + aim.rareRestartRate === 0) return;
+    const kinds = new Set(
+      this.cluster.recorder.events.slice(firstEventIndex).map(({ kind }) => kind),
+    );
+    const shape = `${input} ${[...kinds].join()} ${this.sentShape}`;
+    const isSilent = kinds.size === 0 && this.sentShape === '';
+    this.sentShape = '';
+    if (isSilent) return;
+    if (noteRarity(this.stepCountsAtNodes, node + shape) === 1 && random.chance(aim.roleChangeRate))
+      this.nodesInNewRole.add(node);
+    if (input === 'restart' || input === 'propose') return;
+    // A common step is rare as a node's first news of a leadership, such as a vote without a promise.
+    const isFirst = noteRarity(this.stepCountsAtNodes, node) === 1;
+    if (
+      random.chance(aim.rareRestartRate * noteRarity(this.stepCountsInRun, `${isFirst} ${shape}`))
+    )
+      this.nodesToRestart.add(node);
+  }
+
+  protected override async arriveInWave(message: InFlightMessage): Promise<void> {
+    const key = `${message.from} ${message.to} ${this.cachedShapeOf(message)}`;
+    const rate = this.aim.stragglerRate * noteRarity(this.messageCountsOnLinks, key);
+    if (this.random.chance(this.canKeepCopies ? rate : rate * UNCOPIED_SHARE)) {
+      const copy = this.copyOf(message);
+      this.heldMessages.push(copy ?? message);
+      if (copy === undefined) return;
+    }
+    await super.arriveInWave(message);
+    await this.injectAimedFaults();
+  }
+
+  private async injectAimedFaults(): Promise<void> {
+    const { nodesToRestart, nodesInNewRole } = this;
+    if (nodesToRestart.size + nodesInNewRole.size === 0) return;
+    // The sets are copied, so that one late message does not set off all the others.
+    const [restarting, changed] = [[...nodesToRestart], [...nodesInNewRole]];
+    nodesToRestart.clear();
+    for (const node of restarting) {
+      if (!this.mayCrash()) break;
+      await this.reboot(node);
+      await this.deliverShapes(node, SHAPES_AFTER_RESTART);
+    }
+    for (const node of changed) await this.deliverShapes(node, 1);
+    nodesInNewRole.clear();
+  }
+
+  /** Every shape is equally likely, however few messages have it. */
+  private async deliverShapes(node: string, shapeCount: number): Promise<void> {
+    const { random } = this;
+    const choices = [this.lateMessagesByNode.get(node)!, this.lateRepliesByNode.get(node)!].flatMap(
+      (messages) => this.shapesIn(messages).map((shape) => ({ messages, shape })),
+    );
+    const firstReplyIndex = this.nextWave.length;
+    for (const { messages, shape } of random.shuffled(choices).slice(0, shapeCount))
+      await this.deliverShape(messages, shape);
+    if (random.chance(this.aim.echoRate))
+      for (const reply of this.nextWave.splice(firstReplyIndex)) await this.arrive(reply, false);
+  }
+
+  /** Delivers one message from each sender, which may add up to a quorum. Copies stay in the list. */
+  private async deliverShape(messages: InFlightMessage[], shape: string): Promise<void> {
+    const { random } = this;
+    const matches = messages.filter((message) => this.cachedShapeOf(message) === shape);
+    const ordered = random.chance(0.5) ? matches : random.shuffled(matches);
+    const lastBySender = new Map(ordered.map((message) => [message.from, message]));
+    for (const message of lastBySender.values()) {
+      const copy = this.copyOf(message);
+      messages.splice(messages.indexOf(message), 1, ...(copy === undefined ? [] : [copy]));
+      this.faultCounts.delays++;
+      await this.arrive(message, false);
+    }
+  }
+
+  /** On a FIFO link, a copy would be lost as soon as the next message arrived. */
+  private get canKeepCopies(): boolean {
+    return this.cluster.links.once !== true && this.cluster.links.fifo !== true;
+  }
+
+  private copyOf(message: InFlightMessage): InFlightMessage | undefined {
+    if (!this.canKeepCopies || this.isOver()) return undefined;
+    void this.cluster.applyToMessage('duplicate', message);
+    return this.nextWave.pop();
+  }
+
+  private shapesIn(messages: readonly InFlightMessage[]): string[] {
+    const inFlight = messages.filter((message) => !this.droppedMessages.has(message));
+    return [...new Set(inFlight.map((message) => this.cachedShapeOf(message)))];
+  }
+
+  private cachedShapeOf({ message }: InFlightMessage): string {
+    let shape = this.shapes.get(message);
+    if (shape === undefined) this.shapes.set(message, (shape = shapeOf(message)));
+    return shape;
+  }
+}

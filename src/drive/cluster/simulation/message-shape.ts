@@ -1,0 +1,37 @@
+/** Sorts messages into classes without knowing their protocol. A poor class only wastes steps. */
+import { isObject } from '../../../base/objects.js';
+
+/** Deep enough for an envelope around a tagged body. Deeper fields are mostly log entries. */
+const MAX_DEPTH = 3;
+
+const KIND_FIELD = /type|kind|tag/i;
+
+/** Matches `prepare` and `p1a`, but no node name, client value or request id. */
+const WORD = /^(?=.{2,40}$)[a-z_.-]*(\d[ab]|[a-z]{2})[a-z]*$/i;
+
+/**
+ * Returns what is left of a message without its ballots, slots and values: its kind, fields and
+ * flags, and which lists are empty. An encoded message is known only by its rough length.
+ */
+export function shapeOf(message: unknown): string {
+  if (typeof message === 'string') return String(Math.round(4 * Math.log2(message.length)));
+  return outline(message, MAX_DEPTH);
+}
+
+function outline(value: unknown, depth: number): string {
+  if (typeof value === 'boolean' || value === null) return String(value);
+  if (typeof value === 'string') return WORD.test(value) ? value : '';
+  if (Array.isArray(value)) {
+    if (depth < MAX_DEPTH) return value.length === 0 ? '[]' : '[...]';
+    return value.map((item) => outline(item, depth - 1)).join();
+  }
+  if (!isObject(value) || depth === 0) return '';
+  let fields = '';
+  for (const name of Object.keys(value).sort()) {
+    const field = value[name];
+    if (KIND_FIELD.test(name) && typeof field === 'number') fields += `${name}:${field},`;
+    else if (WORD.test(name) || depth === MAX_DEPTH)
+      fields += `${name}:${outline(field, depth - 1)},`;
+  }
+  return `{${fields}}`;
+}
