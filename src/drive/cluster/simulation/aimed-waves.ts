@@ -10,10 +10,13 @@ import type { NodeStep } from './stepper.js';
 import { WaveNetwork } from './waves.js';
 
 /** Without duplicates, a held message is missing from its wave, so fewer are held. */
-const UNCOPIED_SHARE = 0.25;
+const UNCOPIED_SHARE = 0.1;
 
 /** Restarts are costly, so each is followed by several chances to show what the node has lost. */
-const SHAPES_AFTER_RESTART = 3;
+const SHAPES_AFTER_RESTART = 6;
+
+/** A reply that can arrive only once is mostly saved until its recipient has stood again. */
+const EARLY_REPLY_RATE = 0.15;
 
 /** Counts an occurrence, and returns 1 for the first, 1/2 for the second, and so on. */
 function noteRarity(counts: Map<string, number>, key: string): number {
@@ -30,6 +33,10 @@ export class AimedWaveNetwork extends WaveNetwork {
   private readonly messageCountsOnLinks = new Map<string, number>();
   /** The shape of the last message that the current step has sent. */
   private sentShape = '';
+  /** The late replies whose recipient has begun another election since. */
+  private readonly outdatedReplies = new Set<InFlightMessage>();
+  /** A held message of a FIFO link, behind which the link's other messages wait. */
+  private blocker: InFlightMessage | undefined;
   private readonly nodesToRestart = new Set<string>();
   private readonly nodesInNewRole = new Set<string>();
 
@@ -61,7 +68,20 @@ export class AimedWaveNetwork extends WaveNetwork {
   /** Delivers late replies of every shape, so that the common ones do not crowd out the rest. */
   override async deliverLateReplies(node: string): Promise<void> {
     const replies = this.lateRepliesByNode.get(node)!;
-    for (const shape of this.shapesIn(replies)) await this.deliverShape(replies, shape);
+    if (this.canKeepCopies) {
+      for (const shape of this.shapesIn(replies)) await this.deliverShape(replies, shape);
+      if (this.random.chance(this.aim.lateQuestionRate)) await this.answerLateQuestions(node);
+    } else {
+      const isEarly = this.random.chance(EARLY_REPLY_RATE);
+      const dueCount = replies.filter((reply) => isEarly || this.outdatedReplies.has(reply)).length;
+      await this.deliverLate(replies.splice(0, dueCount));
+    }
+  }
+
+  override timeOut(node: string, which: 'longest' | 'shortest'): Promise<boolean> {
+    if (which === 'longest')
+      for (const reply of this.lateRepliesByNode.get(node)!) this.outdatedReplies.add(reply);
+    return super.timeOut(node, which);
   }
 
   protected override send(message: InFlightMessage): void {
@@ -72,6 +92,7 @@ export class AimedWaveNetwork extends WaveNetwork {
   protected override deliver(message: InFlightMessage): Promise<void> | undefined {
     // The network's own copies pass through `send` too.
     this.sentShape = '';
+    if (this.isBlocked(message)) this.blocker = undefined;
     return super.deliver(message);
   }
 
@@ -103,15 +124,31 @@ export class AimedWaveNetwork extends WaveNetwork {
   }
 
   protected override async arriveInWave(message: InFlightMessage): Promise<void> {
+    if (this.isBlocked(message)) return void this.heldMessages.push(message);
     const key = `${message.from} ${message.to} ${this.cachedShapeOf(message)}`;
     const rate = this.aim.stragglerRate * noteRarity(this.messageCountsOnLinks, key);
-    if (this.random.chance(this.canKeepCopies ? rate : rate * UNCOPIED_SHARE)) {
+    const isFifo = this.cluster.links.fifo === true;
+    const mayHold = !isFifo || (this.blocker === undefined && message.to === this.leaders[0]);
+    if (mayHold && this.random.chance(this.canKeepCopies ? rate : rate * UNCOPIED_SHARE)) {
+      if (isFifo) this.blocker = message;
       const copy = this.copyOf(message);
       this.heldMessages.push(copy ?? message);
       if (copy === undefined) return;
     }
     await super.arriveInWave(message);
     await this.injectAimedFaults();
+  }
+
+  private isBlocked({ from, to }: InFlightMessage): boolean {
+    return this.blocker?.from === from && this.blocker.to === to;
+  }
+
+  /** Gets a node fresh answers to what it asked of other leaders, such as a request to catch up. */
+  private async answerLateQuestions(node: string): Promise<void> {
+    const firstReplyIndex = this.nextWave.length;
+    for (const messages of this.lateRepliesByNode.values())
+      for (const shape of this.shapesIn(messages)) await this.deliverShape(messages, shape, node);
+    await this.deliverLate(this.nextWave.splice(firstReplyIndex));
   }
 
   private async injectAimedFaults(): Promise<void> {
@@ -139,13 +176,20 @@ export class AimedWaveNetwork extends WaveNetwork {
     for (const { messages, shape } of random.shuffled(choices).slice(0, shapeCount))
       await this.deliverShape(messages, shape);
     if (random.chance(this.aim.echoRate))
-      for (const reply of this.nextWave.splice(firstReplyIndex)) await this.arrive(reply, false);
+      await this.deliverLate(this.nextWave.splice(firstReplyIndex));
   }
 
   /** Delivers one message from each sender, which may add up to a quorum. Copies stay in the list. */
-  private async deliverShape(messages: InFlightMessage[], shape: string): Promise<void> {
+  private async deliverShape(
+    messages: InFlightMessage[],
+    shape: string,
+    sender?: string,
+  ): Promise<void> {
     const { random } = this;
-    const matches = messages.filter((message) => this.cachedShapeOf(message) === shape);
+    const matches = messages.filter(
+      (message) =>
+        this.cachedShapeOf(message) === shape && message.from === (sender ?? message.from),
+    );
     const ordered = random.chance(0.5) ? matches : random.shuffled(matches);
     const lastBySender = new Map(ordered.map((message) => [message.from, message]));
     for (const message of lastBySender.values()) {

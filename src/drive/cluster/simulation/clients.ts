@@ -67,9 +67,10 @@ export class Clients {
     return true;
   }
 
-  /** Sends a request whose answer would show that the node is out of date, preferably a read. */
+  /** Sends a read and a request, whose answers would show that the node is out of date. */
   async probe(node: string): Promise<void> {
-    await (wantsReads(this.harness.hosts.hello) ? this.sendRead(node) : this.sendRequestTo(node));
+    if (wantsReads(this.harness.hosts.hello)) await this.sendRead(node);
+    await this.sendRequestTo(node);
   }
 
   /**

@@ -174,6 +174,8 @@ const AIM_CHOICES = {
   rareRestartRate: [0, 0.1, 0.4],
   /** After a decision, a former leader that missed it gets a request and its late replies. */
   probeRate: [0, 1],
+  /** With its late replies, a leader gets answers to the messages that it sent as a follower. */
+  lateQuestionRate: [0, 0.7],
 };
 
 const NO_AIM = {
@@ -182,6 +184,7 @@ const NO_AIM = {
   echoRate: 0,
   rareRestartRate: 0,
   probeRate: 0,
+  lateQuestionRate: 0,
 };
 
 export type LeadershipSettings = Readonly<
@@ -203,20 +206,22 @@ type AimedTheme = Theme & Partial<typeof AIM_CHOICES>;
 /** Leaders decide, are replaced behind their backs and lead again, which tests stale leaders. */
 const USURPERS: AimedTheme = {
   ...COMEBACKS,
-  nodeCount: [3, 3, 5],
+  nodeCount: [3, 3, 3, 5],
   leaderships: [4, 6],
-  restartRate: [0, 0, 0.2],
+  reelectionRate: [0, 0.3],
+  comebackRate: [0.5],
   unawareComebackRate: [0.4],
-  lateReplyRate: [0, 0.5],
-  bursts: [1, 2],
-  burstSize: [1, 2, 3],
+  lateReplyRate: [0],
+  bursts: [2, 3],
+  burstSize: [2, 3],
   requestRate: [0.8],
   minorityRate: [0, 0.2],
-  predecessorRate: [0],
-  allWavesRate: [0.9],
+  allWavesRate: [0.6],
+  stopAtCompletionRate: [0.3, 0.7],
+  challengeRate: [0.7],
   duplicateRate: [0],
   stragglerRate: [1],
-  roleChangeRate: [0, 0, 0.2],
+  roleChangeRate: [0, 0, 0, 0.2],
   rareRestartRate: [0],
   probeRate: [1],
 };
@@ -234,6 +239,7 @@ const STALE_QUORUMS: AimedTheme = {
   roleChangeRate: [0],
   rareRestartRate: [0],
   probeRate: [0],
+  lateQuestionRate: [0],
 };
 
 /** Nodes restart in the middle of overlapping elections. */
@@ -247,13 +253,25 @@ const FORGETFUL_RIVALS: AimedTheme = {
   roleChangeRate: [0, 0, 0.2],
 };
 
+/** Nodes vote for leaders that they did not elect, restart, and hear from earlier leaders. */
+const FORGETFUL_VOTERS: AimedTheme = {
+  ...COMEBACKS,
+  nodeCount: [3],
+  uninformedRate: [0],
+  burstSize: [1],
+  requestRate: [1],
+  minorityRate: [0.3],
+  duplicateRate: [0],
+  stragglerRate: [1],
+  roleChangeRate: [0],
+  echoRate: [0.7],
+  rareRestartRate: [0.3],
+};
+
 /** Followers lag and restart between snapshots, and then receive old messages. */
 const FORGETFUL_FOLLOWERS: AimedTheme = {
   ...BACKLOGS,
-  leaderships: [2, 3],
-  bursts: [3, 6],
   stragglerRate: [0.3, 1],
-  rareRestartRate: [0.1, 0.4],
 };
 
 const AIMED_THEMES = [
@@ -263,6 +281,7 @@ const AIMED_THEMES = [
   STALE_QUORUMS,
   STALE_QUORUMS,
   FORGETFUL_RIVALS,
+  FORGETFUL_VOTERS,
   FORGETFUL_FOLLOWERS,
 ];
 

@@ -133,6 +133,7 @@ export class Leaderships {
     for (const node of this.formerLeaders) {
       if (!outsiders.includes(node) || !this.random.chance(this.settings.probeRate)) continue;
       await this.clients.probe(node);
+      await network.spread(outsiders, 1);
       await network.deliverLateReplies(node);
       if (outsiders.length === 1) continue;
       // Its remaining followers believe whatever it has concluded.

@@ -134,7 +134,7 @@ export class WaveNetwork extends Stepper {
     return this.arrive(message, this.random.chance(this.settings.duplicateRate));
   }
 
-  private async deliverLate(messages: readonly InFlightMessage[]): Promise<void> {
+  protected async deliverLate(messages: readonly InFlightMessage[]): Promise<void> {
     this.faultCounts.delays += messages.length;
     for (const message of messages) await this.arrive(message, false);
   }
