@@ -237,7 +237,7 @@ export function composeClusterReport(results: ClusterSuiteResults): ClusterRepor
       ...(verdict === 'inconclusive' && !needsTime ? suggestRaisingLimits(results) : []),
       ...(onlyLacksRuns && !needsTime
         ? [
-            'Raise --random-runs or --actions. If requests still do not complete, check that the ' +
+            'Test more or longer runs: raise --random-runs or --actions, and omit --run. If requests still do not complete, check that the ' +
               'adapter passes them to the node, sets its timers and reports its decisions.',
           ]
         : []),
@@ -315,7 +315,7 @@ function buildFinding({
       sentence:
         'When all nodes are up and the network is reliable, a client that retries ' +
         'gets a new request completed.',
-      expected: 'a decision',
+      expected: 'a completed request',
       got: `no request completed in ${steps} steps: ${reason}`,
     };
   }
