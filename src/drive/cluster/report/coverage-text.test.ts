@@ -11,7 +11,7 @@ test('a pass says what was reached, and what the adapter does not report', async
   const text = describeClusterReport(report).join('\n');
   expect(report.verdict).toBe('conforms');
   expect(text).toMatch(/^Reached: +\d+ runs \(\d+ with 3 nodes\)/m);
-  expect(text).toContain('not reported by the adapter: operations answered, snapshots and trims');
+  expect(text).toContain('not reported by the adapter: operations completed, snapshots and trims');
 });
 
 test('a log that decides only no-ops does not pass', async () => {

@@ -12,7 +12,7 @@ const EVENT_COUNTS = [
   ['ballots', 'ballots started'],
   ['elections', 'elections won'],
   ['decisions', 'decisions'],
-  ['operations', 'operations answered'],
+  ['operations', 'operations completed'],
   ['snapshots', 'snapshots and trims'],
 ] as const;
 

@@ -315,7 +315,7 @@ function buildFinding({
       sentence:
         'When all nodes are up and the network is reliable, a client that retries ' +
         'gets a new request completed.',
-      expected: 'a completed request',
+      expected: 'a decision',
       got: `no request completed in ${steps} steps: ${reason}`,
     };
   }
@@ -341,7 +341,13 @@ function buildFinding({
     expected,
     got,
     because,
-    check: describeCheck(result).map(referLimitHintsToCheck),
+    check: describeCheck(result).map((text) =>
+      // An adapter writes no trace header.
+      referLimitHintsToCheck(text).replaceAll(
+        '"complete" in the header',
+        '"complete" in the answer to hello',
+      ),
+    ),
   };
 }
 
