@@ -374,18 +374,20 @@ export class TraceRecorder {
   }
 
   /**
-   * Checks the trace. For up to `maxImpactSearches` rule violations, also runs the model checker to
-   * determine whether they can break safety.
+   * Checks the trace up to `lastStep`. For up to `maxImpactSearches` rule violations, also runs the
+   * model checker to determine whether they can break safety.
    */
   analyze(
     { isLate, maxStates }: ImpactSearchLimits,
     maxImpactSearches = DEFAULT_MAX_IMPACT_SEARCHES,
+    lastStep = Infinity,
   ): CheckResult {
     const searchCount = maxImpactSearches * this.profile.searchesPerViolation;
     // The whole-log checker keeps no earlier states, so it searches when a violation occurs.
     const explorations = { left: this.profile.adoptsWholeLog ? searchCount : 0, isLate, maxStates };
     const checker = createChecker(this.header, { explorations });
-    for (const event of this.events) checker.append(event);
+    for (const [index, event] of this.events.entries())
+      if (this.eventSteps[index]! <= lastStep) checker.append(event);
     // Other checkers may search only after all events are added, so that the searches run once
     // rather than after every event.
     explorations.left = searchCount;

@@ -175,7 +175,11 @@ export function violationSignature({ cluster }: ClusterRun, { line }: Finding): 
  */
 export function judgeFailure(failure: Failure, limits: ImpactSearchLimits): JudgedFailure {
   const maxSearches = failure.failureKind === 'consensus' ? 0 : undefined;
-  return { ...failure, result: failure.run.cluster.recorder.analyze(limits, maxSearches) };
+  const { cluster, actions } = failure.run;
+  // The liveness phase of a stuck run is known to violate no safety rule. It can have thousands of
+  // ballots, so checking it again would overrun the deadline.
+  const lastStep = failure.failureKind === 'stuck' ? actions.length : undefined;
+  return { ...failure, result: cluster.recorder.analyze(limits, maxSearches, lastStep) };
 }
 
 /** Finding a counterexample takes far fewer states than showing that there is none. */

@@ -57,6 +57,8 @@ class ClusterSuite {
   private readonly simulatedRuns: SimulatedRuns;
   private readonly suspects: StuckSuspects;
   private readonly stoppedRunsByRule = new Map<string, number>();
+  /** The usual time excludes this time, so that stuck runs do not shorten the search. */
+  private confirmingSeconds = 0;
   private wasCutShort = false;
 
   constructor(
@@ -192,7 +194,9 @@ class ClusterSuite {
 
   private async examineSuspects(): Promise<void> {
     while (this.suspects.hasPending && !this.hasFoundUnsafe && !this.budget.isLate()) {
+      const startSeconds = this.budget.elapsedSeconds();
       const { run, simulatedRun } = await this.suspects.checkNext();
+      this.confirmingSeconds += this.budget.elapsedSeconds() - startSeconds;
       if (classifyFailure(run) !== null) await this.examine(run, simulatedRun);
     }
   }
@@ -205,7 +209,8 @@ class ClusterSuite {
     if (this.hasFoundUnsafe) return true;
     const { isLate, elapsedSeconds, usualSeconds } = this.budget;
     this.wasCutShort ||=
-      isLate(SEARCH_TIME_SHARE) || (this.hasRequiredRuns && elapsedSeconds() > usualSeconds);
+      isLate(SEARCH_TIME_SHARE) ||
+      (this.hasRequiredRuns && elapsedSeconds() - this.confirmingSeconds > usualSeconds);
     return this.wasCutShort;
   }
 }
