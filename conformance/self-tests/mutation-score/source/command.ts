@@ -1,5 +1,6 @@
 /** `npm run mutation-score -- source [subjects] [options]`: scores tests on mechanical mutants. */
 import { Option } from '@commander-js/extra-typings';
+import { isKnownUnsafe } from './known-unsafe.js';
 import type { NodeScore, SearchName } from './node-score.js';
 import {
   describeNodeMutant,
@@ -16,12 +17,15 @@ import { mutateNode, NODE_SUBJECTS, SOURCE_SUBJECTS } from './subjects.js';
 
 interface Selection extends MutantSelection {
   readonly only?: SearchName;
+  readonly knownUnsafe?: boolean;
 }
 
 const command = createMutantCommand(
   'source',
   'the subjects to mutate (default: all but the whole nodes)',
-).addOption(new Option('--only <search>', 'whole nodes: run one search').choices(SEARCH_NAMES));
+)
+  .option('--known-unsafe', 'test only the known unsafe mutants of whole nodes')
+  .addOption(new Option('--only <search>', 'whole nodes: run one search').choices(SEARCH_NAMES));
 
 async function scoreNode(
   subject: string,
@@ -32,7 +36,10 @@ async function scoreNode(
   const searches = selection.only === undefined ? SEARCH_NAMES : [selection.only];
   const testedMutants = [];
   for (const mutant of selectMutants(command, mutants, selection)) {
-    const tested = { ...mutant, ...(await testNodeMutant(load(mutant), searches)) };
+    const isKnown = isKnownUnsafe(subject, mutant.id);
+    if (selection.knownUnsafe === true && !isKnown) continue;
+    const neededSearches = isKnown ? searches.slice(0, 1) : searches;
+    const tested = { ...mutant, ...(await testNodeMutant(load(mutant), neededSearches)) };
     print([describeNodeMutant(tested)]);
     testedMutants.push(tested);
   }
@@ -41,8 +48,9 @@ async function scoreNode(
 
 /** Prints each subject's score, and returns the exit code: 1 if a score misses its target. */
 export async function printSourceScores(args: string[], isJson: boolean): Promise<number> {
-  const names = command.parse(args, { from: 'user' }).args;
+  const given = command.parse(args, { from: 'user' }).args;
   const selection = command.opts();
+  const names = given.length === 0 && selection.knownUnsafe === true ? NODE_SUBJECTS : given;
   const knownNames = [...SOURCE_SUBJECTS.map(({ name }) => name), ...NODE_SUBJECTS];
   refuseUnknownSubjects(command, names, knownNames);
   function print(lines: string[]): void {

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import type { SearchResult } from './cluster-search.js';
 import { searchCluster } from './cluster-search.js';
+import { KNOWN_UNSAFE } from './known-unsafe.js';
 import type { NodeScore } from './node-score.js';
 import { describeNodeScore, missesNodeTarget } from './node-score.js';
 import { mutateNode, NODE_SUBJECTS } from './subjects.js';
@@ -10,6 +11,10 @@ const SHORT_SEARCH = { runs: 100, schedules: 20, maxSeconds: Infinity };
 test.each(NODE_SUBJECTS)('%s conforms without a mutation', async (name) => {
   const { load } = await mutateNode(name);
   expect(await searchCluster(load(), SHORT_SEARCH)).toMatchObject({ outcome: 'conforms' });
+});
+
+test.each(NODE_SUBJECTS)('the list of unsafe mutants fits the source of %s', async (name) => {
+  expect((await mutateNode(name)).mutants).toHaveLength(KNOWN_UNSAFE[name]!.mutantCount);
 });
 
 test.each([
@@ -59,6 +64,17 @@ const scoreOf = (...outcomes: [Outcome, Outcome?][]): NodeScore => ({
 test('counts neither an error nor a stuck cluster as a found violation', () => {
   const score = scoreOf(['unsafe'], ['error'], ['stuck', 'unsafe'], ['conforms', 'conforms']);
   expect(describeNodeScore(score).at(-1)).toContain('found 1 of 2');
+  expect(missesNodeTarget(score)).toBe(true);
+});
+
+test('counts a known unsafe survivor as missed without a reference search', () => {
+  const subject = 'raft-node';
+  const survivor = {
+    ...scoreOf(['conforms']).testedMutants[0]!,
+    id: String(KNOWN_UNSAFE[subject]!.ids[0]),
+  };
+  const score = { subject, mutantCount: 1, testedMutants: [survivor] };
+  expect(describeNodeScore(score).at(-1)).toContain('found 0 of 1');
   expect(missesNodeTarget(score)).toBe(true);
 });
 

@@ -2,6 +2,7 @@
 import type { ClusterModule } from '../../../../src/drive/drive.js';
 import type { SearchResult } from './cluster-search.js';
 import { searchCluster, SEARCHES } from './cluster-search.js';
+import { isKnownUnsafe } from './known-unsafe.js';
 import type { SourceMutant } from './mutants.js';
 
 const TARGET_PERCENT = 95;
@@ -34,16 +35,19 @@ export async function testNodeMutant(
 }
 
 /** Returns undefined if a mutant lacks a search that the score depends on. */
-function countUnsafe({ testedMutants }: NodeScore): { found: number; unsafe: number } | undefined {
-  const isComplete = testedMutants.every(
-    (mutant) =>
-      mutant.default !== undefined &&
-      (mutant.reference !== undefined || !hasSurvived(mutant.default)),
-  );
-  if (!isComplete) return undefined;
-  const countIn = (name: SearchName): number =>
-    testedMutants.filter((mutant) => mutant[name]?.outcome === 'unsafe').length;
-  return { found: countIn('default'), unsafe: countIn('default') + countIn('reference') };
+function countUnsafe({
+  subject,
+  testedMutants,
+}: NodeScore): { found: number; unsafe: number } | undefined {
+  let [found, missed] = [0, 0];
+  for (const { id, default: result, reference } of testedMutants) {
+    if (result === undefined) return undefined;
+    if (result.outcome === 'unsafe') found++;
+    if (!hasSurvived(result)) continue;
+    if (isKnownUnsafe(subject, id) || reference?.outcome === 'unsafe') missed++;
+    else if (reference === undefined) return undefined;
+  }
+  return { found, unsafe: found + missed };
 }
 
 export function missesNodeTarget(score: NodeScore): boolean {
@@ -76,6 +80,6 @@ export function describeNodeScore(score: NodeScore): string[] {
     ...[...idsByOutcome].map(([label, ids]) => `  ${label}: ${ids.length} (${ids.join()})`),
     counts === undefined
       ? '  No score: it needs both searches.'
-      : `  The default search found ${counts.found} of ${counts.unsafe} unsafe mutants.`,
+      : `  The default search found ${counts.found} of ${counts.unsafe} unsafe mutants, not counting errors.`,
   ];
 }
