@@ -1,7 +1,11 @@
 import { describe, expect, test } from 'vitest';
+import type { NodeBug } from '../../../../conformance/subjects/node.js';
+import { nodeModule } from '../../../../conformance/subjects/node.js';
 import { createTemporaryDisks } from '../../adapter/temp-folder.js';
+import type { ClusterRun } from '../harness.js';
 import { ClusterHarness } from '../harness.js';
 import { openHosts } from '../hosts.js';
+import { CONFIRMATION_FACTOR } from '../liveness-phase.js';
 import type { ClusterOptions } from '../options.js';
 import { CLUSTER_DEFAULTS } from '../options.js';
 import type { NodeAction, Schedule } from '../schedule.js';
@@ -58,10 +62,11 @@ const sequencer = ({
 const REQUEST_COUNT = 100;
 const RUN_NUMBER = 12;
 
-/** Examines a run of many requests, each delivered in turn, that ends with the value "last". */
-function examineLongRun(
+function examineRun(
   module: NodeModule,
+  perform: (harness: ClusterHarness) => Promise<ClusterRun>,
   options: Partial<ClusterOptions> = {},
+  progress: (text: string) => void = () => undefined,
 ): Promise<ClusterReport> {
   const disks = createTemporaryDisks();
   return withDisks(disks, async () => {
@@ -71,14 +76,9 @@ function examineLongRun(
       shrinkSeconds: Infinity,
       ...options,
     });
-    const cluster = await harness.createCluster();
-    for (let index = 1; index <= REQUEST_COUNT; index++) {
-      const value = index === REQUEST_COUNT ? 'last' : `v${index}`;
-      await cluster.apply({ do: 'propose', node: 'n1', value });
-      await cluster.deliverOldest(1);
-    }
-    const triage = new FailureTriage(harness, () => undefined);
-    await triage.examine(await harness.finishRun(cluster, null), RUN_NUMBER);
+    const triage = new FailureTriage(harness, progress);
+    await triage.examine(await perform(harness), RUN_NUMBER);
+    await triage.reportMilderFailures();
     return composeClusterReport({
       harness,
       coverage: { systematicResult: null, handoverRuns: null, randomRuns: 1 },
@@ -87,6 +87,25 @@ function examineLongRun(
     });
   });
 }
+
+/** Examines a run of many requests, each delivered in turn, that ends with the value "last". */
+const examineLongRun = (
+  module: NodeModule,
+  options: Partial<ClusterOptions> = {},
+): Promise<ClusterReport> =>
+  examineRun(
+    module,
+    async (harness) => {
+      const cluster = await harness.createCluster();
+      for (let index = 1; index <= REQUEST_COUNT; index++) {
+        const value = index === REQUEST_COUNT ? 'last' : `v${index}`;
+        await cluster.apply({ do: 'propose', node: 'n1', value });
+        await cluster.deliverOldest(1);
+      }
+      return harness.finishRun(cluster, null);
+    },
+    options,
+  );
 
 function replay(module: NodeModule, actions: readonly NodeAction[]): Promise<ClusterReport> {
   const schedule = { format: 'paxcheck-schedule', version: 1, nodes: 3, seed: 1, actions };
@@ -133,6 +152,11 @@ describe('shrinking', () => {
     });
   });
 
+  test('cuts large pieces first, so that a few runs remove most of a schedule', async () => {
+    const { findings } = await examineLongRun(sequencer(), { shrinkRuns: 3 });
+    expect(findings[0]!.actions.length).toBeLessThanOrEqual(40);
+  });
+
   test('stays unsafe when a node fails in a shorter schedule', async () => {
     let requestCount = 0;
     const stamp = (): number => {
@@ -152,6 +176,93 @@ describe('shrinking', () => {
     expect(textOf(report)).toContain('200. deliver n1 -> n2');
     expect(textOf(report)).not.toContain('99. propose "v50"');
     expect(textOf(report, true)).toContain('99. propose "v50"');
+  });
+});
+
+/** Sends requests to n1 and n2 while n3 is cut off, and then runs the liveness phase. */
+const afterRequests =
+  (requestCount: number) =>
+  async (harness: ClusterHarness): Promise<ClusterRun> => {
+    const cluster = await harness.createCluster();
+    for (let index = 0; index < requestCount; index++)
+      await cluster.apply({ do: 'propose', node: `n${1 + (index % 2)}`, value: `v${index}` });
+    await cluster.apply({ do: 'partition', groups: [['n1', 'n2'], ['n3']] });
+    await cluster.deliverOldest(10);
+    return harness.finishRun(cluster, 'n1');
+  };
+
+/** Examines a run with a deadline that passes as soon as the progress text names an activity. */
+function examineUntil(
+  activity: string,
+  module: NodeModule,
+  requestCount: number,
+): Promise<ClusterReport> {
+  let isLate = false;
+  return examineRun(module, afterRequests(requestCount), { isLate: () => isLate }, (text) => {
+    isLate ||= text.includes(activity);
+  });
+}
+
+describe('a rule violation without impact in its run', () => {
+  /** The nodes wait for a majority of promises, which is safe but less than they declare. */
+  const impatient = (bug: NodeBug): NodeModule => ({
+    ...nodeModule(bug),
+    quorums: { kind: 'flexible', phase1: 3, phase2: 2 },
+  });
+
+  test('is harmless if no continuation violates consensus', async () => {
+    expect((await examineRun(impatient('right'), afterRequests(2))).findings).toMatchObject([
+      { rule: 'accept-has-quorum', verdict: 'deviates' },
+    ]);
+  });
+
+  test.each([{}, { shrinkRuns: 0 }, { shrinkRuns: 1 }, { shrinkSeconds: 0 }])(
+    'is unsafe if the nodes go on to disagree (limits %j)',
+    async (limits) => {
+      const module = impatient('own-value');
+      const { verdict, findings } = await examineRun(module, afterRequests(2), limits);
+      expect(verdict).toBe('unsafe');
+      expect(await replay(module, findings[0]!.actions)).toMatchObject({ verdict: 'unsafe' });
+    },
+  );
+
+  test.each(['shrinking', 'onwards'])(
+    'has an unknown impact if the deadline passes at "%s"',
+    async (activity) => {
+      const report = await examineUntil(activity, impatient('right'), 2);
+      expect(report).toMatchObject({
+        verdict: 'inconclusive',
+        findings: [{ verdict: 'inconclusive' }],
+      });
+      expect(report).not.toHaveProperty('nondeterminism');
+    },
+  );
+});
+
+describe('a busy cluster that is stuck', () => {
+  const echoing: NodeModule = {
+    profiles: ['multi'],
+    createNode: () => ({
+      propose: () => ({ out: [{ to: 'n2', message: 'echo' }] }),
+      deliver: (message, from) => ({ out: [{ to: from, message }] }),
+    }),
+  };
+
+  test('is shrunk with only one more whole liveness phase', async () => {
+    const { findings, bounds } = await examineRun(echoing, afterRequests(8));
+    const { quietSteps } = CLUSTER_DEFAULTS;
+    expect(findings).toMatchObject([
+      { rule: 'stuck', actions: [{ do: 'quiet', steps: quietSteps }] },
+    ]);
+    expect(bounds.steps).toBeLessThan(3 * CONFIRMATION_FACTOR * quietSteps);
+  });
+
+  test('stays a deterministic finding if the deadline interrupts a repetition', async () => {
+    const report = await examineUntil('shrinking', echoing, 8);
+    expect(report.findings).toMatchObject([
+      { rule: 'stuck', shrinking: { stoppedBy: 'max-seconds' } },
+    ]);
+    expect(report).not.toHaveProperty('nondeterminism');
   });
 });
 

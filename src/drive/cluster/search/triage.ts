@@ -24,6 +24,9 @@ import { ViolationJudge } from './violation-judge.js';
 /** While a busy, stuck cluster is shrunk, its liveness phase has this share of the usual steps. */
 const TRIAL_LIVENESS_SHARE = 0.05;
 
+/** A failure that is not unsafe is worth only this much shrinking. */
+const MAX_MILD_SHRINKING_STEPS = 30_000;
+
 export class FailureTriage {
   private readonly failures: ReportedFailure[] = [];
   /** These failures wait until the search is over, so that they take none of its time. */
@@ -151,7 +154,9 @@ export class FailureTriage {
 
   /** Throws DriverError if a node fails in a trial run, because that is the more severe finding. */
   private async shrinkMild(failure: Failure): Promise<Failure> {
-    const budget = new UserShrinkBudget(this.harness.options, this.progress);
+    const lastStep = this.harness.stepCount + MAX_MILD_SHRINKING_STEPS;
+    const hasDoneEnough = (): boolean => this.harness.stepCount >= lastStep;
+    const budget = new UserShrinkBudget(this.harness.options, this.progress, hasDoneEnough);
     const { shrunk, error } = await shrinkFailure(
       this.harness,
       failure,

@@ -8,6 +8,7 @@
 import { isSameJson } from '../../adapter/json.js';
 import type { DrivenCluster } from '../cluster.js';
 import type { Envelope, NodeAction } from '../schedule.js';
+import { MAX_TICKS_PER_TIMEOUT } from '../simulation/stepper.js';
 import { isExtensionOf, kindOf } from './message-format.js';
 import { nearestMessage } from './similarity.js';
 
@@ -25,16 +26,20 @@ const START = -1;
 /**
  * Which message a step uses. `content`: the oldest equal one, as in a replay, or else the nearest.
  * `origin`: one that the step's origin sent. `substitute`: the same, or else a similar message that
- * no other step uses. `saved`: the oldest that is equal apart from added or removed fields, or else
+ * no other step uses. `burst`: like `substitute`, with all that were sent together on its link, such
+ * as a new leader's proposals for every slot.
+ * `saved`: the oldest that is equal apart from added or removed fields, or else
  * a similar one of the same kind that no later step names.
  */
-export type Matching = 'content' | 'origin' | 'substitute' | 'saved';
+export type Matching = 'content' | 'origin' | 'substitute' | 'burst' | 'saved';
 
 /** Below this similarity, two messages are probably of different kinds. */
 const MIN_SUBSTITUTE_SIMILARITY = 0.6;
 
 interface SentMessage extends Envelope {
   readonly origin: number;
+  /** The id of the planned step, which differs from `origin` in a burst. */
+  readonly plannedOrigin: number;
 }
 
 const linkOf = ({ from, to }: Envelope): string => `${from}>${to}`;
@@ -72,7 +77,9 @@ export class AdaptedRun {
   private readonly links = new Map<string, SentMessage[]>();
   /** For each link, the origins of the messages that the planned steps use. */
   private readonly usedOrigins = new Map<string, Set<number>>();
+  private sentCount = 0;
   private currentId = START;
+  private plannedId = START;
   private nextUnusedId: number;
 
   constructor(
@@ -90,15 +97,23 @@ export class AdaptedRun {
   /** Yields the actions for a new cluster. The caller performs each before it asks for the next. */
   *actionsFor(cluster: DrivenCluster): Generator<NodeAction> {
     const onSend = ({ from, to, message }: Envelope): void => {
-      const sentMessage = { from, to, message, origin: this.currentId };
+      const sentMessage = {
+        from,
+        to,
+        message,
+        origin: this.currentId,
+        plannedOrigin: this.plannedId,
+      };
+      this.sentCount++;
       this.messagesOn(sentMessage).push(sentMessage);
     };
     cluster.inFlightMessages.forEach(onSend);
     cluster.listener = { onSend, onTimer: () => undefined };
     for (const [index, step] of this.plannedSteps.entries()) {
       const { id, action } = step;
+      this.plannedId = id;
       if (!('message' in action)) {
-        yield* this.attempt(cluster, step);
+        yield* this.attemptAtNode(cluster, step);
         continue;
       }
       const messages = this.messagesOn(action);
@@ -111,11 +126,17 @@ export class AdaptedRun {
             )
           : this.findMatch(action, step.origin, messages);
       if (match === undefined) continue;
-      // A message on a FIFO link arrives only if the messages before it are lost.
-      if (cluster.links.fifo === true && action.do === 'deliver')
-        for (const earlierMessage of messages.slice(0, messages.indexOf(match)))
-          yield* this.attemptOn(cluster, this.nextUnusedId++, 'drop', earlierMessage);
-      yield* this.attemptOn(cluster, id, action.do, match);
+      const isBurst = this.matching === 'burst' && action.do === 'deliver';
+      const burst = isBurst
+        ? messages.filter(({ plannedOrigin }) => plannedOrigin === match.plannedOrigin)
+        : [match];
+      for (const message of burst)
+        yield* this.attemptOn(
+          cluster,
+          message === match ? id : this.nextUnusedId++,
+          action.do,
+          message,
+        );
     }
   }
 
@@ -136,12 +157,28 @@ export class AdaptedRun {
         nearestMessage(wanted, messages, 0)
       );
     }
-    const fromOrigin = messages.filter((message) => message.origin === origin);
+    const fromOrigin = messages.filter((message) => message.plannedOrigin === origin);
     if (fromOrigin.length > 0 || this.matching === 'origin')
       return nearestMessage(wanted, fromOrigin, 0);
     const usedOrigins = this.usedOrigins.get(linkOf(wanted));
-    const unusedMessages = messages.filter((message) => usedOrigins?.has(message.origin) !== true);
-    return nearestMessage(wanted, unusedMessages.reverse(), MIN_SUBSTITUTE_SIMILARITY);
+    const unusedMessages = messages.filter(
+      (message) => usedOrigins?.has(message.plannedOrigin) !== true,
+    );
+    const kind = kindOf(wanted.message);
+    const candidates = unusedMessages.filter(({ message }) => kindOf(message) === kind).reverse();
+    return nearestMessage(wanted, candidates, kind === undefined ? MIN_SUBSTITUTE_SIMILARITY : 0);
+  }
+
+  /** A node that counts ticks may now need more of them to send the messages that later steps use. */
+  private *attemptAtNode(cluster: DrivenCluster, { id, action }: Step): Generator<NodeAction> {
+    const mustSend =
+      action.do === 'fire' && [...this.usedOrigins.values()].some((origins) => origins.has(id));
+    const sentCountBefore = this.sentCount;
+    for (let tick = 0; tick < MAX_TICKS_PER_TIMEOUT; tick++) {
+      const step = { id: tick === 0 ? id : this.nextUnusedId++, action };
+      const wasPossible = yield* this.attempt(cluster, step);
+      if (!wasPossible || !mustSend || this.sentCount > sentCountBefore) return;
+    }
   }
 
   private *attemptOn(
@@ -152,6 +189,10 @@ export class AdaptedRun {
   ): Generator<NodeAction> {
     const { from, to, message, origin } = sentMessage;
     const messages = this.messagesOn(sentMessage);
+    // A message on a FIFO link arrives only if the messages before it are lost.
+    if (cluster.links.fifo === true && kind === 'deliver')
+      for (const earlierMessage of messages.slice(0, messages.indexOf(sentMessage)))
+        yield* this.attemptOn(cluster, this.nextUnusedId++, 'drop', earlierMessage);
     const index = messages.indexOf(sentMessage);
     if (!(yield* this.attempt(cluster, { id, origin, action: { do: kind, from, to, message } })))
       return;

@@ -25,6 +25,8 @@ export class UserShrinkBudget implements ShrinkBudget {
   constructor(
     private readonly options: ClusterOptions,
     readonly progress: (text: string) => void,
+    /** Lets the caller end shrinking before any limit is reached. */
+    private readonly hasDoneEnough = (): boolean => false,
   ) {}
 
   readonly isLate = (): boolean => this.options.isLate();
@@ -35,6 +37,6 @@ export class UserShrinkBudget implements ShrinkBudget {
     if (this.runCount++ >= shrinkRuns) this.reachedLimit ??= 'shrink-runs';
     if (seconds >= shrinkSeconds) this.reachedLimit ??= 'shrink-seconds';
     if (isLate(SHRINKING_TIME_SHARE)) this.reachedLimit ??= 'max-seconds';
-    return this.reachedLimit === undefined;
+    return this.reachedLimit === undefined && !this.hasDoneEnough();
   }
 }

@@ -19,6 +19,18 @@ export function kindOf(message: unknown): string | undefined {
   return isFieldName(wrapper) && isObject(message[wrapper]) ? wrapper : undefined;
 }
 
+const SLOT_FIELD = /^(slot|instance)/i;
+
+/** Returns the one slot that a message seems to concern, as in `{"Accept":{"slot_num":7}}`. */
+export function slotOf(message: unknown): number | undefined {
+  if (!isObject(message)) return undefined;
+  return Object.entries(message)
+    .map(([name, value]) =>
+      typeof value === 'number' && SLOT_FIELD.test(name) ? value : slotOf(value),
+    )
+    .find((slot) => slot !== undefined);
+}
+
 /** A key with a digit is probably data, such as a slot or a node. */
 const isFieldName = (key: string): boolean => !/\d/.test(key);
 

@@ -3,19 +3,19 @@
  * each attempt is asynchronous and may remove more actions than it was asked to.
  *
  * In this folder, adapted-run.ts runs a schedule whose messages have changed, similarity.ts compares
- * messages, and causal-past.ts finds the actions that a violation can depend on. node-failure.ts
- * shrinks the schedule that makes a node fail.
+ * messages, and causal-past.ts finds the actions that a violation can depend on. cuts.ts chooses
+ * the actions to remove, and node-failure.ts shrinks the schedule that makes a node fail.
  */
 import type { Finding } from '../../../check/rules/finding.js';
 import { DriverError } from '../../adapter/error.js';
 import type { ClusterHarness, ClusterRun } from '../harness.js';
-import type { NodeAction } from '../schedule.js';
 import { actingNode } from '../schedule.js';
 import type { StopCondition } from '../trace-recorder.js';
 import type { Matching, Step } from './adapted-run.js';
 import { AdaptedRun } from './adapted-run.js';
 import type { ShrinkBudget, ShrinkLimit } from './budget.js';
 import { causalPast } from './causal-past.js';
+import { CutChooser } from './cuts.js';
 
 /** The failure that a shrunk schedule must still produce. */
 export interface ShrinkTarget {
@@ -67,30 +67,26 @@ export async function shrinkSchedule(
   }
 }
 
-type ActionFilter = (action: NodeAction) => boolean;
+/** The shortest ending of a run that is tried by itself, and the factor to the next longer one. */
+const MIN_ENDING_STEPS = 16;
+const ENDING_GROWTH = 1.3;
 
-const ofKind =
-  (...kinds: NodeAction['do'][]): ActionFilter =>
-  (action) =>
-    kinds.includes(action.do);
+/** At this length, trying each step once gains more than random cuts do. */
+const SHORT_SCHEDULE_STEPS = 50;
 
-const isNetworkFault = ofKind('drop', 'partition', 'heal');
-const isAnyAction: ActionFilter = (action) => action.do !== 'quiet';
+const isNetworkFault = ({ action }: Step): boolean =>
+  ['drop', 'partition', 'heal'].includes(action.do);
 
-/**
- * The groups of actions from which chunks are removed. Removing a request or a timeout also removes
- * the messages that follow from it, and leaves the elections around it intact.
- */
-const ACTION_GROUPS = [
-  ofKind('propose'),
-  ofKind('fire'),
-  ofKind('crash', 'duplicate'),
-  isAnyAction,
-];
+/** A stuck run always keeps its liveness phase. */
+const without = (steps: readonly Step[], isRemoved: (step: Step) => boolean): Step[] =>
+  steps.filter((step) => step.action.do === 'quiet' || !isRemoved(step));
 
 /** Losses count half, so that on a FIFO link a loss may replace a delivery. */
 const costOf = (steps: readonly Step[]): number =>
   steps.reduce((cost, { action }) => cost + (action.do === 'drop' ? 0.5 : 1), 0);
+
+/** The failed cuts in a row after which shrinking ends. A long schedule is worth many more. */
+const patienceFor = ({ length }: readonly Step[]): number => Math.floor(length ** 2 / 8);
 
 function* takeUntil<T>(isOver: () => boolean, items: Iterable<T>): Generator<T> {
   for (const item of items) {
@@ -101,6 +97,9 @@ function* takeUntil<T>(isOver: () => boolean, items: Iterable<T>): Generator<T> 
 
 class Shrinker {
   private steps: readonly Step[];
+  private readonly cuts = new CutChooser();
+  /** The trials since the last success. */
+  private readonly failedTrials = new Set<string>();
   private cost = Infinity;
   private runCount = 0;
   private isStopped = false;
@@ -124,20 +123,20 @@ class Shrinker {
   async shrink(): Promise<void> {
     if (!(await this.findOrigins())) return;
     await this.keepCausalPast();
-    await this.tryWithout(({ action }) => isNetworkFault(action), 'origin');
+    await this.trySteps(without(this.steps, isNetworkFault), 'origin');
+    if (this.steps.length > SHORT_SCHEDULE_STEPS) await this.keepShortEnding();
+    await this.removeChunks(SHORT_SCHEDULE_STEPS);
     for (const node of this.run.cluster.nodes)
-      await this.tryWithout(({ action }) => actingNode(action) === node, 'origin');
-    // Every group loses its large chunks before any group is split finely, because a run costs time
-    // in proportion to its length.
-    for (let chunkCount = 2; chunkCount < this.steps.length && !this.isStopped; chunkCount *= 2) {
-      const costBefore = this.cost;
-      for (const group of ACTION_GROUPS) await this.removeChunks(group, chunkCount, 'substitute');
-      if (this.cost < costBefore) await this.keepCausalPast();
-    }
+      await this.trySteps(
+        without(this.steps, ({ action }) => actingNode(action) === node),
+        'origin',
+      );
+    await this.removeSingleSteps('origin');
     for (let costBefore = Infinity; this.cost < costBefore && !this.isStopped;) {
+      await this.removeChunks();
       costBefore = this.cost;
-      await this.removeChunks(isAnyAction, Infinity, 'origin');
-      await this.removeChunks(isAnyAction, Infinity, 'substitute');
+      await this.removeSingleSteps('origin');
+      await this.removeSingleSteps('substitute');
     }
   }
 
@@ -169,29 +168,48 @@ class Shrinker {
       await this.trySteps(this.steps.slice(0, indices[0]! + 1), 'origin');
   }
 
-  /** Splits the group's actions into chunks, and tries to remove each, starting with the last. */
-  private async removeChunks(
-    isInGroup: ActionFilter,
-    chunkCount: number,
-    matching: Matching,
-  ): Promise<void> {
-    const ids = this.steps.filter(({ action }) => isInGroup(action)).map(({ id }) => id);
-    const chunkSize = Math.max(1, Math.ceil(ids.length / chunkCount));
-    for (let end = ids.length; end > 0 && !this.isStopped; end -= chunkSize) {
-      const chunk = new Set(ids.slice(Math.max(0, end - chunkSize), end));
-      await this.tryWithout(({ id }) => chunk.has(id), matching);
+  /** Most bugs need only the last few leaders, and short runs are cheap to try. */
+  private async keepShortEnding(): Promise<void> {
+    for (
+      let length = MIN_ENDING_STEPS;
+      length < this.steps.length;
+      length = Math.ceil(ENDING_GROWTH * length)
+    )
+      if (await this.trySteps(this.steps.slice(-length), 'substitute'))
+        return this.keepCausalPast();
+  }
+
+  private async removeChunks(targetLength = 0): Promise<void> {
+    for (let misses = 0; misses < patienceFor(this.steps) && !this.isStopped; misses++) {
+      if (this.steps.length <= targetLength) return;
+      const costBefore = this.cost;
+      // A FIFO link loses messages as needed, so only a liveness phase depends on explicit losses.
+      const steps = this.steps.filter(
+        ({ action }) => action.do !== 'drop' || this.run.stuckNode !== null,
+      );
+      const cut = this.cuts.choose(steps);
+      const keptSteps = without(steps, ({ id }) => cut.ids.has(id));
+      if (keptSteps.length < steps.length && (await this.trySteps(keptSteps, cut.kind.matching))) {
+        await this.keepCausalPast();
+        misses = 0;
+      }
+      this.cuts.learn(cut, 1 - this.cost / costBefore);
     }
   }
 
-  private tryWithout(isRemoved: (step: Step) => boolean, matching: Matching): Promise<boolean> {
-    return this.trySteps(
-      this.steps.filter((step) => !isRemoved(step)),
-      matching,
-    );
+  private async removeSingleSteps(matching: Matching): Promise<void> {
+    for (const step of [...this.steps].reverse())
+      if (!this.isStopped)
+        await this.trySteps(
+          without(this.steps, ({ id }) => id === step.id),
+          matching,
+        );
   }
 
   private async trySteps(steps: readonly Step[], matching: Matching): Promise<boolean> {
-    if (steps.length === this.steps.length) return false;
+    const key = `${matching} ${steps.map(({ id }) => id).join()}`;
+    if (steps.length === this.steps.length || this.failedTrials.has(key)) return false;
+    this.failedTrials.add(key);
     this.isStopped ||= this.budget.isLate() || !this.budget.claimRun();
     if (this.isStopped) return false;
     this.budget.progress(`shrinking the schedule: ${this.steps.length} actions`);
@@ -215,6 +233,7 @@ class Shrinker {
     const hasSameFailure = this.target.hasSameFailure(run);
     this.hasRecurred ||= hasSameFailure;
     if (!hasSameFailure || this.target.confirms?.(run) === false) return false;
+    this.failedTrials.clear();
     [this.run, this.steps, this.cost] = [run, adaptedRun.performedSteps, cost];
     return true;
   }

@@ -15,7 +15,7 @@ export interface NodeStep {
 }
 
 /** The most timers that fire in a row to make a node time out. A node may count ticks. */
-const MAX_TICKS_PER_TIMEOUT = 30;
+export const MAX_TICKS_PER_TIMEOUT = 30;
 
 /** A subclass decides when each message arrives. */
 export abstract class Stepper {
