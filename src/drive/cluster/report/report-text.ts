@@ -11,7 +11,7 @@ import {
 } from '../../../report/text/drive-layout.js';
 import { coverageLines } from './coverage-text.js';
 import { CONFIRMATION_FACTOR } from '../liveness-phase.js';
-import { MIN_SCHEDULES, requiredRunsOf } from '../search/budget.js';
+import { MIN_RUNS, MIN_SCHEDULES } from '../search/budget.js';
 import type { ClusterReport } from './report.js';
 import {
   describeFinding,
@@ -52,22 +52,20 @@ const describeWork = ({ reached: { runs, simulatedRuns }, replay }: ClusterRepor
 
 const TIME_FLAGS = ['--max-seconds', '--time-limit'];
 
-/** Gives the command that does the work of a pass, however long that takes. */
+/** Gives the command that does the work of a pass, or what the user asked for, without a time limit. */
 function continueCommand(
-  { requiredRuns, shard }: ClusterReport,
+  { requiredRuns }: ClusterReport,
   { invocation = PLACEHOLDER_INVOCATION }: DriveTextOptions,
 ): LabelledDetail[] {
   if (requiredRuns === undefined || invocation === null) return [];
   const { boundArguments: words, adapterArguments } = invocation;
-  const bounds = new Map([['--max-schedules', String(MIN_SCHEDULES)]]);
+  const bounds = new Map([
+    ['--max-schedules', String(MIN_SCHEDULES)],
+    ['--random-runs', String(MIN_RUNS)],
+  ]);
   for (let index = 0; index < words.length; index += 2)
     bounds.set(words[index]!, words[index + 1]!);
   for (const flag of TIME_FLAGS) bounds.delete(flag);
-  // The command is for the whole test, because `merge` needs all shards to have the same bounds.
-  bounds.set(
-    '--random-runs',
-    String(shard === undefined ? requiredRuns : requiredRunsOf(shard.options.runs)),
-  );
   const command = formatCommand([...[...bounds].flat(), ...adapterArguments]);
   return [['Continue', `paxcheck drive --role cluster ${command}`]];
 }

@@ -32,7 +32,7 @@ import type { ClusterHarness, ClusterRun } from '../harness.js';
 import type { NodeAction, Schedule } from '../schedule.js';
 import type { Shrinking } from '../shrink/shrink.js';
 import type { SearchCoverage, ReportedFailure } from '../search/failures.js';
-import { missingRuns } from '../search/budget.js';
+import { SEARCH_TIME_SHARE, missingRuns } from '../search/budget.js';
 import { findingFor } from '../search/failures.js';
 import { quorumsFor } from '../trace-recorder.js';
 import { hintAtUnreportedOwnEvent } from './own-event-hint.js';
@@ -198,7 +198,8 @@ export function composeClusterReport(results: ClusterSuiteResults): ClusterRepor
       (nondeterminism === null ? '' : '; the nodes are not deterministic'),
   );
   const { verdict } = common;
-  const needsTime = verdict === 'inconclusive' && (lackOfTime !== null || harness.options.isLate());
+  const needsTime =
+    verdict === 'inconclusive' && isCutShort && harness.options.isLate(SEARCH_TIME_SHARE);
   return {
     ...common,
     ...(nondeterminism !== null && { nondeterminism }),
@@ -234,8 +235,8 @@ export function composeClusterReport(results: ClusterSuiteResults): ClusterRepor
         ? ['Raise --max-seconds, or replace it with --random-runs, which has no time limit.']
         : []),
       ...(needsTime && !evidence.tested ? [] : suggestNextSteps(common, findings, results)),
-      ...(verdict === 'inconclusive' && !needsTime ? suggestRaisingLimits(results) : []),
-      ...(onlyLacksRuns && !needsTime
+      ...(verdict === 'inconclusive' ? suggestRaisingLimits(results) : []),
+      ...(onlyLacksRuns && lackOfTime === null
         ? [
             'Test more or longer runs: raise --random-runs or --actions, and omit --run. If requests still do not complete, check that the ' +
               'adapter passes them to the node, sets its timers and reports its decisions.',
@@ -257,8 +258,10 @@ function listGaps(results: ClusterSuiteResults): string[] {
   return [
     describeReplayMismatch(results),
     unrepeatedRunNumber !== null &&
-      `simulated run ${unrepeatedRunNumber} failed in a worker thread but passed when ` +
-        'repeated, so the nodes are not deterministic',
+      `simulated run ${unrepeatedRunNumber} failed in a worker thread but ` +
+        (harness.options.isLate()
+          ? 'time ran out before it failed again'
+          : 'passed when repeated, so the nodes are not deterministic'),
     harness.lostLineCount > 0 &&
       `the nodes report that ${harness.lostLineCount} of their events were lost`,
     harness.hosts.isUndeclaredRegister === true && LOOKS_LIKE_REGISTER,

@@ -16,6 +16,8 @@ export const DEFAULT_MAX_SECONDS = 1800;
 
 /** The rest of the time limit is left for the edge-case values and for examining failures. */
 export const SEARCH_TIME_SHARE = 0.8;
+/** Runs beyond the minimum end sooner if liveness checks remain to be finished. */
+export const SUSPECTED_SEARCH_TIME_SHARE = 0.5;
 
 export interface TimeBudget extends Pick<ClusterOptions, 'isLate'> {
   readonly elapsedSeconds: () => number;

@@ -200,7 +200,7 @@ async function searchClusterSizes(
   const nodes = options.nodes ?? CLUSTER_DEFAULTS.nodes;
   const runSuite = (
     hosts: NodeHosts,
-    overrides?: Partial<ClusterOptions>,
+    overrides?: Partial<ClusterOptions & TimeBudget>,
     sizes?: Pick<SimulationBounds, 'sizes' | 'evenSize'>,
   ): Promise<ClusterReport> => {
     const suiteOptions = { ...options, ...overrides };
@@ -240,8 +240,18 @@ async function searchClusterSizes(
   const sizes = largeClusterProblem === null ? [nodes, nodes, nodes, LARGE_CLUSTER_NODES] : [nodes];
   const hasEvenSize = largeClusterProblem === null && !(evenSplitReport instanceof DriverError);
   const { report, hello } = await withNodes(connect, Math.max(...sizes), async (hosts) => {
+    const hasSecondSuite = evenSplitReport !== null && driveProfileOf(hosts.hello).hasFastBallots;
+    const { maxSeconds = Infinity } = options;
+    const usualSeconds = Math.min(
+      options.usualSeconds,
+      hasSecondSuite ? maxSeconds * FIRST_SUITE_TIME_SHARE : Infinity,
+    );
     const runAllSizes = (suiteHosts: NodeHosts): Promise<ClusterReport> =>
-      runSuite(suiteHosts, {}, { sizes, ...(hasEvenSize && { evenSize: nodes + 1 }) });
+      runSuite(
+        suiteHosts,
+        { usualSeconds },
+        { sizes, ...(hasEvenSize && { evenSize: nodes + 1 }) },
+      );
     const suiteReport = await retestClusterIfRegister(
       await runAllSizes(hosts),
       hosts,
@@ -276,6 +286,9 @@ async function searchClusterSizes(
   return mergeExtraNodeReport(report, true, extraNodeReport);
 }
 
+/** If a second suite follows, the first makes runs beyond its minimum only in this share of the time. */
+const FIRST_SUITE_TIME_SHARE = 0.25;
+
 /** Some bugs need a quorum of three, such as counting one acknowledgement twice. */
 const LARGE_CLUSTER_NODES = 5;
 
@@ -301,7 +314,7 @@ async function tryLargeCluster(
 const withUncheckedSize = (
   report: ClusterReport,
   size: string,
-  { message }: Pick<DriverError, 'message'>,
+  { message }: DriverError,
 ): ClusterReport => ({
   ...report,
   notChecked: [...report.notChecked, `${size} (${message.split('\n')[0]!})`],
@@ -357,13 +370,17 @@ function mergeExtraNodeReport(
       `${nodes} nodes${ranFullSuite ? '' : ' split into halves'}`,
       extraNodeReport,
     );
-  const { findings, verdict, tested, tooLittleEvidence = false } = extraNodeReport;
-  const hasGap = ranFullSuite && verdict === 'inconclusive' && tested && !tooLittleEvidence;
-  const addsFindings =
-    findings.length > 0 && (report.findings.length === 0 || verdict === 'unsafe');
-  if (addsFindings || hasGap) return extraNodeReport;
-  if (ranFullSuite && tooLittleEvidence)
-    return withUncheckedSize(report, `${nodes} nodes`, { message: extraNodeReport.summary });
+  // Other shards cannot make up for too few runs here, because `merge` counts only the first suite.
+  const { tooLittleEvidence = false, ...ownReport } = extraNodeReport;
+  const { findings, verdict, tested, requiredRuns } = ownReport;
+  const hasGap =
+    ranFullSuite &&
+    verdict === 'inconclusive' &&
+    (requiredRuns !== undefined || (tested && !tooLittleEvidence));
+  const hasWorseFinding = findings.some(
+    (finding) => report.findings.length === 0 || finding.verdict !== 'deviates',
+  );
+  if (hasWorseFinding || hasGap) return ownReport;
   return {
     ...report,
     bounds: {

@@ -25,7 +25,13 @@ import type { ClusterReport } from '../report/report.js';
 import { composeClusterReport } from '../report/report.js';
 import { NodeFailure } from '../shrink/node-failure.js';
 import type { TimeBudget } from './budget.js';
-import { ROUND, SEARCH_TIME_SHARE, describeProgress, startBudget } from './budget.js';
+import {
+  ROUND,
+  SEARCH_TIME_SHARE,
+  SUSPECTED_SEARCH_TIME_SHARE,
+  describeProgress,
+  startBudget,
+} from './budget.js';
 import { StuckSuspects } from './stuck-suspects.js';
 import { DelayBoundedSearch } from './systematic.js';
 import type { EdgeValueCoverage } from './failures.js';
@@ -57,8 +63,6 @@ class ClusterSuite {
   private readonly simulatedRuns: SimulatedRuns;
   private readonly suspects: StuckSuspects;
   private readonly stoppedRunsByRule = new Map<string, number>();
-  /** The usual time excludes this time, so that stuck runs do not shorten the search. */
-  private confirmingSeconds = 0;
   private wasCutShort = false;
 
   constructor(
@@ -86,6 +90,8 @@ class ClusterSuite {
         ? null
         : await this.examineAll(restartRuns(this.harness));
     const randomRuns = this.hasFoundUnsafe ? null : await this.runRounds(schedules);
+    await this.triage.reportLateViolation();
+    await this.examineSuspects();
     await this.triage.reportMilderFailures();
     const values = await this.runEdgeValues();
     return composeClusterReport({
@@ -147,7 +153,7 @@ class ClusterSuite {
       for (let hasMore = true; hasMore;) {
         const hasMoreRuns = await this.runSimulation();
         hasMore = (await this.runSchedules(schedules)) || hasMoreRuns;
-        if (this.hasRequiredRuns || !hasMore) await this.examineSuspects();
+        if (this.suspects.isFull) await this.examineSuspects();
       }
     } finally {
       await this.simulatedRuns.close();
@@ -194,9 +200,7 @@ class ClusterSuite {
 
   private async examineSuspects(): Promise<void> {
     while (this.suspects.hasPending && !this.hasFoundUnsafe && !this.budget.isLate()) {
-      const startSeconds = this.budget.elapsedSeconds();
       const { run, simulatedRun } = await this.suspects.checkNext();
-      this.confirmingSeconds += this.budget.elapsedSeconds() - startSeconds;
       if (classifyFailure(run) !== null) await this.examine(run, simulatedRun);
     }
   }
@@ -208,9 +212,11 @@ class ClusterSuite {
   private mustStop(): boolean {
     if (this.hasFoundUnsafe) return true;
     const { isLate, elapsedSeconds, usualSeconds } = this.budget;
+    const isTimeForExtraRunsOver =
+      elapsedSeconds() > usualSeconds ||
+      (this.suspects.hasPending && isLate(SUSPECTED_SEARCH_TIME_SHARE));
     this.wasCutShort ||=
-      isLate(SEARCH_TIME_SHARE) ||
-      (this.hasRequiredRuns && elapsedSeconds() - this.confirmingSeconds > usualSeconds);
+      isLate(SEARCH_TIME_SHARE) || (this.hasRequiredRuns && isTimeForExtraRunsOver);
     return this.wasCutShort;
   }
 }

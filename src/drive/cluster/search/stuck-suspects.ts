@@ -9,6 +9,9 @@ interface Suspect {
   readonly simulatedRun: number | undefined;
 }
 
+/** Bounds the memory of a very long search. */
+const MAX_SUSPECTS = 2000;
+
 export class StuckSuspects {
   private readonly pending: Suspect[] = [];
   /** One stuck run is enough for the report. */
@@ -21,6 +24,10 @@ export class StuckSuspects {
 
   get hasPending(): boolean {
     return !this.hasStuckRun && this.pending.length > 0;
+  }
+
+  get isFull(): boolean {
+    return this.pending.length >= MAX_SUSPECTS;
   }
 
   /** Returns false if the run's outcome is already known. A suspect violates no safety rule. */

@@ -24,6 +24,8 @@ async function behavesLikeRegister(harness: ClusterHarness): Promise<boolean> {
     if (
       (await runLivenessPhase(cluster, {
         ...harness.livenessPhaseAt(node!, cluster),
+        // Steps bound this probe, because the deadline would make a register look unsafe.
+        isCutOff: (steps) => steps >= CLUSTER_DEFAULTS.quietSteps,
         requests: [{ value }],
       })) !== null
     )
