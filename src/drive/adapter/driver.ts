@@ -146,7 +146,7 @@ export class AdapterProcess implements Connection {
       this.send(command, body);
       return this.readAnswerDirectly(command) ?? this.waitForAnswer(command);
     } catch (error) {
-      return Promise.reject(error as Error);
+      return Promise.reject(error);
     }
   }
 
