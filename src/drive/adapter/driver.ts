@@ -146,6 +146,7 @@ export class AdapterProcess implements Connection {
       this.send(command, body);
       return this.readAnswerDirectly(command) ?? this.waitForAnswer(command);
     } catch (error) {
+      if (!(error instanceof Error)) throw error;
       return Promise.reject(error);
     }
   }

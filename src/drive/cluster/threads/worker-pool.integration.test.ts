@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { WorkerTask } from './task.js';
+import type { WorkerSubject, WorkerTask } from './task.js';
 import { NEXT_POSITION, POSITION_LIMIT, STOPPED } from './task.js';
 import { WorkerPool } from './worker-pool.js';
 
@@ -16,7 +16,8 @@ setInterval(() => control[${POSITION_LIMIT}] === ${STOPPED} && process.exit(), 5
 
 test('the main thread gets the runs that it claims, and the workers all others', async () => {
   const script = new URL(`data:text/javascript,${encodeURIComponent(SCRIPT)}`);
-  const pool = new WorkerPool(script, {} as WorkerTask, 2, 0);
+  const subject: WorkerSubject = { command: ['unused'], limits: {} };
+  const pool = new WorkerPool(script, { subject } as WorkerTask, 2, 0);
   const ownPositions: number[] = [];
   try {
     pool.claimRuns();
