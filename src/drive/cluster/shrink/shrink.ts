@@ -231,7 +231,7 @@ class Shrinker {
     const cost = costOf(adaptedRun.performedSteps);
     if (isLate() || cost >= this.cost) return false;
     const hasSameFailure = this.target.hasSameFailure(run);
-    this.hasRecurred ||= hasSameFailure;
+    if (this.hasRecurred !== true) this.hasRecurred = hasSameFailure;
     if (!hasSameFailure || this.target.confirms?.(run) === false) return false;
     this.failedTrials.clear();
     [this.run, this.steps, this.cost] = [run, adaptedRun.performedSteps, cost];
