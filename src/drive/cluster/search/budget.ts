@@ -4,7 +4,7 @@ import type { ClusterOptions } from '../options.js';
 import { CLUSTER_DEFAULTS } from '../options.js';
 
 /** The work of one round. Rounds are counted in runs, so every machine finds the same failure. */
-export const ROUND = { schedules: 20, runs: 100 } as const;
+export const ROUND = { schedules: 20, runs: 100 };
 
 /** docs/reference/measurements.md lists the runs that faulty nodes need. */
 export const MIN_RUNS = 500;

@@ -67,15 +67,17 @@ export class ViolationJudge {
       samples.flatMap(({ original, simplified }) => [simplified, original]),
     );
     if (unsafe !== undefined) return unsafe;
+    let undetermined: JudgedFailure | undefined;
     let shortest: JudgedFailure | undefined;
     // Most original runs have too many ballots for a complete search of the model.
     for (const { simplified } of samples) {
       const judged = judgeFailure(simplified, options);
-      if (judged.result.verdict !== 'deviates') return judged;
+      if (judged.result.verdict === 'unsafe') return judged;
+      if (judged.result.verdict !== 'deviates') undetermined ??= judged;
       shortest ??= judged;
-      if (options.isLate()) return { ...shortest, isUnfinished: true };
+      if (options.isLate()) return undetermined ?? { ...shortest, isUnfinished: true };
     }
-    return shortest;
+    return undetermined ?? shortest;
   }
 
   /**
