@@ -47,9 +47,9 @@ describe('merging the shards of a cluster search', () => {
       return merge(job('1/2', { ...thin, reached }), job('2/2', { ...thin, reached, findings }))
         .verdict;
     };
-    expect(verdictWith(250)).toBe('conforms');
-    expect(verdictWith(249)).toBe('inconclusive');
-    expect(verdictWith(250, [{ rule: 'stuck' }])).toBe('deviates');
+    expect(verdictWith(300)).toBe('conforms');
+    expect(verdictWith(299)).toBe('inconclusive');
+    expect(verdictWith(300, [{ rule: 'stuck' }])).toBe('deviates');
     expect(merge(job('1/1', thin)).verdict).toBe('inconclusive');
   });
 

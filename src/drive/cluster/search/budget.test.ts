@@ -61,10 +61,10 @@ async function search(behaviour: Behaviour, options: DriveClusterOptions = {}) {
 }
 
 describe('with the default limits', () => {
-  test('slow nodes take longer, and pass after 500 runs', async () => {
+  test('slow nodes take longer, and pass after 600 runs', async () => {
     const report = await search({ runMs: 1000 });
-    expect(report).toMatchObject({ verdict: 'conforms', runs: 500, cutShort: true });
-    expect(describeClusterReport(report)[0]).toContain('500 simulated');
+    expect(report).toMatchObject({ verdict: 'conforms', runs: 600, cutShort: true });
+    expect(describeClusterReport(report)[0]).toContain('600 simulated');
   });
 
   test('a bug in a slow node is found long after the usual time', async () => {
@@ -74,7 +74,7 @@ describe('with the default limits', () => {
   test('faster nodes use the usual time for further runs', async () => {
     const { verdict, runs, seconds } = await search({ runMs: 100 });
     expect(verdict).toBe('conforms');
-    expect(runs).toBeGreaterThan(600);
+    expect(runs).toBeGreaterThan(700);
     expect(seconds).toBeLessThan(100);
   });
 
@@ -92,12 +92,12 @@ describe('with a time limit', () => {
   ])('too few runs are inconclusive, and the advised command %s', async (verdict, fallsIdle) => {
     const nodes = { runMs: 1000, fallsIdle };
     const report = await search(nodes, { maxSeconds: 300 });
-    expect(report).toMatchObject({ verdict: 'inconclusive', requiredRuns: 500 });
+    expect(report).toMatchObject({ verdict: 'inconclusive', requiredRuns: 600 });
     const invocation = { boundArguments: ['--max-seconds', '300'], adapterArguments: ['--', 'n'] };
     expect(describeClusterReport(report, { invocation }).join('\n')).toMatch(
-      /Continue: +paxcheck drive --role cluster --max-schedules 100 --random-runs 500 -- n\n/,
+      /Continue: +paxcheck drive --role cluster --max-schedules 120 --random-runs 600 -- n\n/,
     );
-    expect((await search(nodes, { schedules: 100, runs: 500 })).verdict).toBe(verdict);
+    expect((await search(nodes, { schedules: 120, runs: 600 })).verdict).toBe(verdict);
   });
 
   test('a smaller number of runs passes only if it is completed', async () => {
@@ -134,9 +134,9 @@ describe('nodes that stay busy', () => {
 });
 
 test.each([
-  [100, '100 of at least 500 simulated runs, about 240 s more'],
+  [100, '100 of at least 600 simulated runs, about 300 s more'],
   [1000, '1,000 of up to 5,000 simulated runs, about 30 s more'],
 ])('progress after %i runs in a minute estimates the rest', (performed, text) => {
   const budget = { ...startBudget({}, 90), elapsedSeconds: () => 60 };
-  expect(describeProgress(budget, { performed, required: 500, planned: 5000 })).toBe(text);
+  expect(describeProgress(budget, { performed, required: 600, planned: 5000 })).toBe(text);
 });

@@ -7,7 +7,7 @@ import { CLUSTER_DEFAULTS } from '../options.js';
 export const ROUND = { schedules: 20, runs: 100 };
 
 /** docs/reference/measurements.md lists the runs that faulty nodes need. */
-export const MIN_RUNS = 500;
+export const MIN_RUNS = 600;
 export const MIN_SCHEDULES = (MIN_RUNS / ROUND.runs) * ROUND.schedules;
 
 /** The default time after which a search ends once it has made the minimum of runs. */

@@ -45,7 +45,7 @@ export interface DriveClusterOptions
   readonly progress?: (text: string) => void;
   /**
    * The time limit in seconds. Unless `runs` or `schedules` is given, the default is 30 minutes, and
-   * a search that has made 500 runs ends after 45 seconds for a module and 90 for a command.
+   * a search that has made 600 runs ends after 45 seconds for a module and 90 for a command.
    */
   readonly maxSeconds?: number | undefined;
   /** A schedule to replay instead of running the suite. */
