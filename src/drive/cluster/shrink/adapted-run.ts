@@ -9,7 +9,7 @@ import { isSameJson } from '../../adapter/json.js';
 import type { DrivenCluster } from '../cluster.js';
 import type { Envelope, NodeAction } from '../schedule.js';
 import { MAX_TICKS_PER_TIMEOUT } from '../simulation/stepper.js';
-import { isExtensionOf, kindOf } from './message-format.js';
+import { isExtensionOf, kindOf, timerKindOf } from './message-format.js';
 import { nearestMessage } from './similarity.js';
 
 /** An action whose identity stays the same in all shorter schedules. */
@@ -175,10 +175,22 @@ export class AdaptedRun {
       action.do === 'fire' && [...this.usedOrigins.values()].some((origins) => origins.has(id));
     const sentCountBefore = this.sentCount;
     for (let tick = 0; tick < MAX_TICKS_PER_TIMEOUT; tick++) {
-      const step = { id: tick === 0 ? id : this.nextUnusedId++, action };
+      const step = {
+        id: tick === 0 ? id : this.nextUnusedId++,
+        action: this.withPendingTimer(cluster, action),
+      };
       const wasPossible = yield* this.attempt(cluster, step);
       if (!wasPossible || !mustSend || this.sentCount > sentCountBefore) return;
     }
+  }
+
+  /** Where messages may be substituted, a missing timer is replaced by the only one of its kind. */
+  private withPendingTimer(cluster: DrivenCluster, action: NodeAction): NodeAction {
+    if (action.do !== 'fire' || !['substitute', 'burst'].includes(this.matching)) return action;
+    const ids = cluster.timersAt(action.node).map(({ timer }) => timer);
+    if (ids.includes(action.timer)) return action;
+    const substitutes = ids.filter((id) => timerKindOf(id) === timerKindOf(action.timer));
+    return substitutes.length === 1 ? { ...action, timer: substitutes[0]! } : action;
   }
 
   private *attemptOn(

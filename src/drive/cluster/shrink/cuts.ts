@@ -7,7 +7,7 @@ import { RandomChoices } from '../../../base/random-choices.js';
 import type { NodeAction } from '../schedule.js';
 import { actingNode } from '../schedule.js';
 import type { Matching, Step } from './adapted-run.js';
-import { kindOf, slotOf } from './message-format.js';
+import { kindOf, slotOf, timerKindOf } from './message-format.js';
 
 /** Selects the steps of which a cut removes consecutive ones. `sample` is a random action. */
 type Group = (steps: readonly Step[], sample: NodeAction) => readonly Step[];
@@ -23,7 +23,7 @@ const withSame =
     steps.filter(({ action }) => keyOf(action) === keyOf(sample));
 
 function inputKindOf(action: NodeAction): unknown {
-  if (action.do === 'fire') return action.timer;
+  if (action.do === 'fire') return timerKindOf(action.timer);
   return 'message' in action ? kindOf(action.message) : action.do;
 }
 
