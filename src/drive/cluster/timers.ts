@@ -91,3 +91,6 @@ export class Timers {
     this.timersByNode.get(node)?.clear();
   }
 }
+
+/** The most timers that fire in a row to make a node time out. A node may count ticks. */
+export const MAX_TICKS_PER_TIMEOUT = 30;

@@ -8,7 +8,6 @@
  * - results.ts is the file format, results-text.ts the report, and compare-results.ts the
  *   comparison with an earlier run;
  * - script.ts has what the npm scripts share;
- * - cluster-main.ts is `npm run bench:cluster`, which compares two cluster simulators.
  * - main.ts is `npm run bench`, and logs-main.ts is `npm run bench:logs`, which measures trace
  *   checking.
  */

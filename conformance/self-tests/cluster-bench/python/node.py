@@ -152,7 +152,9 @@ class Node:
         proposal = self.proposals[slot]
         for node in self.nodes:
             if node not in proposal.voters:
-                self.send(node, "accept", ballot=self.ballot, slot=slot, value=proposal.value)
+                self.send(
+                    node, "accept", ballot=self.ballot, slot=slot, value=proposal.value
+                )
 
     def on_accepted(self, sender: str, message: Json) -> None:
         proposal = self.proposals.get(message["slot"])

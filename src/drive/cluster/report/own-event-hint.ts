@@ -35,9 +35,9 @@ export function hintAtUnreportedOwnEvent(
   const ledBallots = new Set(
     events
       .filter(({ kind }) => kind === 'prepare' || kind === 'accept')
-      .map((event) => `${event.at!} ${ballotOf(event)!}`),
+      .map((event) => `${event.at} ${ballotOf(event)!}`),
   );
-  if (replies.some((reply) => ledBallots.has(`${reply.at!} ${ballotOf(reply)!}`))) return null;
+  if (replies.some((reply) => ledBallots.has(`${reply.at} ${ballotOf(reply)!}`))) return null;
 
   const matchingReplies = replies.filter((reply) =>
     counted.fields.every((name) => {
@@ -49,7 +49,7 @@ export function hintAtUnreportedOwnEvent(
   const completesQuorum = (ballot: string | undefined): boolean => {
     const senders = matchingReplies
       .filter((reply) => ballotOf(reply) === ballot)
-      .map((reply) => reply.at!);
+      .map((reply) => reply.at);
     const members = setOf([...senders, at].map((node) => nodes.indexOf(node)));
     return !senders.includes(at) && includesQuorum(quorums, members);
   };

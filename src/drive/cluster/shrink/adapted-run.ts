@@ -8,7 +8,7 @@
 import { isSameJson } from '../../adapter/json.js';
 import type { DrivenCluster } from '../cluster.js';
 import type { Envelope, NodeAction } from '../schedule.js';
-import { MAX_TICKS_PER_TIMEOUT } from '../simulation/stepper.js';
+import { MAX_TICKS_PER_TIMEOUT } from '../timers.js';
 import { isExtensionOf, kindOf, timerKindOf } from './message-format.js';
 import { nearestMessage } from './similarity.js';
 

@@ -1,4 +1,5 @@
 /** Performs the steps of a simulated run as schedule actions, and observes them from outside. */
+import { MAX_TICKS_PER_TIMEOUT } from '../timers.js';
 import type { DrivenCluster, InFlightMessage, PendingTimer } from '../cluster.js';
 import type { NodeAction } from '../schedule.js';
 
@@ -13,9 +14,6 @@ export interface NodeStep {
   readonly sentCount: number;
   readonly timerCount: number;
 }
-
-/** The most timers that fire in a row to make a node time out. A node may count ticks. */
-export const MAX_TICKS_PER_TIMEOUT = 30;
 
 /** A subclass decides when each message arrives. */
 export abstract class Stepper {
