@@ -47,7 +47,7 @@ export const DESIGN_VARIANTS: readonly Mutant[] = [
     id: 'H13',
     role: 'legitimate',
     title: 'the leader ends phase 1 once a promise reports a vote in the previous ballot',
-    breaks: 'nothing',
+    breaks: 'invariant',
     leader: endsOnPreviousBallot,
   },
   {
@@ -62,7 +62,7 @@ export const DESIGN_VARIANTS: readonly Mutant[] = [
     id: 'H14',
     role: 'legitimate',
     title: 'the acceptor reports a value that it knows to be chosen, and that report ends phase 1',
-    breaks: 'nothing',
+    breaks: 'invariant',
     machine: () => reportingChosen(({ isVoteChosen }) => isVoteChosen),
     leader: endingPhase1Early(referenceLeader, (promise) => isConclusive(promise, false)),
   },

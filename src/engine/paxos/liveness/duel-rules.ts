@@ -86,7 +86,7 @@ function acceptorComparesOnly(machine: AcceptorMachine<AcceptorState>, values: n
 
 /**
  * Returns whether the leader only compares ballots. Tests that renumbering the ballots does not
- * change which values it may propose, for promises that report any two earlier votes.
+ * change which values it may propose, for any number of promises that report any two earlier votes.
  */
 function leaderComparesOnly(leader: Leader, quorums: Synod['quorums'], values: number): boolean {
   const ballot = SAMPLE_BALLOTS.at(-1)! + 1;
@@ -104,7 +104,8 @@ function leaderComparesOnly(leader: Leader, quorums: Synod['quorums'], values: n
       leader.hears(
         {
           ...EMPTY_HISTORY,
-          promises: [createPromise(reports[acceptor % reports.length]!, promisedBallot)],
+          promises:
+            acceptor < reports.length ? [createPromise(reports[acceptor]!, promisedBallot)] : [],
         },
         promisedBallot,
       ),
@@ -118,13 +119,24 @@ function leaderComparesOnly(leader: Leader, quorums: Synod['quorums'], values: n
       quorums,
     });
   };
-  return sampleVotes(values).every((firstVote) =>
-    sampleVotes(values).every((secondVote) =>
-      Array.from({ length: values }, (_, value) => value).every(
-        (value) =>
-          mayAccept([firstVote, secondVote], ballot, value) ===
-          mayAccept([shiftVote(firstVote), shiftVote(secondVote)], shiftBallot(ballot), value),
-      ),
+  return sampleReports(quorums.acceptors, values).every((reports) =>
+    Array.from({ length: values }, (_, value) => value).every(
+      (value) =>
+        mayAccept(reports, ballot, value) ===
+        mayAccept(reports.map(shiftVote), shiftBallot(ballot), value),
     ),
+  );
+}
+
+/** Returns the votes that the first one, two or more acceptors report, for each pair of votes. */
+function sampleReports(acceptors: number, values: number): (Vote | null)[][] {
+  const votes = sampleVotes(values);
+  return votes.flatMap((firstVote) =>
+    votes.flatMap((secondVote) => {
+      const reports = Array.from({ length: acceptors }, (_, acceptor) =>
+        acceptor % 2 === 0 ? firstVote : secondVote,
+      );
+      return reports.map((_, last) => reports.slice(0, last + 1));
+    }),
   );
 }
