@@ -5,7 +5,7 @@
  * and get no real folders.
  */
 import { RandomChoices } from '../../../src/base/random-choices.js';
-import { isSameJson } from '../../../src/drive/adapter/json.js';
+import { isSameJson } from '../../../src/base/objects.js';
 import type { Effects, LocalNode, NodeModule } from '../../../src/drive/adapter/module/node.js';
 import { nodeIds } from '../../../src/drive/cluster/schedule.js';
 import { Agenda } from '../../../src/drive/cluster/simulation/agenda.js';

@@ -2,7 +2,8 @@
 import type { Effect } from '../../../model/nodes/local-steps.js';
 import type { ModelError } from '../../engine/general/model-error.js';
 import type { ModelEvent, ModelGap, ModelMismatch, ModelSend } from './types.js';
-import { areEqual, hashOf } from './values.js';
+import { isSameJson } from '../../base/objects.js';
+import { hashOf } from './values.js';
 
 /** Why a node could not be followed past a line. */
 export interface Stop {
@@ -98,7 +99,7 @@ export class CandidateSet {
     const { list } = this;
     const similar = list.length > MAX_UNHASHED_CANDIDATES ? this.bucketOf(candidate) : list;
     for (const { move, owed } of similar)
-      if (areEqual(owed, candidate.owed) && areEqual(move.local, candidate.move.local)) return;
+      if (isSameJson(owed, candidate.owed) && isSameJson(move.local, candidate.move.local)) return;
     if (similar !== list) similar.push(candidate);
     // A literal is much smaller than the array that a first `push` allocates.
     if (list.length === 0) this.list = [candidate];

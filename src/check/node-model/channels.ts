@@ -6,7 +6,8 @@ import { isFifo, keepsOneCopy } from '../../../model/nodes/network.js';
 import type { NodeEnvelope, NodeNetwork } from '../../../model/nodes/types.js';
 import { ABSENT, PairMap } from '../../engine/general/nodes/tables.js';
 import { Queue } from './queue.js';
-import { areEqual, hashOf } from './values.js';
+import { isSameJson } from '../../base/objects.js';
+import { hashOf } from './values.js';
 
 /** One copy of a message. It is in its inbox from the step `sentAt` until before `goneAt`. */
 export interface Packet {
@@ -34,7 +35,7 @@ export interface Channel {
 }
 
 const carries = (packet: Packet | undefined, message: unknown): boolean =>
-  packet !== undefined && areEqual(packet.envelope.message, message);
+  packet !== undefined && isSameJson(packet.envelope.message, message);
 
 class UnorderedChannel implements Channel {
   /** The first packet of each distinct message. Its position is the message's id. */

@@ -16,7 +16,7 @@ import { LOOKAHEAD_LINES, PendingLines } from './pending-lines.js';
 import type { Line } from './pending-lines.js';
 import { Queue } from './queue.js';
 import type { ModelDeclarations, ModelGap } from './types.js';
-import { areEqual } from './values.js';
+import { isSameJson } from '../../base/objects.js';
 
 /** Few enough that most moves are merged before the garbage collector has to copy them. */
 const LINES_PER_TURN = 64;
@@ -143,7 +143,7 @@ export class Follower {
       this.stop(line, candidate, gap === undefined ? { mismatch } : { gap });
     } else {
       const { to, state = this.startState } = line.data;
-      this.isExercised ||= to !== undefined || !areEqual(state, this.startState);
+      this.isExercised ||= to !== undefined || !isSameJson(state, this.startState);
       this.candidates = after.list;
     }
   }

@@ -12,7 +12,8 @@ import type { NodeContext, NodeEnvelope } from '../../../model/nodes/types.js';
 import { canonicalText } from '../../engine/general/plain-data.js';
 import type { PendingLines } from './pending-lines.js';
 import type { ModelLine } from './types.js';
-import { areEqual, inboxOf } from './values.js';
+import { isSameJson } from '../../base/objects.js';
+import { inboxOf } from './values.js';
 
 /** How often one call may exceed a limit, at first and at most. This ends a loop over `within`. */
 const FIRST_EXCESSES = 16;
@@ -85,7 +86,7 @@ export class Handlers {
     if (queued || this.cluster.network === 'persistent') this.arrivals.push({ from, message });
     else if (this.hasQueued) {
       const inbox = this.currentInbox();
-      const handled = inbox.find((envelope) => areEqual(envelope, { from, message }));
+      const handled = inbox.find((envelope) => isSameJson(envelope, { from, message }));
       this.inbox = inbox.filter((envelope) => envelope !== handled);
     }
   }
@@ -168,7 +169,7 @@ export class Handlers {
     const similar = effects
       .flatMap(({ sent }) => sent)
       .filter(({ message }) => typeNameOf(message) === typeNameOf(next));
-    return similar.length > 0 && !similar.some(({ message }) => areEqual(message, next));
+    return similar.length > 0 && !similar.some(({ message }) => isSameJson(message, next));
   }
 }
 

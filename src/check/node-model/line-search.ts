@@ -4,7 +4,7 @@ import { CandidateSet, NONE, candidateAfter } from './candidates.js';
 import type { Candidate, Move } from './candidates.js';
 import type { Handlers } from './handlers.js';
 import type { Line } from './pending-lines.js';
-import { areEqual } from './values.js';
+import { isSameJson } from '../../base/objects.js';
 
 export interface NodeRules {
   readonly handlers: Handlers;
@@ -25,7 +25,7 @@ export function afterSend(
   for (let index = 0; index < owed.length; index++) {
     const { to, message } = owed[index]!;
     if (to !== data.to) continue;
-    if (areEqual(message, data.message)) return { move, owed: without(owed, index) };
+    if (isSameJson(message, data.message)) return { move, owed: without(owed, index) };
     if (isFifo) break;
   }
   return undefined;
@@ -79,7 +79,7 @@ export class LineSearch {
       if (next !== undefined) this.after.add(next);
     } else if (restart === true) this.restart(candidate, this.after);
     else if (state !== undefined) {
-      if (areEqual(candidate.move.local, state)) this.after.add(candidate);
+      if (isSameJson(candidate.move.local, state)) this.after.add(candidate);
     } else if (candidate.owed.length === 0) {
       if (from === undefined) this.step(candidate, step!);
       else this.receive(candidate);

@@ -10,7 +10,7 @@ import type { Follower } from './follower.js';
 import { closestSend } from './mismatch.js';
 import { Queue } from './queue.js';
 import type { ModelEvent, ModelMismatch, ModelSend } from './types.js';
-import { areEqual } from './values.js';
+import { isSameJson } from '../../base/objects.js';
 
 const SHOWN_INPUTS = 5;
 
@@ -141,7 +141,7 @@ function sendsFor({ sender, channel, follower }: MoveCursor): ModelSend[] {
 }
 
 const isEverSent = (cursor: MoveCursor): boolean =>
-  sendsFor(cursor).some(({ message }) => areEqual(message, cursor.head!.event.data.message));
+  sendsFor(cursor).some(({ message }) => isSameJson(message, cursor.head!.event.data.message));
 
 /** A node may wait only because its sender does. The fault lies where that chain ends or loops. */
 function culpritBehind(blocked: MoveCursor): MoveCursor {

@@ -6,7 +6,7 @@ import type { NodeAction, NodeNetwork } from '../../../model/nodes/types.js';
 import type { Move } from './candidates.js';
 import { Queue } from './queue.js';
 import type { ModelCheckResult } from './types.js';
-import { areEqual } from './values.js';
+import { isSameJson } from '../../base/objects.js';
 
 const MAX_SHOWN_STEPS = 200;
 
@@ -69,7 +69,7 @@ export class RecentRun {
         (action.kind === 'receive' || action.kind === 'lose')
       ) {
         const taken = inbox.find(
-          ({ from, message }) => from === action.from && areEqual(message, action.message),
+          ({ from, message }) => from === action.from && isSameJson(message, action.message),
         );
         inbox = inbox.filter((envelope) => envelope !== taken);
       }

@@ -7,7 +7,7 @@ import { loggedSendsOf } from './candidates.js';
 import type { Move } from './candidates.js';
 import type { MoveCursor } from './order.js';
 import type { Reader } from './reader.js';
-import { areEqual } from './values.js';
+import { isSameJson } from '../../base/objects.js';
 
 async function* movesAhead({ head, follower }: MoveCursor, reader: Reader): AsyncGenerator<Move> {
   for (let move = head, offset = 0; move !== undefined; move = follower.moves.at(offset++)) {
@@ -22,7 +22,7 @@ async function countEqualReceives(cursor: MoveCursor, reader: Reader): Promise<n
   let count = 0;
   for await (const { kind, event } of movesAhead(cursor, reader)) {
     if (event.data.from !== from || ['step', 'crash', 'queue'].includes(kind)) continue;
-    if (!areEqual(event.data.message, message)) return count;
+    if (!isSameJson(event.data.message, message)) return count;
     count++;
   }
   return Infinity;
@@ -34,7 +34,7 @@ async function countEqualSends({ head, sender }: MoveCursor, reader: Reader): Pr
   for await (const move of movesAhead(sender!, reader))
     for (const { to, message } of loggedSendsOf(move)) {
       if (!to.includes(node)) continue;
-      if (!areEqual(message, data.message)) return count;
+      if (!isSameJson(message, data.message)) return count;
       count += to.filter((receiver) => receiver === node).length;
     }
   return count;

@@ -4,7 +4,8 @@ import { withEnvelope } from '../../../model/nodes/network.js';
 import type { Inbox } from '../../../model/nodes/network.js';
 import type { NodeNetwork } from '../../../model/nodes/types.js';
 import { canonicalText } from '../../engine/general/plain-data.js';
-import { areEqual, differencesOf, hashOf, inboxOf } from './values.js';
+import { isSameJson } from '../../base/objects.js';
+import { differencesOf, hashOf, inboxOf } from './values.js';
 
 const VALUES: unknown[] = [
   0,
@@ -33,8 +34,8 @@ it('compares and hashes values as their canonical texts do', () => {
   for (const left of VALUES)
     for (const right of VALUES)
       expect([
-        areEqual(left, right),
-        areEqual(left, right) && hashOf(left) === hashOf(right),
+        isSameJson(left, right),
+        isSameJson(left, right) && hashOf(left) === hashOf(right),
       ]).toEqual(Array(2).fill(canonicalText(left) === canonicalText(right)));
 });
 

@@ -1,41 +1,14 @@
 /**
- * Compares states and messages without building their text. As in a search, the order of keys does
- * not matter, and an undefined field is absent. values.test.ts compares this with `canonicalText`.
+ * Hashes and compares states and messages without building their text. As in a search, the order of
+ * keys does not matter, and an undefined field is absent. values.test.ts compares this with
+ * `canonicalText`.
  */
 import { isFifo, keepsOneCopy } from '../../../model/nodes/network.js';
 import type { Inbox } from '../../../model/nodes/network.js';
 import { literalOf } from '../../../model/nodes/text.js';
 import type { NodeEnvelope, NodeNetwork } from '../../../model/nodes/types.js';
+import { hasFields, isSameJson } from '../../base/objects.js';
 import type { FieldDifference } from './types.js';
-
-type Fields = Readonly<Record<string, unknown>>;
-
-const hasFields = (value: unknown): value is Fields => typeof value === 'object' && value !== null;
-
-function areEqualLists(left: readonly unknown[], right: readonly unknown[]): boolean {
-  if (left.length !== right.length) return false;
-  for (let index = 0; index < left.length; index++)
-    if (!areEqual(left[index], right[index])) return false;
-  return true;
-}
-
-export function areEqual(left: unknown, right: unknown): boolean {
-  if (left === right) return true;
-  if (!hasFields(left) || !hasFields(right)) return false;
-  if (Array.isArray(left)) return Array.isArray(right) && areEqualLists(left, right);
-  if (Array.isArray(right)) return false;
-  let surplus = 0;
-  for (const key in left) {
-    const field = left[key];
-    if (field === undefined) continue;
-    const other = right[key];
-    if (field !== other && !areEqual(field, other)) return false;
-    if (key === '__proto__' && !Object.hasOwn(right, key)) return false;
-    surplus++;
-  }
-  for (const key in right) if (right[key] !== undefined) surplus--;
-  return surplus === 0;
-}
 
 /** The result has 30 bits, which V8 stores without allocating. */
 function mix(hash: number, part: number): number {
@@ -65,7 +38,7 @@ export function hashOf(value: unknown): number {
 }
 
 export function differencesOf(expected: unknown, actual: unknown, path: string): FieldDifference[] {
-  if (areEqual(expected, actual)) return [];
+  if (isSameJson(expected, actual)) return [];
   const isList = Array.isArray(expected);
   if (!hasFields(expected) || !hasFields(actual) || isList !== Array.isArray(actual))
     return [{ path, expected, actual }];

@@ -1,7 +1,8 @@
 import { expect, test } from 'vitest';
 import { isSafeJson, scanJson } from '../../trace/parse/scan.js';
 import { canonicalJson } from '../../trace/wire/values.js';
-import { cloneJson, copyJson, fingerprintOf, isSameJson } from './json.js';
+import { isSameJson } from '../../base/objects.js';
+import { cloneJson, copyJson, fingerprintOf } from './json.js';
 
 class Point {
   x = 1;

@@ -1,5 +1,5 @@
 /**
- * Copies and compares JSON data without serializing it, because a simulated cluster does both in
+ * Copies and hashes JSON data without serializing it, because a simulated cluster does both in
  * every step. json.test.ts compares each function with its counterpart on JSON text.
  */
 
@@ -75,22 +75,6 @@ export function cloneJson(value: unknown): unknown {
     if (typeof field === 'object' && field !== null) copy[name] = cloneJson(field);
   }
   return copy;
-}
-
-/** Returns true if two JSON values have the same canonical JSON. */
-export function isSameJson(a: unknown, b: unknown): boolean {
-  if (a === b) return true;
-  if (typeof a !== 'object' || typeof b !== 'object' || a === null || b === null) return false;
-  if (Array.isArray(a))
-    return (
-      Array.isArray(b) &&
-      a.length === b.length &&
-      a.every((item, index) => isSameJson(item, b[index]))
-    );
-  if (Array.isArray(b)) return false;
-  for (const name in a) if (!isSameJson((a as Fields)[name], (b as Fields)[name])) return false;
-  const names = Object.keys(b);
-  return names.length === Object.keys(a).length && names.every((name) => Object.hasOwn(a, name));
 }
 
 /** Returns a cheap hash of JSON data. It is equal for values for which `isSameJson` is true. */

@@ -3,7 +3,8 @@
  * step looks at one link only. network.test.ts compares it with a single list.
  */
 import { canonicalJson } from '../../trace/wire/values.js';
-import { fingerprintOf, isSameJson } from '../adapter/json.js';
+import { isSameJson } from '../../base/objects.js';
+import { fingerprintOf } from '../adapter/json.js';
 import type { Envelope } from './schedule.js';
 
 /** A message in flight. */

@@ -1,7 +1,7 @@
 /** Detects nondeterministic nodes by running a schedule again and comparing their answers. */
 import { truncateText } from '../../../report/text/lines.js';
 import { canonicalJson } from '../../../trace/wire/values.js';
-import { isSameJson } from '../../adapter/json.js';
+import { isSameJson } from '../../../base/objects.js';
 import type { ClusterHarness, ClusterRun } from '../harness.js';
 
 /** A stuck run has tens of thousands of steps, which mostly repeat themselves. */

@@ -5,7 +5,7 @@
 import { count, plural } from '../../../base/base.js';
 import type { SentMessage } from '../../../trace/wire/wire.js';
 import { DriverError } from '../../adapter/error.js';
-import { isSameJson } from '../../adapter/json.js';
+import { isSameJson } from '../../../base/objects.js';
 import { driveProfileOf } from '../../adapter/profiles.js';
 import type { Disks } from '../../adapter/temp-folder.js';
 import type { ClusterRun } from '../harness.js';

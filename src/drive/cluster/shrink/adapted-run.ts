@@ -5,7 +5,7 @@
  *
  * A saved schedule runs in the same way on nodes whose code has changed.
  */
-import { isSameJson } from '../../adapter/json.js';
+import { isSameJson } from '../../../base/objects.js';
 import type { DrivenCluster } from '../cluster.js';
 import type { Envelope, NodeAction } from '../schedule.js';
 import { MAX_TICKS_PER_TIMEOUT } from '../timers.js';

@@ -2,8 +2,7 @@
  * Compares the messages of a saved schedule with those of nodes whose code has changed since. A fix
  * changes values, and may add or remove fields. Another implementation has other kinds and fields.
  */
-import { isObject } from '../../../base/objects.js';
-import { isSameJson } from '../../adapter/json.js';
+import { isObject, isSameJson } from '../../../base/objects.js';
 
 const KIND_FIELDS = [/^(m|msg|message)?_?type$/i, /^kind$/i, /^(tag|method|t|k)$/i];
 

@@ -369,14 +369,12 @@ function countSlots(
     equivalentCount +
     unexaminedCandidates.filter(({ isDefiniteViolation }) => isDefiniteViolation).length;
   const unorderableSlots = unorderable.filter(({ isSerious }) => isSerious);
+  const slots = checker.slotCount - checker.slots.countBeforeSince;
   return {
-    slots: checker.slotCount - checker.slots.countBeforeSince,
+    slots,
     wrongSlots: violatingSlots.length + unorderableSlots.length + unexploredCount,
     unexplored: unexploredCount + checker.configurations.unrecordedConflictCount,
-    unsearched: checker.hiddenEventSlots.countUnsearched(
-      searchedSlots.size,
-      checker.slotCount - checker.slots.countBeforeSince,
-    ),
+    unsearched: checker.hiddenEventSlots.countUnsearched(searchedSlots.size, slots),
     notJudged: checker.uncheckedEventCount,
     ...(checker.slots.countBeforeSince > 0 && { begunBefore: checker.slots.countBeforeSince }),
   };
