@@ -8,6 +8,7 @@ import { validateMappedEvent } from './fields/event-check.js';
 import { distinguishingNames } from './file-names.js';
 import type { JoinTable } from './joins.js';
 import type { LineRule, LogMap } from './map-file.js';
+import { OPERATORS, parseInteger } from './syntax/operators.js';
 import type { MatchedRecord } from './matcher.js';
 import { groupsOf } from './matcher.js';
 import type { MemberList } from './members.js';
@@ -472,11 +473,6 @@ function fillMemberList(
   };
 }
 
-function parseInteger(text: string): bigint {
-  if (!/^-?[0-9]+$/.test(text)) throw new RangeError(`"${text}" is not an integer`);
-  return BigInt(text);
-}
-
 const isApplicable = (
   { when, known: requiredCaptures = [] }: LineRule,
   captures: CaptureLayers,
@@ -485,7 +481,7 @@ const isApplicable = (
   (when === undefined || isConditionTrue(when, captures));
 
 function isConditionTrue(
-  [left, relation, right]: readonly string[],
+  [left, operator, right]: readonly string[],
   captures: CaptureLayers,
 ): boolean {
   const [leftValue, rightValue] = [
@@ -493,7 +489,5 @@ function isConditionTrue(
     tryFillTemplate(right!, captures),
   ];
   if (leftValue === undefined || rightValue === undefined) return false;
-  if (relation === '<') return parseInteger(leftValue) < parseInteger(rightValue);
-  if (relation === '>') return parseInteger(leftValue) > parseInteger(rightValue);
-  return (leftValue === rightValue) === (relation !== '!=');
+  return OPERATORS.get(operator!)!(leftValue, rightValue);
 }

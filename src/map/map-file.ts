@@ -15,6 +15,7 @@ import { KINDS_WITH_LOG_LENGTH } from '../trace/wire/whole-log-fields.js';
 import type { MapFile, MapLine } from '../trace/wire/wire.js';
 import { isCommandKind } from '../trace/wire/versions.js';
 import { builtInMapNames, builtInMapText } from './map-folder.js';
+import { OPERATORS } from './syntax/operators.js';
 import { compilePattern } from './syntax/patterns.js';
 import { REPLY_FIELDS, REQUIRED_REPLY_FIELDS } from './replies/fields.js';
 
@@ -299,7 +300,7 @@ class MapCompiler {
     source: MapFile,
   ): LineRule {
     const { patterns = {}, header } = source;
-    const { events, members } = actions;
+    const { events, members, when } = actions;
     const path = ['lines', index];
     const pattern = this.compileRegExp([...path, 'match'], match, patterns);
     if (sample !== undefined && !pattern.test(sample))
@@ -308,6 +309,13 @@ class MapCompiler {
         'a sample that matches the pattern',
         showJson(sample),
         `Correct the sample or the pattern, which is ${showJson(match)}.`,
+      );
+    if (when !== undefined && !OPERATORS.has(when[1]))
+      throw this.createError(
+        [...path, 'when', 1],
+        `one of the operators ${[...OPERATORS.keys()].join(', ')}`,
+        showJson(when[1]),
+        MAP_FORMAT_HINT,
       );
     for (const [eventIndex, event] of (events ?? []).entries())
       this.validateEventTemplate(

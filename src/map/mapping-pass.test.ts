@@ -114,6 +114,28 @@ it('rules can set, compare and forget captures, and pass a line on', async () =>
   );
 });
 
+describe('the operator of a condition', () => {
+  const mapWith = (operator: string) =>
+    TEXT_MAP.replace('events:', `when: ['{slot}', '${operator}', '9'], events:`);
+
+  it.each([
+    ['=', [9]],
+    ['==', [9]],
+    ['!=', [8, 10]],
+    ['<', [8]],
+    ['<=', [8, 9]],
+    ['>', [10]],
+    ['>=', [9, 10]],
+  ])('%s selects the slots %j', async (operator, slots) => {
+    const [trace] = await tracesOf(mapWith(operator), 'a: vote 8\na: vote 9\na: vote 10\n');
+    expect(trace!.events).toMatchObject(slots.map((slot) => ({ event: { slot } })));
+  });
+
+  it('is refused if it is unknown', async () => {
+    await expect(tracesOf(mapWith('<>'), 'a: vote 9\n')).rejects.toThrow(/one of the operators/);
+  });
+});
+
 describe('member lists', () => {
   const MEMBER_LIST_FIELDS = `lists: { names: '%{word:name}' }, members: { each: names, name: '{name}'`;
   const MAP = `${TEXT_MAP}  - { match: 'members %{list:names}', ${MEMBER_LIST_FIELDS} } }
