@@ -212,9 +212,11 @@ describe('known failures', () => {
     );
     expect([
       ...readKnownFailures(
-        writeListFile(knownFailuresJson('stuck', 'Agreement', 'nondeterministic')),
+        writeListFile(
+          knownFailuresJson('stuck', 'Agreement', 'nondeterministic', 'vote-keeps-promise'),
+        ),
       ).keys(),
-    ]).toEqual(['stuck', 'Agreement', 'nondeterministic']);
+    ]).toEqual(['stuck', 'Agreement', 'nondeterministic', 'vote-keeps-promise']);
   });
 
   it.each([

@@ -6,6 +6,7 @@ import schema from '../../../spec/schema/known-failures.schema.json' with { type
 import { PROPERTIES } from '../../../model/properties/invariants.js';
 import { CHECKED_RULE_IDS, LINEARIZABILITY_RULE } from '../../../model/rules/rules.js';
 import { SERVICE_RULES } from '../../../model/rules/service-rules.js';
+import { MEMBERSHIP_RULES, WHOLE_LOG_RULES } from '../../../model/rules/whole-log-rules.js';
 import type { SubjectFinding, SubjectReport } from '../../report/formats/subject-report.js';
 import { readTextFile } from '../../trace/files/encoding.js';
 import { didYouMean } from '../../trace/parse/spelling.js';
@@ -19,7 +20,7 @@ export type KnownFailures = ReadonlyMap<string, string>;
 const FINDING_IDS: readonly string[] = [
   ...CHECKED_RULE_IDS,
   LINEARIZABILITY_RULE.id,
-  ...SERVICE_RULES.map(({ id }) => id),
+  ...[...WHOLE_LOG_RULES, ...MEMBERSHIP_RULES, ...SERVICE_RULES].map(({ id }) => id),
   ...PROPERTIES.map(({ name }) => name),
   'stuck',
   'nondeterministic',
