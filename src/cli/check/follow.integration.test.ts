@@ -115,6 +115,31 @@ describe('checking a log that is still being written', () => {
     ]);
   });
 
+  it('notices a log file that grows inside a folder', async () => {
+    const logs = join(folder, 'growing');
+    mkdirSync(logs);
+    const commit = (node: string, rank: number, slot: number): void => {
+      const prefix = `10 mon.${node}@${rank}(leader).paxos(paxos updating c 1..5)`;
+      const lines = [
+        `collect with pn ${100 * slot + rank}`,
+        `begin for ${slot} ${300 + rank} bytes`,
+        `commit ${slot}`,
+      ];
+      appendFileSync(
+        join(logs, `mon.${node}.log`),
+        lines.map((line) => `${prefix} ${line}\n`).join(''),
+      );
+    };
+    commit('a', 0, 6);
+    commit('b', 1, 6);
+    const runningCheck = startCheck(['--follow', '--map', 'ceph', '--json', logs]);
+    await runningCheck.waitForOutput('"verdict":"unsafe"');
+    commit('a', 0, 7);
+    commit('b', 1, 7);
+    await runningCheck.waitForOutput('"slot":7');
+    expect((await runningCheck.end('SIGINT')).code).toBe(1);
+  });
+
   it('checks a piped Multi-Paxos trace that needs two passes, and leaves no temporary files', async () => {
     const runningCheck = startCheck(['-']);
     runningCheck.write(corpusTraceText('rule-promise-covers-slots-broken'));
