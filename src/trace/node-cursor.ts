@@ -113,7 +113,8 @@ export class NodeCursor {
         got: `event ${index}`,
         hint:
           'number the events of each node from 0 without gaps, and pass all ' +
-          'files of the node. If lines were lost, add a "lost" event',
+          'files of the node. If the trace starts in mid-run, renumber its events. ' +
+          'If lines were lost later, add a "lost" event',
       },
     );
   }

@@ -16,7 +16,7 @@ export function paxosTrace(folder, node, nodes) {
   if (count < 0) {
     write({
       format: 'paxos-trace', version: '1.6', profile: 'multi',
-      since: 0, // logging begins with the run; remove this if a node may have run before
+      since: 0, // logging begins with the run; if a node ran before, give the first new slot
       id: folder, // of the run: logs of several tests can be checked together
       nodes: nodes.map((id) => ({ id, roles: ['acceptor', 'leader', 'learner'] })), // each 'acceptor' counts in majorities
       quorums: { kind: 'majority' },

@@ -19,7 +19,7 @@ class PaxosTrace:
         if self.count < 0:
             self._write({
                 "format": "paxos-trace", "version": "1.6", "profile": "multi",
-                "since": 0,  # logging begins with the run; remove this if a node may have run before
+                "since": 0,  # logging begins with the run; if a node ran before, give the first new slot
                 "id": str(folder),  # of the run: logs of several tests can be checked together
                 "nodes": [{"id": each, "roles": ["acceptor", "leader", "learner"]} for each in nodes],  # each "acceptor" counts in majorities
                 "quorums": {"kind": "majority"},

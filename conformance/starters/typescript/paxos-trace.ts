@@ -22,7 +22,7 @@ export function paxosTrace(folder: string, node: string, nodes: readonly string[
       format: 'paxos-trace',
       version: '1.6',
       profile: 'multi',
-      since: 0, // logging begins with the run; remove this if a node may have run before
+      since: 0, // logging begins with the run; if a node ran before, give the first new slot
       id: folder, // a run ID lets paxcheck tell tests apart
       nodes: nodes.map((id) => ({ id, roles: ['acceptor', 'leader', 'learner'] })), // every 'acceptor' counts towards majorities
       quorums: { kind: 'majority' },

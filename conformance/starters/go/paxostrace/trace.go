@@ -42,7 +42,7 @@ func Open(folder, node string, nodes []string) *Log {
 	}
 	log.write(Fields{
 		"format": "paxos-trace", "version": "1.6", "profile": "multi",
-		"since":    0,      // logging begins with the run; remove this if a node may have run before
+		"since":    0,      // logging begins with the run; if a node ran before, give the first new slot
 		"id":       folder, // of the run: logs of several tests can be checked together
 		"nodes":    all,
 		"quorums":  Fields{"kind": "majority"},

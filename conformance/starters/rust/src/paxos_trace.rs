@@ -13,7 +13,7 @@ pub struct PaxosTrace {
 
 const HEADER: &str = concat!(
     r#""format":"paxos-trace","version":"1.6","profile":"multi","quorums":{"kind":"majority"},"#,
-    r#""since":0,"#, // logging begins with the run; remove this if a node may have run before
+    r#""since":0,"#, // logging begins with the run; if a node ran before, give the first new slot
     r#""ballots":{"kind":"integer"},"order":"per-node","durable":"before-send","noop":"no-op","#, // or "pair": [counter, node]
     r#""complete":["prepare","promise","accept","accepted","applied","snapshot"],"#, // without the kinds that you do not log
     r#""source":{"implementation":"my-paxos"}"#,

@@ -43,8 +43,8 @@ export function whyUnsupportedForLiveness({
       .join() !== 'promised,vote'
   )
     return 'its acceptors store more than a promise and a vote';
+  if (leader.hearsNacks === true) return 'its leader counts refusals';
   if (
-    leader.hearsNacks === true ||
     !acceptorComparesOnly(machine as AcceptorMachine<AcceptorState>, values) ||
     !leaderComparesOnly(leader, quorums, values)
   )

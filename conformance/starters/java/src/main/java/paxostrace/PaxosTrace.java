@@ -29,7 +29,7 @@ public final class PaxosTrace {
     }
     if (count < 0) write(fields(
         "format", "paxos-trace", "version", "1.6", "profile", "multi",
-        "since", 0, // logging begins with the run; remove this if a node may have run before
+        "since", 0, // logging begins with the run; if a node ran before, give the first new slot
         "id", folder.toString(), // of the run: logs of several tests can be checked together
         "nodes", nodes.stream().map(id -> fields("id", id, "roles", List.of("acceptor", "leader", "learner"))).toList(), // each "acceptor" counts in majorities
         "quorums", fields("kind", "majority"),
