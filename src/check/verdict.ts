@@ -157,9 +157,9 @@ function firstFullyChecked(
   if (!unresolvedFindings.some(({ resolution }) => resolution.excuse === 'early-slot'))
     return undefined;
   if (blindSpots.unit === 'ballot') return String(blindSpots.latestBallot);
-  return String(
-    (log === undefined ? blindSpots.latestSlot : lastExcusedSlot(unresolvedFindings)) + 1,
-  );
+  const lastExcused =
+    log === undefined ? blindSpots.latestSlot : lastExcusedSlot(unresolvedFindings);
+  return String(Math.max(lastExcused + 1, Number(blindSpots.header.since ?? 0)));
 }
 
 /** A late trace needs more fully checked slots than this, or more than it has excused ones. */

@@ -110,6 +110,11 @@ describe('a trace that starts in mid-run', () => {
     });
   });
 
+  test('claims no full check below `since`, even of slots that lack nothing', () => {
+    const [headline] = describeCheck(checkLines(midRunEvents, 13));
+    expect(headline).toContain('fully checked from slot 13 on');
+  });
+
   test('is unsafe if two lines contradict each other below `since`', () => {
     expect(checkLines([...midRunEvents, decision('a', 11, 'other')], 12).verdict).toBe('unsafe');
   });
