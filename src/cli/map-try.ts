@@ -115,8 +115,8 @@ async function previewMap(map: LogMap, logs: readonly string[]): Promise<void> {
     );
   if (preparedBallots.size > 0 && firstUnpreparedAccept !== undefined)
     print(
-      `${firstUnpreparedAccept}, but no earlier line shows its prepare.\n  If this log file ` +
-        'starts mid-run, add its older rotated files or set "since" in the header.',
+      `${firstUnpreparedAccept}, but no earlier line shows its prepare.\n  This is normal if the ` +
+        'log file starts in mid-run. Otherwise, a rule may be missing.',
     );
   const likelySteps = unmatchedShapes.sorted.filter(({ step }) => step !== undefined).slice(0, 10);
   if (likelySteps.length > 0) print('Unmatched messages that may be protocol steps:');

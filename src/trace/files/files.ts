@@ -157,7 +157,9 @@ export const noFilesError = (folder: string, skippedFileCount: number): TraceErr
         skippedFileCount === 0
           ? 'an empty folder'
           : `${plural(skippedFileCount, 'file')} in other formats`,
-      hint: 'check the folder path, or pass a file directly to see why paxcheck cannot read it',
+      hint:
+        'check the folder path, or pass a file directly to see why paxcheck cannot read it. ' +
+        'For your own log files, draft a map with "paxcheck map new FOLDER"',
     },
   );
 
