@@ -238,7 +238,7 @@ export class Batches {
   }
 
   /** Compares two steps. An empty request in `agreed` means that its replica left the slot. */
-  private compare(
+  compare(
     commands: SlotCommands,
     slot: number,
     step: Step,

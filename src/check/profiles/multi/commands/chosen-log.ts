@@ -7,7 +7,7 @@ import { isSameValueKey } from '../slots/value-digests.js';
 import type { ChosenSlots, UnchosenSlot } from '../trimming/covered-slots.js';
 
 export interface ChosenLog {
-  /** Lower slots began before the trace, and are not checked. */
+  /** Lower slots began before the trace, so any of their events may be missing. */
   readonly firstSlot: number;
   /** Returns true if the proposal that was chosen in the slot may precede the trace. */
   readonly mayLackProposal?: (slot: number) => boolean;

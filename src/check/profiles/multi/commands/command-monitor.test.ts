@@ -391,6 +391,70 @@ describe("a replica's first slot [applied-in-order]", () => {
   });
 });
 
+describe('commands below a declared `since`', () => {
+  const log = chosenBatches([['a'], ['a', 'b'], ['a', 'c'], ['d']]);
+  function outcomeSince3(events: readonly TraceEvent[], complete?: string[]): string {
+    const trace = traceOf(events, complete);
+    const { verdict, first } = checkWithBlindSpots({
+      ...trace,
+      header: { ...trace.header, since: 3 },
+    });
+    return first?.rule ?? verdict;
+  }
+
+  it.each([
+    ['executed-once', 'l1 executed 1 a, l1 executed 3 a'],
+    ['executed-once', 'l1 executed 1 a, l1 executed 2 a'],
+    ['executed-once', 'l1 executed 3 a, l2 executed 1 a'],
+    ['executed-once', 'l1 applied 3 a+c, l1 applied 4 d, l1 executed 3 a, l2 executed 1 a'],
+    ['same-commands', 'l1 executed 1 a x, l2 executed 1 a y'],
+    ['applied-is-decided', 'l1 applied 1 a, l2 executed 1 z'],
+    ['applied-is-decided', 'l2 executed 1 z, l1 applied 1 a'],
+    ['applied-in-order', 'l1 applied 3 a+c, l1 applied 2 a+b'],
+    ['applied-in-order', 'l1 skipped 3 a, l1 executed 3 c, l1 executed 2 b'],
+    ['conforms', 'l1 applied 2 a+b, l1 applied 1 a, l1 applied 3 a+c'],
+    ['conforms', 'l1 executed 2 b, l1 executed 1 a, l1 executed 1 a'],
+    ['conforms', 'l1 executed 1 a, l2 skipped 1 a'],
+    ['conforms', 'l1 executed 1 z'],
+    ['conforms', 'l2 applied 2 a+b, l1 snapshot 1, l1 skipped 3 a, l1 executed 3 c'],
+  ])('gives %s for %s', (expected, steps) => {
+    expect(outcomeSince3([...log, ...parse(steps)])).toBe(expected);
+  });
+
+  it.each<TraceEvent>([
+    { at: 'a3', kind: 'accepted', ballot: 1, slot: 1, value: 'a', ops: ['z'] },
+    { at: 'l2', kind: 'decided', slot: 1, value: 'a', ops: ['z'] },
+  ])('rejects other `ops` for the same value in $kind', (event) => {
+    const withoutVotes = log.filter((other) => other.kind !== 'accepted' || other.slot !== 1);
+    for (const start of [log, withoutVotes])
+      expect(outcomeSince3([...start, ...parse('l1 applied 1 a'), event])).toBe('same-commands');
+  });
+
+  it.each([
+    'l1 executed 1 a, l2 applied 3 a+c',
+    'l2 applied 3 a+c, l2 applied 4 d, l1 executed 1 a',
+  ])('allows an unlogged skip in %s', (steps) => {
+    expect(outcomeSince3([...log, ...parse(steps)], without('skipped'))).toBe('conforms');
+  });
+
+  it('accepts a correct run with a replay, whichever early lines are missing', () => {
+    const steps =
+      'l1 executed 1 a x, l1 applied 1 a, l1 skipped 2 a, l1 executed 2 b, l1 applied 2 a+b, ' +
+      'l1 skipped 3 a, l1 executed 3 c, l1 applied 3 a+c';
+    const run = [
+      ...log,
+      ...parse(`${steps}, l1 restart, ${steps}, ${steps.replaceAll('l1', 'l2')}`),
+    ];
+    const random = randomSequence(1);
+    for (let count = 0; count < 50; count++) {
+      const events = run.filter(
+        (event) => !('slot' in event) || Number(event.slot) >= 3 || randomBelow(random, 2) === 0,
+      );
+      expect(outcomeSince3(events), JSON.stringify(events)).toBe('conforms');
+    }
+  });
+});
+
 describe('a retried request in a trace without `ops`', () => {
   const run = (secondOp: string, steps: string): TraceEvent[] => [
     ...['r1', secondOp].map((op): TraceEvent => ({ at: 'p1', kind: 'propose', op, value: 'a' })),

@@ -26,6 +26,7 @@ import type { ChosenLog } from './chosen-log.js';
 import { CommandFindings } from './command-findings.js';
 import type { Effect, Site, Step } from './command-store.js';
 import { CommandStore } from './command-store.js';
+import { EarlySlots } from './early-slots.js';
 import type { FirstStep } from './first-slots.js';
 import { FirstSlots, MAX_GAP_SLOTS } from './first-slots.js';
 import { ProposedRequests } from './proposed-requests.js';
@@ -48,6 +49,8 @@ interface Replica {
   cursor?: Cursor | undefined;
   pending?: PendingSlot | undefined;
   logsExecuted: boolean;
+  /** The line that set `logsExecuted`. Earlier executions are inferred from `applied`. */
+  firstExecutedLine?: number;
   logsApplied: boolean;
   /** True from a crash until the replica shows which state it recovered. */
   mayRepeat: boolean;
@@ -69,6 +72,7 @@ export class CommandMonitor {
   readonly firstSlots: FirstSlots;
   private readonly store: CommandStore;
   private readonly batches: Batches;
+  private readonly earlySlots: EarlySlots;
   private readonly replicas = new Map<string, Replica>();
   /** The requests whose first execution is only inferred. */
   private readonly uncertainEffects = new Set<string>();
@@ -91,6 +95,7 @@ export class CommandMonitor {
     this.hasCommandVersion = !/^1\.[0-3]$/.test(context.symbols.header.version);
     this.store = new CommandStore(limitOf(limits, 'commands'));
     this.findings = new CommandFindings(context, log);
+    this.earlySlots = new EarlySlots(this.findings, log, limitOf(limits, 'commands'));
     this.proposals = new ProposedRequests(this.findings, log);
     this.firstSlots = new FirstSlots(this.findings, log, this.startsMidRun, (step, slot) =>
       this.needsLine(step, slot),
@@ -136,18 +141,21 @@ export class CommandMonitor {
     const fields = event as { slot?: number | string; value?: unknown; ops?: string[] };
     const { value, ops } = fields;
     const slot = Number(fields.slot ?? -1);
-    if (slot < this.log.firstSlot) return;
+    if (slot < 0) return;
+    const isEarly = slot < this.log.firstSlot;
+    const store = isEarly ? this.earlySlots.store : this.store;
+    const batches = isEarly ? this.earlySlots.batches : this.batches;
     this.isActive = true;
-    this.store.compact();
+    store.compact();
     if (ops !== undefined) {
       const valueKey = value === undefined ? undefined : keyOfValue(value);
       const isProposal = kind === 'accept' || kind === 'accepted';
       const ballot = isProposal ? this.log.rankOf(event.ballot) : undefined;
-      this.batches.declare(slot, valueKey, ops, ballot, { at, line });
+      batches.declare(slot, valueKey, ops, ballot, { at, line });
     }
     // The event may have made a value chosen, whose batch settles earlier steps.
-    else if (this.store.has(slot)) this.batches.commandsOf(slot);
-    if (kind !== 'applied') return;
+    else if (store.has(slot)) batches.commandsOf(slot);
+    if (kind !== 'applied' || isEarly) return;
     const replica = this.replicaOf(at);
     replica.handledRuns = replica.handledRuns.filter(([, last]) => last > slot);
     replica.logsApplied = true;
@@ -167,10 +175,15 @@ export class CommandMonitor {
     const result =
       event.result === undefined ? undefined : shortenWithDigest(canonicalJson(event.result));
     const step = { at, line, request, isExecuted, result };
-    if (slot < this.log.firstSlot) return;
     const replica = this.replicaOf(at);
     const { pending, handledRuns } = replica;
     this.isActive = true;
+    if (isExecuted) this.checkOnceAcrossSlots(this.earlySlots.store.effectOf(request), slot, step);
+    if (slot < this.log.firstSlot) {
+      // A skip contradicts nothing here, because it may follow an execution whose line is missing.
+      if (isExecuted) this.onEarlyExecution(replica, slot, step);
+      return;
+    }
     this.store.compact();
     const run = handledRuns.at(-1);
     if (run === undefined || slot < run[0] || slot > run[1] + 1) handledRuns.push([slot, slot]);
@@ -188,9 +201,37 @@ export class CommandMonitor {
       return;
     }
     replica.logsExecuted = true;
+    replica.firstExecutedLine ??= line;
     this.settle(replica);
     if (isExecuted) this.checkChosen(slot, step);
     this.takeStep(replica, slot, step);
+  }
+
+  /** Checks an `executed` line below `since` against other lines, never against their absence. */
+  private onEarlyExecution(replica: Replica, slot: number, step: Step): void {
+    const later = this.store.effectOf(step.request);
+    const isNew = this.earlySlots.store.effectOf(step.request) === undefined;
+    if (isNew && later !== undefined && this.isLogged(later))
+      this.checkOnceAcrossSlots(later, slot, step);
+    this.earlySlots.execute(slot, step);
+    // Once the replica has reached `since`, the trace would show the restart that lets it go back.
+    const hasReachedSince =
+      replica.logsExecuted && (replica.cursor?.slot ?? -1) >= this.log.firstSlot;
+    if (hasReachedSince && !replica.mayRepeat && this.findings.isComplete('restart'))
+      this.reportStepBack(replica, slot, step);
+  }
+
+  /** Returns true if the effect has an `executed` line. */
+  private isLogged({ at, line }: Effect): boolean {
+    return line >= (this.replicaOf(at).firstExecutedLine ?? Infinity);
+  }
+
+  /** Blames the higher slot if a request has `executed` lines in two. */
+  private checkOnceAcrossSlots(known: Effect | undefined, slot: number, step: Step): void {
+    if (known === undefined || known.slot === slot) return;
+    const effect = { ...step, slot };
+    if (known.slot < slot) this.checkOnce(step.request, known, effect, true);
+    else this.checkOnce(step.request, effect, known, true);
   }
 
   private checkChosen(slot: number, step: Step): void {
@@ -347,10 +388,11 @@ export class CommandMonitor {
 
   private reportRepeat(replica: Replica, slot: number, step: Step, isCertain: boolean): void {
     const effect = this.store.effectOf(step.request);
-    if (effect !== undefined) {
-      this.checkOnce(step.request, effect, { ...step, slot }, isCertain);
-      return;
-    }
+    if (effect === undefined) this.reportStepBack(replica, slot, step);
+    else this.checkOnce(step.request, effect, { ...step, slot }, isCertain);
+  }
+
+  private reportStepBack(replica: Replica, slot: number, step: Step): void {
     const next = replica.cursor!.slot + 1;
     const context = { progress: { next, mayRepeat: false }, slot, maySkipSlots: false };
     this.findings.check('applied-in-order', appliedInOrder, context, step, () => ({
@@ -406,8 +448,13 @@ export class CommandMonitor {
     const { request, at, line } = step;
     const [known, effect] = [this.store.effectOf(request), { at, line, slot }];
     const wasCertain = !this.uncertainEffects.has(request);
-    if (known?.slot === slot && isCertain) this.uncertainEffects.delete(request);
-    if (known?.slot === slot) return;
+    if (known?.slot === slot) {
+      if (isCertain) this.uncertainEffects.delete(request);
+      // Only a logged execution can contradict one below `since`.
+      if (this.log.firstSlot > 0 && !this.isLogged(known) && this.isLogged(effect))
+        this.store.setEffect(request, slot, step);
+      return;
+    }
     // Per-node traces may show the execution in the later slot first.
     const isFirst = known === undefined || slot < known.slot;
     if (isFirst) {

@@ -121,6 +121,11 @@ export class ApplyOrder {
     });
   }
 
+  /** Returns true if the node's state machine is known to include the slot. */
+  hasPassed(at: string, slot: number): boolean {
+    return (this.progressByNode.get(at)?.next ?? 0) > slot;
+  }
+
   knowsPositionOf(at: string): boolean {
     return this.progressByNode.get(at)?.next !== undefined;
   }

@@ -298,7 +298,12 @@ export class StreamingChecker {
         this.uncheckedEventCount += 1;
         return;
       }
-      if (event.kind === 'applied' && slotNumber >= this.slots.since)
+      const { since } = this.slots;
+      // Until a node reaches `since`, a missing restart or snapshot explains any order.
+      if (
+        event.kind === 'applied' &&
+        (slotNumber >= since || this.applyOrder.hasPassed(event.at, since))
+      )
         this.applyOrder.apply(event.at, slotNumber, line);
       else if (event.kind === 'accept')
         this.cumulativeVotes.propose(this.symbols.ranks.rankOf(event.ballot), slotNumber);
