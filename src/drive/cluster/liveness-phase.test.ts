@@ -32,6 +32,18 @@ const logOf = (create: (node: string) => Partial<LocalNode>): NodeModule => ({
 const decision = (slot: number, value: unknown): NodeEvent => ({ kind: 'decided', slot, value });
 const request = (node: string, value = 'x'): NodeAction => ({ do: 'propose', node, value });
 
+/** Decides every request, but neither applies nor answers it. */
+function onlyDeciding(): NodeModule {
+  let slot = 0;
+  return logOf(() => ({
+    propose: (value) => ({
+      events: [decision(++slot, value)],
+      timers: [{ id: 'idle', after: 10 }],
+    }),
+    fire: () => undefined,
+  }));
+}
+
 /** Every node ticks. Only n3 serves requests, once `timer` has fired there `firings` times. */
 const electedBy = (timer: NodeTimer, firings: number, tick: NodeTimer): NodeModule =>
   logOf((node) => {
@@ -71,6 +83,10 @@ describe('a healthy cluster is not stuck', () => {
     { id: 'tick', after: 10 },
     { id: 'election', after: 150 },
   ];
+
+  test('if `returned` is complete, but requests have no id to answer', async () => {
+    expect(await stuckAfter({ ...onlyDeciding(), complete: ['returned'] })).toBeNull();
+  });
 
   test.each<[string, NodeTimer, number, NodeTimer]>([
     ["another node's timer elects a leader, which alone takes requests", election, 1, tick],
@@ -193,6 +209,17 @@ describe('a cluster is stuck', () => {
       reason: expect.stringContaining('no node applied or answered'),
     });
   });
+
+  test.each(['applied', 'executed', 'returned'])(
+    'if `%s` is complete, but never reported',
+    async (kind) => {
+      const module = { ...onlyDeciding(), capabilities: { requests: true } };
+      expect(await stuckAfter(module)).toBeNull();
+      expect(await stuckAfter({ ...module, complete: [kind] })).toMatchObject({
+        reason: expect.stringContaining('no node applied or answered'),
+      });
+    },
+  );
 
   test('if a register answers only a request from before the faults ended', async () => {
     const module: NodeModule = {

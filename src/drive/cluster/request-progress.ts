@@ -36,12 +36,17 @@ export class RequestProgress {
   private readonly newOperations = new Set<unknown>();
   private readonly reportedPositions = new Set<string>();
   private readonly stagesOfNewRequests = new Set<Stage>();
-  private reportsServing = false;
+  private reportsServing: boolean;
   private nextValueIndex = 0;
   private readonly entries: RequestEntries | undefined;
 
   constructor(private readonly cluster: DrivenCluster) {
-    if (cluster.profile.adoptsWholeLog) this.entries = new RequestEntries(cluster.completeKinds);
+    const { profile, completeKinds } = cluster;
+    // The declaration suffices: waiting for a first event would pass a log that applies nothing.
+    this.reportsServing =
+      !profile.hasMutableValue &&
+      ['applied', 'executed'].some((kind) => completeKinds.includes(kind));
+    if (profile.adoptsWholeLog) this.entries = new RequestEntries(completeKinds);
     this.readEvents(false);
     this.entries?.restartCount();
   }
@@ -77,6 +82,8 @@ export class RequestProgress {
       if (event.kind === 'propose') {
         (areNew ? this.newValues : this.oldValues).add(canonicalJson(event.value ?? null));
         if (areNew && event.op !== undefined) this.newOperations.add(event.op);
+        // Only a request with an id can be answered.
+        this.reportsServing ||= event.op !== undefined && completeKinds.includes('returned');
       } else if (stage !== undefined) {
         // A missing event proves nothing unless its kind is complete. Registers are the exception,
         // because only an answer shows that a read has completed.
