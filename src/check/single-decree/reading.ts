@@ -2,8 +2,6 @@
  * Makes one pass over the trace of a consensus instance: checks each event against the rules, and
  * selects the findings to report.
  */
-import { quorumsIntersect } from '../../../model/rules/cluster-rules.js';
-import { blockedBy } from '../../../model/guard.js';
 import type { Trace } from '../../trace/trace.js';
 import type { Analysis } from '../types/analysis.js';
 import type { CheckOptions } from '../types/result.js';
@@ -24,6 +22,7 @@ import type { CheckerContext } from '../rules/context.js';
 import type { Finding } from '../rules/finding.js';
 import { isSafetyFinding } from '../rules/finding.js';
 import { checkEvent } from '../rules/check-event.js';
+import { findHeaderViolation } from '../rules/header.js';
 import { rulesLackingEvents } from '../rules/unlogged.js';
 import { ImpactSearch } from './impact.js';
 
@@ -58,18 +57,9 @@ function checkHeader({
   findings,
 }: CheckerContext<CompiledTrace>): void {
   exercised['quorums-intersect'] = 1;
-  const failedConditions = blockedBy(quorumsIntersect, compiledTrace.quorums, compiledTrace.names);
-  if (failedConditions.length === 0) return;
-  findings.push({
-    line: compiledTrace.trace.headerLine,
-    rule: 'quorums-intersect',
-    severity: 'safety',
-    at: undefined,
-    blocked: failedConditions,
-    because: [],
-    expected: 'phase 1 and phase 2 quorums that intersect',
-    got: compiledTrace.quorums.name,
-  });
+  const violation = findHeaderViolation(compiledTrace.quorums, compiledTrace.names);
+  if (violation !== undefined)
+    findings.push({ line: compiledTrace.trace.headerLine, ...violation });
 }
 
 function analysisOf(

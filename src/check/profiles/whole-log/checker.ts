@@ -5,6 +5,7 @@ import type { TraceEvent } from '../../../trace/wire/wire.js';
 import type { ImpactSearchBudget, WholeLogImpact } from '../../types/result.js';
 import { createImpactBudget } from '../../types/result.js';
 import type { Finding } from '../../rules/finding.js';
+import { findHeaderViolation } from '../../rules/header.js';
 import type { WholeLogFinding } from './state.js';
 import { confirmedFindings, WholeLogCheckerState } from './state.js';
 import { withMinimalCauses } from './minimal-causes.js';
@@ -39,6 +40,8 @@ export class WholeLogChecker {
   private readonly service: ServiceChecker;
   private readonly impactBudget: ImpactSearchBudget;
   private readonly impacts: FindingImpact[] = [];
+  private readonly headerViolation: Omit<Finding, 'line'> | undefined;
+  private readonly headerImpact: WholeLogImpact | undefined;
   private assessedFindingCount = 0;
   /** For nodes that restarted without logging their recovered promise: the ballot that they had promised. */
   private readonly unreportedRestarts = new Map<string, number>();
@@ -52,6 +55,16 @@ export class WholeLogChecker {
     const { header, blindSpots, options } = context;
     const checkerState = (this.checkerState = new WholeLogCheckerState(header));
     this.impactBudget = options.explorations ?? createImpactBudget(options.limits);
+    const { quorums, names } = checkerState.symbols;
+    this.headerViolation = findHeaderViolation(quorums, names);
+    // The search adds nodes to the state that it starts from, so it gets one of its own.
+    if (this.headerViolation !== undefined)
+      this.headerImpact = findImpactAt(
+        new WholeLogCheckerState(header),
+        undefined,
+        this.impactBudget,
+        options.limits,
+      );
     this.classifier = new WholeLogClassifier(checkerState, blindSpots, lastLines);
     this.boundary = this.classifier.boundary;
     this.service = new ServiceChecker(checkerState, {
@@ -84,7 +97,8 @@ export class WholeLogChecker {
     else if (event.kind === 'restart')
       this.unreportedRestarts.set(event.at, checkerState.node(event.at).promisedBallot);
     const finding = checkerState.findings[this.assessedFindingCount];
-    if (finding === undefined) return mayConfirm || mayViolateService;
+    const revealsHeader = this.eventCount === 1 && this.headerViolation !== undefined;
+    if (finding === undefined) return mayConfirm || mayViolateService || revealsHeader;
     this.assessedFindingCount = checkerState.findings.length;
     if (finding.severity !== 'consensus')
       this.impacts.push({ finding, safetyImpact: this.impactOf(finding, event) });
@@ -115,9 +129,9 @@ export class WholeLogChecker {
    */
   analyze(trace: Trace, completeUpTo = Infinity): Analysis {
     const { seenKinds, ruleCoverage: exercisedSoFar } = this.checkerState;
-    const { definite: findings, unresolved } = this.classifier.finish(
-      confirmedFindings(this.checkerState),
-    );
+    const { definite, unresolved } = this.classifier.finish(confirmedFindings(this.checkerState));
+    const headerImpacts = this.headerImpactsAt(trace.headerLine);
+    const findings = [...headerImpacts.map(({ finding }) => finding), ...definite];
     const ruleCoverage = { ...exercisedSoFar };
     for (const { rule, missingKinds } of findings)
       if (missingKinds.length > 0) ruleCoverage[rule]! += 1;
@@ -125,7 +139,7 @@ export class WholeLogChecker {
       (exerciseCount) => exerciseCount > 0,
     );
     const notTested = Object.keys(ruleCoverage).filter((id) => ruleCoverage[id] === 0);
-    const worstImpact = this.impacts
+    const worstImpact = [...headerImpacts, ...this.impacts]
       .filter(({ finding }) => findings.includes(finding))
       .reduce<FindingImpact | undefined>(
         (worstSoFar, candidate) =>
@@ -191,6 +205,13 @@ export class WholeLogChecker {
       ({ resolution }) => seenKinds.has('configure') && resolution.needs.join() === 'configure',
     );
     return withProbableCause(this.service.complete(analysis, this.context), probableCauses);
+  }
+
+  /** Returns the header's violation, if any. Missing events cannot explain it. */
+  private headerImpactsAt(line: number): FindingImpact[] {
+    const { headerViolation, headerImpact: safetyImpact } = this;
+    if (headerViolation === undefined || safetyImpact === undefined) return [];
+    return [{ finding: { line, ...headerViolation, missingKinds: [] }, safetyImpact }];
   }
 
   /** Returns how many log entries the trace covers, and how many of them precede the boundary. */

@@ -37,9 +37,10 @@ function startsOf({
   });
 }
 
+/** `event` is the violating event, or undefined for a violation by the header. */
 export function findImpactAt(
   checkerState: WholeLogCheckerState,
-  event: TraceEvent,
+  event: TraceEvent | undefined,
   impactBudget: ImpactSearchBudget,
   limits: Limits | undefined,
 ): WholeLogImpact {

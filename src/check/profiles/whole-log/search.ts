@@ -10,7 +10,7 @@
  * whole-log.test.ts checks the resulting verdict for each rule.
  */
 import type { AcceptorSet, Quorums } from '../../../../model/quorum.js';
-import { membersOf } from '../../../../model/quorum.js';
+import { disjointQuorums, membersOf } from '../../../../model/quorum.js';
 import type { Ballot } from '../../../../model/types.js';
 import type {
   BallotLog,
@@ -99,9 +99,13 @@ function acceptorKeys(rules: SearchRules, { acceptors }: WholeState): string[] {
   );
 }
 
-/** Returns true if the state satisfies the inductive invariant, which assumes one configuration. */
+/**
+ * Returns true if the state satisfies the inductive invariant, which assumes one configuration
+ * whose quorums intersect.
+ */
 export const isProvenSafe = (rules: SearchRules, state: WholeState): boolean =>
   rules.reconfiguration === undefined &&
+  disjointQuorums(rules.quorums) === null &&
   holdsInductiveInvariant(
     rules,
     state,

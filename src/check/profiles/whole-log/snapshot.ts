@@ -167,11 +167,11 @@ function simplifyLogs(logs: readonly SharedLog[]): {
  */
 export function takeSnapshot(
   checkerState: WholeLogCheckerState,
-  event: TraceEvent,
+  event: TraceEvent | undefined,
   maxBallots: number,
 ): ClusterSnapshot | null {
   const { symbols, membership, chosen, claimedChosenLog } = checkerState;
-  const { ballot: currentBallot } = event as { readonly ballot?: BallotToken };
+  const { ballot: currentBallot } = (event ?? {}) as { readonly ballot?: BallotToken };
   const activeBallots = selectActiveBallots(
     checkerState,
     currentBallot === undefined ? undefined : symbols.rankOf(currentBallot),
@@ -185,7 +185,7 @@ export function takeSnapshot(
     claimedChosenLog.log,
     // The quorum that chose these entries may be one of an earlier configuration.
     ...(membership.isUsed ? [chosen.log] : []),
-    ...(event.kind === 'chosen' || event.kind === 'decided'
+    ...(event?.kind === 'chosen' || event?.kind === 'decided'
       ? [claimedLogOf(checkerState, event)]
       : []),
   ];
@@ -265,9 +265,11 @@ export function takeSnapshot(
   const newBallot = 2 * allBallots.length + 2;
   // During a change, the old and the new configuration may each elect a leader. The configuration
   // after a stop-sign must use higher ballots than the one before it.
-  const openBallots = configurations.isStable
-    ? [...traceBallots, newBallot]
-    : [...(membership.activation === 'stop-sign' ? [] : traceBallots), newBallot, newBallot + 2];
+  // Before the first event, a disagreement also needs two new leaders.
+  const openBallots =
+    configurations.isStable && event !== undefined
+      ? [...traceBallots, newBallot]
+      : [...(membership.activation === 'stop-sign' ? [] : traceBallots), newBallot, newBallot + 2];
   return {
     rules: {
       stamp: symbols.stamp,
