@@ -18,7 +18,7 @@ test('paxcheck map try reports a log that seems to start mid-run, and suggests a
     writeFileSync(join(folder, 'n2.log'), 'propose 2\nopen 4\npropose 4\n');
     const { stdout } = runPaxcheck(['map', 'try', 'map.yaml', 'n1.log', 'n2.log'], { cwd: folder });
     expect(stdout).toMatch(
-      /^n2\.log:1: n2 proposes in ballot 2, but no earlier line shows its prepare\.\n.*"since" in the header/m,
+      /^n2\.log:1: n2 proposes in ballot 2, but no earlier line shows its prepare\.\n.*starts in mid-run.*rule may be missing/m,
     );
   } finally {
     rmSync(folder, { recursive: true });
