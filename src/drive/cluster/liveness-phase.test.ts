@@ -84,8 +84,8 @@ describe('a healthy cluster is not stuck', () => {
     { id: 'election', after: 150 },
   ];
 
-  test('if `returned` is complete, but requests have no id to answer', async () => {
-    expect(await stuckAfter({ ...onlyDeciding(), complete: ['returned'] })).toBeNull();
+  test('if its adapter lists `executed` and `returned`, but reports neither', async () => {
+    expect(await stuckAfter({ ...onlyDeciding(), complete: ['executed', 'returned'] })).toBeNull();
   });
 
   test.each<[string, NodeTimer, number, NodeTimer]>([
@@ -210,16 +210,11 @@ describe('a cluster is stuck', () => {
     });
   });
 
-  test.each(['applied', 'executed', 'returned'])(
-    'if `%s` is complete, but never reported',
-    async (kind) => {
-      const module = { ...onlyDeciding(), capabilities: { requests: true } };
-      expect(await stuckAfter(module)).toBeNull();
-      expect(await stuckAfter({ ...module, complete: [kind] })).toMatchObject({
-        reason: expect.stringContaining('no node applied or answered'),
-      });
-    },
-  );
+  test('if `applied` is complete, but never reported', async () => {
+    expect(await stuckAfter({ ...onlyDeciding(), complete: ['applied'] })).toMatchObject({
+      reason: expect.stringContaining('no node applied or answered'),
+    });
+  });
 
   test('if a register answers only a request from before the faults ended', async () => {
     const module: NodeModule = {

@@ -41,12 +41,11 @@ export class RequestProgress {
   private readonly entries: RequestEntries | undefined;
 
   constructor(private readonly cluster: DrivenCluster) {
-    const { profile, completeKinds } = cluster;
-    // The declaration suffices: waiting for a first event would pass a log that applies nothing.
+    // Waiting for a first `applied` would pass a log that applies nothing. `executed` and `returned`
+    // count only once seen, because adapters of correct nodes list them without reporting them.
     this.reportsServing =
-      !profile.hasMutableValue &&
-      ['applied', 'executed'].some((kind) => completeKinds.includes(kind));
-    if (profile.adoptsWholeLog) this.entries = new RequestEntries(completeKinds);
+      !cluster.profile.hasMutableValue && cluster.completeKinds.includes('applied');
+    if (cluster.profile.adoptsWholeLog) this.entries = new RequestEntries(cluster.completeKinds);
     this.readEvents(false);
     this.entries?.restartCount();
   }
@@ -82,8 +81,6 @@ export class RequestProgress {
       if (event.kind === 'propose') {
         (areNew ? this.newValues : this.oldValues).add(canonicalJson(event.value ?? null));
         if (areNew && event.op !== undefined) this.newOperations.add(event.op);
-        // Only a request with an id can be answered.
-        this.reportsServing ||= event.op !== undefined && completeKinds.includes('returned');
       } else if (stage !== undefined) {
         // A missing event proves nothing unless its kind is complete. Registers are the exception,
         // because only an answer shows that a read has completed.
