@@ -11,6 +11,7 @@ const GENERATED_FOLDER = /^conformance\/.*\/(?:node_modules|build|target)$/;
 const EXAMPLE_NAMES = [
   'lib.rs',
   'my-model.ts',
+  'my-test.ts',
   'paxos.mjs',
   'peer.mjs',
   'raft.mjs',
