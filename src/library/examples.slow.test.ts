@@ -12,7 +12,7 @@ const MODULES: Readonly<Record<string, object>> = {
   'paxcheck/model': model,
   'paxcheck/drive': drive,
 };
-const FILES = ['check', 'drive', 'explore', 'explore-protocol', 'traces'];
+const FILES = ['check', 'check-protocol', 'drive', 'explore', 'explore-protocol', 'traces'];
 
 /**
  * Runs an example against the sources instead of the package, and returns the number of assertions
