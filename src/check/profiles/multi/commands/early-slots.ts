@@ -25,8 +25,11 @@ export class EarlySlots {
     const { store, batches, results } = this;
     const { request, result } = step;
     store.compact();
-    if (store.effectOf(request) === undefined) store.setEffect(request, slot, step);
-    batches.place({ slot, position: 0, isAligned: false, executionKind: 'executed' }, step);
+    const effect = store.effectOf(request);
+    if (effect === undefined) store.setEffect(request, slot, step);
+    // A step waits in memory for the slot's `ops`, so one replica's step stands for the others.
+    if (effect?.slot !== slot)
+      batches.place({ slot, position: 0, isAligned: false, executionKind: 'executed' }, step);
     if (result === undefined || store.effectOf(request)!.slot !== slot) return;
     const agreed = results.get(request);
     if (agreed === undefined) results.set(request, step);
