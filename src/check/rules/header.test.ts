@@ -32,4 +32,18 @@ describe("the header's quorums [quorums-intersect]", () => {
         for (const outcome of outcomesOf(run, { stamp, quorums: flexible(phase1, phase2) }))
           expect(outcome).toMatch(phase1 + phase2 > 3 ? /^conforms$/ : /^unsafe quorums-intersect/);
   });
+
+  it('count only if a leader uses them before they are replaced', () => {
+    const configuration = ['n1', 'n2', 'n3']
+      .map((node) => `${node} configure members=[n1,n2,n3] from=0`)
+      .join('; ');
+    const election = `
+      n1 promise 1 to=n1 last=[0,0]; n2 promise 1 to=n1 last=[0,0]
+      n1 accept 1 0; n1 accept 1 1; n1 accepted 1 1; n2 accepted 1 1; n1 chosen 1 1`;
+    const fields = { version: '1.6', quorums: flexible(1, 2) };
+    for (const outcome of outcomesOf(`${configuration}; ${election}`, fields))
+      expect(outcome).toBe('conforms');
+    for (const outcome of outcomesOf(`${election}; ${configuration}`, fields))
+      expect(outcome).toMatch(/^unsafe quorums-intersect/);
+  });
 });

@@ -97,7 +97,8 @@ export class WholeLogChecker {
     else if (event.kind === 'restart')
       this.unreportedRestarts.set(event.at, checkerState.node(event.at).promisedBallot);
     const finding = checkerState.findings[this.assessedFindingCount];
-    const revealsHeader = this.eventCount === 1 && this.headerViolation !== undefined;
+    const revealsHeader =
+      this.headerViolation !== undefined && checkerState.membership.usesHeaderQuorums;
     if (finding === undefined) return mayConfirm || mayViolateService || revealsHeader;
     this.assessedFindingCount = checkerState.findings.length;
     if (finding.severity !== 'consensus')
@@ -211,6 +212,7 @@ export class WholeLogChecker {
   private headerImpactsAt(line: number): FindingImpact[] {
     const { headerViolation, headerImpact: safetyImpact } = this;
     if (headerViolation === undefined || safetyImpact === undefined) return [];
+    if (!this.checkerState.membership.usesHeaderQuorums) return [];
     return [{ finding: { line, ...headerViolation, missingKinds: [] }, safetyImpact }];
   }
 

@@ -65,6 +65,7 @@ export class Membership {
   hasUnplacedChange = false;
   /** The nodes that have been voters at some leader, or that a node has named as voters. */
   knownVoters: AcceptorSet = 0;
+  private hasLeaderUnderHeader = false;
   private readonly adoptions = new Map<string, Adoption>();
   private readonly initialAdoption: Adoption;
   private latestAdoption: Adoption;
@@ -85,6 +86,11 @@ export class Membership {
   /** A trace that neither declares `activation` nor has a `configure` event has fixed members. */
   get mayChange(): boolean {
     return this.isUsed || this.symbols.header.activation !== undefined;
+  }
+
+  /** False if `configure` events replaced the header's quorums before any leader used them. */
+  get usesHeaderQuorums(): boolean {
+    return !this.isUsed || this.hasLeaderUnderHeader;
   }
 
   addVoters({ members, outgoing = 0 }: NamedVoters): void {
@@ -147,6 +153,7 @@ export class Membership {
       const configuration = this.inForce(adoption, ballotState.log!);
       this.leaderships.set(ballotState, { adoption, configuration, countedLength: 0 });
       this.addVoters(configuration.voters);
+      this.hasLeaderUnderHeader ||= configuration.voters === this.votersTable.initial;
       return false;
     }
     // The configuration after a stop-sign starts with a higher ballot.
