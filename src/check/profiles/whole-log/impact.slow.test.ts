@@ -70,7 +70,7 @@ it.each([
       const checkerState = new WholeLogCheckerState(header);
       for (const [position, event] of events.entries())
         checkWholeLogEvent(checkerState, event, position + 2);
-      const impact = findImpactAt(checkerState, events.at(-1)!, createImpactBudget(LIMITS), LIMITS);
+      const impact = findImpactAt(checkerState, events.at(-1), createImpactBudget(LIMITS), LIMITS);
       expect([index, impact.kind]).not.toEqual([index, 'disagreement']);
     }
   },
