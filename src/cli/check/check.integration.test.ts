@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { runPaxcheck } from '../../testing/cli.js';
@@ -266,7 +266,31 @@ describe('paxcheck check: per-node logs, one of them compressed', () => {
   });
 });
 
+describe('a Jepsen history on standard input', () => {
+  it.each([
+    ['EDN', '{:type :invoke :f :write :value 1 :process 0}'],
+    ['an EDN vector', '[{:type :invoke :f :write :value 1 :process 0}]'],
+    ['JSON', '{"type":"invoke","f":"write","value":1,"process":0}'],
+  ])('is refused with the cause, in %s', (_format, history) => {
+    const { status, stderr } = runCli(['check', '-'], `${history}\n`);
+    expect(status).not.toBe(0);
+    expect(stderr).toContain('save a history to a file');
+  });
+});
+
 describe('paxcheck shrink', () => {
+  it.each([
+    ['rule-quorums-intersect-broken', false],
+    ['rule-quorums-intersect-broken-multi', false],
+    ['fast-quorums-intersect-broken-per-node', false],
+    ['whole-log-configurations-intersect-broken', true],
+    ['mutant-A2', true],
+  ])('is suggested for %s only if it works', (name, canShrink) => {
+    const file = resolve(`traces/rejected/${name}.ndjson`);
+    expect(runCli(['shrink', file]).status === 0).toBe(canShrink);
+    expect(runCli(['check', file]).stdout.includes('Minimize:')).toBe(canShrink);
+  });
+
   it('writes a trace that violates the same rule, and reports how many events remain', () => {
     const { status, stdout, stderr } = runCli(['shrink', '.']);
     expect(status).toBe(0);

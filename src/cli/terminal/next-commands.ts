@@ -65,9 +65,10 @@ export function nextCommandsFor(
   const command = (name: string): string =>
     [programName(), name, ...words.map((word) => quoteArgument(word))].join(' ');
   const commands: NextCommand[] = [];
-  if (result.findings.some(({ unresolved }) => unresolved !== true))
+  const { header, headerLine } = result.trace;
+  // A violation by the header needs no events, so there is nothing to minimize.
+  if (result.findings.some(({ unresolved, line }) => unresolved !== true && line !== headerLine))
     commands.push(['Minimize', command('shrink')]);
-  const { header } = result.trace;
   // The teaching page cannot play these two profiles.
   if (!isWholeLog(header) && !isFastPaxos(header)) commands.push(['View', command('web')]);
   return commands;

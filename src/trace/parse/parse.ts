@@ -31,10 +31,10 @@ const MULTILINE_JSON_START = /^\s*[{[]\s*$/;
 
 /**
  * Returns true if the first line of a file is plain text, rather than JSON that may be damaged or
- * spread over several lines. A line with zero bytes counts as damaged.
+ * spread over several lines. A line with zero bytes counts as damaged, and EDN as plain text.
  */
 export const isPlainText = (text: string): boolean =>
-  !/^\s*(?:\{|\[\s*\{)|\0/.test(text) && !MULTILINE_JSON_START.test(text);
+  !/^\s*(?:\[\s*)?\{(?!:)|\0/.test(text) && !MULTILINE_JSON_START.test(text);
 
 /** Returns the hint for a scan error, using the whole line to recognize common causes. */
 function hintFor({ text }: Line, code: ScanCode): string {

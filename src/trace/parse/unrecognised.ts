@@ -41,7 +41,11 @@ export function unrecognisedFormatError(
       ...(resemblesModelTrace(text) ? [`${MODEL_TRACE_HINT}. Otherwise,`] : []),
       'paxcheck reads traces that start with a header (spec/trace-format.md), Jepsen histories,',
       `and log files that match a built-in map: ${BUILT_IN_MAPS}.`,
-      ...(isStandardInput ? ['Maps are not detected on standard input; use --map NAME.'] : []),
+      ...(isStandardInput
+        ? [
+            'Only traces are detected on standard input: use --map NAME, or save a history to a file.',
+          ]
+        : []),
       'To draft a map for another format, run:',
       `paxcheck map new ${isStandardInput ? 'FILE' : showArgument(position.file)}`,
     ].join(' '),
