@@ -176,8 +176,8 @@ function isDecisionEnabled(checker: CheckerContext, event: DecisionEvent): boole
   if (isComplete(checker, 'accepted') && !state.chosen.includes(value)) return false;
   const isRequested =
     !isComplete(checker, 'propose') ||
-    // The request was due when the value was first chosen or decided.
-    state.chosenOrDecided.includes(value) ||
+    // A request that will never come was already missed when the value was first chosen or decided.
+    (state.chosenOrDecided.includes(value) && symbols.isProposedLater?.(value) !== true) ||
     allows(validity, {
       value,
       proposed: [...state.requestedValues, ...(symbols.proposed?.(value) ?? [])],

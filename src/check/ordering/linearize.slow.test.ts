@@ -247,6 +247,28 @@ describe('reports for per-node logs', () => {
     );
   });
 
+  it('let a decision wait for its request, although the votes need no logged proposal', () => {
+    const votes = [
+      { kind: 'promise', ballot: 1, votes: [] },
+      { kind: 'accepted', ballot: 1, value: 'x' },
+    ];
+    const logs = parts({
+      a1: votes,
+      a2: votes,
+      l1: [{ kind: 'decided', value: 'x' }],
+      // The merge prefers lower ballots, so it reaches this request last.
+      p2: [
+        { kind: 'prepare', ballot: 2 },
+        { kind: 'propose', value: 'x' },
+      ],
+    }).map((trace) => ({
+      ...trace,
+      header: { ...trace.header, complete: ['propose', 'promise', 'accepted', 'decided'] },
+    }));
+    for (const orderedLogs of [logs, [...logs].reverse()])
+      expect(checkNodeTraces(orderedLogs)).toMatchObject({ verdict: 'conforms', findings: [] });
+  });
+
   it('accept a vote that is stored before it is logged, in either order of the files', () => {
     const logs = parts({
       a1: [
