@@ -89,7 +89,10 @@ export class WholeLogClassifier {
   private unconfirmed:
     | { readonly finding: WholeLogFinding; readonly isConfirmedBy: (event: TraceEvent) => boolean }
     | undefined;
-  /** The nodes that have lost log lines and have not voted for a leader's whole log since then. */
+  /**
+   * The nodes that have lost log lines, or installed entries that the checker does not know, and have
+   * not voted for a leader's whole log since then.
+   */
   private readonly nodesAfterGap = new Set<string>();
   private wereLogsFixed = false;
   private areQuorumsUncertain = false;
@@ -498,6 +501,7 @@ export class WholeLogClassifier {
       this.addPendingBlindSpots(this.blindSpots.describeGaps(event.at));
       this.nodesAfterGap.add(event.at);
     }
+    if (this.installsUnknownEntries(event)) this.nodesAfterGap.add(event.at);
     if (event.kind === 'prepare' && !this.prepares.has(this.ballotStateOf(tracedEvent)!))
       this.prepares.set(this.ballotStateOf(tracedEvent)!, tracedEvent);
     if (event.kind === 'accept' && !this.firstAccepts.has(this.ballotStateOf(tracedEvent)!))
@@ -521,6 +525,14 @@ export class WholeLogClassifier {
     this.pendingBlindSpots.clear();
     this.guesses.clear();
     if (!this.unseenChanges.isInDoubt(ballotState)) this.unseenChanges.forgetCountedVotes();
+  }
+
+  private installsUnknownEntries(event: TraceEvent): boolean {
+    return (
+      event.kind === 'snapshot' &&
+      event.installed === true &&
+      this.checkerState.node(event.at).log.length < Number(event.upto)
+    );
   }
 
   private recordFirstAccept(ballotState: BallotState, tracedEvent: TracedEvent): void {

@@ -94,13 +94,16 @@ function precedesVote(
   { at, from }: ConfigureEvent,
   voters: NamedVoters,
 ): boolean {
+  const { ballots, membership } = checkerState;
   const ledBallot = ballotLedBy(checkerState, at);
+  const latestLeaderHas = (change: LoggedChange): boolean =>
+    membership.changes.at(ballots.stateOf(ballots.highestLedBallot).log!, change.from) === change;
   const mayBeFollower = (change: LoggedChange): boolean =>
     ledBallot === undefined ||
     change.ballot > ledBallot.ballot ||
-    (ledBallot.ballot < checkerState.ballots.highestLedBallot &&
-      change.from !== ledBallot.log!.length);
-  return checkerState.membership.changes
+    (ledBallot.ballot < ballots.highestLedBallot &&
+      (change.from !== ledBallot.log!.length || latestLeaderHas(change)));
+  return membership.changes
     .allAt(Number(from))
     .some((change) => change.voters === voters && mayBeFollower(change));
 }
@@ -259,7 +262,7 @@ function applyAtLeader(
   if (mayBeDeposed && !doIntersect(checkerState, previous.voters, voters)) return;
   const impliedChange = impliedChangeOf(checkerState, event, ballotState, voters);
   if (impliedChange !== undefined && !mayBeDeposed)
-    checkActivation(checkerState, event, ballotState.log!, impliedChange.from);
+    checkActivation(checkerState, { ...event, from: impliedChange.from }, ballotState.log!);
   checkIntersection(checkerState, event, previous, voters);
   if (!mayBeDeposed && event.from !== undefined) checkStopSign(checkerState, event, ballotState);
   if (membership.lead(event.at, ballotState)) updateChosenLog(checkerState, event, ballotState);
@@ -296,7 +299,9 @@ export function isConfigureReady(
     if (isFollowerChange) return true;
     if (ledBallot === undefined) return activation !== 'append' || voters === undefined;
     const log = ledBallot.log!;
-    if (changes.at(log, from)?.voters === voters && voters !== undefined) return true;
+    // Other voters for a known change may be those of a later leader's entry.
+    const knownVoters = changes.at(log, from)?.voters;
+    if (knownVoters !== undefined && voters !== undefined) return knownVoters === voters;
     // A leader logs its change right before or after the entry. Any other position may be that of a
     // later leader's change.
     return (

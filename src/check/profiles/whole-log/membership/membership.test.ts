@@ -265,6 +265,34 @@ describe('a trace that starts in mid-run', () => {
     expect(checkInOrder(header, eventsOf(commits(50))).findings).toEqual([]);
   });
 
+  describe('whose leader was the only voter until it applied a change', () => {
+    const decided = (upto: number): Step => each('a', { kind: 'decided', upto });
+    const findingsAfter = (...steps: Step[]) =>
+      checkInOrder(
+        headerOf('commit', nodesOf('abcde')),
+        eventsOf([
+          commit('abcde', 7, 49),
+          ...commits(50),
+          pending('a', 7, 80),
+          commit('a', 7, 81),
+          configure('a', 'ab'),
+          accept('a', 7, 82),
+          vote('a', 7, 82),
+          ...steps,
+        ]),
+      ).findings;
+
+    it('may decide the entries that the leader chose alone', () => {
+      expect(findingsAfter(decided(81))).toEqual([]);
+    });
+
+    it('must have the votes for a decision once the new voters have chosen a later entry', () => {
+      expect(findingsAfter(vote('b', 7, 82), accept('a', 7, 83), decided(83))).toMatchObject([
+        { rule: 'decided-is-chosen' },
+      ]);
+    });
+  });
+
   it('is conclusive again once a change is logged, although removed nodes stay silent', () => {
     const known = [...commits(50), change('a', 7, 80, 'ab'), ...commits(80)];
     const events = eventsOf([...known, commit('a', 7, 110)]);

@@ -82,8 +82,8 @@ export function checkActivation(
   checkerState: WholeLogCheckerState,
   event: ConfigureEvent,
   log: SharedLog,
-  from = Number(event.from),
 ): void {
+  const from = Number(event.from);
   const { activation } = checkerState.membership;
   const committed = chosenLengthOf(checkerState, log);
   // Without votes, the trace does not show which entries are chosen.

@@ -10,6 +10,25 @@ const SEEDS = Array.from(
   (_, seed) => seed,
 );
 
+/** Runs that reach situations too rare for the seeds above. */
+const RARE_SEEDS = {
+  append: [
+    562, // An early entry gets a vote in a ballot that begins after the end of its leader's file.
+    605, // A deposed leader receives another change at the position of its own.
+    879, // A snapshot is merged before the proposal of its entries.
+    1721, // A deposed leader receives an old change at the position of its last entry.
+  ],
+  commit: [
+    49, // The leader's unknown configuration chose more entries than the header's would have.
+    719, // The configuration before a gap would choose entries that are later overwritten.
+    1196, // A change without `from` is applied, and its vote precedes the voter's file.
+    1966, // An installed snapshot holds a change from before the trace.
+  ],
+  'stop-sign': [
+    750, // Only the header's quorums would choose a request's entry, which is then overwritten.
+  ],
+};
+
 /** Drops the first events, and more until the rest shows that it starts in mid-run. */
 function withoutStart(events: readonly TraceEvent[], count: number): TraceEvent[] {
   const rest = events.slice(count);
@@ -19,10 +38,13 @@ function withoutStart(events: readonly TraceEvent[], count: number): TraceEvent[
 
 describe.each(['append', 'commit', 'stop-sign'] as const)('correct runs under %s', (activation) => {
   const header = headerOf(activation, IDS);
-  const runs = SEEDS.map((seed) => simulateRun(seed, 800, { activation, ids: IDS }));
+  const seeds = [...SEEDS, ...RARE_SEEDS[activation]];
+  const runs = new Map(
+    seeds.map((seed) => [seed, simulateRun(seed, 800, { activation, ids: IDS })]),
+  );
 
   it('change their members', () => {
-    const changes = runs.flat().filter((event) => event.kind === 'configure');
+    const changes = [...runs.values()].flat().filter((event) => event.kind === 'configure');
     expect(new Set(changes.map(({ members }) => String(members))).size).toBeGreaterThan(4);
   });
 

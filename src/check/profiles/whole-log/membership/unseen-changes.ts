@@ -28,13 +28,19 @@ export class UnseenChanges {
   /** The nodes that have logged an `accept`, or a vote for a logged one. */
   private readonly activeNodes = new Set<string>();
   /**
-   * Under `append`, a change is in force wherever its entry is. The entries up to this position may
-   * hold a change that was logged in one of `hidingBlindSpots`.
+   * A node takes on the changes in an installed snapshot, and under `append` in any entry, without
+   * logging them. The entries up to this position may hold a change that was logged in one of
+   * `hidingBlindSpots`.
    */
   private hiddenLength = 0;
   private readonly hidingBlindSpots = new BlindSpotSet();
   /** The blind spots that may have made the checker count votes under the wrong configuration. */
   private readonly countingBlindSpots = new BlindSpotSet();
+  /** The entries that each ballot had when its configuration was last unknown, and the reasons. */
+  private readonly doubtfulEntries = new WeakMap<
+    BallotState,
+    { readonly length: number; readonly doubts: readonly BlindSpot[] }
+  >();
 
   constructor(
     private readonly checkerState: WholeLogCheckerState,
@@ -46,7 +52,7 @@ export class UnseenChanges {
     return this.countingBlindSpots.size > 0;
   }
 
-  /** Returns true if the ballot's leader may have another configuration than the trace shows. */
+  /** Returns true if the ballot's votes may count under a configuration that the trace lacks. */
   isInDoubt(ballotState: BallotState): boolean {
     return this.doubtsAboutBallot(ballotState).length > 0;
   }
@@ -82,7 +88,8 @@ export class UnseenChanges {
   ): void {
     const { blindSpots, checkerState } = this;
     const { at } = event;
-    const ledLength = checkerState.membership.ledBallots.get(at)?.log?.length ?? 0;
+    const ledBallot = checkerState.membership.ledBallots.get(at);
+    const ledLength = ledBallot?.log?.length ?? 0;
     this.recordAccept(event);
     if (event.kind === 'lost') {
       this.gapLines.set(at, line);
@@ -95,8 +102,16 @@ export class UnseenChanges {
     // A leader's file may end between an entry and the `configure` event that describes it.
     if (isLast && ledLength > 0 && blindSpots.hasOpenEnd(at))
       this.hideEntries(ledLength, [{ kind: 'open-end', node: at }]);
+    this.recordDoubtfulEntries(countingBallot ?? ledBallot);
     if (countingBallot !== undefined)
       this.countingBlindSpots.addAll(this.doubtsAboutBallot(countingBallot));
+  }
+
+  private recordDoubtfulEntries(ballotState: BallotState | undefined): void {
+    if (ballotState?.log === undefined) return;
+    const doubts = this.doubtsAboutLeader(ballotState);
+    if (doubts.length > 0)
+      this.doubtfulEntries.set(ballotState, { length: ballotState.log.length, doubts });
   }
 
   private recordAccept(event: TraceEvent): void {
@@ -138,7 +153,17 @@ export class UnseenChanges {
     this.countingBlindSpots.clear();
   }
 
+  /**
+   * A configuration can still choose the entries that were proposed under it after the leader has
+   * left it. Doubts about it therefore last until a later entry is chosen.
+   */
   private doubtsAboutBallot(ballotState: BallotState): BlindSpot[] {
+    const { length = 0, doubts = [] } = this.doubtfulEntries.get(ballotState) ?? {};
+    const earlierDoubts = ballotState.chosenLength > length ? [] : doubts;
+    return [...this.doubtsAboutLeader(ballotState), ...earlierDoubts];
+  }
+
+  private doubtsAboutLeader(ballotState: BallotState): BlindSpot[] {
     const { membership } = this.checkerState;
     const { leader = '' } = ballotState;
     const doubts = this.doubtsAbout(leader, membership.configurationOf(ballotState));
@@ -153,8 +178,11 @@ export class UnseenChanges {
     if (blindSpots.isLossy) return [{ kind: 'lossy' }];
     const isAppended = membership.activation === 'append';
     const doubts: BlindSpot[] = [];
-    const position = configuration.from || membership.adoptionOf(node).appliedUpto;
-    if (isAppended && position < this.hiddenLength) doubts.push(...this.hidingBlindSpots.values());
+    const { appliedUpto, installedUpto = 0 } = membership.adoptionOf(node);
+    const position = configuration.from || appliedUpto;
+    const followsEntries = isAppended || installedUpto > appliedUpto;
+    if (followsEntries && position < this.hiddenLength)
+      doubts.push(...this.hidingBlindSpots.values());
     if (isAppended && configuration.from > 0) return doubts;
     if (configuration.line === 0 && blindSpots.openStartOf(node) !== undefined)
       doubts.push(blindSpots.describeOpenStart(node));

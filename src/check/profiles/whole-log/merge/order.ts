@@ -109,9 +109,14 @@ export class WholeLogMergePolicy implements MergePolicy {
     const isEarly = upto <= this.boundary.lastEntry;
     const precedesOwnAccept =
       leader === event.at && this.sentMessages.inBallot(ballot).leader === undefined;
+    const mayBeLedEarlier = (token: BallotToken): boolean =>
+      leader === undefined &&
+      this.allMessages.symbols.header.nodes.some(
+        ({ id, roles }) => roles.includes('leader') && this.boundary.mayHaveReached(id, token),
+      );
     const isFutile =
       event.kind === 'accepted' || event.kind === 'chosen'
-        ? precedesOwnAccept || (isEarly && leader === undefined)
+        ? precedesOwnAccept || (isEarly && mayBeLedEarlier(event.ballot!))
         : event.kind === 'decided' && isEarly;
     return isFutile && this.blindSpots.excusesStartOf(event.at);
   }

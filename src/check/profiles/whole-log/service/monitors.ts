@@ -55,6 +55,8 @@ const MAX_GAP_ENTRIES = 10_000;
 
 export class ServiceMonitors {
   readonly clients: ClientMonitor;
+  /** The findings in which two events give one entry different values, whoever voted for it. */
+  readonly contradictions = new WeakSet<Finding>();
   private readonly context: CheckerContext<StreamingSymbols>;
   private readonly commands: CommandMonitor;
   private readonly applyOrder: ApplyOrder;
@@ -252,11 +254,12 @@ export class ServiceMonitors {
       expected: `${labels[0]}, the value of the chosen entry ${slot}`,
       got: `${event.kind}: ${labels[1]}`,
     } as const;
-    this.addViolation(
+    const violation =
       event.kind === 'applied'
         ? createViolation(appliedIsDecided, { value: 1, decided: [0] }, site, causes, text, names)
-        : createViolation(replyIsChosen, { request: 1, chosen: [0] }, site, causes, text, names),
-    );
+        : createViolation(replyIsChosen, { request: 1, chosen: [0] }, site, causes, text, names);
+    this.addViolation(violation);
+    if (!known.isRequested) this.contradictions.add(violation.finding);
   }
 
   addViolation({ finding }: ClientViolation): void {

@@ -16,6 +16,7 @@ import { limitOf } from '../../../evidence/limits.js';
 import { PassedOverLines } from '../../../evidence/passed-over.js';
 import type { Finding } from '../../../rules/finding.js';
 import type { Analysis } from '../../../types/analysis.js';
+import { isExcused } from '../../../types/analysis.js';
 import type { CheckContext } from '../../../types/profile.js';
 import { keyOfValue } from '../../multi/slots/streaming-symbols.js';
 import type { WholeLogCheckerState } from '../state.js';
@@ -233,6 +234,18 @@ export class ServiceChecker {
     return this.existingMonitors?.report().violations.map(({ finding }) => finding) ?? [];
   }
 
+  /**
+   * Returns the first line at which a leader lacks entries that may only have seemed chosen, because
+   * their configuration is unknown. That finding already rules out a pass, and from there on the
+   * monitors may hold the contents of the wrong entries.
+   */
+  private firstDisputeIn({ unresolved }: Analysis): number {
+    if (!this.checkerState.membership.mayChange) return Infinity;
+    return unresolved
+      .filter((entry) => entry.finding.rule === 'leader-has-chosen' && !isExcused(entry))
+      .reduce((line, { finding }) => Math.min(line, finding.line), Infinity);
+  }
+
   /** Adds the monitors' findings, coverage and unjudged lines to the analysis. */
   complete(analysis: Analysis, context: CheckContext): Analysis {
     const isJudged = OUTCOME_KINDS.some((kind) => this.checkerState.seenKinds.has(kind));
@@ -247,8 +260,11 @@ export class ServiceChecker {
       ].sort((a, b) => a.line - b.line),
     };
     if (report === undefined) return result;
-    const violations = report.violations.filter(({ finding }) =>
-      analysis.findings.every(({ line, rule }) => line !== finding.line || rule !== finding.rule),
+    const disputeLine = this.firstDisputeIn(analysis);
+    const violations = report.violations.filter(
+      ({ finding }) =>
+        (finding.line < disputeLine || this.monitors.contradictions.has(finding)) &&
+        analysis.findings.every(({ line, rule }) => line !== finding.line || rule !== finding.rule),
     );
     const exercised = { ...report.exercised };
     for (const [rule, count] of Object.entries(exercised))
