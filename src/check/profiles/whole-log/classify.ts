@@ -537,6 +537,8 @@ export class WholeLogClassifier {
 
   private recordFirstAccept(ballotState: BallotState, tracedEvent: TracedEvent): void {
     this.firstAccepts.set(ballotState, tracedEvent);
+    // The leader may have written or received entries in its gap, before this ballot.
+    this.checkerState.hasGuessedEntries ||= this.nodesAfterGap.has(tracedEvent.event.at);
     const { symbols } = this.checkerState;
     if (symbols.stamp === 'entry' || 'last' in tracedEvent.event || !this.blindSpots.mayLackEvents)
       return;
@@ -566,9 +568,11 @@ export class WholeLogClassifier {
   }
 
   private determinesVoterLogs(ballotState: BallotState): boolean {
-    const { symbols, membership, chosen, claimedChosenLog, line } = this.checkerState;
+    const { ballots, symbols, membership, chosen, claimedChosenLog, line } = this.checkerState;
     const { leader, log: leaderLog } = ballotState;
     if (leader === undefined || leaderLog === undefined) return false;
+    // Late votes in an old ballot do not show what a later leader holds.
+    if (ballotState.ballot < ballots.highestLedBallot) return false;
     // The leader may have appended further entries after the end of its file.
     if ((this.lastLines?.get(leader) ?? Infinity) < line && this.blindSpots.hasOpenEnd(leader))
       return false;

@@ -161,14 +161,15 @@ function checkElection(
       ? statedAdoption
       : undefined;
   const adoptedLogEnd = statedEnd ?? reconstructedEnd;
+  // An empty log is reported without its ballot, and holds nothing that the leader could lose.
+  const isNewer = ({ last, isStated }: ReceivedPromise): boolean =>
+    compareEnds(last, adoptedLogEnd) > 0 && !(isStated && last.length === 0);
   const election = {
     quorums: checkerState.membership.quorumsAt(event.at).phase1,
     adoptedLogEnd,
     promisers: checkerState.acceptorSetOf(usablePromises.map((promise) => promise.node)),
     promisersWithoutNewerLog: checkerState.acceptorSetOf(
-      usablePromises
-        .filter((promise) => compareEnds(promise.last, adoptedLogEnd) <= 0)
-        .map((promise) => promise.node),
+      usablePromises.filter((promise) => !isNewer(promise)).map((promise) => promise.node),
     ),
   };
   if (
@@ -182,11 +183,7 @@ function checkElection(
       expected: 'a log as up to date as every reported log',
       countedAcceptors: election.promisersWithoutNewerLog,
       got: `${description}, which extends a less up-to-date log`,
-      entry: Math.max(
-        ...usablePromises
-          .filter(({ last }) => compareEnds(last, adoptedLogEnd) > 0)
-          .map(({ last }) => last.length),
-      ),
+      entry: Math.max(...usablePromises.filter(isNewer).map(({ last }) => last.length)),
       sources:
         (event.last ?? statedEnd) !== undefined && usablePromises.every(({ isStated }) => isStated)
           ? ['promises', 'configuration', 'prerequisite']

@@ -23,9 +23,12 @@ const RARE_SEEDS = {
     719, // The configuration before a gap would choose entries that are later overwritten.
     1196, // A change without `from` is applied, and its vote precedes the voter's file.
     1966, // An installed snapshot holds a change from before the trace.
+    5721, // A gap hides a leader's re-election, and a restart then shows its entries' ballots.
   ],
   'stop-sign': [
     750, // Only the header's quorums would choose a request's entry, which is then overwritten.
+    5306, // A leader prefers an older log to an empty one, whose report has no ballot.
+    5689, // Votes of an old ballot follow those of a ballot whose leader's log is guessed.
   ],
 };
 
