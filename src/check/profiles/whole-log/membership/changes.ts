@@ -94,16 +94,13 @@ function precedesVote(
   { at, from }: ConfigureEvent,
   voters: NamedVoters,
 ): boolean {
-  const { ballots, membership } = checkerState;
   const ledBallot = ballotLedBy(checkerState, at);
-  const latestLeaderHas = (change: LoggedChange): boolean =>
-    membership.changes.at(ballots.stateOf(ballots.highestLedBallot).log!, change.from) === change;
   const mayBeFollower = (change: LoggedChange): boolean =>
     ledBallot === undefined ||
     change.ballot > ledBallot.ballot ||
-    (ledBallot.ballot < ballots.highestLedBallot &&
-      (change.from !== ledBallot.log!.length || latestLeaderHas(change)));
-  return membership.changes
+    (ledBallot.ballot < checkerState.ballots.highestLedBallot &&
+      change.from !== ledBallot.log!.length);
+  return checkerState.membership.changes
     .allAt(Number(from))
     .some((change) => change.voters === voters && mayBeFollower(change));
 }

@@ -256,6 +256,35 @@ it('does not expect missing votes from learners that log nothing', () => {
   expect(first?.rule).toBe('activation-is-due');
 });
 
+it("takes a change right after a deposed leader's entry for that leader's own", () => {
+  expectViolation(
+    'commit-before-change',
+    'append',
+    change('a', 1, 2, 'abcd'),
+    vote('a', 1, 2),
+    elect('bc', 2, 1),
+    elect('acd', 3, 2),
+    change('b', 2, 2, 'abcd'),
+  );
+});
+
+it.each([
+  ['snapshots-agree', { kind: 'snapshot', upto: 3 }],
+  ['applied-is-decided', { kind: 'applied', slot: 1 }],
+])('reports %s although a gap leaves the chosen entries in doubt', (rule, fields) => {
+  const events = eventsOf([
+    ...START,
+    commit('ab', 1, 2),
+    each('c', { kind: 'lost' }),
+    elect('cb', 2, 2),
+    commit('cab', 2, 3),
+    each('a', { ...fields, value: 'x' }),
+    each('b', { ...fields, value: 'y' }),
+  ]);
+  const { verdict, findings } = checkInOrder(headerOf('commit', nodesOf('abcde')), events);
+  expect([verdict, findings.at(-1)?.rule]).toEqual(['unsafe', rule]);
+});
+
 describe('a trace that starts in mid-run', () => {
   const header = headerOf('append', nodesOf('abcde'));
   const commits = (from: number): Step[] =>

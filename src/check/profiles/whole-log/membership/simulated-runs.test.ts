@@ -16,7 +16,6 @@ const RARE_SEEDS = {
     562, // An early entry gets a vote in a ballot that begins after the end of its leader's file.
     605, // A deposed leader receives another change at the position of its own.
     879, // A snapshot is merged before the proposal of its entries.
-    1721, // A deposed leader receives an old change at the position of its last entry.
   ],
   commit: [
     49, // The leader's unknown configuration chose more entries than the header's would have.

@@ -11,9 +11,11 @@ import type { ProposeEvent, ReturnedEvent, TraceEvent } from '../../../../trace/
 import { withClientRules } from '../../../clients/analysis.js';
 import type { Request } from '../../../clients/requests.js';
 import { FORGOTTEN_EVENT } from '../../../clients/slot-contents.js';
+import type { ClientViolation } from '../../../clients/violation.js';
 import { createViolation, describeRequest } from '../../../clients/violation.js';
 import { limitOf } from '../../../evidence/limits.js';
 import { PassedOverLines } from '../../../evidence/passed-over.js';
+import type { Resolution } from '../../../evidence/resolution.js';
 import type { Finding } from '../../../rules/finding.js';
 import type { Analysis } from '../../../types/analysis.js';
 import { isExcused } from '../../../types/analysis.js';
@@ -34,6 +36,8 @@ interface ServiceOptions extends MonitorOptions {
 
 /** The events that a request is judged by. */
 const OUTCOME_KINDS = ['returned', 'failed', 'executed'];
+
+const RULES_ON_CHOSEN_REQUESTS = ['applied-is-decided', 'reply-is-chosen', 'failed-has-no-effect'];
 
 export class ServiceChecker {
   private readonly chosenPrefix: ChosenPrefix;
@@ -235,15 +239,19 @@ export class ServiceChecker {
   }
 
   /**
-   * Returns the first line at which a leader lacks entries that may only have seemed chosen, because
-   * their configuration is unknown. That finding already rules out a pass, and from there on the
-   * monitors may hold the contents of the wrong entries.
+   * Under an unknown configuration, entries may only seem chosen. If a later leader lacks them, the
+   * monitors may expect the wrong requests in their place, so such a finding is unresolved too.
    */
-  private firstDisputeIn({ unresolved }: Analysis): number {
-    if (!this.checkerState.membership.mayChange) return Infinity;
-    return unresolved
-      .filter((entry) => entry.finding.rule === 'leader-has-chosen' && !isExcused(entry))
-      .reduce((line, { finding }) => Math.min(line, finding.line), Infinity);
+  private resolutionOf(finding: Finding, { unresolved }: Analysis): Resolution | undefined {
+    const dependsOnQuorums =
+      RULES_ON_CHOSEN_REQUESTS.includes(finding.rule) && !this.monitors.contradictions.has(finding);
+    if (!dependsOnQuorums || !this.checkerState.membership.mayChange) return undefined;
+    return unresolved.find(
+      (entry) =>
+        entry.finding.rule === 'leader-has-chosen' &&
+        entry.finding.line <= finding.line &&
+        !isExcused(entry),
+    )?.resolution;
   }
 
   /** Adds the monitors' findings, coverage and unjudged lines to the analysis. */
@@ -260,12 +268,17 @@ export class ServiceChecker {
       ].sort((a, b) => a.line - b.line),
     };
     if (report === undefined) return result;
-    const disputeLine = this.firstDisputeIn(analysis);
-    const violations = report.violations.filter(
-      ({ finding }) =>
-        (finding.line < disputeLine || this.monitors.contradictions.has(finding)) &&
-        analysis.findings.every(({ line, rule }) => line !== finding.line || rule !== finding.rule),
-    );
+    const violations: ClientViolation[] = [];
+    for (const violation of report.violations) {
+      const { finding } = violation;
+      const isReported = analysis.findings.some(
+        ({ line, rule }) => line === finding.line && rule === finding.rule,
+      );
+      if (isReported) continue;
+      const resolution = this.resolutionOf(finding, analysis);
+      if (resolution === undefined) violations.push(violation);
+      else result.unresolved.push({ finding, resolution, count: 1 });
+    }
     const exercised = { ...report.exercised };
     for (const [rule, count] of Object.entries(exercised))
       exercised[rule] = Math.max(count, analysis.exercised[rule] ?? 0);
