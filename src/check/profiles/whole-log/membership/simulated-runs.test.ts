@@ -21,6 +21,7 @@ const RARE_SEEDS = {
     49, // The leader's unknown configuration chose more entries than the header's would have.
     719, // The configuration before a gap would choose entries that are later overwritten.
     1196, // A change without `from` is applied, and its vote precedes the voter's file.
+    1603, // A node installs entries whose proposal is lost, and then reports them.
     1966, // An installed snapshot holds a change from before the trace.
     5721, // A gap hides a leader's re-election, and a restart then shows its entries' ballots.
   ],
