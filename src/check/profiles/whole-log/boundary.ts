@@ -85,6 +85,14 @@ export class Boundary {
     return this.checkerState.symbols.rankOf(ballot) <= (this.firstBallots.get(node) ?? Infinity);
   }
 
+  /** Returns the possible leaders, except those whose trace begins in a lower ballot. */
+  earlyLeadersOf(ballot: Ballot): string[] {
+    return this.checkerState.symbols.header.nodes
+      .filter(({ roles }) => roles.includes('leader'))
+      .map(({ id }) => id)
+      .filter((id) => ballot <= (this.firstBallots.get(id) ?? Infinity));
+  }
+
   extendTo(entry: number): void {
     if (entry <= this.lastEntry) return;
     const count = Math.min(this.appendCount, this.excusedCount + entry - this.lastEntry);
@@ -171,15 +179,10 @@ export class Boundary {
 
   /** Returns true if the ballot has no logged `accept`, and may have had some before the trace. */
   private mayLackProposals(ballot: Ballot): boolean {
-    const { ballots, symbols } = this.checkerState;
+    const { ballots } = this.checkerState;
     if (ballots.stateOf(ballot).firstAcceptLine !== undefined) return false;
     if (this.blindSpots.isTotalOrder) return ballot < this.firstWholeBallot;
-    return symbols.header.nodes.some(
-      ({ id, roles }) =>
-        roles.includes('leader') &&
-        ballot <= (this.firstBallots.get(id) ?? Infinity) &&
-        this.blindSpots.openStartOf(id) !== undefined,
-    );
+    return this.earlyLeadersOf(ballot).some((id) => this.blindSpots.openStartOf(id) !== undefined);
   }
 
   /** Per-node traces may start at different times. */

@@ -102,16 +102,13 @@ export class UnseenChanges {
     // A leader's file may end between an entry and the `configure` event that describes it.
     if (isLast && ledLength > 0 && blindSpots.hasOpenEnd(at))
       this.hideEntries(ledLength, [{ kind: 'open-end', node: at }]);
-    this.recordDoubtfulEntries(countingBallot ?? ledBallot);
-    if (countingBallot !== undefined)
-      this.countingBlindSpots.addAll(this.doubtsAboutBallot(countingBallot));
-  }
-
-  private recordDoubtfulEntries(ballotState: BallotState | undefined): void {
-    if (ballotState?.log === undefined) return;
+    const ballotState = countingBallot ?? ledBallot;
+    if (ballotState === undefined) return;
     const doubts = this.doubtsAboutLeader(ballotState);
-    if (doubts.length > 0)
+    if (doubts.length > 0 && ballotState.log !== undefined)
       this.doubtfulEntries.set(ballotState, { length: ballotState.log.length, doubts });
+    if (countingBallot !== undefined)
+      this.countingBlindSpots.addAll([...doubts, ...this.earlierDoubtsAbout(ballotState)]);
   }
 
   private recordAccept(event: TraceEvent): void {
@@ -157,10 +154,13 @@ export class UnseenChanges {
    * A configuration can still choose the entries that were proposed under it after the leader has
    * left it. Doubts about it therefore last until a later entry is chosen.
    */
-  private doubtsAboutBallot(ballotState: BallotState): BlindSpot[] {
+  private earlierDoubtsAbout(ballotState: BallotState): readonly BlindSpot[] {
     const { length = 0, doubts = [] } = this.doubtfulEntries.get(ballotState) ?? {};
-    const earlierDoubts = ballotState.chosenLength > length ? [] : doubts;
-    return [...this.doubtsAboutLeader(ballotState), ...earlierDoubts];
+    return ballotState.chosenLength > length ? [] : doubts;
+  }
+
+  private doubtsAboutBallot(ballotState: BallotState): BlindSpot[] {
+    return [...this.doubtsAboutLeader(ballotState), ...this.earlierDoubtsAbout(ballotState)];
   }
 
   private doubtsAboutLeader(ballotState: BallotState): BlindSpot[] {

@@ -39,7 +39,7 @@ export class WholeLogMergePolicy implements MergePolicy {
   constructor(
     private readonly cursors: readonly NodeCursor[],
     private readonly allMessages: RunSummary,
-    checkerState: WholeLogCheckerState,
+    private readonly checkerState: WholeLogCheckerState,
     private readonly blindSpots: BlindSpots,
     private readonly boundary: Boundary,
   ) {
@@ -111,9 +111,7 @@ export class WholeLogMergePolicy implements MergePolicy {
       leader === event.at && this.sentMessages.inBallot(ballot).leader === undefined;
     const mayBeLedEarlier = (token: BallotToken): boolean =>
       leader === undefined &&
-      this.allMessages.symbols.header.nodes.some(
-        ({ id, roles }) => roles.includes('leader') && this.boundary.mayHaveReached(id, token),
-      );
+      this.boundary.earlyLeadersOf(this.checkerState.symbols.rankOf(token)).length > 0;
     const isFutile =
       event.kind === 'accepted' || event.kind === 'chosen'
         ? precedesOwnAccept || (isEarly && mayBeLedEarlier(event.ballot!))
