@@ -96,3 +96,20 @@ describe('schedule files', () => {
     expect(readSchedule(text)).toEqual(expect.stringContaining(problem));
   });
 });
+
+describe('a liveness check with unreachable nodes', () => {
+  const quiet = { do: 'quiet', node: 'n3', steps: 9 } as const;
+
+  test('names the nodes', () => {
+    expect(formatNodeAction({ ...quiet, down: ['n1'] })).toContain('n1 stays unreachable');
+    expect(formatNodeAction({ ...quiet, down: ['n1', 'n2'] })).toContain(
+      'n1 and n2 stay unreachable, all other faults end',
+    );
+  });
+
+  test.each([[['n3']], [['n9']], ['n1']])('refuses "down": %j', (down) => {
+    expect(readSchedule(scheduleJson([{ ...quiet, down }]))).toContain(
+      'a list of nodes other than n3',
+    );
+  });
+});

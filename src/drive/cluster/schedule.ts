@@ -27,7 +27,13 @@ export type NodeAction =
    * The liveness phase: heals the network, restarts all nodes and sends requests to one node until
    * a value is decided, for at most `steps` steps.
    */
-  | { readonly do: 'quiet'; readonly node: string; readonly steps: number };
+  | {
+      readonly do: 'quiet';
+      readonly node: string;
+      readonly steps: number;
+      /** The nodes that stay unreachable during the phase. */
+      readonly down?: readonly string[];
+    };
 
 export interface Schedule {
   readonly format: 'paxcheck-schedule';
@@ -41,6 +47,15 @@ const MAX_VALUE_CHARS = 100;
 
 const formatTruncated = (value: unknown): string =>
   truncateText(JSON.stringify(value), MAX_VALUE_CHARS);
+
+function formatFaultsEnd(down: readonly string[] = []): string {
+  if (down.length === 0) return 'all faults end';
+  const subject =
+    down.length === 1
+      ? `${down[0]} stays`
+      : `${down.slice(0, -1).join(', ')} and ${down.at(-1)} stay`;
+  return `${subject} unreachable, all other faults end`;
+}
 
 /** Formats an action, for example `deliver n1 -> n2: {"kind":"prepare"}`. */
 export function formatNodeAction(action: NodeAction): string {
@@ -61,7 +76,7 @@ export function formatNodeAction(action: NodeAction): string {
     case 'heal':
       return 'heal the partition';
     case 'quiet':
-      return `liveness check: all faults end, and a client sends new requests, first to ${action.node}`;
+      return `liveness check: ${formatFaultsEnd(action.down)}, and a client sends new requests, first to ${action.node}`;
   }
 }
 
@@ -105,6 +120,8 @@ function findActionProblem(action: unknown, nodes: readonly string[]): string | 
     (nodes.includes(action[name] as string)
       ? null
       : `"${name}" is ${formatTruncated(action[name])}; expected one of ${nodes.join(', ')}`);
+  const isNodeList = (list: unknown): list is unknown[] =>
+    Array.isArray(list) && list.every((node) => nodes.includes(node as string));
   switch (action.do) {
     case 'propose':
       return (
@@ -128,10 +145,7 @@ function findActionProblem(action: unknown, nodes: readonly string[]): string | 
     case 'restart':
       return checkNodeField('node');
     case 'partition':
-      return Array.isArray(action.groups) &&
-        action.groups.every(
-          (group) => Array.isArray(group) && group.every((node) => nodes.includes(node as string)),
-        )
+      return Array.isArray(action.groups) && action.groups.every(isNodeList)
         ? null
         : '"groups" must be a list of lists of nodes';
     case 'heal':
@@ -139,7 +153,11 @@ function findActionProblem(action: unknown, nodes: readonly string[]): string | 
     case 'quiet':
       return (
         checkNodeField('node') ??
-        (isCount(action.steps, 1_000_000) ? null : '"steps" must be a number of steps')
+        (isCount(action.steps, 1_000_000) ? null : '"steps" must be a number of steps') ??
+        (action.down === undefined ||
+        (isNodeList(action.down) && !action.down.includes(action.node))
+          ? null
+          : `"down" is ${formatTruncated(action.down)}; expected a list of nodes other than ${String(action.node)}`)
       );
     default:
       return (
@@ -179,3 +197,6 @@ export function readSchedule(text: string): Schedule | string {
   }
   return data as unknown as Schedule;
 }
+
+/** Returns the text of a schedule file. */
+export const serializeSchedule = (schedule: Schedule): string => `${JSON.stringify(schedule)}\n`;
