@@ -7,7 +7,7 @@
 import { isFinished } from '../draft.js';
 import { SERVICE_RULES } from './service-rules.js';
 import type { WholeLogRuleId } from './whole-log-rules.js';
-import { MEMBERSHIP_RULES, WHOLE_LOG_RULES } from './whole-log-rules.js';
+import { DECIDED_INDEX_RULE, MEMBERSHIP_RULES, WHOLE_LOG_RULES } from './whole-log-rules.js';
 
 /**
  * The consequence of violating a rule.
@@ -166,6 +166,7 @@ const EVERY_RULE: readonly Rule[] = [
   ...ALL_WITH_DRAFTS,
   LINEARIZABILITY_RULE,
   ...WHOLE_LOG_RULES,
+  DECIDED_INDEX_RULE,
   ...MEMBERSHIP_RULES,
   ...SERVICE_RULES,
 ];
@@ -175,7 +176,11 @@ export type PaxosRuleId = (typeof ALL_WITH_DRAFTS)[number]['id'];
 
 /** The id of a rule of any protocol family. */
 export type RuleId =
-  PaxosRuleId | WholeLogRuleId | (typeof SERVICE_RULES)[number]['id'] | 'linearizable';
+  | PaxosRuleId
+  | WholeLogRuleId
+  | typeof DECIDED_INDEX_RULE.id
+  | (typeof SERVICE_RULES)[number]['id']
+  | 'linearizable';
 
 export const RULES: readonly Rule[] = ALL_WITH_DRAFTS.filter(isFinished);
 

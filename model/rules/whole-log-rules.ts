@@ -80,4 +80,11 @@ export const MEMBERSHIP_RULES = [
   ),
 ];
 
+/** The decided entries stay chosen, so a node that forgets them endangers only its state machine. */
+export const DECIDED_INDEX_RULE = {
+  id: 'decided-only-grows',
+  severity: 'deviation',
+  sentence: "A node's decided index must not decrease unless the node restarts.",
+} as const;
+
 export type WholeLogRuleId = (typeof WHOLE_LOG_RULES | typeof MEMBERSHIP_RULES)[number]['id'];

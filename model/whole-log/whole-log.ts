@@ -266,6 +266,14 @@ export const decidedIsChosen: Guard<{ readonly log: WholeLog; readonly chosen: W
   },
 };
 
+export const decidedOnlyGrows: Guard<{ readonly index: number; readonly previous: number }> = {
+  'decided-only-grows': {
+    formula: "the decided index is at least the node's previous one since its last restart",
+    holds: ({ index, previous }) => index >= previous,
+    numbers: ({ index, previous }) => `${index} >= ${previous}`,
+  },
+};
+
 export const restartRemembersLog: Guard<{
   readonly log: WholeLog;
   readonly votedLog: WholeLog;

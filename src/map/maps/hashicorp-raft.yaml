@@ -7,6 +7,7 @@ about: >
 blind:
   - A node's state after a restart is not logged, so lost state shows only in the node's later actions.
 header: { profile: whole-log, stamp: entry, order: total, complete: [promise, accept, accepted] }
+partial: [restart] # only the first start is logged
 input: json
 text: event.name
 first: [{ at: '{event.nid}', kind: restart, log: [['{event.state.lastLogTerm}', '{event.state.lastLogIndex}']] }]

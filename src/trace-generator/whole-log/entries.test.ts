@@ -1,13 +1,22 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { SERVICE_RULES } from '../../../model/rules/service-rules.js';
-import { MEMBERSHIP_RULES, WHOLE_LOG_RULES } from '../../../model/rules/whole-log-rules.js';
+import {
+  DECIDED_INDEX_RULE,
+  MEMBERSHIP_RULES,
+  WHOLE_LOG_RULES,
+} from '../../../model/rules/whole-log-rules.js';
 import { check } from '../../check/testing/harness.js';
 import { writeTrace } from '../../trace/write.js';
 import { traceIn } from '../../testing/stored.nodejs.js';
 import { wholeLogEntries } from './entries.js';
 
-const RULE_IDS = [...WHOLE_LOG_RULES, ...MEMBERSHIP_RULES, ...SERVICE_RULES].map(({ id }) => id);
+const RULE_IDS = [
+  ...WHOLE_LOG_RULES,
+  DECIDED_INDEX_RULE,
+  ...MEMBERSHIP_RULES,
+  ...SERVICE_RULES,
+].map(({ id }) => id);
 const specification = readFileSync(new URL('../../../spec/whole-logs.md', import.meta.url), 'utf8');
 const entries = wholeLogEntries();
 

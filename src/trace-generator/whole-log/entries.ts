@@ -127,7 +127,7 @@ function examplesOf({ rule, variant, header, start, kept, broken }: RulePair): E
   ];
   const pairHeader = { version: '1.5', ...header, complete };
   const name = variant === undefined ? rule : `${rule}-${variant}`;
-  const { before = [], violation, after } = broken;
+  const { before = [], violation, after, verdict = 'unsafe' } = broken;
   return [
     {
       id: `${name}-kept`,
@@ -138,6 +138,7 @@ function examplesOf({ rule, variant, header, start, kept, broken }: RulePair): E
     {
       id: `${name}-broken`,
       about: broken.about,
+      verdict,
       header: pairHeader,
       ...violatingLine(rule, [...start, ...before], violation, after),
       // Another interleaving may avoid the violation, or put another one first.

@@ -1,4 +1,5 @@
 /** A short notation for handwritten whole-log traces, and the runs that many examples begin with. */
+import type { Verdict } from '../../../model/rules/rules.js';
 import type { TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
 
 /** The fields that a line may give without their names, in order. */
@@ -81,7 +82,7 @@ export const ENTRY_APPENDED = [...N1_ELECTED, 'n1 accept 1 1', 'n1 accepted 1 1'
 /** Entry 1 is chosen by n1 and n2. */
 export const ENTRY_CHOSEN = [...N1_ELECTED, ...commit('n1', 1, ['n2'], 1)];
 
-/** Two traces with a common start: one keeps a rule, and the other violates it and is unsafe. */
+/** Two traces with a common start: one keeps a rule, and the other violates it. */
 export interface RulePair {
   readonly rule: string;
   /** Distinguishes a further pair for the same rule. */
@@ -90,8 +91,10 @@ export interface RulePair {
   readonly start: readonly string[];
   readonly kept: { readonly about: string; readonly lines: readonly string[] };
   readonly broken: {
-    /** What happens, and why that is unsafe. */
+    /** What happens, and why the verdict follows. */
     readonly about: string;
+    /** Defaults to `unsafe`. */
+    readonly verdict?: Verdict;
     readonly before?: readonly string[];
     readonly violation: string;
     readonly after?: readonly string[];

@@ -143,6 +143,26 @@ export const REPLICATION_PAIRS: readonly RulePair[] = [
     },
   },
   {
+    rule: 'decided-only-grows',
+    header: { complete: ['promise', 'accept', 'accepted', 'chosen', 'decided'] },
+    start: [...ENTRY_CHOSEN, ...commit('n1', 1, ['n2'], 2), 'n2 decided 2'],
+    kept: {
+      about: 'n2 repeats its decided index, and learns a lower one only after a restart',
+      lines: [
+        'n2 decided 2',
+        'n1 decided 1',
+        'n2 crash',
+        'n2 restart promised=1 log=[[1,2]]',
+        'n2 decided 1',
+      ],
+    },
+    broken: {
+      about: 'n2 takes a lower decided index from a late message, but both entries stay chosen',
+      violation: 'n2 decided 1',
+      verdict: 'deviates',
+    },
+  },
+  {
     rule: 'restart-remembers',
     start: [
       ...ENTRY_CHOSEN,

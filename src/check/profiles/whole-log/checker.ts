@@ -18,6 +18,7 @@ import { AMNESIA_IMPACT } from '../../diagnosis/amnesia.js';
 import { IMPACT_SEVERITY } from '../../diagnosis/impact-search.js';
 import type { Boundary } from './boundary.js';
 import { WholeLogClassifier } from './classify.js';
+import { DecidedIndices } from './decided-indices.js';
 import { ServiceChecker } from './service/service-checker.js';
 import { PassedOverLines } from '../../evidence/passed-over.js';
 
@@ -38,6 +39,7 @@ export class WholeLogChecker {
   readonly boundary: Boundary;
   private readonly classifier: WholeLogClassifier;
   private readonly service: ServiceChecker;
+  private readonly decidedIndices: DecidedIndices;
   private readonly impactBudget: ImpactSearchBudget;
   private readonly impacts: FindingImpact[] = [];
   private readonly headerViolation: Omit<Finding, 'line'> | undefined;
@@ -67,6 +69,7 @@ export class WholeLogChecker {
       );
     this.classifier = new WholeLogClassifier(checkerState, blindSpots, lastLines);
     this.boundary = this.classifier.boundary;
+    this.decidedIndices = new DecidedIndices(context);
     this.service = new ServiceChecker(checkerState, {
       blindSpots,
       limits: options.limits,
@@ -89,6 +92,7 @@ export class WholeLogChecker {
     if (this.context.blindSpots.mayLackEvents) this.boundary.record(event);
     checkWholeLogEvent(checkerState, event, line);
     const mayViolateService = this.service.feed(event, line);
+    const lowersDecidedIndex = this.decidedIndices.feed(event, line);
     this.classifier.afterEvent({ event, line });
     if ('upto' in event)
       this.longestLogLength = Math.max(this.longestLogLength, Number(event.upto));
@@ -99,7 +103,8 @@ export class WholeLogChecker {
     const finding = checkerState.findings[this.assessedFindingCount];
     const revealsHeader =
       this.headerViolation !== undefined && checkerState.membership.usesHeaderQuorums;
-    if (finding === undefined) return mayConfirm || mayViolateService || revealsHeader;
+    if (finding === undefined)
+      return mayConfirm || mayViolateService || lowersDecidedIndex || revealsHeader;
     this.assessedFindingCount = checkerState.findings.length;
     if (finding.severity !== 'consensus')
       this.impacts.push({ finding, safetyImpact: this.impactOf(finding, event) });
@@ -205,7 +210,9 @@ export class WholeLogChecker {
     const probableCauses = analysis.unresolved.filter(
       ({ resolution }) => seenKinds.has('configure') && resolution.needs.join() === 'configure',
     );
-    return withProbableCause(this.service.complete(analysis, this.context), probableCauses);
+    return this.decidedIndices.complete(
+      withProbableCause(this.service.complete(analysis, this.context), probableCauses),
+    );
   }
 
   /** Returns the header's violation, if any. Missing events cannot explain it. */

@@ -59,6 +59,7 @@ const HELLO_FIELDS = [
   'values',
   'profiles',
   'stamp',
+  'activation',
   'complete',
   'noop',
   'quorums',
