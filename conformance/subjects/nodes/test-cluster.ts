@@ -1,4 +1,4 @@
-/** Test helpers: a three-node cluster harness, and nodes that misread messages or report less. */
+/** Test helpers: a cluster harness, and nodes that misread messages or report less. */
 import { openHosts } from '../../../src/drive/cluster/hosts.js';
 import { ClusterHarness } from '../../../src/drive/cluster/harness.js';
 import type { ClusterOptions } from '../../../src/drive/cluster/options.js';
@@ -9,18 +9,21 @@ import { LocalClusterConnection } from '../../../src/drive/adapter/module/node.j
 import { createDisksFor } from '../../../src/drive/adapter/module/setup.js';
 import { nodeModule } from '../node.js';
 
-export const createThreeNodeHarness = async (
+export const createHarnessOf = async (
+  nodeCount: number,
   module: NodeModule,
   options: Partial<ClusterOptions> = {},
 ): Promise<ClusterHarness> =>
   new ClusterHarness(
-    await openHosts(nodeIds(3), () => new LocalClusterConnection(module, 'a node')),
+    await openHosts(nodeIds(nodeCount), () => new LocalClusterConnection(module, 'a node')),
     createDisksFor(module),
     {
       ...CLUSTER_DEFAULTS,
       ...options,
     },
   );
+
+export const createThreeNodeHarness = createHarnessOf.bind(null, 3);
 
 /** Creates nodes that are correct except that `distort` rewrites every message they receive. */
 export function withDistortedMessages(distort: (message: unknown) => unknown): NodeModule {

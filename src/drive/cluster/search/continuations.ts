@@ -6,7 +6,7 @@ import type { DrivenCluster } from '../cluster.js';
 import type { ClusterRun } from '../harness.js';
 import { ClusterHarness } from '../harness.js';
 import type { SimulationBounds } from '../options.js';
-import { runNumberOf } from '../simulation/run-numbers.js';
+import { generalRunNumberOf } from '../simulation/run-numbers.js';
 import { simulateRun } from '../simulation/simulator.js';
 
 /** Enough for a few changes of leader. */
@@ -45,7 +45,7 @@ export function continueRun(
   return simulateRun(
     new ContinuingHarness(harness, cluster),
     { ...bounds, actions },
-    runNumberOf(index),
+    generalRunNumberOf(index),
     () => false,
   );
 }

@@ -8,7 +8,7 @@ import { clientValueAt } from '../options.js';
 import { quorumsFor } from '../trace-recorder.js';
 import { Elections } from '../simulation/elections.js';
 import { RandomChoices } from '../../../base/random-choices.js';
-import { ALL_WAVES, WaveNetwork } from '../simulation/waves.js';
+import { ALL_WAVES, NO_FAULTS, WaveNetwork } from '../simulation/waves.js';
 
 interface ScriptedLeadership {
   /** The candidate and the other node that elects it. */
@@ -27,15 +27,6 @@ export const SECOND_PAIR = ['n3', COMMON_NODE];
 
 /** Ends a run whose nodes never fall silent. */
 const MAX_STEPS = 300;
-
-const NO_FAULTS = {
-  reverseRate: 0,
-  holdRate: 0,
-  lateRate: 0,
-  duplicateRate: 0,
-  promptCopyRate: 0,
-  lateVoteRate: 0,
-};
 
 /** Handovers need three nodes with majority quorums, and two plain proposals. */
 export const supportsHandovers = ({

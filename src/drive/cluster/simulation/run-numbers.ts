@@ -5,28 +5,51 @@
 
 export const FIRST_LEADERSHIP_RUN = 2_000_000_000;
 export const FIRST_AIMED_RUN = 4_000_000_000;
-export const MAX_RUN_NUMBER = 5_000_000_000;
+export const FIRST_OVERTAKING_RUN = 6_000_000_000;
+/** From here on the ranges above repeat, with a cluster of even size if the bounds have one. */
+export const FIRST_EVEN_RUN = 10_000_000_000;
+export const MAX_RUN_NUMBER = 15_000_000_000;
 
-/** One run in this many is timed. Two of the other four are aimed. */
+/** One general run in this many is timed. Two of the other four are aimed. */
 const TIMED_RUN_INTERVAL = 5;
+
+/** How many of each group of runs are general, and how many are even. The last is overtaking. */
+const GENERAL_RUNS_PER_GROUP = 13;
+const EVEN_RUNS_PER_GROUP = 2;
+const GROUP_SIZE = GENERAL_RUNS_PER_GROUP + EVEN_RUNS_PER_GROUP + 1;
 
 /** Its multiples have evenly spread fractions, with no period that a shard count could match. */
 const GOLDEN_RATIO = (1 + Math.sqrt(5)) / 2;
 
-export const isLeadershipRun = (runNumber: number): boolean => runNumber >= FIRST_LEADERSHIP_RUN;
-
 /** An aimed run is a run of short leaderships on the network of aimed-waves.ts. */
-export const isAimedRun = (runNumber: number): boolean => runNumber >= FIRST_AIMED_RUN;
+export function kindOf(runNumber: number): 'timed' | 'leaderships' | 'aimed' | 'overtaking' {
+  const number = runNumber % FIRST_EVEN_RUN;
+  if (number >= FIRST_OVERTAKING_RUN) return 'overtaking';
+  if (number >= FIRST_AIMED_RUN) return 'aimed';
+  return number >= FIRST_LEADERSHIP_RUN ? 'leaderships' : 'timed';
+}
 
-/**
- * Returns the number of the run that has this index among all runs of a search. The timed run's
- * place in each group of five varies, or one of five shards would get all timed runs.
- */
-export function runNumberOf(index: number): number {
-  const group = Math.floor(index / TIMED_RUN_INTERVAL);
-  const shift = Math.floor(((group * GOLDEN_RATIO) % 1) * TIMED_RUN_INTERVAL);
-  const place = (index + shift) % TIMED_RUN_INTERVAL;
+/** Each group is rotated differently, or one shard could get all runs of a kind. */
+function locate(index: number, groupSize: number): { group: number; place: number } {
+  const group = Math.floor(index / groupSize);
+  const shift = Math.floor(((group * GOLDEN_RATIO) % 1) * groupSize);
+  return { group, place: (index + shift) % groupSize };
+}
+
+/** Numbers the *general* runs, which follow no script and draw their own cluster size. */
+export function generalRunNumberOf(index: number): number {
+  const { group, place } = locate(index, TIMED_RUN_INTERVAL);
   if (place === 0) return group;
   const firstRun = place % 2 === 1 ? FIRST_LEADERSHIP_RUN : FIRST_AIMED_RUN;
   return firstRun + 2 * group + Math.floor((place - 1) / 2);
+}
+
+/** Returns the number of the run that has this index among all runs of a search. */
+export function runNumberOf(index: number): number {
+  const { group, place } = locate(index, GROUP_SIZE);
+  const evenPlace = place - GENERAL_RUNS_PER_GROUP;
+  if (evenPlace < 0) return generalRunNumberOf(group * GENERAL_RUNS_PER_GROUP + place);
+  if (evenPlace < EVEN_RUNS_PER_GROUP)
+    return FIRST_EVEN_RUN + generalRunNumberOf(group * EVEN_RUNS_PER_GROUP + evenPlace);
+  return FIRST_OVERTAKING_RUN + group;
 }

@@ -9,7 +9,14 @@ import { CLUSTER_DEFAULTS, simulationBoundsFor } from '../options.js';
 import { nodeIds } from '../schedule.js';
 import type { NodeModule } from '../../adapter/module/node.js';
 import { LocalClusterConnection } from '../../adapter/module/node.js';
-import { FIRST_AIMED_RUN, FIRST_LEADERSHIP_RUN, runNumberOf } from './run-numbers.js';
+import {
+  FIRST_AIMED_RUN,
+  FIRST_EVEN_RUN,
+  FIRST_LEADERSHIP_RUN,
+  FIRST_OVERTAKING_RUN,
+  kindOf,
+  runNumberOf,
+} from './run-numbers.js';
 import { simulateRun } from './simulator.js';
 
 /** Nodes that broadcast a rising number on each request and timer. They never decide. */
@@ -74,15 +81,43 @@ function deliveryOrders(runs: readonly ClusterRun[]): string[] {
 const countActions = ({ actions }: ClusterRun, kind: string): number =>
   actions.filter((action) => action.do === kind).length;
 
-it('gives a search each run once, and each of five shards some timed runs', () => {
-  const numbers = Array.from({ length: 100 }, (_, index) => runNumberOf(index));
-  expect([...numbers].sort((a, b) => a - b)).toEqual([
-    ...Array.from({ length: 20 }, (_, index) => index),
-    ...Array.from({ length: 40 }, (_, index) => FIRST_LEADERSHIP_RUN + index),
-    ...Array.from({ length: 40 }, (_, index) => FIRST_AIMED_RUN + index),
+const range = (first: number, length: number): number[] =>
+  Array.from({ length }, (_, index) => first + index);
+
+it('gives a search each run once', () => {
+  expect(
+    range(0, 80)
+      .map(runNumberOf)
+      .sort((a, b) => a - b),
+  ).toEqual([
+    ...range(0, 13),
+    ...range(FIRST_LEADERSHIP_RUN, 26),
+    ...range(FIRST_AIMED_RUN, 26),
+    ...range(FIRST_OVERTAKING_RUN, 5),
+    ...range(FIRST_EVEN_RUN, 2),
+    ...range(FIRST_EVEN_RUN + FIRST_LEADERSHIP_RUN, 4),
+    ...range(FIRST_EVEN_RUN + FIRST_AIMED_RUN, 4),
   ]);
-  const shards = numbers.flatMap((number, index) => (number < 20 ? [index % 5] : []));
-  expect(new Set(shards).size).toBe(5);
+});
+
+it.each([2, 4, 5, 8, 16])('gives each of %i shards every kind of run', (shardCount) => {
+  const pairs = range(0, 600).map((index) => `${index % shardCount} ${kindOf(runNumberOf(index))}`);
+  expect(new Set(pairs).size).toBe(4 * shardCount);
+});
+
+it('gives an even size at least one run in eight, but only if the bounds have it', async () => {
+  const harness = await createHarness(chatteringNodes());
+  const countEvenRuns = async (further: { evenSize?: number }): Promise<number> => {
+    const bounds = { ...simulationBoundsFor({ actions: 1 }, [3, 5]), ...further };
+    let count = 0;
+    for (const runNumber of range(0, 160).map(runNumberOf)) {
+      const { cluster } = await simulateRun(harness, bounds, runNumber);
+      if (cluster.nodes.length === 4) count++;
+    }
+    return count;
+  };
+  expect(await countEvenRuns({ evenSize: 4 })).toBeGreaterThanOrEqual(20);
+  expect(await countEvenRuns({})).toBe(0);
 });
 
 describe.each([

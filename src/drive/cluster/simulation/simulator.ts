@@ -2,9 +2,9 @@
  * A deterministic simulator for clusters, in the manner of FoundationDB and TigerBeetle. It only
  * chooses schedule actions, so a failing run is replayed and shrunk like any other schedule.
  *
- * There are two kinds of run. In a *timed run*, environment.ts is the network and the clock, faults.ts
+ * In a *timed run*, environment.ts is the network and the clock, faults.ts
  * injects faults and swarm.ts draws the settings. leaderships.ts describes a *run of short
- * leaderships*. In both, clients.ts sends the requests.
+ * leaderships*, and overtaking.ts a scripted one. In all, clients.ts sends the requests.
  */
 import type { ClusterHarness, ClusterRun } from '../harness.js';
 import type { SimulationBounds } from '../options.js';
@@ -19,9 +19,11 @@ import { FaultInjector } from './faults.js';
 import { RandomChoices } from '../../../base/random-choices.js';
 import { drawAimedSettings, drawLeadershipSettings } from './leadership-settings.js';
 import { Leaderships } from './leaderships.js';
-import { FIRST_LEADERSHIP_RUN, isAimedRun, isLeadershipRun } from './run-numbers.js';
+import { OVERTAKING_CHOICES, Overtaking } from './overtaking.js';
+import { RoundNetwork } from './rounds.js';
+import { FIRST_AIMED_RUN, FIRST_EVEN_RUN, FIRST_LEADERSHIP_RUN, kindOf } from './run-numbers.js';
 import type { NodeStep, Stepper } from './stepper.js';
-import { WaveNetwork } from './waves.js';
+import { NO_FAULTS, WaveNetwork } from './waves.js';
 import { drawSettings } from './swarm.js';
 
 /** A run ends early if its nodes send messages much faster than they can be delivered. */
@@ -51,14 +53,15 @@ const AUDIT_INTERVAL = 200;
 function killAllowance({ hosts, options }: ClusterHarness, runNumber: number): number {
   if (hosts.caps.crash === true) return Infinity;
   // The other runs use up the limit, and a smaller share would change them.
-  if (isAimedRun(runNumber)) return 0;
-  const [share, earlierRuns] = isLeadershipRun(runNumber)
-    ? [KILL_SHARES.leadershipRuns, runNumber - FIRST_LEADERSHIP_RUN]
-    : [KILL_SHARES.timedRuns, runNumber];
+  if (runNumber >= FIRST_AIMED_RUN) return 0;
+  const [share, earlierRuns] =
+    kindOf(runNumber) === 'leaderships'
+      ? [KILL_SHARES.leadershipRuns, runNumber - FIRST_LEADERSHIP_RUN]
+      : [KILL_SHARES.timedRuns, runNumber];
   return Math.min(KILLS_PER_RUN, Math.floor(options.kills * share) - KILLS_PER_RUN * earlierRuns);
 }
 
-/** What both kinds of run are given. */
+/** What all kinds of run are given. */
 interface RunContext {
   readonly harness: ClusterHarness;
   readonly bounds: SimulationBounds;
@@ -74,6 +77,13 @@ interface PerformedRun {
   readonly virtualMs: number;
   readonly livenessRate: number;
 }
+
+const PERFORMERS = {
+  timed: performTimedRun,
+  leaderships: performLeadershipRun,
+  aimed: performLeadershipRun,
+  overtaking: performOvertakingRun,
+};
 
 /**
  * Performs one simulated run, which depends only on the seed, `runNumber`, the bounds and the nodes.
@@ -96,7 +106,7 @@ export async function simulateRun(
     recorder.consensusViolation !== undefined ||
     (recorder.firstViolation !== undefined && stopsAt(recorder.firstViolation));
 
-  const performRun = isLeadershipRun(runNumber) ? performLeadershipRun : performTimedRun;
+  const performRun = PERFORMERS[kindOf(runNumber)];
   const { stepper, virtualMs, livenessRate } = await performRun({
     harness,
     bounds,
@@ -121,10 +131,19 @@ export async function simulateRun(
   return run;
 }
 
+function createCluster(
+  { harness, bounds, runNumber }: RunContext,
+  drawnSize: number,
+): Promise<DrivenCluster> {
+  const { sizes, evenSize } = bounds;
+  const size = runNumber >= FIRST_EVEN_RUN ? (evenSize ?? drawnSize) : drawnSize;
+  return harness.createCluster(sizes.includes(size) || size === evenSize ? size : sizes[0]);
+}
+
 async function performTimedRun(context: RunContext): Promise<PerformedRun> {
   const { harness, bounds, random, requestLimits, mustStop, mayCrash } = context;
   const settings = drawSettings(random, driveProfileOf(harness.hosts.hello));
-  const cluster = await harness.createCluster(random.pick(bounds.sizes));
+  const cluster = await createCluster(context, random.pick(bounds.sizes));
   const steps = bounds.actions ?? settings.steps;
   const isOver = (): boolean =>
     mustStop(cluster) ||
@@ -163,13 +182,12 @@ async function performTimedRun(context: RunContext): Promise<PerformedRun> {
 }
 
 async function performLeadershipRun(context: RunContext): Promise<PerformedRun> {
-  const { harness, bounds, random, requestLimits, mustStop, mayCrash } = context;
-  const isAimed = isAimedRun(context.runNumber);
+  const { harness, random, requestLimits, mustStop, mayCrash } = context;
+  const isAimed = kindOf(context.runNumber) === 'aimed';
   const draw = isAimed ? drawAimedSettings : drawLeadershipSettings;
   const settings = draw(random, driveProfileOf(harness.hosts.hello));
   const { nodeCount, livenessRate } = settings;
-  const isSupported = bounds.sizes.includes(nodeCount) || nodeCount === bounds.evenSize;
-  const cluster = await harness.createCluster(isSupported ? nodeCount : bounds.sizes[0]);
+  const cluster = await createCluster(context, nodeCount);
   const isOver = (): boolean => mustStop(cluster) || network.stepCount >= MAX_LEADERSHIP_RUN_STEPS;
   const observe = (step: NodeStep): void => {
     leaderships.observe(step);
@@ -182,4 +200,19 @@ async function performLeadershipRun(context: RunContext): Promise<PerformedRun> 
   const leaderships = new Leaderships(network, clients, settings, random, () => mayCrash(cluster));
   await leaderships.run();
   return { stepper: network, virtualMs: cluster.nowMs, livenessRate };
+}
+
+async function performOvertakingRun(context: RunContext): Promise<PerformedRun> {
+  const { harness, random, requestLimits, mustStop, mayCrash } = context;
+  const settings = random.pickEach(OVERTAKING_CHOICES);
+  const cluster = await createCluster(context, settings.nodeCount);
+  const isOver = (): boolean => mustStop(cluster) || network.stepCount >= MAX_LEADERSHIP_RUN_STEPS;
+  const network: RoundNetwork = new RoundNetwork(cluster, NO_FAULTS, random, isOver, (step) => {
+    network.noteStep(step);
+    clients.observe(step);
+  });
+  network.waitsForAll = random.chance(settings.waitsForAllRate);
+  const clients = new Clients(harness, network, settings, random, requestLimits);
+  await new Overtaking(network, clients, settings, random, () => mayCrash(cluster)).run();
+  return { stepper: network, virtualMs: cluster.nowMs, livenessRate: 0 };
 }

@@ -15,6 +15,16 @@ export const ALL_WAVES = 12;
 /** The most late messages that arrive together. The latest ones are the likeliest to matter. */
 const MAX_LATE_MESSAGES = 8;
 
+/** The settings of a run whose only faults are those of its script. */
+export const NO_FAULTS = {
+  reverseRate: 0,
+  holdRate: 0,
+  lateRate: 0,
+  duplicateRate: 0,
+  promptCopyRate: 0,
+  lateVoteRate: 0,
+};
+
 const isWithin = (group: readonly string[], { from, to }: InFlightMessage): boolean =>
   group.includes(from) && group.includes(to);
 
