@@ -1,4 +1,5 @@
 /** Prints the reports of `paxcheck drive` and `paxcheck learn` in each output format. */
+import { restoreExactNumbers } from '../../base/exact-json.js';
 import { plural } from '../../base/base.js';
 import type {
   AcceptorReport,
@@ -93,7 +94,7 @@ export function printDriveOutput(
   const { format } = outputOptions;
   const formatter = createFormatter(outputOptions);
   if (formatter === null) {
-    print(format === 'json' ? toPrintableJson(report) : text().join('\n'));
+    print(format === 'json' ? restoreExactNumbers(toPrintableJson(report)) : text().join('\n'));
     return;
   }
   const formattedReport = formatter.report(subject);
@@ -116,7 +117,7 @@ export function printFailure(
     print(formatter.failure(failure));
     finishFormat(formatter);
   }
-  if (outputOptions.format === 'json') print(toPrintableJson(json));
+  if (outputOptions.format === 'json') print(restoreExactNumbers(toPrintableJson(json)));
   // Escape control characters, so that adapter output cannot manipulate the terminal or CI.
   else
     console.error(

@@ -1,4 +1,5 @@
 /** Parses the output lines of `paxcheck check --json`. */
+import { quoteUnsafeNumbers } from '../../trace/wire/wide-numbers.js';
 import type { Verdict } from '../../../model/rules/rules.js';
 import type { InputSummary } from '../../report/formats/inputs.js';
 import { VERDICT_FORMATS } from '../../trace/files/folder.js';
@@ -148,7 +149,8 @@ export async function* readVerdicts(
 
 function parseOutputLine(line: Line, file: string): OutputLine {
   const sourcePosition = { file, line: line.number };
-  const data = parseLine(line, file);
+  // The messages in a drive report may have numbers of any size.
+  const data = parseLine({ ...line, text: quoteUnsafeNumbers(line.text) }, file);
   if (!VERDICT_FORMATS.includes(data.format as string))
     throw traceError(
       'UNKNOWN_FORMAT',

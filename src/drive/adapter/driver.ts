@@ -11,6 +11,7 @@
  */
 import { randomUUID } from 'node:crypto';
 import { isMainThread } from 'node:worker_threads';
+import { stringifyExactJson } from '../../base/exact-json.js';
 import type { DriveAnswer, DriveCommand, HelloAnswer, NodeAnswer } from '../../trace/wire/wire.js';
 import type { CommandBody, Connection, NodeRequest, TranscriptRecorder } from './connection.js';
 import { validateAnswer } from './connection.js';
@@ -19,6 +20,7 @@ import { Deadline } from './deadline.js';
 import { DirectPipes } from './direct-pipes.js';
 import type { DriverErrorCode } from './error.js';
 import { DriverError } from './error.js';
+import { withExactNumbers } from './exact-answer.js';
 import { isNestedDeeperThan } from './json.js';
 import { escapeLineSeparators } from './line-buffer.js';
 import { StderrTail, describeExit, describeSpawnError } from './process-failure.js';
@@ -155,7 +157,7 @@ export class AdapterProcess implements Connection {
   private send(command: DriveCommand, body: CommandBody): void {
     const pipelinedCommand = this.pipelinedCommands.shift();
     this.lastCommand =
-      pipelinedCommand?.body === body ? pipelinedCommand.line : JSON.stringify(command);
+      pipelinedCommand?.body === body ? pipelinedCommand.line : stringifyExactJson(command);
     if (pipelinedCommand !== undefined && pipelinedCommand.line !== this.lastCommand)
       throw new Error(`${pipelinedCommand.line} was sent ahead, and not ${this.lastCommand}`);
     this.options.record?.({ command });
@@ -195,7 +197,7 @@ export class AdapterProcess implements Connection {
     const firstId = this.lastCommandId + this.pipelinedCommands.length + 1;
     const lines = commandBodies.map((body, index) => ({
       body,
-      line: `{"id":${firstId + index},${JSON.stringify(body).slice(1)}`,
+      line: `{"id":${firstId + index},${stringifyExactJson(body).slice(1)}`,
     }));
     this.pipelinedCommands.push(...lines);
     this.write(escapeLineSeparators(lines.map(({ line }) => `${line}\n`).join('')));
@@ -406,7 +408,7 @@ export class AdapterProcess implements Connection {
         `sent an invalid answer to ${command}: the JSON is nested ` +
           `more than ${MAX_NESTING_DEPTH} levels deep`,
       );
-    return answer;
+    return withExactNumbers(answer, text, this.options.answering);
   }
 
   /**

@@ -2,8 +2,10 @@
  * A schedule is the list of actions that the test harness applies to a cluster. A schedule
  * identifies messages by their content, so that it can be shrunk and replayed.
  */
+import { parseExactJson, stringifyExactJson } from '../../base/exact-json.js';
 import { isObject } from '../../base/objects.js';
 import { truncateText } from '../../report/text/lines.js';
+import { isSafeJson } from '../../trace/parse/scan.js';
 import { didYouMean } from '../../trace/parse/spelling.js';
 import type { ClientDeed } from '../../trace/wire/wire.js';
 import type { ClientRequest } from '../adapter/client-request.js';
@@ -46,7 +48,7 @@ export interface Schedule {
 const MAX_VALUE_CHARS = 100;
 
 const formatTruncated = (value: unknown): string =>
-  truncateText(JSON.stringify(value), MAX_VALUE_CHARS);
+  truncateText(stringifyExactJson(value), MAX_VALUE_CHARS);
 
 function formatFaultsEnd(down: readonly string[] = []): string {
   if (down.length === 0) return 'all faults end';
@@ -127,6 +129,9 @@ function findActionProblem(action: unknown, nodes: readonly string[]): string | 
       return (
         checkNodeField('node') ??
         checkPresent('value') ??
+        (isSafeJson([action.value, action.expected ?? null])
+          ? null
+          : 'a trace cannot hold the value of this request; write numbers above 2^53 - 1 as strings') ??
         (action.does === undefined || REGISTER_OPERATION_TYPES.includes(action.does as ClientDeed)
           ? null
           : `"does" is ${formatTruncated(action.does)}; expected one ` +
@@ -195,8 +200,19 @@ export function readSchedule(text: string): Schedule | string {
     const problem = findActionProblem(action, nodes);
     if (problem !== null) return `action ${index + 1}: ${problem}`;
   }
-  return data as unknown as Schedule;
+  return withExactMessages(data as unknown as Schedule, text);
+}
+
+function withExactMessages(rounded: Schedule, text: string): Schedule {
+  const exact = parseExactJson(text, rounded) as Schedule;
+  const actions = rounded.actions.map((action, index) =>
+    'message' in action
+      ? { ...action, message: (exact.actions[index] as Envelope).message }
+      : action,
+  );
+  return { ...rounded, actions };
 }
 
 /** Returns the text of a schedule file. */
-export const serializeSchedule = (schedule: Schedule): string => `${JSON.stringify(schedule)}\n`;
+export const serializeSchedule = (schedule: Schedule): string =>
+  `${stringifyExactJson(schedule)}\n`;

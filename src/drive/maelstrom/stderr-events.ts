@@ -1,4 +1,5 @@
 /** Collects the paxos-trace lines among one node's stderr, and turns them into per-node traces. */
+import { quoteUnsafeNumbers, quoteWideBallots } from '../../trace/wire/wide-numbers.js';
 import { TraceLineExtractor } from '../../trace/files/trace-line-extractor.js';
 import { TraceError } from '../../trace/parse/errors.js';
 import type { JsonObject } from '../../trace/parse/parse.js';
@@ -71,7 +72,8 @@ export class StderrEvents {
     const json = this.extractor.extract(text);
     if (json === null) return undefined;
     try {
-      return parseLine({ number: this.lineCount, text: json, isTerminated: true }, this.file);
+      const line = { number: this.lineCount, text: quoteUnsafeNumbers(json), isTerminated: true };
+      return quoteWideBallots(parseLine(line, this.file)) as JsonObject;
     } catch (error) {
       if (!(error instanceof TraceError)) throw error;
       this.firstSyntaxError ??= error;

@@ -48,6 +48,20 @@ function collect(
 }
 
 describe('trace events on stderr', () => {
+  it.each(['170000000000', '170000000000000000'])(
+    'tells apart the ballots that start with %s',
+    async (digits) => {
+      const widen = (record: object): string =>
+        JSON.stringify(record).replace('"ballot":', `$&${digits}`);
+      const verdictsOf = async (events: Event[]) =>
+        (await collect(HEADER, events, widen).check())?.verdicts;
+      const second = ballotOf('n1', 2, 'y');
+      const firstPhase1 = ballotOf('n0', 1, 'x').slice(0, 3);
+      expect(await verdictsOf([...firstPhase1, ...second])).toMatchObject({ conforms: 1 });
+      expect(await verdictsOf(twoBallots())).toMatchObject({ unsafe: 1 });
+    },
+  );
+
   it('ignores ordinary logging, also of Paxos messages', async () => {
     const traces = collect(undefined, []);
     traces.addLine('n0', 'Received {"src":"n1","body":{"kind":"prepare","ballot":3}}');

@@ -1,19 +1,18 @@
 /** Finds and parses the JSON object in a log line. */
+import { replaceNumbers } from '../../base/exact-json.js';
 import { splitObjectAt } from '../parse/members.js';
 
-const STRING_OR_NUMBER = /"[^"\\]*(?:\\.[^"\\]*)*"|-?[0-9][-+.0-9eE]*/g;
+const STRING = /"[^"\\]*(?:\\.[^"\\]*)*"/g;
 
 /**
  * Parses JSON, reading integers of more than 15 digits as strings. JSON.parse would round them, so
  * two ballots that are distinct nanosecond timestamps could become equal.
  */
-export function parseExactJson(json: string): unknown {
+export function parseLogJson(json: string): unknown {
   if (isNestedTooDeeply(json)) throw new SyntaxError('JSON is nested too deeply');
   return JSON.parse(
     /[0-9]{16}/.test(json)
-      ? json.replace(STRING_OR_NUMBER, (token) =>
-          /^-?[0-9]{16,}$/.test(token) ? `"${token}"` : token,
-        )
+      ? replaceNumbers(json, (token) => (/^-?[0-9]{16,}$/.test(token) ? `"${token}"` : token))
       : json,
   );
 }
@@ -24,7 +23,7 @@ const MAX_JSON_DEPTH = 1000;
 function isNestedTooDeeply(json: string): boolean {
   if (json.length <= 2 * MAX_JSON_DEPTH) return false;
   let depth = 0;
-  for (const character of json.replace(STRING_OR_NUMBER, '')) {
+  for (const character of json.replace(STRING, '')) {
     if (character === '[' || character === '{') depth++;
     else if (character === ']' || character === '}') depth--;
     if (depth > MAX_JSON_DEPTH) return true;
@@ -72,7 +71,7 @@ export function findJsonInLine(
 
 function tryParse(json: string): unknown {
   try {
-    return parseExactJson(json);
+    return parseLogJson(json);
   } catch {
     return undefined;
   }

@@ -7,7 +7,7 @@ import { traceError } from '../parse/errors.js';
 import { showText } from '../parse/show.js';
 import type { CsvRow } from './csv.js';
 import { startCsvRow } from './csv.js';
-import { parseExactJson } from './json-lines.js';
+import { parseLogJson } from './json-lines.js';
 import type { LogLine } from './log-line.js';
 
 export interface TableRow {
@@ -277,7 +277,7 @@ const fits = ({ state, cells }: CsvRow, { headings }: Layout): boolean =>
 function parseJsonRow(text: string): Readonly<Record<string, unknown>> | undefined {
   if (!/^\s*\{/.test(text)) return undefined;
   try {
-    return parseExactJson(text) as Record<string, unknown>;
+    return parseLogJson(text) as Record<string, unknown>;
   } catch {
     return undefined;
   }

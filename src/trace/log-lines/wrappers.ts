@@ -1,7 +1,7 @@
 /** Parses the records in which Docker, Kubernetes (CRI) and journald store a program's output. */
 import { Buffer } from 'node:buffer';
 import { splitObjectAt } from '../parse/members.js';
-import { parseExactJson } from './json-lines.js';
+import { parseLogJson } from './json-lines.js';
 
 export interface WrapperRecord {
   /** Identifies the output stream, because fragments of different streams can alternate. */
@@ -50,7 +50,7 @@ function parseJsonWrapper(json: string): WrapperRecord | DamagedRecord | null {
   let fields: JsonObject;
   try {
     // A comma follows the record if it is an item of a JSON array.
-    fields = parseExactJson(json.replace(/,$/, '')) as JsonObject;
+    fields = parseLogJson(json.replace(/,$/, '')) as JsonObject;
   } catch {
     return TORN_JSON_WRAPPER.test(json)
       ? { damage: 'The line is not valid JSON: it is truncated or holds two records.' }

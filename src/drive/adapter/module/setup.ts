@@ -1,4 +1,5 @@
 /** Sets up the data folders and transcript recording that every kind of `drive` run needs. */
+import { stringifyExactJson } from '../../../base/exact-json.js';
 import type { Connection, TranscriptRecorder } from '../connection.js';
 import type { DriverOptions } from '../driver.js';
 import { AdapterProcess } from '../driver.js';
@@ -35,7 +36,7 @@ export function createRecorder(
   const folder = JSON.stringify(root).slice(1, -1);
   return (line) =>
     transcript(
-      JSON.stringify(nodeId === undefined ? line : { ...line, of: nodeId }).replaceAll(
+      stringifyExactJson(nodeId === undefined ? line : { ...line, of: nodeId }).replaceAll(
         folder,
         'DISK',
       ),

@@ -2,6 +2,7 @@
  * Compares the messages of a saved schedule with those of nodes whose code has changed since. A fix
  * changes values, and may add or remove fields. Another implementation has other kinds and fields.
  */
+import { isExactNumber, roundExactNumber } from '../../../base/exact-json.js';
 import { isObject, isSameJson } from '../../../base/objects.js';
 
 const KIND_FIELDS = [/^(m|msg|message)?_?type$/i, /^kind$/i, /^(tag|method|t|k)$/i];
@@ -12,7 +13,7 @@ export function kindOf(message: unknown): string | undefined {
   const names = Object.keys(message);
   for (const pattern of KIND_FIELDS) {
     const kind = message[names.find((name) => pattern.test(name)) ?? ''];
-    if (typeof kind === 'string') return kind;
+    if (typeof kind === 'string' && !isExactNumber(kind)) return kind;
   }
   const wrapper = names.length === 1 ? names[0]! : '';
   return isFieldName(wrapper) && isObject(message[wrapper]) ? wrapper : undefined;
@@ -40,7 +41,9 @@ export function isExtensionOf(message: unknown, part: unknown): boolean {
       message.length === part.length &&
       part.every((item, index) => isExtensionOf(message[index], item))
     );
-  if (!isObject(message) || !isObject(part)) return message === part;
+  // Earlier releases saved schedules with rounded numbers.
+  if (!isObject(message) || !isObject(part))
+    return message === part || roundExactNumber(message) === part;
   return (
     Object.keys(part).every((key) => isExtensionOf(message[key], part[key])) &&
     Object.keys(message).every((key) => key in part || isFieldName(key))

@@ -1,4 +1,5 @@
 /** Compares messages without knowing their format. */
+import { restoreExactNumbers } from '../../../base/exact-json.js';
 import { canonicalJson } from '../../../trace/wire/values.js';
 
 const featureCache = new WeakMap<object, ReadonlySet<string>>();
@@ -10,7 +11,8 @@ const featureCache = new WeakMap<object, ReadonlySet<string>>();
 function featuresOf(envelope: { readonly message: unknown }): ReadonlySet<string> {
   const cached = featureCache.get(envelope);
   if (cached !== undefined) return cached;
-  const words = canonicalJson(envelope.message).match(/[\p{L}\p{N}_]+/gu) ?? [];
+  const words =
+    restoreExactNumbers(canonicalJson(envelope.message)).match(/[\p{L}\p{N}_]+/gu) ?? [];
   const features = new Set([
     ...words.filter((word) => !/^\d+$/.test(word)),
     ...words.map((word, index) => `${words[index - 1] ?? ''} ${word}`),

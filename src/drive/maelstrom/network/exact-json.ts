@@ -1,14 +1,16 @@
 /** Reads and compares parts of valid JSON text without rounding its numbers. */
-import { splitObjectAt, stringEnd } from '../../../trace/parse/members.js';
+import { parseExactJson, replaceNumbers } from '../../../base/exact-json.js';
+import { splitObjectAt } from '../../../trace/parse/members.js';
 import { canonicalJson } from '../../../trace/wire/values.js';
 
 /** Returns the text of each member's value. `objectText` must start with its opening brace. */
 export const memberTexts = (objectText: string): ReadonlyMap<string, string> =>
   new Map(splitObjectAt(objectText, 0)?.members.map(({ name, rawValue }) => [name, rawValue]));
 
-function tagNumber(numberText: string): string {
-  if (/[.eE]/.test(numberText)) return `"float ${Number(numberText)}"`;
-  return `"integer ${numberText === '-0' ? '0' : numberText}"`;
+/** Spells every float with an exponent, and no integer. */
+function normalizeNumber(text: string): string {
+  if (!/[.eE]/.test(text)) return text === '-0' ? '0' : text;
+  return Number(text).toExponential().replace('Infinity', '1e999');
 }
 
 /**
@@ -17,17 +19,5 @@ function tagNumber(numberText: string): string {
  * and an integer never equals a float: 1 differs from 1.0.
  */
 export function valueIdentity(json: string): string {
-  // Turn every string and number into a string that names its type, which `JSON.parse` preserves.
-  const tokenStart = /"|-?\d[\d.eE+-]*/g;
-  let taggedJson = '';
-  let offset = 0;
-  for (let match = tokenStart.exec(json); match !== null; match = tokenStart.exec(json)) {
-    taggedJson += json.slice(offset, match.index);
-    if (match[0] === '"') {
-      tokenStart.lastIndex = stringEnd(json, match.index);
-      taggedJson += `"string ${json.slice(match.index + 1, tokenStart.lastIndex)}`;
-    } else taggedJson += tagNumber(match[0]);
-    offset = tokenStart.lastIndex;
-  }
-  return canonicalJson(JSON.parse(taggedJson + json.slice(offset)));
+  return canonicalJson(parseExactJson(replaceNumbers(json, normalizeNumber)));
 }

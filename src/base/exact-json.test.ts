@@ -1,0 +1,50 @@
+import fc from 'fast-check';
+import { describe, expect, test } from 'vitest';
+import { mayHaveUnusualNumber, parseExactJson, stringifyExactJson } from './exact-json.js';
+import { isSameJson } from './objects.js';
+
+const roundTrip = (json: string): string =>
+  stringifyExactJson(structuredClone(parseExactJson(json)));
+
+const numberTexts = fc.stringMatching(/^-?(0|[1-9]\d{0,24})(\.\d{1,20})?([eE][-+]?\d{1,3})?$/);
+
+describe('exact JSON', () => {
+  test.each([
+    '9007199254740993',
+    '[18446744073709551615,-9223372036854775808,1000000000000000000000]',
+    '[1.0,-0,-0.0,1e400,1E-400,0.1000000000000000000001]',
+    '{"__proto__":{"id":9007199254740993},"1.0":"9007199254740993"}',
+    String.raw`["\\",1.0,"\"1.0","\\udfffnumber:1","\"\udfffnumber:1",{"\udfffnumber:1":2}]`,
+  ])('writes %s as it was read', (json) => {
+    expect(roundTrip(json)).toBe(json);
+  });
+
+  test('keeps any number next to any other data', () => {
+    fc.assert(
+      fc.property(numberTexts, fc.json(), (number, other) => {
+        const json = `[${other},${number},"${number}"]`;
+        expect(roundTrip(json)).toBe(json);
+      }),
+    );
+  });
+
+  test('the quick test passes over only numbers that JSON.parse keeps', () => {
+    fc.assert(
+      fc.property(numberTexts, (text) => {
+        expect(mayHaveUnusualNumber(text) || JSON.stringify(JSON.parse(text)) === text).toBe(true);
+      }),
+      { examples: [['-0'], ['9007199254740993'], ['1e2']] },
+    );
+  });
+
+  test.each(['[9007199254740992]', '["9007199254740993"]'])(
+    'a wide integer differs from %s',
+    (json) => {
+      expect(isSameJson(parseExactJson('[9007199254740993]'), parseExactJson(json))).toBe(false);
+    },
+  );
+
+  test.each(['{1.0:2}', '[01.0]', '[1.]', '"1.0'])('refuses %s', (json) => {
+    expect(() => parseExactJson(json)).toThrow(SyntaxError);
+  });
+});

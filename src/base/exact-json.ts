@@ -1,0 +1,59 @@
+/**
+ * Reads and writes JSON without changing its numbers. `JSON.parse` followed by `JSON.stringify`
+ * rounds 64-bit integers, and turns 1.0 into 1, -0 into 0 and 1e400 into null.
+ *
+ * Such a number is parsed as an *exact number*: a string that holds a marker and the number's text.
+ * Unlike a bigint or a class, it needs no special case where data is compared, copied, hashed or
+ * sent to a worker thread. Only output needs `stringifyExactJson`.
+ */
+
+/** It starts with an unpaired surrogate, which no Unicode text contains. */
+const MARKER = '\udfffnumber:';
+const ESCAPED_MARKER = JSON.stringify(MARKER).slice(1, -1);
+
+/** The closing quote is optional, so that an unterminated string is scanned only once. */
+const STRING_OR_NUMBER = /"[^"\\]*(?:\\.[^"\\]*)*"?|-?\d[-+.\deE]*/g;
+const NUMBER = /^-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][-+]?\d+)?$/;
+
+/** Replaces the text of each number outside strings, in linear time even if the JSON is invalid. */
+export const replaceNumbers = (json: string, replace: (numberText: string) => string): string =>
+  json.replace(STRING_OR_NUMBER, (token) => (NUMBER.test(token) ? replace(token) : token));
+
+const UNUSUAL_NUMBER = /\d(?:[.eE]|\d{9})|-0/;
+
+/** A quick test. If it is false, every number is a plain integer of at most nine digits. */
+export const mayHaveUnusualNumber = (json: string): boolean => UNUSUAL_NUMBER.test(json);
+
+/** Like `JSON.parse`, but with exact numbers. A caller that has its result passes it as `rounded`. */
+export function parseExactJson(json: string, rounded: unknown = JSON.parse(json)): unknown {
+  const markedJson = replaceNumbers(json, (text) =>
+    String(Number(text)) === text ? text : `"${ESCAPED_MARKER}${text}"`,
+  );
+  return markedJson === json ? rounded : JSON.parse(markedJson);
+}
+
+export const isExactNumber = (value: unknown): boolean =>
+  typeof value === 'string' && value.startsWith(MARKER);
+
+/** Returns what ordinary JSON makes of an exact number, and any other value as it is. */
+export function roundExactNumber(value: unknown): unknown {
+  if (!isExactNumber(value)) return value;
+  const number = Number((value as string).slice(MARKER.length));
+  return Number.isFinite(number) ? number : null;
+}
+
+/** Matches a whole string that is not a key. */
+const MARKED_STRING = new RegExp(
+  String.raw`(?<!\\)"\\${ESCAPED_MARKER.slice(1)}([^"]*)"(?!:)`,
+  'g',
+);
+
+/** Restores the exact numbers in JSON that an ordinary serializer wrote. */
+export const restoreExactNumbers = (json: string): string =>
+  json.includes(ESCAPED_MARKER)
+    ? json.replace(MARKED_STRING, (marked, text: string) => (NUMBER.test(text) ? text : marked))
+    : json;
+
+/** Like `JSON.stringify`, but writes exact numbers as they were read. */
+export const stringifyExactJson = (value: unknown): string =>
+  restoreExactNumbers(JSON.stringify(value ?? null));
