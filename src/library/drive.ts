@@ -109,6 +109,11 @@ const nodeOptions = strictOptions({
   shrinkSeconds: limitValidator,
   maxStates: integerInRange(1),
   run: integerInRange(0),
+  knownFailures: createValidator(
+    'a list of rule ids',
+    (ids) => Array.isArray(ids) && ids.every((id) => typeof id === 'string'),
+  ),
+  notify: functionValidator,
   threads: integerInRange(1),
   shard: createValidator(
     'a shard such as { number: 2, shardCount: 4 }',

@@ -11,7 +11,9 @@ import type {
   Schedule,
 } from '../../drive/drive.js';
 import {
+  ASSERTION,
   CLUSTER_DEFAULTS,
+  CRASH_FREE_OFFSET,
   MAX_RUN_NUMBER,
   MAX_NODES,
   DEFAULT_MAX_SECONDS,
@@ -24,7 +26,9 @@ import {
   driveClusterCommand,
   driveClusterModule,
   loadNodeModule,
+  numberedFile,
   readSchedule,
+  serializeSchedule,
 } from '../../drive/drive.js';
 import { severityRankOf } from '../../../model/rules/rules.js';
 import type { SubjectFinding } from '../../report/formats/subject-report.js';
@@ -119,7 +123,14 @@ export const CLUSTER_OPTIONS = {
   timeLimit: new Option('--time-limit <s>', 'Cluster, Maelstrom: same as --max-seconds')
     .argParser(parsePositive)
     .conflicts('maxSeconds'),
-  run: integerOption('--run <k>', 'perform only simulated run k of --seed', [0, MAX_RUN_NUMBER]),
+  run: integerOption('--run <k>', 'perform only simulated run k of --seed', [
+    0,
+    CRASH_FREE_OFFSET + MAX_RUN_NUMBER,
+  ]),
+  keepGoing: new Option(
+    '--keep-going',
+    'Cluster: continue after a failure, and report each distinct one',
+  ),
   shrinkRuns: integerOption(
     '--shrink-runs <n>',
     `maximum runs spent on shrinking a failure (default: ${CLUSTER_DEFAULTS.shrinkRuns})`,
@@ -138,7 +149,10 @@ export const CLUSTER_OPTIONS = {
     '--shard <i/n>',
     'Cluster: run share i of n of the simulated runs; combine the results with "paxcheck merge"',
   ).argParser(parseShardArgument),
-  save: new Option('--save <file>', 'Cluster: write the failing schedule to a file'),
+  save: new Option(
+    '--save <file>',
+    'Cluster: write the failing schedule to a file; further ones are numbered',
+  ),
   saveTrace: new Option(
     '--save-trace <file>',
     'Cluster: write the failing run as a trace for "paxcheck check"',
@@ -169,21 +183,30 @@ export async function driveCluster(
   checkShardUsage({ ...clusterOptions, replay: file });
   const replay = file === undefined ? undefined : readScheduleFile(file);
   const options: DriveClusterOptions = { ...clusterOptions, ...(replay && { replay }) };
-  const report =
-    module === undefined
-      ? await driveClusterCommand(command, options)
-      : await driveNodeModule(module, options);
-  const [finding] = report.findings;
-  const schedule: Schedule = {
-    format: 'paxcheck-schedule',
-    version: 1,
-    nodes: report.bounds.nodes,
-    seed: report.bounds.seed,
-    actions: finding?.actions ?? [],
-  };
-  if (save !== undefined && finding !== undefined) saveText(save, `${JSON.stringify(schedule)}\n`);
-  if (saveTrace !== undefined && finding !== undefined) saveText(saveTrace, finding.trace);
-  return withShardOrigin(report, module === undefined ? command : [module]);
+  try {
+    const report =
+      module === undefined
+        ? await driveClusterCommand(command, options)
+        : await driveNodeModule(module, options);
+    saveFindings(report, { save, saveTrace });
+    return withShardOrigin(report, module === undefined ? command : [module]);
+  } catch (error) {
+    if (error instanceof NodeFailure && error.report !== undefined)
+      saveFindings(error.report, { save, saveTrace });
+    throw error;
+  }
+}
+
+function saveFindings(
+  { findings, keptGoing, bounds: { seed } }: ClusterReport,
+  { save, saveTrace }: Pick<ClusterCommandOptions, 'save' | 'saveTrace'>,
+): void {
+  const saved = keptGoing ? findings : findings.slice(0, 1);
+  for (const [index, { nodes, actions, trace }] of saved.entries()) {
+    const schedule: Schedule = { format: 'paxcheck-schedule', version: 1, nodes, seed, actions };
+    if (save !== undefined) saveText(numberedFile(save, index), serializeSchedule(schedule));
+    if (saveTrace !== undefined) saveText(numberedFile(saveTrace, index), trace);
+  }
 }
 
 /**
@@ -203,10 +226,10 @@ export function reportFailedSchedule(
   },
 ): void {
   if (!(error instanceof NodeFailure) || error.schedule.actions.length === 0) return;
-  const { schedule } = error;
-  if (save !== undefined) saveText(save, `${JSON.stringify(schedule)}\n`);
+  const file = save && numberedFile(save, error.report?.findings.length ?? 0);
+  if (file !== undefined) saveText(file, serializeSchedule(error.schedule));
   if (format !== 'text') return;
-  const lines = describeNodeFailure(error, save ?? replay, verbose === true);
+  const lines = describeNodeFailure(error, file ?? replay, verbose === true);
   console.error(indent(lines).map(toPrintable).join('\n'));
 }
 
@@ -220,6 +243,8 @@ export function clusterOutput(
     boundsText: `${plural(bounds.runs, 'run')} of ${plural(bounds.nodes, 'node')}`,
     findings: findings.map((finding): SubjectFinding => ({
       id: finding.rule,
+      verdict: finding.verdict,
+      ...(finding.rule === ASSERTION && { status: 'error' }),
       severityRank: finding.severity === 'liveness' ? 1 : severityRankOf(finding.severity),
       title: describeScheduleFailure(finding),
       lines: describeSchedule(finding),

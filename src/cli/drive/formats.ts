@@ -137,7 +137,7 @@ function finishFormat(format: SubjectFormat | SubjectGithubFormat): void {
 /** A suite's report, prepared for output in any format. */
 export interface DriveOutput {
   /** The report that `--json` prints. */
-  readonly report: { readonly verdict: Verdict };
+  readonly report: { readonly verdict: Verdict; readonly error?: object };
   readonly subject: SubjectReport;
   /** Returns the lines of the text report. */
   readonly text: () => readonly string[];
@@ -277,19 +277,19 @@ export function reportAdapterFailure(
   role: string,
   jsonFormatName = 'paxcheck-drive',
 ): void {
+  printFailure(
+    subjectFailure(subject, role, error),
+    { format: jsonFormatName, version: 1, error: errorAsJson(error) },
+    [`paxcheck: ${error.message} [${error.code}]`, ...indent(failureDetails(error, role, '  '))],
+    outputOptions,
+  );
+}
+
+export function errorAsJson(error: DriverError): object {
   const { name, code, message, hint, command, stderr } = error;
   const reproduction = error instanceof NodeFailure && {
     schedule: error.schedule,
     shrinking: error.shrinking,
   };
-  printFailure(
-    subjectFailure(subject, role, error),
-    {
-      format: jsonFormatName,
-      version: 1,
-      error: { name, code, message, hint, command, stderr, ...reproduction },
-    },
-    [`paxcheck: ${message} [${code}]`, ...indent(failureDetails(error, role, '  '))],
-    outputOptions,
-  );
+  return { name, code, message, hint, command, stderr, ...reproduction };
 }

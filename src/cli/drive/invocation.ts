@@ -17,6 +17,7 @@ const OMITTED_OPTIONS = [
   'open',
   'transcript',
   'knownFailures',
+  'keepGoing',
   'save',
   'saveTrace',
   'replay',

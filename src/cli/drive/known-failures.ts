@@ -7,6 +7,7 @@ import { PROPERTIES } from '../../../model/properties/invariants.js';
 import { CHECKED_RULE_IDS, LINEARIZABILITY_RULE } from '../../../model/rules/rules.js';
 import { SERVICE_RULES } from '../../../model/rules/service-rules.js';
 import { MEMBERSHIP_RULES, WHOLE_LOG_RULES } from '../../../model/rules/whole-log-rules.js';
+import { ASSERTION } from '../../drive/drive.js';
 import type { SubjectFinding, SubjectReport } from '../../report/formats/subject-report.js';
 import { readTextFile } from '../../trace/files/encoding.js';
 import { didYouMean } from '../../trace/parse/spelling.js';
@@ -23,6 +24,7 @@ const FINDING_IDS: readonly string[] = [
   ...[...WHOLE_LOG_RULES, ...MEMBERSHIP_RULES, ...SERVICE_RULES].map(({ id }) => id),
   ...PROPERTIES.map(({ name }) => name),
   'stuck',
+  ASSERTION,
   'nondeterministic',
 ];
 
@@ -81,9 +83,9 @@ export function applyKnownFailures(
       ? knownFailures.get(ruleFindings[0]!.id)
       : undefined;
   const findings = report.findings.map((finding) => {
-    const issue =
-      knownFailures.get(finding.id) ??
-      (finding.severityRank === 0 && !ruleIds.has(finding.id) ? causeIssue : undefined);
+    const isConsequence =
+      finding.severityRank === 0 && finding.verdict === undefined && !ruleIds.has(finding.id);
+    const issue = knownFailures.get(finding.id) ?? (isConsequence ? causeIssue : undefined);
     return issue === undefined ? finding : { ...finding, issue };
   });
   const fixedRules = report.rules

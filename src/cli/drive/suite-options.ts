@@ -5,6 +5,7 @@ import { SUITE_DEFAULTS } from '../../drive/drive.js';
 import type { DriveFormat } from '../terminal/options.js';
 import { DRIVE_FORMATS, parsePositive, integerParser } from '../terminal/options.js';
 import { createProgressLine } from '../terminal/progress.js';
+import { toPrintable } from '../../trace/parse/show.js';
 import { fileGuard } from '../../base/usage-error.js';
 
 const { restartLength, extraStates, ballots, values, seed, maxStates } = SUITE_DEFAULTS;
@@ -58,7 +59,7 @@ export const FORMAT_NOTE =
 
 export const SUITE_EXIT_CODES =
   '0 conforms or deviates, 1 unsafe (with --strict, any violation), 2 inconclusive, 3 invalid input file, ' +
-  '4 adapter failed, 5 nothing tested, 64 usage error';
+  '4 adapter or assertion failed, 5 nothing tested, 64 usage error';
 
 /** The settings that every suite takes. The timeouts are in milliseconds. */
 export interface CommonSuiteOptions {
@@ -67,6 +68,8 @@ export interface CommonSuiteOptions {
   readonly startTimeout: number;
   readonly transcript?: (line: string) => void;
   readonly progress: (phase: string) => void;
+  /** Shows a line that stays on the screen. */
+  readonly notify: (text: string) => void;
 }
 
 /** Runs a suite with the command line's seed, timeouts and transcript, and shows its progress. */
@@ -83,6 +86,10 @@ export async function withSuiteOptions<T>(
       timeout: options.timeout * 1000,
       startTimeout: options.startTimeout * 1000,
       progress: (phase) => progressLine.update(() => phase),
+      notify: (text) => {
+        progressLine.clear();
+        if (format === 'text') console.error(`paxcheck: ${toPrintable(text)}`);
+      },
       ...(descriptor !== null && { transcript: (line) => void writeSync(descriptor, `${line}\n`) }),
     });
   } finally {

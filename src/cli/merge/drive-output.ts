@@ -1,6 +1,6 @@
 /** Prints the merged result of a cluster search, and derives its exit code. */
 import { plural } from '../../base/base.js';
-import { coverageLines } from '../../drive/drive.js';
+import { ASSERTION, coverageLines } from '../../drive/drive.js';
 import { formatHeadline, labelledLines } from '../../report/text/drive-layout.js';
 import { toPrintableJson } from '../../report/text/terminal.js';
 import { toPrintable } from '../../trace/parse/show.js';
@@ -52,12 +52,16 @@ export function printMergedDrive(merged: MergedDrive, isJson: boolean): void {
 
 export function exitCodeForMergedDrive(merged: MergedDrive, strict: boolean): number {
   const { verdict, shards, rules, failedJobs, tested, complete } = merged;
+  const findings = shards.flatMap((shard) => shard.findings);
+  const failsAssertion = findings.some(
+    (finding) => finding.rule === ASSERTION && finding.verdict === 'inconclusive',
+  );
   return exitCodeOf(
     {
-      error: failedJobs.length > 0 ? 'adapter' : undefined,
+      error: failedJobs.length > 0 || failsAssertion ? 'adapter' : undefined,
       verdict,
       hasViolation: tested
-        ? shards.some(({ findings }) => findings.length > 0)
+        ? findings.some(({ rule }) => rule !== ASSERTION)
         : rules.some(({ result }) => result === 'broken'),
       isUntested: !tested && complete,
     },

@@ -1,7 +1,4 @@
-/**
- * Failures of an adapter, as opposed to the implementation behind it. They are never reported as
- * violations and always give exit code 4.
- */
+/** Failures of an adapter, or of the implementation behind it. They give exit code 4. */
 export type DriverErrorCode =
   | 'ADAPTER_NOT_FOUND'
   | 'ADAPTER_TIMEOUT'
@@ -38,6 +35,8 @@ export interface DriverErrorContext {
   readonly command?: string | undefined;
   /** The last lines that the adapter wrote to stderr. */
   readonly stderr?: readonly string[];
+  /** The message of the adapter's `error` answer. */
+  readonly reported?: string | undefined;
 }
 
 /** The adapter failed. This says nothing about the correctness of the implementation behind it. */
@@ -46,6 +45,7 @@ export class DriverError extends Error {
   readonly hint: string;
   readonly command: string | undefined;
   readonly stderr: readonly string[];
+  reported: string | undefined;
 
   constructor(
     readonly code: DriverErrorCode,
@@ -57,5 +57,6 @@ export class DriverError extends Error {
     this.hint = hint ?? HINTS[code];
     this.command = context.command;
     this.stderr = context.stderr ?? [];
+    this.reported = context.reported;
   }
 }

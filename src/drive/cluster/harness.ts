@@ -5,6 +5,7 @@
 import { increment } from '../../base/counts.js';
 import type { ClientDeed } from '../../trace/wire/wire.js';
 import type { ClientRequest } from '../adapter/client-request.js';
+import type { DriverError } from '../adapter/error.js';
 import type { Disks } from '../adapter/temp-folder.js';
 import { DrivenCluster } from './cluster.js';
 import type { ClusterCoverage, SimulatedCoverage } from './coverage.js';
@@ -16,6 +17,7 @@ import {
   wholeLogCoverageOf,
 } from './coverage.js';
 import type { NodeHosts } from './hosts.js';
+import { failedCommandOf, isRepeatable } from './node-failure.js';
 import type { StopCondition } from './trace-recorder.js';
 import { createRecorderFactory } from './trace-recorder.js';
 import type { ClusterOptions } from './options.js';
@@ -36,12 +38,21 @@ export interface ClusterRun {
   readonly actions: readonly NodeAction[];
   /** The index of an action that could not be performed, or null if all could. */
   readonly impossibleActionIndex: number | null;
+  /** Set if a node or its adapter failed in the last action. */
+  readonly error?: DriverError;
 }
 
 /**
  * The cycle of register operations. Reads alternate with updates, so that they reveal lost updates.
  */
 const OPERATION_CYCLE = ['write', 'read', 'compare-and-set', 'read', 'write'] as const;
+
+const runOf = (cluster: DrivenCluster): ClusterRun => ({
+  cluster,
+  actions: cluster.performedActions,
+  stuckNode: null,
+  impossibleActionIndex: null,
+});
 
 export class ClusterHarness {
   readonly nodes: readonly string[];
@@ -65,8 +76,12 @@ export class ClusterHarness {
    * that it is stuck costs as much as a hundred runs, so the search does that later.
    */
   postponesConfirmation = false;
+  /** The share of the time limit at which a liveness phase is cut off. */
+  livenessTimeShare = 1;
   /** If false, every run goes to the checker from its first event. */
   usesPrecheck = true;
+  /** Is told of every run in which a node fails, including the trials for another failure. */
+  onNodeFailure: ((run: ClusterRun) => void) | undefined;
   private latestCluster: DrivenCluster | null = null;
   private readonly recorderFactories = new Map<number, ReturnType<typeof createRecorderFactory>>();
 
@@ -85,6 +100,7 @@ export class ClusterHarness {
       this.recorderFactories.get(nodeCount) ?? createRecorderFactory(this.hosts.hello, nodes);
     this.recorderFactories.set(nodeCount, createRecorder);
     this.runCount++;
+    this.latestCluster = null;
     this.latestCluster = await DrivenCluster.create(
       this.hosts,
       nodes,
@@ -93,6 +109,26 @@ export class ClusterHarness {
       createRecorder(this.hosts.operationTypes.size > 0, this.usesPrecheck),
     );
     return this.latestCluster;
+  }
+
+  /**
+   * Performs a run, which a node's failure ends with an `error`. Throws DriverError if the nodes do
+   * not start, or fail in a way that is too slow to repeat.
+   */
+  async attempt<Result>(performRun: () => Promise<Result>): Promise<Result | ClusterRun> {
+    try {
+      return await performRun();
+    } catch (error) {
+      const cluster = this.latestCluster;
+      if (!isRepeatable(error) || cluster === null || cluster.performedActions.length === 0)
+        throw error;
+      const { node } = failedCommandOf(error);
+      // The first error says more than that the adapter no longer starts.
+      if (node !== undefined) await this.hosts.recover(node).catch(() => Promise.reject(error));
+      const run = this.recordStatistics({ ...runOf(cluster), error });
+      this.onNodeFailure?.(run);
+      return run;
+    }
   }
 
   /** The schedule of the latest run, as far as it has been performed. */
@@ -138,7 +174,7 @@ export class ClusterHarness {
     return {
       node,
       steps,
-      isCutOff: (stepCount) => stepCount >= maxSteps || isLate(),
+      isCutOff: (stepCount) => stepCount >= maxSteps || isLate(this.livenessTimeShare),
       requests:
         hosts.operationTypes.size === 0
           ? [{ value: clientValueAt(values) }]
@@ -176,35 +212,42 @@ export class ClusterHarness {
     simulated?: SimulatedCoverage,
   ): Promise<ClusterRun> {
     const measured = coverageOfRun(cluster);
-    const actionsBeforeLiveness = [...cluster.performedActions];
-    let stuckNode: StuckNode | null = null;
     const checksLiveness =
       node !== null && this.options.quietSteps > 0 && !cluster.recorder.shouldStop('consensus');
-    if (checksLiveness) {
-      this.livenessPhaseCount++;
-      const maxSteps = this.postponesConfirmation ? this.options.quietSteps : Infinity;
-      stuckNode = await runLivenessPhase(cluster, this.livenessPhaseAt(node, cluster, maxSteps));
-      // A stuck node may be a consequence of a rule violation, so do not report it if a rule was
-      // violated.
-      if (cluster.recorder.firstViolation !== undefined) stuckNode = null;
-    }
+    const run = checksLiveness
+      ? await this.checkLiveness(cluster, node)
+      : this.recordStatistics(runOf(cluster));
     this.reached = mergeCoverage(this.reached, {
       ...(simulated === undefined ? measured : asSimulatedRun(measured, simulated)),
       livenessChecks: Number(checksLiveness),
       ...(checksLiveness && wholeLogCoverageOf(cluster)),
     });
-    return this.recordStatistics({
-      cluster,
-      stuckNode,
-      impossibleActionIndex: null,
-      actions:
-        stuckNode === null
-          ? cluster.performedActions
-          : [
-              ...actionsBeforeLiveness,
-              { do: 'quiet', node: stuckNode.node, steps: this.options.quietSteps },
-            ],
+    return run;
+  }
+
+  /** Adds the coverage of a simulated run that a node's failure kept from finishing. */
+  countFailedRun({ cluster }: ClusterRun): void {
+    const simulated = { faults: {}, virtualMs: cluster.nowMs };
+    this.reached = mergeCoverage(this.reached, asSimulatedRun(coverageOfRun(cluster), simulated));
+  }
+
+  /** Ends a run with the liveness phase, in which the nodes `down` stay unreachable. */
+  async checkLiveness(
+    cluster: DrivenCluster,
+    node: string,
+    down?: readonly string[],
+  ): Promise<ClusterRun> {
+    const { quietSteps: steps } = this.options;
+    const quiet = { do: 'quiet', node, steps, ...(down && { down }) } as const;
+    const actions = [...cluster.performedActions, quiet];
+    this.livenessPhaseCount++;
+    const stuckNode = await runLivenessPhase(cluster, {
+      ...this.livenessPhaseAt(node, cluster, this.postponesConfirmation ? steps : Infinity),
+      down,
     });
+    // A stall may be the consequence of a rule violation, which is then the better report.
+    const isStuck = stuckNode !== null && cluster.recorder.firstViolation === undefined;
+    return this.recordStatistics({ ...runOf(cluster), ...(isStuck && { stuckNode, actions }) });
   }
 
   /**
@@ -212,7 +255,12 @@ export class ClusterHarness {
    * performed are omitted. Otherwise the run ends at the first such action. A function may choose
    * each action from the state of the running cluster.
    */
-  async run(
+  run(...schedule: Parameters<ClusterHarness['perform']>): Promise<ClusterRun> {
+    return this.attempt(() => this.perform(...schedule));
+  }
+
+  /** Like `run`, but throws a node's failure. */
+  async perform(
     actions: readonly NodeAction[] | ((cluster: DrivenCluster) => Iterable<NodeAction>),
     stopCondition: StopCondition,
     skipImpossible = false,
@@ -226,7 +274,7 @@ export class ClusterHarness {
       if (action.do === 'quiet') {
         stuckNode = await runLivenessPhase(
           cluster,
-          { ...this.livenessPhaseAt(action.node, cluster), steps: action.steps },
+          { ...this.livenessPhaseAt(action.node, cluster), steps: action.steps, down: action.down },
           stopCondition,
         );
         completedActions.push(action);

@@ -33,6 +33,8 @@ export interface NodeHosts {
   callNode(node: string, body: NodeRequest): NodeAnswer | Promise<NodeAnswer>;
   /** Crashes the node abruptly, without letting it clean up. */
   crash(node: string): Promise<void>;
+  /** Replaces the node's failed process, so that another run can start. */
+  recover(node: string): Promise<void>;
   close(): Promise<void>;
 }
 
@@ -57,6 +59,7 @@ export const asRegisterHosts = (hosts: NodeHosts): NodeHosts => ({
   init: (body) => hosts.init(body),
   callNode: (node, body) => hosts.callNode(node, body),
   crash: (node) => hosts.crash(node),
+  recover: (node) => hosts.recover(node),
   close: () => hosts.close(),
 });
 
@@ -121,6 +124,10 @@ class SingleProcessHosts implements NodeHosts {
   async crash(node: string): Promise<void> {
     await callExpectingOk(this.connection, { command: 'crash', node });
   }
+
+  recover(): Promise<void> {
+    return replaceProcess(this.connection);
+  }
 }
 
 /** Hosts each node in its own process. */
@@ -168,6 +175,16 @@ class ProcessPerNodeHosts implements NodeHosts {
     await connection.kill();
     this.killedNodes.add(node);
   }
+
+  recover(node: string): Promise<void> {
+    return replaceProcess(this.connections.get(node)!);
+  }
+}
+
+async function replaceProcess(connection: Connection): Promise<void> {
+  await connection.restartAfterFailure?.();
+  // Shrinking will repeat the failure, so start the next process early.
+  connection.startSpareProcess?.();
 }
 
 /**

@@ -1,6 +1,6 @@
 /**
- * The liveness phase (a `quiet` action in schedules): all faults end, and a client sends new
- * requests until one completes.
+ * The liveness phase (a `quiet` action in schedules): all faults end, except that some nodes may
+ * stay unreachable, and a client sends new requests until one completes.
  *
  * Paxos promises progress only on a network that is fast compared with the timeouts. Messages
  * therefore arrive before the next timer fires, which also ends duels between equal timeouts. The
@@ -28,6 +28,8 @@ export interface StuckNode {
 export interface LivenessPhase {
   /** The node that the client asks first. */
   readonly node: string;
+  /** The nodes that stay unreachable. */
+  readonly down?: readonly string[] | undefined;
   /** The steps that a healthy cluster is expected to need; see `CONFIRMATION_FACTOR`. */
   readonly steps: number;
   /** The requests that the client cycles through. A value that is not new is replaced. */
@@ -74,7 +76,10 @@ export async function runLivenessPhase(
   await cluster.apply({ do: 'heal' });
   for (const node of cluster.nodes)
     if (cluster.crashedNodes.has(node)) await cluster.apply({ do: 'restart', node });
-  return new HealedCluster(cluster, phase, stopCondition).findStuckNode();
+  const { down = [] } = phase;
+  const others = cluster.nodes.filter((node) => !down.includes(node));
+  if (down.length > 0) await cluster.apply({ do: 'partition', groups: [others, down] });
+  return new HealedCluster(cluster, others, phase, stopCondition).findStuckNode();
 }
 
 class HealedCluster {
@@ -88,6 +93,8 @@ class HealedCluster {
 
   constructor(
     private readonly cluster: DrivenCluster,
+    /** The reachable nodes. The others take no step. */
+    private readonly nodes: readonly string[],
     private readonly phase: LivenessPhase,
     private readonly stopCondition: StopCondition,
   ) {
@@ -98,8 +105,8 @@ class HealedCluster {
   }
 
   async findStuckNode(): Promise<StuckNode | null> {
-    const { cluster, phase } = this;
-    const { nodes, recorder } = cluster;
+    const { cluster, nodes, phase } = this;
+    const { recorder } = cluster;
     let { node } = phase;
     let [request] = phase.requests;
     let ignoredCount = 0;
@@ -137,6 +144,10 @@ class HealedCluster {
     return this.cluster.performedActions.length - this.firstStep;
   }
 
+  private get timers(): readonly PendingTimer[] {
+    return this.cluster.timers.filter(({ node }) => this.nodes.includes(node));
+  }
+
   /** The phase stays clear of the size limits of a run, which would blame the adapter. */
   private get mayContinue(): boolean {
     const { recorder, inFlightCount } = this.cluster;
@@ -161,12 +172,12 @@ class HealedCluster {
   /** Runs the cluster until the client's patience ends. Returns true if a request completed. */
   private async awaitCompletion(node: string, attempt: number): Promise<boolean> {
     const { cluster } = this;
-    const nodeCount = cluster.nodes.length;
+    const nodeCount = this.nodes.length;
     // Proposers that retry without a timer can duel forever if messages arrive in order. Every
     // second attempt therefore gives one node the faster links, and each node gets such a turn.
     const isFavoured = ((attempt % nodeCount) + Math.floor(attempt / nodeCount)) % 2 === 1;
     const favouredNode = isFavoured ? node : null;
-    const timersAtStart = cluster.timers;
+    const timersAtStart = this.timers;
     for (let waits = nodeCount * (MIN_TIMERS_PER_REQUEST + attempt); ; waits--) {
       await this.deliverMessages(MIN_HOPS_BETWEEN_TIMERS + attempt, favouredNode);
       if (this.isComplete(node)) return true;
@@ -194,8 +205,9 @@ class HealedCluster {
       if (this.steps > SETTLING_STEPS && this.progress?.hasCompletedRequest() === true) return;
       for (let left = cluster.inFlightCount; left > 0 && this.mayContinue; left--) {
         const favouredMessage = favouredNode === null ? undefined : this.messageOf(favouredNode);
-        const message = favouredMessage ?? cluster.oldestDeliverable()!;
-        const outcome = cluster.applyToMessage('deliver', message);
+        const message = favouredMessage ?? cluster.oldestInFlight()!;
+        const arrives = this.nodes.includes(message.from) && this.nodes.includes(message.to);
+        const outcome = cluster.applyToMessage(arrives ? 'deliver' : 'drop', message);
         if (outcome instanceof Promise) await outcome;
       }
     }
@@ -217,15 +229,15 @@ class HealedCluster {
    */
   private nextTimer(favouredNode: string | null): PendingTimer | undefined {
     const { cluster } = this;
-    const earliest = cluster.earliestTimer();
+    const earliest = this.phase.down === undefined ? cluster.earliestTimer() : this.timers[0];
     if (earliest === undefined || earliest.afterMs > 0) return earliest;
     if (this.untimedFiringCount >= UNTIMED_FIRINGS_PER_NODE * cluster.nodes.length) {
       this.untimedFiringCount = 0;
-      return cluster.timers.find(({ afterMs }) => afterMs > 0) ?? earliest;
+      return this.timers.find(({ afterMs }) => afterMs > 0) ?? earliest;
     }
     if (favouredNode === null || earliest.mayDeferReply) return earliest;
     // A reply that waits for a disk flush must leave before the proposer times out.
-    const { timers } = cluster;
+    const { timers } = this;
     return (
       timers.find(({ mayDeferReply }) => mayDeferReply) ??
       timers.find(({ node }) => node === favouredNode) ??

@@ -1,5 +1,6 @@
 /** The format-independent report on an implementation under test, for any role. */
 import type { SeverityRank, Verdict } from '../../../model/rules/rules.js';
+import { VERDICTS } from '../../../model/rules/rules.js';
 import type { Outcome } from '../../base/exit-code.js';
 import type { Level } from '../check/levels.js';
 import { levelsFor } from '../check/levels.js';
@@ -11,6 +12,8 @@ export interface SubjectFinding {
   /** The ID of the violated rule or property. */
   readonly id: string;
   readonly severityRank: SeverityRank;
+  /** The verdict of this finding alone, if the findings are independent of each other. */
+  readonly verdict?: Verdict;
   readonly title: string;
   /** The steps that led to the violation, one per line. */
   readonly lines: readonly string[];
@@ -19,9 +22,10 @@ export interface SubjectFinding {
   readonly issue?: string;
   /**
    * Set if the finding is no definite violation: it is `unconfirmed` if the implementation does not
-   * repeat it, and `fixed` if it says that a known failure no longer occurs.
+   * repeat it, `fixed` if it says that a known failure no longer occurs, and `error` if the
+   * implementation itself gave up.
    */
-  readonly status?: 'unconfirmed' | 'fixed';
+  readonly status?: 'unconfirmed' | 'fixed' | 'error';
 }
 
 export interface SubjectRule {
@@ -71,14 +75,20 @@ const listCountingFindings = ({ findings, rules, tested }: SubjectReport): Subje
     ({ id, issue, status }) =>
       issue === undefined &&
       status !== 'unconfirmed' &&
+      status !== 'error' &&
       (tested || rules.some((rule) => rule.id === id)),
   );
 
 export function outcomeOfSubject(report: SubjectReport): Outcome {
   const { verdict, tested, findings } = report;
-  const areAllKnown = findings.length > 0 && findings.every(({ issue }) => issue !== undefined);
+  const newFindings = findings.filter(({ issue }) => issue === undefined);
+  const worstNewVerdict = VERDICTS.find((worst) =>
+    newFindings.some((finding) => (finding.verdict ?? verdict) === worst),
+  );
+  const isTolerated = newFindings.length < findings.length && verdict !== 'inconclusive';
   return {
-    verdict: areAllKnown && verdict !== 'inconclusive' ? 'conforms' : verdict,
+    ...(newFindings.some(({ status }) => status === 'error') && { error: 'adapter' }),
+    verdict: isTolerated ? (worstNewVerdict ?? 'conforms') : verdict,
     hasViolation: listCountingFindings(report).some(({ severityRank }) => severityRank < 2),
     hasFailed: findings.some(({ status }) => status === 'fixed'),
     isUntested: !tested,
@@ -91,7 +101,10 @@ export function findingLevels(
   isStrict: boolean,
 ): (finding: SubjectFinding) => Level {
   const levelOf = levelsFor(outcomeOfSubject(report), listCountingFindings(report), isStrict);
-  return (finding) => (finding.issue === undefined ? levelOf(finding) : 2);
+  return (finding) => {
+    if (finding.issue !== undefined) return 2;
+    return finding.status === 'error' ? 0 : levelOf(finding);
+  };
 }
 
 export const formatSubjectFinding = ({

@@ -1,34 +1,57 @@
 /** Formats the failures in a cluster report: their cause, their schedule and how to replay them. */
+import { extname } from 'node:path';
 import { count, plural } from '../../../base/base.js';
 import type { DriveTextOptions, LabelledDetail } from '../../../report/text/drive-layout.js';
 import {
   PLACEHOLDER_INVOCATION,
   formatCommand,
   formatDetail,
+  labelledLines,
 } from '../../../report/text/drive-layout.js';
 import { describeEvent } from '../../../report/text/event.js';
 import { indent } from '../../../report/text/lines.js';
 import type { NodeAction } from '../schedule.js';
 import { formatNodeAction } from '../schedule.js';
-import type { NodeFailure } from '../shrink/node-failure.js';
+import { ASSERTION } from '../node-failure.js';
+import { describeStall } from '../search/distinct-failures.js';
+import type { ClusterFinding } from './finding.js';
+import type { NodeFailure } from './node-failure.js';
 import type { Shrinking } from '../shrink/shrink.js';
-import type { ClusterFinding, ClusterReport } from './report.js';
+import type { ClusterReport } from './report.js';
 
-/** Lists the commands that repeat the report's first failure. */
+/** Names the file of the finding with this index: `bug.json`, `bug-2.json` and so on. */
+export function numberedFile(file: string, index: number): string {
+  const extension = extname(file);
+  return index === 0
+    ? file
+    : `${file.slice(0, file.length - extension.length)}-${index + 1}${extension}`;
+}
+
+/** Lists the commands that repeat the report's finding with this index. */
 export function reproduceCommands(
-  { findings: [finding], bounds: { seed } }: ClusterReport,
+  { findings, bounds: { seed }, keptGoing, replay }: ClusterReport,
+  index: number,
   { invocation = PLACEHOLDER_INVOCATION }: DriveTextOptions,
 ): LabelledDetail[] {
+  const finding = findings[index];
   if (invocation === null || finding === undefined) return [];
   const { boundArguments, adapterArguments, scheduleFile } = invocation;
   const commandWith = (...words: readonly string[]): string =>
     'paxcheck drive --role cluster ' +
-    formatCommand([...boundArguments, ...words, ...adapterArguments]);
+    formatCommand([
+      ...boundArguments,
+      ...(keptGoing ? ['--keep-going'] : []),
+      ...words,
+      ...adapterArguments,
+    ]);
   const { simulatedRun } = finding;
   const found: LabelledDetail[] =
     simulatedRun === undefined ? [] : [['Found', `seed ${seed}, simulated run ${simulatedRun}`]];
   if (scheduleFile !== undefined)
-    return [...found, ['Reproduce', commandWith('--replay', scheduleFile)]];
+    return [
+      ...found,
+      ['Reproduce', commandWith('--replay', numberedFile(scheduleFile, replay ? 0 : index))],
+    ];
   // The adapter arguments contain the seed if the user gave one.
   const runArguments = simulatedRun === undefined ? [] : ['--run', String(simulatedRun)];
   return [
@@ -84,17 +107,12 @@ function describeScheduleExcerpt(finding: ClusterFinding): string[] {
 }
 
 /** Summarizes a failing schedule in one line. */
-export const describeScheduleFailure = ({
-  actions,
-  events,
-  line = 0,
-  rule,
-  at,
-  severity,
-}: ClusterFinding): string =>
-  severity === 'liveness'
-    ? `no request completes after ${plural(actions.length, 'action')}`
-    : `${at ?? 'a node'} violates ${rule} in action ${(events[line - 1]?.action ?? actions.length - 1) + 1}`;
+export function describeScheduleFailure(finding: ClusterFinding): string {
+  const { actions, events, line = 0, rule, at = 'a node', severity } = finding;
+  if (severity === 'liveness') return `${describeStall(actions)} (action ${actions.length})`;
+  const action = (events[line - 1]?.action ?? actions.length - 1) + 1;
+  return `${at} ${rule === ASSERTION ? 'fails an assertion' : `violates ${rule}`} in action ${action}`;
+}
 
 function describeEarlyStop(
   actions: readonly NodeAction[],
@@ -114,16 +132,24 @@ function describeEarlyStop(
 }
 
 export function describeFinding(finding: ClusterFinding, verbose: boolean): string[] {
-  const { expected, got, check, severity, sentence, actions } = finding;
-  const livenessDetails: LabelledDetail[] = [
+  const { expected, got, check, sentence, actions, output = [] } = finding;
+  const details: LabelledDetail[] = [
     ['Expected', expected],
     ['Actual', got],
     ['Rule', sentence],
   ];
   const failure = describeScheduleFailure(finding);
+  const stackTrace = output.length > 1 ? output.map((line) => line.replaceAll('\t', '    ')) : [];
   const explanation =
-    severity === 'liveness'
-      ? ['', `Cause: ${failure}`, ...indent(livenessDetails.map(formatDetail)), '', 'Schedule:']
+    check.length === 0
+      ? [
+          '',
+          `Cause: ${failure}`,
+          ...indent(details.map(formatDetail)),
+          ...indent(labelledLines('Output', stackTrace)),
+          '',
+          'Schedule:',
+        ]
       : // The trace checker's first line is its own headline.
         [...check.slice(1), '', `Schedule (line numbers above are event numbers): ${failure}`];
   const isShownInFull = verbose || actions.length <= MAX_FULL_SCHEDULE_ACTIONS;

@@ -7,10 +7,12 @@ import type { DriveTextOptions, LabelledDetail } from '../../../report/text/driv
 import {
   PLACEHOLDER_INVOCATION,
   formatCommand,
+  formatDetail,
   layOutDriveReport,
 } from '../../../report/text/drive-layout.js';
 import { coverageLines } from './coverage-text.js';
 import { CONFIRMATION_FACTOR } from '../liveness-phase.js';
+import { ASSERTION } from '../node-failure.js';
 import { MIN_RUNS, MIN_SCHEDULES } from '../search/budget.js';
 import type { ClusterReport } from './report.js';
 import {
@@ -25,26 +27,59 @@ export function describeClusterReport(
   options: DriveTextOptions = {},
 ): string[] {
   const { findings } = report;
-  const shownCount = options.verbose === true ? findings.length : 1;
+  const listsEach = report.keptGoing === true && findings.length > 1;
+  // "Inconclusive" would understate a finding that the node itself is sure of.
+  const hasFailed = report.verdict === 'inconclusive' && findings[0]?.rule === ASSERTION;
+  const shownCount = options.verbose === true || listsEach ? findings.length : 1;
   return layOutDriveReport(
     { ...report, summary: report.summary + describeWork(report) },
     {
       failure: [
-        ...findings
-          .slice(0, shownCount)
-          .flatMap((finding) => describeFinding(finding, options.verbose === true)),
+        ...(listsEach
+          ? describeEachFailure(report, options)
+          : findings
+              .slice(0, shownCount)
+              .flatMap((finding) => describeFinding(finding, options.verbose === true))),
         ...describeNondeterminism(report),
       ],
-      commands: [...reproduceCommands(report, options), ...continueCommand(report, options)],
+      commands: [
+        ...(listsEach ? [] : reproduceCommands(report, 0, options)),
+        ...continueCommand(report, options),
+      ],
       otherViolations: findings
         .slice(shownCount)
         .map((finding) => `${describeScheduleFailure(finding)} (--verbose shows the schedule)`),
       bounds: boundsLines(report),
-      reached: report.verdict === 'unsafe' && options.verbose !== true ? [] : coverageLines(report),
+      reached:
+        (report.verdict === 'unsafe' || hasFailed) && options.verbose !== true
+          ? []
+          : coverageLines(report),
       statistics: statisticsLines(report),
     },
-    options,
+    hasFailed ? { ...options, paint: () => 'FAILED' } : options,
   );
+}
+
+/** Gives an overview of the distinct failures, and then each with its schedule and commands. */
+function describeEachFailure(report: ClusterReport, options: DriveTextOptions): string[] {
+  const { findings } = report;
+  const titles = findings.map(
+    ({ rule, cause = rule, trigger, verdict, got }) =>
+      `${cause} at ${trigger}: ${rule === ASSERTION ? got : verdict}` +
+      (cause === rule ? '' : `, and violates ${rule}`),
+  );
+  return [
+    '',
+    `${findings.length} distinct failures, some of which may have the same cause:`,
+    ...titles.map((title, index) => `  ${index + 1}. ${title}`),
+    ...findings.flatMap((finding, index) => [
+      '',
+      `== Failure ${index + 1}: ${titles[index]!}`,
+      ...describeFinding(finding, options.verbose === true),
+      '',
+      ...reproduceCommands(report, index, options).map(formatDetail),
+    ]),
+  ];
 }
 
 const describeWork = ({ reached: { runs, simulatedRuns }, replay }: ClusterReport): string =>
@@ -54,7 +89,7 @@ const TIME_FLAGS = ['--max-seconds', '--time-limit'];
 
 /** Gives the command that does the work of a pass, or what the user asked for, without a time limit. */
 function continueCommand(
-  { requiredRuns }: ClusterReport,
+  { requiredRuns, keptGoing }: ClusterReport,
   { invocation = PLACEHOLDER_INVOCATION }: DriveTextOptions,
 ): LabelledDetail[] {
   if (requiredRuns === undefined || invocation === null) return [];
@@ -66,7 +101,11 @@ function continueCommand(
   for (let index = 0; index < words.length; index += 2)
     bounds.set(words[index]!, words[index + 1]!);
   for (const flag of TIME_FLAGS) bounds.delete(flag);
-  const command = formatCommand([...[...bounds].flat(), ...adapterArguments]);
+  const command = formatCommand([
+    ...[...bounds].flat(),
+    ...(keptGoing ? ['--keep-going'] : []),
+    ...adapterArguments,
+  ]);
   return [['Continue', `paxcheck drive --role cluster ${command}`]];
 }
 
@@ -88,6 +127,8 @@ function boundsLines({ bounds, cutShort, replay }: ClusterReport): string[] {
     random !== null &&
       random.runs > 0 &&
       `${plural(random.runs, 'simulated run')} (seed ${bounds.seed})`,
+    bounds.quiet.minorityDown !== undefined &&
+      `${plural(bounds.quiet.minorityDown, 'liveness check')} with as many nodes down as the quorums tolerate`,
     cutShort === true &&
       'the clock ended the search early; allow more time with --max-seconds to run the rest',
     bounds.kills !== undefined &&

@@ -2,21 +2,17 @@
  * The result of the cluster suite as stable JSON: format `paxcheck-drive`, version 1, role
  * `cluster` (spec/driver-protocol.md).
  */
-import type { Severity, Verdict } from '../../../../model/rules/rules.js';
+import type { Verdict } from '../../../../model/rules/rules.js';
 import { SERVICE_RULES } from '../../../../model/rules/service-rules.js';
 import { MEMBERSHIP_RULES, WHOLE_LOG_RULES } from '../../../../model/rules/whole-log-rules.js';
 import type { UnknownImpact } from '../../../check/diagnosis/impact-search.js';
-import { referLimitHintsToCheck } from '../../../check/evidence/limits.js';
-import type { Finding } from '../../../check/rules/finding.js';
 import { isSafetyFinding } from '../../../check/rules/finding.js';
-import type { TraceEvent } from '../../../trace/wire/wire.js';
-import { LINEARIZABILITY_RULE, RULES, ruleNamed, VERDICTS } from '../../../../model/rules/rules.js';
-import { describeCheck } from '../../../report/check/check-report.js';
+import { LINEARIZABILITY_RULE, RULES } from '../../../../model/rules/rules.js';
 import { LOOKS_LIKE_REGISTER } from '../../../report/check/safety-failure.js';
 import type { CommonReport, RuleResult } from '../../common-report.js';
 import { composeCommonReport, ruleResultOf } from '../../common-report.js';
 import type { SuiteEvidence } from '../../verdict.js';
-import { decideVerdict, impactsBehind, verdictRowFor } from '../../verdict.js';
+import { impactsBehind, verdictRowFor } from '../../verdict.js';
 import { driveProfileOf } from '../../adapter/profiles.js';
 import type { ClusterCoverage } from '../coverage.js';
 import { coverageOfRun, missingEvidence } from '../coverage.js';
@@ -29,47 +25,18 @@ import {
   listUncheckedValues,
 } from '../event-advice.js';
 import type { ClusterHarness, ClusterRun } from '../harness.js';
-import type { NodeAction, Schedule } from '../schedule.js';
-import type { Shrinking } from '../shrink/shrink.js';
+import type { Schedule } from '../schedule.js';
+import { ASSERTION, isAssertion } from '../node-failure.js';
+import { describeStall } from '../search/distinct-failures.js';
+import type { ClusterFinding } from './finding.js';
+import { buildFinding, worstFirst } from './finding.js';
 import type { SearchCoverage, ReportedFailure } from '../search/failures.js';
 import { SEARCH_TIME_SHARE, missingRuns } from '../search/budget.js';
 import { findingFor } from '../search/failures.js';
+import { hasNodesDown } from '../search/minority-down.js';
 import { quorumsFor } from '../trace-recorder.js';
 import { hintAtUnreportedOwnEvent } from './own-event-hint.js';
-import { KILL_SHARES } from '../options.js';
-
-/** A failing schedule with the checker's explanation. */
-export interface ClusterFinding {
-  /** The id of the violated rule, such as `agreement`, or `stuck` for a liveness failure. */
-  readonly rule: string;
-  readonly severity: Severity | 'liveness';
-  readonly verdict: Verdict;
-  readonly sentence: string;
-  /**
-   * The 1-based position of the violating event in the trace. The separate field `at` names the
-   * node that logged it.
-   */
-  readonly line?: number;
-  readonly at?: string;
-  readonly expected: string;
-  readonly got: string;
-  readonly because: readonly number[];
-  readonly actions: readonly NodeAction[];
-  /** The events in order, each with the 0-based index of the action that caused it. */
-  readonly events: readonly { readonly action: number; readonly event: TraceEvent }[];
-  /**
-   * The trace checker's text report on the run's events, which explains the rule violation and
-   * whether it can break safety.
-   */
-  readonly check: readonly string[];
-  /** How a second run of the same schedule differed, if it did. */
-  readonly differs?: string;
-  /** The number of the simulated run that failed, as `--run` takes it. */
-  readonly simulatedRun?: number;
-  readonly shrinking?: Shrinking;
-  /** The events as a paxos-trace file. */
-  readonly trace: string;
-}
+import { KILL_SHARES, reportsEachFailure } from '../options.js';
 
 /** How closely a replay followed the actions of its schedule. */
 export interface ReplayFit {
@@ -89,6 +56,8 @@ export interface ClusterReport extends CommonReport<'cluster'> {
    * therefore retested under the register rules.
    */
   readonly changes?: true;
+  /** Set if `findings` has every distinct failure that was found, and not only the worst. */
+  readonly keptGoing?: true;
   readonly findings: readonly ClusterFinding[];
   readonly rules: readonly RuleResult[];
   readonly bounds: {
@@ -119,7 +88,12 @@ export interface ClusterReport extends CommonReport<'cluster'> {
     readonly halves?: number;
     /** For Fast Paxos: the number of runs of the full suite with one more node. */
     readonly oneMore?: number;
-    readonly quiet: { readonly steps: number; readonly phases: number };
+    readonly quiet: {
+      readonly steps: number;
+      readonly phases: number;
+      /** The phases in which a minority stayed unreachable. */
+      readonly minorityDown?: number;
+    };
     readonly runs: number;
     readonly steps: number;
   };
@@ -166,8 +140,9 @@ interface ClusterSuiteResults {
 export function composeClusterReport(results: ClusterSuiteResults): ClusterReport {
   const { harness, failures, replayed, nondeterminism = null, requiredRuns = 0 } = results;
   const findings = failures
-    .map((a) => buildFinding(a))
-    .sort((a, b) => VERDICTS.indexOf(a.verdict) - VERDICTS.indexOf(b.verdict));
+    .filter(({ failureKind, run }) => failureKind !== 'error' || isAssertion(run.error!))
+    .map((failure) => buildFinding(failure, harness.options.knownFailures))
+    .sort(worstFirst);
   const reached = replayed === undefined ? harness.reached : coverageOfRun(replayed.run.cluster);
   const isCutShort = wasCutShort(results);
   const lackOfTime = isCutShort ? missingRuns(reached.simulatedRuns, requiredRuns) : null;
@@ -183,7 +158,10 @@ export function composeClusterReport(results: ClusterSuiteResults): ClusterRepor
     tested:
       (harness.hasDecided && !omitsDecisions) ||
       (replayed !== undefined && (replayed.decidesWithoutFaults || findings.length > 0)) ||
-      findings.some(({ severity }) => severity === 'consensus' || severity === 'safety'),
+      findings.some(
+        ({ rule, severity }) =>
+          rule !== ASSERTION && (severity === 'consensus' || severity === 'safety'),
+      ),
     isOutOfTime: lackOfTime !== null,
     hasTooFewRuns: shortfall !== null,
   };
@@ -203,9 +181,10 @@ export function composeClusterReport(results: ClusterSuiteResults): ClusterRepor
   return {
     ...common,
     ...(nondeterminism !== null && { nondeterminism }),
+    ...(reportsEachFailure(harness.options) && { keptGoing: true }),
     findings,
     rules: summarizeRules(harness, failures),
-    bounds: describeBounds(results),
+    bounds: describeBounds(results, findings[0]?.nodes),
     reached,
     ...(replayed !== undefined && { replay: replayed.fit }),
     ...(isCutShort && { cutShort: true }),
@@ -257,6 +236,7 @@ function listGaps(results: ClusterSuiteResults): string[] {
   const { harness, unrepeatedRunNumber = null } = results;
   return [
     describeReplayMismatch(results),
+    results.coverage.endedBy !== undefined && 'an error ended the search',
     unrepeatedRunNumber !== null &&
       `simulated run ${unrepeatedRunNumber} failed in a worker thread but ` +
         (harness.options.isLate()
@@ -283,84 +263,14 @@ const describeLinkGuarantees = ({
   ...(links?.once === true ? ['no message arrives twice'] : []),
 ];
 
-function buildFinding({
-  failureKind,
-  run,
-  result,
-  rerunDifference,
-  simulatedRun,
-  shrinking,
-  isUnfinished,
-}: ReportedFailure): ClusterFinding {
-  const { recorder, performedActions } = run.cluster;
-  const events = recorder.events.map((event, index) => ({
-    action: recorder.stepOf({ line: index + 1 } as Finding),
-    event,
-  }));
-  const commonFields = {
-    actions: failureKind === 'stuck' ? run.actions : performedActions,
-    events,
-    trace: recorder.serialize(),
-    ...(rerunDifference !== null && { differs: rerunDifference }),
-    ...(simulatedRun !== undefined && { simulatedRun }),
-    ...(shrinking !== undefined && { shrinking }),
-  };
-  if (failureKind === 'stuck') {
-    const { node, steps, reason } = run.stuckNode!;
-    return {
-      ...commonFields,
-      rule: 'stuck',
-      severity: 'liveness',
-      verdict: decideVerdict({ impacts: ['harmless'], gaps: [], tested: true }),
-      at: node,
-      because: [],
-      check: [],
-      sentence:
-        'When all nodes are up and the network is reliable, a client that retries ' +
-        'gets a new request completed.',
-      expected: 'a decision',
-      got: `no request completed in ${steps} steps: ${reason}`,
-    };
-  }
-  const triggeringFinding = findingFor(run, failureKind);
-  const primaryFinding =
-    result.findings.find(
-      (finding) =>
-        finding.rule === triggeringFinding?.rule && finding.line === triggeringFinding.line,
-    ) ??
-    result.first ??
-    result.findings[0]!;
-  const { rule, severity, line, at, expected, got, because } = primaryFinding;
-  return {
-    ...commonFields,
-    rule,
-    severity,
-    verdict: isUnfinished
-      ? decideVerdict({ impacts: ['unknown'], gaps: [], tested: true })
-      : result.verdict,
-    sentence: ruleNamed(rule).sentence,
-    line,
-    ...(at !== undefined && { at }),
-    expected,
-    got,
-    because,
-    check: describeCheck(result).map((text) =>
-      // An adapter writes no trace header.
-      referLimitHintsToCheck(text).replaceAll(
-        '"complete" in the header',
-        '"complete" in the answer to hello',
-      ),
-    ),
-  };
-}
-
 /** Names the rule violation that preceded the consensus violation, as a suffix for the summary. */
-function describeCause({ rule }: ClusterFinding, failures: readonly ReportedFailure[]): string {
-  const firstViolation = failures.find(({ failureKind }) => failureKind === 'consensus')?.run
-    .cluster.recorder.firstViolation;
-  return firstViolation === undefined || firstViolation.rule === rule
-    ? ''
-    : ` after ${firstViolation.at ?? 'a node'} violates ${firstViolation.rule}`;
+function describeCause(
+  { cause, actions }: ClusterFinding,
+  failures: readonly ReportedFailure[],
+): string {
+  if (cause === undefined) return '';
+  const { run } = failures.find((failure) => failure.run.cluster.performedActions === actions)!;
+  return ` after ${run.cluster.recorder.firstViolation?.at ?? 'a node'} violates ${cause}`;
 }
 
 function summarize(
@@ -370,11 +280,13 @@ function summarize(
   findings: readonly ClusterFinding[],
 ): string {
   const { harness, replayed, failures } = results;
-  const nodes = failures[0]?.run.cluster.nodes.length ?? harness.options.nodes;
+  const nodes = findings[0]?.nodes ?? harness.options.nodes;
   const { failureWording } = driveProfileOf(harness.hosts.hello);
   const replayMismatch = describeReplayMismatch(results);
   if (replayMismatch !== undefined) return replayMismatch;
   const [primaryFinding] = findings;
+  if (primaryFinding?.rule === ASSERTION)
+    return `a node in a ${nodes}-node cluster fails an assertion: ${primaryFinding.got}`;
   switch (verdict) {
     case 'unsafe':
       return primaryFinding!.severity === 'consensus'
@@ -386,7 +298,7 @@ function summarize(
             failureWording.possible;
     case 'deviates':
       return primaryFinding!.severity === 'liveness'
-        ? 'the cluster completes no request after all faults are healed'
+        ? describeStall(primaryFinding!.actions)
         : `a node violates ${primaryFinding!.rule}; no tested run ` +
             `${failureWording.actual} as a result, but other runs might`;
     case 'inconclusive':
@@ -398,12 +310,28 @@ function summarize(
     case 'conforms':
       return replayed === undefined
         ? 'no violations in the tested schedules' +
+            (comparesOnlyDecisions(summarizeRules(harness, failures)) ? ONLY_DECISIONS : '') +
             (describeLinkGuarantees(harness).length > 0
               ? `, assuming that ${describeLinkGuarantees(harness).join(' and ')}`
               : '')
         : 'no violations in the replayed schedule';
   }
 }
+
+export const ONLY_DECISIONS = ', but only decisions were compared';
+
+/** Returns true if no safety rule on promises, proposals or votes was exercised. */
+export const comparesOnlyDecisions = (rules: readonly RuleResult[]): boolean =>
+  !rules.some(({ id, exercised }) => exercised > 0 && BALLOT_RULES.includes(id));
+
+/** Every profile exercises one of these as soon as its nodes report promises, proposals or votes. */
+const BALLOT_RULES = [
+  'promise-kept',
+  'one-promise-per-ballot',
+  'one-value-per-ballot',
+  'accept-has-quorum',
+  'vote-has-accept',
+];
 
 /** Returns the outcomes of the searches that could not determine a violation's safety impact. */
 const unknownImpacts = (failures: readonly ReportedFailure[]): UnknownImpact[] =>
@@ -436,9 +364,9 @@ function summarizeRules(
   failures: readonly ReportedFailure[],
 ): ClusterReport['rules'] {
   const violatedRules = new Set(
-    failures.flatMap(({ failureKind, run, result }) => [
-      findingFor(run, failureKind)?.rule,
-      ...result.findings.filter(isSafetyFinding).map(({ rule }) => rule),
+    failures.flatMap((failure) => [
+      findingFor(failure)?.rule,
+      ...failure.result.findings.filter(isSafetyFinding).map(({ rule }) => rule),
     ]),
   );
   const rules = [
@@ -456,16 +384,18 @@ function summarizeRules(
   });
 }
 
-function describeBounds({
-  harness,
-  coverage: { systematicResult, handoverRuns, randomRuns },
-  replayed,
-  failures,
-}: ClusterSuiteResults): ClusterReport['bounds'] {
+function describeBounds(
+  {
+    harness,
+    coverage: { systematicResult, handoverRuns, randomRuns, minorityDownRuns = 0 },
+    replayed,
+  }: ClusterSuiteResults,
+  failingSize: number | undefined,
+): ClusterReport['bounds'] {
   const { options, hosts, livenessPhaseCount, runCount, stepCount } = harness;
   const { nodes, values, actions, proposals, crashes, seed, quietSteps } = options;
   return {
-    nodes: failures[0]?.run.cluster.nodes.length ?? nodes,
+    nodes: failingSize ?? nodes,
     values,
     actions,
     proposals,
@@ -484,7 +414,11 @@ function describeBounds({
     random: randomRuns === null ? null : { runs: randomRuns },
     ...(handoverRuns !== null && handoverRuns > 0 && { halfWay: handoverRuns }),
     replayed: replayed === undefined ? null : replayed.schedule.actions.length,
-    quiet: { steps: quietSteps, phases: livenessPhaseCount },
+    quiet: {
+      steps: quietSteps,
+      phases: livenessPhaseCount,
+      ...(minorityDownRuns > 0 && { minorityDown: minorityDownRuns }),
+    },
     runs: runCount,
     steps: stepCount,
   };
@@ -523,7 +457,9 @@ function listUnchecked(results: ClusterSuiteResults, reached: ClusterCoverage): 
     ...listUncheckedReads(hello, reached),
     reached.livenessChecks === 0 && replayed === undefined
       ? 'liveness'
-      : 'liveness during faults or on a slow network',
+      : (coverage.minorityDownRuns ?? 0) > 0
+        ? 'liveness on a slow or lossy network'
+        : 'liveness during faults or on a slow network',
     ...(wasCutShort(results) ? ['the schedules that remained when the time ran out'] : []),
   ];
 }
@@ -543,6 +479,11 @@ function suggestNextSteps(
       'Test again with --threads 1.',
       'Keep no state outside the nodes, and use neither the clock nor unseeded random numbers.',
     ];
+  if (findings[0]?.rule === ASSERTION && findings[0].differs === undefined)
+    return [
+      'Fix the bug, and keep the schedule as a regression test. If the implementation does not ' +
+        'expect this input, answer with "skip".',
+    ];
   if (!tested) return [adviseDecisionEvents(results.harness.hosts.hello)];
   if (findings.some(({ differs }) => differs !== undefined))
     return [
@@ -550,10 +491,10 @@ function suggestNextSteps(
         'threads), so that schedules can be replayed.',
     ];
   const { harness, failures } = results;
-  const ownEventHints = failures.flatMap(({ run, failureKind }) => {
-    const finding = findingFor(run, failureKind);
+  const ownEventHints = failures.flatMap((failure) => {
+    const finding = findingFor(failure);
     if (finding === undefined) return [];
-    const { nodes, recorder } = run.cluster;
+    const { nodes, recorder } = failure.run.cluster;
     const events = recorder.events.slice(0, finding.line);
     return (
       hintAtUnreportedOwnEvent(finding.rule, events, nodes, quorumsFor(harness.hosts.hello)) ?? []
@@ -562,7 +503,10 @@ function suggestNextSteps(
   // Nodes that decided in an earlier run, but are idle in a new one, may remember the earlier run.
   const staleStateHints = failures.some(
     ({ run: { stuckNode, actions } }) =>
-      stuckNode !== null && stuckNode.steps < harness.options.quietSteps && actions.length === 1,
+      stuckNode !== null &&
+      stuckNode.steps < harness.options.quietSteps &&
+      actions.length === 1 &&
+      !hasNodesDown(actions),
   )
     ? [
         'A new cluster fell idle without any fault. If your nodes work outside this test, check ' +
@@ -571,9 +515,16 @@ function suggestNextSteps(
     : [];
   if (findings.length > 0)
     return [
-      ...ownEventHints,
+      ...new Set(ownEventHints),
       ...adviseDeclarations(results.harness.hosts.hello, findings[0]!.rule),
       ...staleStateHints,
+      ...(findings.some(({ actions }) => hasNodesDown(actions))
+        ? [
+            'Check that a node waits only for a quorum, that its calls time out, and that another ' +
+              'node can take over from the leader. If the protocol needs more nodes by design, ' +
+              'declare its "quorums" in the answer to hello.',
+          ]
+        : []),
       'To inspect the events, write them with --save-trace ' +
         'FILE and run "paxcheck check FILE".',
     ];

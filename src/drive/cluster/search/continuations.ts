@@ -23,7 +23,7 @@ class ContinuingHarness extends ClusterHarness {
 
   override async createCluster(): Promise<DrivenCluster> {
     const { nodes, performedActions } = this.start;
-    const { cluster } = await this.parent.run(performedActions, 'none', true, nodes.length);
+    const { cluster } = await this.parent.perform(performedActions, 'none', true, nodes.length);
     // The simulator ends only the faults that it has injected itself.
     await cluster.apply({ do: 'heal' });
     for (const node of nodes) await cluster.apply({ do: 'restart', node });

@@ -3,6 +3,7 @@ import { truncateText } from '../../../report/text/lines.js';
 import { canonicalJson } from '../../../trace/wire/values.js';
 import { isSameJson } from '../../../base/objects.js';
 import type { ClusterHarness, ClusterRun } from '../harness.js';
+import { assertionMessageOf } from '../node-failure.js';
 
 /** A stuck run has tens of thousands of steps, which mostly repeat themselves. */
 const MAX_RERUN_ACTIONS = 3000;
@@ -28,15 +29,20 @@ function describeAnswers(index: number, firstAnswer: unknown, secondAnswer: unkn
  */
 export async function findRerunDifference(
   harness: ClusterHarness,
-  { cluster }: ClusterRun,
+  { cluster, error }: ClusterRun,
   maxActions = MAX_RERUN_ACTIONS,
 ): Promise<string | null> {
   const { isLate } = harness.options;
   if (isLate()) return null;
   const secondCluster = await harness.createCluster(cluster.nodes.length);
-  // An action is impossible only after a different answer, which is the better explanation.
-  for (const action of cluster.performedActions.slice(0, maxActions))
-    if (action.do === 'quiet' || isLate() || !(await secondCluster.apply(action))) break;
+  const failedRun = await harness.attempt(async () => {
+    // An action is impossible only after a different answer, which is the better explanation.
+    for (const action of cluster.performedActions.slice(0, maxActions))
+      if (action.do === 'quiet' || isLate() || !(await secondCluster.apply(action))) break;
+    return undefined;
+  });
+  if (failedRun !== undefined && error === undefined)
+    return `a node failed only in the second run: ${assertionMessageOf(failedRun.error!)}`;
   const [first, second] = [cluster.answers, secondCluster.answers];
   const index = second.findIndex((answer, position) => !isSameJson(answer, first[position]));
   return index < 0 ? null : describeAnswers(index, first[index] ?? null, second[index]);

@@ -19,14 +19,13 @@ import type { NodeModule } from '../../adapter/module/node.js';
 import { LocalClusterConnection } from '../../adapter/module/node.js';
 import { ClusterHarness } from '../harness.js';
 import type { ClusterOptions, SimulationBounds } from '../options.js';
-import { CLUSTER_DEFAULTS, simulationBoundsFor } from '../options.js';
+import { CLUSTER_DEFAULTS, reportsEachFailure, simulationBoundsFor } from '../options.js';
 import { retestClusterIfRegister } from './undeclared-register.js';
 import type { ClusterReport } from '../report/report.js';
 import type { Schedule } from '../schedule.js';
 import { MAX_NODES, nodeIds } from '../schedule.js';
 import type { ModuleFile, WorkerSubject } from '../threads/task.js';
-import type { NodeFailure } from '../shrink/node-failure.js';
-import { isShrinkable, shrinkNodeFailure } from '../shrink/node-failure.js';
+import { withFindingsOf } from '../report/combine.js';
 import { asShardReport } from '../report/shard-report.js';
 import type { WorkSplit } from './simulated-runs.js';
 import type { TimeBudget } from './budget.js';
@@ -133,43 +132,13 @@ async function replayOrSearch(
   };
   const report = await withDisks(disks, () =>
     replay === undefined
-      ? searchClusterSizes(connect, disks, searchOptions).catch(async (error: unknown) => {
-          throw isShrinkable(error)
-            ? await shrinkOnNewNodes(error, connect, disks, searchOptions)
-            : error;
-        })
+      ? searchClusterSizes(connect, disks, searchOptions)
       : withNodes(connect, replay.nodes, (hosts) =>
           // A replay that is cut off would pass.
           replaySchedule(hosts, disks, replay, { ...options, isLate: () => false }),
         ),
   );
   return options.shard === undefined ? report : asShardReport(report, options.shard, options);
-}
-
-/** Shrinks a node's failure. If the adapter no longer starts, returns the failure as it is. */
-async function shrinkOnNewNodes(
-  failure: NodeFailure,
-  connect: ConnectToNode,
-  disks: Disks,
-  options: DriveClusterOptions,
-): Promise<NodeFailure> {
-  const { nodes } = failure.schedule;
-  const connections = new Map(nodeIds(nodes).map((node) => [node, connect(node)]));
-  const connectionOf: ConnectToNode = (node) => connections.get(node)!;
-  try {
-    return await withNodes(connectionOf, nodes, (hosts) => {
-      const harness = new ClusterHarness(hosts, disks, { ...CLUSTER_DEFAULTS, ...options, nodes });
-      const restartAdapter = async (node: string): Promise<void> => {
-        const connection = connectionOf(hosts.caps.cluster === true ? harness.nodes[0]! : node);
-        await connection.restartAfterFailure?.();
-        connection.startSpareProcess?.();
-      };
-      return shrinkNodeFailure(failure, harness, restartAdapter, options.progress);
-    });
-  } catch (error) {
-    if (!(error instanceof DriverError)) throw error;
-    return failure;
-  }
 }
 
 /** Starts hosts for `nodeCount` nodes, runs `action` on them and closes them. */
@@ -223,6 +192,7 @@ async function searchClusterSizes(
     : null;
   // Report a bug found with one extra node only if the cluster of the requested size shows no bug.
   if (
+    !reportsEachFailure(options) &&
     isUnsafe(evenSplitReport) &&
     !isUnsafe(await withNodes(connect, nodes, (hosts) => runHalvesOnly(hosts, nodes)))
   )
@@ -269,21 +239,22 @@ async function searchClusterSizes(
   });
   // A single run is too little evidence to conform, but its failure may need the extra node.
   // A shard with too little evidence may still pass together with the other shards.
-  const hasPassed =
+  const needsExtraNode =
+    reportsEachFailure(options) ||
     report.verdict === 'conforms' ||
     report.verdict === 'deviates' ||
     (options.run !== undefined && report.findings.length === 0) ||
     (options.shard !== undefined && report.tooLittleEvidence === true);
-  if (!hasPassed || evenSplitReport === null || !usesMajorityQuorums(hello)) return report;
+  if (!needsExtraNode || evenSplitReport === null || !usesMajorityQuorums(hello)) return report;
   if (!driveProfileOf(hello).hasFastBallots)
-    return mergeExtraNodeReport(report, false, evenSplitReport);
+    return mergeExtraNodeReport(report, false, evenSplitReport, options);
 
   // In a three-node cluster every fast quorum contains all nodes, so collision recovery is trivial.
   // Run the full suite again with one more node.
   const extraNodeReport = await catchAdapterFailure(() =>
     withNodes(connect, nodes + 1, (hosts) => runSuite(hosts, { nodes: nodes + 1 })),
   );
-  return mergeExtraNodeReport(report, true, extraNodeReport);
+  return mergeExtraNodeReport(report, true, extraNodeReport, options);
 }
 
 /** If a second suite follows, the first makes runs beyond its minimum only in this share of the time. */
@@ -320,7 +291,14 @@ const withUncheckedSize = (
   notChecked: [...report.notChecked, `${size} (${message.split('\n')[0]!})`],
 });
 
-const HALVES_ONLY_OPTIONS = { schedules: 0, runs: 0, run: undefined };
+/** A node that fails with an extra node may not support that size, so its failure must end the suite. */
+const HALVES_ONLY_OPTIONS = {
+  schedules: 0,
+  runs: 0,
+  run: undefined,
+  keepGoing: false,
+  knownFailures: [],
+};
 
 /**
  * Returns true if the cluster has an odd size and needs one more node to be partitioned into equal
@@ -362,6 +340,7 @@ function mergeExtraNodeReport(
   report: ClusterReport,
   ranFullSuite: boolean,
   extraNodeReport: ClusterReport | DriverError,
+  options: DriveClusterOptions,
 ): ClusterReport {
   const nodes = report.bounds.nodes + 1;
   if (extraNodeReport instanceof DriverError)
@@ -380,6 +359,8 @@ function mergeExtraNodeReport(
   const hasWorseFinding = findings.some(
     (finding) => report.findings.length === 0 || finding.verdict !== 'deviates',
   );
+  if (reportsEachFailure(options) && (findings.length > 0 || hasGap))
+    return withFindingsOf(ownReport, report, hasGap);
   if (hasWorseFinding || hasGap) return ownReport;
   return {
     ...report,

@@ -6,6 +6,7 @@ import { isSafetyFinding } from '../../../check/rules/finding.js';
 import { canonicalJson } from '../../../trace/wire/values.js';
 import type { DriverError } from '../../adapter/error.js';
 import type { ClusterHarness, ClusterRun } from '../harness.js';
+import { ASSERTION, signatureOf } from '../node-failure.js';
 import type { ShrinkBudget } from '../shrink/budget.js';
 import type { Shrinking, ShrinkTarget } from '../shrink/shrink.js';
 import { shrinkSchedule } from '../shrink/shrink.js';
@@ -13,13 +14,18 @@ import type { SystematicResult } from './systematic.js';
 
 /**
  * The kinds of failure, most severe first. `consensus` means that the run itself violates agreement
- * or validity, and `safety` that it violates a rule that agreement may depend on.
+ * or validity, `safety` that it violates a rule that agreement may depend on, and `error` that a
+ * node or its adapter fails.
  */
-type FailureKind = 'consensus' | 'safety' | 'stuck' | 'deviation';
+type FailureKind = 'consensus' | 'safety' | 'error' | 'stuck' | 'deviation';
 
 export interface Failure {
   readonly failureKind: FailureKind;
   readonly run: ClusterRun;
+  /** Selects among the run's deviations. By default, the failure is the first. */
+  readonly rule?: string | undefined;
+  /** The number of simulated runs that the search had made. */
+  readonly foundAfter?: number | undefined;
   /** The number of the simulated run that the failure comes from. */
   readonly simulatedRun?: number | undefined;
   readonly shrinking?: Shrinking | undefined;
@@ -45,7 +51,11 @@ export interface SearchCoverage {
   readonly handoverRuns: number | null;
   /** The number of random runs, or null if the random search was skipped. */
   readonly randomRuns: number | null;
+  /** The number of liveness checks with a minority down (minority-down.ts). */
+  readonly minorityDownRuns?: number;
   readonly values?: EdgeValueCoverage;
+  /** The failure of a node or its adapter that ended the test. */
+  readonly endedBy?: DriverError | undefined;
   /** True if the time limit ended the systematic search or the simulation early. */
   readonly wasCutShort?: boolean;
 }
@@ -59,40 +69,50 @@ export interface EdgeValueCoverage {
 export function classifyFailure({
   cluster: { recorder },
   stuckNode,
+  error,
 }: ClusterRun): FailureKind | null {
   if (recorder.consensusViolation !== undefined) return 'consensus';
   if (recorder.firstViolation !== undefined) return 'safety';
+  if (error !== undefined) return 'error';
   if (stuckNode !== null) return 'stuck';
   return findDeviation(recorder.summary().findings) === undefined ? null : 'deviation';
 }
 
-const findDeviation = (findings: readonly Finding[]): Finding | undefined =>
-  findings.find(({ severity }) => severity === 'deviation');
+const findDeviation = (findings: readonly Finding[], id?: string): Finding | undefined =>
+  findings.find(({ severity, rule }) => severity === 'deviation' && rule === (id ?? rule));
 
 /**
  * Returns the trace checker's finding that caused the run to be classified as this kind of failure.
- * Returns undefined for a liveness failure.
+ * Returns undefined for a liveness failure or an error.
  */
-export function findingFor(
-  { cluster: { recorder } }: ClusterRun,
-  failure: FailureKind,
-): Finding | undefined {
-  switch (failure) {
+export function findingFor({ failureKind, run, rule }: Failure): Finding | undefined {
+  const { recorder } = run.cluster;
+  switch (failureKind) {
     case 'consensus':
       return recorder.consensusViolation;
     case 'safety':
       return recorder.firstViolation;
+    case 'error':
     case 'stuck':
       return undefined;
     case 'deviation':
-      return findDeviation(recorder.summary().findings);
+      return findDeviation(recorder.summary().findings, rule);
   }
 }
 
 /** Accepts the runs that have the same kind of failure, with the same rule. */
-export function targetFor({ failureKind, run: originalRun }: Failure): ShrinkTarget {
-  const findingOf = (run: ClusterRun): Finding | undefined => findingFor(run, failureKind);
+export function targetFor(failure: Failure): ShrinkTarget {
+  const { failureKind, run: originalRun } = failure;
+  const findingOf = (run: ClusterRun): Finding | undefined => findingFor({ ...failure, run });
   const rule = findingOf(originalRun)?.rule;
+  if (failureKind === 'error')
+    return {
+      stopCondition: 'consensus',
+      findingOf,
+      hasSameFailure: ({ error }) =>
+        error !== undefined && signatureOf(error) === signatureOf(originalRun.error!),
+      isNodeFailure: true,
+    };
   return {
     stopCondition: 'consensus',
     findingOf,
@@ -115,13 +135,28 @@ export function violationTarget(run: ClusterRun, rule: string): ShrinkTarget {
   };
 }
 
-/** `error` is the failure of a node that ended shrinking early. */
+/** Returns the key of a failure's group. A search reports the worst failure of each group. */
+export type GroupOf = (failure: Failure) => string;
+
+/** Narrows a target, so that shrinking does not drift to a simpler failure of another group. */
+export const withinGroup = (
+  target: ShrinkTarget,
+  failure: Failure,
+  groupOf: GroupOf,
+): ShrinkTarget => ({
+  ...target,
+  hasSameFailure: (run) =>
+    target.hasSameFailure(run) && groupOf({ ...failure, run }) === groupOf(failure),
+});
+
+/** `error` is the timeout or flood that ended shrinking early. */
 export async function shrinkFailure(
   harness: ClusterHarness,
-  { failureKind, run: originalRun, simulatedRun, shrinking: earlier }: Failure,
+  failure: Failure,
   target: ShrinkTarget,
   budget: ShrinkBudget,
 ): Promise<{ shrunk: Failure; error: DriverError | undefined }> {
+  const { run: originalRun, shrinking: earlier } = failure;
   const { run, runCount, stoppedBy, hasRecurred, error } = await shrinkSchedule(
     harness,
     originalRun,
@@ -133,7 +168,7 @@ export async function shrinkFailure(
     runs: (earlier?.runs ?? 0) + runCount,
     ...(stoppedBy && { stoppedBy }),
   };
-  return { shrunk: { failureKind, run, simulatedRun, shrinking, hasRecurred }, error };
+  return { shrunk: { ...failure, run, shrinking, hasRecurred }, error };
 }
 
 /** Returns the first finding for each violated safety or consensus rule. */
@@ -174,11 +209,13 @@ export function violationSignature({ cluster }: ClusterRun, { line }: Finding): 
  * itself violates consensus needs no such search.
  */
 export function judgeFailure(failure: Failure, limits: ImpactSearchLimits): JudgedFailure {
-  const maxSearches = failure.failureKind === 'consensus' ? 0 : undefined;
+  const maxSearches = ['consensus', 'error'].includes(failure.failureKind) ? 0 : undefined;
   const { cluster, actions } = failure.run;
   // The liveness phase of a stuck run is known to violate no safety rule. It can have thousands of
   // ballots, so checking it again would overrun the deadline.
-  const lastStep = failure.failureKind === 'stuck' ? actions.length : undefined;
+  let lastStep = failure.failureKind === 'stuck' ? actions.length : undefined;
+  // A later failure of the same run has a report of its own.
+  if (failure.rule !== undefined) lastStep = cluster.recorder.stepOf(findingFor(failure)!);
   return { ...failure, result: cluster.recorder.analyze(limits, maxSearches, lastStep) };
 }
 
@@ -192,3 +229,10 @@ export const quickLimits = ({
   isLate,
   maxStates: Math.min(maxStates, QUICK_IMPACT_STATES),
 });
+
+export const isUnsafe = ({ failureKind, result }: JudgedFailure): boolean =>
+  failureKind !== 'error' && result.verdict === 'unsafe';
+
+/** Returns the id under which a failure is reported, and listed as known. */
+export const findingIdOf = (failure: Failure): string =>
+  findingFor(failure)?.rule ?? (failure.failureKind === 'stuck' ? 'stuck' : ASSERTION);

@@ -12,15 +12,17 @@ import type { ClusterRun } from '../harness.js';
 import { ClusterHarness } from '../harness.js';
 import type { NodeHosts } from '../hosts.js';
 import type { ClusterOptions } from '../options.js';
-import { CLUSTER_DEFAULTS } from '../options.js';
+import { CLUSTER_DEFAULTS, reportsEachFailure } from '../options.js';
 import { wantsReads } from '../request-ids.js';
 import type { NodeAction, Schedule } from '../schedule.js';
 import type { Step } from '../shrink/adapted-run.js';
 import { AdaptedRun } from '../shrink/adapted-run.js';
 import { findFormatMismatch } from '../shrink/message-format.js';
-import { NodeFailure } from '../shrink/node-failure.js';
+import { ASSERTION, isAssertion } from '../node-failure.js';
+import { NodeFailure, endingIn } from '../report/node-failure.js';
+import { listFailures } from './distinct-failures.js';
 import type { ReportedFailure } from './failures.js';
-import { classifyFailure, judgeFailure } from './failures.js';
+import { judgeFailure } from './failures.js';
 import type { ClusterReport, ReplayFit } from '../report/report.js';
 import { composeClusterReport } from '../report/report.js';
 
@@ -50,27 +52,26 @@ export async function replaySchedule(
   const counterparts = counterpartsOf(schedule, adaptedRun.performedSteps);
   const counts = countMatches(schedule, counterparts);
   const hasDiverged = counts.changed + counts.skipped > 0;
-  const failureKind = classifyFailure(run);
-  const failures: ReportedFailure[] =
-    failureKind === null
-      ? []
-      : [{ ...judgeFailure({ failureKind, run }, harness.options), rerunDifference: null }];
+  const found = listFailures(run).slice(0, reportsEachFailure(options) ? undefined : 1);
+  const { error } = run;
+  if (error !== undefined && found[0]?.failureKind !== 'error')
+    found.push({ failureKind: 'error', run });
+  const failures = found.map((failure): ReportedFailure => ({
+    ...judgeFailure(failure, harness.options),
+    rerunDifference: null,
+  }));
   // A fixed node may decide nothing in the schedule, and send few kinds of message. A run without
   // faults shows whether the nodes report decisions, and what their messages look like.
   const probe = new ClusterHarness(hosts, disks, harness.options);
-  const isUnsafe = failures[0]?.result.verdict === 'unsafe';
+  const hasFailed = error !== undefined || failures[0]?.result.verdict === 'unsafe';
   const runs = [run];
-  if (!isUnsafe && schedule.actions.length > 0 && (hasDiverged || !harness.hasDecided))
-    runs.push(
-      await perform(probe, [
-        { do: 'quiet', node: probe.nodes[0]!, steps: CLUSTER_DEFAULTS.quietSteps },
-      ]),
-    );
+  if (!hasFailed && schedule.actions.length > 0 && (hasDiverged || !harness.hasDecided))
+    runs.push(await performWithoutFaults(probe));
   const mismatch =
-    hasDiverged && !isUnsafe
+    hasDiverged && !hasFailed
       ? (requestMismatch ?? findMismatch(schedule, counterparts, runs))
       : undefined;
-  return composeClusterReport({
+  const report = composeClusterReport({
     harness,
     coverage: { systematicResult: null, handoverRuns: null, randomRuns: null },
     failures,
@@ -81,6 +82,18 @@ export async function replaySchedule(
       decidesWithoutFaults: probe.hasDecided,
     },
   });
+  const toleratesAssertions =
+    options.keepGoing === true || options.knownFailures?.includes(ASSERTION) === true;
+  if (error === undefined || (toleratesAssertions && isAssertion(error))) return report;
+  throw endingIn(error, harness.latestSchedule, report);
+}
+
+async function performWithoutFaults(harness: ClusterHarness): Promise<ClusterRun> {
+  const run = await perform(harness, [
+    { do: 'quiet', node: harness.nodes[0]!, steps: CLUSTER_DEFAULTS.quietSteps },
+  ]);
+  if (run.error !== undefined) throw new NodeFailure(run.error, harness.latestSchedule);
+  return run;
 }
 
 /** Nodes would misread an operation that they do not support, so such a schedule is not started. */

@@ -12,7 +12,7 @@ import type { ClusterReport } from '../report/report.js';
 import { CLUSTER_DEFAULTS } from '../options.js';
 import type { Schedule } from '../schedule.js';
 import { MAX_EVENTS_PER_RUN } from '../trace-recorder.js';
-import type { NodeFailure } from '../shrink/node-failure.js';
+import type { NodeFailure } from '../report/node-failure.js';
 
 const driveNodes = (
   module: NodeModule,

@@ -23,9 +23,11 @@ import type { WorkSplit } from './simulated-runs.js';
 import { SimulatedRuns } from './simulated-runs.js';
 import type { ClusterReport } from '../report/report.js';
 import { composeClusterReport } from '../report/report.js';
-import { NodeFailure } from '../shrink/node-failure.js';
+import { endingIn } from '../report/node-failure.js';
+import { runWithMinorityDown } from './minority-down.js';
 import type { TimeBudget } from './budget.js';
 import {
+  EARLY_CONFIRMATION_TIME_SHARE,
   ROUND,
   SEARCH_TIME_SHARE,
   SUSPECTED_SEARCH_TIME_SHARE,
@@ -34,11 +36,11 @@ import {
 } from './budget.js';
 import { StuckSuspects } from './stuck-suspects.js';
 import { DelayBoundedSearch } from './systematic.js';
-import type { EdgeValueCoverage } from './failures.js';
+import type { EdgeValueCoverage, SearchCoverage } from './failures.js';
 import { classifyFailure } from './failures.js';
 import { FailureTriage } from './triage.js';
 
-/** Runs the suite. Throws NodeFailure if a node or its adapter fails. Does not close the hosts. */
+/** Runs the suite. Throws NodeFailure if a node or its adapter ends it. Does not close the hosts. */
 export async function runClusterSuite(
   hosts: NodeHosts,
   disks: Disks,
@@ -49,12 +51,14 @@ export async function runClusterSuite(
   const harness = new ClusterHarness(hosts, disks, { ...CLUSTER_DEFAULTS, ...options });
   harness.postponesConfirmation = true;
   const budget = { ...startBudget(harness.options, Infinity), ...options };
-  try {
-    return await new ClusterSuite(harness, bounds, options, budget, progress).run();
-  } catch (error) {
-    throw error instanceof DriverError ? new NodeFailure(error, harness.latestSchedule) : error;
-  }
+  return new ClusterSuite(harness, bounds, options, budget, progress).run();
 }
+
+/** A run with this much added to its number is the same run without crashes. */
+export const CRASH_FREE_OFFSET = 100_000_000_000;
+
+/** So many first schedules are repeated with a minority down, and then one in so many. */
+const MINORITY_DOWN_SCHEDULES = 20;
 
 const MAX_STOPPED_RUNS_PER_RULE = 3;
 
@@ -63,6 +67,11 @@ class ClusterSuite {
   private readonly simulatedRuns: SimulatedRuns;
   private readonly suspects: StuckSuspects;
   private readonly stoppedRunsByRule = new Map<string, number>();
+  private systematicSearch: DelayBoundedSearch | null = null;
+  private schedules: AsyncGenerator<ClusterRun> | undefined;
+  private handoverRuns: number | null = null;
+  private hasSimulated = false;
+  private minorityDownCount = 0;
   private wasCutShort = false;
 
   constructor(
@@ -78,50 +87,77 @@ class ClusterSuite {
   }
 
   async run(): Promise<ClusterReport> {
-    await this.examineAll(splitClusterRuns(this.harness));
-    const skipsSystematic =
-      this.hasFoundUnsafe || this.split.run !== undefined || (this.split.shard?.number ?? 1) > 1;
-    const systematicSearch = skipsSystematic ? null : new DelayBoundedSearch(this.harness);
-    const schedules = systematicSearch?.runs(this.progress);
-    // The first schedules are the simplest, and so are their counterexamples.
-    await this.runSchedules(schedules);
-    const handoverRuns =
-      this.hasFoundUnsafe || skipsSystematic
-        ? null
-        : await this.examineAll(restartRuns(this.harness));
-    const randomRuns = this.hasFoundUnsafe ? null : await this.runRounds(schedules);
-    await this.triage.reportLateViolation();
+    const { harness, triage } = this;
+    let values: EdgeValueCoverage;
+    try {
+      await this.search();
+      values = await this.runEdgeValues();
+    } catch (error) {
+      if (!(error instanceof DriverError)) throw error;
+      throw endingIn(error, harness.latestSchedule, this.composeReport({ endedBy: error }));
+    }
+    const failure = triage.finalFailure;
+    if (failure?.failureKind !== 'error') return this.composeReport({ values });
+    const { error, cluster, actions } = failure.run;
+    throw endingIn(
+      error!,
+      { ...harness.latestSchedule, nodes: cluster.nodes.length, actions },
+      this.composeReport({ endedBy: error }),
+      failure.hasRecurred === true ? failure.shrinking : undefined,
+    );
+  }
+
+  private async search(): Promise<void> {
+    const { harness, split, triage } = this;
+    await this.examineAll(splitClusterRuns(harness));
+    if (!this.isOver && split.run === undefined && (split.shard?.number ?? 1) === 1) {
+      this.systematicSearch = new DelayBoundedSearch(harness);
+      this.schedules = this.systematicSearch.runs(this.progress);
+      // The first schedules are the simplest, and so are their counterexamples.
+      await this.runSchedules();
+      if (!triage.isOver) this.handoverRuns = await this.examineAll(restartRuns(harness));
+    }
+    if (!this.isOver) await this.runRounds();
+    await triage.reportLateViolation();
     await this.examineSuspects();
-    await this.triage.reportMilderFailures();
-    const values = await this.runEdgeValues();
+    await triage.reportMilderFailures();
+  }
+
+  private composeReport(ending: Pick<SearchCoverage, 'values' | 'endedBy'>): ClusterReport {
     return composeClusterReport({
       harness: this.harness,
       coverage: {
-        systematicResult: systematicSearch?.result ?? null,
-        handoverRuns,
-        randomRuns,
-        values,
+        ...ending,
+        systematicResult: this.systematicSearch?.result ?? null,
+        handoverRuns: this.handoverRuns,
+        randomRuns: this.hasSimulated ? this.simulatedRuns.performedCount : null,
+        minorityDownRuns: this.minorityDownCount,
         wasCutShort: this.wasCutShort,
       },
       requiredRuns: this.simulatedRuns.requiredCount,
-      hasStuckSuspects: this.suspects.hasPending,
+      hasStuckSuspects: this.suspects.hasPending && !this.suspects.hasStuckRun,
       failures: this.triage.reportedFailures,
       nondeterminism: this.triage.nondeterminism,
       unrepeatedRunNumber: this.simulatedRuns.unrepeatedRunNumber,
     });
   }
 
-  private get hasFoundUnsafe(): boolean {
-    return this.triage.hasFoundUnsafe;
+  private get isOver(): boolean {
+    return this.triage.isOver;
+  }
+
+  /** Returns the next run, or undefined after the last. A node's failure also ends `runs`. */
+  private nextOf(runs: AsyncGenerator<ClusterRun> | undefined): Promise<ClusterRun | undefined> {
+    return this.harness.attempt(async () => (await runs?.next())?.value as ClusterRun | undefined);
   }
 
   /** Returns the number of runs. */
   private async examineAll(runs: AsyncGenerator<ClusterRun>): Promise<number> {
     let runCount = 0;
-    for (; !this.hasFoundUnsafe && this.split.run === undefined; runCount++) {
-      const nextRun = await runs.next();
-      if (nextRun.done === true) break;
-      await this.triage.examine(nextRun.value);
+    for (; !this.isOver && this.split.run === undefined; runCount++) {
+      const run = await this.nextOf(runs);
+      if (run === undefined) break;
+      await this.triage.examine(run);
     }
     return runCount;
   }
@@ -133,10 +169,12 @@ class ClusterSuite {
   private async runEdgeValues(): Promise<EdgeValueCoverage> {
     const testedValues: unknown[] = [];
     for (const value of edgeValuesFor(this.harness)) {
-      if (this.hasFoundUnsafe || this.harness.options.isLate() || this.split.run !== undefined)
-        break;
+      if (this.isOver || this.harness.options.isLate() || this.split.run !== undefined) break;
       try {
-        await this.examineAll(valueAdoptionRuns(this.harness, value));
+        for await (const run of valueAdoptionRuns(this.harness, value)) {
+          await this.triage.examine(run);
+          if (this.triage.isOver) break;
+        }
         await this.triage.reportLateViolation();
       } catch (error) {
         if (!(error instanceof DriverError)) throw error;
@@ -147,26 +185,31 @@ class ClusterSuite {
     return { testedValues };
   }
 
-  /** Returns the number of simulated runs. */
-  private async runRounds(schedules: AsyncGenerator<ClusterRun> | undefined): Promise<number> {
+  private async runRounds(): Promise<void> {
+    this.hasSimulated = true;
     try {
       for (let hasMore = true; hasMore;) {
+        if (!this.suspects.hasStuckRun) await this.examineSuspect(EARLY_CONFIRMATION_TIME_SHARE);
         const hasMoreRuns = await this.runSimulation();
-        hasMore = (await this.runSchedules(schedules)) || hasMoreRuns;
+        hasMore = (await this.runSchedules()) || hasMoreRuns;
         if (this.suspects.isFull) await this.examineSuspects();
       }
     } finally {
       await this.simulatedRuns.close();
     }
-    return this.simulatedRuns.performedCount;
   }
 
   /** Performs one round's schedules. Returns true if another round should follow. */
-  private async runSchedules(schedules: AsyncGenerator<ClusterRun> | undefined): Promise<boolean> {
+  private async runSchedules(): Promise<boolean> {
     for (let left = ROUND.schedules; left > 0; left--) {
-      const next = this.hasFoundUnsafe ? undefined : await schedules?.next();
-      if (next === undefined || next.done === true) return false;
-      await this.examine(next.value);
+      const run = this.isOver ? undefined : await this.nextOf(this.schedules);
+      if (run === undefined) return false;
+      const search = this.systematicSearch!;
+      if (run.error !== undefined) this.schedules = search.runs(this.progress);
+      await this.examine(run);
+      const { scheduleCount } = search.result;
+      if (scheduleCount < MINORITY_DOWN_SCHEDULES || scheduleCount % MINORITY_DOWN_SCHEDULES === 0)
+        await this.repeatWithMinorityDown(run, scheduleCount);
       if (this.mustStop()) return false;
     }
     return true;
@@ -174,19 +217,18 @@ class ClusterSuite {
 
   /** Performs one round's simulated runs. Returns true if another round should follow. */
   private async runSimulation(): Promise<boolean> {
-    const { harness, bounds, simulatedRuns: runs, stoppedRunsByRule } = this;
+    const { simulatedRuns: runs } = this;
     const { plannedCount: planned, requiredCount: required } = runs;
-    // A frequent violation that is not known to be unsafe would end every run early and hide other
-    // bugs, so later runs continue past it. A single run must get as far as it did in the search.
-    const stopsAt = ({ rule }: { readonly rule: string }): boolean =>
-      planned > 1 && (stoppedRunsByRule.get(rule) ?? 0) < MAX_STOPPED_RUNS_PER_RULE;
     // The first shard performs the schedules of all, so a round's runs are divided among the shards.
     for (let left = ROUND.runs / (this.split.shard?.shardCount ?? 1); left > 0; left--) {
       if (runs.performedCount === planned || this.mustStop()) return false;
-      const next = await runs.next((runNumber) => simulateRun(harness, bounds, runNumber, stopsAt));
-      const rule = next?.run.cluster.recorder.firstViolation?.rule;
-      if (rule !== undefined) increment(stoppedRunsByRule, rule);
-      if (next !== null) await this.examine(next.run, next.runNumber);
+      const next = await runs.next((runNumber) => this.simulate(runNumber));
+      if (next !== null) {
+        const { run, runNumber, isSample } = next;
+        await this.examine(run, runNumber);
+        if (isSample) await this.repeatWithMinorityDown(run, runNumber, runNumber);
+        await this.repeatWithoutCrashes(run, runNumber);
+      }
       this.progress(
         describeProgress(this.budget, { performed: runs.performedCount, required, planned }),
       );
@@ -194,15 +236,62 @@ class ClusterSuite {
     return true;
   }
 
+  private async simulate(runNumber: number): Promise<ClusterRun> {
+    const { harness, stoppedRunsByRule } = this;
+    // A frequent violation that is not known to be unsafe would end every run early and hide other
+    // bugs, so later runs continue past it. A single run must get as far as it did in the search.
+    const stopsAt = ({ rule }: { readonly rule: string }): boolean =>
+      this.simulatedRuns.plannedCount > 1 &&
+      ((stoppedRunsByRule.get(rule) ?? 0) < MAX_STOPPED_RUNS_PER_RULE ||
+        this.triage.hasUnsafeViolationOf(rule));
+    const bounds = runNumber < CRASH_FREE_OFFSET ? this.bounds : { ...this.bounds, crashes: 0 };
+    const run = await harness.attempt(() =>
+      simulateRun(harness, bounds, runNumber % CRASH_FREE_OFFSET, stopsAt),
+    );
+    if (run.error !== undefined) harness.countFailedRun(run);
+    const rule = run.cluster.recorder.firstViolation?.rule;
+    if (rule !== undefined) increment(stoppedRunsByRule, rule);
+    return run;
+  }
+
+  /**
+   * Each run enables only some kinds of fault, but most have crashes. A bug that every restart
+   * triggers would end those runs before they reach any other.
+   */
+  private async repeatWithoutCrashes(run: ClusterRun, runNumber: number): Promise<void> {
+    if (this.isOver || this.split.run !== undefined) return;
+    if (run.cluster.crashCount === 0 || !this.triage.failsSeverely(run)) return;
+    const crashFreeNumber = runNumber + CRASH_FREE_OFFSET;
+    await this.examine(await this.simulate(crashFreeNumber), crashFreeNumber);
+  }
+
+  private async repeatWithMinorityDown(
+    original: ClusterRun,
+    variant: number,
+    simulatedRun?: number,
+  ): Promise<void> {
+    const { harness } = this;
+    if (this.isOver || harness.options.quietSteps === 0 || this.suspects.hasStuckRun) return;
+    const run = await runWithMinorityDown(harness, original, variant);
+    if (run === null) return;
+    this.minorityDownCount++;
+    if (classifyFailure(run) !== null) await this.examine(run, simulatedRun);
+  }
+
   private async examine(run: ClusterRun, simulatedRun?: number): Promise<void> {
     if (!this.suspects.setAside(run, simulatedRun)) await this.triage.examine(run, simulatedRun);
   }
 
   private async examineSuspects(): Promise<void> {
-    while (this.suspects.hasPending && !this.hasFoundUnsafe && !this.budget.isLate()) {
-      const { run, simulatedRun } = await this.suspects.checkNext();
-      if (classifyFailure(run) !== null) await this.examine(run, simulatedRun);
-    }
+    while (await this.examineSuspect(1));
+  }
+
+  /** Returns false if there is no suspect, or no time for one within this share of the limit. */
+  private async examineSuspect(timeShare: number): Promise<boolean> {
+    if (!this.suspects.hasPending || this.isOver || this.budget.isLate(timeShare)) return false;
+    const { run, simulatedRun } = await this.suspects.checkNext(timeShare);
+    if (classifyFailure(run) !== null) await this.examine(run, simulatedRun);
+    return true;
   }
 
   private get hasRequiredRuns(): boolean {
@@ -210,7 +299,7 @@ class ClusterSuite {
   }
 
   private mustStop(): boolean {
-    if (this.hasFoundUnsafe) return true;
+    if (this.isOver) return true;
     const { isLate, elapsedSeconds, usualSeconds } = this.budget;
     const isTimeForExtraRunsOver =
       elapsedSeconds() > usualSeconds ||

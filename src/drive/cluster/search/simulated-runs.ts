@@ -70,7 +70,11 @@ export class SimulatedRuns {
    */
   async next(
     simulate: (runNumber: number) => Promise<ClusterRun>,
-  ): Promise<{ readonly run: ClusterRun; readonly runNumber: number } | null> {
+  ): Promise<{
+    readonly run: ClusterRun;
+    readonly runNumber: number;
+    readonly isSample: boolean;
+  } | null> {
     const { harness } = this;
     // Nodes in this process never wait, so Ctrl-C would otherwise not be handled.
     await nextTurn();
@@ -92,7 +96,7 @@ export class SimulatedRuns {
       this.unrepeatedRunNumber = runNumber;
       await this.close();
     }
-    return hasFailed || isSample ? { run, runNumber } : null;
+    return hasFailed || isSample ? { run, runNumber, isSample } : null;
   }
 
   /** Ends the workers. Any later runs are performed on the main thread. */

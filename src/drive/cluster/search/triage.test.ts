@@ -163,9 +163,15 @@ describe('shrinking', () => {
       if (++requestCount > 2 * REQUEST_COUNT) throw new Error('out of order');
       return 0;
     };
-    expect(await examineLongRun(sequencer({ stamp }))).toMatchObject({
+    expect(await examineLongRun(sequencer({ stamp }), { shrinkRuns: 20 })).toMatchObject({
       verdict: 'unsafe',
-      findings: [{ rule: 'agreement', shrinking: { stoppedBy: 'error' } }],
+      findings: [
+        {
+          rule: 'agreement',
+          shrinking: { runs: 20 },
+          differs: expect.stringContaining('out of order'),
+        },
+      ],
     });
   });
 

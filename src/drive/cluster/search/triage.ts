@@ -1,217 +1,202 @@
 /**
- * Examines the runs of a search: decides which failures to report, shrinks them and checks that
- * they can be replayed. A failure has its verdict (violation-judge.ts) before it is shrunk for the
- * report, and only a run with the same verdict replaces it.
+ * Examines the runs of a search, and decides which failures to report and when the search ends.
+ * Failures are sorted into groups, of which each keeps its worst. With `keepGoing` or known failures
+ * every distinct failure is a group, and otherwise every kind of failure.
  */
-import { VERDICTS } from '../../../../model/rules/rules.js';
-import { DriverError } from '../../adapter/error.js';
 import type { ClusterHarness, ClusterRun } from '../harness.js';
-import { simulationBoundsFor } from '../options.js';
-import type { ShrinkTarget } from '../shrink/shrink.js';
-import { UserShrinkBudget } from '../shrink/budget.js';
-import { DeterminismCheck, findRerunDifference } from './determinism.js';
-import type { Failure, JudgedFailure, ReportedFailure } from './failures.js';
-import {
-  classifyFailure,
-  judgeFailure,
-  quickLimits,
-  shrinkFailure,
-  targetFor,
-  violationTarget,
-} from './failures.js';
+import { isAssertion } from '../node-failure.js';
+import { reportsEachFailure, simulationBoundsFor } from '../options.js';
+import { DeterminismCheck } from './determinism.js';
+import { describeStall, identityOf, listFailures, originOf } from './distinct-failures.js';
+import { FailureShrinker } from './failure-shrinker.js';
+import type { Failure, GroupOf, JudgedFailure, ReportedFailure } from './failures.js';
+import { findingIdOf, isUnsafe, judgeFailure } from './failures.js';
+import { hasNodesDown } from './minority-down.js';
 import { ViolationJudge } from './violation-judge.js';
 
-/** While a busy, stuck cluster is shrunk, its liveness phase has this share of the usual steps. */
-const TRIAL_LIVENESS_SHARE = 0.05;
+/** More groups than this mean that messages or assertions differ by their data alone. */
+const MAX_GROUPS_PER_RULE = 10;
 
-/** A failure that is not unsafe is worth only this much shrinking. */
-const MAX_MILD_SHRINKING_STEPS = 30_000;
+/** A failure at any stage on its way into the report. */
+type Candidate = Failure | JudgedFailure | ReportedFailure;
+
+const isPrepared = (failure: Candidate): failure is ReportedFailure => 'rerunDifference' in failure;
+
+/** Returns true if no other failure of the group can be worse. */
+const isSevere = (failure: Candidate): boolean =>
+  failure.failureKind === 'error' || ('result' in failure && isUnsafe(failure));
+
+/** Of two failures in a group, the one with the higher rank is reported. */
+function rankOf(failure: Candidate): number {
+  if (isSevere(failure)) return 2;
+  if (
+    'result' in failure &&
+    failure.result.verdict !== 'deviates' &&
+    failure.failureKind === 'safety'
+  )
+    return 1;
+  if ('isUnfinished' in failure) return 1;
+  // A stall is worse if all nodes are reachable.
+  return hasNodesDown(failure.run.actions) ? -1 : 0;
+}
+
+const groupByKind: GroupOf = ({ failureKind }) =>
+  failureKind === 'consensus' ? 'safety' : failureKind;
 
 export class FailureTriage {
-  private readonly failures: ReportedFailure[] = [];
-  /** These failures wait until the search is over, so that they take none of its time. */
-  private readonly shortestMildFailures: { stuck?: Failure; deviation?: Failure } = {};
+  /** The failure that has ended the search. */
+  finalFailure: ReportedFailure | undefined;
+  private readonly worstByGroup = new Map<string, Candidate>();
+  /** The failures of nodes in runs that were made for another failure, or that followed one. */
+  private readonly incidentalErrors = new Map<string, Failure>();
+  private readonly groupOf: GroupOf;
   private readonly judge: ViolationJudge;
+  private readonly shrinker: FailureShrinker;
   private readonly systematicDeterminism: DeterminismCheck;
   private readonly simulatedDeterminism: DeterminismCheck;
 
   constructor(
     private readonly harness: ClusterHarness,
-    private readonly progress: (text: string) => void,
+    progress: (text: string) => void,
     bounds = simulationBoundsFor({}),
   ) {
-    this.judge = new ViolationJudge(harness, bounds, progress);
+    this.groupOf = reportsEachFailure(harness.options) ? identityOf : groupByKind;
+    this.judge = new ViolationJudge(harness, bounds, progress, this.groupOf);
+    this.shrinker = new FailureShrinker(harness, progress, this.groupOf);
     this.systematicDeterminism = new DeterminismCheck(harness);
     this.simulatedDeterminism = new DeterminismCheck(harness);
+    harness.onNodeFailure = (run) => {
+      const failure: Failure = { failureKind: 'error', run };
+      if (this.incidentalErrors.size < MAX_GROUPS_PER_RULE)
+        this.incidentalErrors.set(this.groupOf(failure), failure);
+    };
   }
 
-  get hasFoundUnsafe(): boolean {
-    return this.failures.some(isUnsafe);
+  get isOver(): boolean {
+    return this.finalFailure !== undefined;
   }
 
-  /** The reported failures, most severe first. */
+  /** The failures for the report. Severe ones count even if an error prevented their shrinking. */
   get reportedFailures(): ReportedFailure[] {
-    return [...this.failures].sort(
-      (a, b) => VERDICTS.indexOf(a.result.verdict) - VERDICTS.indexOf(b.result.verdict),
-    );
+    return [...this.worstByGroup.values()].flatMap((failure) => {
+      if (isPrepared(failure)) return [failure];
+      if (!isSevere(failure)) return [];
+      const judged = 'result' in failure ? failure : judgeFailure(failure, this.harness.options);
+      return [{ ...judged, rerunDifference: null }];
+    });
   }
 
   /** How two runs of one schedule differed, or null if no difference was seen. */
   get nondeterminism(): string | null {
     return (
-      this.failures.find(({ rerunDifference }) => rerunDifference !== null)?.rerunDifference ??
+      this.reportedFailures.find(({ rerunDifference }) => rerunDifference !== null)
+        ?.rerunDifference ??
       this.systematicDeterminism.difference ??
       this.simulatedDeterminism.difference
     );
   }
 
-  /**
-   * Reports the run if it or a simpler version is unsafe. `simulatedRun` is the number of a
-   * simulated run.
-   */
+  /** Returns true if the run fails in a way that is known to be unsafe, or fails an assertion. */
+  failsSeverely(run: ClusterRun): boolean {
+    return listFailures(run).some((failure) => !this.isOpen(this.groupOf(failure)));
+  }
+
+  /** Returns true if a violation of this rule has turned out to be unsafe. */
+  hasUnsafeViolationOf(rule: string): boolean {
+    return this.failuresOf(rule).some(isSevere);
+  }
+
+  /** `simulatedRun` is the number of a simulated run. */
   async examine(run: ClusterRun, simulatedRun?: number): Promise<void> {
-    const failureKind = classifyFailure(run);
-    if (failureKind !== null) await this.examineFailure({ failureKind, run, simulatedRun });
-    if (this.hasFoundUnsafe) return;
+    const { options, reached } = this.harness;
+    const failures = listFailures(run).slice(0, reportsEachFailure(options) ? undefined : 1);
+    for (const failure of failures)
+      await this.examineFailure({ ...failure, simulatedRun, foundAfter: reached.simulatedRuns });
+    if (this.isOver) return;
     if (simulatedRun === undefined) await this.systematicDeterminism.sample(run, false);
     // The simulation passes on only a sample of its passing runs.
-    else await this.simulatedDeterminism.sample(run, failureKind === null);
+    else await this.simulatedDeterminism.sample(run, failures.length === 0);
   }
 
-  /** Reports the failures that did not end the search, unless a run turns out to be unsafe. */
+  /** Judges the rule violations since the last call, and shrinks the severe failures. */
+  async reportLateViolation(): Promise<void> {
+    for await (const violation of this.judge.conclude((group) => this.isOpen(group)))
+      await this.keepIfWorst(violation);
+    await this.prepareAll((failure) => isSevere(failure) || 'result' in failure);
+  }
+
+  /** Reports the failures that waited until the end, so that they took none of the search's time. */
   async reportMilderFailures(): Promise<void> {
     await this.reportLateViolation();
-    if (this.hasFoundUnsafe) return;
+    if (this.isOver) return;
     await this.systematicDeterminism.finish();
     await this.simulatedDeterminism.finish();
-    const { stuck, deviation } = this.shortestMildFailures;
-    const failure = stuck ?? (this.failures.length === 0 ? deviation : undefined);
-    if (failure === undefined) return;
-    const shrunk = await (failure === stuck ? this.shrinkStuck(failure) : this.shrinkMild(failure));
-    await this.report(judgeFailure(shrunk, this.harness.options));
+    if (!reportsEachFailure(this.harness.options) && this.worstByGroup.size > 1)
+      this.worstByGroup.delete('deviation');
+    await this.prepareAll(() => true);
+    for (const failure of [...this.incidentalErrors.values()])
+      if (!this.failsSeverely(failure.run)) await this.keepIfWorst(failure);
+    await this.prepareAll(() => true);
   }
 
-  /** Reports the worst rule violation since the last call, unless one as bad has been reported. */
-  async reportLateViolation(): Promise<void> {
-    const violation = this.hasFoundUnsafe ? undefined : await this.judge.conclude();
-    if (violation === undefined) return;
-    if (isUnsafe(violation)) return this.reportUnsafe(violation);
-    const reported = this.failures.filter(({ failureKind }) => failureKind === 'safety');
-    if (reported.every((earlier) => isHarmless(earlier) && !isHarmless(violation)))
-      await this.report(violation);
+  private isOpen(group: string): boolean {
+    const worst = this.worstByGroup.get(group);
+    return !this.isOver && (worst === undefined || !isSevere(worst));
+  }
+
+  private failuresOf(rule: string): Candidate[] {
+    return [...this.worstByGroup.values()].filter((failure) => originOf(failure).rule === rule);
   }
 
   private async examineFailure(failure: Failure): Promise<void> {
-    const { failureKind, run } = failure;
-    if (failureKind === 'consensus')
-      return this.reportUnsafe(judgeFailure(failure, this.harness.options));
-    if (failureKind === 'safety') {
-      const unsafe = await this.judge.examine(failure);
-      return unsafe && this.reportUnsafe(unsafe);
+    if (!this.isOpen(this.groupOf(failure))) return;
+    if (failure.failureKind === 'consensus')
+      return this.keepIfWorst(judgeFailure(failure, this.harness.options));
+    if (failure.failureKind !== 'safety') return this.keepIfWorst(failure);
+    const unsafe = await this.judge.examine(failure);
+    return unsafe && this.keepIfWorst(unsafe);
+  }
+
+  private async keepIfWorst(failure: Candidate): Promise<void> {
+    const { keepGoing, knownFailures = [], notify } = this.harness.options;
+    const group = this.groupOf(failure);
+    const isAdapterError = failure.failureKind === 'error' && !isAssertion(failure.run.error!);
+    if (!this.isOpen(group) || !(isAdapterError || this.addsToReport(failure))) return;
+    const earlier = this.worstByGroup.get(group);
+    this.worstByGroup.set(group, { ...failure, foundAfter: (earlier ?? failure).foundAfter });
+    if (isAdapterError || (isSevere(failure) && !keepGoing)) {
+      // Shrinking may cut the run off at its cause, and so decides which rule is reported.
+      const prepared = await this.shrinker.prepare(failure);
+      this.worstByGroup.set(group, prepared);
+      if (isAdapterError || !knownFailures.includes(findingIdOf(prepared)))
+        this.finalFailure = prepared;
+    } else if (earlier === undefined && (keepGoing || failure.failureKind === 'stuck'))
+      notify?.(announce(failure));
+  }
+
+  private addsToReport(failure: Candidate): boolean {
+    const rank = rankOf(failure);
+    const earlier = this.worstByGroup.get(this.groupOf(failure));
+    if (earlier === undefined) {
+      const similar = this.failuresOf(originOf(failure).rule);
+      return similar.filter((other) => rankOf(other) >= rank).length < MAX_GROUPS_PER_RULE;
     }
-    const shortestLength = this.shortestMildFailures[failureKind]?.run.actions.length ?? Infinity;
-    if (run.actions.length < shortestLength) this.shortestMildFailures[failureKind] = failure;
+    if (rank !== rankOf(earlier)) return rank > rankOf(earlier);
+    return !isPrepared(earlier) && failure.run.actions.length < earlier.run.actions.length;
   }
 
-  /**
-   * If the first rule violation can by itself lead to disagreement, the run is cut off there, which
-   * is shorter than continuing until two values are decided.
-   */
-  private async reportUnsafe(failure: JudgedFailure): Promise<void> {
-    const { harness } = this;
-    const budget = new UserShrinkBudget(harness.options, this.progress);
-    const limits = quickLimits(harness.options);
-    const { firstViolation, consensusViolation } = failure.run.cluster.recorder;
-    let best = failure;
-    let target: ShrinkTarget = targetFor(failure);
-    const keepIfUnsafe = (trial: Failure): boolean => {
-      const judged = judgeFailure(trial, limits);
-      if (isUnsafe(judged)) best = judged;
-      return isUnsafe(judged);
-    };
-    const finish = ({ shrinking, hasRecurred }: Failure): Promise<void> =>
-      this.report({ ...best, shrinking, hasRecurred });
-
-    let { shrinking } = failure;
-    if (firstViolation !== undefined && firstViolation !== consensusViolation) {
-      const { shrunk, error } = await shrinkFailure(
-        harness,
-        { ...failure, failureKind: 'safety' },
-        violationTarget(failure.run, firstViolation.rule),
-        budget,
-      );
-      const isCutOff = shrunk.run !== failure.run && keepIfUnsafe(shrunk);
-      if (isCutOff || error !== undefined) return finish(shrunk);
-      ({ shrinking } = shrunk);
-    }
-    // Model checking every trial run is slow, so it is the last resort.
-    if (failure.failureKind === 'safety')
-      target = { ...target, confirms: (run) => keepIfUnsafe({ ...failure, run }) };
-    const { shrunk } = await shrinkFailure(harness, { ...failure, shrinking }, target, budget);
-    if (shrunk.run !== best.run) keepIfUnsafe(shrunk);
-    return finish(shrunk);
-  }
-
-  /** Throws DriverError if a node fails in a trial run, because that is the more severe finding. */
-  private async shrinkMild(failure: Failure): Promise<Failure> {
-    const lastStep = this.harness.stepCount + MAX_MILD_SHRINKING_STEPS;
-    const hasDoneEnough = (): boolean => this.harness.stepCount >= lastStep;
-    const budget = new UserShrinkBudget(this.harness.options, this.progress, hasDoneEnough);
-    const { shrunk, error } = await shrinkFailure(
-      this.harness,
-      failure,
-      targetFor(failure),
-      budget,
-    );
-    if (error !== undefined) throw error;
-    return shrunk;
-  }
-
-  /** Confirming that a busy cluster is stuck is slow, so only the shortest schedule is confirmed. */
-  private async shrinkStuck(failure: Failure): Promise<Failure> {
-    const { harness } = this;
-    const { quietSteps } = harness.options;
-    const { run } = failure;
-    if (run.stuckNode!.steps < quietSteps) return this.shrinkMild(failure);
-    const shrunk = await this.shrinkMild({
-      ...failure,
-      run: withLivenessSteps(run, Math.ceil(TRIAL_LIVENESS_SHARE * quietSteps)),
-    });
-    const { actions } = withLivenessSteps(shrunk.run, quietSteps);
-    if (actions.length < run.actions.length) {
-      const confirmed = await harness.run(actions, 'consensus', true, run.cluster.nodes.length);
-      if (classifyFailure(confirmed) === 'stuck') return { ...shrunk, run: confirmed };
-    }
-    return { ...failure, shrinking: shrunk.shrinking };
-  }
-
-  private async report(failure: JudgedFailure): Promise<void> {
-    const rerunDifference =
-      (await this.checkReplay(failure)) ??
-      (failure.hasRecurred === false
-        ? 'the failure did not recur when the schedule was run again'
-        : null);
-    this.failures.push({ ...failure, rerunDifference });
-  }
-
-  /** Describes how a replay of the run differs, or returns null if it does not. */
-  private async checkReplay(failure: JudgedFailure): Promise<string | null> {
-    if (failure.shrinking?.stoppedBy === 'error') return null;
-    try {
-      return await findRerunDifference(this.harness, failure.run);
-    } catch (error) {
-      if (!(error instanceof DriverError) || !isUnsafe(failure)) throw error;
-      return `a node failed only in the second run: ${error.message.split('\n')[0]!}`;
-    }
+  private async prepareAll(isDue: (failure: Candidate) => boolean): Promise<void> {
+    for (const [group, failure] of this.worstByGroup)
+      if (!this.isOver && !isPrepared(failure) && isDue(failure))
+        this.worstByGroup.set(group, await this.shrinker.prepare(failure));
   }
 }
 
-const isUnsafe = ({ result }: JudgedFailure): boolean => result.verdict === 'unsafe';
-
-const isHarmless = ({ result, isUnfinished }: JudgedFailure): boolean =>
-  result.verdict === 'deviates' && isUnfinished !== true;
-
-const withLivenessSteps = (run: ClusterRun, steps: number): ClusterRun => ({
-  ...run,
-  actions: run.actions.map((action) => (action.do === 'quiet' ? { ...action, steps } : action)),
-});
+function announce(failure: Failure): string {
+  const { rule, trigger } = originOf(failure);
+  const { simulatedRun, run } = failure;
+  const found =
+    failure.failureKind === 'stuck' ? describeStall(run.actions) : `failure at ${trigger}`;
+  const place = simulatedRun === undefined ? '' : `, in simulated run ${simulatedRun}`;
+  return `${found} [${rule}]${place}; the search continues`;
+}

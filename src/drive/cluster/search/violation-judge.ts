@@ -7,7 +7,7 @@ import type { ClusterHarness } from '../harness.js';
 import type { SimulationBounds } from '../options.js';
 import type { ShrinkTarget } from '../shrink/shrink.js';
 import { continueRun } from './continuations.js';
-import type { Failure, JudgedFailure } from './failures.js';
+import type { Failure, GroupOf, JudgedFailure } from './failures.js';
 import {
   firstFindingPerRule,
   judgeFailure,
@@ -15,6 +15,7 @@ import {
   shrinkFailure,
   violationSignature,
   violationTarget,
+  withinGroup,
 } from './failures.js';
 
 /** The simulated runs and the other runs each have this many violations of a rule examined. */
@@ -38,6 +39,7 @@ export class ViolationJudge {
     private readonly harness: ClusterHarness,
     private readonly bounds: SimulationBounds,
     private readonly progress: (text: string) => void,
+    private readonly groupOf: GroupOf,
   ) {}
 
   /** Takes a quick look at a run during the search. Returns an unsafe run, if it finds one. */
@@ -53,16 +55,23 @@ export class ViolationJudge {
     return unsafe;
   }
 
-  /**
-   * Returns the most severe of the violations examined since the last call. They are harmless only
-   * if both the real nodes and the model checker have continued each without a safety failure.
-   */
-  async conclude(): Promise<JudgedFailure | undefined> {
-    const { options } = this.harness;
+  /** Yields the most severe violation since the last call, for each group that is still open. */
+  async *conclude(isOpen: (group: string) => boolean): AsyncGenerator<JudgedFailure> {
     const samples = this.samples
       .splice(0)
       .sort((a, b) => a.simplified.run.actions.length - b.simplified.run.actions.length);
-    if (samples.length === 0) return undefined;
+    const groups = samples.map(({ simplified }) => this.groupOf(simplified));
+    for (const group of new Set(groups))
+      if (isOpen(group))
+        yield await this.findWorst(samples.filter((_, index) => groups[index] === group));
+  }
+
+  /**
+   * The violations are harmless only if both the real nodes and the model checker have continued
+   * each without a safety failure.
+   */
+  private async findWorst(samples: readonly Sample[]): Promise<JudgedFailure> {
+    const { options } = this.harness;
     const unsafe = await this.searchOnwards(
       samples.flatMap(({ original, simplified }) => [simplified, original]),
     );
@@ -77,15 +86,16 @@ export class ViolationJudge {
       shortest ??= judged;
       if (options.isLate()) return undetermined ?? { ...shortest, isUnfinished: true };
     }
-    return undetermined ?? shortest;
+    return undetermined ?? shortest!;
   }
 
   /**
    * A frequent violation must not starve the search. After the first of its rule, one is examined
    * only if its circumstances are new, and most steps so far went into the search.
    */
-  private claimSample({ run, simulatedRun }: Failure, violation: Finding): boolean {
-    const group = `${violation.rule} ${simulatedRun === undefined}`;
+  private claimSample(failure: Failure, violation: Finding): boolean {
+    const { run, simulatedRun } = failure;
+    const group = `${this.groupOf(failure)} ${violation.rule} ${simulatedRun === undefined}`;
     const signatures = this.signaturesByGroup.get(group) ?? new Set<string>();
     const { size } = signatures;
     const isOverBudget = this.spentSteps > SIMPLIFYING_STEPS + this.harness.stepCount / 4;
@@ -99,7 +109,10 @@ export class ViolationJudge {
     failure: Failure,
     violation: Finding,
   ): Promise<JudgedFailure | undefined> {
-    const sameRule = violationTarget(failure.run, violation.rule);
+    const anyGroup = violationTarget(failure.run, violation.rule);
+    // A later violation may be another bug, which shows once the first violation is removed.
+    const isFirst = violation.rule === failure.run.cluster.recorder.firstViolation?.rule;
+    const sameRule = isFirst ? withinGroup(anyGroup, failure, this.groupOf) : anyGroup;
     const signature = violationSignature(failure.run, violation);
     const sameSignature: ShrinkTarget = {
       ...sameRule,
@@ -142,12 +155,15 @@ export class ViolationJudge {
   private async searchOnwards(failures: readonly Failure[]): Promise<JudgedFailure | undefined> {
     const { harness, bounds } = this;
     for (let index = 0, steps = 0; steps < CONTINUING_STEPS; index++)
-      for (const { run: start, simulatedRun } of failures) {
+      for (const { run: start, simulatedRun, foundAfter } of failures) {
         if (harness.options.isLate()) return undefined;
         this.progress('searching onwards from a rule violation');
-        const run = await continueRun(harness, bounds, start, index);
+        const run = await harness.attempt(() => continueRun(harness, bounds, start, index));
         if (run.cluster.recorder.consensusViolation !== undefined)
-          return judgeFailure({ failureKind: 'consensus', run, simulatedRun }, harness.options);
+          return judgeFailure(
+            { failureKind: 'consensus', run, simulatedRun, foundAfter },
+            harness.options,
+          );
         // Starting a node is a step too, so even empty runs use up the budget.
         steps += run.cluster.nodes.length + run.actions.length;
       }

@@ -36,7 +36,9 @@ async function performRun(harness: ClusterHarness, position: number): Promise<Wo
   const { hosts } = harness;
   resetHarness(harness);
   const typesBefore = [...hosts.operationTypes];
-  const run = await simulateRun(harness, bounds, runNumberAt(shard, position));
+  const run = await harness.attempt(() =>
+    simulateRun(harness, bounds, runNumberAt(shard, position)),
+  );
   return {
     position,
     hasFailed: classifyFailure(run) !== null,

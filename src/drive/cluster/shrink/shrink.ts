@@ -4,7 +4,7 @@
  *
  * In this folder, adapted-run.ts runs a schedule whose messages have changed, similarity.ts compares
  * messages, and causal-past.ts finds the actions that a violation can depend on. cuts.ts chooses
- * the actions to remove, and node-failure.ts shrinks the schedule that makes a node fail.
+ * the actions to remove.
  */
 import type { Finding } from '../../../check/rules/finding.js';
 import { DriverError } from '../../adapter/error.js';

@@ -1,0 +1,48 @@
+/** Interprets the error of a node that throws, fails an assertion or exits during a run. */
+import { DriverError } from '../adapter/error.js';
+
+/** The id of the finding, in the place of a rule's id. */
+export const ASSERTION = 'assertion';
+
+/** Returns the command that the adapter failed on, unless it gave a well-formed answer. */
+export const failedCommandOf = ({
+  command = '{}',
+}: DriverError): { readonly command?: string; readonly node?: string } =>
+  JSON.parse(command) as object;
+
+/** Timeouts and floods take too long to repeat, and a timeout may depend on the machine's load. */
+export const isRepeatable = (error: unknown): error is DriverError =>
+  error instanceof DriverError && !['ADAPTER_TIMEOUT', 'ADAPTER_FLOOD'].includes(error.code);
+
+const NODE_INPUTS: readonly unknown[] = ['init', 'propose', 'deliver', 'fire'];
+
+/** Returns true if the node gave up on an input. Any other error is a mistake in the adapter. */
+export const isAssertion = (error: DriverError): boolean =>
+  (error.code === 'ADAPTER_ERROR' || error.code === 'ADAPTER_EXITED') &&
+  NODE_INPUTS.includes(failedCommandOf(error).command);
+
+const reportedBy = ({ message }: DriverError) => message.split(' with an error: ')[1];
+
+/** Returns what the node said about its failure, which is usually a stack trace. */
+export const failureOutputOf = (error: DriverError): readonly string[] =>
+  reportedBy(error)?.trimEnd().split(/\r?\n/) ?? error.stderr;
+
+/** The line in which a runtime states why it gives up. Stack frames are indented, or calls. */
+const PANIC_LINE = /^(?!\s|\S+\(.*\)$).*(panic|assert|error|exception|fatal)/i;
+
+/** Returns the one line that best says why the node failed. */
+export function assertionMessageOf(error: DriverError): string {
+  const lines = failureOutputOf(error);
+  const index = lines.map((line) => PANIC_LINE.test(line)).lastIndexOf(true);
+  const line = lines[index];
+  if (line === undefined) return (reportedBy(error) ?? error.message).split('\n')[0]!;
+  // Rust ends the line after the location.
+  return line.endsWith(':') ? `${line} ${lines[index + 1] ?? ''}`.trimEnd() : line;
+}
+
+/** A source location, which is captured, or a value that changes when actions are removed. */
+const VARYING_TEXT = /(\.[a-z]+:\d+)|"[^"]*"|'[^']*'|\[.*\]|\{.*\}|-?\b\w*\d\w*|\b[u-z]\b/g;
+
+/** Identifies a failure, so that one assertion is not taken for another. */
+export const signatureOf = (error: DriverError): string =>
+  (isAssertion(error) ? assertionMessageOf(error) : error.message).replace(VARYING_TEXT, '$1');

@@ -1,0 +1,33 @@
+/** Combines the reports on two cluster sizes, for a test that reports each distinct failure. */
+import { decideVerdict, impactsBehind } from '../../verdict.js';
+import type { ClusterFinding } from './finding.js';
+import { worstFirst } from './finding.js';
+import type { ClusterReport } from './report.js';
+
+const isSameFailure = (a: ClusterFinding, b: ClusterFinding): boolean =>
+  (a.cause ?? a.rule) === (b.cause ?? b.rule) && a.trigger === b.trigger && a.verdict === b.verdict;
+
+/** Adds the new findings of `extra` to `report`. `hasGap` is true if `extra` tested too little. */
+export function withFindingsOf(
+  extra: ClusterReport,
+  report: ClusterReport,
+  hasGap: boolean,
+): ClusterReport {
+  const added = extra.findings.filter(
+    (finding) => !report.findings.some((known) => isSameFailure(known, finding)),
+  );
+  const verdict = decideVerdict({
+    impacts: [report, ...added].flatMap((part) => impactsBehind(part.verdict)),
+    gaps: hasGap ? [extra.summary] : [],
+    tested: true,
+  });
+  const { tooLittleEvidence: _, ...ownReport } = report;
+  const brokenRules = extra.rules.filter(({ result }) => result === 'broken');
+  return {
+    ...(verdict === report.verdict && !hasGap ? report : ownReport),
+    ...(verdict !== report.verdict && { verdict, summary: extra.summary, next: extra.next }),
+    tested: report.tested || verdict === 'unsafe',
+    findings: [...report.findings, ...added].sort(worstFirst),
+    rules: report.rules.map((rule) => brokenRules.find(({ id }) => id === rule.id) ?? rule),
+  };
+}

@@ -1,0 +1,156 @@
+/** One failure in the JSON report of the cluster suite. */
+import type { Severity, Verdict } from '../../../../model/rules/rules.js';
+import { VERDICTS, ruleNamed } from '../../../../model/rules/rules.js';
+import { referLimitHintsToCheck } from '../../../check/evidence/limits.js';
+import type { Finding } from '../../../check/rules/finding.js';
+import { describeCheck } from '../../../report/check/check-report.js';
+import type { TraceEvent } from '../../../trace/wire/wire.js';
+import { decideVerdict } from '../../verdict.js';
+import {
+  ASSERTION,
+  assertionMessageOf,
+  failedCommandOf,
+  failureOutputOf,
+} from '../node-failure.js';
+import type { NodeAction } from '../schedule.js';
+import { originOf } from '../search/distinct-failures.js';
+import type { ReportedFailure } from '../search/failures.js';
+import { findingFor } from '../search/failures.js';
+import type { Shrinking } from '../shrink/shrink.js';
+
+/** A failing schedule with the checker's explanation. */
+export interface ClusterFinding {
+  /** The id of the violated rule, such as `agreement`, or else `stuck` or `assertion`. */
+  readonly rule: string;
+  /** The rule that the run violates first, if that is another. */
+  readonly cause?: string;
+  /** The type of the message, or the other input, at which the failure begins. */
+  readonly trigger: string;
+  /** The size of the cluster. */
+  readonly nodes: number;
+  readonly severity: Severity | 'liveness';
+  readonly verdict: Verdict;
+  readonly sentence: string;
+  /**
+   * The 1-based position of the violating event in the trace. The separate field `at` names the
+   * node that logged it.
+   */
+  readonly line?: number;
+  readonly at?: string;
+  readonly expected: string;
+  readonly got: string;
+  readonly because: readonly number[];
+  readonly actions: readonly NodeAction[];
+  /** The events in order, each with the 0-based index of the action that caused it. */
+  readonly events: readonly { readonly action: number; readonly event: TraceEvent }[];
+  /**
+   * The trace checker's text report on the run's events, which explains the rule violation and
+   * whether it can break safety.
+   */
+  readonly check: readonly string[];
+  /** How a second run of the same schedule differed, if it did. */
+  readonly differs?: string;
+  /** The number of the simulated run that failed, as `--run` takes it. */
+  readonly simulatedRun?: number;
+  /** The number of simulated runs that the search had made. */
+  readonly foundAfter?: number;
+  /** For an assertion: the node's stack trace, or the end of its stderr. */
+  readonly output?: readonly string[];
+  readonly shrinking?: Shrinking;
+  /** The events as a paxos-trace file. */
+  readonly trace: string;
+}
+
+export const worstFirst = (a: ClusterFinding, b: ClusterFinding): number =>
+  VERDICTS.indexOf(a.verdict) - VERDICTS.indexOf(b.verdict);
+
+export function buildFinding(
+  failure: ReportedFailure,
+  knownFailures: readonly string[] = [],
+): ClusterFinding {
+  const { failureKind, run, result, rerunDifference, isUnfinished } = failure;
+  const { simulatedRun, foundAfter, shrinking } = failure;
+  const { rule: cause, trigger } = originOf(failure);
+  const { recorder, performedActions } = run.cluster;
+  const events = recorder.events.map((event, index) => ({
+    action: recorder.stepOf({ line: index + 1 } as Finding),
+    event,
+  }));
+  const commonFields = {
+    trigger,
+    nodes: run.cluster.nodes.length,
+    actions: failureKind === 'stuck' ? run.actions : performedActions,
+    events,
+    trace: recorder.serialize(),
+    ...(rerunDifference !== null && { differs: rerunDifference }),
+    ...(simulatedRun !== undefined && { simulatedRun }),
+    ...(foundAfter !== undefined && { foundAfter }),
+    ...(shrinking !== undefined && { shrinking }),
+  };
+  if (failureKind === 'error') {
+    const error = run.error!;
+    // The run ends at the assertion, so only the user can vouch for what would have followed.
+    const impact = knownFailures.includes(ASSERTION) ? 'harmless' : 'unknown';
+    return {
+      ...commonFields,
+      rule: ASSERTION,
+      severity: 'safety',
+      verdict: decideVerdict({ impacts: [impact], gaps: [], tested: true }),
+      at: failedCommandOf(error).node!,
+      because: [],
+      check: [],
+      sentence: 'A node handles every input without failing an assertion, throwing or exiting.',
+      expected: 'the node keeps running',
+      got: assertionMessageOf(error),
+      output: failureOutputOf(error),
+    };
+  }
+  if (failureKind === 'stuck') {
+    const { node, steps, reason } = run.stuckNode!;
+    return {
+      ...commonFields,
+      rule: 'stuck',
+      severity: 'liveness',
+      verdict: decideVerdict({ impacts: ['harmless'], gaps: [], tested: true }),
+      at: node,
+      because: [],
+      check: [],
+      sentence:
+        'When a quorum of nodes is up and their network is reliable, a client that retries ' +
+        'gets a new request completed.',
+      expected: 'a decision',
+      got: `no request completed in ${steps} steps: ${reason}`,
+    };
+  }
+  const triggeringFinding = findingFor(failure);
+  const primaryFinding =
+    result.findings.find(
+      (finding) =>
+        finding.rule === triggeringFinding?.rule && finding.line === triggeringFinding.line,
+    ) ??
+    result.first ??
+    result.findings[0]!;
+  const { rule, severity, line, at, expected, got, because } = primaryFinding;
+  return {
+    ...commonFields,
+    rule,
+    ...(cause !== rule && { cause }),
+    severity,
+    verdict: isUnfinished
+      ? decideVerdict({ impacts: ['unknown'], gaps: [], tested: true })
+      : result.verdict,
+    sentence: ruleNamed(rule).sentence,
+    line,
+    ...(at !== undefined && { at }),
+    expected,
+    got,
+    because,
+    check: describeCheck(result).map((text) =>
+      // An adapter writes no trace header.
+      referLimitHintsToCheck(text).replaceAll(
+        '"complete" in the header',
+        '"complete" in the answer to hello',
+      ),
+    ),
+  };
+}

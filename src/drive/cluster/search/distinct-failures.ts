@@ -1,0 +1,99 @@
+/** Tells failures apart, so that a search that continues after one reports each only once. */
+import { isObject } from '../../../base/objects.js';
+import type { ClusterRun } from '../harness.js';
+import { ASSERTION, signatureOf } from '../node-failure.js';
+import type { NodeAction } from '../schedule.js';
+import { kindOf } from '../shrink/message-format.js';
+import type { Failure } from './failures.js';
+import { classifyFailure, findingFor } from './failures.js';
+
+/**
+ * Lists the deviations of a run and its worst failure. Whatever follows the violation of a safety
+ * rule is probably its consequence.
+ */
+export function listFailures(run: ClusterRun): Failure[] {
+  const failureKind = classifyFailure(run);
+  if (failureKind === null) return [];
+  const { recorder } = run.cluster;
+  const { firstViolation } = recorder;
+  const end = firstViolation === undefined ? Infinity : recorder.stepOf(firstViolation);
+  const rules = recorder
+    .summary()
+    .findings.filter(
+      (finding) => finding.severity === 'deviation' && recorder.stepOf(finding) < end,
+    )
+    .map(({ rule }) => rule);
+  return [
+    ...(failureKind === 'deviation' ? [] : [{ failureKind, run }]),
+    ...[...new Set(rules)].map((rule) => ({ failureKind: 'deviation' as const, rule, run })),
+  ];
+}
+
+/** Where a failure begins. */
+interface Origin {
+  readonly rule: string;
+  /** The type of the input at which the rule is violated. */
+  readonly trigger: string;
+}
+
+export function originOf(failure: Failure): Origin {
+  const { failureKind, run } = failure;
+  const { recorder, performedActions } = run.cluster;
+  if (failureKind === 'stuck') return { rule: 'stuck', trigger: triggerOf(run.actions.at(-1)) };
+  if (failureKind === 'error')
+    return { rule: ASSERTION, trigger: triggerOf(performedActions.at(-1)) };
+  const finding = failureKind === 'deviation' ? findingFor(failure)! : recorder.firstViolation!;
+  return { rule: finding.rule, trigger: triggerOf(performedActions[recorder.stepOf(finding)]) };
+}
+
+/** Returns a key that is equal for failures that count as the same. */
+export function identityOf(failure: Failure): string {
+  const { rule, trigger } = originOf(failure);
+  const assertion = failure.failureKind === 'error' ? signatureOf(failure.run.error!) : '';
+  return `${rule} ${trigger} ${assertion}`;
+}
+
+/** Describes the stall in the liveness phase that ends a schedule. */
+export function describeStall(actions: readonly NodeAction[]): string {
+  const last = actions.at(-1);
+  const down = last?.do === 'quiet' ? (last.down ?? []) : [];
+  return down.length === 0
+    ? 'the cluster completes no request after all faults are healed'
+    : `the cluster completes no request while ${down.join(' and ')} ${down.length === 1 ? 'is' : 'are'} unreachable`;
+}
+
+function triggerOf(action: NodeAction | undefined): string {
+  switch (action?.do) {
+    case 'deliver':
+      return messageTypeOf(action.message) ?? 'message';
+    case 'fire':
+      return 'timer';
+    case 'propose':
+      return 'request';
+    case 'quiet':
+      return action.down === undefined ? 'liveness check' : 'liveness check with nodes down';
+    default:
+      return action?.do ?? 'start';
+  }
+}
+
+const ENVELOPE_FIELD = /^(body|msg|message|payload)$/i;
+const TYPE_FIELD = /^(m|msg|message)?_?(type|kind|tag)$/i;
+
+/** Like `kindOf`, but looks into envelopes, and accepts `["prepare", 1]` and `{"type": 3}`. */
+function messageTypeOf(message: unknown): string | undefined {
+  if (Array.isArray(message)) return typeof message[0] === 'string' ? message[0] : undefined;
+  if (!isObject(message)) return undefined;
+  const fieldOf = (object: Readonly<Record<string, unknown>>, name: RegExp): unknown =>
+    Object.entries(object).find(([key]) => name.test(key))?.[1];
+  const kind = kindOf(message);
+  const wrapped = message[kind ?? ''];
+  const body =
+    fieldOf(message, ENVELOPE_FIELD) ?? (isObject(wrapped) && fieldOf(wrapped, ENVELOPE_FIELD));
+  const code = fieldOf(message, TYPE_FIELD);
+  return (
+    (isObject(body) ? messageTypeOf(body) : undefined) ??
+    kind ??
+    (typeof code === 'number' ? `type ${code}` : undefined)
+  );
+}

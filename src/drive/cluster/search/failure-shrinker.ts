@@ -1,0 +1,144 @@
+/**
+ * Prepares a failure for the report: shrinks it and checks that it can be replayed. It has its
+ * verdict before, and only a run with the same verdict replaces it.
+ */
+import { DriverError } from '../../adapter/error.js';
+import type { ClusterHarness, ClusterRun } from '../harness.js';
+import { UserShrinkBudget } from '../shrink/budget.js';
+import { findRerunDifference } from './determinism.js';
+import type { Failure, GroupOf, JudgedFailure, ReportedFailure } from './failures.js';
+import {
+  classifyFailure,
+  isUnsafe,
+  judgeFailure,
+  quickLimits,
+  shrinkFailure,
+  targetFor,
+  violationTarget,
+  withinGroup,
+} from './failures.js';
+
+/** While a busy, stuck cluster is shrunk, its liveness phase has this share of the usual steps. */
+const TRIAL_LIVENESS_SHARE = 0.05;
+
+/** A stall or a deviation is worth only this much shrinking. */
+const MAX_MILD_SHRINKING_STEPS = 30_000;
+
+export class FailureShrinker {
+  constructor(
+    private readonly harness: ClusterHarness,
+    private readonly progress: (text: string) => void,
+    private readonly groupOf: GroupOf,
+  ) {}
+
+  /** Only a violation of a safety rule has been judged. Throws DriverError. */
+  async prepare(failure: Failure | JudgedFailure): Promise<ReportedFailure> {
+    if ('result' in failure)
+      return this.checkRecurrence(isUnsafe(failure) ? await this.shrinkUnsafe(failure) : failure);
+    const shrunk = await (failure.failureKind === 'stuck'
+      ? this.shrinkStuck(failure)
+      : this.shrinkUnjudged(failure));
+    return this.checkRecurrence(judgeFailure(shrunk, this.harness.options));
+  }
+
+  /**
+   * If the first rule violation can by itself lead to disagreement, the run is cut off there, which
+   * is shorter than continuing until two values are decided.
+   */
+  private async shrinkUnsafe(failure: JudgedFailure): Promise<JudgedFailure> {
+    const { harness } = this;
+    const budget = new UserShrinkBudget(harness.options, this.progress);
+    const limits = quickLimits(harness.options);
+    const { firstViolation, consensusViolation } = failure.run.cluster.recorder;
+    let best = failure;
+    let target = withinGroup(targetFor(failure), failure, this.groupOf);
+    const keepIfUnsafe = (trial: Failure): boolean => {
+      const judged = judgeFailure(trial, limits);
+      if (isUnsafe(judged)) best = judged;
+      return isUnsafe(judged);
+    };
+    const finish = ({ shrinking, hasRecurred }: Failure): JudgedFailure => ({
+      ...best,
+      shrinking,
+      hasRecurred,
+    });
+
+    let { shrinking } = failure;
+    if (firstViolation !== undefined && firstViolation !== consensusViolation) {
+      const { shrunk, error } = await shrinkFailure(
+        harness,
+        { ...failure, failureKind: 'safety' },
+        withinGroup(violationTarget(failure.run, firstViolation.rule), failure, this.groupOf),
+        budget,
+      );
+      const isCutOff = shrunk.run !== failure.run && keepIfUnsafe(shrunk);
+      if (isCutOff || error !== undefined) return finish(shrunk);
+      ({ shrinking } = shrunk);
+    }
+    // Model checking every trial run is slow, so it is the last resort.
+    if (failure.failureKind === 'safety')
+      target = { ...target, confirms: (run) => keepIfUnsafe({ ...failure, run }) };
+    const { shrunk } = await shrinkFailure(harness, { ...failure, shrinking }, target, budget);
+    if (shrunk.run !== best.run) keepIfUnsafe(shrunk);
+    return finish(shrunk);
+  }
+
+  /** Throws DriverError if a node hangs in a trial run, and that is the more severe finding. */
+  private async shrinkUnjudged(failure: Failure): Promise<Failure> {
+    const isMild = failure.failureKind !== 'error';
+    const lastStep = isMild ? this.harness.stepCount + MAX_MILD_SHRINKING_STEPS : Infinity;
+    const hasDoneEnough = (): boolean => this.harness.stepCount >= lastStep;
+    const budget = new UserShrinkBudget(this.harness.options, this.progress, hasDoneEnough);
+    const { shrunk, error } = await shrinkFailure(
+      this.harness,
+      failure,
+      withinGroup(targetFor(failure), failure, this.groupOf),
+      budget,
+    );
+    if (error !== undefined && isMild) throw error;
+    return shrunk;
+  }
+
+  /** Confirming that a busy cluster is stuck is slow, so only the shortest schedule is confirmed. */
+  private async shrinkStuck(failure: Failure): Promise<Failure> {
+    const { harness } = this;
+    const { quietSteps } = harness.options;
+    const { run } = failure;
+    if (run.stuckNode!.steps < quietSteps) return this.shrinkUnjudged(failure);
+    const shrunk = await this.shrinkUnjudged({
+      ...failure,
+      run: withLivenessSteps(run, Math.ceil(TRIAL_LIVENESS_SHARE * quietSteps)),
+    });
+    const { actions } = withLivenessSteps(shrunk.run, quietSteps);
+    if (actions.length < run.actions.length) {
+      const confirmed = await harness.run(actions, 'consensus', true, run.cluster.nodes.length);
+      if (classifyFailure(confirmed) === 'stuck') return { ...shrunk, run: confirmed };
+    }
+    return { ...failure, shrinking: shrunk.shrinking };
+  }
+
+  private async checkRecurrence(failure: JudgedFailure): Promise<ReportedFailure> {
+    const rerunDifference =
+      (await this.checkReplay(failure)) ??
+      (failure.hasRecurred === false
+        ? 'the failure did not recur when the schedule was run again'
+        : null);
+    return { ...failure, rerunDifference };
+  }
+
+  /** Describes how a replay of the run differs, or returns null if it does not. */
+  private async checkReplay(failure: JudgedFailure): Promise<string | null> {
+    if (failure.shrinking?.stoppedBy === 'error') return null;
+    try {
+      return await findRerunDifference(this.harness, failure.run);
+    } catch (error) {
+      if (!(error instanceof DriverError) || !isUnsafe(failure)) throw error;
+      return `a node failed only in the second run: ${error.message.split('\n')[0]!}`;
+    }
+  }
+}
+
+const withLivenessSteps = (run: ClusterRun, steps: number): ClusterRun => ({
+  ...run,
+  actions: run.actions.map((action) => (action.do === 'quiet' ? { ...action, steps } : action)),
+});

@@ -1,0 +1,128 @@
+import { describe, expect, test } from 'vitest';
+import type { NodeModule } from '../../adapter/module/node.js';
+import type { ClusterFinding } from '../report/finding.js';
+import type { NodeFailure } from '../report/node-failure.js';
+import { describeClusterReport } from '../report/report-text.js';
+import type { DriveClusterOptions } from './drive.js';
+import { driveClusterModule } from './drive.js';
+
+type Bug = 'restart' | 'commit' | 'catch-up' | 'throws' | 'invalid-event';
+
+/** Each node decides its requests in slots of its own, and tells the others in a message of its own type. */
+const logWith = (...bugs: Bug[]): NodeModule => ({
+  profiles: ['multi'],
+  capabilities: { crash: true },
+  disks: 'names',
+  createNode: ({ node, nodes, memory }) => {
+    const disk = memory as { count?: number };
+    if (bugs.includes('restart') && disk.count !== undefined) throw new Error('corrupt journal');
+    disk.count ??= 0;
+    let latest: unknown;
+    return {
+      propose: (value) => {
+        const slot = nodes.length * disk.count!++ + nodes.indexOf(node) + 1;
+        const type = node === 'n1' ? 'commit' : 'catch-up';
+        latest = value;
+        if (disk.count === 5 && bugs.includes('throws'))
+          throw new Error(`slot ${slot} is too high`);
+        if (disk.count === 5 && bugs.includes('invalid-event'))
+          return { events: [{ kind: 'crash' }] };
+        return {
+          events: [{ kind: 'decided', slot, value }],
+          out: nodes
+            .filter((to) => to !== node)
+            .map((to) => ({ to, message: { type, slot, value } })),
+        };
+      },
+      deliver: (message) => {
+        const { type, slot, value } = message as { type: Bug; slot: number; value: unknown };
+        return {
+          events: [
+            { kind: 'decided', slot, value: bugs.includes(type) ? (latest ?? value) : value },
+          ],
+        };
+      },
+    };
+  },
+});
+
+const drive = (module: NodeModule, options: DriveClusterOptions) =>
+  driveClusterModule(module, 'log', { nodes: 2, schedules: 10, runs: 40, ...options });
+
+const failureOf = (module: NodeModule, options: DriveClusterOptions = {}) =>
+  drive(module, options).catch((error: unknown) => error) as Promise<NodeFailure>;
+
+const labelsOf = ({ findings }: { findings: readonly ClusterFinding[] }) =>
+  findings.map(({ rule, trigger }) => `${rule} at ${trigger}`).sort();
+
+describe('keepGoing', () => {
+  const faulty = logWith('restart', 'commit', 'catch-up', 'throws');
+
+  test('reports each bug once, with a shortest schedule that replays', async () => {
+    const notices: string[] = [];
+    const report = await drive(faulty, { keepGoing: true, notify: (text) => notices.push(text) });
+    expect(report.verdict).toBe('unsafe');
+    // A disagreement needs a request at each node and a delivery.
+    expect(
+      Object.fromEntries(report.findings.map(({ trigger, actions }) => [trigger, actions.length])),
+    ).toEqual({ commit: 3, 'catch-up': 3, restart: 2, request: 5 });
+    expect(notices).toHaveLength(4);
+    expect(describeClusterReport(report)).toContain(
+      '4 distinct failures, some of which may have the same cause:',
+    );
+    for (const { rule, trigger, nodes, actions, simulatedRun: run } of report.findings) {
+      const replay = { format: 'paxcheck-schedule', version: 1, seed: 1, nodes, actions } as const;
+      const label = `${rule} at ${trigger}`;
+      expect(labelsOf(await drive(faulty, { keepGoing: true, replay }))).toEqual([label]);
+      expect(labelsOf(await drive(faulty, { keepGoing: true, run }))).toContain(label);
+    }
+  });
+
+  test('leaves the search of correct nodes as it is', async () => {
+    const report = await drive(logWith(), {});
+    expect(report.verdict).toBe('conforms');
+    expect(await drive(logWith(), { keepGoing: true })).toEqual({ ...report, keptGoing: true });
+  });
+
+  test('makes up for every run that a faulty restart ends', async () => {
+    const { reached } = await drive(logWith('restart'), { keepGoing: true, schedules: 0 });
+    expect(reached.simulatedRuns).toBeGreaterThan(40);
+  });
+
+  test('keeps its findings if the adapter breaks the protocol', async () => {
+    const { code, report } = await failureOf(logWith('commit', 'invalid-event'), {
+      keepGoing: true,
+    });
+    expect(code).toBe('ADAPTER_INVALID_ANSWER');
+    expect(labelsOf(report!)).toEqual(['agreement at commit']);
+  });
+});
+
+describe('known failures', () => {
+  test('do not end the search, but the next failure does', async () => {
+    const { report } = await failureOf(logWith('commit', 'throws'), {
+      knownFailures: ['agreement'],
+    });
+    expect(labelsOf(report!)).toEqual(['agreement at commit', 'assertion at request']);
+    expect(report!.bounds.random!.runs).toBeLessThan(40);
+  });
+
+  test('may be assertions', async () => {
+    const report = await drive(logWith('restart'), { knownFailures: ['assertion'] });
+    expect(report).toMatchObject({ verdict: 'deviates', bounds: { random: { runs: 40 } } });
+  });
+});
+
+test('a failed assertion is a finding, whose run number repeats it', async () => {
+  const { report } = await failureOf(logWith('throws'), { schedules: 0 });
+  const { got, simulatedRun: run } = report!.findings[0]!;
+  expect(got).toMatch(/^Error: slot \d+ is too high$/);
+  const text = describeClusterReport(report!).join('\n');
+  expect(text).toMatch(/^FAILED {2}log: a node in a 2-node cluster fails an assertion/);
+  expect(text).toContain(`--run ${run!} `);
+  expect((await failureOf(logWith('throws'), { run })).report!.findings).toMatchObject([{ got }]);
+});
+
+test('the headline of a pass says if only decisions were compared', async () => {
+  expect((await drive(logWith(), {})).summary).toContain('only decisions were compared');
+});
