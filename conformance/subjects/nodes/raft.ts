@@ -29,6 +29,8 @@ export interface RaftOptions {
    * also counts the answers to a poll with that number from an earlier term.
    */
   readonly reads?: 'confirmed' | 'local' | 'polled' | 'polled-in-any-term';
+  /** A deviation: a follower takes over the commit index of a message even if its own is higher. */
+  readonly lowersCommitIndex?: boolean;
 }
 
 interface Entry {
@@ -333,6 +335,10 @@ class RaftNode extends BaseNode<Message, Disk> {
   }
 
   private commitUpTo(index: number): void {
+    if (this.options.lowersCommitIndex === true && index < this.commitIndex) {
+      this.commitIndex = index;
+      this.logEvent({ kind: 'decided', upto: index });
+    }
     for (const { value } of this.disk.log.slice(this.commitIndex, index)) {
       const slot = ++this.commitIndex;
       this.logEvent(

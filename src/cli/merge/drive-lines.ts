@@ -26,6 +26,7 @@ const isString: Test = (value) => typeof value === 'string';
 const isObject = (value: unknown): value is JsonObject =>
   typeof value === 'object' && value !== null;
 const isCounts: Test = (value) => isObject(value) && Object.values(value).every(isCount);
+const isFlags: Test = (value) => isObject(value) && Object.values(value).every(isBoolean);
 const listOf =
   (test: Test): Test =>
   (value) =>
@@ -37,6 +38,7 @@ const objectWith =
 
 const isCoverage: Test = (value) =>
   isObject(value) &&
+  (value['requiredKinds'] === undefined || isFlags(value['requiredKinds'])) &&
   Object.entries(NO_COVERAGE).every(([name, zero]) =>
     isObject(zero) ? isCounts(value[name]) : isCount(value[name]) || value[name] === zero,
   );

@@ -53,6 +53,23 @@ describe('merging the shards of a cluster search', () => {
     expect(merge(job('1/1', thin)).verdict).toBe('inconclusive');
   });
 
+  it('needs each required kind of event in some shard', () => {
+    const shard = (name: string, requiredKinds: unknown) =>
+      job(name, {
+        verdict: 'inconclusive',
+        tooLittleEvidence: true,
+        reached: { ...NO_COVERAGE, evidenceRuns: 6, requiredKinds },
+      });
+    const first = shard('1/2', { executed: true, returned: false });
+    expect(merge(first, shard('2/2', { executed: false, returned: true })).verdict).toBe(
+      'conforms',
+    );
+    const { verdict, summary } = merge(first, shard('2/2', { executed: false, returned: false }));
+    expect(verdict).toBe('inconclusive');
+    expect(summary).toContain('no returned event');
+    expect(() => shard('2/2', 'returned')).toThrow('reached');
+  });
+
   it.each([
     ['a missing shard', [job('1/2')], 2],
     ['a repeated shard in place of another', [job('1/2'), job('1/2')], 2],

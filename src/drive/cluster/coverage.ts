@@ -5,6 +5,8 @@ import type { TraceEvent } from '../../trace/wire/wire.js';
 import type { DecisionFields, DriveProfile } from '../adapter/profiles.js';
 import type { DrivenCluster } from './cluster.js';
 import { RequestEntries } from './request-entries.js';
+import type { RequiredKinds } from './required-kinds.js';
+import { describeUnreportedKinds, mergeRequiredKinds, requiredKindsOf } from './required-kinds.js';
 import type { NodeAction } from './schedule.js';
 
 type Counts = Readonly<Record<string, number>>;
@@ -43,6 +45,7 @@ export interface ClusterCoverage {
   readonly reads?: Readonly<Record<'sent' | 'answered', number>>;
   /** Set if a run with reads has a reply that names its slot, which later reads must reflect. */
   readonly hasReplyWithSlot?: true;
+  readonly requiredKinds?: RequiredKinds;
   readonly wholeLog?: WholeLogCoverage;
 }
 
@@ -109,6 +112,8 @@ export const mergeCoverage = (a: ClusterCoverage, b: ClusterCoverage): ClusterCo
   ...b,
   ...mergeReads(a, b),
   ...mergeWholeLog(a, b),
+  ...(a.requiredKinds &&
+    b.requiredKinds && { requiredKinds: mergeRequiredKinds(a.requiredKinds, b.requiredKinds) }),
   runs: a.runs + b.runs,
   evidenceRuns: a.evidenceRuns + b.evidenceRuns,
   simulatedRuns: a.simulatedRuns + b.simulatedRuns,
@@ -250,6 +255,7 @@ export function coverageOfRun(cluster: DrivenCluster): ClusterCoverage {
     livenessChecks: 0,
     ...(tally.reads.sent > 0 && { reads: tally.reads }),
     ...(tally.reads.sent > 0 && tally.hasReplyWithSlot && { hasReplyWithSlot: true }),
+    ...requiredKindsOf(cluster),
     ...wholeLogCoverageOf(cluster),
   };
 }
@@ -317,6 +323,6 @@ export function missingEvidence(reached: ClusterCoverage, wasCutShort: boolean):
       `${plural(simulatedRuns, 'simulated run')} completed enough client requests, and a pass needs ${required}`
     );
   return evidenceRuns > 0
-    ? null
+    ? describeUnreportedKinds(reached.requiredKinds)
     : `too little happened: none of ${plural(runs, 'run')} completed enough client requests`;
 }

@@ -84,8 +84,8 @@ describe('a healthy cluster is not stuck', () => {
     { id: 'election', after: 150 },
   ];
 
-  test('if its adapter lists `executed` and `returned`, but reports neither', async () => {
-    expect(await stuckAfter({ ...onlyDeciding(), complete: ['executed', 'returned'] })).toBeNull();
+  test('if its adapter lists `skipped` and `snapshot`, but reports neither', async () => {
+    expect(await stuckAfter({ ...onlyDeciding(), complete: ['skipped', 'snapshot'] })).toBeNull();
   });
 
   test.each<[string, NodeTimer, number, NodeTimer]>([

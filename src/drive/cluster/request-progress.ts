@@ -41,10 +41,11 @@ export class RequestProgress {
   private readonly entries: RequestEntries | undefined;
 
   constructor(private readonly cluster: DrivenCluster) {
-    // Waiting for a first `applied` would pass a log that applies nothing. `executed` and `returned`
-    // count only once seen, because adapters of correct nodes list them without reporting them.
-    this.reportsServing =
-      !cluster.profile.hasMutableValue && cluster.completeKinds.includes('applied');
+    // A missing event proves nothing unless its kind is complete.
+    const servingKinds = cluster.profile.hasSlots
+      ? ['applied', 'executed', 'returned']
+      : ['returned'];
+    this.reportsServing = servingKinds.some((kind) => cluster.completeKinds.includes(kind));
     if (cluster.profile.adoptsWholeLog) this.entries = new RequestEntries(cluster.completeKinds);
     this.readEvents(false);
     this.entries?.restartCount();
@@ -71,7 +72,7 @@ export class RequestProgress {
   }
 
   private readEvents(areNew: boolean): void {
-    const { recorder, profile, completeKinds } = this.cluster;
+    const { recorder, profile } = this.cluster;
     const { events } = recorder;
     for (; this.readEventCount < events.length; this.readEventCount++) {
       const event = events[this.readEventCount]!;
@@ -82,10 +83,8 @@ export class RequestProgress {
         (areNew ? this.newValues : this.oldValues).add(canonicalJson(event.value ?? null));
         if (areNew && event.op !== undefined) this.newOperations.add(event.op);
       } else if (stage !== undefined) {
-        // A missing event proves nothing unless its kind is complete. Registers are the exception,
-        // because only an answer shows that a read has completed.
-        this.reportsServing ||=
-          stage === 'served' && (profile.hasMutableValue || completeKinds.includes(event.kind));
+        // Only an answer shows that a register's read has completed, even if answers are not complete.
+        this.reportsServing ||= stage === 'served' && profile.hasMutableValue;
         const isFirstReport = this.notePosition(stage, event);
         if (this.concernsNewRequest(event, isFirstReport)) this.stagesOfNewRequests.add(stage);
       }

@@ -59,6 +59,22 @@ describe('whole-log clusters', () => {
     expect(reached.reads).toBeUndefined();
   });
 
+  test('a commit index that decreases deviates, and its schedule replays', async () => {
+    const mutant = raftModule('right', { profile: 'whole-log', lowersCommitIndex: true });
+    const failure = { verdict: 'deviates', findings: [{ rule: 'decided-only-grows' }] };
+    const report = await search(mutant);
+    expect(report).toMatchObject(failure);
+    expect(await replay(mutant, report.findings[0]!.actions)).toMatchObject(failure);
+  });
+
+  test('complete promises must occur, unless the adapter withdraws the declaration', async () => {
+    const silent = without(wholeLogRaft(), 'promise');
+    const { verdict, summary } = await search({ ...silent, complete: wholeLogRaft().complete! });
+    expect(verdict).toBe('inconclusive');
+    expect(summary).toContain('no promise event was reported');
+    expect((await search(silent)).verdict).toBe('conforms');
+  });
+
   test('a truncated vote is unsafe, and its schedule replays', async () => {
     const failure = { verdict: 'unsafe', findings: [{ rule: 'vote-keeps-log' }] };
     const report = await search(wholeLogRaft('truncates-on-append'), {
