@@ -1,0 +1,218 @@
+//! A cluster adapter for the crate `omnipaxos`, 0.2.0 to 0.2.4. Options:
+//!   --snapshots  take a snapshot after every four decided entries
+//!   --stop-sign  propose a stop-sign after four decided entries. No next configuration starts
+//!
+//! `reconnected` is never called, because the driver protocol has no connections.
+mod disk;
+mod driver;
+mod wire;
+
+use disk::{Disk, Index};
+use driver::{name, Answer};
+use omnipaxos::ballot_leader_election::Ballot;
+use omnipaxos::messages::{sequence_paxos::PaxosMsg, Message};
+use omnipaxos::storage::{Entry, Snapshot};
+use omnipaxos::{util::LogEntry, ClusterConfig, OmniPaxos, ServerConfig};
+use serde::{Deserialize, Serialize};
+use serde_json::{json, Value};
+
+fn option(flag: &str) -> bool {
+    std::env::args().any(|argument| argument == flag)
+}
+
+#[derive(Clone, Debug, Deserialize, Serialize)]
+pub struct Command(String);
+
+/// The state machine is the list of all commands.
+#[derive(Clone, Debug, Deserialize, Serialize)]
+pub struct History(Vec<Command>);
+
+impl Entry for Command {
+    type Snapshot = History;
+}
+
+impl Snapshot<Command> for History {
+    fn create(commands: &[Command]) -> Self {
+        Self(commands.to_vec())
+    }
+    fn merge(&mut self, delta: Self) {
+        self.0.extend(delta.0)
+    }
+    fn use_snapshots() -> bool {
+        option("--snapshots")
+    }
+}
+
+fn pair(ballot: Ballot) -> Value {
+    if ballot.pid == 0 {
+        json!(0)
+    } else {
+        json!([ballot.n, name(ballot.pid)])
+    }
+}
+
+fn promise(ballot: Ballot, round: Ballot, length: Index) -> Value {
+    let last = json!([pair(round), length]);
+    json!({"kind": "promise", "ballot": pair(ballot), "to": name(ballot.pid), "last": last})
+}
+
+struct Node {
+    id: u64,
+    cluster: ClusterConfig,
+    paxos: OmniPaxos<Command, Disk>,
+    disk: Disk,
+    // What has been reported so far.
+    own_ballot: Option<Ballot>,
+    proposed: Option<Index>,
+    decided: Index,
+    applied: Index,
+    compacted: Index,
+}
+
+impl driver::Node for Node {
+    type Disk = Disk;
+
+    fn start(id: u64, nodes: Vec<u64>, disk: Disk) -> Self {
+        let cluster = ClusterConfig {
+            configuration_id: 1,
+            nodes,
+            flexible_quorum: None,
+        };
+        let server = ServerConfig {
+            pid: id,
+            election_tick_timeout: 1,
+            resend_message_tick_timeout: 4,
+            buffer_size: 16,
+            ..Default::default()
+        };
+        let paxos = cluster
+            .clone()
+            .build_for_server(server, disk.clone())
+            .unwrap();
+        Node {
+            id,
+            cluster,
+            paxos,
+            disk,
+            own_ballot: None,
+            proposed: None,
+            decided: 0,
+            applied: 0,
+            compacted: 0,
+        }
+    }
+
+    fn handle(&mut self, command: &Value, answer: &mut Answer) {
+        let kind = command["command"].as_str().unwrap();
+        match kind {
+            "propose" => self.propose(&command["value"]),
+            "deliver" => self
+                .paxos
+                .handle_incoming(wire::decode(&command["message"])),
+            "fire" => self.paxos.tick(),
+            _ => {}
+        }
+        if kind == "init" || kind == "fire" {
+            answer.timers.push(json!({"id": "tick", "after": 100}));
+        }
+        self.report_snapshot(kind == "deliver", &mut answer.events);
+        self.send(answer);
+        self.report_log(&mut answer.events);
+        if self.decided >= self.compacted + 4 && option("--snapshots") {
+            self.paxos.snapshot(None, true).unwrap();
+            self.report_snapshot(false, &mut answer.events);
+        }
+    }
+}
+
+impl Node {
+    fn propose(&mut self, value: &Value) {
+        // A stopped configuration refuses proposals, which to a client is a lost request.
+        let _ = if option("--stop-sign") && self.decided >= 4 {
+            let next = ClusterConfig {
+                configuration_id: 2,
+                ..self.cluster.clone()
+            };
+            self.paxos.reconfigure(next, None)
+        } else {
+            self.paxos.append(Command::deserialize(value).unwrap())
+        };
+    }
+
+    fn send(&mut self, answer: &mut Answer) {
+        let mut messages = Vec::new();
+        #[cfg(feature = "old-api")]
+        messages.extend(self.paxos.outgoing_messages());
+        #[cfg(not(feature = "old-api"))]
+        self.paxos.take_outgoing_messages(&mut messages);
+        messages.retain(|message| message.get_receiver() != 0); // 0.2.0 writes to "no leader".
+        for message in messages {
+            let to = name(message.get_receiver());
+            answer
+                .out
+                .push(json!({"to": to, "message": wire::encode(&message)}));
+            let Message::SequencePaxos(message) = message else {
+                continue;
+            };
+            answer.events.push(match message.msg {
+                PaxosMsg::Prepare(m) if self.own_ballot != Some(m.n) && m.n.pid == self.id => {
+                    (self.own_ballot, self.proposed) = (Some(m.n), None);
+                    promise(m.n, m.n_accepted, m.accepted_idx)
+                }
+                PaxosMsg::Promise(m) => promise(m.n, m.n_accepted, m.accepted_idx),
+                PaxosMsg::Accepted(m) => {
+                    json!({"kind": "accepted", "ballot": pair(m.n), "upto": m.accepted_idx})
+                }
+                _ => continue,
+            });
+        }
+    }
+
+    fn report_log(&mut self, events: &mut Vec<Value>) {
+        let (state, length) = (self.disk.0.borrow(), self.disk.length());
+        let leads = self.own_ballot.is_some()
+            && state.promise == self.own_ballot
+            && state.round == self.own_ballot;
+        if leads && self.proposed.replace(length) != Some(length) {
+            let ballot = pair(state.round.unwrap());
+            for kind in ["accept", "accepted"] {
+                events.push(json!({"kind": kind, "ballot": ballot, "upto": length}));
+            }
+        }
+        if self.decided != self.paxos.get_decided_idx() {
+            self.decided = self.paxos.get_decided_idx();
+            events.push(json!({"kind": "decided", "upto": self.decided}));
+        }
+        while self.applied < self.decided {
+            let Some(LogEntry::Decided(command)) = self.paxos.read(self.applied) else {
+                break;
+            };
+            self.applied += 1;
+            events.push(json!({"kind": "applied", "slot": self.applied, "value": command}));
+        }
+    }
+
+    fn report_snapshot(&mut self, installed: bool, events: &mut Vec<Value>) {
+        if self.compacted == self.paxos.get_compacted_idx() {
+            return;
+        }
+        self.compacted = self.paxos.get_compacted_idx();
+        self.applied = self.applied.max(self.compacted);
+        let Some(LogEntry::Snapshotted(entry)) = self.paxos.read(0) else {
+            panic!("the snapshot is unreadable")
+        };
+        events.push(json!({
+            "kind": "snapshot", "upto": self.compacted,
+            "value": entry.snapshot, "installed": installed,
+        }));
+    }
+}
+
+fn main() {
+    driver::serve::<Node>(json!({
+        "version": 1, "implementation": {"name": "omnipaxos"}, "roles": ["node"],
+        "profiles": ["whole-log"], "stamp": "history", "ballots": {"kind": "pair"},
+        "caps": {"crash": true, "cluster": true}, "links": {"fifo": true, "once": true},
+        "complete": ["promise", "accept", "accepted", "decided", "snapshot"],
+    }));
+}
