@@ -1,0 +1,158 @@
+/** The known bugs of the releases, and the failures that count as finding them. */
+import type { Failure } from './failure.js';
+import type { ReleaseName } from './releases.js';
+import {
+  copiesCommitIndex,
+  decidesInheritedEntry,
+  followsAcknowledgement,
+  followsRestart,
+  syncsBeyondLog,
+} from './signatures.js';
+
+export interface Bug {
+  readonly title: string;
+  /** The earliest report that we know, in Markdown. */
+  readonly source: string;
+  readonly faulty: ReleaseName;
+  readonly fixed?: ReleaseName;
+  /** A failure shows the bug if it has one of the rules and triggers, and the signature. */
+  readonly rules: readonly string[];
+  readonly triggers?: readonly string[];
+  readonly signature?: (failure: Failure) => boolean;
+}
+
+export const shows = (failure: Failure, { rules, triggers, signature }: Bug): boolean =>
+  rules.includes(failure.rule) &&
+  (triggers?.some((trigger) => trigger === failure.trigger) ?? true) &&
+  (signature?.(failure) ?? true);
+
+const UNREPORTED = 'no report found';
+
+const thread = (repository: string, number: number): string =>
+  `[${repository}#${number}](https://github.com/${repository}/issues/${number})`;
+const pySyncObjIssue = (number: number): string => thread('bakwc/PySyncObj', number);
+
+export const BUGS: readonly Bug[] = [
+  {
+    title: 'a follower is synchronised from beyond the end of its log',
+    source: `kevin-harrison, ${thread('haraldng/omnipaxos', 112)}`,
+    faulty: 'omnipaxos@0.2.0',
+    fixed: 'omnipaxos@0.2.1',
+    rules: ['applied-is-decided'],
+    signature: syncsBeyondLog,
+  },
+  {
+    title: 'a new leader keeps stale entries',
+    source: `${UNREPORTED}; rewritten in ${thread('haraldng/omnipaxos', 121)}`,
+    faulty: 'omnipaxos@0.2.2',
+    fixed: 'omnipaxos@0.2.3',
+    rules: ['applied-is-decided'],
+    triggers: ['Promise'],
+  },
+  {
+    title: 'the decided index decreases',
+    source: 'its authors, in a comment of 0.2.4',
+    faulty: 'omnipaxos@0.2.3',
+    fixed: 'omnipaxos@0.2.4',
+    rules: ['decided-only-grows'],
+    triggers: ['AcceptSync'],
+  },
+  {
+    title: 'a delta snapshot corrupts the state',
+    source: UNREPORTED,
+    faulty: 'omnipaxos@0.2.4+snapshots',
+    rules: ['snapshots-agree'],
+    signature: ({ deliveries }) => JSON.stringify(deliveries).includes('"Delta"'),
+  },
+  {
+    title: 'a stop-sign counts twice',
+    source: UNREPORTED,
+    faulty: 'omnipaxos@0.2.4+stop-sign',
+    rules: ['vote-has-accept'],
+    triggers: ['AcceptSync'],
+  },
+  {
+    title: 'a repeated read request allows a stale read',
+    source: `etcd's robustness tests, ${thread('etcd-io/etcd', 20418)}`,
+    faulty: 'etcd-raft@3.6.0',
+    fixed: 'etcd-raft@3.7.0',
+    rules: ['read-is-fresh'],
+  },
+  {
+    title: 'the term and vote are not saved',
+    source: `JustAnotherArchivist, ${pySyncObjIssue(84)}`,
+    faulty: 'pysyncobj@0.3.11',
+    fixed: 'pysyncobj@0.3.17',
+    rules: ['one-promise-per-ballot', 'restart-remembers'],
+    signature: followsRestart,
+  },
+  {
+    title: 'the commit index decreases',
+    source: `tangruize, ${pySyncObjIssue(166)}; SandTable #2`,
+    faulty: 'pysyncobj@0.3.11',
+    fixed: 'pysyncobj@0.3.12',
+    rules: ['decided-only-grows'],
+    triggers: ['append_entries'],
+    signature: copiesCommitIndex,
+  },
+  {
+    title: 'an acknowledgement leaves the next index at or below the match index',
+    source: `meteam2022, ${pySyncObjIssue(167)}; SandTable #3`,
+    faulty: 'pysyncobj@0.3.11',
+    fixed: 'pysyncobj@0.3.12',
+    rules: ['assertion'],
+    signature: (failure) =>
+      failure.got.includes('nextIndex is not above') && followsAcknowledgement(failure),
+  },
+  {
+    title: 'the match index decreases',
+    source: `meteam2022, ${pySyncObjIssue(167)}; SandTable #4`,
+    faulty: 'pysyncobj@0.3.11',
+    fixed: 'pysyncobj@0.3.12',
+    rules: ['assertion'],
+    signature: ({ got }) => got.includes('matchIndex decreased'),
+  },
+  {
+    title: 'a leader commits entries of older terms',
+    source: `2225377fjs, ${pySyncObjIssue(110)}; SandTable #5`,
+    faulty: 'pysyncobj@0.3.11',
+    fixed: 'pysyncobj@0.3.12',
+    rules: ['decided-is-chosen'],
+    triggers: ['next_node_idx'],
+    signature: decidesInheritedEntry,
+  },
+  {
+    title: 'a follower truncates acknowledged entries',
+    source: UNREPORTED,
+    faulty: 'pysyncobj@0.3.17',
+    rules: ['vote-keeps-log'],
+    triggers: ['append_entries'],
+  },
+  {
+    title: 'a leader counts an acknowledgement from an earlier term',
+    source: UNREPORTED,
+    faulty: 'pysyncobj@0.3.17',
+    rules: ['decided-is-chosen'],
+    triggers: ['next_node_idx'],
+    signature: (failure) => !decidesInheritedEntry(failure),
+  },
+  {
+    title: 'a restarted proposer reuses its ballot',
+    source: UNREPORTED,
+    faulty: 'composable-paxos@1.0.0',
+    rules: ['ballot-owned'],
+    signature: ({ events }) => events.some(({ kind }) => kind === 'restart'),
+  },
+  {
+    title: 'a duplicate is answered before the state is saved',
+    source: UNREPORTED,
+    faulty: 'essential-paxos@2.0',
+    rules: ['restart-remembers'],
+  },
+  {
+    title: 'a vote does not raise the promise',
+    source: UNREPORTED,
+    faulty: 'pypi-paxos@0.1',
+    rules: ['promise-reports-highest-vote'],
+  },
+];

@@ -1,0 +1,70 @@
+/** The releases that the benchmark installs, each with one configuration of its adapter. */
+import { join } from 'node:path';
+import type { Installer } from '../installers.mjs';
+import { ADAPTERS, SUBJECTS, cargoBuild, goBuild, pipInstall } from '../installers.mjs';
+
+export interface Release {
+  /** The adapter's folder in conformance/adapters. */
+  readonly folder: string;
+  readonly installer: Installer;
+  readonly role: 'cluster' | 'acceptor';
+  readonly command: readonly string[];
+  readonly driveOptions?: readonly string[];
+  readonly mustConform?: boolean;
+}
+
+const omnipaxos = (version: string, ...flags: string[]): Release => ({
+  folder: 'omnipaxos-cluster',
+  installer: { ...cargoBuild, command: ['sh', 'build.sh', version] },
+  role: 'cluster',
+  command: [join(ADAPTERS, 'omnipaxos-cluster/build', version), ...flags],
+});
+
+const etcdRaft = (version: string): Release => ({
+  folder: 'etcd-raft-cluster',
+  installer: goBuild('-modfile', `raft-${version}.mod`, '-o', `build/${version}`),
+  role: 'cluster',
+  command: [join(ADAPTERS, 'etcd-raft-cluster/build', version)],
+});
+
+const pySyncObj = (version: string): Release => ({
+  folder: 'pysyncobj',
+  installer: pipInstall(`requirements-${version}.txt`, `build/${version}`),
+  role: 'cluster',
+  command: [
+    'env',
+    `PYTHONPATH=${join(ADAPTERS, 'pysyncobj/build', version)}`,
+    'python3',
+    join(ADAPTERS, 'pysyncobj/adapter.py'),
+  ],
+});
+
+const pythonSubject = (folder: keyof typeof SUBJECTS, role: Release['role']): Release => ({
+  folder,
+  installer: SUBJECTS[folder],
+  role,
+  command: ['python3', join(ADAPTERS, folder, 'adapter.py')],
+});
+
+export const RELEASES = {
+  'omnipaxos@0.2.0': omnipaxos('0.2.0'),
+  'omnipaxos@0.2.1': omnipaxos('0.2.1'),
+  'omnipaxos@0.2.2': omnipaxos('0.2.2'),
+  'omnipaxos@0.2.3': omnipaxos('0.2.3'),
+  'omnipaxos@0.2.4': { ...omnipaxos('0.2.4'), mustConform: true },
+  'omnipaxos@0.2.4+snapshots': omnipaxos('0.2.4', '--snapshots'),
+  'omnipaxos@0.2.4+stop-sign': omnipaxos('0.2.4', '--stop-sign'),
+  'etcd-raft@3.6.0': etcdRaft('3.6.0'),
+  'etcd-raft@3.7.0': { ...etcdRaft('3.7.0'), mustConform: true },
+  'pysyncobj@0.3.11': pySyncObj('0.3.11'),
+  'pysyncobj@0.3.12': pySyncObj('0.3.12'),
+  'pysyncobj@0.3.17': pySyncObj('0.3.17'),
+  'composable-paxos@1.0.0': pythonSubject('composable-paxos', 'cluster'),
+  'essential-paxos@2.0': {
+    ...pythonSubject('essential-paxos', 'acceptor'),
+    driveOptions: ['--ballots=2'],
+  },
+  'pypi-paxos@0.1': pythonSubject('pypi-paxos', 'acceptor'),
+} as const satisfies Record<string, Release>;
+
+export type ReleaseName = keyof typeof RELEASES;

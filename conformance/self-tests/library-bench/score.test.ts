@@ -1,0 +1,78 @@
+import { describe, expect, it } from 'vitest';
+import { BUGS, shows } from './bugs.js';
+import type { Delivery, Failure } from './failure.js';
+import type { ReleaseName } from './releases.js';
+import { missedGoals, scoresOf } from './score.js';
+import type { AttributedFailure, Search } from './search.js';
+
+const EMPTY: Failure = { rule: '', got: '', node: 'n1', length: 1, deliveries: [], events: [] };
+
+const titlesOf = (failure: Partial<Failure>): string[] =>
+  BUGS.filter((bug) => shows({ ...EMPTY, ...failure }, bug)).map(({ title }) => title);
+
+describe('attribution of failures that share a rule', () => {
+  it.each([
+    [2, 'a leader commits entries of older terms'],
+    [3, 'a leader counts an acknowledgement from an earlier term'],
+  ])('a leader inherits 2 entries and wrongly decides %i: %s', (upto, title) => {
+    const events = [
+      { kind: 'promise', at: 'n1', last: [1, 2] },
+      { kind: 'promise', at: 'n2', last: [0, 0] },
+      { kind: 'decided', at: 'n1', upto },
+    ] as const;
+    expect(titlesOf({ rule: 'decided-is-chosen', trigger: 'next_node_idx', events })).toEqual([
+      title,
+    ]);
+  });
+
+  it.each([
+    [2, []],
+    [3, ['a follower is synchronised from beyond the end of its log']],
+  ])('a follower with 2 entries is synchronised from %i', (syncIndex, titles) => {
+    const delivery = (from: string, to: string, msg: object): Delivery => ({
+      from,
+      to,
+      message: { body: { SequencePaxos: { msg } } },
+    });
+    const n = { n: 1, pid: 2 };
+    const deliveries = [
+      delivery('n1', 'n2', { Promise: { n, accepted_idx: 2, decided_idx: 0 } }),
+      delivery('n2', 'n1', { AcceptSync: { n, sync_idx: syncIndex } }),
+    ];
+    expect(titlesOf({ rule: 'applied-is-decided', trigger: 'Decide', deliveries })).toEqual(titles);
+  });
+});
+
+describe('goals', () => {
+  const bug = BUGS.find(({ faulty }) => faulty === 'etcd-raft@3.6.0')!;
+  const search = (release: ReleaseName, ...failures: AttributedFailure[]): Search => ({
+    release,
+    seed: 1,
+    verdict: failures.length === 0 ? 'conforms' : 'unsafe',
+    runs: 1,
+    cpuSeconds: 1,
+    failures,
+  });
+  const found = search(bug.faulty, { ...EMPTY, bug }, { ...EMPTY, bug });
+  const missed = search(bug.faulty, EMPTY);
+
+  it('need four seeds of five, however often each finds the bug', () => {
+    expect([...missedGoals([found, found, found, found, missed])]).toEqual([]);
+    expect([...missedGoals([found, found, found, missed, missed])]).toEqual([
+      expect.stringContaining('3 of 5'),
+    ]);
+  });
+
+  it('do not count a failure that the fixed release repeats', () => {
+    const repeated = search(bug.faulty, { ...EMPTY, bug, replay: 'still fails' });
+    expect(scoresOf([repeated])).toMatchObject([{ detections: [] }]);
+  });
+
+  it('are missed if the fixed release reports the bug', () => {
+    expect([...missedGoals([search(bug.fixed!)])]).toEqual([]);
+    expect([...missedGoals([search(bug.fixed!, { ...EMPTY, bug })])]).toEqual([
+      expect.stringContaining('expected conforms'),
+      expect.stringContaining('the fixed release reports'),
+    ]);
+  });
+});

@@ -1,0 +1,105 @@
+/** Searches one release with one seed, and attributes the failures to known bugs. */
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import type { AcceptorReport, ClusterReport } from '../../../src/drive/drive.js';
+import { ToolError } from '../../../src/tools/bench/peers/tools.js';
+import type { Stopwatch } from '../../../src/tools/bench/stopwatch.js';
+import type { Bug } from './bugs.js';
+import { BUGS, shows } from './bugs.js';
+import type { Failure } from './failure.js';
+import { failuresOf } from './failure.js';
+import type { Release, ReleaseName } from './releases.js';
+import { RELEASES } from './releases.js';
+
+export interface Setup {
+  readonly cli: string;
+  readonly stopwatch: Stopwatch;
+  /** Receives the reports and schedules. */
+  readonly folder: string;
+  readonly clusterOptions: readonly string[];
+}
+
+export interface AttributedFailure extends Failure {
+  /** Only the bugs of which this is the faulty or the fixed release are considered. */
+  readonly bug?: Bug | undefined;
+  /** The result of the same schedule on the fixed release. */
+  readonly replay?: 'fixed' | 'still fails' | 'does not fit';
+}
+
+export interface Search {
+  readonly release: ReleaseName;
+  readonly seed: number;
+  readonly verdict: string;
+  readonly runs: number | undefined;
+  /** Of paxcheck and the adapter, with shrinking. Unknown without GNU time. */
+  readonly cpuSeconds: number | undefined;
+  readonly failures: readonly AttributedFailure[];
+}
+
+async function drive(
+  { cli, stopwatch }: Setup,
+  name: ReleaseName,
+  options: readonly string[],
+  reportFile: string,
+): Promise<{ report: ClusterReport | AcceptorReport; cpuSeconds: number | undefined }> {
+  const { role, command, driveOptions = [] }: Release = RELEASES[name];
+  const { output, stderrTail, cpuSeconds } = await stopwatch.run({
+    command: process.execPath,
+    // On a busy machine, a slow answer must not count as a failure.
+    args: [
+      cli,
+      'drive',
+      '--json',
+      `--role=${role}`,
+      '--timeout=20',
+      ...driveOptions,
+      ...options,
+      '--',
+      ...command,
+    ],
+  });
+  writeFileSync(reportFile, output);
+  const report = JSON.parse(output || '{}') as
+    ClusterReport | AcceptorReport | { role?: undefined };
+  if (report.role === undefined)
+    throw new ToolError(`${name} gave no report: ${output}${stderrTail}`);
+  return { report, cpuSeconds };
+}
+
+async function attribute(
+  setup: Setup,
+  release: ReleaseName,
+  failure: Failure,
+  scheduleStem: string,
+): Promise<AttributedFailure> {
+  const bug = BUGS.find(
+    (known) => [known.faulty, known.fixed].includes(release) && shows(failure, known),
+  );
+  if (bug?.fixed === undefined || bug.fixed === release) return { ...failure, bug };
+  const options = [`--replay=${scheduleStem}.json`];
+  const { report } = await drive(setup, bug.fixed, options, `${scheduleStem}.fixed.json`);
+  if (failuresOf(report).some((again) => shows(again, bug)))
+    return { ...failure, bug, replay: 'still fails' };
+  const fits = report.role === 'cluster' && report.replay?.mismatch === undefined;
+  return { ...failure, bug, replay: fits ? 'fixed' : 'does not fit' };
+}
+
+export async function searchRelease(
+  setup: Setup,
+  release: ReleaseName,
+  seed: number,
+): Promise<Search> {
+  const stem = join(setup.folder, `${release}.seed${seed}`);
+  const options = [`--seed=${seed}`];
+  if (RELEASES[release].role === 'cluster')
+    options.push('--keep-going', `--save=${stem}.schedule.json`, ...setup.clusterOptions);
+  const { report, cpuSeconds } = await drive(setup, release, options, `${stem}.report.json`);
+
+  const failures: AttributedFailure[] = [];
+  for (const [index, failure] of failuresOf(report).entries()) {
+    const suffix = index === 0 ? '' : `-${index + 1}`;
+    failures.push(await attribute(setup, release, failure, `${stem}.schedule${suffix}`));
+  }
+  const runs = report.role === 'cluster' ? report.bounds.random?.runs : undefined;
+  return { release, seed, verdict: report.verdict, runs, cpuSeconds, failures };
+}
