@@ -25,8 +25,8 @@ type record struct {
 
 // envelope names a message's type, which the library writes as a number.
 type envelope struct {
-	Type string          `json:"type"`
-	Body json.RawMessage `json:"body"`
+	Type    string          `json:"type"`
+	Content json.RawMessage `json:"content"`
 }
 
 func must[T any](value T, err error) T {
@@ -84,7 +84,7 @@ func (n *node) handle(c command, a *answer) {
 			_ = n.raft.Propose([]byte(c.Op)) // Without a leader, a proposal is refused.
 		}
 	case "deliver":
-		_ = call(n.raft.Step, convert[envelope](c.Message).Body) // So is a forwarded proposal.
+		_ = call(n.raft.Step, convert[envelope](c.Message).Content) // So is a forwarded proposal.
 	default:
 		n.raft.Tick()
 		a.Timers = []object{{"id": "tick", "after": 100}}
@@ -120,7 +120,7 @@ func (n *node) saveAndSend(ready raft.Ready, a *answer) {
 		if m.Type == pb.MsgAppResp && !m.Reject {
 			a.report("accepted", object{"ballot": m.Term, "upto": m.Index - 1, "last": length})
 		}
-		sent := envelope{Type: m.Type.String(), Body: must(json.Marshal(message))}
+		sent := envelope{Type: m.Type.String(), Content: must(json.Marshal(message))}
 		a.Out = append(a.Out, object{"to": name(m.To), "message": sent})
 	}
 }

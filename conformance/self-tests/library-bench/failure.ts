@@ -1,5 +1,7 @@
 /** One form for the findings of the cluster test and of the acceptor test. */
+import { checkTrace } from '../../../src/check/pipeline.js';
 import type { AcceptorReport, ClusterReport } from '../../../src/drive/drive.js';
+import { readTraces } from '../../../src/library/traces.js';
 
 export interface Delivery<Message = unknown> {
   readonly from: string;
@@ -30,14 +32,29 @@ export interface Failure {
   readonly events: readonly LogEvent[];
 }
 
-function clusterFailure(finding: ClusterReport['findings'][number]): Failure {
-  const events = finding.events.slice(0, finding.line);
-  const lastAction = finding.line === undefined ? Infinity : events.at(-1)!.action;
+type ClusterFinding = ClusterReport['findings'][number];
+
+/** A finding locates its worst violation, so an earlier cause is looked up in its trace. */
+async function firstViolationOf(finding: ClusterFinding): Promise<number | undefined> {
+  if (finding.cause === undefined) return finding.line;
+  for await (const trace of readTraces(finding.trace, 'counterexample')) {
+    const { findings } = checkTrace(trace, 'harness', { explorations: { left: 0 } });
+    const cause = findings.find(({ rule }) => rule === finding.cause);
+    if (cause !== undefined) return trace.events.findIndex(({ line }) => line === cause.line) + 1;
+  }
+  return finding.line;
+}
+
+async function clusterFailure(finding: ClusterFinding): Promise<Failure> {
+  const position = await firstViolationOf(finding);
+  const events = finding.events.slice(0, position);
+  const violation = position === undefined ? undefined : events.at(-1);
+  const lastAction = violation?.action ?? Infinity;
   return {
     rule: finding.cause ?? finding.rule,
     got: finding.got,
     trigger: finding.trigger,
-    node: finding.at,
+    node: violation?.event.at ?? finding.at,
     length: finding.actions.length,
     foundAfterRuns: finding.foundAfter,
     deliveries: finding.actions
@@ -47,8 +64,8 @@ function clusterFailure(finding: ClusterReport['findings'][number]): Failure {
   };
 }
 
-export function failuresOf(report: ClusterReport | AcceptorReport): Failure[] {
-  if (report.role === 'cluster') return report.findings.map(clusterFailure);
+export async function failuresOf(report: ClusterReport | AcceptorReport): Promise<Failure[]> {
+  if (report.role === 'cluster') return Promise.all(report.findings.map(clusterFailure));
   return [report.symptom, report.proof, ...report.others]
     .filter((violation) => violation !== undefined)
     .map(({ rule, got, inputs }) => ({

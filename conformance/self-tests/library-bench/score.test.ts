@@ -32,7 +32,7 @@ describe('attribution of failures that share a rule', () => {
     const delivery = (from: string, to: string, msg: object): Delivery => ({
       from,
       to,
-      message: { body: { SequencePaxos: { msg } } },
+      message: { content: { SequencePaxos: { msg } } },
     });
     const n = { n: 1, pid: 2 };
     const deliveries = [

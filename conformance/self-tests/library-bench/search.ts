@@ -78,7 +78,7 @@ async function attribute(
   if (bug?.fixed === undefined || bug.fixed === release) return { ...failure, bug };
   const options = [`--replay=${scheduleStem}.json`];
   const { report } = await drive(setup, bug.fixed, options, `${scheduleStem}.fixed.json`);
-  if (failuresOf(report).some((again) => shows(again, bug)))
+  if ((await failuresOf(report)).some((again) => shows(again, bug)))
     return { ...failure, bug, replay: 'still fails' };
   const fits = report.role === 'cluster' && report.replay?.mismatch === undefined;
   return { ...failure, bug, replay: fits ? 'fixed' : 'does not fit' };
@@ -96,7 +96,7 @@ export async function searchRelease(
   const { report, cpuSeconds } = await drive(setup, release, options, `${stem}.report.json`);
 
   const failures: AttributedFailure[] = [];
-  for (const [index, failure] of failuresOf(report).entries()) {
+  for (const [index, failure] of (await failuresOf(report)).entries()) {
     const suffix = index === 0 ? '' : `-${index + 1}`;
     failures.push(await attribute(setup, release, failure, `${stem}.schedule${suffix}`));
   }

@@ -18,12 +18,12 @@ interface OmnipaxosFields {
 }
 
 interface OmnipaxosMessage {
-  readonly body: { readonly SequencePaxos?: { readonly msg: Record<string, OmnipaxosFields> } };
+  readonly content: { readonly SequencePaxos?: { readonly msg: Record<string, OmnipaxosFields> } };
 }
 
 const omnipaxosDeliveries = (failure: Failure, type: string): Delivery<OmnipaxosFields>[] =>
   failure.deliveries.flatMap((delivery) => {
-    const message = (delivery.message as OmnipaxosMessage).body.SequencePaxos?.msg[type];
+    const message = (delivery.message as OmnipaxosMessage).content.SequencePaxos?.msg[type];
     return message === undefined ? [] : [{ ...delivery, message }];
   });
 

@@ -13,12 +13,12 @@ fn variant(value: &Value) -> (&str, &Value) {
 }
 
 pub fn encode(message: &Message<Command>) -> Value {
-    let body = json!(message);
-    let (_protocol, envelope) = variant(&body);
+    let content = json!(message);
+    let (_protocol, envelope) = variant(&content);
     let (name, _data) = variant(&envelope["msg"]);
-    json!({"type": name, "body": body})
+    json!({"type": name, "content": content})
 }
 
 pub fn decode(message: &Value) -> Message<Command> {
-    Message::deserialize(&message["body"]).unwrap()
+    Message::deserialize(&message["content"]).unwrap()
 }
