@@ -109,11 +109,9 @@ export function validateAnswer(
       `sent an invalid answer to ${command.command}: ${problem}`,
     );
   const validAnswer = answer as DriveAnswer;
-  if ('error' in validAnswer)
-    throw fail(
-      'ADAPTER_ERROR',
-      `answered ${command.command} with an error: ` +
-        validAnswer.error.message.slice(0, MAX_ERROR_CHARS),
-    );
-  return validAnswer;
+  if (!('error' in validAnswer)) return validAnswer;
+  const reported = validAnswer.error.message.slice(0, MAX_ERROR_CHARS);
+  const error = fail('ADAPTER_ERROR', `answered ${command.command} with an error: ${reported}`);
+  error.reported = reported;
+  throw error;
 }

@@ -21,11 +21,9 @@ export const isAssertion = (error: DriverError): boolean =>
   (error.code === 'ADAPTER_ERROR' || error.code === 'ADAPTER_EXITED') &&
   NODE_INPUTS.includes(failedCommandOf(error).command);
 
-const reportedBy = ({ message }: DriverError) => message.split(' with an error: ')[1];
-
 /** Returns what the node said about its failure, which is usually a stack trace. */
 export const failureOutputOf = (error: DriverError): readonly string[] =>
-  reportedBy(error)?.trimEnd().split(/\r?\n/) ?? error.stderr;
+  error.reported?.trimEnd().split(/\r?\n/) ?? error.stderr;
 
 /** The line in which a runtime states why it gives up. Stack frames are indented, or calls. */
 const PANIC_LINE = /^(?!\s|\S+\(.*\)$).*(panic|assert|error|exception|fatal)/i;
@@ -35,7 +33,7 @@ export function assertionMessageOf(error: DriverError): string {
   const lines = failureOutputOf(error);
   const index = lines.map((line) => PANIC_LINE.test(line)).lastIndexOf(true);
   const line = lines[index];
-  if (line === undefined) return (reportedBy(error) ?? error.message).split('\n')[0]!;
+  if (line === undefined) return (error.reported ?? error.message).split('\n')[0]!;
   // Rust ends the line after the location.
   return line.endsWith(':') ? `${line} ${lines[index + 1] ?? ''}`.trimEnd() : line;
 }

@@ -1,4 +1,5 @@
 /** Detects nondeterministic nodes by running a schedule again and comparing their answers. */
+import { restoreExactNumbers } from '../../../base/exact-json.js';
 import { truncateText } from '../../../report/text/lines.js';
 import { canonicalJson } from '../../../trace/wire/values.js';
 import { isSameJson } from '../../../base/objects.js';
@@ -13,7 +14,8 @@ const MAX_ANSWER_CHARS = 160;
 const CONTEXT_CHARS = 60;
 
 function describeAnswers(index: number, firstAnswer: unknown, secondAnswer: unknown): string {
-  const [first, second] = [canonicalJson(firstAnswer), canonicalJson(secondAnswer)];
+  const first = restoreExactNumbers(canonicalJson(firstAnswer));
+  const second = restoreExactNumbers(canonicalJson(secondAnswer));
   let equalChars = 0;
   while (equalChars < first.length && first[equalChars] === second[equalChars]) equalChars++;
   const start = equalChars < MAX_ANSWER_CHARS - CONTEXT_CHARS ? 0 : equalChars - CONTEXT_CHARS;

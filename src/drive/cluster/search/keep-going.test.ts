@@ -12,6 +12,8 @@ type Bug = 'restart' | 'commit' | 'catch-up' | 'throws' | 'invalid-event';
 const logWith = (...bugs: Bug[]): NodeModule => ({
   profiles: ['multi'],
   capabilities: { crash: true },
+  // A duplicate could also change a node's own decision, which violates another rule.
+  links: { once: true },
   disks: 'names',
   createNode: ({ node, nodes, memory }) => {
     const disk = memory as { count?: number };
@@ -62,10 +64,14 @@ describe('keepGoing', () => {
     const notices: string[] = [];
     const report = await drive(faulty, { keepGoing: true, notify: (text) => notices.push(text) });
     expect(report.verdict).toBe('unsafe');
+    expect(labelsOf(report)).toEqual([
+      'agreement at catch-up',
+      'agreement at commit',
+      'assertion at request',
+      'assertion at restart',
+    ]);
     // A disagreement needs a request at each node and a delivery.
-    expect(
-      Object.fromEntries(report.findings.map(({ trigger, actions }) => [trigger, actions.length])),
-    ).toEqual({ commit: 3, 'catch-up': 3, restart: 2, request: 5 });
+    expect(report.findings.map(({ actions }) => actions.length).sort()).toEqual([2, 3, 3, 5]);
     expect(notices).toHaveLength(4);
     expect(describeClusterReport(report)).toContain(
       '4 distinct failures, some of which may have the same cause:',

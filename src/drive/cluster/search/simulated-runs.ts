@@ -68,9 +68,7 @@ export class SimulatedRuns {
    * Performs the next run. Returns it only if it fails or is a sample, whichever thread ran it
    * first. `simulate` performs a run on the main thread.
    */
-  async next(
-    simulate: (runNumber: number) => Promise<ClusterRun>,
-  ): Promise<{
+  async next(simulate: (runNumber: number) => Promise<ClusterRun>): Promise<{
     readonly run: ClusterRun;
     readonly runNumber: number;
     readonly isSample: boolean;

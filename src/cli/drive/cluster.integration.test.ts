@@ -1,0 +1,61 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, expect, test } from 'vitest';
+import { runPaxcheck } from '../../testing/cli.js';
+
+const cwd = mkdtempSync(join(tmpdir(), 'paxcheck-cluster-'));
+afterAll(() => rmSync(cwd, { recursive: true }));
+
+// The node cannot restart. With LIES, it also decides a value that nobody requested.
+writeFileSync(
+  join(cwd, 'node.mjs'),
+  `export const profiles = ['multi'], capabilities = { crash: true }, disks = 'names';
+  export function createNode({ memory }) {
+    if (memory.hasStarted) throw new Error('corrupt journal');
+    memory.hasStarted = true;
+    let slot = 0;
+    const decide = (value) => ({ events: [{ kind: 'decided', slot: ++slot, value }] });
+    return { propose: (value) => decide(process.env.LIES && slot > 0 ? 'lie' : value), deliver() {} };
+  }`,
+);
+
+const TEST = 'drive --role cluster --module node.mjs --nodes 1 --random-runs 20'.split(' ');
+const drive = (args: string[], env = {}) => runPaxcheck([...TEST, ...args], { cwd, env });
+const LIES = { LIES: '1' };
+
+test('a failed assertion exits with 4, and its JSON has both the finding and the error', () => {
+  const { status, stdout } = drive(['--strict', '--json']);
+  expect(status).toBe(4);
+  expect(JSON.parse(stdout)).toMatchObject({
+    findings: [{ rule: 'assertion', got: 'Error: corrupt journal' }],
+    error: { code: 'ADAPTER_ERROR', schedule: { actions: [{ do: 'crash' }, { do: 'restart' }] } },
+  });
+  expect(drive(['--keep-going', '--format', 'junit'])).toMatchObject({
+    status: 4,
+    stdout: expect.stringMatching(/<failure[^>]*fails an assertion/),
+  });
+});
+
+test('--keep-going saves each failure, and each printed command repeats its failure', () => {
+  const { status, stdout } = drive(['--keep-going', '--save', 'bug.json'], LIES);
+  expect(status).toBe(1);
+  const commands = [...stdout.matchAll(/^Reproduce: paxcheck (.*)/gm)].map((match) => match[1]!);
+  expect(commands[1]).toContain('--replay bug-2.json');
+  expect(commands.map((line) => runPaxcheck(line.split(' '), { cwd, env: LIES }).status)).toEqual([
+    1, 4,
+  ]);
+});
+
+test.each([
+  [['validity'], 4],
+  [['assertion'], 1],
+  [['validity', 'assertion'], 0],
+])('with the known failures %j, the other failures give exit code %i', (ids, status) => {
+  const failures = ids.map((id) => ({ id, issue: 'https://example.org/7' }));
+  writeFileSync(
+    join(cwd, 'known.json'),
+    JSON.stringify({ format: 'paxcheck-known-failures', version: 1, failures }),
+  );
+  expect(drive(['--strict', '--known-failures', 'known.json'], LIES).status).toBe(status);
+});
