@@ -38,7 +38,7 @@ const objectWith =
 
 const isCoverage: Test = (value) =>
   isObject(value) &&
-  (value['requiredKinds'] === undefined || isFlags(value['requiredKinds'])) &&
+  (value.requiredKinds === undefined || isFlags(value.requiredKinds)) &&
   Object.entries(NO_COVERAGE).every(([name, zero]) =>
     isObject(zero) ? isCounts(value[name]) : isCount(value[name]) || value[name] === zero,
   );
