@@ -45,6 +45,7 @@ export interface ClusterCoverage {
   readonly reads?: Readonly<Record<'sent' | 'answered', number>>;
   /** Set if a run with reads has a reply that names its slot, which later reads must reflect. */
   readonly hasReplyWithSlot?: true;
+  /** Unlike the counts, this includes the events of liveness phases. */
   readonly requiredKinds?: RequiredKinds;
   readonly wholeLog?: WholeLogCoverage;
 }

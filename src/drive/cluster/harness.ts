@@ -16,6 +16,7 @@ import {
   mergeCoverage,
   wholeLogCoverageOf,
 } from './coverage.js';
+import { requiredKindsOf } from './required-kinds.js';
 import type { NodeHosts } from './hosts.js';
 import { failedCommandOf, isRepeatable } from './node-failure.js';
 import type { StopCondition } from './trace-recorder.js';
@@ -220,6 +221,7 @@ export class ClusterHarness {
     this.reached = mergeCoverage(this.reached, {
       ...(simulated === undefined ? measured : asSimulatedRun(measured, simulated)),
       livenessChecks: Number(checksLiveness),
+      ...(checksLiveness && requiredKindsOf(cluster)),
       ...(checksLiveness && wholeLogCoverageOf(cluster)),
     });
     return run;

@@ -19,6 +19,8 @@ interface Message {
  */
 const replicas = (bug?: Bug): NodeModule => ({
   profiles: ['multi'],
+  // No node can take over from n1, so the cluster must not claim to tolerate a failure.
+  quorums: { kind: 'flexible', phase1: 3, phase2: 2 },
   complete: ['prepare', 'promise', 'accept', 'accepted', 'decided', 'executed', 'skipped'],
   createNode({ node, nodes }) {
     const voters = new Map<number, Set<string>>();

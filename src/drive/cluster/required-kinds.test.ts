@@ -26,8 +26,9 @@ test.each(['applied', 'executed', 'returned'])(
 );
 
 test.each(['applied', 'returned'])('a liveness check waits for %s', async (kind) => {
-  const report = await searchDeclaring([kind], { schedules: 1, runs: 0, quietSteps: 100 });
+  const report = await searchDeclaring([kind], { schedules: 1, runs: 3, quietSteps: 100 });
   expect(report).toMatchObject({ verdict: 'deviates', findings: [{ rule: 'stuck' }] });
+  expect(report.next.join()).toContain(`no ${kind} event was reported`);
 });
 
 test('answers do not stand in for executions', async () => {

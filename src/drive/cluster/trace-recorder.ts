@@ -40,7 +40,7 @@ export function clusterTraceHeader(
   nodes: readonly string[],
   hasOperationIds = false,
 ): CheckerHeader {
-  const { implementation, complete = [], noop, ballots, stamp = 'entry' } = hello;
+  const { implementation, complete = [], noop, ballots, stamp = 'entry', activation } = hello;
   const profile = driveProfileOf(hello);
   const harnessKinds = profile.adoptsWholeLog ? [...HARNESS_EVENT_KINDS, 'restart'] : ['propose'];
   return {
@@ -56,7 +56,7 @@ export function clusterTraceHeader(
         ? complete.filter((kind) => kind !== 'propose')
         : [...new Set([...harnessKinds, ...complete])],
     ...(noop !== undefined && { noop }),
-    ...(profile.adoptsWholeLog && { stamp }),
+    ...(profile.adoptsWholeLog && { stamp, ...(activation !== undefined && { activation }) }),
     ...profile.clusterHeaderFields,
     source: {
       implementation: implementation.name,

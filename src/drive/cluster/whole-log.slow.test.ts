@@ -75,6 +75,12 @@ describe('whole-log clusters', () => {
     expect((await search(silent)).verdict).toBe('conforms');
   });
 
+  test('the declared activation reaches the header of a trace', async () => {
+    const mutant = raftModule('right', { profile: 'whole-log', lowersCommitIndex: true });
+    const { findings } = await search({ ...mutant, activation: 'commit' }, { shrinkRuns: 0 });
+    expect(findings[0]!.trace).toContain('"activation":"commit"');
+  });
+
   test('a truncated vote is unsafe, and its schedule replays', async () => {
     const failure = { verdict: 'unsafe', findings: [{ rule: 'vote-keeps-log' }] };
     const report = await search(wholeLogRaft('truncates-on-append'), {

@@ -16,6 +16,7 @@ import { impactsBehind, verdictRowFor } from '../../verdict.js';
 import { driveProfileOf } from '../../adapter/profiles.js';
 import type { ClusterCoverage } from '../coverage.js';
 import { coverageOfRun, missingEvidence } from '../coverage.js';
+import { describeUnreportedKinds } from '../required-kinds.js';
 import {
   adviseDecisionEvents,
   adviseDeclarations,
@@ -147,6 +148,8 @@ export function composeClusterReport(results: ClusterSuiteResults): ClusterRepor
   const isCutShort = wasCutShort(results);
   const lackOfTime = isCutShort ? missingRuns(reached.simulatedRuns, requiredRuns) : null;
   const shortfall = replayed === undefined ? missingEvidence(reached, isCutShort) : null;
+  const unreportedKinds = describeUnreportedKinds(reached.requiredKinds);
+  const lacksKinds = shortfall !== null && shortfall === unreportedKinds;
   const eventGaps = listEventGaps(reached);
   // Elections alone exercise whole-log rules, but without decisions every cluster looks stuck.
   const omitsDecisions =
@@ -209,13 +212,14 @@ export function composeClusterReport(results: ClusterSuiteResults): ClusterRepor
       ...(verdict === 'conforms' && hasIncompletePhase2Log(harness)
         ? [adviseProtocolEvents(harness.hosts.hello)]
         : []),
+      ...(lacksKinds && verdict === 'deviates' ? [`In all runs, ${unreportedKinds}.`] : []),
       ...(verdict === 'inconclusive' ? eventGaps.map(({ remedy }) => remedy) : []),
       ...(needsTime
         ? ['Raise --max-seconds, or replace it with --random-runs, which has no time limit.']
         : []),
       ...(needsTime && !evidence.tested ? [] : suggestNextSteps(common, findings, results)),
       ...(verdict === 'inconclusive' ? suggestRaisingLimits(results) : []),
-      ...(onlyLacksRuns && lackOfTime === null
+      ...(onlyLacksRuns && lackOfTime === null && !lacksKinds
         ? [
             'Test more or longer runs: raise --random-runs or --actions, and omit --run. If requests still do not complete, check that the ' +
               'adapter passes them to the node, sets its timers and reports its decisions.',
