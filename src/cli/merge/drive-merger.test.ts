@@ -40,6 +40,12 @@ describe('merging the shards of a cluster search', () => {
     });
   });
 
+  it('says if no shard compared more than decisions', () => {
+    const rules = [{ id: 'promise-kept', exercised: 1, result: 'kept' }];
+    expect(merge(job('1/2'), job('2/2')).summary).toContain('only decisions');
+    expect(merge(job('1/2'), job('2/2', { rules })).summary).not.toContain('only decisions');
+  });
+
   it('judges the evidence of all shards together', () => {
     const thin = { verdict: 'inconclusive', tooLittleEvidence: true, cutShort: true };
     const verdictWith = (simulatedRuns: number, findings: object[] = []) => {

@@ -6,6 +6,8 @@ import { missingShards } from '../../base/shard.js';
 import type { ClusterCoverage, ClusterReport } from '../../drive/drive.js';
 import {
   NO_COVERAGE,
+  ONLY_DECISIONS,
+  comparesOnlyDecisions,
   decideVerdict,
   impactsBehind,
   mergeCoverage,
@@ -144,6 +146,7 @@ export function mergeDriveJobs(
     isOutOfTime: lackOfTime !== null,
     hasTooFewRuns: shortfall !== null,
   });
+  const rules = mergeRules(reports);
   const decisiveResult = results.find((result) => verdictOf(result) === verdict);
   return {
     format: 'paxcheck-drive-merge',
@@ -153,7 +156,8 @@ export function mergeDriveJobs(
     tested,
     summary:
       verdict === 'conforms'
-        ? `no violations in ${plural(results.length, 'shard')} with ${plural(reached.simulatedRuns, 'simulated run')}`
+        ? `no violations in ${plural(results.length, 'shard')} with ${plural(reached.simulatedRuns, 'simulated run')}` +
+          (comparesOnlyDecisions(rules) ? ONLY_DECISIONS : '')
         : (decisiveResult?.report.summary ??
           gaps[0] ??
           lackOfTime ??
@@ -172,7 +176,7 @@ export function mergeDriveJobs(
       findings: result.report.findings,
     })),
     reached,
-    rules: mergeRules(reports),
+    rules,
     assumptions: [...new Set(reports.flatMap(({ assumptions }) => assumptions))],
     notChecked: [...new Set(reports.flatMap(({ notChecked }) => notChecked))],
   };
