@@ -47,15 +47,26 @@ test('--keep-going saves each failure, and each printed command repeats its fail
   ]);
 });
 
-test.each([
-  [['validity'], 4],
-  [['assertion'], 1],
-  [['validity', 'assertion'], 0],
-])('with the known failures %j, the other failures give exit code %i', (ids, status) => {
+function knownFailureOptions(ids: readonly string[]): string[] {
   const failures = ids.map((id) => ({ id, issue: 'https://example.org/7' }));
   writeFileSync(
     join(cwd, 'known.json'),
     JSON.stringify({ format: 'paxcheck-known-failures', version: 1, failures }),
   );
-  expect(drive(['--strict', '--known-failures', 'known.json'], LIES).status).toBe(status);
+  return ['--known-failures', 'known.json'];
+}
+
+test('a search that an assertion ends does not call a known failure fixed', () => {
+  const { status, stderr } = drive(knownFailureOptions(['validity']));
+  expect(stderr).not.toContain('now passes');
+  expect(status).toBe(4);
+  expect(drive(knownFailureOptions(['validity', 'assertion'])).stderr).toContain('now passes');
+});
+
+test.each([
+  [['validity'], 4],
+  [['assertion'], 1],
+  [['validity', 'assertion'], 0],
+])('with the known failures %j, the other failures give exit code %i', (ids, status) => {
+  expect(drive(['--strict', ...knownFailureOptions(ids)], LIES).status).toBe(status);
 });

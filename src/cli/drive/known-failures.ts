@@ -70,11 +70,12 @@ export function readKnownFailures(file: string): KnownFailures {
 /**
  * Attaches issue links to findings that are listed as known failures. A violated safety property,
  * such as agreement, counts as a known failure if every violated rule is listed. Adds a finding for
- * each listed rule that was exercised without a violation.
+ * each listed rule that was exercised without a violation, unless an error ended the test early.
  */
 export function applyKnownFailures(
   report: SubjectReport,
   knownFailures: KnownFailures,
+  hasEndedEarly = false,
 ): SubjectReport {
   const ruleIds = new Set(report.rules.map(({ id }) => id));
   const ruleFindings = report.findings.filter(({ id }) => ruleIds.has(id));
@@ -89,7 +90,7 @@ export function applyKnownFailures(
     return issue === undefined ? finding : { ...finding, issue };
   });
   const fixedRules = report.rules
-    .filter(({ id, result }) => result === 'kept' && knownFailures.has(id))
+    .filter(({ id, result }) => !hasEndedEarly && result === 'kept' && knownFailures.has(id))
     .map(({ id }): SubjectFinding => ({
       id,
       severityRank: 0,

@@ -41,6 +41,8 @@ export function assertionMessageOf(error: DriverError): string {
 /** A source location, which is captured, or a value that changes when actions are removed. */
 const VARYING_TEXT = /(\.[a-z]+:\d+)|"[^"]*"|'[^']*'|\[.*\]|\{.*\}|-?\b\w*\d\w*|\b[u-z]\b/g;
 
+export const withoutValues = (message: string): string => message.replace(VARYING_TEXT, '$1');
+
 /** Identifies a failure, so that one assertion is not taken for another. */
 export const signatureOf = (error: DriverError): string =>
-  (isAssertion(error) ? assertionMessageOf(error) : error.message).replace(VARYING_TEXT, '$1');
+  withoutValues(isAssertion(error) ? assertionMessageOf(error) : error.message);

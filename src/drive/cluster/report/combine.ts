@@ -1,11 +1,15 @@
-/** Combines the reports on two cluster sizes, for a test that reports each distinct failure. */
+/** Combines the reports on two cluster sizes. */
 import { decideVerdict, impactsBehind } from '../../verdict.js';
+import { ASSERTION, withoutValues } from '../node-failure.js';
 import type { ClusterFinding } from './finding.js';
 import { worstFirst } from './finding.js';
 import type { ClusterReport } from './report.js';
 
 const isSameFailure = (a: ClusterFinding, b: ClusterFinding): boolean =>
-  (a.cause ?? a.rule) === (b.cause ?? b.rule) && a.trigger === b.trigger && a.verdict === b.verdict;
+  (a.cause ?? a.rule) === (b.cause ?? b.rule) &&
+  a.trigger === b.trigger &&
+  a.verdict === b.verdict &&
+  (a.rule !== ASSERTION || withoutValues(a.got) === withoutValues(b.got));
 
 /** Adds the new findings of `extra` to `report`. `hasGap` is true if `extra` tested too little. */
 export function withFindingsOf(
@@ -21,11 +25,15 @@ export function withFindingsOf(
     gaps: hasGap ? [extra.summary] : [],
     tested: true,
   });
-  const { tooLittleEvidence: _, ...ownReport } = report;
+  const { tooLittleEvidence = false, ...ownReport } = report;
+  // `merge` lets other shards make up for too little evidence, but nothing makes up for these.
+  const isOpen = hasGap || added.some((finding) => finding.verdict === 'inconclusive');
+  const isExtraDecisive = verdict !== report.verdict || (tooLittleEvidence && isOpen);
   const brokenRules = extra.rules.filter(({ result }) => result === 'broken');
   return {
-    ...(verdict === report.verdict && !hasGap ? report : ownReport),
-    ...(verdict !== report.verdict && { verdict, summary: extra.summary, next: extra.next }),
+    ...(isExtraDecisive
+      ? { ...ownReport, verdict, summary: extra.summary, next: extra.next }
+      : report),
     tested: report.tested || verdict === 'unsafe',
     findings: [...report.findings, ...added].sort(worstFirst),
     rules: report.rules.map((rule) => brokenRules.find(({ id }) => id === rule.id) ?? rule),

@@ -7,6 +7,10 @@ import { kindOf } from '../shrink/message-format.js';
 import type { Failure } from './failures.js';
 import { classifyFailure, findingFor } from './failures.js';
 
+/** Returns the run with the steps of its liveness phase spelled out, so that it can be cut among them. */
+const withoutStall = (run: ClusterRun): ClusterRun =>
+  run.stuckNode === null ? run : { ...run, stuckNode: null, actions: run.cluster.performedActions };
+
 /**
  * Lists the deviations of a run and its worst failure. Whatever follows the violation of a safety
  * rule is probably its consequence.
@@ -25,7 +29,11 @@ export function listFailures(run: ClusterRun): Failure[] {
     .map(({ rule }) => rule);
   return [
     ...(failureKind === 'deviation' ? [] : [{ failureKind, run }]),
-    ...[...new Set(rules)].map((rule) => ({ failureKind: 'deviation' as const, rule, run })),
+    ...[...new Set(rules)].map((rule) => ({
+      failureKind: 'deviation' as const,
+      rule,
+      run: withoutStall(run),
+    })),
   ];
 }
 

@@ -26,6 +26,7 @@ import type { Schedule } from '../schedule.js';
 import { MAX_NODES, nodeIds } from '../schedule.js';
 import type { ModuleFile, WorkerSubject } from '../threads/task.js';
 import { withFindingsOf } from '../report/combine.js';
+import { NodeFailure } from '../report/node-failure.js';
 import { asShardReport } from '../report/shard-report.js';
 import type { WorkSplit } from './simulated-runs.js';
 import type { TimeBudget } from './budget.js';
@@ -254,6 +255,16 @@ async function searchClusterSizes(
   const extraNodeReport = await catchAdapterFailure(() =>
     withNodes(connect, nodes + 1, (hosts) => runSuite(hosts, { nodes: nodes + 1 })),
   );
+  // Nodes that have run at this size support it, so their findings count.
+  if (
+    extraNodeReport instanceof NodeFailure &&
+    extraNodeReport.report !== undefined &&
+    !(evenSplitReport instanceof DriverError)
+  ) {
+    const { schedule, shrinking } = extraNodeReport;
+    const combined = withFindingsOf(extraNodeReport.report, report, true);
+    throw new NodeFailure(extraNodeReport, schedule, shrinking, combined);
+  }
   return mergeExtraNodeReport(report, true, extraNodeReport, options);
 }
 

@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { NodeModule } from '../../adapter/module/node.js';
+import { withFindingsOf } from '../report/combine.js';
 import type { ClusterFinding } from '../report/finding.js';
 import type { NodeFailure } from '../report/node-failure.js';
 import { describeClusterReport } from '../report/report-text.js';
@@ -48,6 +49,20 @@ const logWith = (...bugs: Bug[]): NodeModule => ({
   },
 });
 
+/** Decides nothing, and from its third request on promises ever lower ballots. */
+const STUCK: NodeModule = {
+  createNode: () => {
+    let requestCount = 0;
+    return {
+      propose: () => ({
+        events:
+          ++requestCount < 3 ? [] : [{ kind: 'promise', ballot: 100 - requestCount, votes: [] }],
+      }),
+      deliver: () => ({}),
+    };
+  },
+};
+
 const drive = (module: NodeModule, options: DriveClusterOptions) =>
   driveClusterModule(module, 'log', { nodes: 2, schedules: 10, runs: 40, ...options });
 
@@ -84,6 +99,12 @@ describe('keepGoing', () => {
     }
   });
 
+  test('shrinks a deviation within the liveness check of a stuck run', async () => {
+    const { findings, nondeterminism } = await drive(STUCK, { keepGoing: true, runs: 0 });
+    expect(nondeterminism).toBeUndefined();
+    expect(findings.map(({ severity }) => severity)).toContain('deviation');
+  });
+
   test('leaves the search of correct nodes as it is', async () => {
     const report = await drive(logWith(), {});
     expect(report.verdict).toBe('conforms');
@@ -101,6 +122,66 @@ describe('keepGoing', () => {
     });
     expect(code).toBe('ADAPTER_INVALID_ANSWER');
     expect(labelsOf(report!)).toEqual(['agreement at commit']);
+  });
+});
+
+describe('a search that an error ends', () => {
+  test('keeps the stall that it has announced', async () => {
+    const idle: NodeModule = {
+      ...logWith(),
+      createNode: async (context) => {
+        const node = await logWith('restart').createNode(context);
+        return { ...node, propose: () => ({}), deliver: () => ({}) };
+      },
+    };
+    const { report } = await failureOf(idle, { knownFailures: ['stuck'] });
+    expect(labelsOf(report!)).toEqual(['assertion at restart', 'stuck at liveness check']);
+  });
+});
+
+describe("Fast Paxos's suite with one more node", () => {
+  /** Only n1 decides. Among four nodes, none can restart. */
+  const faultyAmongFour: NodeModule = {
+    ...logWith(),
+    profiles: ['fast'],
+    createNode: ({ nodes, memory }) => {
+      const disk = memory as { hasStarted?: true; value?: unknown };
+      if (nodes.length === 4 && disk.hasStarted) throw new Error('corrupt journal');
+      disk.hasStarted = true;
+      return {
+        propose: (value) => ({ out: [{ to: 'n1', message: { value } }] }),
+        deliver: (message) => {
+          disk.value ??= (message as { value: unknown }).value;
+          return { events: [{ kind: 'decided', value: disk.value }] };
+        },
+      };
+    },
+  };
+
+  test.each([[[]], [['stuck']]])(
+    'reports a failed assertion, with the known failures %j',
+    async (knownFailures) => {
+      const { report } = await failureOf(faultyAmongFour, { nodes: 3, runs: 5, knownFailures });
+      expect(report?.findings[0]).toMatchObject({ rule: 'assertion', nodes: 4 });
+    },
+  );
+
+  test('does not blame too little evidence for a finding of unknown impact', async () => {
+    const thin = await drive(logWith(), { runs: 0, schedules: 1 });
+    const extra = await drive(logWith('restart'), { keepGoing: true, runs: 5 });
+    const report = { ...thin, verdict: 'inconclusive', tooLittleEvidence: true } as const;
+    const combined = withFindingsOf(extra, report, false);
+    expect(combined.tooLittleEvidence).toBeUndefined();
+    expect(combined.summary).toContain('corrupt journal');
+  });
+
+  test('tells assertions at the same input apart', async () => {
+    const report = await drive(logWith('restart'), { keepGoing: true, runs: 5 });
+    const failing = (got: string) => ({ ...report, findings: [{ ...report.findings[0]!, got }] });
+    const countWith = (got: string) =>
+      withFindingsOf(failing(got), failing('slot 1 is empty'), false).findings.length;
+    expect(countWith('slot 2 is empty')).toBe(1);
+    expect(countWith('no ballot')).toBe(2);
   });
 });
 

@@ -76,11 +76,11 @@ export class FailureTriage {
     return this.finalFailure !== undefined;
   }
 
-  /** The failures for the report. Severe ones count even if an error prevented their shrinking. */
+  /** The failures for the report. Those that the search ended too early to shrink count as well. */
   get reportedFailures(): ReportedFailure[] {
     return [...this.worstByGroup.values()].flatMap((failure) => {
       if (isPrepared(failure)) return [failure];
-      if (!isSevere(failure)) return [];
+      if (!isSevere(failure) && !reportsEachFailure(this.harness.options)) return [];
       const judged = 'result' in failure ? failure : judgeFailure(failure, this.harness.options);
       return [{ ...judged, rerunDifference: null }];
     });
