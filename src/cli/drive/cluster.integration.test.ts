@@ -7,7 +7,7 @@ import { runPaxcheck } from '../../testing/cli.js';
 const cwd = mkdtempSync(join(tmpdir(), 'paxcheck-cluster-'));
 afterAll(() => rmSync(cwd, { recursive: true }));
 
-// The node cannot restart. With LIES, it also decides a value that nobody requested.
+// The node cannot restart. After LIES slots, it also decides a value that nobody requested.
 writeFileSync(
   join(cwd, 'node.mjs'),
   `export const profiles = ['multi'], capabilities = { crash: true }, disks = 'names';
@@ -16,7 +16,7 @@ writeFileSync(
     memory.hasStarted = true;
     let slot = 0;
     const decide = (value) => ({ events: [{ kind: 'decided', slot: ++slot, value }] });
-    return { propose: (value) => decide(process.env.LIES && slot > 0 ? 'lie' : value), deliver() {} };
+    return { propose: (value) => decide(slot >= process.env.LIES ? 'lie' : value), deliver() {} };
   }`,
 );
 
@@ -61,6 +61,18 @@ test('a search that an assertion ends does not call a known failure fixed', () =
   expect(stderr).not.toContain('now passes');
   expect(status).toBe(4);
   expect(drive(knownFailureOptions(['validity', 'assertion'])).stderr).toContain('now passes');
+});
+
+test('a known failure does not excuse a search that ran out of time', () => {
+  const failures = [{ id: 'validity', issue: 'https://example.org/7' }];
+  writeFileSync(
+    join(cwd, 'known.json'),
+    JSON.stringify({ format: 'paxcheck-known-failures', version: 1, failures }),
+  );
+  // The scripted partition is run even if no time is left.
+  const limits = ['--nodes', '2', '--max-seconds', '0.000001'];
+  const { status, stdout } = drive([...limits, '--known-failures', 'known.json'], { LIES: '0' });
+  expect([status, stdout]).toEqual([2, expect.stringMatching(/^UNSAFE.*^Continue:/ms)]);
 });
 
 test.each([

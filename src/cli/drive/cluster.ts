@@ -241,6 +241,7 @@ export function clusterOutput(
   const { findings, bounds } = report;
   return toDriveOutput(report, textOptions, {
     boundsText: `${plural(bounds.runs, 'run')} of ${plural(bounds.nodes, 'node')}`,
+    isOutOfTime: report.requiredRuns !== undefined,
     findings: findings.map((finding): SubjectFinding => ({
       id: finding.rule,
       verdict: finding.verdict,

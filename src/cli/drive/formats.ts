@@ -157,7 +157,7 @@ export function toDriveOutput(
   {
     trace,
     ...details
-  }: Pick<SubjectReport, 'boundsText' | 'findings'> & Pick<DriveOutput, 'trace'>,
+  }: Pick<SubjectReport, 'boundsText' | 'findings' | 'isOutOfTime'> & Pick<DriveOutput, 'trace'>,
 ): DriveOutput {
   const { implementation, role, verdict, tested, summary, rules } = report;
   const { name, version } = implementation;

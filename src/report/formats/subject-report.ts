@@ -45,6 +45,8 @@ export interface SubjectReport {
    */
   readonly boundsText: string;
   readonly summary: string;
+  /** True if time ran out before the work that a pass needs. Known failures do not excuse that. */
+  readonly isOutOfTime?: boolean;
   /** The findings, most severe first. */
   readonly findings: readonly SubjectFinding[];
   readonly rules: readonly SubjectRule[];
@@ -82,8 +84,10 @@ const listCountingFindings = ({ findings, rules, tested }: SubjectReport): Subje
 export function outcomeOfSubject(report: SubjectReport): Outcome {
   const { verdict, tested, findings } = report;
   const newFindings = findings.filter(({ issue }) => issue === undefined);
-  const worstNewVerdict = VERDICTS.find((worst) =>
-    newFindings.some((finding) => (finding.verdict ?? verdict) === worst),
+  const worstNewVerdict = VERDICTS.find(
+    (worst) =>
+      (worst === 'inconclusive' && report.isOutOfTime === true) ||
+      newFindings.some((finding) => (finding.verdict ?? verdict) === worst),
   );
   const isTolerated = newFindings.length < findings.length && verdict !== 'inconclusive';
   return {

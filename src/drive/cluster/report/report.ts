@@ -180,7 +180,9 @@ export function composeClusterReport(results: ClusterSuiteResults): ClusterRepor
   );
   const { verdict } = common;
   const needsTime =
-    verdict === 'inconclusive' && isCutShort && harness.options.isLate(SEARCH_TIME_SHARE);
+    (verdict === 'inconclusive' || (reportsEachFailure(harness.options) && lackOfTime !== null)) &&
+    isCutShort &&
+    harness.options.isLate(SEARCH_TIME_SHARE);
   return {
     ...common,
     ...(nondeterminism !== null && { nondeterminism }),

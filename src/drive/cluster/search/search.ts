@@ -279,7 +279,10 @@ class ClusterSuite {
   }
 
   private async examine(run: ClusterRun, simulatedRun?: number): Promise<void> {
-    if (!this.suspects.setAside(run, simulatedRun)) await this.triage.examine(run, simulatedRun);
+    if (!this.suspects.setAside(run, simulatedRun)) return this.triage.examine(run, simulatedRun);
+    // The suspect may never be repeated, but its deviations are certain.
+    const settledPart = { ...run, stuckNode: null, actions: run.cluster.performedActions };
+    if (classifyFailure(settledPart) !== null) await this.triage.examine(settledPart, simulatedRun);
   }
 
   private async examineSuspects(): Promise<void> {
