@@ -23,7 +23,7 @@ export interface AttributedFailure extends Failure {
   /** Only the bugs of which this is the faulty or the fixed release are considered. */
   readonly bug?: Bug | undefined;
   /** The result of the same schedule on the fixed release. */
-  readonly replay?: 'fixed' | 'still fails' | 'does not fit';
+  readonly replay?: 'fixed' | 'still fails' | 'inconclusive';
 }
 
 export interface Search {
@@ -76,12 +76,13 @@ async function attribute(
     (known) => [known.faulty, known.fixed].includes(release) && shows(failure, known),
   );
   if (bug?.fixed === undefined || bug.fixed === release) return { ...failure, bug };
-  const options = [`--replay=${scheduleStem}.json`];
+  const options = ['--keep-going', `--replay=${scheduleStem}.json`];
   const { report } = await drive(setup, bug.fixed, options, `${scheduleStem}.fixed.json`);
   if ((await failuresOf(report)).some((again) => shows(again, bug)))
     return { ...failure, bug, replay: 'still fails' };
-  const fits = report.role === 'cluster' && report.replay?.mismatch === undefined;
-  return { ...failure, bug, replay: fits ? 'fixed' : 'does not fit' };
+  // A schedule that no longer fits, or that ends at another bug, confirms nothing.
+  const passes = ['conforms', 'deviates'].includes(report.verdict);
+  return { ...failure, bug, replay: passes ? 'fixed' : 'inconclusive' };
 }
 
 export async function searchRelease(
@@ -100,6 +101,6 @@ export async function searchRelease(
     const suffix = index === 0 ? '' : `-${index + 1}`;
     failures.push(await attribute(setup, release, failure, `${stem}.schedule${suffix}`));
   }
-  const runs = report.role === 'cluster' ? report.bounds.random?.runs : undefined;
+  const runs = report.role === 'cluster' ? report.reached.simulatedRuns : undefined;
   return { release, seed, verdict: report.verdict, runs, cpuSeconds, failures };
 }
