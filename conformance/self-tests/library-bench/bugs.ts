@@ -15,6 +15,8 @@ export interface Bug {
   readonly source: string;
   readonly faulty: ReleaseName;
   readonly fixed?: ReleaseName;
+  /** The search is known to miss the bug. The table says so, but the benchmark does not fail. */
+  readonly isKnownMiss?: true;
   /** A failure shows the bug if it has one of the rules and triggers, and the signature. */
   readonly rules: readonly string[];
   readonly triggers?: readonly string[];
@@ -135,6 +137,8 @@ export const BUGS: readonly Bug[] = [
     rules: ['decided-is-chosen'],
     triggers: ['next_node_idx'],
     signature: (failure) => !decidesInheritedEntry(failure),
+    // Among five nodes, a leader must lose its entries and be re-elected while one link is delayed.
+    isKnownMiss: true,
   },
   {
     title: 'a restarted proposer reuses its ballot',

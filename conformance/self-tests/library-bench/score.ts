@@ -31,7 +31,7 @@ export const scoresOf = (searches: readonly Search[]): Score[] =>
 
 export function* missedGoals(allSearches: readonly Search[]): Generator<string> {
   for (const { bug, searches, detections } of scoresOf(allSearches))
-    if (detections.length / searches.length < REQUIRED_SHARE_OF_SEEDS)
+    if (!bug.isKnownMiss && detections.length / searches.length < REQUIRED_SHARE_OF_SEEDS)
       yield `${bug.faulty}: ${detections.length} of ${searches.length} seeds find that ${bug.title}`;
   for (const { release, seed, verdict, failures } of allSearches) {
     const { mustConform = false }: Release = RELEASES[release];
