@@ -1,0 +1,147 @@
+// Plays paxcheck's part of the driver protocol, and hides how a host names and groups its timers.
+import assert from 'node:assert/strict';
+import { type ChildProcess, spawn } from 'node:child_process';
+import { closeSync, openSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { createInterface } from 'node:readline';
+
+export const NODES = ['n1', 'n2', 'n3'];
+const HANG_MS = 60_000;
+
+/** README.md lists the steps. */
+export type Step = { do: string } & Record<string, unknown>;
+
+export interface Answer {
+  id: number;
+  ok?: boolean;
+  unsupported?: boolean;
+  error?: { message: string };
+  out: { to: string; message: unknown }[];
+  events: unknown[];
+  timers: { id: string; after?: number }[];
+  /** The bodies of the messages in `out`. */
+  messages: unknown[];
+}
+
+export class Probe {
+  readonly n1 = new ProbeNode(this, 'n1');
+  readonly n2 = new ProbeNode(this, 'n2');
+  readonly n3 = new ProbeNode(this, 'n3');
+  hello: Record<string, unknown> = {};
+  seed = 1;
+  /** The latest answer, as the host wrote it. */
+  lastLine = '';
+  private lastId = 0;
+  private readonly child: ChildProcess;
+  private readonly lines: AsyncIterator<string>;
+
+  constructor(
+    command: string,
+    readonly folder: string,
+  ) {
+    // Unlike a pipe, a file shows whether a print was flushed before the answer.
+    const stderr = openSync(join(folder, 'stderr'), 'w');
+    this.child = spawn('bash', ['-c', command], { cwd: folder, stdio: ['pipe', 'pipe', stderr] });
+    closeSync(stderr);
+    this.child.stdin!.on('error', () => this.stop());
+    this.lines = createInterface({ input: this.child.stdout! })[Symbol.asyncIterator]();
+  }
+
+  get stderr(): string {
+    return readFileSync(join(this.folder, 'stderr'), 'utf8');
+  }
+
+  /** Sends a command, in which a bigint is written as a number. */
+  async ask(command: object): Promise<Answer> {
+    const text = JSON.stringify({ id: ++this.lastId, ...command }, (_key, value: unknown) =>
+      typeof value === 'bigint' ? `bigint:${value}` : value,
+    ).replaceAll(/"bigint:(-?\d+)"/g, '$1');
+    this.child.stdin!.write(`${text}\n`);
+    const watchdog = setTimeout(() => this.stop(), HANG_MS);
+    const line = await this.lines.next();
+    clearTimeout(watchdog);
+    assert(line.done !== true, `No answer to ${text}\n${this.stderr}`);
+    this.lastLine = line.value;
+    const fields = JSON.parse(line.value) as Partial<Answer> & { id: number };
+    assert.equal(fields.id, this.lastId);
+    const messages = (fields.out ?? []).map(({ message }) => message);
+    return { out: [], events: [], timers: [], ...fields, messages };
+  }
+
+  async newRun(seed = 1): Promise<void> {
+    if (this.lastId === 0)
+      this.hello = { ...(await this.ask({ command: 'hello', versions: [1] })) };
+    this.seed = seed;
+    for (const node of [this.n1, this.n2, this.n3]) await node.init();
+  }
+
+  stop(): void {
+    this.child.stdin!.destroy();
+    this.child.kill('SIGKILL');
+  }
+}
+
+export class ProbeNode {
+  /** When each timer that paxcheck would hold is due. */
+  readonly timers = new Map<string, number>();
+  private nowMs = 0;
+
+  constructor(
+    private readonly probe: Probe,
+    private readonly name: string,
+  ) {}
+
+  /** Sends a command to this node, and throws if the answer is an error. */
+  async ask(command: string, fields: object = {}): Promise<Answer> {
+    const answer = await this.probe.ask({ command, node: this.name, ...fields });
+    if (answer.error) throw new Error(`The host answered with an error: ${answer.error.message}`);
+    for (const { id, after = 0 } of answer.timers) this.timers.set(id, this.nowMs + after);
+    return answer;
+  }
+
+  async init(): Promise<void> {
+    this.timers.clear();
+    const { ok, out, events } = await this.ask('init', {
+      nodes: NODES,
+      role: 'node',
+      quorums: { kind: 'majority' },
+      ballots: { kind: 'integer' },
+      dir: join(this.probe.folder, this.name),
+      seed: this.probe.seed,
+    });
+    assert.deepEqual({ ok, out, events }, { ok: true, out: [], events: [] });
+  }
+
+  async crash(): Promise<void> {
+    const { id } = await this.ask('crash');
+    assert.deepEqual(JSON.parse(this.probe.lastLine), { id, ok: true });
+  }
+
+  async restart(): Promise<void> {
+    await this.crash();
+    await this.init();
+  }
+
+  /** Like the methods below, returns the bodies of the messages that the node sends. */
+  async run(...steps: Step[]): Promise<unknown[]> {
+    return (await this.ask('propose', { value: steps })).messages;
+  }
+
+  async deliver(from: string, message: unknown): Promise<unknown[]> {
+    return (await this.ask('deliver', { from, message })).messages;
+  }
+
+  /** Fires timers until none is left. */
+  async fireAll(first: 'earliest' | 'latest' = 'earliest'): Promise<unknown[]> {
+    const messages: unknown[] = [];
+    for (let fired = 0; this.timers.size > 0; fired++) {
+      assert(fired < 1000, 'The node never stops setting timers.');
+      const byTime = [...this.timers].sort((a, b) => a[1] - b[1]);
+      const [timer, dueMs] = byTime.at(first === 'earliest' ? 0 : -1)!;
+      this.timers.delete(timer);
+      this.nowMs = Math.max(this.nowMs, dueMs);
+      messages.push(...(await this.ask('fire', { timer })).messages);
+    }
+    return messages;
+  }
+}

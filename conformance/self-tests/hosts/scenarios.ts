@@ -1,0 +1,337 @@
+// What every host must do. Each scenario begins in a new run of a process that earlier ones have used.
+import { deepEqual, equal, match, notDeepEqual, ok, rejects } from 'node:assert/strict';
+import { join } from 'node:path';
+import { NODES, type Probe, type ProbeNode, type Step } from './probe.js';
+
+export type Scenarios = Record<string, (probe: Probe) => Promise<void>>;
+
+const note = (body: unknown): Step => ({ do: 'send', to: 'n3', body });
+const timer = (name: string, ms: number, ...steps: Step[]): Step => ({
+  do: 'setTimer',
+  name,
+  ms,
+  steps,
+});
+const cancel = (name: string): Step => ({ do: 'cancelTimer', name });
+const write = (key: string, value: unknown): Step => ({ do: 'write', key, value });
+const read = (key: string): Step => ({ do: 'read', key });
+const sleep = (ms: number): Step => ({ do: 'sleep', ms });
+const call = (body: unknown, ms = 100): Step => ({ do: 'call', to: 'n2', body, ms });
+const parallel = (...branches: Step[][]): Step => ({ do: 'parallel', branches });
+const SYNC: Step = { do: 'sync' };
+const NOW: Step = { do: 'now' };
+const RANDOM: Step = { do: 'random' };
+const FAIL: Step = { do: 'fail', text: 'planted failure' };
+const FAILURE = /answered with an error: .*planted failure/s;
+
+const replyTo = (request: unknown, body: unknown) => ({
+  rpcReply: (request as { rpc: string }).rpc,
+  body,
+});
+const since = ([start]: unknown[], times: unknown[]) =>
+  times.map((time) => Math.round(Number(time) - Number(start)));
+
+async function readAfterRestart(node: ProbeNode, ...keys: string[]): Promise<unknown[]> {
+  await node.restart();
+  return (await node.run(...keys.map(read))).flat();
+}
+
+export const SCENARIOS: Scenarios = {
+  async 'hello declares a cluster with restarts and five events'({ hello }) {
+    const { cluster, crash } = hello.caps as Record<string, unknown>;
+    deepEqual([hello.version, hello.roles, cluster, crash], [1, ['node'], true, true]);
+    deepEqual(hello.complete, ['prepare', 'promise', 'accept', 'accepted', 'decided']);
+  },
+  async 'an unknown command is unsupported'({ n1 }) {
+    equal((await n1.ask('dance')).unsupported, true);
+  },
+  async 'a node knows its name, peers and folder'({ n2, folder }) {
+    deepEqual(await n2.run({ do: 'identify' }), [
+      { id: 'n2', nodes: NODES, dir: join(folder, 'n2') },
+    ]);
+  },
+  async 'a request keeps its fields'({ n1 }) {
+    const request = {
+      value: [{ do: 'request' }],
+      op: 'c1',
+      does: 'compare-and-set',
+      expected: 'x',
+    };
+    deepEqual((await n1.ask('propose', request)).messages, [['c1', 'compare-and-set', 'x']]);
+  },
+
+  async 'messages leave in order, also those to the sender'({ n1 }) {
+    const value = NODES.map((to) => ({ do: 'send', to, body: { to } }));
+    deepEqual(
+      (await n1.ask('propose', { value })).out,
+      NODES.map((to) => ({ to, message: { to } })),
+    );
+  },
+  async 'messages may be any JSON'({ n1 }) {
+    for (const body of [
+      null,
+      false,
+      0,
+      -1.5,
+      '',
+      'rpc',
+      'é😀\n"\\\u0000',
+      [],
+      {},
+      { body: [{ a: null }] },
+    ]) {
+      deepEqual(await n1.run(note(body)), [body]);
+      deepEqual(await n1.deliver('n2', body), [{ from: 'n2', body }]);
+    }
+  },
+  async 'messages may be long'({ n1 }) {
+    const body = 'é'.repeat(100_000);
+    deepEqual(await n1.deliver('n2', body), [{ from: 'n2', body }]);
+  },
+  async 'wide integers survive in messages and on the disk'(probe) {
+    for (const wide of [2n ** 53n + 1n, 2n ** 63n - 1n, -(2n ** 63n)]) {
+      const asNumber = new RegExp(`\\[\\s*${wide}\\s*\\]`);
+      await probe.n1.deliver('n2', [wide]);
+      match(probe.lastLine, asNumber);
+      await probe.n1.run(write('a', wide), read('a'));
+      match(probe.lastLine, asNumber);
+    }
+  },
+
+  async 'timers fire once, and advance the clock'({ n1 }) {
+    const start = await n1.run(
+      NOW,
+      timer('a', 300, NOW),
+      timer('b', 100, NOW, timer('b', 50, NOW)),
+    );
+    deepEqual(since(start, await n1.fireAll()), [100, 150, 300]);
+  },
+  async 'timers can be replaced and cancelled'({ n1 }) {
+    await n1.run(timer('a', 100, note('old')), timer('b', 50, note('cancelled')));
+    await n1.run(timer('a', 200, note('new')), cancel('b'), cancel('unknown'));
+    deepEqual(await n1.fireAll(), ['new']);
+  },
+  async 'timers that the node never set are ignored'({ n1 }) {
+    deepEqual((await n1.ask('fire', { timer: 'unknown' })).out, []);
+  },
+  async 'timers that are reset do not pile up'({ n1 }) {
+    for (let i = 0; i < 30; i++) await n1.run(cancel('a'), timer('a', 100 + i));
+    ok(n1.timers.size <= 2, `${n1.timers.size} timers are pending`);
+  },
+  async 'the clock stands still between timers'({ n1 }) {
+    const start = await n1.run(NOW, timer('a', 100));
+    await n1.deliver('n2', 'hello');
+    deepEqual(await n1.run(NOW), start);
+  },
+  async 'the clock never goes back'({ n1 }) {
+    await n1.run(timer('a', 100, NOW), timer('b', 300, NOW));
+    const times = await n1.fireAll('latest');
+    await n1.restart();
+    times.push(...(await n1.run(NOW)));
+    equal(times.length, 3);
+    deepEqual(
+      times,
+      times.map(Number).sort((a, b) => a - b),
+    );
+  },
+  async 'random numbers depend on the seed, node and incarnation'(probe) {
+    const { n1, n2 } = probe;
+    const numbers = [...(await n1.run(RANDOM, RANDOM)), ...(await n2.run(RANDOM))];
+    await n1.restart();
+    numbers.push(...(await n1.run(RANDOM)));
+    await probe.newRun(2);
+    numbers.push(...(await n1.run(RANDOM)));
+    equal(new Set(numbers).size, 5);
+  },
+
+  async 'events have a slot only if one is given'({ n1 }) {
+    for (const slot of [{}, { slot: 0 }, { slot: 7 }]) {
+      deepEqual((await n1.ask('propose', { value: [{ do: 'report', ...slot }] })).events, [
+        { kind: 'prepare', ballot: 2 },
+        { kind: 'promise', ballot: 2, votes: [] },
+        { kind: 'promise', ballot: 2, votes: [{ ballot: 1, value: 'x', ...slot }] },
+        { kind: 'accept', ballot: 2, value: 'x', ...slot },
+        { kind: 'accepted', ballot: 2, value: 'x', ...slot },
+        { kind: 'decided', value: 'x', ...slot },
+      ]);
+    }
+  },
+  async 'events keep a null value'({ n1 }) {
+    const value = [{ do: 'event', kind: 'applied', fields: { slot: 1, value: null } }];
+    deepEqual((await n1.ask('propose', { value })).events, [
+      { kind: 'applied', slot: 1, value: null },
+    ]);
+  },
+  async 'prints reach stderr before the answer'(probe) {
+    deepEqual(await probe.n1.run({ do: 'print', text: 'printed by n1' }, note(1)), [1]);
+    match(probe.stderr, /printed by n1/);
+  },
+  async 'errors in handlers and timers are answered, and spare the next run'(probe) {
+    await rejects(probe.n1.run(note('lost'), FAIL), FAILURE);
+    await probe.newRun();
+    await probe.n1.run(timer('a', 10, FAIL));
+    await rejects(probe.n1.fireAll(), FAILURE);
+    await probe.newRun();
+    deepEqual(await probe.n1.run(note(1)), [1]);
+  },
+
+  async 'a restart drops the timers of that node only'({ n1, n2 }) {
+    await n1.run(timer('a', 10, note('old')));
+    await n2.run(timer('a', 10, note('other')));
+    await n1.restart();
+    await n1.run(timer('b', 20, note('new')));
+    deepEqual([await n1.fireAll(), await n2.fireAll()], [['new'], ['other']]);
+  },
+  async 'a new run repeats the answers of the first'(probe) {
+    const { n1 } = probe;
+    const play = async () => {
+      const first = await n1.run(NOW, RANDOM, read('a'), write('a', 1), SYNC, timer('a', 10, NOW));
+      const timers = [[...n1.timers.keys()], await n1.fireAll()];
+      await n1.restart();
+      return [first, timers, await n1.run(NOW, RANDOM, timer('b', 5, note('old')))];
+    };
+    const expected = await play();
+    await probe.newRun();
+    deepEqual(await play(), expected);
+  },
+
+  async 'the disk returns the latest write of its own node'({ n1, n2 }) {
+    deepEqual(
+      await n1.run(write('a', 1), SYNC, read('a'), write('a', 2), SYNC, write('a', 3), read('a')),
+      [[1], [3]],
+    );
+    deepEqual(await n1.run(write('a', null), read('a'), write('a', 4), SYNC, read('a')), [
+      [null],
+      [4],
+    ]);
+    deepEqual(await n2.run(read('a')), [[null]]);
+  },
+  async 'the disk copies values'({ n1 }) {
+    deepEqual(await n1.run({ do: 'mutate', key: 'a' }, read('a')), [[[1]]]);
+  },
+  async 'the disk keeps what was synced before a message'({ n1 }) {
+    await n1.run(write('a', 1), SYNC, write('b', 2), SYNC, write('a', 3), note('reply'));
+    deepEqual(await readAfterRestart(n1, 'a', 'b'), [1, 2]);
+  },
+  async 'the disk keeps what was synced before an event'({ n1 }) {
+    await n1.run(write('a', 1), SYNC, { do: 'report' });
+    deepEqual(await readAfterRestart(n1, 'a'), [1]);
+  },
+  async 'the disk loses what was never synced'({ n1 }) {
+    await n1.run(write('a', 1), note('reply'));
+    deepEqual(await readAfterRestart(n1, 'a'), [null]);
+  },
+  async 'the disk loses what was synced after the last output'({ n1, n2 }) {
+    await n1.run(write('a', 1), note('reply'), SYNC, timer('a', 10));
+    await n1.fireAll();
+    await n2.run(note('from another node'));
+    deepEqual(await readAfterRestart(n1, 'a'), [null]);
+  },
+  async 'the disk keeps a group commit'({ n1 }) {
+    await n1.run(write('a', 1), timer('commit', 10, SYNC, note('replies')));
+    await n1.run(write('b', 2));
+    await n1.fireAll();
+    await n1.run(write('c', 3));
+    deepEqual(await readAfterRestart(n1, 'a', 'b', 'c'), [1, 2, null]);
+  },
+  async 'the disk keeps the vote of a leader that sends first, once it acts on it'({ n1 }) {
+    await n1.run(write('vote', 1), note('accept'), SYNC);
+    await n1.run(note('chosen'));
+    deepEqual(await readAfterRestart(n1, 'vote'), [1]);
+  },
+  async 'the disk neither forgets nor revives writes in later crashes'({ n1 }) {
+    await n1.run(write('a', 1), SYNC, note('reply'), write('b', 2), SYNC, write('c', 3));
+    await n1.restart();
+    await n1.restart();
+    await n1.run(SYNC, note('reply'));
+    deepEqual(await readAfterRestart(n1, 'a', 'b', 'c'), [1, null, null]);
+  },
+};
+
+/** For hosts whose handlers can wait. */
+export const WAITING_SCENARIOS: Scenarios = {
+  async 'sleep follows the clock, and lets other handlers run'({ n1 }) {
+    const start = await n1.run(NOW, sleep(3_600_000), NOW, sleep(20), NOW);
+    deepEqual(await n1.run(note('awake')), ['awake']);
+    deepEqual(since(start, await n1.fireAll()), [3_600_000, 3_600_020]);
+  },
+  async 'a call reaches its handler, which may wait before it replies'({ n1, n2 }) {
+    const { out, messages } = await n1.ask('propose', { value: [call([sleep(10)])] });
+    const { rpc } = messages[0] as { rpc: string };
+    match(rpc, /^\d+\.\d+$/);
+    deepEqual(out, [{ to: 'n2', message: { rpc, body: [sleep(10)] } }]);
+    deepEqual(await n2.deliver('n1', messages[0]), []);
+    const replies = await n2.fireAll();
+    deepEqual(replies, [{ rpcReply: rpc, body: 'n1' }]);
+    deepEqual(await n1.deliver('n2', replies[0]), ['n1']);
+    deepEqual(await n1.fireAll(), []);
+  },
+  async 'sequential calls ignore a duplicate reply'({ n1 }) {
+    const [first, ...others] = await n1.run(call(1), call(2));
+    deepEqual(others, []);
+    const [reply, second] = await n1.deliver('n2', replyTo(first, 'one'));
+    equal(reply, 'one');
+    deepEqual(await n1.deliver('n2', replyTo(first, 'one')), []);
+    deepEqual(await n1.deliver('n2', replyTo(second, null)), [null]);
+  },
+  async 'parallel calls end in any order'({ n1 }) {
+    const branches = [0, 1, 2].map((i) => [call(i), note(i)]);
+    const calls = (await n1.run(parallel(...branches), note('all'))) as { body: number }[];
+    calls.sort((a, b) => a.body - b.body);
+    deepEqual(await n1.deliver('n2', replyTo(calls[2], 'c')), ['c', 2]);
+    deepEqual(await n1.deliver('n2', replyTo(calls[0], 'a')), ['a', 0]);
+    deepEqual(await n1.fireAll(), ['timeout', 1, 'all']);
+  },
+  async 'parallel calls are the same in every run'(probe) {
+    const step = parallel(...[1, 2, 3, 4].map((i) => [call(i), note(i)]));
+    const play = async () => [await probe.n1.run(step), await probe.n1.fireAll()];
+    const expected = await play();
+    for (let run = 0; run < 20; run++) {
+      await probe.newRun();
+      deepEqual(await play(), expected);
+    }
+  },
+  async 'a call times out, and ignores a late reply'({ n1 }) {
+    const start = await n1.run(NOW);
+    const [request] = await n1.run(call(1, 250));
+    deepEqual(await n1.fireAll(), ['timeout']);
+    deepEqual(since(start, await n1.run(NOW)), [250]);
+    deepEqual(await n1.deliver('n2', replyTo(request, 'late')), []);
+  },
+  async 'answered calls do not pile up timers'({ n1 }) {
+    for (let i = 0; i < 30; i++) {
+      const [request] = await n1.run(call(i));
+      await n1.deliver('n2', replyTo(request, i));
+    }
+    ok(n1.timers.size <= 2, `${n1.timers.size} timers are pending`);
+  },
+  async 'a call ignores replies from before a restart'({ n1 }) {
+    const [old] = await n1.run(call(1));
+    await n1.restart();
+    const [fresh] = await n1.run(call(1));
+    notDeepEqual(fresh, old);
+    deepEqual(await n1.deliver('n2', replyTo(old, 'old')), []);
+    deepEqual(await n1.deliver('n2', replyTo(fresh, 'new')), ['new']);
+  },
+  async 'errors after a wait, in a task and in a call handler are answered'(probe) {
+    await probe.n1.run(parallel([sleep(10), FAIL]));
+    await rejects(probe.n1.fireAll(), FAILURE);
+    await probe.newRun();
+    await rejects(probe.n1.deliver('n2', { rpc: '1.1', body: [FAIL] }), FAILURE);
+  },
+  async 'old tasks have no effect after a restart or in a new run'(probe) {
+    const { n1 } = probe;
+    const cleanup = [write('a', 1), SYNC, note('old'), timer('a', 1, note('old')), FAIL];
+    for (const end of [() => n1.restart(), () => probe.newRun()]) {
+      for (const wait of [sleep(10), call(1)]) await n1.run({ do: 'try', steps: [wait], cleanup });
+      await end();
+      deepEqual(await n1.run(sleep(1000), read('a')), []);
+      deepEqual(await n1.fireAll(), [[null]]);
+    }
+  },
+  async 'the disk keeps what was synced before a call or reply'({ n1, n2 }) {
+    const [request] = await n1.run(write('a', 1), SYNC, call([write('a', 2), SYNC]));
+    await n2.deliver('n1', request);
+    deepEqual([await readAfterRestart(n1, 'a'), await readAfterRestart(n2, 'a')], [[1], [2]]);
+  },
+};
