@@ -1,7 +1,7 @@
 // Plays paxcheck's part of the driver protocol, and hides how a host names and groups its timers.
 import assert from 'node:assert/strict';
 import { type ChildProcess, spawn } from 'node:child_process';
-import { closeSync, openSync, readFileSync } from 'node:fs';
+import { closeSync, mkdirSync, mkdtempSync, openSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 
@@ -29,6 +29,8 @@ export class Probe {
   readonly n3 = new ProbeNode(this, 'n3');
   hello: Record<string, unknown> = {};
   seed = 1;
+  /** As in paxcheck, each run has new data folders. */
+  runFolder = '';
   /** The latest answer, as the host wrote it. */
   lastLine = '';
   private lastId = 0;
@@ -37,7 +39,7 @@ export class Probe {
 
   constructor(
     command: string,
-    readonly folder: string,
+    private readonly folder: string,
   ) {
     // Unlike a pipe, a file shows whether a print was flushed before the answer.
     const stderr = openSync(join(folder, 'stderr'), 'w');
@@ -72,6 +74,8 @@ export class Probe {
     if (this.lastId === 0)
       this.hello = { ...(await this.ask({ command: 'hello', versions: [1] })) };
     this.seed = seed;
+    this.runFolder = mkdtempSync(join(this.folder, 'disk-'));
+    for (const name of NODES) mkdirSync(join(this.runFolder, name));
     for (const node of [this.n1, this.n2, this.n3]) await node.init();
   }
 
@@ -106,7 +110,7 @@ export class ProbeNode {
       role: 'node',
       quorums: { kind: 'majority' },
       ballots: { kind: 'integer' },
-      dir: join(this.probe.folder, this.name),
+      dir: join(this.probe.runFolder, this.name),
       seed: this.probe.seed,
     });
     assert.deepEqual({ ok, out, events }, { ok: true, out: [], events: [] });

@@ -45,9 +45,9 @@ export const SCENARIOS: Scenarios = {
   async 'an unknown command is unsupported'({ n1 }) {
     equal((await n1.ask('dance')).unsupported, true);
   },
-  async 'a node knows its name, peers and folder'({ n2, folder }) {
+  async 'a node knows its name, peers and folder'({ n2, runFolder }) {
     deepEqual(await n2.run({ do: 'identify' }), [
-      { id: 'n2', nodes: NODES, dir: join(folder, 'n2') },
+      { id: 'n2', nodes: NODES, dir: join(runFolder, 'n2') },
     ]);
   },
   async 'a request keeps its fields'({ n1 }) {
@@ -181,6 +181,13 @@ export const SCENARIOS: Scenarios = {
     await n1.restart();
     await n1.run(timer('b', 20, note('new')));
     deepEqual([await n1.fireAll(), await n2.fireAll()], [['new'], ['other']]);
+  },
+  async 'a new run also resets a node that was down'(probe) {
+    const steps = [RANDOM, read('a'), write('a', 1), SYNC, note('reply')];
+    const expected = await probe.n1.run(...steps);
+    await probe.n1.crash();
+    await probe.newRun();
+    deepEqual(await probe.n1.run(...steps), expected);
   },
   async 'a new run repeats the answers of the first'(probe) {
     const { n1 } = probe;
