@@ -24,8 +24,12 @@ export const FORMAT_RULES: Readonly<Record<string, string>> = {
   progress: 'An implementation must complete at least one case of each progress group.',
 };
 
+const OWN_NACK_ADVICE =
+  'If the steps have a refusal that names the refused ballot itself as promised, and your ' +
+  'acceptors never refuse a repeated prepare, let the adapter drop that nack.';
+
 const COLOCATED_ADVICE =
-  'If your leader is also an acceptor and counts its own promise and vote without a message, ' +
+  'Only if your leader is also an acceptor and counts its own promise and vote without a message, ' +
   'test it with the files in colocated/ (role "colocated") instead of this file.';
 
 const UNLISTED_ADVICE = 'A message with a missing or extra field also fails with this rule.';
@@ -40,6 +44,7 @@ export const ruleExplanation = (
 ): string =>
   [
     ruleNamed(rule).sentence,
+    ...(rule === 'accept-has-quorum' ? [OWN_NACK_ADVICE] : []),
     ...(init.role === 'leader' && QUORUM_RULES.includes(rule) ? [COLOCATED_ADVICE] : []),
     ...(Object.values(unlisted).includes(rule) ? [UNLISTED_ADVICE] : []),
   ].join(' ');
