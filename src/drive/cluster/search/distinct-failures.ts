@@ -96,6 +96,7 @@ function messageTypeOf(message: unknown): string | undefined {
     Object.entries(object).find(([key]) => name.test(key))?.[1];
   const kind = kindOf(message);
   const wrapped = message[kind ?? ''];
+  if (kind !== undefined && wrapped === undefined) return kind;
   const body =
     fieldOf(message, ENVELOPE_FIELD) ?? (isObject(wrapped) && fieldOf(wrapped, ENVELOPE_FIELD));
   const code = fieldOf(message, TYPE_FIELD);
