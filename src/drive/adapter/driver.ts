@@ -23,7 +23,7 @@ import { DriverError } from './error.js';
 import { withExactNumbers } from './exact-answer.js';
 import { isNestedDeeperThan } from './json.js';
 import { escapeLineSeparators } from './line-buffer.js';
-import { StderrTail, describeExit, describeSpawnError } from './process-failure.js';
+import { StderrTail, describeExit, describeInput, describeSpawnError } from './process-failure.js';
 import type { ProcessGroup } from './process-group.js';
 import { killMarkedProcesses, startProcessGroup } from './process-group.js';
 import type { AnsweringRole } from './validate.js';
@@ -85,6 +85,8 @@ export class AdapterProcess implements Connection {
   private readonly groupMarker = randomUUID();
   private killStrayProcesses: (() => void) | undefined;
   private lastCommandId = 0;
+  /** The kinds of command whose answers the adapter is known to flush. */
+  private readonly answeredCommands = new Set<string>();
   /** Pipelined commands that have been written but not yet passed to `call`. */
   private pipelinedCommands: { readonly body: CommandBody; readonly line: string }[] = [];
 
@@ -296,6 +298,19 @@ export class AdapterProcess implements Connection {
     );
   }
 
+  /** Returns undefined if the usual advice holds, which is to end and flush the answer. */
+  private adviseOnTimeout(): string | undefined {
+    if (this.pipelinedCommands.length > 0) return PIPELINING_HINT;
+    const { command } = this.pendingCall!;
+    if (this.output !== '' || !this.answeredCommands.has(command.command)) return undefined;
+    const handler = 'node' in command ? `Node ${command.node}` : 'The implementation';
+    return (
+      `${handler} is probably blocked or looping on ${describeInput(command)}, because the adapter ` +
+      'has answered such commands before. A handler must not wait for a reply, a lock or real ' +
+      'time. If it is just slow, raise --timeout or --start-timeout.'
+    );
+  }
+
   private attachListeners(group: ProcessGroup): void {
     const { child } = group;
     const isCurrentGroup = (): boolean => this.processGroup === group;
@@ -378,6 +393,7 @@ export class AdapterProcess implements Connection {
     if ((lineEnd < 0 ? output.length : lineEnd) >= this.maxBytes) throw this.failWithFlood();
     if (lineEnd < 0) return undefined;
     this.output = output.slice(lineEnd + 1);
+    this.answeredCommands.add(command.command);
     return validateAnswer(
       command,
       this.parse(output.slice(0, lineEnd), command),
@@ -419,8 +435,7 @@ export class AdapterProcess implements Connection {
     const pipes = this.processGroup?.pipes;
     if (pipes !== undefined) this.stderr.push(pipes.readStderr());
     const stderr = this.stderr.lines();
-    const hint =
-      code === 'ADAPTER_TIMEOUT' && this.pipelinedCommands.length > 0 ? PIPELINING_HINT : undefined;
+    const hint = code === 'ADAPTER_TIMEOUT' ? this.adviseOnTimeout() : undefined;
     this.failure = new DriverError(
       code,
       `The adapter ${message}`,

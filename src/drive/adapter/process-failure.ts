@@ -1,5 +1,8 @@
 /** The evidence that an error message gives about a failed child process. */
 import type { ChildProcess } from 'node:child_process';
+import { stringifyExactJson } from '../../base/exact-json.js';
+import { truncateText } from '../../report/text/lines.js';
+import type { DriveCommand } from '../../trace/wire/wire.js';
 
 const MAX_STDERR_LINES = 20;
 const MAX_STDERR_BYTES = 8192;
@@ -20,6 +23,18 @@ export class StderrTail {
       .filter((line) => line.trim() !== '')
       .slice(-MAX_STDERR_LINES);
   }
+}
+
+const MAX_INPUT_CHARS = 200;
+
+/** Names the input that a command passes to the implementation. */
+export function describeInput(command: DriveCommand): string {
+  const show = (value: unknown): string => truncateText(stringifyExactJson(value), MAX_INPUT_CHARS);
+  if (command.command === 'propose') return `the request ${show(command.value)}`;
+  if (command.command === 'fire') return `the timer ${show(command.timer)}`;
+  if (command.command !== 'deliver') return `the command ${command.command}`;
+  const sender = command.from === undefined ? '' : ` from ${command.from}`;
+  return `the message ${show(command.message)}${sender}`;
 }
 
 /** Explains why the program could not be started. */

@@ -85,3 +85,12 @@ test.each([false, true])(
   },
   60_000,
 );
+
+test('names the node and the input on which a handler blocks', async () => {
+  const blocking = script(true).replace("throw new Error('no room')", 'return');
+  const { code, hint } = await failureOf(
+    driveClusterCommand([process.execPath, '-e', blocking], OPTIONS),
+  );
+  expect(code).toBe('ADAPTER_TIMEOUT');
+  expect(hint).toMatch(/^Node n\d is probably blocked or looping on the message "\w+" from n\d/);
+}, 60_000);

@@ -209,7 +209,8 @@ describe('clusters of processes', () => {
     '%s: exits with code 4 and leaves no process or folder of five nodes behind',
     async (name, faultCode, options, code) => {
       const file = writeFaultyAdapter(name, faultCode);
-      const { status, stderr, leftoverFolders } = await runDriveCommand(
+      const { status, stdout, leftoverFolders } = await runDriveCommand(
+        '--json',
         '--nodes',
         '5',
         '--start-timeout',
@@ -220,7 +221,7 @@ describe('clusters of processes', () => {
         file,
       );
       expect({ status, left: leftoverFolders }).toEqual({ status: 4, left: [] });
-      expect(stderr).toContain(code);
+      expect(JSON.parse(stdout).error.code).toBe(code);
       await waitUntil(() => processesWith(file).length === 0);
     },
   );
