@@ -1,0 +1,46 @@
+package main
+
+import (
+	"os"
+	"os/exec"
+	"path/filepath"
+	"runtime"
+	"testing"
+)
+
+// TestCluster injects faults into a simulated cluster. To keep a failure as a regression test, move
+// paxos-failure.json into the folder paxos-schedules, beside this file.
+func TestCluster(t *testing.T) {
+	program := filepath.Join(t.TempDir(), "node.exe")
+	if output, err := exec.Command("go", "build", "-buildvcs=false", "-o", program).CombinedOutput(); err != nil {
+		t.Fatalf("cannot build the node, which needs Go 1.25 or later (%v)\n%s", err, output)
+	}
+	schedules, _ := filepath.Glob("paxos-schedules/*.json")
+	for _, schedule := range schedules {
+		t.Run(filepath.Base(schedule), func(t *testing.T) { drive(t, "--replay", schedule, "--", program) })
+	}
+	t.Run("search", func(t *testing.T) {
+		drive(t, "--random-runs", "600", "--max-schedules", "120", "--save", "paxos-failure.json", "--", program)
+	})
+}
+
+func drive(t *testing.T, arguments ...string) {
+	t.Helper()
+	command := os.Getenv("PAXCHECK")
+	if command == "" {
+		command = "npx --no paxcheck"
+	}
+	command += " drive --role cluster --strict"
+	process := exec.Command("sh", append([]string{"-c", command + ` "$@"`, "sh"}, arguments...)...)
+	if runtime.GOOS == "windows" {
+		// Only cmd finds npx.cmd. The variable keeps the quotes from being escaped.
+		for _, argument := range arguments {
+			command += ` "` + argument + `"`
+		}
+		process = exec.Command("cmd", "/C", "%PAXCHECK_LINE%")
+		process.Env = append(os.Environ(), "PAXCHECK_LINE="+command)
+	}
+	if report, err := process.CombinedOutput(); err != nil {
+		t.Fatalf("paxcheck failed (%v)\n%s", err, report)
+	}
+}

@@ -1,0 +1,741 @@
+//go:build go1.25
+
+// The host runs your nodes under `paxcheck drive --role cluster`. Copy it unchanged.
+//
+// Each node lives in a testing/synctest bubble, so it may use goroutines, channels, time.Sleep,
+// tickers and contexts, all on a virtual clock. A crash freezes its goroutines for good.
+//
+// The host cannot control:
+//   - sockets, real files (which lose nothing in a crash) and package variables;
+//   - the order of a map's keys, of ready select cases, of sleeps that end at the same instant, or
+//     of racing goroutines. If outputs depend on these, or on math/rand/v2, runs cannot be replayed;
+//   - a goroutine that waits for a sync.Mutex which is held across a call or sleep. The host then
+//     exits with advice;
+//   - a panic in a plain goroutine, which ends the process. Host.Go reports it as a failed assertion.
+package main
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"encoding/json"
+	"flag"
+	"fmt"
+	"hash/fnv"
+	"io"
+	"maps"
+	globalrand "math/rand"
+	"math/rand/v2"
+	"os"
+	"path/filepath"
+	"regexp"
+	"runtime"
+	"runtime/debug"
+	"slices"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"syscall"
+	"testing"
+	"testing/synctest"
+	"time"
+)
+
+// Fields is a JSON object.
+type Fields = map[string]any
+
+// Options describes the implementation to paxcheck.
+type Options struct {
+	Name     string
+	Profiles []string // by default, single-decree Paxos
+	Complete []string // the events that are always reported; by default, the five of Paxos
+	Caps     Fields   // {"crash": false} for a node without durable state
+	Hello    Fields   // further fields of the answer to hello, such as noop, ballots and links
+}
+
+// Request is a client's request. Only Value is always present. Numbers are json.Number.
+type Request struct {
+	Value, Expected any
+	Op, Does        string
+}
+
+// Node has a node's handlers, each of which is optional, runs in its own goroutine and may block.
+type Node struct {
+	OnRequest func(request Request)
+	OnMessage func(from string, body json.RawMessage)
+	OnCall    func(from string, body json.RawMessage) (reply any)
+}
+
+// Decode parses the body of a message or call, and panics if it is not a T.
+func Decode[T any](body json.RawMessage) (value T) {
+	panicOnError(json.Unmarshal(body, &value))
+	return value
+}
+
+func encodeJSON(value any) json.RawMessage {
+	text, err := json.Marshal(value)
+	panicOnError(err)
+	return text
+}
+
+func panicOnError(err error) {
+	if err != nil {
+		panic(err)
+	}
+}
+
+// Host is a node's environment, from its start to its crash.
+type Host struct {
+	ID     string
+	Nodes  []string
+	Dir    string // for real files
+	Random *rand.Rand
+	Disk   *Disk
+	Report Reporter
+
+	node        Node
+	started     chan struct{} // closed once node is set
+	incarnation int
+	crashedAt   time.Time
+	commands    chan *driverCommand
+	answers     chan []byte
+	goroutines  int
+	tick        time.Duration // the delay of the pending tick, or 0
+
+	mu        sync.Mutex
+	outbox    []outgoingMessage
+	events    []json.RawMessage
+	newTimers []timerRequest
+	failure   string
+	activity  chan struct{} // signals an output to advanceClock
+	timers    map[string]pendingTimer
+	calls     map[string]*pendingCall
+	callCount int
+	waiters   int // goroutines that are blocked in Call or Sleep
+}
+
+// Go starts a goroutine whose panic is reported as a failed assertion.
+func (h *Host) Go(task func()) {
+	go func() {
+		defer func() {
+			if cause := recover(); cause != nil {
+				failure := fmt.Sprintf("%v\n%s", cause, debug.Stack())
+				h.output(func() { h.failure = cmp.Or(h.failure, failure) })
+			}
+		}()
+		task()
+	}()
+}
+
+func (h *Host) locked(change func()) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	change()
+}
+
+// output records something that others can observe, so a crash can no longer undo earlier syncs.
+func (h *Host) output(record func()) {
+	h.Disk.keep()
+	h.locked(record)
+	select {
+	case h.activity <- struct{}{}:
+	default:
+	}
+}
+
+// Messages and calls
+
+type outgoingMessage struct {
+	to   string
+	body json.RawMessage
+	call *pendingCall
+}
+
+type pendingCall struct {
+	id, timer string
+	reply     chan json.RawMessage // closed on a timeout
+}
+
+type callEnvelope struct {
+	Call  string          `json:"rpc,omitempty"`
+	Reply string          `json:"rpcReply,omitempty"`
+	Body  json.RawMessage `json:"body"`
+}
+
+// Send sends the body as JSON. It may be lost, delayed or duplicated, even on its way to this node.
+func (h *Host) Send(to string, body any) {
+	message := outgoingMessage{to: to, body: encodeJSON(body)}
+	h.output(func() { h.outbox = append(h.outbox, message) })
+}
+
+// Call waits for the result of a node's OnCall, and stores it in the pointer reply. Its only error
+// is context.DeadlineExceeded. For parallel calls, use goroutines.
+func (h *Host) Call(to string, body, reply any, timeout time.Duration) error {
+	call := &pendingCall{reply: make(chan json.RawMessage, 1)}
+	message := outgoingMessage{to, encodeJSON(body), call}
+	h.output(func() {
+		h.outbox = append(h.outbox, message)
+		call.timer = h.startWait("call:"+to, timeout, func() {
+			h.locked(func() { delete(h.calls, call.id) })
+			close(call.reply)
+		})
+	})
+	result, answered := <-call.reply
+	h.locked(func() { h.waiters-- })
+	if !answered {
+		return context.DeadlineExceeded
+	}
+	panicOnError(json.Unmarshal(result, reply))
+	return nil
+}
+
+func (h *Host) deliver(from string, body json.RawMessage) {
+	var envelope callEnvelope
+	isRPC := bytes.Contains(body, []byte(`"rpc`)) && json.Unmarshal(body, &envelope) == nil && envelope.Body != nil
+	if isRPC && envelope.Reply != "" {
+		h.locked(func() {
+			if call := h.calls[envelope.Reply]; call != nil {
+				delete(h.calls, call.id)
+				delete(h.timers, call.timer)
+				call.reply <- envelope.Body
+			}
+		})
+		return
+	}
+	<-h.started
+	if isRPC && envelope.Call != "" && h.node.OnCall != nil {
+		reply := h.node.OnCall(from, envelope.Body)
+		h.Send(from, callEnvelope{Reply: envelope.Call, Body: encodeJSON(reply)})
+	} else if h.node.OnMessage != nil {
+		h.node.OnMessage(from, body)
+	}
+}
+
+// Time
+
+const (
+	tickTimer    = "clock:tick"
+	leapTimer    = "clock:leap"
+	shortestTick = 10 * time.Millisecond
+	longestLeap  = 10 * time.Second
+)
+
+type pendingTimer struct {
+	due      time.Time
+	callback func()
+}
+
+type timerRequest struct {
+	ID    string `json:"id"`
+	After int64  `json:"after"`
+}
+
+// Now returns the virtual time, as does time.Now.
+func (h *Host) Now() time.Time { return time.Now() }
+
+// SetTimer runs the callback after the delay. It replaces a pending timer with the same name.
+func (h *Host) SetTimer(name string, delay time.Duration, callback func()) {
+	h.locked(func() { h.setTimer(name, delay, callback) })
+}
+
+// CancelTimer cancels the timer, if it is pending.
+func (h *Host) CancelTimer(name string) {
+	h.locked(func() { delete(h.timers, name) })
+}
+
+// Sleep is like time.Sleep, but tells paxcheck the delay, which makes schedules shorter.
+func (h *Host) Sleep(delay time.Duration) {
+	done := make(chan struct{})
+	h.locked(func() { h.startWait("sleep", delay, func() { close(done) }) })
+	<-done
+	h.locked(func() { h.waiters-- })
+}
+
+// startWait takes the first free timer id, so that it replaces a dead timer in the simulator.
+func (h *Host) startWait(prefix string, delay time.Duration, wake func()) string {
+	h.waiters++
+	for number := 1; ; number++ {
+		id := fmt.Sprint(prefix, ":", number)
+		if _, taken := h.timers[id]; !taken {
+			h.setTimer(id, delay, wake)
+			return id
+		}
+	}
+}
+
+func (h *Host) setTimer(id string, delay time.Duration, callback func()) {
+	h.timers[id] = pendingTimer{time.Now().Add(delay), callback}
+	h.requestTimer(id, delay)
+}
+
+func (h *Host) requestTimer(id string, delay time.Duration) {
+	h.newTimers = slices.DeleteFunc(h.newTimers, func(t timerRequest) bool { return t.ID == id })
+	h.newTimers = append(h.newTimers, timerRequest{id, max(0, delay.Milliseconds())})
+}
+
+func (h *Host) fire(id string) {
+	switch timer, pending := h.timers[id]; {
+	case id == tickTimer:
+		h.advanceClock(h.tick)
+	case id == leapTimer:
+		h.advanceClock(longestLeap)
+	case pending:
+		time.Sleep(time.Until(timer.due))
+		synctest.Wait()
+		// A goroutine that woke in the meantime may have cancelled or postponed the timer.
+		if timer, pending = h.timers[id]; pending && !timer.due.After(time.Now()) {
+			delete(h.timers, id)
+			h.Go(timer.callback)
+		}
+	}
+}
+
+// advanceClock lets time pass until the node's next output, or up to the limit.
+func (h *Host) advanceClock(limit time.Duration) {
+	h.activity = make(chan struct{}, 1)
+	select {
+	case <-h.activity:
+	case <-time.After(limit):
+	}
+}
+
+// keepClockRunning stands in for the timers of package time, whose delays Go does not reveal. Ticks
+// keep pace with the simulator, and lengthen while the node is silent. A leap forces a timeout.
+func (h *Host) keepClockRunning(fired string) {
+	silent := (fired == tickTimer || fired == leapTimer) && len(h.outbox)+len(h.events) == 0
+	maySleep := h.goroutines > h.waiters
+	tick := shortestTick
+	if silent {
+		tick = min(shortestTick+h.tick*3/2, longestLeap)
+	}
+	if !maySleep {
+		h.tick = 0
+	} else if fired == tickTimer || tick != h.tick {
+		h.tick = tick
+		h.requestTimer(tickTimer, tick)
+	}
+	// time.AfterFunc waits without a goroutine, and needs some timer to move the clock.
+	if maySleep || (len(h.timers) == 0 && !silent) {
+		h.requestTimer(leapTimer, longestLeap)
+	}
+}
+
+// Events
+
+// Vote is a vote that a promise reports. Single-decree nodes leave Slot nil.
+type Vote struct {
+	Slot   any `json:"slot,omitempty"`
+	Ballot any `json:"ballot"`
+	Value  any `json:"value"`
+}
+
+// Reporter reports events. A ballot is an integer or, if so declared, []any{counter, owner}.
+type Reporter struct {
+	host       *Host
+	slot, from *int
+}
+
+type paxosEvent struct {
+	Kind   string `json:"kind"`
+	Slot   *int   `json:"slot,omitempty"`
+	From   *int   `json:"from,omitempty"`
+	Ballot any    `json:"ballot,omitempty"`
+	Value  *any   `json:"value,omitempty"`
+	Votes  []Vote `json:"votes,omitzero"`
+	Op     string `json:"op,omitempty"`
+}
+
+// Slot adds a slot to an event, as in Report.Slot(3).Decided(value).
+func (r Reporter) Slot(slot int) Reporter { return Reporter{host: r.host, slot: &slot} }
+
+// From adds the first slot that a prepare or promise covers.
+func (r Reporter) From(slot int) Reporter { return Reporter{host: r.host, from: &slot} }
+
+// Prepare reports that the node starts phase 1.
+func (r Reporter) Prepare(ballot any) { r.add(paxosEvent{Kind: "prepare", Ballot: ballot}) }
+
+// Promise reports a promise, also one to the node itself.
+func (r Reporter) Promise(ballot any, votes ...Vote) {
+	r.add(paxosEvent{Kind: "promise", Ballot: ballot, Votes: append([]Vote{}, votes...)})
+}
+
+// Accept reports that the node asks for votes.
+func (r Reporter) Accept(ballot, value any) {
+	r.add(paxosEvent{Kind: "accept", Ballot: ballot, Value: &value})
+}
+
+// Accepted reports a vote, also one for the node's own proposal.
+func (r Reporter) Accepted(ballot, value any) {
+	r.add(paxosEvent{Kind: "accepted", Ballot: ballot, Value: &value})
+}
+
+// Decided reports that the node has learned a decision.
+func (r Reporter) Decided(value any) { r.add(paxosEvent{Kind: "decided", Value: &value}) }
+
+// Applied reports that the state machine has applied a slot's value.
+func (r Reporter) Applied(value any) { r.add(paxosEvent{Kind: "applied", Value: &value}) }
+
+// Executed reports that a slot's request took effect.
+func (r Reporter) Executed(op string) { r.add(paxosEvent{Kind: "executed", Op: op}) }
+
+// Skipped reports that a slot's request was not executed, for example as a duplicate.
+func (r Reporter) Skipped(op string) { r.add(paxosEvent{Kind: "skipped", Op: op}) }
+
+// Returned reports the reply to a client's write.
+func (r Reporter) Returned(op string) { r.add(paxosEvent{Kind: "returned", Op: op}) }
+
+// Read reports a read that was answered from the state after the slot upto.
+func (r Reporter) Read(op string, upto int) { r.Event("read", Fields{"op": op, "upto": upto}) }
+
+// Event reports any event of the trace format.
+func (r Reporter) Event(kind string, fields Fields) {
+	event := Fields{"kind": kind}
+	if r.slot != nil {
+		event["slot"] = r.slot
+	}
+	if r.from != nil {
+		event["from"] = r.from
+	}
+	maps.Copy(event, fields)
+	r.host.addEvent(encodeJSON(event))
+}
+
+func (r Reporter) add(event paxosEvent) {
+	event.Slot, event.From = r.slot, r.from
+	r.host.addEvent(encodeJSON(&event))
+}
+
+func (h *Host) addEvent(event json.RawMessage) {
+	h.output(func() { h.events = append(h.events, event) })
+}
+
+// The disk
+
+// Disk stores JSON values. A crash keeps what was synced before the node's last message or event,
+// as if the node had crashed just after that output.
+type Disk struct {
+	mu                    sync.Mutex
+	written, synced, kept diskLayer
+}
+
+type diskLayer map[string]json.RawMessage
+
+// Write stores a copy of the value, which is not durable until Sync.
+func (d *Disk) Write(key string, value any) {
+	text := encodeJSON(value)
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.written[key] = text
+}
+
+// Read copies the key's latest value into a pointer, and returns false if there is none.
+func (d *Disk) Read(key string, value any) bool {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	for _, layer := range []diskLayer{d.written, d.synced, d.kept} {
+		if text, found := layer[key]; found {
+			panicOnError(json.Unmarshal(text, value))
+			return true
+		}
+	}
+	return false
+}
+
+// Sync makes all earlier writes durable.
+func (d *Disk) Sync() { d.move(d.written, d.synced) }
+
+func (d *Disk) keep() { d.move(d.synced, d.kept) }
+
+func (d *Disk) move(from, to diskLayer) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	maps.Copy(to, from)
+	clear(from)
+}
+
+// A node's bubble
+
+type driverCommand struct {
+	Request
+	ID, Seed                        int64
+	Command, Node, Dir, From, Timer string
+	Nodes                           []string
+	Message                         json.RawMessage
+}
+
+// live answers commands until the node crashes. The bubble's clock stands still between commands,
+// because their channel belongs to the outside.
+func (h *Host) live(t *testing.T, createNode func(*Host) Node) {
+	defer close(h.answers)
+	defer func() {
+		// synctest objects to the goroutines that the crash has frozen.
+		if cause := recover(); cause != nil && !strings.Contains(fmt.Sprint(cause), "blocked goroutines remain") {
+			panic(cause)
+		}
+	}()
+	synctest.Test(t, func(*testing.T) {
+		time.Sleep(time.Until(h.crashedAt)) // Every bubble begins at the same time.
+		h.started = make(chan struct{})
+		for command := range h.commands {
+			before := runtime.NumGoroutine()
+			h.dispatch(command, createNode)
+			synctest.Wait()
+			h.goroutines += runtime.NumGoroutine() - before
+			h.keepClockRunning(command.Timer)
+			h.answers <- h.takeAnswer(command)
+		}
+		h.crashedAt = time.Now()
+	})
+}
+
+func (h *Host) dispatch(command *driverCommand, createNode func(*Host) Node) {
+	switch command.Command {
+	case "init":
+		h.Go(func() {
+			h.node = createNode(h)
+			close(h.started)
+		})
+	case "propose":
+		h.Go(func() {
+			<-h.started
+			if h.node.OnRequest != nil {
+				h.node.OnRequest(command.Request)
+			}
+		})
+	case "deliver":
+		h.Go(func() { h.deliver(command.From, command.Message) })
+	case "fire":
+		h.fire(command.Timer)
+	}
+}
+
+func (h *Host) takeAnswer(command *driverCommand) []byte {
+	defer func() { h.outbox, h.events, h.newTimers, h.failure = h.outbox[:0], h.events[:0], h.newTimers[:0], "" }()
+	if h.failure != "" {
+		return encodeJSON(Fields{"id": command.ID, "error": Fields{"message": h.failure}})
+	}
+	// Sorting hides the order in which Go happened to run the goroutines of a broadcast.
+	slices.SortStableFunc(h.outbox, func(a, b outgoingMessage) int { return cmp.Compare(a.to, b.to) })
+	slices.SortFunc(h.newTimers, func(a, b timerRequest) int { return cmp.Compare(a.ID, b.ID) })
+
+	// Messages and events are JSON already, which json.Marshal would scan again.
+	answer := fmt.Appendf(make([]byte, 0, 256), `{"id":%d,"out":[`, command.ID)
+	for _, message := range h.outbox {
+		if call := message.call; call != nil {
+			h.callCount++
+			call.id = fmt.Sprintf("%d.%d", h.incarnation, h.callCount)
+			h.calls[call.id] = call
+			message.body = encodeJSON(callEnvelope{Call: call.id, Body: message.body})
+		}
+		answer = fmt.Appendf(answer, `{"to":%q,"message":%s},`, message.to, []byte(message.body))
+	}
+	answer = append(bytes.TrimSuffix(answer, []byte(",")), `],"events":[`...)
+	for _, event := range h.events {
+		answer = append(append(answer, event...), ',')
+	}
+	answer = append(bytes.TrimSuffix(answer, []byte(",")), ']')
+	if len(h.newTimers) > 0 {
+		answer = append(append(answer, `,"timers":`...), encodeJSON(h.newTimers)...)
+	}
+	if command.Command == "init" {
+		answer = append(answer, `,"ok":true`...)
+	}
+	return append(answer, '}')
+}
+
+func (h *Host) crash() {
+	if h.commands != nil {
+		close(h.commands)
+		<-h.answers
+		h.commands = nil
+	}
+}
+
+// The driver protocol
+
+const (
+	crashMarker         = ".paxcheck-crashed"
+	unreadInputVariable = "PAXCHECK_UNREAD_INPUT"
+	maxFrozenGoroutines = 2000
+)
+
+// Taking stdout this early also redirects the prints of main and of this package's init functions.
+var driverOutput = func() *os.File {
+	stdout := os.Stdout
+	if !testing.Testing() {
+		os.Stdout = os.Stderr
+	}
+	return stdout
+}()
+
+type hostedCluster struct {
+	t          *testing.T
+	options    Options
+	createNode func(*Host) Node
+	input      *json.Decoder
+	hosts      map[string]*Host
+	bubbles    map[string]chan *Host
+	running    atomic.Pointer[driverCommand]
+}
+
+// Serve answers paxcheck's commands, and then exits. It calls createNode at each start and restart.
+func Serve(options Options, createNode func(*Host) Node) {
+	runtime.GOMAXPROCS(1)
+	// synctest needs the first setting under an old go.mod, and rand.Seed the second under a new one.
+	panicOnError(os.Setenv("GODEBUG", "asynctimerchan=0,randseednop=0"))
+	cluster := &hostedCluster{
+		options:    options,
+		createNode: createNode,
+		input:      json.NewDecoder(io.MultiReader(strings.NewReader(os.Getenv(unreadInputVariable)), os.Stdin)),
+		hosts:      map[string]*Host{},
+		bubbles:    map[string]chan *Host{},
+	}
+	go cluster.watchForHeldMutex()
+
+	// Only a test may create bubbles. It must not take the program's arguments for its own flags.
+	panicOnError(flag.CommandLine.Parse(append([]string{"--"}, flag.Args()...)))
+	matchAll := func(_, _ string) (bool, error) { return true, nil }
+	testing.Main(matchAll, []testing.InternalTest{{Name: "Host", F: cluster.serve}}, nil, nil)
+}
+
+func (c *hostedCluster) serve(t *testing.T) {
+	c.t = t
+	c.input.UseNumber()
+	for {
+		var command driverCommand
+		err := c.input.Decode(&command)
+		if err == io.EOF {
+			os.Exit(0)
+		}
+		panicOnError(err)
+		c.running.Store(&command)
+		answer := c.answer(&command)
+		c.running.Store(nil)
+		_, err = driverOutput.Write(append(answer, '\n'))
+		panicOnError(err)
+	}
+}
+
+func (c *hostedCluster) answer(command *driverCommand) []byte {
+	switch command.Command {
+	case "stop":
+		os.Exit(0)
+	case "hello":
+		return encodeJSON(c.options.hello(command.ID))
+	case "crash":
+		host := c.hosts[command.Node]
+		host.crash()
+		// Only the data folder, which a new run empties, tells a restart from a new run.
+		panicOnError(os.WriteFile(filepath.Join(host.Dir, crashMarker), nil, 0o600))
+		return encodeJSON(Fields{"id": command.ID, "ok": true})
+	case "init":
+		c.start(command)
+		fallthrough
+	case "propose", "deliver", "fire":
+		host := c.hosts[command.Node]
+		host.commands <- command
+		return <-host.answers
+	}
+	return encodeJSON(Fields{"id": command.ID, "unsupported": true})
+}
+
+func (o Options) hello(id int64) Fields {
+	caps := Fields{"cluster": true, "crash": true}
+	maps.Copy(caps, o.Caps)
+	if o.Complete == nil {
+		o.Complete = []string{"prepare", "promise", "accept", "accepted", "decided"}
+	}
+	hello := Fields{
+		"id":             id,
+		"version":        1,
+		"implementation": Fields{"name": cmp.Or(o.Name, "node"), "language": "Go"},
+		"roles":          []string{"node"},
+		"complete":       o.Complete,
+		"caps":           caps,
+	}
+	if o.Profiles != nil {
+		hello["profiles"] = o.Profiles
+	}
+	maps.Copy(hello, o.Hello)
+	return hello
+}
+
+func (c *hostedCluster) start(command *driverCommand) {
+	host := &Host{
+		ID:       command.Node,
+		Nodes:    command.Nodes,
+		Dir:      command.Dir,
+		Disk:     &Disk{written: diskLayer{}, synced: diskLayer{}, kept: diskLayer{}},
+		commands: make(chan *driverCommand),
+		answers:  make(chan []byte),
+		timers:   map[string]pendingTimer{},
+		calls:    map[string]*pendingCall{},
+	}
+	host.Report = Reporter{host: host}
+	if previous := c.hosts[host.ID]; previous != nil {
+		if previous.commands == nil && os.Remove(filepath.Join(host.Dir, crashMarker)) == nil {
+			host.incarnation, host.Disk.kept = previous.incarnation+1, previous.Disk.kept
+			host.crashedAt = previous.crashedAt
+		} else {
+			c.endRun(command)
+		}
+	}
+	if len(c.hosts) == 0 {
+		globalrand.Seed(command.Seed)
+	}
+	identity := fnv.New64a()
+	fmt.Fprint(identity, host.ID, "/", host.incarnation)
+	host.Random = rand.New(rand.NewPCG(uint64(command.Seed), identity.Sum64()))
+	c.hosts[host.ID] = host
+
+	// These goroutines never end, which would disturb the count of a node's own.
+	if c.bubbles[host.ID] == nil {
+		incarnations := make(chan *Host)
+		c.bubbles[host.ID] = incarnations
+		go func() {
+			for incarnation := range incarnations {
+				incarnation.live(c.t, c.createNode)
+			}
+		}()
+	}
+	c.bubbles[host.ID] <- host
+}
+
+// endRun discards all nodes. Go cannot free a goroutine without running its deferred functions, so
+// the process replaces itself once many are frozen. Where that fails, as on Windows, it carries on.
+func (c *hostedCluster) endRun(next *driverCommand) {
+	for _, host := range c.hosts {
+		host.crash()
+	}
+	clear(c.hosts)
+	if runtime.NumGoroutine() < maxFrozenGoroutines {
+		return
+	}
+	if program, err := os.Executable(); err == nil {
+		buffered, _ := io.ReadAll(c.input.Buffered())
+		panicOnError(os.Setenv(unreadInputVariable, fmt.Sprintf("%s\n%s", encodeJSON(next), buffered)))
+		_ = syscall.Exec(program, os.Args, os.Environ())
+	}
+}
+
+// watchForHeldMutex explains a hang: synctest does not count waiting for a mutex as being idle.
+func (c *hostedCluster) watchForHeldMutex() {
+	busy := regexp.MustCompile(`\[(runnable|running|syscall|GC|IO wait).*synctest bubble`)
+	locking := regexp.MustCompile(`\[sync\.(?:RW)?Mutex.*synctest bubble.*\n(?:(?:internal/)?sync\..*\n.*\n)*.*\n\t(.*:\d+)`)
+	var previous *driverCommand
+	for range time.Tick(400 * time.Millisecond) {
+		command := c.running.Load()
+		if command != nil && command == previous {
+			stacks := make([]byte, 16<<20)
+			stacks = stacks[:runtime.Stack(stacks, true)]
+			if place := locking.FindSubmatch(stacks); place != nil && !busy.Match(stacks) {
+				fmt.Fprintf(os.Stderr, "%s waits for a mutex at %s.\n"+
+					"Its holder is blocked, perhaps in a call or sleep, and the host cannot simulate that.\n"+
+					"Unlock it before waiting, or replace it with lock := make(chan bool, 1),\n"+
+					"where `lock <- true` locks and `<-lock` unlocks.\n", command.Node, place[1])
+				os.Exit(1)
+			}
+		}
+		previous = command
+	}
+}
