@@ -1,0 +1,97 @@
+"""A node that runs the steps in its requests, as the README of these tests says."""
+
+import asyncio
+
+from paxos_host import Host, Json, Request, serve
+
+
+class Probe:
+    def __init__(self, host: Host) -> None:
+        self.host = host
+
+    async def on_request(self, request: Request) -> None:
+        self.request = request
+        await self.run(request.value)
+
+    def on_message(self, sender: str, body: object) -> None:
+        self.note({"from": sender, "body": body})
+
+    async def on_call(self, sender: str, steps: list[Json]) -> str:
+        await self.run(steps)
+        return sender
+
+    def note(self, value: object) -> None:
+        self.host.send("n3", value)
+
+    async def run(self, steps: list[Json]) -> None:
+        for step in steps:
+            await self.run_step(step)
+
+    async def run_step(self, step: Json) -> None:
+        host = self.host
+        match step["do"]:
+            case "send":
+                host.send(step["to"], step["body"])
+            case "identify":
+                self.note({"id": host.id, "nodes": host.nodes, "dir": host.dir})
+            case "request":
+                self.note([self.request.op, self.request.does, self.request.expected])
+            case "now":
+                self.note(host.now())
+            case "random":
+                self.note(host.random.random())
+            case "setTimer":
+                host.set_timer(
+                    step["name"], step["ms"], lambda: self.run(step["steps"])
+                )
+            case "cancelTimer":
+                host.cancel_timer(step["name"])
+            case "report":
+                self.report(step.get("slot"))
+            case "event":
+                host.report.event(step["kind"], step["fields"])
+            case "print":
+                print(step["text"])
+            case "fail":
+                raise RuntimeError(step["text"])
+            case "write":
+                host.disk.write(step["key"], step["value"])
+            case "read":
+                self.note([host.disk.read(step["key"])])
+            case "sync":
+                host.disk.sync()
+            case "mutate":
+                value = [1]
+                host.disk.write(step["key"], value)
+                value[0] = 2
+                host.disk.read(step["key"])[0] = 3
+            case "sleep":
+                await asyncio.sleep(step["ms"] / 1000)
+            case "call":
+                try:
+                    self.note(await host.call(step["to"], step["body"], step["ms"]))
+                except TimeoutError:
+                    self.note("timeout")
+            case "parallel":
+                for branch in asyncio.as_completed(map(self.run, step["branches"])):
+                    await branch
+            case "try":
+                try:
+                    await self.run(step["steps"])
+                finally:
+                    await self.run(step["cleanup"])
+            case unknown:
+                raise ValueError(f"Unknown step {unknown}")
+
+    def report(self, slot: int | None) -> None:
+        report = self.host.report
+        place = {} if slot is None else {"slot": slot}
+        report.prepare(2)
+        report.promise(2, [])
+        report.promise(2, [{"ballot": 1, "value": "x", **place}])
+        report.accept(2, "x", slot)
+        report.accepted(2, "x", slot)
+        report.decided("x", slot)
+
+
+serve({"name": "probe"}, Probe)

@@ -1,0 +1,41 @@
+"""Tests the nodes under partitions, crashes and message faults.
+
+To keep a failure as a regression test, move paxos-failure.json into paxos-schedules/.
+"""
+
+import os
+import shlex
+import subprocess
+import sys
+from pathlib import Path
+
+import pytest
+
+ADAPTER = Path(__file__).with_name("paxos_main.py")
+PROJECT = ADAPTER.parent.parent
+SCHEDULES = sorted(PROJECT.glob("paxos-schedules/*.json"))
+
+
+def drive(*options: str) -> None:
+    paxcheck = os.environ.get("PAXCHECK", "npx --no paxcheck")
+    quote = subprocess.list2cmdline if os.name == "nt" else shlex.join
+    arguments = quote([*options, "--", sys.executable, str(ADAPTER)])
+    result = subprocess.run(
+        f"{paxcheck} drive --role cluster --strict {arguments}",
+        shell=True,
+        cwd=PROJECT,
+        capture_output=True,
+        encoding="utf-8",
+        check=False,
+    )
+    if result.returncode != 0:
+        pytest.fail(result.stdout + result.stderr, pytrace=False)
+
+
+@pytest.mark.parametrize("schedule", SCHEDULES, ids=[path.name for path in SCHEDULES])
+def test_saved_schedule(schedule: Path) -> None:
+    drive("--replay", str(schedule))
+
+
+def test_cluster_under_faults() -> None:
+    drive("--random-runs=600", "--max-schedules=120", "--save=paxos-failure.json")
