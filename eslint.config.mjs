@@ -60,12 +60,18 @@ export default defineConfig(
       // These adapters and starters predate the linter.
       'conformance/{adapters,starters}/**/*.{js,mjs,cjs}',
       '!conformance/adapters/maelstrom/*.mjs',
+      '!conformance/starters/cluster/**/*.mjs',
     ],
   },
   js.configs.recommended,
   { rules: { 'no-unused-vars': ['error', { argsIgnorePattern: '^_', varsIgnorePattern: '^_' }] } },
   {
-    files: ['**/*.{ts,tsx}', 'src/cli/loader/*.mjs', 'conformance/adapters/maelstrom/*.mjs'],
+    files: [
+      '**/*.{ts,tsx}',
+      'src/cli/loader/*.mjs',
+      'conformance/adapters/maelstrom/*.mjs',
+      'conformance/starters/cluster/**/*.mjs',
+    ],
     extends: [tseslint.configs.strict, tseslint.configs.stylistic],
     rules: typescriptRules,
   },
@@ -84,6 +90,8 @@ export default defineConfig(
     ignores: [...profileTables, ...tests, '**/testing/**'],
     rules: { 'no-restricted-syntax': ['error', ...profileComparisons] },
   },
+  // The type check finds undefined names.
+  { files: ['conformance/starters/cluster/**/*.mjs'], rules: { 'no-undef': 'off' } },
   { files: tests, rules: { '@typescript-eslint/no-empty-function': 'off' } },
   {
     files: scripts,

@@ -20,8 +20,8 @@ interface Description {
   canWait: boolean;
   /** Runs in a temporary copy of the starter, with the probe's folder copied over it. */
   probe: { build?: string; start: string };
-  /** Runs in such a copy too. Here `requires` may install the tools. */
-  lint: { requires?: string; run: string };
+  /** Runs in such a copy too. Here `requires` may install the tools. `npm run lint` covers JavaScript. */
+  lint?: { requires?: string; run: string };
   /** Runs in an empty folder after `paxcheck init`. Here `requires` may install the test runner. */
   test: { requires?: string; run: string };
   /** The generated test must fail with each of these. */
