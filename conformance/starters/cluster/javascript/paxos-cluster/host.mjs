@@ -211,15 +211,12 @@ class Incarnation {
 
   /**
    * @param {Init} init
-   * @param {Incarnation} [previous]
+   * @param {{ number: number, nowMs: number, disk: Disk }} [previous]
    */
   constructor(init, previous) {
     this.init = init;
-    /** @type {number} */
     this.number = (previous?.number ?? 0) + 1;
-    /** @type {number} */
     this.nowMs = previous?.nowMs ?? 0;
-    /** @type {Disk} */
     this.disk = previous?.disk.afterCrash() ?? new Disk();
     this.random = createRandom(`${init.seed} ${init.node} ${this.number}`);
   }
@@ -422,6 +419,8 @@ async function runUntilIdle(task) {
   queueMicrotask(task);
   await new Promise((resolve) => realSetImmediate(resolve));
   if (uncaughtErrors.length > 0) throw uncaughtErrors.splice(0)[0];
+  const realIo = process.getActiveResourcesInfo().find((name) => /^(FSReq|TCP|UDP)/.test(name));
+  if (realIo) throw new Error(`The node waits for real I/O (${realIo}). ${CONTROL_HINT}`);
 }
 
 // JSON with wide integers. The driver protocol reserves strings with this prefix.

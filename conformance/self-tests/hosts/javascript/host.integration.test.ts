@@ -1,0 +1,75 @@
+// What only the JavaScript host does: it replaces Node's own timers, and detects real I/O.
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, onTestFinished, test } from 'vitest';
+import { Probe, type ProbeNode } from '../probe.js';
+
+const HOST = new URL(
+  '../../../starters/cluster/javascript/paxos-cluster/host.mjs',
+  import.meta.url,
+);
+
+/** Starts a node that runs this code on each request. */
+async function nodeThatRuns(code: string): Promise<ProbeNode> {
+  const folder = mkdtempSync(join(tmpdir(), 'paxcheck-host-'));
+  writeFileSync(
+    join(folder, 'main.mjs'),
+    `import { serve } from ${JSON.stringify(HOST)};
+    import { createServer } from 'node:net';
+    import * as timers from 'node:timers/promises';
+    import { promisify } from 'node:util';
+    serve({ name: 'test' }, (host) => {
+      const note = (value = performance.now()) => host.send('n3', value);
+      return { async onRequest() { ${code} } };
+    });`,
+  );
+  const probe = new Probe('node main.mjs', folder);
+  onTestFinished(() => {
+    probe.stop();
+    rmSync(folder, { recursive: true });
+  });
+  await probe.newRun();
+  return probe.n1;
+}
+
+test.each([
+  ['const t = setInterval(note, 10); setTimeout(clearInterval, 35, t);', [10, 20, 30]],
+  ['const t = setTimeout(note, 10).unref(); setTimeout(() => t.refresh(), 5);', [15]],
+  ['const t = setTimeout(() => { setTimeout(note, 5); clearTimeout(t); }, 10);', [15]],
+  ['await promisify(setTimeout)(7); await timers.scheduler.wait(2); setImmediate(note);', [10]],
+  ['for await (const _ of timers.setInterval(4)) if (host.now() > 8) break; else note();', [4, 8]],
+  ['await timers.setTimeout(90, 0, { signal: AbortSignal.timeout(6) }).catch(() => note());', [6]],
+])('follows the virtual clock: %s', async (code, times) => {
+  const node = await nodeThatRuns(code);
+  expect([await node.run(), await node.fireAll()]).toEqual([[], times]);
+});
+
+test('a timer does not overtake an older one that is due no later', async () => {
+  const node = await nodeThatRuns('[20, 10, 20].forEach((ms, i) => setTimeout(note, ms, i));');
+  await node.run();
+  expect(await node.fireAll('latest')).toEqual([1, 0, 2]);
+});
+
+test('long fractions and strings of digits are not read as wide integers', async () => {
+  const value = [0.1234567890123456, 2 ** 53 - 1, 1e300, '"12345678901234567890'];
+  const node = await nodeThatRuns(
+    `host.disk.write('a', ${JSON.stringify(value)}); note(host.disk.read('a'));`,
+  );
+  expect(await node.run()).toEqual([value]);
+});
+
+test.each([
+  ["void host.call('n2', 1, 5);", /TimeoutError: n2 did not reply within 5 ms/],
+  ["createServer().listen(0, '127.0.0.1');", /waits for real I\/O/],
+])('answers with an error: %s', async (code, message) => {
+  const node = await nodeThatRuns(code);
+  await expect(node.run().then(() => node.fireAll())).rejects.toThrow(message);
+});
+
+test('a host that a global keeps across a restart cannot send', async () => {
+  const node = await nodeThatRuns('(globalThis.firstNote ??= note)();');
+  await node.run();
+  await node.restart();
+  await expect(node.run()).rejects.toThrow('n1 acted while it was not running');
+});
