@@ -1,0 +1,429 @@
+//! Hosts your nodes for `paxcheck drive --role cluster`, with a simulated network, clock and disk.
+//!
+//! The host cannot control threads, async runtimes, sockets, `Instant`, statics or the iteration
+//! order of a `HashMap`. They make failures unrepeatable, so use `Host` and `BTreeMap` instead.
+//! Real files in `host.dir` keep every write in a crash, so they are not tested for missing syncs.
+//! On Unix, `println!` goes to stderr; elsewhere, use `eprintln!`.
+#![allow(dead_code)] // Few nodes need the whole host.
+
+use serde_json::{json, Value};
+use std::backtrace::Backtrace;
+use std::cell::Cell;
+use std::collections::BTreeMap;
+use std::io::{self, Write};
+use std::panic::{self, AssertUnwindSafe};
+use std::path::PathBuf;
+use std::{fs, mem};
+
+/// A panic in a handler fails the test.
+pub trait Node {
+    fn on_request(&mut self, _host: &mut Host, _request: Request) {}
+    fn on_message(&mut self, _host: &mut Host, _from: &str, _body: Value) {}
+    fn on_timer(&mut self, _host: &mut Host, _name: &str) {}
+}
+
+pub struct Request {
+    pub value: Value,
+    /// The request's id, if the options ask for ids.
+    pub op: Option<String>,
+    /// "read", "write" or "compare-and-set", for registers and logs with reads.
+    pub does: Option<String>,
+    pub expected: Option<Value>,
+}
+
+/// One node's view of the simulation.
+#[derive(Default)]
+pub struct Host {
+    pub id: String,
+    pub nodes: Vec<String>,
+    pub dir: PathBuf,
+    /// How often this node has restarted in this run.
+    pub incarnation: u64,
+    pub disk: Disk,
+    now_ms: u64,
+    random_state: u64,
+    deadlines_ms: BTreeMap<String, u64>,
+    outputs: Outputs,
+}
+
+#[derive(Default)]
+struct Outputs {
+    messages: Vec<Value>,
+    events: Vec<Value>,
+    timer_delays_ms: BTreeMap<String, u64>,
+}
+
+impl Host {
+    /// The message may be lost, delayed or duplicated, even if the node sends it to itself.
+    pub fn send(&mut self, to: &str, body: Value) {
+        self.disk.keep_synced();
+        let message = Value::from_iter([("to", to.into()), ("message", body)]);
+        self.outputs.messages.push(message);
+    }
+
+    /// Replaces the timer of that name. It calls `on_timer` once.
+    pub fn set_timer(&mut self, name: &str, delay_ms: u64) {
+        let deadline_ms = self.now_ms.saturating_add(delay_ms);
+        self.deadlines_ms.insert(name.into(), deadline_ms);
+        self.outputs.timer_delays_ms.insert(name.into(), delay_ms);
+    }
+
+    pub fn cancel_timer(&mut self, name: &str) {
+        self.deadlines_ms.remove(name);
+        self.outputs.timer_delays_ms.remove(name);
+    }
+
+    /// This node's virtual time in milliseconds, which advances only when a timer fires.
+    pub fn now(&self) -> u64 {
+        self.now_ms
+    }
+
+    /// A number from a seeded generator (SplitMix64).
+    pub fn random(&mut self) -> u64 {
+        self.random_state = self.random_state.wrapping_add(0x9e37_79b9_7f4a_7c15);
+        let mut bits = self.random_state;
+        bits = (bits ^ (bits >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
+        bits = (bits ^ (bits >> 27)).wrapping_mul(0x94d0_49bb_1331_11eb);
+        bits ^ (bits >> 31)
+    }
+
+    /// Reports one event, as in `host.report().slot(7).decided(&value)`.
+    pub fn report(&mut self) -> Report<'_> {
+        Report {
+            host: self,
+            fields: serde_json::Map::new(),
+        }
+    }
+
+    /// Only the data folder, which is empty in a new run, tells a restart from a new run.
+    fn start(&mut self, init: &Value) {
+        let dir = PathBuf::from(text(&init["dir"]));
+        if !dir.join(CRASH_MARKER).exists() {
+            let nodes = init["nodes"].as_array().expect("init lists the nodes");
+            *self = Host {
+                id: text(&init["node"]).into(),
+                nodes: nodes.iter().map(|node| text(node).into()).collect(),
+                dir,
+                ..Host::default()
+            };
+        }
+        self.random_state = 0;
+        for byte in format!("{} {} {}", init["seed"], self.id, self.incarnation).bytes() {
+            self.random_state = self.random() ^ u64::from(byte);
+        }
+    }
+
+    fn crash(&mut self) {
+        fs::write(self.dir.join(CRASH_MARKER), "").expect("cannot write to the data folder");
+        self.incarnation += 1;
+        self.deadlines_ms.clear();
+        self.disk.written.clear();
+        self.disk.synced.clear();
+    }
+
+    fn take_answer(&mut self) -> Value {
+        let outputs = mem::take(&mut self.outputs);
+        let delays = outputs.timer_delays_ms.into_iter();
+        let timers = delays.map(|(name, delay_ms)| json!({"id": name, "after": delay_ms}));
+        Value::from_iter([
+            ("out", outputs.messages),
+            ("events", outputs.events),
+            ("timers", timers.collect()),
+        ])
+    }
+}
+
+const CRASH_MARKER: &str = ".paxcheck-crashed";
+
+/// A crash keeps what was synced before the node's last message or event. That is always a
+/// possible crash: the node stopped just after that output, and its later inputs were lost.
+#[derive(Default)]
+pub struct Disk {
+    written: BTreeMap<String, Value>,
+    synced: BTreeMap<String, Value>,
+    kept: BTreeMap<String, Value>,
+}
+
+impl Disk {
+    pub fn write(&mut self, key: &str, value: Value) {
+        self.written.insert(key.into(), value);
+    }
+
+    /// Returns the last value written, or null.
+    pub fn read(&self, key: &str) -> Value {
+        let layers = [&self.written, &self.synced, &self.kept];
+        let newest = layers.iter().find_map(|layer| layer.get(key));
+        newest.cloned().unwrap_or_default()
+    }
+
+    pub fn sync(&mut self) {
+        self.synced.extend(mem::take(&mut self.written));
+    }
+
+    fn keep_synced(&mut self) {
+        self.kept.extend(mem::take(&mut self.synced));
+    }
+}
+
+/// An integer or, with the option `"ballots": {"kind": "pair"}`, a counter and a node.
+pub trait Ballot {
+    fn to_json(&self) -> Value;
+}
+
+impl Ballot for u64 {
+    fn to_json(&self) -> Value {
+        json!(self)
+    }
+}
+
+impl<Owner: AsRef<str>> Ballot for (u64, Owner) {
+    fn to_json(&self) -> Value {
+        json!([self.0, self.1.as_ref()])
+    }
+}
+
+pub struct Vote<B> {
+    pub slot: Option<u64>,
+    pub ballot: B,
+    pub value: Value,
+}
+
+impl<B: Ballot> Vote<B> {
+    fn to_json(&self) -> Value {
+        let mut vote = json!({"ballot": self.ballot.to_json(), "value": self.value});
+        if let Some(slot) = self.slot {
+            vote["slot"] = slot.into();
+        }
+        vote
+    }
+}
+
+#[must_use = "name the event, for example with .decided(&value)"]
+pub struct Report<'a> {
+    host: &'a mut Host,
+    fields: serde_json::Map<String, Value>,
+}
+
+impl Report<'_> {
+    /// Adds the slot, which single-decree nodes omit.
+    pub fn slot(self, slot: u64) -> Self {
+        self.with("slot", slot)
+    }
+
+    /// Adds another optional field, such as `from`, `floor` or `ops`.
+    pub fn with(mut self, field: &str, value: impl Into<Value>) -> Self {
+        self.fields.insert(field.into(), value.into());
+        self
+    }
+
+    pub fn prepare(self, ballot: impl Ballot) {
+        self.event("prepare", json!({"ballot": ballot.to_json()}));
+    }
+
+    pub fn promise<B: Ballot>(self, ballot: B, votes: &[Vote<B>]) {
+        let votes: Value = votes.iter().map(Vote::to_json).collect();
+        let fields = json!({"ballot": ballot.to_json(), "votes": votes});
+        self.event("promise", fields);
+    }
+
+    pub fn accept(self, ballot: impl Ballot, value: &Value) {
+        let fields = json!({"ballot": ballot.to_json(), "value": value});
+        self.event("accept", fields);
+    }
+
+    pub fn accepted(self, ballot: impl Ballot, value: &Value) {
+        let fields = json!({"ballot": ballot.to_json(), "value": value});
+        self.event("accepted", fields);
+    }
+
+    pub fn decided(self, value: &Value) {
+        self.event("decided", json!({"value": value}));
+    }
+
+    pub fn applied(self, slot: u64, value: &Value) {
+        self.event("applied", json!({"slot": slot, "value": value}));
+    }
+
+    pub fn executed(self, slot: u64, op: &str) {
+        self.event("executed", json!({"slot": slot, "op": op}));
+    }
+
+    pub fn skipped(self, slot: u64, op: &str) {
+        self.event("skipped", json!({"slot": slot, "op": op}));
+    }
+
+    pub fn returned(self, op: &str) {
+        self.event("returned", json!({"op": op}));
+    }
+
+    pub fn read(self, op: &str, upto: u64) {
+        self.event("read", json!({"op": op, "upto": upto}));
+    }
+
+    pub fn snapshot(self, upto: u64) {
+        self.event("snapshot", json!({"upto": upto}));
+    }
+
+    /// Reports any other event of paxcheck's spec/trace-format.md or spec/whole-logs.md.
+    pub fn event(self, kind: &str, mut fields: Value) {
+        let event = fields.as_object_mut().expect("fields must be an object");
+        event.extend(self.fields);
+        event.insert("kind".into(), kind.into());
+        self.host.disk.keep_synced();
+        self.host.outputs.events.push(fields);
+    }
+}
+
+/// Answers paxcheck's commands until it stops. `create_node` runs at each start and restart.
+///
+/// `options` holds a `name`, and any fields of the answer to `hello` in spec/driver-protocol.md.
+/// A node without a disk passes `"caps": {"crash": false}`.
+pub fn serve<N: Node>(options: Value, create_node: impl FnMut(&mut Host) -> N) -> io::Result<()> {
+    let mut answers = take_stdout()?;
+    let mut cluster = Cluster {
+        create_node,
+        members: BTreeMap::new(),
+    };
+    record_panics();
+    for line in io::stdin().lines() {
+        let mut command: Value = serde_json::from_str(&line?)?;
+        let id = command["id"].take();
+        let mut answer = match text(&command["command"]) {
+            "stop" => break,
+            "hello" => hello(&options),
+            "init" | "crash" | "propose" | "deliver" | "fire" => cluster.answer(command),
+            _ => json!({"unsupported": true}),
+        };
+        answer["id"] = id;
+        let mut line = serde_json::to_vec(&answer)?;
+        line.push(b'\n');
+        io::stdout().flush()?;
+        answers.write_all(&line)?;
+    }
+    Ok(())
+}
+
+fn hello(options: &Value) -> Value {
+    let mut hello = json!({
+        "version": 1,
+        "implementation": {"name": "node", "language": "rust"},
+        "roles": ["node"],
+        "complete": ["prepare", "promise", "accept", "accepted", "decided"],
+    });
+    for (field, value) in options.as_object().expect("options must be an object") {
+        match field.as_str() {
+            "name" => hello["implementation"]["name"] = value.clone(),
+            _ => hello[field] = value.clone(),
+        }
+    }
+    hello["caps"]["cluster"] = true.into();
+    hello["caps"]["crash"] = (options["caps"]["crash"] != false).into();
+    hello
+}
+
+struct Cluster<N, F> {
+    create_node: F,
+    /// A crashed member has no node.
+    members: BTreeMap<String, (Host, Option<N>)>,
+}
+
+impl<N: Node, F: FnMut(&mut Host) -> N> Cluster<N, F> {
+    fn answer(&mut self, command: Value) -> Value {
+        panic::catch_unwind(AssertUnwindSafe(|| self.step(command)))
+            .unwrap_or_else(|_| json!({"error": {"message": LAST_PANIC.take()}}))
+    }
+
+    fn step(&mut self, command: Value) -> Value {
+        let name = text(&command["node"]);
+        let (host, node) = self.members.entry(name.into()).or_default();
+        // A handler that panicked may have left outputs.
+        host.outputs = Outputs::default();
+        match text(&command["command"]) {
+            "init" => {
+                *node = None;
+                host.start(&command);
+                *node = Some((self.create_node)(host));
+                let mut answer = host.take_answer();
+                answer["ok"] = true.into();
+                answer
+            }
+            "crash" => {
+                *node = None;
+                host.crash();
+                json!({"ok": true})
+            }
+            _ => {
+                dispatch(node.as_mut().expect("the node is down"), host, command);
+                host.take_answer()
+            }
+        }
+    }
+}
+
+fn dispatch(node: &mut impl Node, host: &mut Host, mut command: Value) {
+    match text(&command["command"]) {
+        "propose" => {
+            let request = Request {
+                value: command["value"].take(),
+                op: command["op"].as_str().map(String::from),
+                does: command["does"].as_str().map(String::from),
+                expected: command.get("expected").cloned(),
+            };
+            node.on_request(host, request);
+        }
+        "deliver" => {
+            let body = command["message"].take();
+            node.on_message(host, text(&command["from"]), body);
+        }
+        _ => {
+            let name = text(&command["timer"]);
+            // paxcheck also fires cancelled timers.
+            if let Some(deadline_ms) = host.deadlines_ms.remove(name) {
+                host.now_ms = host.now_ms.max(deadline_ms);
+                node.on_timer(host, name);
+            }
+        }
+    }
+}
+
+fn text(field: &Value) -> &str {
+    field.as_str().expect("the command lacks a string field")
+}
+
+thread_local! {
+    static LAST_PANIC: Cell<String> = const { Cell::new(String::new()) };
+}
+
+/// The stack is gone once a panic is caught, so a hook must record it.
+fn record_panics() {
+    panic::set_hook(Box::new(|info| {
+        let payload = info.payload();
+        let message = match payload.downcast_ref::<String>() {
+            Some(message) => message,
+            None => *payload.downcast_ref::<&str>().unwrap_or(&"panic"),
+        };
+        eprintln!("{info}");
+        LAST_PANIC.set(format!("{message}\n{}", Backtrace::force_capture()));
+    }));
+}
+
+/// Returns the stream that paxcheck reads, and sends later prints to stderr.
+#[cfg(unix)]
+#[allow(unsafe_code)]
+fn take_stdout() -> io::Result<impl Write> {
+    use std::os::fd::AsFd;
+    unsafe extern "C" {
+        fn dup2(from: i32, to: i32) -> i32;
+    }
+    let answers = io::stdout().as_fd().try_clone_to_owned()?;
+    // SAFETY: dup2 touches no memory, and both descriptors stay open.
+    if unsafe { dup2(2, 1) } < 0 {
+        return Err(io::Error::last_os_error());
+    }
+    Ok(fs::File::from(answers))
+}
+
+#[cfg(not(unix))]
+fn take_stdout() -> io::Result<impl Write> {
+    Ok(io::stdout())
+}
