@@ -58,6 +58,15 @@ describe.each([
   });
 });
 
+it.each(['CMakeLists.txt', 'paxos.cpp'])('points a project with %s to drive', async (file) => {
+  const dir = projectWith([file]);
+  const error = { hint: expect.stringMatching(/paxcheck drive.*--language c --template acceptor/) };
+  await expect(initVectors({ dir })).rejects.toMatchObject(error);
+  await expect(initProject({ dir, what: 'logs' })).rejects.toMatchObject(error);
+  await expect(initProject({ dir, what: 'cluster' })).rejects.toMatchObject(error);
+  expect((await initProject({ dir, what: 'acceptor', language: 'c' })).written).toHaveLength(1);
+});
+
 it('offers the C acceptor to a project that has only a Makefile', async () => {
   const dir = projectWith(['Makefile', 'paxos.c']);
   expect(await initProject({ dir, what: 'acceptor' })).toMatchObject({ language: 'c' });

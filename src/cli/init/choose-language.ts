@@ -12,9 +12,20 @@ import { listProjectFiles } from './project.js';
 const WITHOUT_TEMPLATE: Readonly<Record<TemplateKind, string>> = {
   logs: "Write the traces yourself, as paxcheck's docs/guides/trace-your-tests.md describes.",
   acceptor: "Write the adapter yourself, as paxcheck's docs/guides/test-a-role.md describes.",
+  cluster: "Write the adapter yourself, as paxcheck's spec/driver-protocol.md describes.",
   vectors:
     'To write your own runner, get the files and their specification with "paxcheck vectors --out paxos-vectors".',
 };
+
+/** Says what to do in a language that lacks this template. C++ can start from the C example. */
+export function adviceWithoutTemplate(language: string, kind: TemplateKind): string {
+  if (!['c', 'c++'].includes(language)) return WITHOUT_TEMPLATE[kind];
+  const example =
+    '"paxcheck drive" tests C and C++ through a small adapter. For an example in C, run "paxcheck init --language c --template acceptor".';
+  return kind === 'cluster'
+    ? `${example} For a cluster's commands, see paxcheck's spec/driver-protocol.md.`
+    : example;
+}
 
 /**
  * Detects the project's language, and returns its key in LANGUAGES. If several languages are
@@ -44,7 +55,7 @@ export async function chooseLanguage(
   if (LANGUAGES[language] === undefined)
     throw new UsageError(
       `The project in ${resolve(folder)} is written in ${language}, which init does not support.`,
-      `${WITHOUT_TEMPLATE[kind]} Or pass one of these to --language: ${supportedLanguages}.`,
+      `${adviceWithoutTemplate(language, kind)} Or pass one of these to --language: ${supportedLanguages}.`,
     );
   requireBuildFolder(folder, language);
   return language;

@@ -5,7 +5,8 @@ import { isAbsolute, relative, resolve } from 'node:path';
 import { quoteArgument, quoteForSh } from '../../base/shell.js';
 import { packagePath } from '../terminal/shipped.js';
 import { VERSION } from '../terminal/version.js';
-import { dependenciesOf, npmInstallCommand, repositoryOf } from './project.js';
+import { packageManagerOf } from './package-manager.js';
+import { dependenciesOf, repositoryOf } from './project.js';
 
 export interface CiInstall {
   /** The job's install command. */
@@ -19,19 +20,24 @@ export interface CiInstall {
  * A dependency on a path outside the repository does not count, because CI cannot read that path.
  */
 export function ciInstallFor(folder: string, url = packageUrl()): CiInstall {
+  const { name, install, add } = packageManagerOf(folder);
   const dependency = dependenciesOf(folder).get('paxcheck');
   const localPath = /^(?:file:|link:|git\+file:\/\/|(?=\.{0,2}\/))([^#]*)/.exec(
     dependency ?? '',
   )?.[1];
   const source = localPath === undefined ? undefined : resolve(folder, localPath);
   if (dependency !== undefined && (source === undefined || isInRepository(source, folder)))
-    return { command: npmInstallCommand(folder) };
-  if (url !== undefined) return { command: `npm install --no-save ${quoteForSh(url)}` };
+    return { command: install };
 
   const file = `paxcheck-${VERSION}.tgz`;
+  // The other managers may refuse to build a package from git, so npm packs it for them.
+  const packed = url === undefined ? file : `$(npm pack --silent ${quoteForSh(url)} | tail -n 1)`;
   return {
-    command: `npm install --no-save ./${file}`,
-    archive: { file, create: packCommand(source) },
+    command:
+      name === 'npm'
+        ? `npm install --no-save ${quoteForSh(url ?? `./${file}`)}`
+        : `${add} paxcheck@file:./${packed}`,
+    ...(url === undefined && { archive: { file, create: packCommand(source) } }),
   };
 }
 

@@ -5,13 +5,8 @@
 import { posix } from 'node:path';
 import { stringify } from 'yaml';
 import { quoteForSh } from '../../base/shell.js';
-import {
-  goModuleOf,
-  hasAnyFile,
-  npmInstallCommand,
-  posixPathBetween,
-  readProjectFile,
-} from './project.js';
+import { packageManagerOf } from './package-manager.js';
+import { goModuleOf, hasAnyFile, posixPathBetween, readProjectFile } from './project.js';
 import type { CiService } from './project.js';
 import type { Starter } from './starter.js';
 import { NODE_IMAGE } from './vector-starters.js';
@@ -23,10 +18,11 @@ interface Project {
   readonly folder: string;
   /** The project's folder, relative to the root of the repository. */
   readonly relativePath: string;
+  readonly starter: Starter;
 }
 
 export interface CiJob extends Project {
-  readonly starter: Starter;
+  readonly name: string;
   /** The shell command that installs paxcheck. */
   readonly install: string;
 }
@@ -45,7 +41,9 @@ const GITHUB_TOOLS: Readonly<Record<string, (project: Project) => string>> = {
   python: () => "      - uses: actions/setup-python@v6\n        with: { python-version: '3.x' }\n",
   go: (project) =>
     '      - uses: actions/setup-go@v6\n        with:\n' +
-    `          go-version-file: ${yamlScalar(goModPath(project))}\n`,
+    (project.starter.goToolchain === undefined
+      ? `          go-version-file: ${yamlScalar(goModPath(project))}\n`
+      : '          go-version: stable\n'),
   java: () =>
     "      - uses: actions/setup-java@v5\n        with: { distribution: temurin, java-version: '21' }\n",
 };
@@ -60,6 +58,9 @@ const GITLAB_TOOLS: Readonly<Record<string, readonly string[]>> = {
   rust: [aptInstall('cargo')],
   java: [aptInstall('default-jdk maven')],
 };
+
+const selectGoToolchain = ({ goToolchain }: Starter): string[] =>
+  goToolchain === undefined ? [] : [`export GOTOOLCHAIN=${goToolchain}+auto`];
 
 function pipInstallCommand(folder: string): string {
   const isPackage =
@@ -86,20 +87,29 @@ const traceCheckCommands = (allTests: readonly string[], checkOptions: string): 
   `paxcheck check ${checkOptions} "$PAXCHECK_TRACES"`,
 ];
 
+const enablePackageManager = (folder: string): string[] =>
+  packageManagerOf(folder).name === 'npm' ? [] : ['corepack enable'];
+
 function jobCommands(
   { language, folder, starter, install }: CiJob,
   checkOptions: string,
 ): string[] {
   const { allTests, run } = starter;
+  const { name, exec } = packageManagerOf(folder);
+  const paxcheck = name === 'npm' ? 'npx --no paxcheck' : `${exec} paxcheck`;
   return [
     // pip runs first, because setuptools mistakes node_modules for a Python package.
     ...(language === 'python' ? [pipInstallCommand(folder)] : []),
+    ...enablePackageManager(folder),
     install,
+    ...(name === 'npm' ? [] : [`export PAXCHECK='${paxcheck}'`]),
     ...(allTests === undefined ? run : traceCheckCommands(allTests, checkOptions)),
-  ].map((line) => line.replace(/^paxcheck /, 'npx --no paxcheck '));
+  ].map((line) => line.replace(/^paxcheck /, `${paxcheck} `));
 }
 
-const SETUP_NODE = '      - uses: actions/setup-node@v5\n        with: { node-version: 24 }\n';
+/** The cache would call pnpm or Yarn before Corepack provides it. */
+const SETUP_NODE =
+  '      - uses: actions/setup-node@v5\n        with: { node-version: 24, package-manager-cache: false }\n';
 
 function githubWorkflow(
   name: string,
@@ -136,10 +146,11 @@ function gitlabJob(name: string, image: string, commands: readonly string[]): st
 
 export const CI_JOB_GENERATORS: Readonly<Record<CiService, (job: CiJob) => string>> = {
   github: (job) =>
-    githubWorkflow('paxcheck', job, true, jobCommands(job, '--strict --format github')),
+    githubWorkflow(job.name, job, true, jobCommands(job, '--strict --format github')),
   gitlab: (job) =>
-    gitlabJob('paxcheck', NODE_IMAGE, [
+    gitlabJob(job.name, NODE_IMAGE, [
       ...(GITLAB_TOOLS[job.language] ?? []),
+      ...selectGoToolchain(job.starter),
       ...enterProject(job),
       ...jobCommands(job, '--strict'),
     ]),
@@ -153,7 +164,9 @@ const isNodeProject = ({ starter }: VectorJob): boolean => starter.image === NOD
 
 const vectorCommands = (job: VectorJob): string[] => [
   ...(job.language === 'python' ? [pipInstallCommand(job.folder)] : []),
-  ...(isNodeProject(job) ? [npmInstallCommand(job.folder)] : []),
+  ...(isNodeProject(job)
+    ? [...enablePackageManager(job.folder), packageManagerOf(job.folder).install]
+    : []),
   ...job.starter.run,
 ];
 

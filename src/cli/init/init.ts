@@ -15,7 +15,7 @@ import { collectRepeated } from '../terminal/options.js';
 import { print } from '../terminal/print.js';
 import { packagePath } from '../terminal/shipped.js';
 import { UsageError } from '../../base/usage-error.js';
-import { chooseLanguage } from './choose-language.js';
+import { adviceWithoutTemplate, chooseLanguage } from './choose-language.js';
 import { ciInstallFor } from './ci-install.js';
 import { CI_JOB_GENERATORS } from './ci.js';
 import { STARTER_KINDS, LANGUAGES, languagesFor } from './languages.js';
@@ -32,6 +32,7 @@ const HELP: HelpPage = {
   examples: [
     ['Add test vectors and a runner that needs no Node', 'paxcheck init --vectors'],
     ['Add test vectors from your own model', 'paxcheck init --vectors --module my-model.ts'],
+    ['Add a sample node and a test that injects faults', 'paxcheck init --template cluster'],
     ['Add a trace logger and a sample test to this project', 'paxcheck init'],
     [
       'Set up a Go project in another folder, with a GitHub workflow',
@@ -51,6 +52,8 @@ const HELP: HelpPage = {
       'example implementation, so the test fails until you fill in the adapter.',
     'The "logs" template is a trace logger and a sample test. The "acceptor" template is a sample ' +
       'acceptor with an adapter for "paxcheck drive". C has only the "acceptor" template.',
+    'The "cluster" template is a host that connects nodes to the cluster simulator, a sample node ' +
+      'and a test. Its CI job, .github/workflows/paxos-cluster.yml on GitHub, runs only that test.',
     '--ci github writes .github/workflows/paxcheck.yml, and --ci gitlab prints a job. With the "logs" ' +
       "template, the job runs all of the project's tests and checks their traces. The job fails if " +
       'no test other than the sample wrote a trace.',
@@ -64,7 +67,7 @@ export const initCommand = () =>
   withHelp(
     new Command('init')
       .description(
-        'Add test vectors or a trace logger to your project, with a sample test and a CI job. Existing files are never changed.',
+        'Add test vectors, a trace logger or a cluster test to your project, with sample code and a CI job. Existing files are never changed.',
       )
       .option('--vectors', 'Add test vectors and a runner instead of a trace logger')
       .option('--module <file>', 'With --vectors, generate them from your own node model')
@@ -81,7 +84,10 @@ export const initCommand = () =>
         ).choices(Object.keys(LANGUAGES)),
       )
       .addOption(
-        new Option('--template, --what <kind>', 'Write a trace logger or a sample acceptor')
+        new Option(
+          '--template, --what <kind>',
+          'Write a trace logger, an acceptor or a cluster test',
+        )
           .choices(STARTER_KINDS)
           .default('logs' as const),
       )
@@ -126,6 +132,8 @@ interface InitOptions {
 interface InitResult extends WrittenFiles {
   readonly language: string;
   readonly what: StarterKind;
+  /** Changes to the project's build that the user must make by hand. */
+  readonly setup?: readonly string[];
   /** The shell commands that the user should run next. */
   readonly next: readonly string[];
   /** The job to add to .gitlab-ci.yml. */
@@ -136,7 +144,9 @@ interface InitResult extends WrittenFiles {
   readonly archive?: string;
 }
 
-const GITHUB_WORKFLOW = '.github/workflows/paxcheck.yml';
+/** The cluster job has its own name, so that it can stand beside the job that checks traces. */
+const jobName = (kind: StarterKind): string => (kind === 'cluster' ? 'paxos-cluster' : 'paxcheck');
+const workflowPath = (kind: StarterKind): string => `.github/workflows/${jobName(kind)}.yml`;
 
 /**
  * Writes the template files (a sample test or adapter) that the project does not have yet. Throws
@@ -157,21 +167,30 @@ export async function initProject(
   const job =
     ciService === 'none'
       ? undefined
-      : CI_JOB_GENERATORS[ciService]({ language, folder: dir, relativePath, starter, install });
+      : CI_JOB_GENERATORS[ciService]({
+          name: jobName(what),
+          language,
+          folder: dir,
+          relativePath,
+          starter,
+          install,
+        });
   const neededArchive = job === undefined ? undefined : archive;
   if (ciService === 'github' && job !== undefined)
-    files.push({ path: relative('', join(root, GITHUB_WORKFLOW)), text: job });
+    files.push({ path: relative('', join(root, workflowPath(what))), text: job });
 
   return {
     language,
     what,
     ...writeNewFiles(files),
+    ...(starter.setup !== undefined && { setup: starter.setup }),
     next: [
       ...(resolve(dir) === resolve('.') ? [] : [`cd ${quoteArgument(dir)}`]),
       ...(LANGUAGES[language]!.createBuildFile?.(dir) ?? []),
       ...(neededArchive === undefined || existsSync(join(dir, neededArchive.file))
         ? []
         : [neededArchive.create]),
+      ...(starter.install ?? []),
       ...listRunCommands(starter, what, dir),
     ],
     ...(ciService === 'gitlab' && job !== undefined && { gitlab: job }),
@@ -180,21 +199,21 @@ export async function initProject(
 }
 
 function selectStarter(language: string, kind: StarterKind, folder: string): Starter {
-  const { logs, acceptor } = LANGUAGES[language]!;
-  if (kind === 'acceptor') return acceptor;
-  if (logs === undefined)
+  if (kind === 'acceptor') return LANGUAGES[language]!.acceptor;
+  const starterFor = LANGUAGES[language]![kind];
+  if (starterFor === undefined)
     throw new UsageError(
-      `There is no trace logger for ${language}. Loggers exist for ${languagesFor('logs').join(', ')}.`,
-      `To write a sample acceptor instead, run: paxcheck init --language ${language} --template acceptor`,
+      `There is no "${kind}" template for ${language}. It exists for ${languagesFor(kind).join(', ')}.`,
+      adviceWithoutTemplate(language, kind),
     );
-  return logs(folder);
+  return starterFor(folder);
 }
 
 /** Returns the commands that run the sample, from the project's folder. */
 function listRunCommands({ run }: Starter, kind: StarterKind, folder: string): string[] {
   const { command, isInstalled } = paxcheckCommandFor(folder);
   return [
-    ...(kind === 'logs' && !isInstalled ? [setPaxcheckVariable(command)] : []),
+    ...(kind !== 'acceptor' && !isInstalled ? [setPaxcheckVariable(command)] : []),
     ...run.map((line) => addTypeScriptLoader(line.replace(/^paxcheck(?= )/, () => command))),
   ];
 }
@@ -215,15 +234,20 @@ function addTypeScriptLoader(line: string): string {
 const NEXT_STEP: Readonly<Record<StarterKind, string>> = {
   logs: 'The sample test traces a leader change among three nodes and checks the trace.\nCopy its logging calls into your own nodes, and trace one of your own tests.',
   acceptor: 'The sample acceptor passes. Replace its logic with calls to your own acceptor.',
+  cluster:
+    'The test runs "paxcheck drive --role cluster" on a sample node, which passes.\n' +
+    "Replace that node with your own, as paxcheck's docs/guides/fault-injection.md describes.\n" +
+    'To keep a failure as a regression test, move paxos-failure.json into paxos-schedules/.',
 };
 
-function printResult({ what, written, kept, next, gitlab, archive }: InitResult): void {
+function printResult({ what, written, kept, setup = [], next, gitlab, archive }: InitResult): void {
   printFiles({ written, kept });
   if (gitlab !== undefined) print(`\nAdd this job to .gitlab-ci.yml:\n\n${gitlab.trimEnd()}`);
+  for (const change of setup) print(`\n${change}`);
   print(`\nRun next:\n${next.map((line) => `  ${line}`).join('\n')}`);
   print(`\n${NEXT_STEP[what]}`);
   const hasNewJob =
-    gitlab !== undefined || written.some((path) => path.endsWith(normalize(GITHUB_WORKFLOW)));
+    gitlab !== undefined || written.some((path) => path.endsWith(normalize(workflowPath(what))));
   if (hasNewJob && what === 'logs')
     print('The CI job fails until one of your own tests writes a trace.');
   if (archive !== undefined)

@@ -3,6 +3,15 @@
  * language: its build files, which files to copy, and how to run them.
  */
 import {
+  goCluster,
+  javaCluster,
+  javascriptCluster,
+  pythonCluster,
+  rustCluster,
+  typescriptCluster,
+} from './cluster-starters.js';
+import { packageManagerOf } from './package-manager.js';
+import {
   hasAnyFile,
   goModuleOf,
   hasTestScript,
@@ -27,7 +36,7 @@ import {
 } from './vector-starters.js';
 import type { VectorStarter } from './vector-starters.js';
 
-export const STARTER_KINDS = ['logs', 'acceptor'] as const;
+export const STARTER_KINDS = ['logs', 'acceptor', 'cluster'] as const;
 export type StarterKind = (typeof STARTER_KINDS)[number];
 
 export type TemplateKind = StarterKind | 'vectors';
@@ -44,6 +53,8 @@ export interface Language {
    */
   readonly logs?: (folder: string) => Starter;
   readonly acceptor: Starter;
+  /** Returns the host, sample node and test for the cluster simulator, if the language has them. */
+  readonly cluster?: (folder: string) => Starter;
   /** Returns the runner for the test vectors, if the language has one. */
   readonly vectors?: (folder: string) => VectorStarter;
 }
@@ -78,7 +89,7 @@ function scriptStarter(
   return {
     files: [logger, test].map((file) => [`starters/${starterName}/${file}`, pathOf(file)] as const),
     run: [`${runner} ${pathOf(test)}`],
-    allTests: [hasTestScript(folder) ? 'npm test' : runner],
+    allTests: [hasTestScript(folder) ? `${packageManagerOf(folder).name} test` : runner],
   };
 }
 
@@ -99,14 +110,15 @@ const starterWithSameLayout = (
 
 function typescriptStarter(folder: string): Starter {
   const packages = dependenciesOf(folder);
+  const { add, exec } = packageManagerOf(folder);
   const files = ['paxos-trace.ts', 'paxos-trace.test.ts'] as const;
   if (packages.has('vitest') || !packages.has('jest')) {
-    const starter = scriptStarter(folder, 'typescript', files, 'npx vitest run');
+    const starter = scriptStarter(folder, 'typescript', files, `${exec} vitest run`);
     return packages.has('vitest')
       ? starter
-      : { ...starter, run: ['npm install --save-dev vitest', ...starter.run] };
+      : { ...starter, run: [`${add} vitest`, ...starter.run] };
   }
-  return { ...scriptStarter(folder, 'typescript', files, 'npx jest'), adaptText: adaptForJest };
+  return { ...scriptStarter(folder, 'typescript', files, `${exec} jest`), adaptText: adaptForJest };
 }
 
 function javaStarter(folder: string): Starter {
@@ -138,6 +150,7 @@ export const LANGUAGES: Readonly<Record<string, Language>> = {
       ]),
     logs: pythonStarter,
     vectors: pythonVectors,
+    cluster: pythonCluster,
     acceptor: adapterStarter(
       'python/acceptor.py',
       'paxcheck/acceptor.py',
@@ -156,6 +169,7 @@ export const LANGUAGES: Readonly<Record<string, Language>> = {
         'go test -count=1 ./...',
       ),
     vectors: goVectors,
+    cluster: goCluster,
     acceptor: adapterStarter(
       'go/acceptor.go',
       'paxcheck/acceptor.go',
@@ -175,6 +189,7 @@ export const LANGUAGES: Readonly<Record<string, Language>> = {
         'cargo test',
       ),
     vectors: rustVectors,
+    cluster: rustCluster,
     acceptor: adapterStarter(
       'rust/acceptor.rs',
       'examples/acceptor.rs',
@@ -189,6 +204,7 @@ export const LANGUAGES: Readonly<Record<string, Language>> = {
     requiredBuildFile: 'pom.xml or build.gradle that compiles sources',
     logs: javaStarter,
     vectors: javaVectors,
+    cluster: javaCluster,
     acceptor: adapterStarter(
       'java/Acceptor.java',
       'paxcheck/Acceptor.java',
@@ -200,6 +216,7 @@ export const LANGUAGES: Readonly<Record<string, Language>> = {
     hasBuildFile: hasTypeScript,
     logs: typescriptStarter,
     vectors: typescriptVectors,
+    cluster: typescriptCluster,
     acceptor: adapterStarter(
       'typescript/acceptor.ts',
       'paxcheck/acceptor.mts',
@@ -216,6 +233,7 @@ export const LANGUAGES: Readonly<Record<string, Language>> = {
         'node --test',
       ),
     vectors: typescriptVectors,
+    cluster: javascriptCluster,
     acceptor: adapterStarter(
       'javascript/acceptor.mjs',
       'paxcheck/acceptor.mjs',

@@ -3,6 +3,8 @@ import { existsSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { quoteArgument, singleQuote } from '../../base/shell.js';
 import { packagePath } from '../terminal/shipped.js';
+import { packageManagerOf } from './package-manager.js';
+import { dependenciesOf } from './project.js';
 
 /** Returns true if `npx --no paxcheck` would find an installation in this folder or above. */
 function isInstalled(folder: string): boolean {
@@ -22,6 +24,10 @@ export const setPaxcheckVariable = (command: string): string =>
 /** Returns a shell command that starts paxcheck from this folder. */
 export function paxcheckCommandFor(folder: string): { command: string; isInstalled: boolean } {
   if (isInstalled(resolve(folder))) return { command: 'npx paxcheck', isInstalled: true };
+  const { name, exec } = packageManagerOf(folder);
+  // Yarn's Plug'n'Play has no node_modules, and keeps the package in a zip file.
+  if (name === 'yarn' && dependenciesOf(folder).has('paxcheck'))
+    return { command: `${exec} paxcheck`, isInstalled: false };
   const compiledMain = packagePath('dist/src/cli/main.js');
   const isCheckout = existsSync(packagePath('src/cli/main.ts'));
   return {

@@ -14,9 +14,12 @@ export function readProjectFile(folder: string, file: string): string | undefine
 export const hasAnyFile = (folder: string, files: readonly string[]): boolean =>
   files.some((file) => existsSync(join(folder, file)));
 
+export const mentions = (folder: string, files: readonly string[], word: string): boolean =>
+  files.some((file) => readProjectFile(folder, file)?.includes(word));
+
 /** These folders hold dependencies or build output. */
 const FOREIGN_FOLDER =
-  /^(\..*|node_modules|vendor|third[-_]party|site-packages|build|dist|target)$/;
+  /^(\..*|__pycache__|node_modules|vendor|third[-_]party|site-packages|build|dist|target)$/;
 const MAX_LISTED_FOLDERS = 2000;
 
 function readFolder(path: string): Dirent[] {
@@ -60,10 +63,11 @@ export const posixPathBetween = (from: string, to: string): string =>
 interface PackageJson {
   readonly dependencies?: Readonly<Record<string, string>>;
   readonly devDependencies?: Readonly<Record<string, string>>;
+  readonly packageManager?: unknown;
   readonly scripts?: { readonly test?: string };
 }
 
-function readPackageJson(folder: string): PackageJson {
+export function readPackageJson(folder: string): PackageJson {
   try {
     return (
       (JSON.parse(readProjectFile(folder, 'package.json') ?? '{}') as PackageJson | null) ?? {}
@@ -79,9 +83,6 @@ export function dependenciesOf(folder: string): ReadonlyMap<string, string> {
   const { dependencies, devDependencies } = readPackageJson(folder);
   return new Map(Object.entries({ ...dependencies, ...devDependencies }));
 }
-
-export const npmInstallCommand = (folder: string): string =>
-  hasAnyFile(folder, ['package-lock.json']) ? 'npm ci' : 'npm install';
 
 /** Returns true if package.json has a test script other than the placeholder of `npm init`. */
 export function hasTestScript(folder: string): boolean {

@@ -1,6 +1,6 @@
 /** A starter is a set of template files. These helpers fit one to the project's test tools. */
 import { join } from 'node:path';
-import { hasAnyFile, testFolder } from './project.js';
+import { hasAnyFile, mentions, testFolder } from './project.js';
 
 export interface Starter {
   /**
@@ -15,12 +15,26 @@ export interface Starter {
    * invocation.
    */
   readonly run: readonly string[];
+  /** Shell commands that add the dependencies that the project lacks. */
+  readonly install?: readonly string[];
+  /** Changes to the project's build that the user must make by hand. */
+  readonly setup?: readonly string[];
+  /** The oldest Go that can run the test, if go.mod may name an older one. */
+  readonly goToolchain?: string;
   /** Shell commands that run all of the project's tests in CI. Adapters have none. */
   readonly allTests?: readonly string[];
 }
 
 export const PYTHON_TEST_PATTERN = /(^|[/\\])test_[^/\\]*\.py$|_test\.py$/;
 export const SCRIPT_TEST_PATTERN = /\.(test|spec)\.[cm]?[jt]sx?$/;
+
+export const PYTEST_SETTINGS_FILES = ['pyproject.toml', 'pytest.ini', 'setup.cfg', 'tox.ini'];
+
+export const installPytest = (folder: string): string[] =>
+  mentions(folder, PYTEST_SETTINGS_FILES, 'pytest') ? [] : ['pip install pytest'];
+
+export const installSerdeJson = (folder: string): string[] =>
+  mentions(folder, ['Cargo.toml'], 'serde_json') ? [] : ['cargo add --dev serde_json'];
 
 /** Returns the path of `file` in the project's test folder. */
 export const inTestFolder = (folder: string, testFilePattern: RegExp, file: string): string =>

@@ -1,10 +1,14 @@
 /** The vector runner of each language: where its files go, what it depends on, and how to run it. */
-import { dependenciesOf, readProjectFile, testFolder } from './project.js';
+import { packageManagerOf } from './package-manager.js';
+import { dependenciesOf, mentions, testFolder } from './project.js';
 import {
+  PYTEST_SETTINGS_FILES,
   PYTHON_TEST_PATTERN,
   SCRIPT_TEST_PATTERN,
   adaptForJest,
   inTestFolder,
+  installPytest,
+  installSerdeJson,
   isMaven,
   javaBuildTool,
   javaTestCommand,
@@ -16,9 +20,7 @@ export interface VectorStarter extends Starter {
   readonly adapter: string;
   /** The template that replaces the adapter for a user's model, under `conformance/vectors`. */
   readonly modelAdapter: string;
-  /** Shell commands that add the dependencies that the project lacks. */
   readonly install: readonly string[];
-  /** Changes to the project's build that the user must make by hand. */
   readonly setup: readonly string[];
   /** The container image in which GitLab runs the test. */
   readonly image: string;
@@ -28,9 +30,6 @@ export const NODE_IMAGE = 'node:24-trixie';
 
 const copyFiles = (source: string, target: string, names: readonly string[]): Starter['files'] =>
   names.map((name) => [`vectors/${source}/${name}`, `${target}/${name}`]);
-
-const mentions = (folder: string, files: readonly string[], word: string): boolean =>
-  files.some((file) => readProjectFile(folder, file)?.includes(word));
 
 const EXAMPLE_FILE = /example\.\w+$/i;
 const RUST_EXAMPLE_IMPORT = /^mod example;\r?\n/m;
@@ -54,8 +53,6 @@ export function forModel(starter: VectorStarter, groups: readonly string[]): Vec
   };
 }
 
-const PYTEST_SETTINGS_FILES = ['pyproject.toml', 'pytest.ini', 'setup.cfg', 'tox.ini'];
-
 export function pythonVectors(folder: string): VectorStarter {
   const target = `${testFolder(folder, PYTHON_TEST_PATTERN) || 'tests'}/paxos_vectors`;
   return {
@@ -66,7 +63,7 @@ export function pythonVectors(folder: string): VectorStarter {
     ],
     adapter: `${target}/paxos_adapter.py`,
     modelAdapter: 'python/model_adapter.py',
-    install: mentions(folder, PYTEST_SETTINGS_FILES, 'pytest') ? [] : ['pip install pytest'],
+    install: installPytest(folder),
     // In this import mode, pytest does not let a test import the modules beside it.
     setup: mentions(folder, PYTEST_SETTINGS_FILES, 'importlib')
       ? [`If pytest runs with --import-mode=importlib, add ${target} to its "pythonpath" setting.`]
@@ -107,7 +104,7 @@ export const rustVectors = (folder: string): VectorStarter => ({
   ]),
   adapter: `${RUST_FOLDER}/adapter.rs`,
   modelAdapter: 'rust/model/adapter.rs',
-  install: mentions(folder, ['Cargo.toml'], 'serde_json') ? [] : ['cargo add --dev serde_json'],
+  install: installSerdeJson(folder),
   setup: [],
   run: ['cargo test --test paxos_vectors'],
   image: 'rust:1',
@@ -178,6 +175,7 @@ export function javaVectors(folder: string): VectorStarter {
 
 export function typescriptVectors(folder: string): VectorStarter {
   const packages = dependenciesOf(folder);
+  const { add, exec } = packageManagerOf(folder);
   const hasVitest = packages.has('vitest');
   const hasJest = !hasVitest && packages.has('jest');
   const usesJest = hasJest && packages.has('typescript');
@@ -195,12 +193,12 @@ export function typescriptVectors(folder: string): VectorStarter {
     ...(usesJest && { adaptText: adaptForJest }),
     adapter: `${target}/adapter.ts`,
     modelAdapter: 'typescript/model-adapter.ts',
-    install: hasVitest || usesJest ? [] : ['npm install --save-dev vitest'],
+    install: hasVitest || usesJest ? [] : [`${add} vitest`],
     setup:
       hasJest && !usesJest
         ? [`Add ${target} to Jest's testPathIgnorePatterns, because Vitest runs this test.`]
         : [],
-    run: [`${usesJest ? 'npx jest' : 'npx vitest run'} ${target}`],
+    run: [`${exec} ${usesJest ? 'jest' : 'vitest run'} ${target}`],
     image: NODE_IMAGE,
   };
 }

@@ -5,7 +5,7 @@ import { quoteArgument } from '../../base/shell.js';
 import { print } from '../terminal/print.js';
 import { packagePath } from '../terminal/shipped.js';
 import { UsageError } from '../../base/usage-error.js';
-import { chooseLanguage } from './choose-language.js';
+import { adviceWithoutTemplate, chooseLanguage } from './choose-language.js';
 import { VECTOR_JOB_GENERATORS } from './ci.js';
 import { LANGUAGES, languagesFor } from './languages.js';
 import { paxcheckCommandFor } from './paxcheck-command.js';
@@ -95,7 +95,7 @@ function selectStarter(language: string, folder: string): VectorStarter {
   if (vectors === undefined)
     throw new UsageError(
       `There is no vector runner for ${language}. Runners exist for ${languagesFor('vectors').join(', ')}.`,
-      `To write your own, get the files and their specification with: paxcheck vectors --out ${VECTOR_FOLDER}`,
+      adviceWithoutTemplate(language, 'vectors'),
     );
   return vectors(folder);
 }

@@ -1,0 +1,64 @@
+/** The cluster test of each language: what it depends on, and how to run it. */
+import { packagePath } from '../terminal/shipped.js';
+import { hasAnyFile, listProjectFiles, posixPathBetween } from './project.js';
+import { installPytest, installSerdeJson } from './starter.js';
+import type { Starter } from './starter.js';
+
+/** Each language's folder has the layout that its files get in the project. */
+function clusterFiles(language: string): Starter['files'] {
+  const source = `starters/cluster/${language}`;
+  const folder = packagePath(`conformance/${source}`);
+  return listProjectFiles(folder)
+    .map((path) => posixPathBetween(folder, path))
+    .sort()
+    .map((file) => [`${source}/${file}`, file]);
+}
+
+export function pythonCluster(folder: string): Starter {
+  // setuptools refuses to build a project with a second top-level folder that is named like a package.
+  const target = hasAnyFile(folder, ['pyproject.toml', 'setup.py'])
+    ? 'paxos-cluster'
+    : 'paxos_cluster';
+  return {
+    files: clusterFiles('python').map(([from, to]) => [from, to.replace(/^paxos_cluster/, target)]),
+    install: installPytest(folder),
+    run: [`python3 -m pytest ${target}`],
+  };
+}
+
+export const goCluster = (): Starter => ({
+  files: clusterFiles('go'),
+  setup: ['The test needs Go 1.25 or later.'],
+  goToolchain: 'go1.25.0',
+  // Go's test cache does not notice a new version of paxcheck.
+  run: ['go test -count=1 ./paxoscluster'],
+});
+
+export const rustCluster = (folder: string): Starter => ({
+  files: clusterFiles('rust'),
+  install: [
+    ...(hasAnyFile(folder, ['Cargo.toml']) ? [] : ['cargo init --lib --name paxos --vcs none']),
+    ...installSerdeJson(folder),
+  ],
+  run: ['cargo test --test paxos_cluster'],
+});
+
+export const javaCluster = (folder: string): Starter => ({
+  files: clusterFiles('java'),
+  setup: [
+    'The test is a separate Maven build for Java 17 or later.\nTo call your code, add it as a dependency in paxos-cluster/pom.xml.',
+  ],
+  run: [`${hasAnyFile(folder, ['mvnw']) ? './mvnw' : 'mvn'} -f paxos-cluster test`],
+});
+
+export const javascriptCluster = (): Starter => ({
+  files: clusterFiles('javascript'),
+  run: ['node --test paxos-cluster/cluster-test.mjs'],
+});
+
+export const typescriptCluster = (): Starter => ({
+  ...javascriptCluster(),
+  setup: [
+    'The files are JavaScript with JSDoc types, so they need no build.\nImport your compiled code in paxos-cluster/node.mjs, and build it before the test.',
+  ],
+});
