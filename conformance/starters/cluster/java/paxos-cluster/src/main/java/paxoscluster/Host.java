@@ -54,8 +54,8 @@ import java.util.stream.Stream;
  *       stay.
  *   <li>Sockets, real clocks, unseeded random numbers, and the order of {@code Set.of}, {@code
  *       Map.of} and identity hashes.
- *   <li>Static fields and real files. They survive a crash, so a missing sync goes unnoticed, and a
- *       crashed task's finally blocks can still change them.
+ *   <li>Static fields, thread-locals and real files. They survive a crash, so a missing sync goes
+ *       unnoticed, and a crashed task's finally blocks can still change them.
  * </ul>
  */
 public final class Host {
@@ -222,7 +222,10 @@ public final class Host {
     return object;
   }
 
-  /** Converts JSON to a record, or to a class with a constructor that takes no arguments. */
+  /**
+   * Converts JSON to a record, or to a class with a constructor that takes no arguments. For other
+   * classes, fill in an instance with {@code JSON.updateValue(instance, json)}.
+   */
   public static <T> T decode(JsonNode json, Class<T> type) {
     return JSON.convertValue(json, type);
   }
@@ -246,7 +249,10 @@ public final class Host {
     return await(callAsync(to, body, timeoutMillis));
   }
 
-  /** Starts a call without waiting. The future ends with the reply or a TimeoutException. */
+  /**
+   * Starts a call without waiting. The future ends with the reply or a TimeoutException. An
+   * exception in one of its callbacks fails the test only if you await the result.
+   */
   public CompletableFuture<JsonNode> callAsync(String to, Object body, long timeoutMillis) {
     String rpc = incarnation + "." + ++callCount;
     send(to, object("rpc", rpc, "body", body));

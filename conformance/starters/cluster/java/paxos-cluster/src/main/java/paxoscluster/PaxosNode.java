@@ -116,25 +116,29 @@ public final class PaxosNode implements Host.Node {
     }
   }
 
-  /** Calls all nodes in parallel, until a quorum agrees or all calls have ended. */
+  /** Calls all nodes in parallel, and returns the first majority of replies without its nacks. */
   private List<Reply> askAll(Message message) {
-    List<Reply> agreed = new ArrayList<>();
-    List<CompletableFuture<Void>> calls = new ArrayList<>();
-    for (String peer : host.nodes) {
-      calls.add(
-          host.callAsync(peer, message, TIMEOUT_MILLIS).thenAccept(body -> collect(body, agreed)));
-    }
+    List<CompletableFuture<JsonNode>> calls =
+        host.nodes.stream().map(peer -> host.callAsync(peer, message, TIMEOUT_MILLIS)).toList();
     host.awaitUntil(
-        () -> agreed.size() >= quorum || calls.stream().allMatch(CompletableFuture::isDone));
-    return List.copyOf(agreed);
+        () ->
+            replies(calls).size() >= quorum || calls.stream().allMatch(CompletableFuture::isDone));
+    List<Reply> agreed = new ArrayList<>();
+    for (JsonNode body : replies(calls)) {
+      Reply reply = Host.decode(body, Reply.class);
+      highestBallot = Math.max(highestBallot, reply.promised());
+      if (!reply.type().equals("nack")) {
+        agreed.add(reply);
+      }
+    }
+    return agreed;
   }
 
-  private void collect(JsonNode body, List<Reply> agreed) {
-    Reply reply = Host.decode(body, Reply.class);
-    highestBallot = Math.max(highestBallot, reply.promised());
-    if (!reply.type().equals("nack")) {
-      agreed.add(reply);
-    }
+  private static List<JsonNode> replies(List<CompletableFuture<JsonNode>> calls) {
+    return calls.stream()
+        .filter(call -> call.isDone() && !call.isCompletedExceptionally())
+        .map(CompletableFuture::join)
+        .toList();
   }
 
   private void learn(JsonNode value) {
