@@ -11,7 +11,8 @@ asyncio, `time.time()` and `time.monotonic()` follow a virtual clock, and `rando
 seeded. Threads, `time.sleep` and asyncio's sockets fail the test. The host neither
 controls nor detects other sockets, `datetime.now`, `uuid`, `from time import ...` or
 global variables, which all nodes and runs share. Real files keep every write in a
-crash, so only `host.disk` shows a missing sync.
+crash, so only `host.disk` shows a missing sync. Set PYTHONHASHSEED=0, as the test does,
+if your node iterates over sets of strings.
 """
 
 from __future__ import annotations
@@ -37,7 +38,20 @@ Ballot = int | str | Sequence[int | str]
 
 _MAX_CALLBACKS_PER_INPUT = 200_000
 _EPOCH_SECONDS = 1_000_000_000
-_encode = json.JSONEncoder(separators=(",", ":"), allow_nan=False).encode
+
+# json.dumps and json.loads spend longer on their set-up than on a short message.
+_encoder = json.JSONEncoder(separators=(",", ":"), allow_nan=False)
+_decode = json.JSONDecoder().raw_decode
+_encode_parts = _encoder.iterencode
+if _make_encoder := getattr(json.encoder, "c_make_encoder", None):
+    _quote = json.encoder.encode_basestring_ascii
+    _encode_parts = _make_encoder(
+        None, _encoder.default, _quote, None, ":", ",", False, False, False
+    )
+
+
+def _encode(value: object) -> str:
+    return "".join(_encode_parts(value, False))
 
 
 @dataclass
@@ -148,7 +162,7 @@ class Host:
         self._incarnation = len(machine.loops)
         self.random = random.Random(f"{init['seed']} {self.id} {self._incarnation}")
         self.disk = Disk(machine.kept)
-        self.report = Report(lambda event: self._output("events", event))
+        self.report = Report(lambda event: self._output(self._events, event))
 
         self._loop = _Loop(machine)
         self._node: Any = None
@@ -156,14 +170,16 @@ class Host:
         self._calls: dict[str, asyncio.Future[Any]] = {}
         self._call_numbers = itertools.count(1)
         # Encoded at once, because the node may change an object after sending it.
-        self._answer: dict[str, list[str]] = {"out": []}
+        self._out: list[str] = []
+        self._events: list[str] = []
+        self._new_timers: list[str] = []
 
     def now(self) -> float:
         """Returns the virtual time in milliseconds."""
         return self._loop.machine.now_ms
 
     def send(self, to: str, body: object) -> None:
-        self._output("out", {"to": to, "message": body})
+        self._output(self._out, {"to": to, "message": body})
 
     async def call(self, to: str, body: object, timeout_ms: float = 1000) -> Any:
         """Returns the reply of the peer's `on_call`, or raises asyncio.TimeoutError."""
@@ -185,15 +201,15 @@ class Host:
 
     def _request_timer(self, name: str, ms: float) -> None:
         timer = f'{{"id":{_encode(name)},"after":{max(0, round(ms))}}}'
-        self._answer.setdefault("timers", []).append(timer)
+        self._new_timers.append(timer)
 
-    def _output(self, list_name: str, item: Json) -> None:
-        self._answer.setdefault(list_name, []).append(_encode(item))
+    def _output(self, items: list[str], item: Json) -> None:
+        items.append(_encode(item))
         self.disk._keep_synced()
 
     def _step(self, command: Json, create_node: Callable[[Host], object]) -> str:
         """Runs the node until every task waits, and returns the answer's fields."""
-        asyncio._set_running_loop(self._loop)
+        self._loop.enter()
         result: object = None
         match command["command"]:
             case "deliver":
@@ -209,8 +225,13 @@ class Host:
         if isinstance(result, CoroutineType):
             self._loop.create_task(result).is_handler = True
         self._loop.run_until_idle(self._request_timer)
-        answer, self._answer = self._answer, {"out": []}
-        return ",".join([f'"{name}":[{",".join(answer[name])}]' for name in answer])
+        out, events, timers = self._out, self._events, self._new_timers
+        self._out, self._events, self._new_timers = [], [], []
+        return (
+            f'"out":[{",".join(out)}],'
+            f'"events":[{",".join(events)}],'
+            f'"timers":[{",".join(timers)}]'
+        )
 
     def _deliver(self, sender: str, message: Any) -> object:
         if isinstance(message, dict) and "body" in message and len(message) == 2:
@@ -290,6 +311,7 @@ _unstoppable: list[_Task] = []
 class _Loop(asyncio.BaseEventLoop):
     """An event loop whose timers are fired by the simulator."""
 
+    current: _Loop | None = None
     _ready: deque[asyncio.Handle]
 
     def __init__(self, machine: _Machine) -> None:
@@ -311,7 +333,12 @@ class _Loop(asyncio.BaseEventLoop):
         return self.machine.now_ms / 1000
 
     def is_running(self) -> bool:
-        return asyncio._get_running_loop() is self
+        return _Loop.current is self
+
+    def enter(self) -> None:
+        if _Loop.current is not self:  # switching can cost a system call
+            _Loop.current = self
+            asyncio._set_running_loop(self)
 
     def call_at(  # type: ignore[override]
         self, when: float, callback: Any, *args: Any, context: Any = None
@@ -379,7 +406,7 @@ class _Loop(asyncio.BaseEventLoop):
         return name
 
     def discard(self) -> None:
-        asyncio._set_running_loop(self)
+        self.enter()
         while self.tasks:
             task = self.tasks.pop()
             with contextlib.suppress(Exception, asyncio.CancelledError):
@@ -387,6 +414,7 @@ class _Loop(asyncio.BaseEventLoop):
             if getattr(task.coroutine, "cr_frame", None):
                 _unstoppable.append(task)
         asyncio._set_running_loop(None)
+        _Loop.current = None
         self.close()
 
 
@@ -434,13 +462,6 @@ class _Cluster:
             loop.discard()
 
 
-def _fix_hash_seed() -> None:
-    """Restarts Python, or sets of strings would have another order in a replay."""
-    if os.name == "posix" and "PYTHONHASHSEED" not in os.environ:
-        os.environ["PYTHONHASHSEED"] = "0"
-        os.execv(sys.executable, [sys.executable, *sys.orig_argv[1:]])
-
-
 def _patch_standard_library() -> None:
     as_completed = asyncio.as_completed
 
@@ -449,8 +470,7 @@ def _patch_standard_library() -> None:
         return as_completed(list(map(asyncio.ensure_future, awaitables)), **options)
 
     def seconds() -> float:
-        loop = asyncio._get_running_loop()
-        return loop.time() if loop else 0
+        return _Loop.current.time() if _Loop.current else 0
 
     for owner, name, replacement in [
         (asyncio, "as_completed", start_in_order),
@@ -467,13 +487,12 @@ def serve(options: Json, create_node: Callable[[Host], object]) -> None:
 
     For a node without a disk, add `"caps": {"crash": False}`.
     """
-    _fix_hash_seed()
     _patch_standard_library()
     cluster = _Cluster(options, create_node)
     with os.fdopen(os.dup(1), "wb") as answers:
         os.dup2(2, 1)  # also redirects loggers that already hold sys.stdout
         for line in sys.stdin.buffer:
-            command = json.loads(line.decode())
+            command, _ = _decode(line.decode())
             if command["command"] == "stop":
                 break
             try:

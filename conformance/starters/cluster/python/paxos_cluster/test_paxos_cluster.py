@@ -19,7 +19,9 @@ SCHEDULES = sorted(PROJECT.glob("paxos-schedules/*.json"))
 def drive(*options: str) -> None:
     paxcheck = os.environ.get("PAXCHECK", "npx --no paxcheck")
     quote = subprocess.list2cmdline if os.name == "nt" else shlex.join
-    arguments = quote([*options, "--", sys.executable, str(ADAPTER)])
+    # Gives sets of strings one order, also in the commands that a report prints.
+    env = [] if os.name == "nt" else ["env", "PYTHONHASHSEED=0"]
+    arguments = quote([*options, "--", *env, sys.executable, str(ADAPTER)])
     result = subprocess.run(
         f"{paxcheck} drive --role cluster --strict {arguments}",
         shell=True,
