@@ -7,7 +7,8 @@ case $1 in
 esac
 # A lock file holds only one 0.2 release, so a copy selects the release and keeps the other versions.
 mkdir -p build/source
-cp -Rp Cargo.toml Cargo.lock src build/source
+cp Cargo.lock build/source
+sed 's|"src/|"../../src/|' Cargo.toml >build/source/Cargo.toml
 cd build/source
 cargo update --quiet omnipaxos --precise "$1"
 cargo build --quiet --locked --target-dir ../target --features "$features"

@@ -4,17 +4,29 @@
 //!
 //! `reconnected` is never called, because the driver protocol has no connections.
 mod disk;
-mod driver;
+#[path = "../../../starters/cluster/rust/examples/paxos_node/host.rs"]
+mod host;
 mod wire;
 
 use disk::{Disk, Index};
-use driver::{name, Answer};
+use host::{Host, Request};
 use omnipaxos::ballot_leader_election::Ballot;
 use omnipaxos::messages::{sequence_paxos::PaxosMsg, Message};
 use omnipaxos::storage::{Entry, Snapshot};
 use omnipaxos::{util::LogEntry, ClusterConfig, OmniPaxos, ServerConfig};
 use serde::{Deserialize, Serialize};
 use serde_json::{json, Value};
+use std::collections::HashMap;
+
+const TICK_MS: u64 = 100;
+
+fn name(id: u64) -> String {
+    format!("n{id}")
+}
+
+fn number(name: &str) -> u64 {
+    name[1..].parse().unwrap()
+}
 
 fn option(flag: &str) -> bool {
     std::env::args().any(|argument| argument == flag)
@@ -51,9 +63,10 @@ fn pair(ballot: Ballot) -> Value {
     }
 }
 
-fn promise(ballot: Ballot, round: Ballot, length: Index) -> Value {
+fn report_promise(host: &mut Host, ballot: Ballot, round: Ballot, length: Index) {
     let last = json!([pair(round), length]);
-    json!({"kind": "promise", "ballot": pair(ballot), "to": name(ballot.pid), "last": last})
+    let fields = json!({"ballot": pair(ballot), "to": name(ballot.pid), "last": last});
+    host.report().event("promise", fields);
 }
 
 struct Node {
@@ -69,9 +82,26 @@ struct Node {
     compacted: Index,
 }
 
-impl driver::Node for Node {
-    type Disk = Disk;
+impl host::Node for Node {
+    fn on_request(&mut self, host: &mut Host, request: Request) {
+        self.propose(&request.value);
+        self.flush(host);
+    }
 
+    fn on_message(&mut self, host: &mut Host, _from: &str, body: Value) {
+        self.paxos.handle_incoming(wire::decode(&body));
+        self.report_snapshot(true, host);
+        self.flush(host);
+    }
+
+    fn on_timer(&mut self, host: &mut Host, name: &str) {
+        self.paxos.tick();
+        host.set_timer(name, TICK_MS);
+        self.flush(host);
+    }
+}
+
+impl Node {
     fn start(id: u64, nodes: Vec<u64>, disk: Disk) -> Self {
         let cluster = ClusterConfig {
             configuration_id: 1,
@@ -102,30 +132,16 @@ impl driver::Node for Node {
         }
     }
 
-    fn handle(&mut self, command: &Value, answer: &mut Answer) {
-        let kind = command["command"].as_str().unwrap();
-        match kind {
-            "propose" => self.propose(&command["value"]),
-            "deliver" => self
-                .paxos
-                .handle_incoming(wire::decode(&command["message"])),
-            "fire" => self.paxos.tick(),
-            _ => {}
-        }
-        if kind == "init" || kind == "fire" {
-            answer.timers.push(json!({"id": "tick", "after": 100}));
-        }
-        self.report_snapshot(kind == "deliver", &mut answer.events);
-        self.send(answer);
-        self.report_log(&mut answer.events);
+    fn flush(&mut self, host: &mut Host) {
+        self.report_snapshot(false, host);
+        self.send(host);
+        self.report_log(host);
         if self.decided >= self.compacted + 4 && option("--snapshots") {
             self.paxos.snapshot(None, true).unwrap();
-            self.report_snapshot(false, &mut answer.events);
+            self.report_snapshot(false, host);
         }
     }
-}
 
-impl Node {
     fn propose(&mut self, value: &Value) {
         // A stopped configuration refuses proposals, which to a client is a lost request.
         let _ = if option("--stop-sign") && self.decided >= 4 {
@@ -139,7 +155,7 @@ impl Node {
         };
     }
 
-    fn send(&mut self, answer: &mut Answer) {
+    fn send(&mut self, host: &mut Host) {
         let mut messages = Vec::new();
         #[cfg(feature = "old-api")]
         messages.extend(self.paxos.outgoing_messages());
@@ -148,27 +164,26 @@ impl Node {
         messages.retain(|message| message.get_receiver() != 0); // 0.2.0 writes to "no leader".
         for message in messages {
             let to = name(message.get_receiver());
-            answer
-                .out
-                .push(json!({"to": to, "message": wire::encode(&message)}));
+            host.send(&to, wire::encode(&message));
             let Message::SequencePaxos(message) = message else {
                 continue;
             };
-            answer.events.push(match message.msg {
+            match message.msg {
                 PaxosMsg::Prepare(m) if self.own_ballot != Some(m.n) && m.n.pid == self.id => {
                     (self.own_ballot, self.proposed) = (Some(m.n), None);
-                    promise(m.n, m.n_accepted, m.accepted_idx)
+                    report_promise(host, m.n, m.n_accepted, m.accepted_idx)
                 }
-                PaxosMsg::Promise(m) => promise(m.n, m.n_accepted, m.accepted_idx),
+                PaxosMsg::Promise(m) => report_promise(host, m.n, m.n_accepted, m.accepted_idx),
                 PaxosMsg::Accepted(m) => {
-                    json!({"kind": "accepted", "ballot": pair(m.n), "upto": m.accepted_idx})
+                    let fields = json!({"ballot": pair(m.n), "upto": m.accepted_idx});
+                    host.report().event("accepted", fields);
                 }
-                _ => continue,
-            });
+                _ => {}
+            }
         }
     }
 
-    fn report_log(&mut self, events: &mut Vec<Value>) {
+    fn report_log(&mut self, host: &mut Host) {
         let (state, length) = (self.disk.0.borrow(), self.disk.length());
         let leads = self.own_ballot.is_some()
             && state.promise == self.own_ballot
@@ -176,23 +191,26 @@ impl Node {
         if leads && self.proposed.replace(length) != Some(length) {
             let ballot = pair(state.round.unwrap());
             for kind in ["accept", "accepted"] {
-                events.push(json!({"kind": kind, "ballot": ballot, "upto": length}));
+                host.report()
+                    .event(kind, json!({"ballot": ballot, "upto": length}));
             }
         }
         if self.decided != self.paxos.get_decided_idx() {
             self.decided = self.paxos.get_decided_idx();
-            events.push(json!({"kind": "decided", "upto": self.decided}));
+            host.report()
+                .event("decided", json!({"upto": self.decided}));
         }
         while self.applied < self.decided {
             let Some(LogEntry::Decided(command)) = self.paxos.read(self.applied) else {
                 break;
             };
             self.applied += 1;
-            events.push(json!({"kind": "applied", "slot": self.applied, "value": command}));
+            host.report()
+                .event("applied", json!({"slot": self.applied, "value": command}));
         }
     }
 
-    fn report_snapshot(&mut self, installed: bool, events: &mut Vec<Value>) {
+    fn report_snapshot(&mut self, installed: bool, host: &mut Host) {
         if self.compacted == self.paxos.get_compacted_idx() {
             return;
         }
@@ -201,18 +219,29 @@ impl Node {
         let Some(LogEntry::Snapshotted(entry)) = self.paxos.read(0) else {
             panic!("the snapshot is unreadable")
         };
-        events.push(json!({
-            "kind": "snapshot", "upto": self.compacted,
-            "value": entry.snapshot, "installed": installed,
-        }));
+        let fields =
+            json!({"upto": self.compacted, "value": entry.snapshot, "installed": installed});
+        host.report().event("snapshot", fields);
     }
 }
 
-fn main() {
-    driver::serve::<Node>(json!({
-        "version": 1, "implementation": {"name": "omnipaxos"}, "roles": ["node"],
-        "profiles": ["whole-log"], "stamp": "history", "ballots": {"kind": "pair"},
-        "caps": {"crash": true, "cluster": true}, "links": {"fifo": true, "once": true},
+fn main() -> std::io::Result<()> {
+    let options = json!({
+        "name": "omnipaxos", "profiles": ["whole-log"], "stamp": "history",
+        "ballots": {"kind": "pair"}, "links": {"fifo": true, "once": true},
         "complete": ["promise", "accept", "accepted", "decided", "snapshot"],
-    }));
+    });
+    // The library's storage interface has no sync, so every write is durable.
+    let mut disks = HashMap::new();
+    host::serve(options, |host| {
+        let id = number(&host.id);
+        if host.incarnation == 0 {
+            disks.insert(id, Disk::default());
+        }
+        let members = host.nodes.iter().map(|name| number(name)).collect();
+        let mut node = Node::start(id, members, disks[&id].clone());
+        host.set_timer("tick", TICK_MS);
+        node.flush(host);
+        node
+    })
 }
