@@ -514,8 +514,7 @@ func (h *Host) takeAnswer(command *driverCommand) []byte {
 	if h.failure != "" {
 		return encodeJSON(Fields{"id": command.ID, "error": Fields{"message": h.failure}})
 	}
-	// Sorting hides the order in which Go happened to run the goroutines of a broadcast.
-	slices.SortStableFunc(h.outbox, func(a, b outgoingMessage) int { return cmp.Compare(a.to, b.to) })
+	sortBroadcasts(h.outbox)
 	slices.SortFunc(h.newTimers, func(a, b timerRequest) int { return cmp.Compare(a.ID, b.ID) })
 
 	// Messages and events are JSON already, which json.Marshal would scan again.
@@ -541,6 +540,18 @@ func (h *Host) takeAnswer(command *driverCommand) []byte {
 		answer = append(answer, `,"ok":true`...)
 	}
 	return append(answer, '}')
+}
+
+// sortBroadcasts sorts each series of calls, or of messages, by recipient. That hides the order in
+// which Go happened to run the goroutines of a broadcast, and keeps the order on each link.
+func sortBroadcasts(outbox []outgoingMessage) {
+	start := 0
+	for end := 1; end <= len(outbox); end++ {
+		if end == len(outbox) || (outbox[end].call == nil) != (outbox[start].call == nil) {
+			slices.SortStableFunc(outbox[start:end], func(a, b outgoingMessage) int { return cmp.Compare(a.to, b.to) })
+			start = end
+		}
+	}
 }
 
 func (h *Host) crash() {

@@ -1,0 +1,94 @@
+package main
+
+// What only the Go host has to handle: package time, mutexes and frozen goroutines.
+
+import (
+	"bytes"
+	"encoding/json"
+	"os"
+	"os/exec"
+	"slices"
+	"strings"
+	"testing"
+)
+
+func TestMain(m *testing.M) {
+	if os.Args[len(os.Args)-1] == "serve" {
+		main()
+	}
+	m.Run()
+}
+
+var newRun = Fields{"command": "init"}
+
+func propose(steps ...step) Fields { return Fields{"command": "propose", "value": steps} }
+func fire(timer string) Fields     { return Fields{"command": "fire", "timer": timer} }
+
+type outcome struct {
+	notes  []int64
+	timers []string
+	stderr string
+}
+
+func play(commands ...Fields) (result outcome) {
+	var input, stderr bytes.Buffer
+	for _, command := range commands {
+		command["node"] = "n1"
+		panicOnError(json.NewEncoder(&input).Encode(command))
+	}
+	process := exec.Command(os.Args[0], "serve")
+	process.Stdin, process.Stderr = &input, &stderr
+	output, _ := process.Output()
+	for line := range bytes.Lines(output) {
+		answer := Decode[struct {
+			Out    []struct{ Message int64 }
+			Timers []timerRequest
+		}](line)
+		for _, sent := range answer.Out {
+			result.notes = append(result.notes, sent.Message)
+		}
+		for _, timer := range answer.Timers {
+			result.timers = append(result.timers, timer.ID)
+		}
+	}
+	result.stderr = stderr.String()
+	return result
+}
+
+func TestPackageTimeFollowsTheVirtualClock(t *testing.T) {
+	now := step{Do: "now"}
+	sleep := step{Do: "go", Steps: []step{{Do: "time.Sleep", Ms: 30}, now}}
+	for _, c := range []struct {
+		wait  step
+		timer string
+	}{
+		{sleep, tickTimer},
+		{sleep, leapTimer},
+		{step{Do: "time.AfterFunc", Ms: 30, Steps: []step{now}}, leapTimer},
+	} {
+		got := play(newRun, propose(now, c.wait), fire(c.timer), fire(c.timer))
+		if !slices.Contains(got.timers, c.timer) || len(got.notes) != 2 || got.notes[1]-got.notes[0] != 30 {
+			t.Errorf("%s must wake %s after 30 ms: %+v", c.timer, c.wait.Do, got)
+		}
+	}
+}
+
+func TestMutexHeldAcrossAWaitIsExplained(t *testing.T) {
+	lock := step{Do: "lock"}
+	got := play(newRun, propose(lock, step{Do: "sleep", Ms: 100}), propose(lock))
+	if !strings.Contains(got.stderr, "n1 waits for a mutex at") || !strings.Contains(got.stderr, "main.go:") {
+		t.Errorf("expected the node and line, got %q", got.stderr)
+	}
+}
+
+func TestFrozenGoroutinesDoNotPileUp(t *testing.T) {
+	const runs = 5000
+	run := []Fields{newRun, propose(step{Do: "countGoroutines"}, step{Do: "time.Sleep", Ms: 1})}
+	got := play(slices.Repeat(run, runs)...)
+	if len(got.notes) != runs {
+		t.Fatalf("%d of %d runs were answered: %s", len(got.notes), runs, got.stderr)
+	}
+	if most := slices.Max(got.notes); most > runs/2 {
+		t.Errorf("%d goroutines exist at once", most)
+	}
+}
