@@ -1,19 +1,28 @@
 // A cluster adapter for go.etcd.io/raft/v3, 3.6 and 3.7, with reads through ReadIndex, and without
 // compaction or membership changes. The releases have different Go types, so values pass through JSON.
 // Every node starts from a snapshot at index 1, so reported positions are one below the library's.
+// host.json adds the starter's host to this package: build with `-overlay host.json`.
 package main
 
 import (
 	cryptorand "crypto/rand"
 	"encoding/json"
+	"fmt"
 	"io"
 	"log"
 	"math/rand"
+	"os"
 	"slices"
+	"time"
 
 	"go.etcd.io/raft/v3"
 	pb "go.etcd.io/raft/v3/raftpb"
 )
+
+type object = map[string]any
+
+func name(id uint64) string     { return fmt.Sprint("n", id) }
+func number(name string) uint64 { return uint64(name[1] - '0') }
 
 // record has the fields that the adapter reads from a message, entry or hard state.
 type record struct {
@@ -44,6 +53,7 @@ func convert[T any](value any) (result T) {
 func call[T any](method func(T) error, value any) error { return method(convert[T](value)) }
 
 type node struct {
+	host              *Host
 	raft              *raft.RawNode
 	disk              *raft.MemoryStorage
 	random            *rand.Rand
@@ -53,15 +63,19 @@ type node struct {
 	reads             []raft.ReadState
 }
 
-func start(c command, crashed *node) *node {
-	id := number(c.Node)
-	n := &node{disk: raft.NewMemoryStorage(), random: rand.New(rand.NewSource(c.Seed*8 + int64(id))),
+// latest keeps each node's storage, which the library holds in memory, across a crash.
+var latest = map[string]*node{}
+
+func start(host *Host) Node {
+	id := number(host.ID)
+	n := &node{host: host, disk: raft.NewMemoryStorage(), random: rand.New(rand.NewSource(host.Random.Int64())),
 		applied: 1, waiting: map[string]bool{}, executed: map[string]bool{}}
-	if crashed != nil {
+	// Only the data folder tells a new run from a restart.
+	if crashed := latest[host.ID]; os.Mkdir(host.Dir+"/used", 0o700) != nil {
 		n.disk, n.state = crashed.disk, crashed.state
 	} else {
 		var voters []uint64
-		for _, voter := range c.Nodes {
+		for _, voter := range host.Nodes {
 			voters = append(voters, number(voter))
 		}
 		must(0, call(n.disk.ApplySnapshot, object{"metadata": object{"index": 1, "term": 1, "conf_state": object{"voters": voters}}}))
@@ -70,34 +84,43 @@ func start(c command, crashed *node) *node {
 	cryptorand.Reader = n.random // The library draws its election timeouts from there.
 	n.raft = must(raft.NewRawNode(&raft.Config{ID: id, ElectionTick: 5, HeartbeatTick: 1, Storage: n.disk,
 		MaxSizePerMsg: 32, MaxInflightMsgs: 8, Logger: &raft.DefaultLogger{Logger: log.New(io.Discard, "", 0)}}))
-	return n
+	latest[host.ID] = n
+	n.tick()
+	return Node{OnRequest: n.onRequest, OnMessage: n.onMessage}
 }
 
-func (n *node) handle(c command, a *answer) {
-	cryptorand.Reader = n.random
-	switch c.Command {
-	case "propose":
-		n.waiting[c.Op] = true
-		if c.Does == "read" {
-			n.raft.ReadIndex([]byte(c.Op))
+func (n *node) onRequest(request Request) {
+	n.waiting[request.Op] = true
+	n.handle(func() {
+		if request.Does == "read" {
+			n.raft.ReadIndex([]byte(request.Op))
 		} else {
-			_ = n.raft.Propose([]byte(c.Op)) // Without a leader, a proposal is refused.
+			_ = n.raft.Propose([]byte(request.Op)) // Without a leader, a proposal is refused.
 		}
-	case "deliver":
-		_ = call(n.raft.Step, convert[envelope](c.Message).Content) // So is a forwarded proposal.
-	default:
-		n.raft.Tick()
-		a.Timers = []object{{"id": "tick", "after": 100}}
-	}
+	})
+}
+
+func (n *node) onMessage(_ string, body json.RawMessage) {
+	n.handle(func() { _ = call(n.raft.Step, Decode[envelope](body).Content) }) // So is a forwarded proposal.
+}
+
+func (n *node) tick() {
+	n.host.SetTimer("tick", 100*time.Millisecond, n.tick)
+	n.handle(n.raft.Tick)
+}
+
+func (n *node) handle(input func()) {
+	cryptorand.Reader = n.random
+	input()
 	for n.raft.HasReady() {
 		ready := n.raft.Ready()
-		n.saveAndSend(ready, a)
-		n.apply(ready, a)
+		n.saveAndSend(ready)
+		n.apply(ready)
 		n.raft.Advance(ready)
 	}
 }
 
-func (n *node) saveAndSend(ready raft.Ready, a *answer) {
+func (n *node) saveAndSend(ready raft.Ready) {
 	if !raft.IsEmptyHardState(ready.HardState) {
 		state := convert[record](ready.HardState)
 		if state.Vote != 0 && (state.Vote != n.state.Vote || state.Term != n.state.Term) {
@@ -105,56 +128,55 @@ func (n *node) saveAndSend(ready raft.Ready, a *answer) {
 			if index := must(n.disk.LastIndex()); index > 1 {
 				last = []uint64{must(n.disk.Term(index)), index - 1}
 			}
-			a.report("promise", object{"ballot": state.Term, "to": name(state.Vote), "last": last})
+			n.host.Report.Event("promise", object{"ballot": state.Term, "to": name(state.Vote), "last": last})
 		}
 		n.state = must(state, n.disk.SetHardState(ready.HardState))
 	}
 	must(0, n.disk.Append(ready.Entries))
 	length := must(n.disk.LastIndex()) - 1
 	if len(ready.Entries) > 0 && n.raft.BasicStatus().RaftState == raft.StateLeader {
-		a.report("accept", object{"ballot": n.state.Term, "upto": length})
-		a.report("accepted", object{"ballot": n.state.Term, "upto": length})
+		n.host.Report.Event("accept", object{"ballot": n.state.Term, "upto": length})
+		n.host.Report.Event("accepted", object{"ballot": n.state.Term, "upto": length})
 	}
 	for _, message := range ready.Messages {
 		m := convert[record](message)
 		if m.Type == pb.MsgAppResp && !m.Reject {
-			a.report("accepted", object{"ballot": m.Term, "upto": m.Index - 1, "last": length})
+			n.host.Report.Event("accepted", object{"ballot": m.Term, "upto": m.Index - 1, "last": length})
 		}
 		sent := envelope{Type: m.Type.String(), Content: must(json.Marshal(message))}
-		a.Out = append(a.Out, object{"to": name(m.To), "message": sent})
+		n.host.Send(name(m.To), sent)
 	}
 }
 
-func (n *node) apply(ready raft.Ready, a *answer) {
+func (n *node) apply(ready raft.Ready) {
 	for _, entry := range convert[[]record](ready.CommittedEntries) {
 		op, slot := string(entry.Data), entry.Index-1
 		n.applied = entry.Index
-		a.report("decided", object{"upto": slot})
+		n.host.Report.Event("decided", object{"upto": slot})
 		if n.executed[op] {
-			a.report("skipped", object{"slot": slot, "op": op})
+			n.host.Report.Event("skipped", object{"slot": slot, "op": op})
 		} else if op != "" {
 			n.executed[op] = true
-			a.report("executed", object{"slot": slot, "op": op})
-			n.reply(a, "returned", op, "slot")
+			n.host.Report.Event("executed", object{"slot": slot, "op": op})
+			n.reply("returned", op, "slot")
 		}
 	}
 	n.reads = slices.DeleteFunc(append(n.reads, ready.ReadStates...), func(read raft.ReadState) bool {
 		if read.Index <= n.applied {
-			n.reply(a, "read", string(read.RequestCtx), "upto")
+			n.reply("read", string(read.RequestCtx), "upto")
 		}
 		return read.Index <= n.applied
 	})
 }
 
-func (n *node) reply(a *answer, kind, op, field string) {
+func (n *node) reply(kind, op, field string) {
 	if n.waiting[op] {
 		delete(n.waiting, op)
-		a.report(kind, object{"op": op, field: n.applied - 1})
+		n.host.Report.Event(kind, object{"op": op, field: n.applied - 1})
 	}
 }
 
 func main() {
-	serve(object{"version": 1, "implementation": object{"name": "etcd-raft"}, "roles": []string{"node"},
-		"profiles": []string{"whole-log"}, "caps": object{"crash": true, "cluster": true, "reads": true},
-		"complete": []string{"promise", "accept", "accepted", "decided", "executed", "skipped", "returned"}})
+	Serve(Options{Name: "etcd-raft", Profiles: []string{"whole-log"}, Caps: object{"reads": true},
+		Complete: []string{"promise", "accept", "accepted", "decided", "executed", "skipped", "returned"}}, start)
 }

@@ -22,7 +22,13 @@ const omnipaxos = (version: string, ...flags: string[]): Release => ({
 
 const etcdRaft = (version: string): Release => ({
   folder: 'etcd-raft-cluster',
-  installer: goBuild('-modfile', `raft-${version}.mod`, '-o', `build/${version}`),
+  installer: goBuild(
+    '-overlay=host.json',
+    '-modfile',
+    `raft-${version}.mod`,
+    '-o',
+    `build/${version}`,
+  ),
   role: 'cluster',
   command: [join(ADAPTERS, 'etcd-raft-cluster/build', version)],
 });

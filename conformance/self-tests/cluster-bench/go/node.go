@@ -1,8 +1,8 @@
 package main
 
 import (
-	"math/rand"
 	"slices"
+	"time"
 )
 
 const (
@@ -31,22 +31,6 @@ type message struct {
 	Values []string `json:"values,omitempty"`
 }
 
-type envelope struct {
-	To      string  `json:"to"`
-	Message message `json:"message"`
-}
-
-type timer struct {
-	ID    string `json:"id"`
-	After int    `json:"after"`
-}
-
-type effects struct {
-	Out    []envelope `json:"out"`
-	Events []object   `json:"events,omitempty"`
-	Timers []timer    `json:"timers,omitempty"`
-}
-
 type proposal struct {
 	value  string
 	voters map[string]bool
@@ -57,8 +41,7 @@ type node struct {
 	name    string
 	nodes   []string
 	quorum  int
-	random  *rand.Rand
-	effects effects
+	host    *Host
 	storage *storage
 
 	role           role
@@ -74,14 +57,13 @@ type node struct {
 	commit  int
 }
 
-func newNode(name string, nodes []string, folder string, seed int64) *node {
+func newNode(host *Host) *node {
 	n := &node{
-		name:    name,
-		nodes:   nodes,
-		quorum:  len(nodes)/2 + 1,
-		random:  rand.New(rand.NewSource(seed)),
-		effects: effects{Out: []envelope{}},
-		storage: openStorage(folder),
+		name:    host.ID,
+		nodes:   host.Nodes,
+		quorum:  len(host.Nodes)/2 + 1,
+		host:    host,
+		storage: openStorage(host.Dir),
 		decided: map[int]string{},
 	}
 	n.follow("")
@@ -135,26 +117,16 @@ func (n *node) fire(timerID string) {
 	}
 }
 
-func (n *node) takeEffects() effects {
-	taken := n.effects
-	n.effects = effects{Out: []envelope{}}
-	return taken
-}
-
 func (n *node) send(to string, m message) {
 	if to == n.name {
 		n.deliver(to, m)
 	} else {
-		n.effects.Out = append(n.effects.Out, envelope{to, m})
+		n.host.Send(to, m)
 	}
 }
 
-func (n *node) report(event object) {
-	n.effects.Events = append(n.effects.Events, event)
-}
-
 func (n *node) setTimer(id string, afterMs int) {
-	n.effects.Timers = append(n.effects.Timers, timer{id, afterMs})
+	n.host.SetTimer(id, time.Duration(afterMs)*time.Millisecond, func() { n.fire(id) })
 }
 
 // Leader
@@ -167,7 +139,7 @@ func (n *node) campaign() {
 	n.role = candidate
 	n.promises = map[string][]vote{}
 	first := n.commit + 1
-	n.report(object{"kind": "prepare", "ballot": n.ballot, "from": first})
+	n.host.Report.From(first).Prepare(n.ballot)
 	for _, to := range n.nodes {
 		n.send(to, message{Type: "prepare", Ballot: n.ballot, Slot: first})
 	}
@@ -212,7 +184,7 @@ func (n *node) replicate(value string) {
 	slot := n.nextSlot
 	n.nextSlot++
 	n.proposals[slot] = proposal{value, map[string]bool{}}
-	n.report(object{"kind": "accept", "ballot": n.ballot, "slot": slot, "value": value})
+	n.host.Report.Slot(slot).Accept(n.ballot, value)
 	n.requestVotes(slot)
 }
 
@@ -267,7 +239,7 @@ func (n *node) onNack(m message) {
 func (n *node) follow(leaderName string) {
 	n.role = follower
 	n.leaderName = leaderName
-	n.setTimer("election", minElectionMs+n.random.Intn(minElectionMs))
+	n.setTimer("election", minElectionMs+n.host.Random.IntN(minElectionMs))
 	n.proposeWaiting()
 }
 
@@ -299,7 +271,7 @@ func (n *node) onPrepare(sender string, m message) {
 	}
 	n.storage.persist(vote{Ballot: m.Ballot})
 	votes := n.storage.votesFrom(m.Slot)
-	n.report(object{"kind": "promise", "ballot": m.Ballot, "from": m.Slot, "votes": votes})
+	n.host.Report.Event("promise", Fields{"ballot": m.Ballot, "from": m.Slot, "votes": votes})
 	n.send(sender, message{Type: "promise", Ballot: m.Ballot, Votes: votes})
 }
 
@@ -308,7 +280,7 @@ func (n *node) onAccept(sender string, m message) {
 		return
 	}
 	n.storage.persist(vote{m.Ballot, m.Slot, m.Value})
-	n.report(object{"kind": "accepted", "ballot": m.Ballot, "slot": m.Slot, "value": m.Value})
+	n.host.Report.Slot(m.Slot).Accepted(m.Ballot, m.Value)
 	n.send(sender, message{Type: "accepted", Ballot: m.Ballot, Slot: m.Slot})
 }
 
@@ -333,7 +305,7 @@ func (n *node) decide(slot int, value string) {
 		return
 	}
 	n.decided[slot] = value
-	n.report(object{"kind": "decided", "slot": slot, "value": value})
+	n.host.Report.Slot(slot).Decided(value)
 	for n.isDecided(n.commit + 1) {
 		n.commit++
 	}

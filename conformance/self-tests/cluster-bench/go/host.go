@@ -1,0 +1,1 @@
+../../../starters/cluster/go/paxoscluster/host.go
