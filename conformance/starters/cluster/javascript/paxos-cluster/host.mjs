@@ -562,9 +562,11 @@ function replaceClocks() {
   performance.now = () => running?.nowMs ?? 0;
   Date.now = () => epochMs + performance.now();
   globalThis.Date = new Proxy(Date, {
-    /** @returns {object} */
-    construct: (RealDate, args, target) =>
-      Reflect.construct(RealDate, args.length > 0 ? args : [Date.now()], target),
+    construct(RealDate, args, target) {
+      /** @type {unknown} */
+      const date = Reflect.construct(RealDate, args.length > 0 ? args : [Date.now()], target);
+      return /** @type {Date} */ (date);
+    },
   });
 }
 
