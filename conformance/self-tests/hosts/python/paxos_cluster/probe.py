@@ -70,7 +70,7 @@ class Probe:
             case "call":
                 try:
                     self.note(await host.call(step["to"], step["body"], step["ms"]))
-                except TimeoutError:
+                except asyncio.TimeoutError:  # noqa: UP041 (distinct in Python 3.10)
                     self.note("timeout")
             case "parallel":
                 for branch in asyncio.as_completed(map(self.run, step["branches"])):
