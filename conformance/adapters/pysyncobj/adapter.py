@@ -5,15 +5,19 @@ because the driver protocol has no connections. Every journal starts with the sa
 dummy entry, so reported positions are one below the library's.
 """
 
-import random
+import sys
 from collections.abc import Callable
+from pathlib import Path
 from typing import Any
 
 from pysyncobj import SyncObj, SyncObjConf, replicated, syncobj
 from pysyncobj.node import Node
 from pysyncobj.transport import Transport
 
-from driver import Answer, Json, serve
+sys.path.append(
+    str(Path(__file__).parents[2] / "starters/cluster/python/paxos_cluster")
+)
+from paxos_host import Host, Json, Request, serve
 
 TICK_MS = 101  # just over the heartbeat period
 BATCH_BYTES = 40  # two entries per message, so that short runs have several batches
@@ -39,13 +43,12 @@ def convert_commands(message: Json, convert: Callable[[Any, str], object]) -> Js
     return message
 
 
-class Host(Transport):  # type: ignore[misc]
-    def __init__(self, init: Json) -> None:
+class Adapter(Transport):  # type: ignore[misc]
+    def __init__(self, host: Host) -> None:
         super().__init__(None, None, [])
-        self.name: str = init["node"]
-        self.now_seconds = 0.0
-        self.random = random.Random(f"{init['seed']}{self.name}")
-        self.answer = Answer()
+        self.host = host
+        self.name = host.id
+        self.outbox: list[tuple[str, Json]] = []
         # What earlier steps have observed.
         self.campaign_term: int | None = None
         self.proposed: tuple[int, int] | None = None
@@ -53,10 +56,10 @@ class Host(Transport):  # type: ignore[misc]
         self.match_indexes: dict[tuple[int, str], int] = {}
 
         self.use_clock()
-        self.peers = [Node(name) for name in init["nodes"] if name != self.name]
+        self.peers = [Node(name) for name in host.nodes if name != self.name]
         conf = SyncObjConf(
             autoTick=False,
-            journalFile=init["dir"] + "/journal",
+            journalFile=host.dir + "/journal",
             logCompactionMinTime=1e9,
             appendEntriesBatchSizeBytes=BATCH_BYTES,
         )
@@ -66,11 +69,12 @@ class Host(Transport):  # type: ignore[misc]
         self.raft.applied = []
         for peer in self.peers:
             self._onNodeConnected(peer)
+        self.tick()
 
     def use_clock(self) -> None:
         """The library's clock and randomness are globals, which all nodes share."""
-        syncobj.monotonicTime = lambda: self.now_seconds
-        syncobj.random = self.random
+        syncobj.monotonicTime = lambda: self.host.now() / 1000
+        syncobj.random = self.host.random
 
     def last_entry(self) -> tuple[int, int]:
         _, index, term = self.raft._SyncObj__raftLog[-1]
@@ -82,34 +86,42 @@ class Host(Transport):  # type: ignore[misc]
         last = self.last_entry()
         if kind == "request_vote" and self.campaign_term != term:
             self.campaign_term = term
-            self.answer.report("promise", ballot=term, to=self.name, last=last)
+            self.report("promise", ballot=term, to=self.name, last=last)
         elif kind == "response_vote":
-            self.answer.report("promise", ballot=term, to=node.id, last=last)
+            self.report("promise", ballot=term, to=node.id, last=last)
         elif kind == "next_node_idx" and message["success"]:
-            self.answer.report("accepted", ballot=term, upto=last[1], last=last[1])
-        self.answer.send(node.id, convert_commands(message, bytes.decode))
+            self.report("accepted", ballot=term, upto=last[1], last=last[1])
+        self.outbox.append((node.id, convert_commands(message, bytes.decode)))
         return True
 
-    def handle(self, command: Json) -> Answer:
-        self.answer = Answer()
+    def report(self, kind: str, **fields: object) -> None:
+        self.host.report.event(kind, fields)
+
+    def on_request(self, request: Request) -> None:
         self.use_clock()
-        match command["command"]:
-            case "propose":
-                self.raft.append(command["value"])
-            case "deliver":
-                message = convert_commands(command["message"], str.encode)
-                self._onMessageReceived(Node(command["from"]), message)
-            case _:
-                self.now_seconds += TICK_MS / 1000
-                self.answer.set_timer("tick", TICK_MS)
+        self.raft.append(request.value)
+        self.step()
+
+    def on_message(self, sender: str, message: Json) -> None:
+        self.use_clock()
+        self._onMessageReceived(Node(sender), convert_commands(message, str.encode))
+        self.step()
+
+    def tick(self) -> None:
+        self.use_clock()
+        self.host.set_timer("tick", TICK_MS, self.tick)
+        self.step()
+
+    def step(self) -> None:
         self.raft.doTick()
         if self.raft._isLeader():
             self.assert_leader_invariants()
             self.report_proposals()
         self.report_decisions()
         # The library keeps its peers in a set, whose order differs between processes.
-        self.answer.out.sort(key=lambda sent: sent["to"])
-        return self.answer
+        for to, message in sorted(self.outbox, key=lambda sent: sent[0]):
+            self.host.send(to, message)
+        self.outbox.clear()
 
     def assert_leader_invariants(self) -> None:
         """Raft's invariants on a leader's view of its peers, which no event shows."""
@@ -127,28 +139,25 @@ class Host(Transport):  # type: ignore[misc]
         _, length = self.last_entry()
         if self.proposed != (term, length):
             self.proposed = term, length
-            self.answer.report("accept", ballot=term, upto=length)
-            self.answer.report("accepted", ballot=term, upto=length)
+            self.report("accept", ballot=term, upto=length)
+            self.report("accepted", ballot=term, upto=length)
 
     def report_decisions(self) -> None:
         decided = self.raft.raftCommitIndex - 1
         if decided != self.decided:
             self.decided = decided
-            self.answer.report("decided", upto=decided)
+            self.report("decided", upto=decided)
         for slot, value in self.raft.applied:
-            self.answer.report("applied", slot=slot, value=value)
+            self.report("applied", slot=slot, value=value)
         self.raft.applied.clear()
 
 
 serve(
     {
-        "version": 1,
-        "implementation": {"name": "pysyncobj"},
-        "roles": ["node"],
+        "name": "pysyncobj",
         "profiles": ["whole-log"],
-        "caps": {"crash": True, "cluster": True},
         "links": {"fifo": True, "once": True},
         "complete": ["promise", "accept", "accepted", "decided"],
     },
-    Host,
+    Adapter,
 )

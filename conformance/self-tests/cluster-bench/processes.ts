@@ -33,9 +33,10 @@ const ADAPTERS: readonly Adapter[] = [
     name: 'Python, one process per node',
     packages: { python3: 'python3' },
     build() {
-      // A version manager's wrapper script, or PYTHONUNBUFFERED, would add to the adapter's time.
+      // A version manager's wrapper script would add to the adapter's time.
       const python = firstLineOf('python3', ['-c', 'import sys; print(sys.executable)']);
-      return [python, '-E', '-B', pathOf('python/adapter.py'), 'crash'];
+      const host = pathOf('../../starters/cluster/python/paxos_cluster');
+      return ['env', `PYTHONPATH=${host}`, python, '-B', pathOf('python/adapter.py')];
     },
   },
   {
@@ -44,7 +45,7 @@ const ADAPTERS: readonly Adapter[] = [
     async build(folder) {
       const program = join(folder, 'adapter');
       await runTool(pathOf('go'), 'go', ['build', '-buildvcs=false', '-o', program]);
-      return [program, 'crash', 'cluster'];
+      return [program];
     },
   },
 ];

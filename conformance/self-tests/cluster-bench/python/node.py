@@ -2,11 +2,10 @@
 
 import json
 import os
-import random
 from dataclasses import dataclass, field
 from typing import Any
 
-Json = dict[str, Any]
+from paxos_host import Host, Json, Request
 
 NOOP = "noop"
 HEARTBEAT_MS = 50
@@ -22,15 +21,14 @@ class Proposal:
 
 
 class Node:
-    def __init__(self, name: str, nodes: list[str], folder: str, seed: int) -> None:
-        self.name = name
-        self.nodes = nodes
-        self.peers = [node for node in nodes if node != name]
-        self.quorum = len(nodes) // 2 + 1
-        self.random = random.Random(seed)
-        self.effects: Json = {"out": [], "events": [], "timers": []}
+    def __init__(self, host: Host) -> None:
+        self.host = host
+        self.name = host.id
+        self.nodes = host.nodes
+        self.peers = [node for node in host.nodes if node != host.id]
+        self.quorum = len(host.nodes) // 2 + 1
 
-        self.journal_path = os.path.join(folder, "journal.ndjson")
+        self.journal_path = os.path.join(host.dir, "journal.ndjson")
         self.promised = 0
         self.votes: dict[int, Json] = {}
         self.recover()
@@ -70,6 +68,9 @@ class Node:
 
     # Inputs and effects
 
+    def on_request(self, request: Request) -> None:
+        self.propose(request.value)
+
     def propose(self, value: str, hops: int = 0) -> None:
         if self.role == "leader":
             self.replicate(value)
@@ -78,35 +79,29 @@ class Node:
         elif value not in self.waiting:
             self.waiting.append(value)
 
-    def deliver(self, sender: str, message: Json) -> None:
+    def on_message(self, sender: str, message: Json) -> None:
         getattr(self, "on_" + message["type"])(sender, message)
 
-    def fire(self, timer: str) -> None:
-        if timer == "heartbeat" and self.role == "leader":
+    def heartbeat_timeout(self) -> None:
+        if self.role == "leader":
             self.send_heartbeats()
             for slot in sorted(self.proposals)[:RESENDS_PER_HEARTBEAT]:
                 self.request_votes(slot)
-        elif timer == "election" and self.role != "leader":
-            self.campaign()
 
-    def take_effects(self) -> Json:
-        effects = self.effects
-        self.effects = {"out": [], "events": [], "timers": []}
-        return effects
+    def election_timeout(self) -> None:
+        if self.role != "leader":
+            self.campaign()
 
     def send(self, to: str, message_type: str, **fields: Any) -> None:
         message = {"type": message_type, **fields}
         if to == self.name:
-            self.deliver(to, message)
+            self.on_message(to, message)
         else:
-            self.effects["out"].append({"to": to, "message": message})
-
-    def report(self, kind: str, fields: Json) -> None:
-        self.effects["events"].append({"kind": kind, **fields})
+            self.host.send(to, message)
 
     def reset_election_timer(self) -> None:
-        delay = MIN_ELECTION_MS + self.random.randrange(MIN_ELECTION_MS)
-        self.effects["timers"].append({"id": "election", "after": delay})
+        delay = MIN_ELECTION_MS + self.host.random.randrange(MIN_ELECTION_MS)
+        self.host.set_timer("election", delay, self.election_timeout)
 
     # Leader
 
@@ -118,7 +113,7 @@ class Node:
         self.role = "candidate"
         self.promises = {}
         first = self.commit + 1
-        self.report("prepare", {"ballot": self.ballot, "from": first})
+        self.host.report.event("prepare", {"ballot": self.ballot, "from": first})
         for node in self.nodes:
             self.send(node, "prepare", ballot=self.ballot, slot=first)
 
@@ -145,7 +140,9 @@ class Node:
         slot = self.next_slot
         self.next_slot += 1
         self.proposals[slot] = Proposal(value)
-        self.report("accept", {"ballot": self.ballot, "slot": slot, "value": value})
+        self.host.report.event(
+            "accept", {"ballot": self.ballot, "slot": slot, "value": value}
+        )
         self.request_votes(slot)
 
     def request_votes(self, slot: int) -> None:
@@ -168,7 +165,7 @@ class Node:
     def send_heartbeats(self) -> None:
         for peer in self.peers:
             self.send(peer, "heartbeat", ballot=self.ballot, slot=self.commit)
-        self.effects["timers"].append({"id": "heartbeat", "after": HEARTBEAT_MS})
+        self.host.set_timer("heartbeat", HEARTBEAT_MS, self.heartbeat_timeout)
 
     def on_nack(self, sender: str, message: Json) -> None:
         self.highest_refusal = max(self.highest_refusal, message["ballot"])
@@ -206,7 +203,9 @@ class Node:
             return
         self.persist({"ballot": ballot})
         votes = [self.votes[slot] for slot in sorted(self.votes) if slot >= first]
-        self.report("promise", {"ballot": ballot, "from": first, "votes": votes})
+        self.host.report.event(
+            "promise", {"ballot": ballot, "from": first, "votes": votes}
+        )
         self.send(sender, "promise", ballot=ballot, votes=votes)
 
     def on_accept(self, sender: str, message: Json) -> None:
@@ -215,7 +214,7 @@ class Node:
             return
         vote = {"ballot": ballot, "slot": slot, "value": message["value"]}
         self.persist(vote)
-        self.report("accepted", vote)
+        self.host.report.event("accepted", vote)
         self.send(sender, "accepted", ballot=ballot, slot=slot)
 
     # Learner
@@ -237,6 +236,6 @@ class Node:
         if slot in self.decided:
             return
         self.decided[slot] = value
-        self.report("decided", {"slot": slot, "value": value})
+        self.host.report.event("decided", {"slot": slot, "value": value})
         while self.commit + 1 in self.decided:
             self.commit += 1
