@@ -280,8 +280,8 @@ module.exports = {
     ...folderRules,
   ],
   options: {
-    // These programs import the packed package.
-    exclude: '^conformance/self-tests/package/consumer/',
+    // These programs import the packed package, or a copy of a starter.
+    exclude: '^conformance/self-tests/(package/consumer/|hosts/javascript/probe)',
     doNotFollow: { path: 'node_modules' },
     tsConfig: { fileName: 'tsconfig.json' },
     enhancedResolveOptions: {
