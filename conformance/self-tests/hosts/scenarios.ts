@@ -300,9 +300,9 @@ export const WAITING_SCENARIOS: Scenarios = {
   },
   async 'a call times out, and ignores a late reply'({ n1 }) {
     const start = await n1.run(NOW);
-    const [request] = await n1.run(call(1, 250));
-    deepEqual(await n1.fireAll(), ['timeout']);
-    deepEqual(since(start, await n1.run(NOW)), [250]);
+    const [request] = await n1.run(call(1, 250), NOW);
+    const [outcome, ...times] = await n1.fireAll();
+    deepEqual([outcome, since(start, times)], ['timeout', [250]]);
     deepEqual(await n1.deliver('n2', replyTo(request, 'late')), []);
   },
   async 'answered calls do not pile up timers'({ n1 }) {
