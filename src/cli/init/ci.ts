@@ -95,14 +95,14 @@ function jobCommands(
   checkOptions: string,
 ): string[] {
   const { allTests, run } = starter;
-  const { name, exec } = packageManagerOf(folder);
-  const paxcheck = name === 'npm' ? 'npx --no paxcheck' : `${exec} paxcheck`;
+  const { exec } = packageManagerOf(folder);
+  const paxcheck = exec === 'npx' ? 'npx --no paxcheck' : `${exec} paxcheck`;
   return [
     // pip runs first, because setuptools mistakes node_modules for a Python package.
     ...(language === 'python' ? [pipInstallCommand(folder)] : []),
     ...enablePackageManager(folder),
     install,
-    ...(name === 'npm' ? [] : [`export PAXCHECK='${paxcheck}'`]),
+    ...(exec === 'npx' ? [] : [`export PAXCHECK='${paxcheck}'`]),
     ...(allTests === undefined ? run : traceCheckCommands(allTests, checkOptions)),
   ].map((line) => line.replace(/^paxcheck /, `${paxcheck} `));
 }

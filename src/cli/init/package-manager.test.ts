@@ -13,17 +13,17 @@ const declaring = (packageManager: unknown) => ({
 });
 
 describe.each([
-  [{ 'pnpm-lock.yaml': '' }, 'pnpm install'],
-  [{ 'yarn.lock': '# yarn lockfile v1\n' }, 'yarn install --frozen-lockfile'],
-  [{ 'yarn.lock': '\n__metadata:\n  version: 8\n' }, 'yarn install'],
-  [{ ...declaring('pnpm@10.0.0'), 'package-lock.json': '' }, 'pnpm install'],
-  [declaring('yarn@1.22.22'), 'yarn install --frozen-lockfile'],
-  [declaring('yarn@4.0.0'), 'yarn install'],
-])('a package in a workspace with %j', (files, install) => {
+  [{ 'pnpm-lock.yaml': '' }, 'pnpm install', 'pnpm exec'],
+  [{ 'yarn.lock': '# yarn lockfile v1\n' }, 'yarn install --frozen-lockfile', 'npx'],
+  [{ 'yarn.lock': '\n__metadata:\n  version: 8\n' }, 'yarn install', 'yarn run'],
+  [{ ...declaring('pnpm@10.0.0'), 'package-lock.json': '' }, 'pnpm install', 'pnpm exec'],
+  [declaring('yarn@1.22.22'), 'yarn install --frozen-lockfile', 'npx'],
+  [declaring('yarn@4.0.0'), 'yarn install', 'yarn run'],
+])('a package in a workspace with %j', (files, install, exec) => {
   const createPackage = (packageJson: string) =>
     join(createProject({ '.git/config': '', ...files, 'a/b/package.json': packageJson }), 'a/b');
 
-  it('gets CI jobs that use its package manager alone', async () => {
+  it('gets CI jobs that use its package manager', async () => {
     const options = { dir: createPackage(PACKAGE), ci: 'gitlab' } as const;
     for (const { gitlab } of [
       await initVectors(options),
@@ -32,7 +32,8 @@ describe.each([
     ]) {
       const [job] = Object.values<{ script: string[] }>(parse(gitlab!));
       expect(job!.script.slice(1, 3)).toEqual(['corepack enable', install]);
-      expect(gitlab).not.toMatch(/\bnp[mx]\b/);
+      expect(job!.script.at(-1)).toMatch(new RegExp(`^${exec} `));
+      expect(gitlab).not.toMatch(/\bnpm\b/);
     }
   });
 

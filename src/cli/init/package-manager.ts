@@ -35,9 +35,11 @@ const YARN_BERRY: PackageManager = {
 };
 
 const YARN_CLASSIC: PackageManager = {
-  ...YARN_BERRY,
+  name: 'yarn',
   install: 'yarn install --frozen-lockfile',
   add: 'yarn add --dev --ignore-workspace-root-check',
+  // Its `yarn run` drops the options before a `--`.
+  exec: 'npx',
 };
 
 /** The `packageManager` field counts first, because a lock file may be left from another tool. */

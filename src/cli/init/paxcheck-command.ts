@@ -24,9 +24,9 @@ export const setPaxcheckVariable = (command: string): string =>
 /** Returns a shell command that starts paxcheck from this folder. */
 export function paxcheckCommandFor(folder: string): { command: string; isInstalled: boolean } {
   if (isInstalled(resolve(folder))) return { command: 'npx paxcheck', isInstalled: true };
-  const { name, exec } = packageManagerOf(folder);
+  const { exec } = packageManagerOf(folder);
   // Yarn's Plug'n'Play has no node_modules, and keeps the package in a zip file.
-  if (name === 'yarn' && dependenciesOf(folder).has('paxcheck'))
+  if (exec === 'yarn run' && dependenciesOf(folder).has('paxcheck'))
     return { command: `${exec} paxcheck`, isInstalled: false };
   const compiledMain = packagePath('dist/src/cli/main.js');
   const isCheckout = existsSync(packagePath('src/cli/main.ts'));
