@@ -89,8 +89,9 @@ describe('requests to Multi-Paxos nodes', () => {
   });
 
   it('let a node with a duplicate table conform', async () => {
-    const { verdict, reached } = await drive(replicas());
+    const { verdict, summary, reached } = await drive(replicas());
     expect(verdict).toBe('conforms');
+    expect(summary).not.toContain('only decisions');
     expect(reached.livenessChecks).toBeGreaterThan(0);
   });
 

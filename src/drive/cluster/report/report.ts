@@ -336,7 +336,9 @@ const BALLOT_RULES = [
   'one-promise-per-ballot',
   'one-value-per-ballot',
   'accept-has-quorum',
+  'vote-has-proposal',
   'vote-has-accept',
+  'decision-has-quorum',
 ];
 
 /** Returns the outcomes of the searches that could not determine a violation's safety impact. */
