@@ -92,7 +92,7 @@ const subfolderOrder = {
     'trimming',
     'slots',
   ],
-  'src/report': ['formats', 'html', 'check', 'explore', 'text'],
+  'src/report': ['formats', 'html', 'check', 'explore', 'schedule', 'text'],
   'src/drive': ['.', 'maelstrom', 'cluster', 'leader-learner', 'acceptor', 'adapter'],
   'src/drive/acceptor': ['(suite|report)', 'learn', '.'],
   'src/drive/adapter': ['module', '.'],

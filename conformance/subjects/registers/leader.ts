@@ -2,8 +2,8 @@
  * Correct and faulty leaders of a replicated register. A correct leader computes the register's
  * next value from the value of the highest reported vote.
  */
-import { applyRegisterRequest } from '../../../src/drive/adapter/client-request.js';
-import type { ClientRequest } from '../../../src/drive/adapter/client-request.js';
+import { applyRegisterRequest } from '../../../src/trace/client-request.js';
+import type { ClientRequest } from '../../../src/trace/client-request.js';
 import type {
   Announced,
   LocalLeader,

@@ -6,7 +6,7 @@
 import type { Leader } from '../../../model/leader.js';
 import { acceptGuard, quorumOfPhase1, referenceLeader } from '../../../model/leader.js';
 import type { ClientDeed, HelloAnswer } from '../../trace/wire/wire.js';
-import { REGISTER_OPERATION_TYPES } from './client-request.js';
+import { REGISTER_OPERATION_TYPES } from '../../trace/client-request.js';
 import { DriverError } from './error.js';
 
 /** The protocol families that an adapter can declare in its answer to `hello`. */

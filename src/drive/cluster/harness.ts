@@ -4,7 +4,7 @@
  */
 import { increment } from '../../base/counts.js';
 import type { ClientDeed } from '../../trace/wire/wire.js';
-import type { ClientRequest } from '../adapter/client-request.js';
+import type { ClientRequest } from '../../trace/client-request.js';
 import type { DriverError } from '../adapter/error.js';
 import type { Disks } from '../adapter/temp-folder.js';
 import { DrivenCluster } from './cluster.js';

@@ -7,7 +7,7 @@
  * phase uses no randomness, so a `quiet` action replays.
  */
 import type { TraceEvent } from '../../trace/wire/wire.js';
-import type { ClientRequest } from '../adapter/client-request.js';
+import type { ClientRequest } from '../../trace/client-request.js';
 import type { DrivenCluster } from './cluster.js';
 import { MAX_MESSAGES_IN_FLIGHT } from './cluster.js';
 import type { InFlightMessage } from './network.js';

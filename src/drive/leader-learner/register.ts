@@ -3,7 +3,7 @@
  * leaders that behave like a register although their adapter does not declare one.
  */
 import { DECLARE_REGISTER_ADVICE, explainUndeclaredRegister } from '../undeclared-register.js';
-import type { ClientRequest } from '../adapter/client-request.js';
+import type { ClientRequest } from '../../trace/client-request.js';
 import { driveProfileNamed } from '../adapter/profiles.js';
 import { ScenarioRunner } from './scenario/runner.js';
 import type { RoleSubject } from './scenario/subject.js';

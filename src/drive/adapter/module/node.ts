@@ -39,7 +39,10 @@ export interface LocalNode {
   fire?(timer: string): Effects | Promise<Effects>;
   /** Returns the messages, events and timers that the node produces at start-up. */
   start?(): Effects | Promise<Effects>;
-  /** Returns all state that affects the node's behaviour. Needs `capabilities.state`. */
+  /**
+   * With `capabilities.state`, returns all state that affects the node's behaviour. With only
+   * `capabilities.display`, returns the part that reports should show.
+   */
   state?(): unknown;
 }
 

@@ -5,7 +5,7 @@
 import { isFastIn } from '../../../../model/quorum.js';
 import type { Ballot, Reply, Value, Vote } from '../../../../model/types.js';
 import type { DriveReply } from '../../../trace/wire/wire.js';
-import type { ClientRequest } from '../../adapter/client-request.js';
+import type { ClientRequest } from '../../../trace/client-request.js';
 import { DriverError } from '../../adapter/error.js';
 import { rivalRequestInput, withOwnAcceptor } from '../scenario/colocated.js';
 import type { EnvironmentUpdate, SimulatedEnvironment } from '../scenario/environment.js';

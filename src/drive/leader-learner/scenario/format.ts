@@ -2,7 +2,7 @@
 import type { Names, Reply } from '../../../../model/types.js';
 import { formatWireValue } from '../../adapter/module/token-text.js';
 import type { DriveAnnouncement, DriveReply, DriveRequest } from '../../../trace/wire/wire.js';
-import { formatClientRequest } from '../../adapter/client-request.js';
+import { formatClientRequest } from '../../../trace/client-request.js';
 import { describeStep } from '../../../report/text/run.js';
 import type { ScenarioConfig } from './trace.js';
 import { acceptorId, activeNode } from './trace.js';

@@ -15,7 +15,7 @@ import type { CommandBody, Connection } from '../../adapter/connection.js';
 import { DriverError } from '../../adapter/error.js';
 import type { DriveProfile } from '../../adapter/profiles.js';
 import { singleRoleProfileOf } from '../../adapter/profiles.js';
-import type { ClientRequest } from '../../adapter/client-request.js';
+import type { ClientRequest } from '../../../trace/client-request.js';
 import type { Disks } from '../../adapter/temp-folder.js';
 import { BallotNumbering, COLOCATED_LEADER_IDS, LEADER_IDS } from './ballots.js';
 import { fastQuorumRule } from '../../adapter/fast-quorums.js';

@@ -1,6 +1,6 @@
 /** Client requests: a proposed value, a read, or an operation on a register. */
-import { canonicalJson } from '../../trace/wire/values.js';
-import type { ClientDeed } from '../../trace/wire/wire.js';
+import { canonicalJson } from './wire/values.js';
+import type { ClientDeed } from './wire/wire.js';
 
 export interface ClientRequest {
   /** For a read of a replicated log, this only names the read. */

@@ -1,0 +1,93 @@
+/** Formats the actions of a schedule and their messages. */
+import { stringifyExactJson } from '../../base/exact-json.js';
+import { isObject } from '../../base/objects.js';
+import { formatClientRequest } from '../../trace/client-request.js';
+import { truncateText } from '../text/lines.js';
+import type { Envelope, NodeAction } from './schedule.js';
+
+/** Only bulk data, such as a snapshot, should reach this limit. */
+const MAX_VALUE_CHARS = 1000;
+
+const SENDER_FIELD = /^(from|src|source|sender)$/i;
+const RECIPIENT_FIELD = /^(to|dest|dst|destination|recipient|receiver)$/i;
+/** The starters' hosts match a reply to its call with these. */
+const CALL_FIELD = /^rpc(Reply)?$/;
+const BODY_FIELD = /^(body|msg|message|payload)$/i;
+
+const isEmpty = (value: unknown): boolean =>
+  value === '' || (typeof value === 'object' && Object.keys(value ?? {}).length === 0);
+
+/** Node n2 is also known as 2. */
+const namesNode = (value: unknown, node: string): boolean =>
+  value === node || value === Number(node.slice(1));
+
+/**
+ * Returns a message without its envelope and its empty fields. `false` and 0 are not empty, and an
+ * address that differs from the real one stays, because either may show the bug.
+ */
+export function shortenMessage({ from, to, message }: Envelope): unknown {
+  if (!isObject(message)) return withoutEmptyFields(message);
+  const hasBody = Object.keys(message).some((name) => BODY_FIELD.test(name));
+  const addresses = Object.keys(message).filter(
+    (name) =>
+      (SENDER_FIELD.test(name) && namesNode(message[name], from)) ||
+      (RECIPIENT_FIELD.test(name) && namesNode(message[name], to)),
+  );
+  // A lone "from": 2 may be a slot.
+  const isEnvelope = (name: string): boolean =>
+    (hasBody && CALL_FIELD.test(name)) ||
+    (addresses.includes(name) && (addresses.length > 1 || typeof message[name] === 'string'));
+  const fields = Object.entries(message).filter(([name]) => !isEnvelope(name));
+  if (fields.length !== 1) return withoutEmptyFields(Object.fromEntries(fields));
+  const [name, value] = fields[0]!;
+  const content = shortenMessage({ from, to, message: value });
+  return hasBody ? content : { [name]: content };
+}
+
+function withoutEmptyFields(value: unknown): unknown {
+  if (Array.isArray(value)) return value.map(withoutEmptyFields);
+  if (!isObject(value)) return value;
+  const fields = Object.entries(value);
+  // An only field names a variant, as in {"Heartbeat":{}}.
+  const kept = fields.length === 1 ? fields : fields.filter(([, field]) => !isEmpty(field));
+  return Object.fromEntries(kept.map(([name, field]) => [name, withoutEmptyFields(field)]));
+}
+
+function formatFaultsEnd(down: readonly string[] = []): string {
+  if (down.length === 0) return 'all faults end';
+  const subject =
+    down.length === 1
+      ? `${down[0]} stays`
+      : `${down.slice(0, -1).join(', ')} and ${down.at(-1)} stay`;
+  return `${subject} unreachable, all other faults end`;
+}
+
+/** Formats an action, for example `deliver n1 -> n2: {"kind":"prepare"}`. */
+export const formatNodeAction = (action: NodeAction): string => formatAction(action, false);
+
+/** Like `formatNodeAction`, but leaves nothing out. */
+export const formatWholeAction = (action: NodeAction): string => formatAction(action, true);
+
+function formatAction(action: NodeAction, isWhole: boolean): string {
+  const format = (value: unknown): string =>
+    truncateText(stringifyExactJson(value), isWhole ? Infinity : MAX_VALUE_CHARS);
+  switch (action.do) {
+    case 'propose':
+      return `${formatClientRequest(action, format)} at ${action.node}`;
+    case 'deliver':
+    case 'drop':
+    case 'duplicate':
+      return `${action.do} ${action.from} -> ${action.to}: ${format(isWhole ? action.message : shortenMessage(action))}`;
+    case 'fire':
+      return `fire timer ${format(action.timer)} of ${action.node}`;
+    case 'crash':
+    case 'restart':
+      return `${action.do} ${action.node}`;
+    case 'partition':
+      return `partition ${action.groups.map((group) => `{${group.join(', ')}}`).join(' | ')}`;
+    case 'heal':
+      return 'heal the partition';
+    case 'quiet':
+      return `liveness check: ${formatFaultsEnd(action.down)}, and a client sends new requests, first to ${action.node}`;
+  }
+}

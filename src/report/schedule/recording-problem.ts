@@ -1,0 +1,78 @@
+/** Validates the recording in a schedule file. */
+import { isObject } from '../../base/objects.js';
+import type { Schedule } from './schedule.js';
+import { nodeIds } from './schedule.js';
+
+/** Describes why the value at this path is invalid, or returns undefined if it is valid. */
+type Check = (value: unknown, path: string) => string | undefined;
+
+const must =
+  (expected: string, isValid: (value: unknown) => boolean): Check =>
+  (value, path) =>
+    isValid(value) ? undefined : `"${path}" must be ${expected}`;
+
+const optional =
+  (check: Check): Check =>
+  (value, path) =>
+    value === undefined ? undefined : check(value, path);
+
+const listOf =
+  (check: Check, length?: number): Check =>
+  (value, path) => {
+    if (!Array.isArray(value)) return `"${path}" must be a list`;
+    if (length !== undefined && value.length !== length)
+      return `"${path}" has length ${value.length}; expected ${length}`;
+    return value.map((item, index) => check(item, `${path}[${index}]`)).find(Boolean);
+  };
+
+const objectOf =
+  (fields: Record<string, Check>): Check =>
+  (value, path) => {
+    if (!isObject(value)) return `"${path}" must be an object`;
+    return Object.entries(fields)
+      .map(([name, check]) => check(value[name], path === '' ? name : `${path}.${name}`))
+      .find(Boolean);
+  };
+
+const text = must('a string', (value) => typeof value === 'string');
+const integer = must('an integer', Number.isInteger);
+
+export function findRecordingProblem(
+  data: unknown,
+  { nodes, actions }: Schedule,
+): string | undefined {
+  const ids: unknown[] = nodeIds(nodes);
+  const node = must(`one of ${ids.join(', ')}`, (value) => ids.includes(value));
+  const actionIndex = must(
+    'the index of an action',
+    (value) => value === -1 || (typeof value === 'number' && value in actions),
+  );
+  const step = objectOf({
+    node: optional(node),
+    out: optional(listOf(objectOf({ to: node }))),
+    events: optional(listOf(objectOf({ number: integer, event: objectOf({ kind: text }) }))),
+    timers: optional(listOf(objectOf({ id: text }))),
+    printed: optional(listOf(text)),
+  });
+  const failure = objectOf({
+    rule: text,
+    cause: optional(text),
+    trigger: text,
+    verdict: text,
+    title: text,
+    sentence: text,
+    expected: text,
+    got: text,
+    step: actionIndex,
+    cited: listOf(actionIndex),
+    explanation: listOf(text),
+  });
+  const recording = objectOf({
+    implementation: optional(text),
+    start: optional(listOf(step, nodes)),
+    steps: optional(listOf(step, actions.length)),
+    failure: optional(failure),
+    trace: optional(text),
+  });
+  return recording(data, '');
+}

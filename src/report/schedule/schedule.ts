@@ -1,0 +1,94 @@
+/**
+ * A schedule is the list of actions that the test harness applies to a cluster. A schedule
+ * identifies messages by their content, so that it can be shrunk and replayed.
+ */
+import type { ClientRequest } from '../../trace/client-request.js';
+import type { NodeTimer, SentMessage, TraceEvent } from '../../trace/wire/wire.js';
+
+/** A message with its sender and recipient. */
+export interface Envelope {
+  readonly from: string;
+  readonly to: string;
+  readonly message: unknown;
+}
+
+export type NodeAction =
+  | ({ readonly do: 'propose'; readonly node: string } & ClientRequest)
+  | ({ readonly do: 'deliver' | 'drop' | 'duplicate' } & Envelope)
+  | { readonly do: 'fire'; readonly node: string; readonly timer: string }
+  | { readonly do: 'crash' | 'restart'; readonly node: string }
+  | { readonly do: 'partition'; readonly groups: readonly (readonly string[])[] }
+  | { readonly do: 'heal' }
+  /**
+   * The liveness phase: heals the network, restarts all nodes and sends requests to one node until
+   * a value is decided, for at most `steps` steps.
+   */
+  | {
+      readonly do: 'quiet';
+      readonly node: string;
+      readonly steps: number;
+      /** The nodes that stay unreachable during the phase. */
+      readonly down?: readonly string[];
+    };
+
+/** What a node did in one action, or when it started. */
+export interface RecordedStep {
+  readonly node?: string;
+  readonly out?: readonly SentMessage[];
+  /** `number` counts the run's events from 1. */
+  readonly events?: readonly { readonly number: number; readonly event: TraceEvent }[];
+  readonly timers?: readonly NodeTimer[];
+  readonly printed?: readonly string[];
+  /** The node's state after the step. */
+  readonly state?: unknown;
+}
+
+export interface RecordedFailure {
+  readonly rule: string;
+  readonly cause?: string;
+  readonly trigger: string;
+  readonly verdict: string;
+  readonly title: string;
+  readonly sentence: string;
+  readonly expected: string;
+  readonly got: string;
+  /** The index of the violating action, or -1 if the nodes fail as they start. */
+  readonly step: number;
+  /** The indices of the other actions whose events the failure cites. */
+  readonly cited: readonly number[];
+  readonly explanation: readonly string[];
+}
+
+/** What a reader needs to follow a schedule without the adapter. A replay ignores it. */
+export interface Recording {
+  readonly implementation?: string;
+  readonly failure?: RecordedFailure;
+  /** One step for each node's first `init`. */
+  readonly start?: readonly RecordedStep[];
+  /** One step for each action. */
+  readonly steps?: readonly RecordedStep[];
+  /** The events as a paxos-trace file. */
+  readonly trace?: string;
+}
+
+export interface Schedule extends Recording {
+  readonly format: 'paxcheck-schedule';
+  readonly version: 1;
+  readonly nodes: number;
+  readonly seed: number;
+  readonly actions: readonly NodeAction[];
+}
+
+/** Returns the node that handles the action, or null if only the network is involved. */
+export const actingNode = (action: NodeAction): string | null =>
+  'node' in action ? action.node : action.do === 'deliver' ? action.to : null;
+
+/** The maximum number of nodes in a cluster. */
+export const MAX_NODES = 7;
+
+/** Returns the node ids n1, n2, and so on. */
+export const nodeIds = (count: number): string[] =>
+  Array.from({ length: count }, (_, index) => LITERAL_IDS[index] ?? `n${index + 1}`);
+
+/** V8 compares literals by address, but computed strings by content. */
+const LITERAL_IDS = ['n1', 'n2', 'n3', 'n4', 'n5'];
