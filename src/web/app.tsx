@@ -5,7 +5,7 @@
  *
  * The subfolders, from the lowest layer up: `run` (executing a run of the model), `playback` (a run
  * or trace as rows for display), `lessons`, `diagram` (the sequence diagram and styles), `cluster`
- * (the picture of the nodes), `views` (the main screen), `models` (the screen for a user's model)
+ * (the picture of the nodes), `views` (the main screen), `models` (the viewer for general runs)
  * and `playground` (the Lab drawer).
  */
 import { useEffect, useReducer, useRef, useState } from 'preact/hooks';
@@ -29,6 +29,9 @@ import type { PageCommand } from './views/page-state.js';
 import { INITIAL_PAGE_STATE, currentRun, reducePageState } from './views/page-state.js';
 import { RunPage } from './views/run-page.js';
 import { ModelPage } from './models/model-page.js';
+import { playbackOfModelRun } from './models/model-playback.js';
+import { RunSteps } from './models/run-steps.js';
+import { isScheduleFile, loadSchedules } from './models/schedule-files.js';
 import { isExploreJson, loadModelRuns } from './playback/model-file.js';
 import type { LogFile } from './playback/trace-file.js';
 import { loadLogs } from './playback/trace-file.js';
@@ -87,6 +90,7 @@ export function App({ embeddedLogs }: { readonly embeddedLogs: EmbeddedLogs | nu
     isPlaying,
     toggleAutoplay: () => setPlaying(!isPlaying),
   };
+  const stepping = { cursor: state.cursor, dispatch, stepControls, nextAction: flow.next };
   return (
     <>
       <Header
@@ -100,13 +104,7 @@ export function App({ embeddedLogs }: { readonly embeddedLogs: EmbeddedLogs | nu
       />
       <main class="stage">
         {state.model !== null ? (
-          <ModelPage
-            model={state.model}
-            cursor={state.cursor}
-            dispatch={dispatch}
-            stepControls={stepControls}
-            nextAction={flow.next}
-          />
+          <ModelPage model={state.model} {...stepping} />
         ) : state.trace === null ? (
           <RunPage
             state={state}
@@ -121,10 +119,10 @@ export function App({ embeddedLogs }: { readonly embeddedLogs: EmbeddedLogs | nu
           <TracePage
             key={state.trace.result}
             trace={state.trace}
-            cursor={state.cursor}
-            dispatch={dispatch}
-            stepControls={stepControls}
-            nextAction={flow.next}
+            eventsView={
+              state.trace.eventSteps && <RunSteps run={state.trace.eventSteps} {...stepping} />
+            }
+            {...stepping}
           >
             {openFilesView}
           </TracePage>
@@ -198,13 +196,22 @@ const MAX_UPLOAD_BYTES = 256 * 2 ** 20;
 const describeFiles = (files: readonly { readonly name: string }[]): string =>
   files.length > 3 ? `${files.length} files` : files.map(({ name }) => name).join(', ');
 
-/** Returns the command that shows the files, which are traces or saved runs of a model. */
+/** Returns the command that shows the files, which are traces, schedules or saved runs of a model. */
 async function commandToShow(files: EmbeddedLogs): Promise<PageCommand> {
   if (files.some(({ bytes }) => isExploreJson(bytes))) {
     const result = loadModelRuns(files);
     return result.kind === 'model'
-      ? { kind: 'loadModel', model: result.model }
+      ? {
+          kind: 'loadModel',
+          model: { runs: result.model.runs.map(playbackOfModelRun), selectedIndex: 0 },
+        }
       : { kind: 'warn', notice: `${result.message} ${result.hint}` };
+  }
+  if (files.some(isScheduleFile)) {
+    const runs = await loadSchedules(files);
+    return typeof runs === 'string'
+      ? { kind: 'warn', notice: runs }
+      : { kind: 'loadModel', model: { runs, selectedIndex: 0 } };
   }
   const result = await loadLogs(files);
   return result.kind === 'loaded'

@@ -57,7 +57,7 @@ describe.skipIf(PAGE_PATH === undefined)('node models in Chromium (npm run test:
     await page.getByRole('button', { name: 'Step ▶' }).click();
     await page.keyboard.press('ArrowRight');
     await page.getByRole('heading', { name: 'Step 2: Silent is violated' }).waitFor();
-    const changes = page.getByRole('region', { name: 'Change of state' });
+    const changes = page.getByRole('region', { name: 'Step details' });
     expect(await changes.getByRole('cell').allInnerTexts()).toEqual([
       `s${MARKUP}.seen.count`,
       '0',

@@ -100,13 +100,19 @@ const gzipSize = (text) => gzipSync(text, { level: 9 }).length;
 /** The modules that contain the lessons. */
 const LESSONS = ['lessons/basic.ts', 'lessons/deep.ts', 'lessons/registers.ts', 'lessons/logs.ts'];
 /** The modules that import the trace checker and its reports, shared with `paxcheck check`. */
-const CHECKER = ['playback/trace-file.ts', 'views/trace.tsx', 'views/report.tsx', 'run/origin.ts'];
+const CHECKER = [
+  'playback/trace-file.ts',
+  'views/trace.tsx',
+  'views/report.tsx',
+  'run/origin.ts',
+  'models/schedule-files.ts',
+];
 
 /**
  * The size budgets, in gzipped bytes. Both exclude the lessons, and `core` also excludes the trace
  * checker. See "Page size" in docs/internals/development.md.
  */
-const LIMITS = { core: 98_000, withoutLessons: 270_000 };
+const LIMITS = { core: 102_000, withoutLessons: 316_000 };
 
 /** Writes the page to `file` and returns its HTML. */
 export async function buildPage(file) {

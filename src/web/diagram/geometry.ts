@@ -49,6 +49,7 @@ export function visibleArrows(
 ): Arrow[] {
   const endpoints = new Map<string, readonly [number, number]>();
   const followersByRow = cachedFollowers(rows);
+  const levelArrows: Arrow[] = [];
   for (
     let rowIndex = Math.max(0, firstRow - 1);
     rowIndex < Math.min(rows.length, lastRow);
@@ -57,6 +58,14 @@ export function visibleArrows(
     for (const from of rows[rowIndex]!.causeStepIndexes)
       endpoints.set(`${from} ${rowIndex}`, [from, rowIndex]);
     for (const to of followersByRow[rowIndex]!) endpoints.set(`${rowIndex} ${to}`, [rowIndex, to]);
+    const { laneIndex, senderLaneIndex = laneIndex } = rows[rowIndex]!;
+    if (senderLaneIndex === laneIndex) continue;
+    const pointOn = (lane: number) => ({ x: layout.x(lane), y: layout.y(rowIndex + 1) });
+    const sender = pointOn(senderLaneIndex);
+    // The sender has no symbol in this row, so the arrow starts on its lane.
+    sender.x += Math.sign(senderLaneIndex - laneIndex) * GLYPH_CLEARANCE;
+    const path = arrowPath(sender, pointOn(laneIndex), GLYPH_CLEARANCE);
+    levelArrows.push({ fromStepIndex: rowIndex, toStepIndex: rowIndex, path });
   }
   return [...endpoints.values()]
     .filter(([from, to]) => rows[from]!.laneIndex !== rows[to]!.laneIndex)
@@ -64,7 +73,8 @@ export function visibleArrows(
       fromStepIndex: from,
       toStepIndex: to,
       path: routeArrow(rows, from, to, [firstRow - ROUTED_ROWS, lastRow + ROUTED_ROWS], layout),
-    }));
+    }))
+    .concat(levelArrows);
 }
 
 /** The free space above and below the centre of a symbol, and below the centre of a promise. */
@@ -94,6 +104,7 @@ function routeArrow(
       ? [{ x: start.x + side * MIN_SIDE_MARGIN, y: start.y + BAR_OFFSET - 2, side }]
       : [];
   for (let index = Math.max(from + 1, first); index < Math.min(to, last); index++) {
+    if (rows[index]!.shape === 'network') continue;
     const symbol = centreOf(index);
     // Squeezing between two consecutive symbols of one lane would look like touching both.
     if (rows[index]!.laneIndex !== rows[index - 1]!.laneIndex)

@@ -39,6 +39,14 @@ export const ValueChip = ({
 
 const GLYPH_RADIUS = 11;
 
+/** Paths from the centre of a symbol: a clock, two sheets, a diamond and a triangle. */
+const ICON_PATHS = {
+  timer: 'm-8 0a8 8 0 1 0 16 0a8 8 0 1 0-16 0m8-5v5m0 0h4',
+  copy: 'm-8-8h11v11h-11zm5 5h11v11h-11z',
+  request: 'm0-9l9 9-9 9-9-9z',
+  restart: 'm-6-8l14 8-14 8z',
+};
+
 /** Renders the diagram symbol for one step of a run, labelled with the step's ballot or value. */
 export function Glyph({
   row,
@@ -107,6 +115,15 @@ export function Glyph({
         <g class="glyph loss">
           <circle cx={x} cy={y} r={GLYPH_RADIUS} />
           {cross}
+        </g>
+      );
+    case 'timer':
+    case 'copy':
+    case 'request':
+    case 'restart':
+      return (
+        <g class="glyph icon">
+          <path d={`M${x} ${y}${ICON_PATHS[shape]}`} />
         </g>
       );
     default:

@@ -26,6 +26,8 @@ export const DIAGRAM_STYLE = `.diagram .now { fill: var(--now); }
 .diagram .glyph.solid text { fill: var(--on); }
 .glyph.refusal circle, .glyph.loss circle { fill: var(--paper); stroke: var(--dim); }
 .glyph path { fill: none; stroke: var(--bad); stroke-width: 3; }
+.glyph.icon path { fill: var(--paper); stroke: var(--ink); stroke-width: 1.8; }
+.diagram .network { stroke: var(--odd); stroke-width: 2; stroke-dasharray: 6 4; }
 .glyph.dot circle { fill: var(--dim); }
 .diagram .glyph.crash circle { fill: var(--paper); stroke: none; }
 .diagram .future .glyph:not(.crash) > :first-child { fill: var(--paper); stroke: var(--dim); stroke-width: 1.4; stroke-dasharray: 2 3; }

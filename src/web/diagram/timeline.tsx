@@ -7,7 +7,7 @@ import { Glyph } from './glyph.js';
 import { ROW_HEIGHT, visibleArrows, createDiagramLayout, visiblePromiseBars } from './geometry.js';
 import { CauseBand } from './cause-band.js';
 import { markOf } from './marks.js';
-import type { Playback } from '../playback/playback.js';
+import type { TimelinePlayback } from '../playback/playback.js';
 import { scrollOffsetForRow, visibleRowRange } from './visible-rows.js';
 
 /**
@@ -30,8 +30,6 @@ const LANE_HEADER_HEIGHT_REM = 2;
  * horizontally.
  */
 const MIN_TEXT_WIDTH_REM = 9;
-
-type TimelinePlayback = Pick<Playback, 'rows' | 'lanes' | 'names' | 'startText'>;
 
 export interface TimelineProps {
   readonly playback: TimelinePlayback;
@@ -194,6 +192,7 @@ function StepRow({
             {detail}
           </span>
         </span>
+        {row?.isCited && mark === null && <span class="flag cited">cited</span>}
         {row !== null && (row.outcomes.length > 0 || mark !== null) && (
           <span class="flag">
             {FLAG_TEXTS[mark ?? 'good']}
@@ -282,7 +281,16 @@ function SpaceTimeDiagram({ playback, cursor, firstRow, endRow, scale }: SpaceTi
         const rowIndex = firstStep + index;
         return (
           <g key={rowIndex} class={rowIndex < cursor ? 'past' : 'future'}>
-            <Glyph row={row} x={layout.x(row.laneIndex)} y={layout.y(rowIndex + 1)} names={names} />
+            {row.shape === 'network' ? (
+              <path class="network" d={`M0 ${layout.y(rowIndex + 1)}h${width}`} />
+            ) : (
+              <Glyph
+                row={row}
+                x={layout.x(row.laneIndex)}
+                y={layout.y(rowIndex + 1)}
+                names={names}
+              />
+            )}
           </g>
         );
       })}

@@ -1,13 +1,17 @@
 /** Prepares a run of a node model for display: its timeline, scenes and changes of state. */
 import { displayOf, typeNameOf } from '../../../model/nodes/text.js';
 import type { NodeAction } from '../../../model/nodes/types.js';
-import { PLAIN_NAMES } from '../../../model/types.js';
+import { plural } from '../../base/base.js';
 import { isObject } from '../../base/objects.js';
-import type { Scene, SceneFact, SceneMessage } from '../cluster/scene.js';
+import type { Scene, SceneMessage } from '../cluster/scene.js';
+import type { StateChange, StepDescription } from '../playback/general-steps.js';
+import { PLAIN_ROW, plainTimeline } from '../playback/general-steps.js';
 import type { ModelRun, ModelState } from '../playback/model-file.js';
 import { localStatesOf } from '../playback/model-file.js';
-import type { Playback, PlaybackRow } from '../playback/playback.js';
+import type { PlaybackRow } from '../playback/playback.js';
 import { NO_MESSAGES_TEXT } from '../playback/playback.js';
+import type { GeneralRun } from '../views/general-run.js';
+import { changesBetween, factsOf } from './state-changes.js';
 
 type Action = NodeAction<unknown>;
 
@@ -76,7 +80,7 @@ function shortText(message: unknown): string {
 }
 
 /** Returns what happens in a step, and then one clause for each message that the node sends. */
-export function describeAction(action: Action, format: (message: unknown) => string): string[] {
+function describeAction(action: Action, format: (message: unknown) => string): string[] {
   const sends = action.sent.map(
     ({ to, message }) => `sends ${format(message)} to ${to.join(', ')}`,
   );
@@ -91,44 +95,12 @@ export function describeAction(action: Action, format: (message: unknown) => str
   ];
 }
 
-export interface StateChange {
-  readonly path: string;
-  readonly before: string;
-  readonly after: string;
-}
-
-const fieldsOf = (value: object): Map<string, unknown> => new Map(Object.entries(value));
-const valueText = (value: unknown): string => (value === undefined ? '(absent)' : displayOf(value));
-
-function changesBetween(before: unknown, after: unknown, path: string): StateChange[] {
-  const change = { path, before: valueText(before), after: valueText(after) };
-  if (change.before === change.after) return [];
-  if (Array.isArray(before) && Array.isArray(after) && before.length === after.length)
-    return before.flatMap((item, index) => changesBetween(item, after[index], `${path}[${index}]`));
-  if (!isObject(before) || !isObject(after)) return [change];
-  const [oldFields, newFields] = [fieldsOf(before), fieldsOf(after)];
-  return [...new Set([...oldFields.keys(), ...newFields.keys()])].flatMap((key) =>
-    changesBetween(oldFields.get(key), newFields.get(key), `${path}.${key}`),
-  );
-}
-
 /** Returns the fields of local states that step number `cursor` changes. */
 export function changesAt({ states }: ModelRun, cursor: number): StateChange[] {
   const oldLocals = localStatesOf(states[Math.max(0, cursor - 1)]!);
   return [...localStatesOf(states[cursor]!)].flatMap(([node, local]) =>
     changesBetween(oldLocals.get(node), local, node),
   );
-}
-
-function factsOf(local: unknown, oldLocal: unknown): SceneFact[] {
-  if (local === null && oldLocal === null) return [];
-  const partsOf = (value: unknown) => fieldsOf(isObject(value) ? value : { state: value });
-  const oldParts = partsOf(oldLocal);
-  return [...partsOf(local)].map(([label, value]) => ({
-    label,
-    text: valueText(value),
-    isChanged: valueText(value) !== valueText(oldParts.get(label)),
-  }));
 }
 
 function sceneOf({ actions, states }: ModelRun, cursor: number, network?: NetworkStep): Scene {
@@ -161,11 +133,24 @@ function sceneOf({ actions, states }: ModelRun, cursor: number, network?: Networ
   };
 }
 
-export interface ModelPlayback extends Pick<Playback, 'rows' | 'lanes' | 'names' | 'startText'> {
-  readonly sceneAt: (cursor: number) => Scene;
+const outcomeOf = ({ kind, property, stuckText }: ModelRun): string =>
+  `${property} is ${kind === 'Witness' ? 'satisfied' : stuckText === '' ? 'violated' : 'out of reach'}`;
+
+function describeStep(run: ModelRun, cursor: number): StepDescription {
+  const { actions, recorded, stuckText, kind } = run;
+  const action = actions[cursor - 1];
+  const isLast = cursor === actions.length;
+  const place = recorded ? `: ${recorded.places[cursor - 1]}` : '';
+  return {
+    title: action ? `Step ${cursor}${place}` : 'Initial state',
+    outcome: isLast && !recorded ? { text: outcomeOf(run), isGood: kind === 'Witness' } : undefined,
+    paragraphs: isLast ? [stuckText, ...(recorded?.cause.split('\n') ?? [])].filter(Boolean) : [],
+    changes: action && changesAt(run, cursor),
+    lists: action ? [{ title: 'Action', items: describeAction(action, displayOf) }] : [],
+  };
 }
 
-export function playbackOfModelRun(run: ModelRun): ModelPlayback {
+export function playbackOfModelRun(run: ModelRun): GeneralRun {
   const nodeNames = [...localStatesOf(run.states[0]!).keys()];
   const network = followMessages(run);
   const rows = run.actions.map((action, index): PlaybackRow => {
@@ -173,6 +158,7 @@ export function playbackOfModelRun(run: ModelRun): ModelPlayback {
     const { handled } = network[index]!;
     const isLast = index === run.actions.length - 1;
     return {
+      ...PLAIN_ROW,
       actionText:
         action.kind === 'receive'
           ? `${action.from} → ${action.node}: ${shortText(action.message)}`
@@ -182,19 +168,23 @@ export function playbackOfModelRun(run: ModelRun): ModelPlayback {
       outcomes: isLast && run.kind === 'Witness' ? [`${run.property} is satisfied`] : [],
       shape: action.kind === 'crash' ? 'crash' : action.kind === 'lose' ? 'loss' : 'other',
       laneIndex: nodeNames.indexOf(action.node),
-      ballot: null,
-      value: null,
       causeStepIndexes: handled === undefined ? [] : [handled.stepIndex],
       violations: isLast && run.kind === 'Counterexample' ? [run.property] : [],
-      isCause: false,
     };
   });
+  const when = rows.length === 0 ? 'in the initial state' : `after ${plural(rows.length, 'step')}`;
   return {
-    rows,
-    lanes: nodeNames.map((id) => ({ id, role: 'acceptor' })),
-    // No row has a ballot or a value, so any names will do.
-    names: PLAIN_NAMES,
-    startText: NO_MESSAGES_TEXT,
+    ...plainTimeline(nodeNames, NO_MESSAGES_TEXT, rows),
+    source: 'model',
+    label: `${run.kind}: ${run.property}`,
+    headline: run.recorded
+      ? `Trace: ${run.recorded.title}`
+      : `${run.kind}: ${outcomeOf(run)} ${when}`,
+    subject: run.modelName,
+    summary: '',
+    isFailure: run.kind === 'Counterexample',
+    openingStep: 0,
+    describeStep: (cursor) => describeStep(run, cursor),
     sceneAt: (cursor) => sceneOf(run, cursor, network[cursor - 1]),
   };
 }

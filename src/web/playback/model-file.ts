@@ -20,13 +20,8 @@ export interface ModelRun {
   readonly states: readonly ModelState[];
 }
 
-export interface LoadedModel {
-  readonly runs: readonly ModelRun[];
-  readonly selectedIndex: number;
-}
-
 export type ModelLoadResult =
-  | { readonly kind: 'model'; readonly model: LoadedModel }
+  | { readonly kind: 'model'; readonly model: { readonly runs: readonly ModelRun[] } }
   | { readonly kind: 'error'; readonly message: string; readonly hint: string };
 
 interface ReportFile {
@@ -59,7 +54,7 @@ export function loadModelRuns(files: readonly ReportFile[]): ModelLoadResult {
       };
     for (const run of result) runs.push(run);
   }
-  return { kind: 'model', model: { runs, selectedIndex: 0 } };
+  return { kind: 'model', model: { runs } };
 }
 
 function readReport(bytes: Uint8Array): ModelRun[] | { reason: string; hint: string } {
@@ -98,7 +93,7 @@ function readReport(bytes: Uint8Array): ModelRun[] | { reason: string; hint: str
       };
 }
 
-function parseJson(bytes: Uint8Array): unknown {
+export function parseJson(bytes: Uint8Array): unknown {
   try {
     return JSON.parse(new TextDecoder().decode(bytes));
   } catch {
@@ -107,9 +102,9 @@ function parseJson(bytes: Uint8Array): unknown {
 }
 
 /** Values are formatted recursively, so their depth must be limited. */
-const MAX_DEPTH = 200;
+export const MAX_DEPTH = 200;
 
-const isShallow = (value: unknown, depth: number): boolean =>
+export const isShallow = (value: unknown, depth: number): boolean =>
   typeof value !== 'object' ||
   value === null ||
   (depth > 0 && Object.values(value).every((part) => isShallow(part, depth - 1)));

@@ -12,7 +12,20 @@ import { isAlias } from '../run/value-labels.js';
  * are discs, and votes are squares.
  */
 export type GlyphShape =
-  'prepare' | 'promise' | 'accept' | 'vote' | 'refusal' | 'crash' | 'act' | 'loss' | 'other';
+  | 'prepare'
+  | 'promise'
+  | 'accept'
+  | 'vote'
+  | 'refusal'
+  | 'crash'
+  | 'act'
+  | 'loss'
+  | 'copy'
+  | 'timer'
+  | 'request'
+  | 'restart'
+  | 'network'
+  | 'other';
 
 export interface Lane {
   readonly id: string;
@@ -45,6 +58,10 @@ export interface PlaybackRow {
   readonly value: Value | null;
   /** The indexes of the earlier steps that sent the messages which caused this step. */
   readonly causeStepIndexes: readonly number[];
+  /** The sender's lane, if the step handles a message that no known step sent. */
+  readonly senderLaneIndex?: number;
+  /** True if the run's violation cites this step. */
+  readonly isCited?: boolean;
   /**
    * In a model run, the properties that are first violated at this step. In a trace, the rules that
    * this event violates.
@@ -81,6 +98,8 @@ export interface Playback {
   readonly initialViolations: readonly string[];
   readonly clusterAt: (cursor: number) => Cluster;
 }
+
+export type TimelinePlayback = Pick<Playback, 'rows' | 'lanes' | 'names' | 'startText'>;
 
 /** Returns the full text of a value that the page shows as a letter, and otherwise null. */
 export function aliasedValueText({ names, fullValueOf }: Playback, value: Value): string | null {

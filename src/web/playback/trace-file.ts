@@ -1,5 +1,5 @@
 /** Reads and checks the user's log files in the browser, as `paxcheck check` does. */
-import { isMultiPaxos } from '../../trace/wire/profiles.js';
+import { isMultiPaxos, traceProfileOf } from '../../trace/wire/profiles.js';
 import { groupParts } from '../../trace/parts.js';
 import { formatTraceTitle } from '../../report/check/check-report.js';
 import { TraceError, describeError, traceError } from '../../trace/parse/errors.js';
@@ -9,8 +9,10 @@ import type { TracePlayback } from './trace-playback.js';
 import { findCause } from '../../report/check/summary.js';
 import { playbackOfTrace } from './trace-playback.js';
 import type { CheckResult } from '../../check/pipeline.js';
-import { checkNodeLogsWith, checkTraceWith, toNodeLogs } from '../../check/pipeline.js';
-import { MAX_PAGE_EVENTS, pageProfileOf } from './profiles.js';
+import { checkNodeLogs, checkTrace, toNodeLogs } from '../../check/pipeline.js';
+import { stepsOfEvents } from './event-steps.js';
+import type { GeneralSteps } from './general-steps.js';
+import { MAX_PAGE_EVENTS } from './profiles.js';
 
 export interface LogFile {
   readonly name: string;
@@ -24,10 +26,12 @@ export interface LoadedTrace {
   /** The slot that the page currently displays, if the trace is of a replicated log. */
   readonly slot: number | undefined;
   /**
-   * The trace prepared for step-by-step display. It is null if the trace is of a replicated log and
-   * the checker retained no events to display.
+   * The trace prepared for display with a ballot table. It is null if `eventSteps` is set, or if the
+   * checker retained no slot of a replicated log.
    */
   readonly playback: TracePlayback | null;
+  /** Set for a protocol that the ballot table cannot describe. */
+  readonly eventSteps?: GeneralSteps;
   /** The step number of the first violation, or null if there is none. */
   readonly firstViolationStep: number | null;
   /** Returns the step number of a trace line, or null if the line is not drawn. */
@@ -125,11 +129,9 @@ async function checkTraces(
 ): Promise<CheckResult[]> {
   const totalOrderResults = traces
     .filter(({ header }) => header.order === 'total')
-    .map((trace) => checkTraceWith(pageProfileOf(trace.header), trace, trust));
+    .map((trace) => checkTrace(trace, trust));
   const runs = groupParts(traces.filter(({ header }) => header.order !== 'total'));
-  const perNodeResults = runs.map((run) =>
-    checkNodeLogsWith(pageProfileOf(run[0].header), toNodeLogs(run), trust),
-  );
+  const perNodeResults = runs.map((run) => checkNodeLogs(toNodeLogs(run), trust));
   return [...totalOrderResults, ...(await Promise.all(perNodeResults))];
 }
 
@@ -169,12 +171,9 @@ const MAX_SLOTS = 200;
 
 function parseTraces(bytes: Uint8Array, name: string): Trace[] {
   const traces: Trace[] = [];
-  const reader = new TraceReader(name, (context, position) => {
-    // Reject an unsupported protocol family as soon as the trace header is read, before any error
-    // in the events is reported.
-    pageProfileOf(context.header, name);
-    return collectTrace(context, position, MAX_PAGE_EVENTS, (trace) => traces.push(trace));
-  });
+  const reader = new TraceReader(name, (context, position) =>
+    collectTrace(context, position, MAX_PAGE_EVENTS, (trace) => traces.push(trace)),
+  );
   reader.push(bytes);
   reader.end();
   return traces;
@@ -203,9 +202,12 @@ function prepareForDisplay(
     slot === undefined
       ? result.first?.line
       : relevantFindings.find((finding) => stepOfLine(finding.line) !== null)?.line;
+  const { hasFastBallots, adoptsWholeLogs } = traceProfileOf(trace.header);
   return {
     result,
-    playback: playbackOfTrace(relevantFindings, trace, findCause(result)?.line),
+    ...(hasFastBallots || adoptsWholeLogs
+      ? { playback: null, eventSteps: stepsOfEvents(result) }
+      : { playback: playbackOfTrace(relevantFindings, trace, findCause(result)?.line) }),
     firstViolationStep: line === undefined ? null : stepOfLine(line),
     stepOfLine,
   };

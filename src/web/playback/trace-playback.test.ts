@@ -74,33 +74,6 @@ describe("loading a user's trace", () => {
     expect((await loadLogs([file('1.ndjson', 1), file('copy.ndjson', 1)])).kind).toBe('loaded');
   });
 
-  it.each([
-    [{ profile: 'whole-log', stamp: 'entry' }, 'a whole-log protocol such as Raft'],
-    [{ profile: 'fast', fastQuorums: { kind: 'majority' } }, 'Fast Paxos'],
-  ])(
-    'rejects an unsupported profile before reading its events (%j)',
-    async (fields, unsupportedFeature) => {
-      const header = {
-        format: 'paxos-trace',
-        version: '1.0',
-        nodes: [{ id: 'a1', roles: ['acceptor'] }],
-        quorums: { kind: 'majority' },
-        ballots: { kind: 'integer' },
-        order: 'total',
-        complete: [],
-        durable: 'before-send',
-        source: { implementation: 'mine' },
-        ...fields,
-      };
-      expect(await loadText(`${JSON.stringify(header)}\n{}\n`)).toEqual({
-        kind: 'error',
-        message: expect.stringContaining(
-          `own.ndjson: This input is not supported. [UNSUPPORTED]\n  field "profile": expected single-decree Paxos, Multi-Paxos or a register, got ${unsupportedFeature}`,
-        ),
-      });
-    },
-  );
-
   it("opens at the first violation, with the checker's state [A1]", async () => {
     const trace = await loadCorpusTrace('rejected/mutant-A1.ndjson');
     expect(trace.firstViolationStep).toBe(14);
@@ -239,12 +212,16 @@ describe("loading a user's trace", () => {
         (_, index) => index % CORPUS_STRIDE === 0,
       )) {
         const loadResult = await loadLogs([{ bytes: bytesOf(`${folder}/${file}`), name: file }]);
-        if (loadResult.kind === 'error') {
-          // Some corpus traces belong to protocol families that the page does not support.
-          expect(loadResult.message).toContain('[UNSUPPORTED]\n  field "profile"');
-          continue;
+        if (loadResult.kind === 'error') throw new Error(loadResult.message);
+        const { playback, eventSteps, result, firstViolationStep, stepOfLine } = loadResult.trace;
+        if (eventSteps !== undefined) {
+          expect(eventSteps.rows, file).toHaveLength(result.events);
+          if (result.first !== undefined)
+            expect(eventSteps.describeStep(firstViolationStep ?? 0).lists, file).toContainEqual({
+              title: 'Actual',
+              items: [result.first.got],
+            });
         }
-        const { playback, result, firstViolationStep, stepOfLine } = loadResult.trace;
         if (playback === null) continue;
         drawnCount++;
         if (firstViolationStep !== null) violatingCount++;

@@ -13,6 +13,7 @@ import type { CompiledTrace } from '../../check/rules/compile.js';
 import { checkEvent } from '../../check/rules/check-event.js';
 import { findSingleDecreeCauses } from '../../convert/causes.js';
 import { describeEvent, describeEventWithSource } from '../../report/text/event.js';
+import { indexOfLine } from '../../report/check/event-lookup.js';
 import { formatLineReference } from '../../report/check/places.js';
 import type { Trace, TracedEvent } from '../../trace/trace.js';
 import { positionInTrace } from '../../trace/trace.js';
@@ -42,6 +43,8 @@ const SHAPE_BY_EVENT: Readonly<Partial<Record<TraceEvent['kind'], GlyphShape>>> 
 export interface TracePlayback extends Playback {
   /** Labels values, so that a run which continues from the trace can use the same labels. */
   readonly labelValue: ValueLabeler;
+  /** Returns the number of steps up to and including a line of the trace. */
+  readonly cursorAfterLine: (line: number) => number;
   /**
    * Returns the file location and complete JSON of the event at step `cursor`. Elsewhere the page
    * shows only a summary of the event.
@@ -107,6 +110,7 @@ export function playbackOfTrace(
   return {
     ...basePlayback,
     labelValue,
+    cursorAfterLine: (line) => indexOfLine(trace, line + 1),
     clusterAt: (cursor) => replay.clusterAt(cursor),
     lineAt: (cursor) => fullLineText(trace, cursor),
     originAt: (cursor) => {
@@ -133,7 +137,7 @@ function fullLineText(trace: Trace, cursor: number): string {
   return `${file}, line ${line}:\n${toPrintable(JSON.stringify(tracedEvent?.event ?? trace.header))}`;
 }
 
-function lanesOf({ header, events }: Trace): Lane[] {
+export function lanesOf({ header, events }: Trace): Lane[] {
   const activeNodes = new Set(events.map(({ event }) => event.at));
   const roleOf = (roles: readonly string[]): Lane['role'] =>
     (['acceptor', 'leader', 'learner'] as const).find((role) => roles.includes(role)) ?? 'client';

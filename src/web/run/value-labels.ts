@@ -27,6 +27,8 @@ export function createValueLabeler(knownTexts: readonly string[]): ValueLabeler 
   let letterIndex = 0;
   const newLabel = (text: string): string => {
     const literal = withoutQuotes(text);
+    // A letter would make the absence of a value look like a value.
+    if (text === 'null') return text;
     if (literal.length <= MAX_LABEL_LENGTH && !usedLabels.has(literal)) return literal;
     for (;;) {
       const letters = letterName(letterIndex++);

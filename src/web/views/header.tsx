@@ -32,7 +32,7 @@ export function Header({
       <LessonPicker
         lessonNumber={lesson}
         isCustomRun={lesson === null && trace === null && model === null}
-        fileTitle={model === null ? 'Your trace' : 'Your model'}
+        fileTitle={`Your ${model?.runs[0]?.source ?? 'trace'}`}
         onSelectLesson={(lessonNumber) => dispatch(openLesson(lessonNumber))}
         onSelectCustomRun={() => dispatch(openRun())}
       />

@@ -11,9 +11,10 @@ import type { ParsedLink } from '../run/link.js';
 import type { TraceOrigin } from '../run/origin.js';
 import type { Run } from '../run/run.js';
 import { executeRun, validPrefix, withoutUnsupportedSteps } from '../run/run.js';
-import type { LoadedModel } from '../playback/model-file.js';
+import type { PlaybackRow } from '../playback/playback.js';
 import type { LoadedTrace } from '../playback/trace-file.js';
 import { nextViolationStep } from '../run/verdicts.js';
+import type { GeneralRuns } from './general-run.js';
 
 export interface PageState {
   /**
@@ -44,8 +45,8 @@ export interface PageState {
    * return there. It is null if the run does not continue from a trace.
    */
   readonly sourceTrace: { readonly trace: LoadedTrace; readonly cursor: number } | null;
-  /** The runs of the user's own model, or null. The page shows them instead of a Paxos run. */
-  readonly model: LoadedModel | null;
+  /** The runs of the user's model or cluster, or null. The page shows them instead of a Paxos run. */
+  readonly model: GeneralRuns | null;
   /** A message for the user, such as a problem with a link or file. */
   readonly notice: string | null;
 }
@@ -66,7 +67,7 @@ export type PageCommand =
       readonly answerCell?: AnswerCell;
     }
   | { readonly kind: 'load'; readonly trace: LoadedTrace | null }
-  | { readonly kind: 'loadModel'; readonly model: LoadedModel }
+  | { readonly kind: 'loadModel'; readonly model: GeneralRuns }
   /**
    * Starts a model run from a state of the loaded trace. `actions` optionally supplies the run's
    * steps.
@@ -147,7 +148,11 @@ function applyCommand(state: PageState, command: PageCommand): PageState {
         notice: null,
       };
     case 'loadModel':
-      return { ...INITIAL_PAGE_STATE, model: command.model };
+      return {
+        ...INITIAL_PAGE_STATE,
+        model: command.model,
+        cursor: command.model.runs[command.model.selectedIndex]!.openingStep,
+      };
     case 'goOn':
       return {
         ...INITIAL_PAGE_STATE,
@@ -172,21 +177,25 @@ function applyCommand(state: PageState, command: PageCommand): PageState {
   }
 }
 
+/** Returns the steps of the opened file, or undefined if the page shows a run of its own. */
+const rowsOfFile = ({ trace, model }: PageState): readonly PlaybackRow[] | undefined =>
+  trace === null
+    ? model?.runs[model.selectedIndex]!.rows
+    : ((trace.playback ?? trace.eventSteps)?.rows ?? []);
+
 /** Returns the number of steps in the current run or trace. */
 export const stepCountOf = (state: PageState): number =>
-  state.trace === null
-    ? (state.model?.runs[state.model.selectedIndex] ?? currentRun(state)).actions.length
-    : (state.trace.playback?.rows.length ?? 0);
+  (rowsOfFile(state) ?? currentRun(state).actions).length;
 
 const clampCursor = (cursor: number, state: PageState): number =>
   Math.min(stepCountOf(state), Math.max(0, cursor));
 
 /** Returns the next step with a violation, wrapping around, or null if there is none. */
 function nextViolation(state: PageState): number | null {
-  const { trace, cursor, model } = state;
-  if (model?.runs[model.selectedIndex]?.kind === 'Counterexample') return stepCountOf(state);
-  if (trace === null) return nextViolationStep(executeRun(currentRun(state)), cursor);
-  const violationSteps = (trace.playback?.rows ?? []).flatMap(({ violations }, index) =>
+  const { cursor } = state;
+  const rows = rowsOfFile(state);
+  if (rows === undefined) return nextViolationStep(executeRun(currentRun(state)), cursor);
+  const violationSteps = rows.flatMap(({ violations }, index) =>
     violations.length > 0 ? [index + 1] : [],
   );
   return violationSteps.find((step) => step > cursor) ?? violationSteps[0] ?? null;

@@ -11,7 +11,7 @@ interface ReportProps {
   readonly goToLine: (line: number) => void;
 }
 
-export function ReportView({ trace: { result, playback }, goToLine }: ReportProps) {
+export function ReportView({ trace: { result, playback, eventSteps }, goToLine }: ReportProps) {
   const handleLinkClick = (event: MouseEvent): void => {
     const href = (event.target as Element).closest('a')?.getAttribute('href');
     if (!href?.startsWith('#')) return;
@@ -23,7 +23,7 @@ export function ReportView({ trace: { result, playback }, goToLine }: ReportProp
   };
   return (
     <section class="panel report" aria-label="Trace check report">
-      {playback === null && (
+      {playback === null && eventSteps === undefined && (
         <p>
           This trace has no diagram. For Multi-Paxos, the page draws only the slots that have a
           violation or needed a search.

@@ -31,6 +31,8 @@ interface TracePageProps {
   readonly dispatch: (command: PageCommand) => void;
   readonly stepControls: StepControls;
   readonly nextAction: NextAction | null;
+  /** The view of `trace.eventSteps`. */
+  readonly eventsView: ComponentChildren;
   /** The panel for opening other log files. */
   readonly children: ComponentChildren;
 }
@@ -48,10 +50,11 @@ export function TracePage({
   dispatch,
   stepControls,
   nextAction,
+  eventsView,
   children,
 }: TracePageProps) {
   const { playback, stepOfLine, result, slot, choices, selectedIndex, firstViolationStep } = trace;
-  const [isReportOpen, setReportOpen] = useState(playback === null);
+  const [isReportOpen, setReportOpen] = useState(playback === null && eventsView === undefined);
   const goToStep = (targetStep: number): void => dispatch({ kind: 'go', to: targetStep });
   const goToLine = (line: number): void => {
     const lineStep = stepOfLine(line);
@@ -115,7 +118,7 @@ export function TracePage({
         </div>
       </section>
       {playback === null ? (
-        <div class="scene" />
+        (eventsView ?? <div class="scene" />)
       ) : (
         <TraceSteps
           trace={trace}
@@ -168,7 +171,7 @@ function VerdictSummary({ trace: { result } }: { readonly trace: LoadedTrace }) 
   );
 }
 
-interface TraceStepsProps extends Omit<TracePageProps, 'children'> {
+interface TraceStepsProps extends Omit<TracePageProps, 'children' | 'eventsView'> {
   readonly playback: TracePlayback;
 }
 

@@ -1,0 +1,33 @@
+/** Opens the schedules that `paxcheck drive --save` writes. */
+import { isScheduleText, readRecordedSchedule } from '../../report/schedule/schedule-file.js';
+import { MAX_DEPTH, isShallow, parseJson } from '../playback/model-file.js';
+import type { LogFile } from '../playback/trace-file.js';
+import { loadLogs } from '../playback/trace-file.js';
+import type { GeneralRun } from '../views/general-run.js';
+import { playbackOfSchedule } from './schedule-playback.js';
+
+export const isScheduleFile = ({ bytes }: LogFile): boolean =>
+  isScheduleText(new TextDecoder().decode(bytes));
+
+/** Returns one run for each file, or a message about the first file that is no valid schedule. */
+export async function loadSchedules(files: readonly LogFile[]): Promise<GeneralRun[] | string> {
+  const runs: GeneralRun[] = [];
+  for (const file of files) {
+    const { name, bytes } = file;
+    if (!isScheduleFile(file))
+      return `Cannot show ${name}: it is not a schedule. Open schedules and other files separately.`;
+    const schedule = isShallow(parseJson(bytes), MAX_DEPTH)
+      ? readRecordedSchedule(new TextDecoder().decode(bytes))
+      : `it is nested more than ${MAX_DEPTH} levels deep`;
+    if (typeof schedule === 'string')
+      return `Cannot show ${name}: ${schedule}. Save it again with "paxcheck drive --save FILE".`;
+    // A faulty node may report invalid events. Its schedule then opens without a ballot table.
+    const checked = schedule.trace?.trim()
+      ? await loadLogs([{ name, bytes: new TextEncoder().encode(schedule.trace) }])
+      : undefined;
+    runs.push(
+      playbackOfSchedule(schedule, name, checked?.kind === 'loaded' ? checked.trace : undefined),
+    );
+  }
+  return runs;
+}

@@ -1,0 +1,210 @@
+/** Prepares a cluster's schedule for display, with whatever it has recorded. */
+import { plural } from '../../base/base.js';
+import { stringifyExactJson } from '../../base/exact-json.js';
+import type { Envelope, NodeAction, Schedule } from '../../report/schedule/schedule.js';
+import { actingNode, nodeIds } from '../../report/schedule/schedule.js';
+import { truncateText } from '../../report/text/lines.js';
+import type { TraceHeader } from '../../trace/wire/wire.js';
+import type { Scene, SceneFact, SceneMessage } from '../cluster/scene.js';
+import { messageKeyOf } from '../cluster/scene.js';
+import type { StepDescription, StepList } from '../playback/general-steps.js';
+import { PLAIN_ROW, plainTimeline } from '../playback/general-steps.js';
+import type { GlyphShape, PlaybackRow } from '../playback/playback.js';
+import type { LoadedTrace } from '../playback/trace-file.js';
+import type { GeneralRun, RunBallots } from '../views/general-run.js';
+import type { Moment, NodeStatus } from './schedule-history.js';
+import { historyOf } from './schedule-history.js';
+import { actionText, eventText, messageName, messageText, sendClauses } from './schedule-text.js';
+import { changesBetween, factsOf, valueText } from './state-changes.js';
+
+interface ScheduleRun extends Schedule {
+  readonly history: readonly Moment[];
+  readonly header: TraceHeader | undefined;
+}
+
+const SHAPE_BY_ACTION: Readonly<Record<NodeAction['do'], GlyphShape>> = {
+  propose: 'request',
+  deliver: 'other',
+  drop: 'loss',
+  duplicate: 'copy',
+  fire: 'timer',
+  crash: 'crash',
+  restart: 'restart',
+  partition: 'network',
+  heal: 'network',
+  quiet: 'network',
+};
+
+const MAX_FACT_CHARS = 80;
+
+const UNRECORDED_TEXT =
+  'This file has only the actions. To see what the nodes did, replay it: add "--replay FILE --open" to your "paxcheck drive" command.';
+
+/** `trace` is the schedule's own trace, once it is checked. */
+export function playbackOfSchedule(
+  schedule: Schedule,
+  fileName: string,
+  trace?: LoadedTrace,
+): GeneralRun {
+  const { failure, actions, steps } = schedule;
+  const run = { ...schedule, history: historyOf(schedule), header: trace?.result.trace.header };
+  const rows = actions.map((_, index) => rowOf(run, index));
+  const length = plural(actions.length, 'step');
+  const summary = failure && `Expected: ${failure.expected}. Actual: ${failure.got}.`;
+  return {
+    ...plainTimeline(nodeIds(schedule.nodes), resultOf(run, 0) || 'The nodes start', rows),
+    source: 'schedule',
+    label: `${failure ? `${failure.rule} on ${failure.trigger}` : fileName} (${length})`,
+    headline: failure
+      ? `${failure.verdict.toUpperCase()}: ${failure.title}`
+      : `Schedule of ${length}`,
+    subject: schedule.implementation ?? fileName,
+    summary: summary ?? (steps === undefined ? UNRECORDED_TEXT : ''),
+    isFailure: failure !== undefined,
+    openingStep: failure === undefined ? 0 : failure.step + 1,
+    describeStep: (cursor) => describeStep(run, cursor),
+    sceneAt: (cursor) => sceneOf(run, cursor),
+    ballots: trace && ballotsOf(run, trace),
+  };
+}
+
+function ballotsOf({ history }: ScheduleRun, trace: LoadedTrace): RunBallots | undefined {
+  const { playback, slot, result } = trace;
+  if (!playback?.rows.some(({ shape }) => shape === 'vote' || shape === 'promise'))
+    return undefined;
+  return {
+    title: slot === undefined ? 'Ballots' : `Ballots of slot ${slot}`,
+    playback,
+    cursorAt: (cursor) =>
+      playback.cursorAfterLine(result.trace.headerLine + history[cursor]!.lastEventNumber),
+  };
+}
+
+function resultOf({ history, header }: ScheduleRun, cursor: number): string {
+  const { records, sent } = history[cursor]!;
+  return [
+    ...records.flatMap(({ events = [] }) => events.map(({ event }) => eventText(event, header))),
+    ...sendClauses(sent),
+  ].join('; ');
+}
+
+function rowOf(run: ScheduleRun, index: number): PlaybackRow {
+  const { failure, actions, history } = run;
+  const action = actions[index]!;
+  const laneOf = (node: string | null): number => nodeIds(run.nodes).indexOf(node ?? '');
+  const resultText = resultOf(run, index + 1);
+  const row: PlaybackRow = {
+    ...PLAIN_ROW,
+    actionText: actionText(action, messageText),
+    resultText,
+    sentence: [actionText(action, messageName), resultText].filter(Boolean).join('; '),
+    shape: SHAPE_BY_ACTION[action.do],
+    laneIndex: laneOf(actingNode(action)),
+    violations: failure?.step === index ? [failure.rule] : [],
+    isCited: failure?.cited.includes(index) === true,
+  };
+  // A duplicate gets no arrow, because nothing arrives yet.
+  if (action.do === 'duplicate') return { ...row, laneIndex: laneOf(action.from) };
+  if (action.do !== 'deliver' && action.do !== 'drop') return row;
+  const { sentIn = 0 } = history[index + 1]!;
+  return {
+    ...row,
+    laneIndex: laneOf(action.to),
+    ...(sentIn > 0 ? { causeStepIndexes: [sentIn - 1] } : { senderLaneIndex: laneOf(action.from) }),
+  };
+}
+
+function describeStep(run: ScheduleRun, cursor: number): StepDescription {
+  const { history } = run;
+  const { action, nodes, records, sentIn } = history[cursor]!;
+  const failure = run.failure?.step === cursor - 1 ? run.failure : undefined;
+  const origin = sentIn === undefined ? '' : `, sent in step ${sentIn}`;
+  const changes = [...nodes].flatMap(([id, { state }]) =>
+    changesBetween(history[cursor - 1]?.nodes.get(id)!.state, state, id),
+  );
+  return {
+    title: action ? `Step ${cursor}: ${actionText(action, messageName)}${origin}` : 'Initial state',
+    paragraphs: failure ? [`This step violates ${failure.rule}. ${failure.sentence}`] : [],
+    changes: records.some(({ state }) => state !== undefined) ? changes : undefined,
+    lists: [...listsOf(run, cursor), { title: 'Report', items: failure?.explanation ?? [] }],
+  };
+}
+
+function listsOf({ history, header }: ScheduleRun, cursor: number): StepList[] {
+  const { action, records, sent } = history[cursor]!;
+  const prefixOf = (node: string | undefined): string => (cursor === 0 ? `${node}: ` : '');
+  return [
+    {
+      title: 'Message',
+      items: action && 'message' in action ? [stringifyExactJson(action.message)] : [],
+    },
+    {
+      title: 'Events',
+      items: records.flatMap(({ events = [] }) =>
+        events.map(({ number, event }) => `event ${number}: ${eventText(event, header)}`),
+      ),
+    },
+    {
+      title: 'Prints',
+      items: records.flatMap(({ node, printed = [] }) =>
+        printed.map((line) => prefixOf(node) + line),
+      ),
+    },
+    {
+      title: 'Sends',
+      items: sent.map(({ from, to, message }) => `${from} → ${to}: ${stringifyExactJson(message)}`),
+    },
+    {
+      title: 'Timers',
+      items: records.flatMap(({ node, timers = [] }) =>
+        timers.map(
+          ({ id, after }) =>
+            prefixOf(node) + id + (after === undefined ? '' : ` in ${valueText(after)} ms`),
+        ),
+      ),
+    },
+  ];
+}
+
+/** Shows only the step's own messages, because a shrunk schedule leaves most others in flight. */
+function sceneOf({ history, header }: ScheduleRun, cursor: number): Scene {
+  const { action, nodes, sent } = history[cursor]!;
+  const oldNodes = history[Math.max(0, cursor - 1)]!.nodes;
+  const chipOf = (envelope: Envelope, status: SceneMessage['status']): SceneMessage => {
+    const { from, to } = envelope;
+    return { from, to, text: `${from}: ${messageName(envelope)}`, status };
+  };
+  const chips = sent.map((envelope) => chipOf(envelope, 'in flight'));
+  if (action?.do === 'duplicate') chips.push(chipOf(action, 'in flight'));
+  if (action?.do === 'deliver') chips.push(chipOf(action, 'delivered'));
+  if (action?.do === 'drop') chips.push(chipOf(action, 'lost'));
+  const cards = [...nodes].map(([id, status]) => ({
+    id,
+    facts: factsOfNode(status, oldNodes.get(id)!, header).map((fact) => ({
+      ...fact,
+      text: truncateText(fact.text, MAX_FACT_CHARS),
+    })),
+    isActive: action !== undefined && actingNode(action) === id,
+    fault: faultText(status),
+  }));
+  return {
+    groups: [{ title: 'nodes', nodes: cards }],
+    messages: [...new Map(chips.map((chip) => [messageKeyOf(chip), chip])).values()],
+  };
+}
+
+function faultText({ isDown, cutOffFrom = [] }: NodeStatus): string | undefined {
+  if (isDown) return 'down';
+  return cutOffFrom.length > 0 ? `cut off from ${cutOffFrom.join(', ')}` : undefined;
+}
+
+function factsOfNode(
+  { state, lastEvent }: NodeStatus,
+  old: NodeStatus,
+  header: TraceHeader | undefined,
+): SceneFact[] {
+  if (state !== undefined) return factsOf(state, old.state);
+  if (lastEvent === undefined) return [];
+  const text = eventText(lastEvent, header);
+  return [{ label: 'last event', text, isChanged: lastEvent !== old.lastEvent }];
+}
