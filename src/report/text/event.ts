@@ -107,7 +107,7 @@ function describeConfigure(event: ConfigureEvent, unit: Unit): string {
   );
 }
 
-const remainingLogSuffix = ({ last }: SnapshotEvent): string =>
+const remainingLogSuffix = ({ last }: Pick<SnapshotEvent, 'last'>): string =>
   last === undefined ? '' : `, leaving a log of length ${last}`;
 
 /** Describes an event without naming its node. */
@@ -260,7 +260,7 @@ function narrateAction(event: TraceEvent, unit: Unit): string {
         (event.quorum === undefined ? '' : ` with the promises${quorumSuffix(event.quorum)}`)
       );
     case 'accepted':
-      return `voted${narrateValue(event) && ` for${narrateValue(event)}`}${inBallot(event.ballot)}`;
+      return `voted${narrateValue(event) && ` for${narrateValue(event)}`}${inBallot(event.ballot)}${remainingLogSuffix(event)}`;
     case 'nack':
       return `rejected the ${event.of} of ballot ${formatBallot(event.ballot)}${stateSuffix(event)}`;
     case 'chosen':

@@ -64,6 +64,19 @@ function explanationsOfReport(
   ];
 }
 
+/** Explains why a node may not report a ballot although it acknowledged entries in that ballot. */
+function describePartialAdoption(
+  { ballots, formatBallot, symbols }: WholeLogCheckerState,
+  node: NodeState,
+  { ballot }: LogEnd,
+): string {
+  if (symbols.stamp !== 'history' || ballot !== node.lastVote.ballot) return '';
+  const adoptedLength = ballots.stateOf(ballot).log?.last.start ?? 0;
+  return node.lastVote.length < adoptedLength
+    ? `. It may report ${formatBallot(ballot)} only once it has the whole log that the leader adopted, up to entry ${adoptedLength}`
+    : '';
+}
+
 export function onPromise(checkerState: WholeLogCheckerState, event: PromiseEvent): void {
   const { stamp, rankOf, endOf } = checkerState.symbols;
   const node = checkerState.node(event.at);
@@ -111,7 +124,7 @@ export function onPromise(checkerState: WholeLogCheckerState, event: PromiseEven
         expected: isFreshNode
           ? "a report of the acceptor's current replicated log (if the acceptor had entries " +
             'before the trace began, log a restart event with them first)'
-          : "a report of the acceptor's current replicated log",
+          : `a report of the acceptor's current replicated log${describePartialAdoption(checkerState, node, reportedEnd)}`,
         got: `${describePromise()} that reports a different log`,
         entry: Math.max(reportedEnd.length, logEnd.length),
         explainedBy: explanationsOfReport(checkerState, event.at, reportedEnd),
@@ -147,7 +160,7 @@ export function onAccepted(checkerState: WholeLogCheckerState, event: AcceptedEv
   const ballotState = checkerState.ballots.stateOf(rankOf(event.ballot));
   const [upto, { ballot }] = [Number(event.upto), ballotState];
   const describeVote = (): string =>
-    `a vote in ${checkerState.formatBallot(ballot)} for ${upto} entries`;
+    `a vote in ${checkerState.formatBallot(ballot)} for the entries up to ${upto}`;
   checkerState.checkRule(
     voteKeepsPromise,
     { ballot, promised: node.promisedBallot },

@@ -8,6 +8,7 @@ import type { Finding } from '../../rules/finding.js';
 import { findHeaderViolation } from '../../rules/header.js';
 import type { WholeLogFinding } from './state.js';
 import { confirmedFindings, WholeLogCheckerState } from './state.js';
+import { linesOfSupport } from './cited-lines.js';
 import { withMinimalCauses } from './minimal-causes.js';
 import { findImpactAt } from './impact.js';
 import { checkWholeLogEvent } from './check-event.js';
@@ -167,9 +168,9 @@ export class WholeLogChecker {
             finding === consensusViolation ||
             finding === worstImpact?.finding,
         )
-        .map(({ missingKinds: _, ...finding }, index, selectedFindings) => [
-          selectedFindings[index]!,
-          finding.line <= completeUpTo ? withMinimalCauses(trace, finding) : finding,
+        .map((finding) => [
+          finding,
+          toPublicFinding(finding.line <= completeUpTo ? withCauses(trace, finding) : finding),
         ]),
     );
     const analysis: Analysis = {
@@ -239,7 +240,12 @@ export class WholeLogChecker {
   }
 }
 
+function withCauses(trace: Trace, finding: WholeLogFinding): Finding {
+  const because = linesOfSupport(trace, finding);
+  return because === undefined ? withMinimalCauses(trace, finding) : { ...finding, because };
+}
+
 function toPublicFinding(finding: Finding): Finding {
-  const { missingKinds: _, ...publicFinding } = finding as WholeLogFinding;
+  const { missingKinds: _, unchosenEntry: __, ...publicFinding } = finding as WholeLogFinding;
   return publicFinding;
 }

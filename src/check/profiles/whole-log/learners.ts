@@ -7,6 +7,7 @@ import type { AcceptorSet, Quorums } from '../../../../model/quorum.js';
 import {
   isLogPrefixOf,
   chosenHasVotes,
+  commonPrefixLength,
   decidedIsChosen,
   leaderHasChosen,
   logsAgree,
@@ -16,6 +17,7 @@ import type { NodeState, WholeLogCheckerState } from './state.js';
 import type { BallotState } from './ballot-states.js';
 import type { SharedLog } from './shared-log.js';
 import { logPrefix, endOfSharedLog, toComparableLogs } from './shared-log.js';
+import { describeUnchosenEntry, nodesHoldingLog } from './unchosen-entries.js';
 
 const votersOf = (
   checkerState: WholeLogCheckerState,
@@ -80,7 +82,7 @@ export function updateChosenLog(
     length > (stated.find(ballotState.ballot)?.start.length ?? length);
   if (isVoteStated && !membership.mayChange)
     stated.addChosen(ballotState.ballot, length, line, true);
-  const actualDescription = `${length} entries chosen in ${checkerState.formatBallot(ballotState.ballot)}`;
+  const actualDescription = `the entries up to ${length} chosen in ${checkerState.formatBallot(ballotState.ballot)}`;
   const [newLog, earlierLog] = toComparableLogs(log, checkerState.chosen.log);
   checkerState.checkRule(logsAgree, { firstLog: newLog, secondLog: earlierLog }, event, () => ({
     expected: 'no conflict with entries chosen earlier',
@@ -99,17 +101,6 @@ export function updateChosenLog(
   }
   if (length > checkerState.chosen.log.length) checkerState.chosen = { log, line };
 }
-
-/**
- * Returns the nodes whose logs contain all entries of `log`, whether or not they voted for those
- * entries. Used only to explain a violation.
- */
-const nodesHoldingLog = (checkerState: WholeLogCheckerState, log: SharedLog): AcceptorSet =>
-  checkerState.acceptorSetOf(
-    [...checkerState.nodes]
-      .filter(([, node]) => isLogPrefixOf(...toComparableLogs(log, node.log)))
-      .map(([id]) => id),
-  );
 
 /**
  * Records a leader's vote for its own entries, which its `chosen` event implies whether or not the
@@ -166,13 +157,13 @@ export function onChosen(checkerState: WholeLogCheckerState, event: ChosenEvent)
     const hasVotes =
       membership.wasChosenBeforeChange(ballotState, upto) ||
       checkerState.checkRule(chosenHasVotes, context, event, () => ({
-        expected: 'earlier votes from a quorum',
+        ...describeUnchosenEntry(checkerState, event.at, upto),
         // A leader has voted for its own entries, whether or not that is logged.
         countedAcceptors:
           (context.voters |
             (ballotState.leader === undefined ? checkerState.acceptorSetOf([event.at]) : 0)) &
           namedQuorum,
-        got: `${upto} entries declared chosen in ${checkerState.formatBallot(ballotState.ballot)}`,
+        got: `the entries up to ${upto} declared chosen in ${checkerState.formatBallot(ballotState.ballot)}`,
       }));
     if (hasVotes && leadership !== undefined)
       leadership.countedLength = Math.max(leadership.countedLength, upto);
@@ -225,8 +216,12 @@ export function onDecided(checkerState: WholeLogCheckerState, event: DecidedEven
     { log: { ...decidedPrefix, length: upto }, chosen: chosenPrefix },
     event,
     () => ({
-      expected: 'only chosen entries',
-      got: `${upto} entries declared decided`,
+      ...(allows(logsAgree, { firstLog: decidedPrefix, secondLog: chosenPrefix })
+        ? describeUnchosenEntry(checkerState, event.at, upto)
+        : {
+            expected: `only chosen entries, but entry ${commonPrefixLength(decidedPrefix, chosenPrefix) + 1} of ${event.at} is not the chosen one`,
+          }),
+      got: `the entries up to ${upto} declared decided`,
       entry: upto > knownChosenLog.length ? upto : log.length,
       // A node that is in every quorum must have voted for the entries, and so cannot lose them.
       isConfirmedBy: isInEveryQuorum(checkerState, event.at)

@@ -10,7 +10,6 @@ import type { Finding } from '../../rules/finding.js';
 import { confirmedFindings, WholeLogCheckerState } from './state.js';
 import { checkWholeLogEvent } from './check-event.js';
 import { WholeLogClassifier } from './classify.js';
-import { coveredLengthOf } from './service/covered-length.js';
 import { ServiceChecker } from './service/service-checker.js';
 
 /**
@@ -49,14 +48,11 @@ export function withMinimalCauses({ header, events }: Trace, finding: Finding): 
   const violatingEvent = earlierEvents.pop();
   if (violatingEvent?.line !== finding.line || earlierEvents.length * 10 > MINIMIZE_BUDGET_EVENTS)
     return finding;
-  // Without any votes, every entry is unchosen. That must not pass for an overwritten entry.
-  const namesEntry = coveredLengthOf(violatingEvent.event) !== undefined;
+  // A subset that violates the rule with another ballot or length would not explain the report.
   const reproduces = (subset: readonly TracedEvent[]): readonly TracedEvent[] | null =>
     findWholeLogViolations(header, [...subset, violatingEvent]).some(
       ({ line, rule, expected }) =>
-        line === finding.line &&
-        rule === finding.rule &&
-        (!namesEntry || expected === finding.expected),
+        line === finding.line && rule === finding.rule && expected === finding.expected,
     )
       ? subset
       : null;

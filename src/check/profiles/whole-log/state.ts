@@ -58,7 +58,11 @@ export interface NodeState {
  * and that the trace had not yet contained at that point. If none of those kinds ever occurs in the
  * trace, the finding is dropped.
  */
-export type WholeLogFinding = Finding & { readonly missingKinds: readonly string[] };
+export type WholeLogFinding = Finding & {
+  readonly missingKinds: readonly string[];
+  /** The entry that lacks a quorum's votes, if that is the violation. */
+  readonly unchosenEntry?: number;
+};
 
 /**
  * How far a finding is proven. By default, it is definite only if the trace completely shows the
@@ -76,7 +80,7 @@ export interface Proof {
 }
 
 /** The details of a rule violation. */
-export type ViolationDetails = Pick<Finding, 'expected' | 'got'> &
+export type ViolationDetails = Pick<WholeLogFinding, 'expected' | 'got' | 'unchosenEntry'> &
   Proof & {
     readonly because?: readonly number[];
     /** The last entry that the finding is about. By default, it is the one that the event names. */
@@ -200,6 +204,7 @@ export class WholeLogCheckerState {
       got,
       because: [...new Set(because)].filter((line) => line > 0 && line < this.line),
       missingKinds,
+      ...(details.unchosenEntry !== undefined && { unchosenEntry: details.unchosenEntry }),
     };
     if (isDefinite) this.definiteFindings.add(finding);
     this.isLastFindingUnresolved = !isDefinite && this.isUnresolved(finding, event, details);

@@ -8,6 +8,7 @@ import type { PassedOver } from '../../../evidence/types.js';
 import type { SharedLog } from '../shared-log.js';
 import { logPrefix, toComparableLogs } from '../shared-log.js';
 import type { WholeLogCheckerState } from '../state.js';
+import { describeUnchosenEntry } from '../unchosen-entries.js';
 
 /** How the first `upto` entries that a node relies on compare with the chosen entries. */
 interface Coverage {
@@ -127,9 +128,11 @@ export class ChosenPrefix {
     const decision: TraceEvent = { at: event.at, kind: 'decided', upto };
     if (event.i !== undefined) decision.i = event.i;
     return checkerState.checkRule(guard, context, isOverwritten ? event : decision, () => ({
-      expected: isOverwritten
-        ? `only chosen entries, but entry ${chosenLength + 1} of ${event.at} is not the chosen one`
-        : `earlier votes from a quorum for entry ${chosenLength + 1}`,
+      ...(isOverwritten
+        ? {
+            expected: `only chosen entries, but entry ${chosenLength + 1} of ${event.at} is not the chosen one`,
+          }
+        : describeUnchosenEntry(checkerState, event.at, chosenLength + 1)),
       got: got(),
       because: [checkerState.chosen.line],
       // A client or a state machine has already seen the entries, so the impact needs no search.
