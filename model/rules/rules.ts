@@ -162,7 +162,7 @@ export const LINEARIZABILITY_RULE: Rule = rule(
     'effect at one instant between its call and its return.',
 );
 
-const EVERY_RULE: readonly Rule[] = [
+export const EVERY_RULE: readonly Rule[] = [
   ...ALL_WITH_DRAFTS,
   LINEARIZABILITY_RULE,
   ...WHOLE_LOG_RULES,

@@ -4,10 +4,7 @@
 import { Ajv2020 } from 'ajv/dist/2020.js';
 import schema from '../../../spec/schema/known-failures.schema.json' with { type: 'json' };
 import { PROPERTIES } from '../../../model/properties/invariants.js';
-import { CHECKED_RULE_IDS, LINEARIZABILITY_RULE } from '../../../model/rules/rules.js';
-import { SERVICE_RULES } from '../../../model/rules/service-rules.js';
-import { MEMBERSHIP_RULES, WHOLE_LOG_RULES } from '../../../model/rules/whole-log-rules.js';
-import { ASSERTION } from '../../drive/drive.js';
+import { FAILURE_KINDS } from '../../../model/rules/finding-kinds.js';
 import type { SubjectFinding, SubjectReport } from '../../report/formats/subject-report.js';
 import { readTextFile } from '../../trace/files/encoding.js';
 import { didYouMean } from '../../trace/parse/spelling.js';
@@ -19,13 +16,8 @@ export type KnownFailures = ReadonlyMap<string, string>;
 
 /** Every ID that a finding can have. */
 const FINDING_IDS: readonly string[] = [
-  ...CHECKED_RULE_IDS,
-  LINEARIZABILITY_RULE.id,
-  ...[...WHOLE_LOG_RULES, ...MEMBERSHIP_RULES, ...SERVICE_RULES].map(({ id }) => id),
+  ...FAILURE_KINDS.map(({ id }) => id),
   ...PROPERTIES.map(({ name }) => name),
-  'stuck',
-  ASSERTION,
-  'nondeterministic',
 ];
 
 const MAX_FILE_BYTES = 1 << 20;

@@ -13,6 +13,8 @@ import {
   explainTopic,
   topicExplanationJson,
 } from '../../report/explore/explain-report.js';
+import { describeRule, RULE_TOPICS, ruleJson } from '../../report/explore/explain-rule.js';
+import { didYouMean } from '../../trace/parse/spelling.js';
 import { violationLines } from '../../report/explore/explore-text.js';
 import { synodModel } from '../../report/explore/synod-model.js';
 import type { HelpPage } from '../terminal/help.js';
@@ -22,6 +24,7 @@ import { UsageError } from '../../base/usage-error.js';
 const HELP: HelpPage = {
   examples: [
     ['List the topics', 'paxcheck explain'],
+    ['Explain a rule that a report names', 'paxcheck explain decided-is-chosen'],
     ['Explain an invariant', 'paxcheck explain SafeAt'],
     ['Show what fails without each rule behind P1a', 'paxcheck explain P1a --counterexamples'],
   ],
@@ -31,12 +34,18 @@ const SECTION_TITLES = {
   level: 'Refinement levels',
   step: 'Steps of the derivation in "Paxos Made Simple"',
   property: 'Properties',
+  rule: 'Rules and other findings in reports',
 } as const;
 
+const listTopics = () => [
+  ...listExplainTopics(),
+  ...RULE_TOPICS.map(({ id, sentence }) => ({ name: id, kind: 'rule', sentence })),
+];
+
 function listLines(): string[] {
-  const topics = listExplainTopics();
+  const topics = listTopics();
   const width = Math.max(...topics.map(({ name }) => name.length));
-  return (['level', 'step', 'property'] as const).flatMap((kind, index) => [
+  return (['level', 'step', 'property', 'rule'] as const).flatMap((kind, index) => [
     ...(index === 0 ? [] : ['']),
     `${SECTION_TITLES[kind]}:`,
     ...topics
@@ -79,17 +88,17 @@ function counterexampleLines(
 export const explainCommand = () =>
   withHelp(
     new Command('explain')
-      .description('Explain an invariant: its formula, the rules it depends on, and its proofs.')
+      .description('Explain a rule, or an invariant with its formula, rules and proofs.')
       .argument(
         '[invariant]',
-        'A property, a step of "Paxos Made Simple" (P1 to P2c), or a refinement level (Consensus, Voting, Synod)',
+        'A rule id from a report, a property, a step of "Paxos Made Simple" (P1 to P2c), or a refinement level (Consensus, Voting, Synod)',
       )
       .option('--counterexamples, --run', 'Show the shortest counterexample without each rule')
       .option('--json', 'Print the result as one JSON object'),
     HELP,
   ).action((name, options) => {
     if (name === undefined) {
-      const topicSummaries = listExplainTopics().map(({ name: topicName, kind, sentence }) => ({
+      const topicSummaries = listTopics().map(({ name: topicName, kind, sentence }) => ({
         name: topicName,
         kind,
         sentence,
@@ -106,13 +115,20 @@ export const explainCommand = () =>
       return;
     }
     const explanation = explainTopic(name);
-    if (explanation === undefined)
-      throw new UsageError(
-        `There is no topic named ${name}.`,
-        `Use one of: ${listExplainTopics()
-          .map((topic) => topic.name)
-          .join(', ')}.`,
-      );
+    if (explanation === undefined) {
+      const rule = RULE_TOPICS.find(({ id }) => id === name.toLowerCase());
+      if (rule === undefined)
+        throw new UsageError(
+          `There is no topic named ${name}.`,
+          didYouMean(
+            name,
+            listTopics().map((topic) => topic.name),
+            '"paxcheck explain" lists the topics.',
+          ),
+        );
+      console.log(options.json ? JSON.stringify(ruleJson(rule)) : describeRule(rule).join('\n'));
+      return;
+    }
     console.log(
       options.json
         ? JSON.stringify(topicExplanationJson(explanation))
