@@ -11,7 +11,6 @@ import (
 	"io"
 	"log"
 	"math/rand"
-	"os"
 	"slices"
 	"time"
 
@@ -71,7 +70,7 @@ func start(host *Host) Node {
 	n := &node{host: host, disk: raft.NewMemoryStorage(), random: rand.New(rand.NewSource(host.Random.Int64())),
 		applied: 1, waiting: map[string]bool{}, executed: map[string]bool{}}
 	// Only the data folder tells a new run from a restart.
-	if crashed := latest[host.ID]; os.Mkdir(host.Dir+"/used", 0o700) != nil {
+	if crashed := latest[host.ID]; crashed != nil && crashed.host.Dir == host.Dir {
 		n.disk, n.state = crashed.disk, crashed.state
 	} else {
 		var voters []uint64

@@ -1,5 +1,5 @@
 /** Compares a cluster test of an adapter process with the adapter alone, on the same commands. */
-import { execFileSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { count } from '../../../src/base/base.js';
@@ -22,8 +22,8 @@ const pathOf = (name: string): string => fileURLToPath(new URL(name, import.meta
 
 interface Adapter {
   readonly name: string;
-  /** The Debian package of each program that it needs. */
-  readonly packages: Readonly<Record<string, string>>;
+  /** Says which compiler is missing, if any, and where to get it. */
+  readonly findMissing?: () => string | undefined;
   /** Builds the adapter in the folder, and returns its command. */
   readonly build: (folder: string) => string[] | Promise<string[]>;
 }
@@ -31,7 +31,6 @@ interface Adapter {
 const ADAPTERS: readonly Adapter[] = [
   {
     name: 'Python, one process per node',
-    packages: { python3: 'python3' },
     build() {
       // A version manager's wrapper script would add to the adapter's time.
       const python = firstLineOf('python3', ['-c', 'import sys; print(sys.executable)']);
@@ -41,7 +40,10 @@ const ADAPTERS: readonly Adapter[] = [
   },
   {
     name: 'Go, one process for all nodes',
-    packages: { go: 'golang-go' },
+    findMissing: () =>
+      spawnSync('go', ['list', 'testing/synctest']).status === 0
+        ? undefined
+        : 'no Go 1.25 or later here; get it from go.dev',
     async build(folder) {
       const program = join(folder, 'adapter');
       await runTool(pathOf('go'), 'go', ['build', '-buildvcs=false', '-o', program]);
@@ -104,8 +106,8 @@ export const compareProcesses = (runCount: number, otherCheckout?: string): Prom
     const describe = ({ cpuSeconds, seconds }: TestTime): string =>
       `${(runCount / cpuSeconds).toFixed(1)} runs per CPU second, ${seconds.toFixed(1)} s elapsed`;
 
-    for (const { name, packages, build } of ADAPTERS) {
-      const missing = missingPrograms({ python3: 'python3', time: 'time', ...packages });
+    for (const { name, findMissing, build } of ADAPTERS) {
+      const missing = missingPrograms({ python3: 'python3', time: 'time' }) ?? findMissing?.();
       if (missing !== undefined) {
         print(`${name}: skipped: ${missing}`);
         continue;

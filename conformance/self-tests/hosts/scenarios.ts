@@ -1,5 +1,6 @@
 // What every host must do. Each scenario begins in a new run of a process that earlier ones have used.
 import { deepEqual, equal, match, notDeepEqual, ok, rejects } from 'node:assert/strict';
+import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { NODES, type Probe, type ProbeNode, type Step } from './probe.js';
 
@@ -181,6 +182,10 @@ export const SCENARIOS: Scenarios = {
     await n1.restart();
     await n1.run(timer('b', 20, note('new')));
     deepEqual([await n1.fireAll(), await n2.fireAll()], [['new'], ['other']]);
+  },
+  async 'a restart adds no file to the data folder'({ n1, runFolder }) {
+    await n1.restart();
+    deepEqual(readdirSync(join(runFolder, 'n1')), []);
   },
   async 'a new run also resets a node that was down'(probe) {
     const steps = [RANDOM, read('a'), write('a', 1), SYNC, note('reply')];

@@ -81,6 +81,23 @@ func TestMutexHeldAcrossAWaitIsExplained(t *testing.T) {
 	}
 }
 
+func TestAdviceOnAHeldMutexWorks(t *testing.T) {
+	now, sleep := step{Do: "now"}, step{Do: "sleep", Ms: 100}
+	for _, c := range []struct {
+		advice  string
+		request Fields
+		delayMs int64
+	}{
+		{"unlock first", propose(step{Do: "lock"}, now, step{Do: "unlock"}, sleep), 0},
+		{"use a channel", propose(step{Do: "withChannelLock", Steps: []step{now, sleep}}), 100},
+	} {
+		got := play(newRun, c.request, c.request, fire("sleep:1"))
+		if len(got.notes) != 2 || got.notes[1]-got.notes[0] != c.delayMs {
+			t.Errorf("%s: the second request must get the lock after %d ms: %+v", c.advice, c.delayMs, got)
+		}
+	}
+}
+
 func TestFrozenGoroutinesDoNotPileUp(t *testing.T) {
 	const runs = 5000
 	run := []Fields{newRun, propose(step{Do: "countGoroutines"}, step{Do: "time.Sleep", Ms: 1})}

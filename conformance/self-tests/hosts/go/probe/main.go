@@ -21,8 +21,9 @@ type step struct {
 
 type probe struct {
 	*Host
-	request Request
-	lock    sync.Mutex
+	request     Request
+	lock        sync.Mutex
+	channelLock chan bool
 }
 
 func (p *probe) note(value any) { p.Send("n3", value) }
@@ -103,6 +104,12 @@ func (p *probe) perform(s step) {
 		time.AfterFunc(delay, func() { p.run(s.Steps) })
 	case "lock":
 		p.lock.Lock()
+	case "unlock":
+		p.lock.Unlock()
+	case "withChannelLock":
+		p.channelLock <- true
+		p.run(s.Steps)
+		<-p.channelLock
 	case "countGoroutines":
 		p.note(runtime.NumGoroutine())
 	default:
@@ -125,7 +132,7 @@ func (p *probe) reportAll(slot *int) {
 
 func main() {
 	Serve(Options{Name: "probe"}, func(host *Host) Node {
-		p := &probe{Host: host}
+		p := &probe{Host: host, channelLock: make(chan bool, 1)}
 		return Node{
 			OnRequest: func(request Request) {
 				p.request = request

@@ -27,7 +27,6 @@ import (
 	globalrand "math/rand"
 	"math/rand/v2"
 	"os"
-	"path/filepath"
 	"regexp"
 	"runtime"
 	"runtime/debug"
@@ -565,7 +564,6 @@ func (h *Host) crash() {
 // The driver protocol
 
 const (
-	crashMarker         = ".paxcheck-crashed"
 	unreadInputVariable = "PAXCHECK_UNREAD_INPUT"
 	maxFrozenGoroutines = 2000
 )
@@ -634,10 +632,7 @@ func (c *hostedCluster) answer(command *driverCommand) []byte {
 	case "hello":
 		return encodeJSON(c.options.hello(command.ID))
 	case "crash":
-		host := c.hosts[command.Node]
-		host.crash()
-		// Only the data folder, which a new run empties, tells a restart from a new run.
-		panicOnError(os.WriteFile(filepath.Join(host.Dir, crashMarker), nil, 0o600))
+		c.hosts[command.Node].crash()
 		return encodeJSON(Fields{"id": command.ID, "ok": true})
 	case "init":
 		c.start(command)
@@ -684,7 +679,8 @@ func (c *hostedCluster) start(command *driverCommand) {
 	}
 	host.Report = Reporter{host: host}
 	if previous := c.hosts[host.ID]; previous != nil {
-		if previous.commands == nil && os.Remove(filepath.Join(host.Dir, crashMarker)) == nil {
+		// Each run has new data folders.
+		if previous.commands == nil && previous.Dir == host.Dir {
 			host.incarnation, host.Disk.kept = previous.incarnation+1, previous.Disk.kept
 			host.crashedAt = previous.crashedAt
 		} else {

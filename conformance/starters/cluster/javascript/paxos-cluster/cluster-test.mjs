@@ -11,6 +11,9 @@ const { PAXCHECK = 'npx --no paxcheck' } = process.env;
 const MAIN = fileURLToPath(new URL('main.mjs', import.meta.url));
 const SCHEDULES = 'paxos-schedules';
 
+// The saved schedules must be found wherever the test is started.
+process.chdir(fileURLToPath(new URL('..', import.meta.url)));
+
 /** @param {string} options */
 function drive(options) {
   const command = `${PAXCHECK} drive --role cluster --strict ${options} -- node "${MAIN}"`;

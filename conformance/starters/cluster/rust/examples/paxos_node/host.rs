@@ -11,9 +11,9 @@ use std::backtrace::Backtrace;
 use std::cell::Cell;
 use std::collections::BTreeMap;
 use std::io::{self, Write};
+use std::mem;
 use std::panic::{self, AssertUnwindSafe};
 use std::path::PathBuf;
-use std::{fs, mem};
 
 /// A panic in a handler fails the test.
 pub trait Node {
@@ -95,10 +95,10 @@ impl Host {
         }
     }
 
-    /// Only the data folder, which is empty in a new run, tells a restart from a new run.
     fn start(&mut self, init: &Value) {
         let dir = PathBuf::from(text(&init["dir"]));
-        if !dir.join(CRASH_MARKER).exists() {
+        // Each run has new data folders.
+        if dir != self.dir {
             let nodes = init["nodes"].as_array().expect("init lists the nodes");
             *self = Host {
                 id: text(&init["node"]).into(),
@@ -114,7 +114,6 @@ impl Host {
     }
 
     fn crash(&mut self) {
-        fs::write(self.dir.join(CRASH_MARKER), "").expect("cannot write to the data folder");
         self.incarnation += 1;
         self.deadlines_ms.clear();
         self.disk.written.clear();
@@ -132,8 +131,6 @@ impl Host {
         ])
     }
 }
-
-const CRASH_MARKER: &str = ".paxcheck-crashed";
 
 /// A crash keeps what was synced before the node's last message or event. That is always a
 /// possible crash: the node stopped just after that output, and its later inputs were lost.
@@ -420,7 +417,7 @@ fn take_stdout() -> io::Result<impl Write> {
     if unsafe { dup2(2, 1) } < 0 {
         return Err(io::Error::last_os_error());
     }
-    Ok(fs::File::from(answers))
+    Ok(std::fs::File::from(answers))
 }
 
 #[cfg(not(unix))]
