@@ -15,7 +15,7 @@ from pysyncobj.node import Node
 from pysyncobj.transport import Transport
 
 sys.path.append(
-    str(Path(__file__).parents[2] / "starters/cluster/python/paxos_cluster")
+    str(Path(__file__).parents[2] / "starters/cluster/python/paxos-cluster")
 )
 from paxos_host import Host, Json, Request, serve
 

@@ -34,7 +34,7 @@ const ADAPTERS: readonly Adapter[] = [
     build() {
       // A version manager's wrapper script would add to the adapter's time.
       const python = firstLineOf('python3', ['-c', 'import sys; print(sys.executable)']);
-      const host = pathOf('../../starters/cluster/python/paxos_cluster');
+      const host = pathOf('../../starters/cluster/python/paxos-cluster');
       return ['env', `PYTHONPATH=${host}`, python, '-B', pathOf('python/adapter.py')];
     },
   },

@@ -14,17 +14,12 @@ function clusterFiles(language: string): Starter['files'] {
     .map((file) => [`${source}/${file}`, file]);
 }
 
-export function pythonCluster(folder: string): Starter {
-  // setuptools refuses to build a project with a second top-level folder that is named like a package.
-  const target = hasAnyFile(folder, ['pyproject.toml', 'setup.py'])
-    ? 'paxos-cluster'
-    : 'paxos_cluster';
-  return {
-    files: clusterFiles('python').map(([from, to]) => [from, to.replace(/^paxos_cluster/, target)]),
-    install: installPytest(folder),
-    run: [`python3 -m pytest ${target}`],
-  };
-}
+export const pythonCluster = (folder: string): Starter => ({
+  files: clusterFiles('python'),
+  install: installPytest(folder),
+  // The hyphen keeps setuptools from taking the folder for a second package, and refusing to build.
+  run: ['python3 -m pytest paxos-cluster'],
+});
 
 export const goCluster = (): Starter => ({
   files: clusterFiles('go'),

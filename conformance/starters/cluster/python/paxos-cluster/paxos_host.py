@@ -38,6 +38,8 @@ Ballot = int | str | Sequence[int | str]
 
 _MAX_CALLBACKS_PER_INPUT = 200_000
 _EPOCH_SECONDS = 1_000_000_000
+# Rounding must not make a sleep seem shorter than its delay.
+_OVERSLEEP_MS = 0.001
 
 # json.dumps and json.loads spend longer on their set-up than on a short message.
 _encoder = json.JSONEncoder(separators=(",", ":"), allow_nan=False)
@@ -159,7 +161,8 @@ class Host:
         self.id: str = init["node"]
         self.nodes: list[str] = init["nodes"]
         self.dir: str = machine.dir
-        self._incarnation = len(machine.loops)
+        self._incarnation = len(machine.hosts)
+        machine.hosts.append(self)
         self.random = random.Random(f"{init['seed']} {self.id} {self._incarnation}")
         self.disk = Disk(machine.kept)
         self.report = Report(lambda event: self._output(self._events, event))
@@ -266,8 +269,9 @@ class _Machine:
     dir: str
     now_ms: float = 0
     kept: dict[str, str] = field(default_factory=dict)
-    # One for each start. Freeing a crashed node's tasks would run their `finally`.
-    loops: list[_Loop] = field(default_factory=list)
+    # One for each start. Freeing a crashed node would run its tasks' `finally`, and
+    # flush its files.
+    hosts: list[Host] = field(default_factory=list)
 
     def advance_to(self, deadline_ms: float) -> None:
         self.now_ms = max(self.now_ms, deadline_ms)
@@ -316,7 +320,6 @@ class _Loop(asyncio.BaseEventLoop):
 
     def __init__(self, machine: _Machine) -> None:
         super().__init__()
-        machine.loops.append(self)
         self.machine = machine
         self.tasks: set[_Task] = set()
         self.finished: list[_Task] = []
@@ -371,12 +374,19 @@ class _Loop(asyncio.BaseEventLoop):
             self.errors.append(context["refusal"])
 
     def fire(self, name: str) -> None:
-        timer = self.timers.pop(name, None)
-        if timer and not timer.cancelled():
-            self.machine.advance_to(timer.when() * 1000)
-            self._ready.append(timer)
+        """In asyncio, a timer never overtakes an older one that is due no later."""
+        if name not in self.timers or self.timers[name].cancelled():
+            return
+        deadline = self.timers[name].when()
+        due = [n for n, timer in self.timers.items() if timer.when() <= deadline]
+        for older in sorted(due[: due.index(name) + 1], key=self.timers.__getitem__):
+            timer = self.timers.pop(older)
+            if not timer.cancelled():
+                self.machine.advance_to(timer.when() * 1000 + _OVERSLEEP_MS)
+                self._ready.append(timer)
+                self.run_ready()
 
-    def run_until_idle(self, request_timer: Callable[[str, float], None]) -> None:
+    def run_ready(self) -> None:
         callback_count = 0
         while self._ready:
             handle = self._ready.popleft()
@@ -385,6 +395,9 @@ class _Loop(asyncio.BaseEventLoop):
             callback_count += 1
             if callback_count > _MAX_CALLBACKS_PER_INPUT:
                 raise RuntimeError("A task never waits: poll with a sleep above 0")
+
+    def run_until_idle(self, request_timer: Callable[[str, float], None]) -> None:
+        self.run_ready()
         if self.errors:
             raise self.errors.pop(0)
         while self.finished:
@@ -402,6 +415,7 @@ class _Loop(asyncio.BaseEventLoop):
         name = next(
             n for n in names if n not in self.timers or self.timers[n].cancelled()
         )
+        self.timers.pop(name, None)  # keeps the timers in order of age
         self.timers[name] = timer
         return name
 
@@ -458,8 +472,8 @@ class _Cluster:
         return self.machines.setdefault(name, _Machine(init["dir"]))
 
     def discard(self, name: str) -> None:
-        for loop in self.machines.pop(name).loops:
-            loop.discard()
+        for host in self.machines.pop(name).hosts:
+            host._loop.discard()
 
 
 def _patch_standard_library() -> None:
