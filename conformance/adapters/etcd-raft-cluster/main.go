@@ -85,7 +85,13 @@ func start(host *Host) Node {
 		MaxSizePerMsg: 32, MaxInflightMsgs: 8, Logger: &raft.DefaultLogger{Logger: log.New(io.Discard, "", 0)}}))
 	latest[host.ID] = n
 	n.tick()
-	return Node{OnRequest: n.onRequest, OnMessage: n.onMessage}
+	return Node{OnRequest: n.onRequest, OnMessage: n.onMessage, OnDisplay: n.onDisplay}
+}
+
+// onDisplay has the library's own indexes, as do the messages.
+func (n *node) onDisplay() any {
+	return object{"role": n.raft.BasicStatus().RaftState.String(), "term": n.state.Term, "vote": n.state.Vote,
+		"lastIndex": must(n.disk.LastIndex()), "commit": n.state.Commit}
 }
 
 func (n *node) onRequest(request Request) {

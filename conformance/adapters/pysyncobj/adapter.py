@@ -107,6 +107,20 @@ class Adapter(Transport):  # type: ignore[misc]
         self._onMessageReceived(Node(sender), convert_commands(message, str.encode))
         self.step()
 
+    def on_display(self) -> Json:
+        """Has the library's own indexes, as do the messages."""
+        log = self.raft._SyncObj__raftLog[:]
+        matches = self.raft._SyncObj__raftMatchIndex
+        nexts = self.raft._SyncObj__raftNextIndex
+        return {
+            "isLeader": self.raft._isLeader(),
+            "term": self.raft.raftCurrentTerm,
+            "logTerms": [term for _, _, term in log],
+            "commitIndex": self.raft.raftCommitIndex,
+            "matchIndex": {peer.id: matches.get(peer) for peer in self.peers},
+            "nextIndex": {peer.id: nexts.get(peer) for peer in self.peers},
+        }
+
     def tick(self) -> None:
         self.use_clock()
         self.host.set_timer("tick", TICK_MS, self.tick)

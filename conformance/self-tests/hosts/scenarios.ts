@@ -163,6 +163,22 @@ export const SCENARIOS: Scenarios = {
       { kind: 'applied', slot: 1, value: null },
     ]);
   },
+  async 'the state is offered only for display, and is no output'(probe) {
+    const { n1, n2, hello } = probe;
+    const { display, state } = hello.caps as Record<string, unknown>;
+    deepEqual([display, state], [true, undefined]);
+    const expectState = async (node: ProbeNode, expected: unknown) => {
+      const { id } = await node.ask('state');
+      deepEqual(JSON.parse(probe.lastLine), { id, state: expected });
+    };
+    await n1.run(write('a', 1), SYNC);
+    await n2.run(timer('a', 10, note('fired')));
+    await expectState(n1, ['n1', 1]);
+    await expectState(n2, ['n2', null]);
+    deepEqual(await n2.fireAll(), ['fired']);
+    await n1.restart();
+    await expectState(n1, ['n1', null]);
+  },
   async 'prints reach stderr before the answer'(probe) {
     deepEqual(await probe.n1.run({ do: 'print', text: 'printed by n1' }, note(1)), [1]);
     match(probe.stderr, /printed by n1/);

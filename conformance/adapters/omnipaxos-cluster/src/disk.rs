@@ -13,7 +13,7 @@ type Appended = ();
 
 #[derive(Default)]
 pub struct State {
-    log: Vec<Command>,
+    pub log: Vec<Command>,
     /// Stays 0 before 0.2.3, where the library subtracts the trimmed entries itself.
     offset: Index,
     pub promise: Option<Ballot>,
@@ -21,7 +21,7 @@ pub struct State {
     decided: Index,
     compacted: Index,
     snapshot: Option<History>,
-    stop_sign: Option<StopSign>,
+    pub stop_sign: Option<StopSign>,
 }
 
 #[derive(Clone, Default)]

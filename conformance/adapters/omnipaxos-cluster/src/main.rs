@@ -94,6 +94,15 @@ impl host::Node for Node {
         self.flush(host);
     }
 
+    fn on_display(&self, _host: &Host) -> Value {
+        let state = self.disk.0.borrow();
+        json!({
+            "promise": state.promise.map(pair), "acceptedRound": state.round.map(pair),
+            "compacted": self.compacted, "log": state.log, "stopSign": state.stop_sign.is_some(),
+            "decided": self.decided,
+        })
+    }
+
     fn on_timer(&mut self, host: &mut Host, name: &str) {
         self.paxos.tick();
         host.set_timer(name, TICK_MS);

@@ -64,6 +64,7 @@ await serve({ name: 'probe' }, (host) => {
       requestFields = [op, does, expected];
       return run(value);
     },
+    onDisplay: () => [host.id, host.disk.read('a')],
     onMessage: (from, body) => note({ from, body }),
     onCall: (from, body) => run(body).then(() => from),
   };

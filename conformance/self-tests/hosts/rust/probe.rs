@@ -22,6 +22,10 @@ impl Node for Probe {
         note(json!({"from": from, "body": body}), host);
     }
 
+    fn on_display(&self, host: &Host) -> Value {
+        json!([host.id, host.disk.read("a")])
+    }
+
     fn on_timer(&mut self, host: &mut Host, name: &str) {
         self.run(host, &self.timer_steps[name].clone());
     }

@@ -143,6 +143,11 @@ func main() {
 				p.run(Decode[[]step](body))
 				return from
 			},
+			OnDisplay: func() any {
+				var value json.RawMessage
+				p.Disk.Read("a", &value)
+				return []any{p.ID, value}
+			},
 		}
 	})
 }

@@ -20,6 +20,9 @@ class Probe:
         await self.run(steps)
         return sender
 
+    def on_display(self) -> object:
+        return [self.host.id, self.host.disk.read("a")]
+
     def note(self, value: object) -> None:
         self.host.send("n3", value)
 

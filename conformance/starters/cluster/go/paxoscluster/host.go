@@ -63,6 +63,10 @@ type Node struct {
 	OnRequest func(request Request)
 	OnMessage func(from string, body json.RawMessage)
 	OnCall    func(from string, body json.RawMessage) (reply any)
+
+	// OnDisplay returns the state that a report shows. The node stands still meanwhile, so it must
+	// neither lock nor use a channel.
+	OnDisplay func() any
 }
 
 // Decode parses the body of a message or call, and panics if it is not a T.
@@ -634,6 +638,10 @@ func (c *hostedCluster) answer(command *driverCommand) []byte {
 	case "crash":
 		c.hosts[command.Node].crash()
 		return encodeJSON(Fields{"id": command.ID, "ok": true})
+	case "state":
+		if display := c.hosts[command.Node].node.OnDisplay; display != nil {
+			return stateAnswer(command.ID, display)
+		}
 	case "init":
 		c.start(command)
 		fallthrough
@@ -645,8 +653,17 @@ func (c *hostedCluster) answer(command *driverCommand) []byte {
 	return encodeJSON(Fields{"id": command.ID, "unsupported": true})
 }
 
+func stateAnswer(id int64, display func() any) (answer []byte) {
+	defer func() {
+		if cause := recover(); cause != nil {
+			answer = encodeJSON(Fields{"id": id, "error": Fields{"message": fmt.Sprint(cause)}})
+		}
+	}()
+	return encodeJSON(Fields{"id": id, "state": display()})
+}
+
 func (o Options) hello(id int64) Fields {
-	caps := Fields{"cluster": true, "crash": true}
+	caps := Fields{"cluster": true, "crash": true, "display": true}
 	maps.Copy(caps, o.Caps)
 	if o.Complete == nil {
 		o.Complete = []string{"prepare", "promise", "accept", "accepted", "decided"}

@@ -45,6 +45,7 @@ func newNode(host *Host) Node {
 		OnRequest: func(request Request) { n.propose(request.Value) },
 		OnMessage: func(_ string, body json.RawMessage) { n.learn(Decode[message](body).Value) },
 		OnCall:    func(_ string, body json.RawMessage) any { return n.answer(Decode[message](body)) },
+		OnDisplay: func() any { return n.state },
 	}
 }
 

@@ -7,6 +7,8 @@ node may have these handlers, each either `def` or `async def`:
     on_message(sender, body)  a peer's `host.send`
     on_call(sender, body)     a peer's `host.call`; returns the reply
 
+A plain `def on_display()` may return the state that a report shows.
+
 asyncio, `time.time()` and `time.monotonic()` follow a virtual clock, and `random` is
 seeded. Threads, `time.sleep` and asyncio's sockets fail the test. The host neither
 controls nor detects other sockets, `datetime.now`, `uuid`, `from time import ...` or
@@ -236,6 +238,12 @@ class Host:
             f'"timers":[{",".join(timers)}]'
         )
 
+    def _display(self) -> object:
+        if not hasattr(self._node, "on_display"):
+            raise Unsupported
+        self._loop.enter()
+        return self._node.on_display()
+
     def _deliver(self, sender: str, message: Any) -> object:
         if isinstance(message, dict) and "body" in message and len(message) == 2:
             if "rpc" in message:
@@ -436,13 +444,14 @@ class _Cluster:
     def __init__(self, options: Json, create_node: Callable[[Host], object]) -> None:
         hello = dict(options)
         name = hello.pop("name", "paxos")
+        caps = {"cluster": True, "crash": True, "display": True}
         self.hello = {
             "version": 1,
             "implementation": {"name": name, "language": "Python"},
             "roles": ["node"],
             "complete": ["prepare", "promise", "accept", "accepted", "decided"],
             **hello,
-            "caps": {"cluster": True, "crash": True, **hello.get("caps", {})},
+            "caps": caps | hello.get("caps", {}),
         }
         self.create_node = create_node
         self.machines: dict[str, _Machine] = {}
@@ -459,6 +468,8 @@ class _Cluster:
                 return '"ok":true,' + host._step(command, self.create_node)
             case "crash":
                 return '"ok":true'  # the node gets no more inputs until `init`
+            case "state":
+                return '"state":' + _encode(self.hosts[command["node"]]._display())
             case "hello":
                 return _encode(self.hello)[1:-1]
             case _:

@@ -20,6 +20,10 @@ pub trait Node {
     fn on_request(&mut self, _host: &mut Host, _request: Request) {}
     fn on_message(&mut self, _host: &mut Host, _from: &str, _body: Value) {}
     fn on_timer(&mut self, _host: &mut Host, _name: &str) {}
+    /// Returns the state that a report shows, or null.
+    fn on_display(&self, _host: &Host) -> Value {
+        Value::Null
+    }
 }
 
 pub struct Request {
@@ -288,7 +292,7 @@ pub fn serve<N: Node>(options: Value, create_node: impl FnMut(&mut Host) -> N) -
         let mut answer = match text(&command["command"]) {
             "stop" => break,
             "hello" => hello(&options),
-            "init" | "crash" | "propose" | "deliver" | "fire" => cluster.answer(command),
+            "init" | "crash" | "propose" | "deliver" | "fire" | "state" => cluster.answer(command),
             _ => json!({"unsupported": true}),
         };
         answer["id"] = id;
@@ -314,7 +318,9 @@ fn hello(options: &Value) -> Value {
         }
     }
     hello["caps"]["cluster"] = true.into();
-    hello["caps"]["crash"] = (options["caps"]["crash"] != false).into();
+    for cap in ["crash", "display"] {
+        hello["caps"][cap] = (options["caps"][cap] != false).into();
+    }
     hello
 }
 
@@ -349,6 +355,10 @@ impl<N: Node, F: FnMut(&mut Host) -> N> Cluster<N, F> {
                 host.crash();
                 json!({"ok": true})
             }
+            "state" => match node.as_ref().map(|node| node.on_display(host)) {
+                None | Some(Value::Null) => json!({"unsupported": true}),
+                Some(state) => json!({"state": state}),
+            },
             _ => {
                 dispatch(node.as_mut().expect("the node is down"), host, command);
                 host.take_answer()

@@ -31,6 +31,10 @@ impl Node for PaxosNode {
         }
     }
 
+    fn on_display(&self, host: &Host) -> Value {
+        json!({"promised": host.disk.read("promised"), "vote": host.disk.read("vote")})
+    }
+
     fn on_timer(&mut self, host: &mut Host, _name: &str) {
         self.start_round(host);
     }

@@ -42,6 +42,11 @@ final class Probe implements Host.Node {
     return from;
   }
 
+  @Override
+  public Object onDisplay() {
+    return Arrays.asList(host.id, host.disk.read("a", JsonNode.class).orElse(null));
+  }
+
   private void run(JsonNode steps) {
     steps.forEach(this::runStep);
   }

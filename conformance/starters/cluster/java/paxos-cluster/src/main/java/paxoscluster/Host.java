@@ -73,6 +73,11 @@ public final class Host {
     default Object onCall(String from, JsonNode body) throws Exception {
       throw new UnsupportedOperationException("The node got a call, but has no onCall.");
     }
+
+    /** Returns the state that a report shows, or null. It must not wait. */
+    default Object onDisplay() {
+      return null;
+    }
   }
 
   /** Creates a node at each start and restart. */
@@ -196,6 +201,7 @@ public final class Host {
             case "deliver" ->
                 hosts.get(id).deliver(command.get("from").asText(), command.get("message"));
             case "fire" -> hosts.get(id).fire(command.get("timer").asText());
+            case "state" -> hosts.get(id).display();
             default -> object("unsupported", true);
           };
       Throwable error = failure.getAndSet(null);
@@ -481,6 +487,7 @@ public final class Host {
     options.forEach((name, value) -> hello.set(name, encode(value)));
     hello.putIfAbsent("implementation", object("name", hello.remove("name"), "language", "Java"));
     hello.withObjectProperty("caps").put("cluster", true).putIfAbsent("crash", encode(true));
+    hello.withObjectProperty("caps").putIfAbsent("display", encode(true));
     return hello;
   }
 
@@ -520,6 +527,14 @@ public final class Host {
     }
     now = Math.max(now, timer.deadline());
     return step(timer.callback());
+  }
+
+  private ObjectNode display() throws InterruptedException {
+    ObjectNode result = object();
+    if (node != null) {
+      step(() -> result.set("state", encode(node.onDisplay())));
+    }
+    return result.hasNonNull("state") ? result : object("unsupported", true);
   }
 
   // The factory may still be waiting, for example to recover from its peers.

@@ -78,6 +78,11 @@ public final class PaxosNode implements Host.Node {
     learn(body.get("value"));
   }
 
+  @Override
+  public Object onDisplay() {
+    return acceptor;
+  }
+
   private void save(Acceptor state) {
     acceptor = state;
     host.disk.write("acceptor", state);
