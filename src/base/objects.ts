@@ -35,3 +35,13 @@ export function isSameJson(left: unknown, right: unknown): boolean {
   for (const key in right) if (right[key] !== undefined) surplus--;
   return surplus === 0;
 }
+
+/** Returns true if arrays and objects are nested more than `levels` deep. */
+export function isNestedDeeperThan(value: unknown, levels: number): boolean {
+  if (typeof value !== 'object' || value === null) return false;
+  if (levels === 0) return true;
+  if (Array.isArray(value)) return value.some((item) => isNestedDeeperThan(item, levels - 1));
+  for (const name in value)
+    if (isNestedDeeperThan((value as Record<string, unknown>)[name], levels - 1)) return true;
+  return false;
+}

@@ -3,6 +3,7 @@ import { closeSync, openSync, readFileSync, readSync, statSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { Command } from '@commander-js/extra-typings';
 import { count } from '../base/base.js';
+import { isScheduleText, readRecordedSchedule } from '../report/schedule/schedule-file.js';
 import { toPrintable } from '../trace/parse/show.js';
 import {
   EXPLORE_JSON_HEAD_BYTES,
@@ -29,43 +30,71 @@ import { isFile } from '../inputs/paths.js';
 import { UsageError } from '../base/usage-error.js';
 import type { EmbeddedTrace } from './terminal/web-server.js';
 
-/** Returns false for an unreadable file, so that the trace reader reports it. */
-function isSavedExploration(file: string): boolean {
-  const head = Buffer.alloc(EXPLORE_JSON_HEAD_BYTES);
+const HEAD_BYTES = 65_536;
+
+/** Returns nothing of an unreadable file, so that the trace reader reports it. */
+function headOf(file: string): Buffer {
+  const head = Buffer.alloc(HEAD_BYTES);
   try {
-    if (!isFile(file)) return false;
+    if (!isFile(file)) return Buffer.alloc(0);
     const descriptor = openSync(file, 'r');
-    readSync(descriptor, head);
+    const length = readSync(descriptor, head);
     closeSync(descriptor);
+    return head.subarray(0, length);
   } catch {
-    return false;
+    return Buffer.alloc(0);
   }
-  return isExploreJson(head);
 }
 
-/** Returns the files to embed in the page: traces, or the saved output of `explore --json`. */
+const isSavedExploration = (file: string): boolean =>
+  isExploreJson(headOf(file).subarray(0, EXPLORE_JSON_HEAD_BYTES));
+
+const isSavedSchedule = (file: string): boolean => isScheduleText(headOf(file).toString());
+
+/** Returns the files to embed in the page: traces, schedules, or the output of `explore --json`. */
 async function loadPageFiles(
   files: readonly string[],
   options: InputOptions,
 ): Promise<EmbeddedTrace[]> {
   if (files.length === 0) return [];
-  if (!files.some(isSavedExploration)) return toPageTraces(await loadAllRuns(files, options));
+  const hasSchedule = files.some(isSavedSchedule);
+  if (!hasSchedule && !files.some(isSavedExploration))
+    return toPageTraces(await loadAllRuns(files, options));
   const [option] = Object.keys(options);
   if (option !== undefined)
     throw new UsageError(
-      `${flagOf(option)} does not apply to the runs of a model.`,
+      `${flagOf(option)} does not apply to ${hasSchedule ? 'schedules' : 'the runs of a model'}.`,
       'Remove the option.',
     );
-  // Any other input stays empty, and `loadModelRuns` rejects it.
-  const reportFiles = files.filter(isSavedExploration);
-  if (reportFiles.reduce((sum, file) => sum + statSync(file).size, 0) > MAX_PAGE_BYTES)
+  if (files.filter(isFile).reduce((sum, file) => sum + statSync(file).size, 0) > MAX_PAGE_BYTES)
     throw new UsageError(
       `The page cannot show more than ${MAX_PAGE_BYTES / 2 ** 20} MiB of runs.`,
-      'Explore the model with smaller parameters.',
+      hasSchedule
+        ? 'Open fewer or shorter schedules.'
+        : 'Explore the model with smaller parameters.',
     );
+  return hasSchedule ? files.map(loadSchedule) : loadExplorations(files);
+}
+
+function loadSchedule(name: string): EmbeddedTrace {
+  const refuse = (problem: string): UsageError =>
+    new UsageError(
+      toPrintable(`Cannot show ${name}: ${problem}`),
+      'Pass only schedules that "paxcheck drive --role cluster --save FILE" wrote. With --replay, it records an edited schedule again.',
+    );
+  if (!isSavedSchedule(name))
+    throw refuse(isFile(name) ? 'it is not a schedule' : 'it is not a file');
+  const bytes = readFileSync(name);
+  const schedule = readRecordedSchedule(new TextDecoder().decode(bytes));
+  if (typeof schedule === 'string') throw refuse(schedule);
+  return { name, bytes };
+}
+
+function loadExplorations(files: readonly string[]): EmbeddedTrace[] {
+  // Any other input stays empty, and `loadModelRuns` rejects it.
   const reports = files.map((name) => ({
     name,
-    bytes: reportFiles.includes(name) ? readFileSync(name) : Buffer.alloc(0),
+    bytes: isSavedExploration(name) ? readFileSync(name) : Buffer.alloc(0),
   }));
   const result = loadModelRuns(reports);
   if (result.kind === 'error') throw new UsageError(toPrintable(result.message), result.hint);
@@ -82,14 +111,15 @@ function helpPage(): HelpPage {
         'Step through the saved counterexample of a node model',
         'paxcheck web --open counterexample.json',
       ],
+      ['Step through a failing cluster run', 'paxcheck web --open schedule.json'],
       ['Serve one trace on port 8080', 'paxcheck web --port 8080 run.ndjson'],
     ],
     notes: [
       INPUTS_NOTE,
-      'It also accepts the output of "paxcheck explore --module FILE --json" for a node model. ' +
+      'It also accepts the schedules of "paxcheck drive --role cluster --save FILE", and ' +
+        'the output of "paxcheck explore --module FILE --json" for a node model. ' +
         'With --module, it shows a recorded run up to the line at which "paxcheck check --module" fails.',
-      'The page shows single-decree Paxos, Multi-Paxos and register traces, but not Fast Paxos or ' +
-        `whole-log traces. Its limits are ${count(MAX_PAGE_EVENTS)} events per trace and ` +
+      `The page's limits are ${count(MAX_PAGE_EVENTS)} events per trace and ` +
         `${MAX_PAGE_BYTES / 2 ** 20} MiB in total.`,
       'The server accepts connections only from this machine, and the page makes no network ' +
         'requests. The page is one HTML file that also works without the server: ' +

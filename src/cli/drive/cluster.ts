@@ -28,6 +28,7 @@ import {
   loadNodeModule,
   numberedFile,
   readSchedule,
+  recordedScheduleOf,
   serializeSchedule,
 } from '../../drive/drive.js';
 import { severityRankOf } from '../../../model/rules/rules.js';
@@ -40,6 +41,7 @@ import type { DriveOutput } from './formats.js';
 import { toDriveOutput } from './formats.js';
 import { MAX_THREADS, parsePositive, integerParser } from '../terminal/options.js';
 import { saveText } from '../terminal/save-text.js';
+import type { EmbeddedTrace } from '../terminal/web-server.js';
 import { UsageError } from '../../base/usage-error.js';
 import { checkShardUsage, parseShardArgument, withShardOrigin } from './shard.js';
 import { prepareSubjectModule } from './subject-module.js';
@@ -198,14 +200,14 @@ export async function driveCluster(
 }
 
 function saveFindings(
-  { findings, keptGoing, bounds: { seed } }: ClusterReport,
+  report: ClusterReport,
   { save, saveTrace }: Pick<ClusterCommandOptions, 'save' | 'saveTrace'>,
 ): void {
-  const saved = keptGoing ? findings : findings.slice(0, 1);
-  for (const [index, { nodes, actions, trace }] of saved.entries()) {
-    const schedule: Schedule = { format: 'paxcheck-schedule', version: 1, nodes, seed, actions };
+  const saved = report.keptGoing ? report.findings : report.findings.slice(0, 1);
+  for (const [index, finding] of saved.entries()) {
+    const schedule = recordedScheduleOf(finding, report);
     if (save !== undefined) saveText(numberedFile(save, index), serializeSchedule(schedule));
-    if (saveTrace !== undefined) saveText(numberedFile(saveTrace, index), trace);
+    if (saveTrace !== undefined) saveText(numberedFile(saveTrace, index), finding.trace);
   }
 }
 
@@ -239,7 +241,7 @@ export function clusterOutput(
   textOptions: DriveTextOptions = {},
 ): DriveOutput {
   const { findings, bounds } = report;
-  return toDriveOutput(report, textOptions, {
+  const output = toDriveOutput(report, textOptions, {
     boundsText: `${plural(bounds.runs, 'run')} of ${plural(bounds.nodes, 'node')}`,
     isOutOfTime: report.requiredRuns !== undefined,
     findings: findings.map((finding): SubjectFinding => ({
@@ -254,8 +256,13 @@ export function clusterOutput(
         ['Actual', finding.got],
       ],
     })),
-    trace: findings[0]?.trace,
   });
+  const schedules = (): EmbeddedTrace[] =>
+    findings.map((finding, index) => ({
+      name: numberedFile('schedule.json', index),
+      bytes: Buffer.from(serializeSchedule(recordedScheduleOf(finding, report))),
+    }));
+  return findings.length === 0 ? output : { ...output, schedules };
 }
 
 async function driveNodeModule(

@@ -41,6 +41,10 @@ import { writeTrace } from '../../trace/write.js';
 import { print } from '../terminal/print.js';
 import type { DriveFormat } from '../terminal/options.js';
 import { appendSummary } from '../terminal/save-text.js';
+import { escapeXmlText } from '../../report/formats/xml.js';
+import { loadPageHtml } from '../terminal/browser.js';
+import type { EmbeddedTrace } from '../terminal/web-server.js';
+import { embedTraces } from '../terminal/web-server.js';
 import { VERSION } from '../terminal/version.js';
 import { paintVerdict } from '../terminal/terminal.js';
 import { isFile } from '../../inputs/paths.js';
@@ -88,10 +92,21 @@ export function createFormatter({
 
 /** Prints a report in the selected format. */
 export function printDriveOutput(
-  { report, subject, text }: DriveOutput,
+  { report, subject, text, schedules }: DriveOutput,
   outputOptions: DriveOutputOptions,
 ): void {
   const { format } = outputOptions;
+  if (format === 'html' && schedules !== undefined) {
+    const textReport = `<pre>${escapeXmlText(subject.textLines.join('\n'))}</pre>`;
+    // Some CI servers block the scripts of artifacts. The page empties this element when it starts.
+    print(
+      embedTraces(loadPageHtml(), schedules()).replace(
+        '</noscript>',
+        () => `</noscript>${textReport}`,
+      ),
+    );
+    return;
+  }
   const formatter = createFormatter(outputOptions);
   if (formatter === null) {
     print(format === 'json' ? restoreExactNumbers(toPrintableJson(report)) : text().join('\n'));
@@ -143,6 +158,8 @@ export interface DriveOutput {
   readonly text: () => readonly string[];
   /** The counterexample in paxos-trace format, for `--open`. */
   readonly trace?: string | undefined;
+  /** Returns a cluster's failing schedules, which `--open` and `--format html` show in the page. */
+  readonly schedules?: () => EmbeddedTrace[];
 }
 
 /** Serializes a trace, if there is one. */

@@ -78,9 +78,11 @@ export async function serveUntilInterrupted(
  * Shows a report's counterexample in the browser, if there is one. Messages go to standard error,
  * because standard output holds the report.
  */
-export async function showRunInBrowser(name: string, trace: string | undefined): Promise<void> {
+export async function showFilesInBrowser(files: readonly EmbeddedTrace[]): Promise<void> {
   const print = (text: string): void => console.error(text);
-  if (trace === undefined) print('paxcheck: There is no counterexample for --open to show.');
-  else
-    await serveUntilInterrupted(loadPageHtml(), [{ name, bytes: Buffer.from(trace) }], { print });
+  if (files.length === 0) print('paxcheck: There is no counterexample for --open to show.');
+  else await serveUntilInterrupted(loadPageHtml(), files, { print });
 }
+
+export const showRunInBrowser = (name: string, trace: string | undefined): Promise<void> =>
+  showFilesInBrowser(trace === undefined ? [] : [{ name, bytes: Buffer.from(trace) }]);

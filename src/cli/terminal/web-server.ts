@@ -63,7 +63,7 @@ export async function servePage(
 }
 
 /** Embeds the traces in the page as a JSON element, which browsers do not execute. */
-const embedTraces = (page: string, traces: readonly EmbeddedTrace[]): string =>
+export const embedTraces = (page: string, traces: readonly EmbeddedTrace[]): string =>
   page.replace(
     '<script id="code">',
     () =>

@@ -21,7 +21,7 @@ import { DirectPipes } from './direct-pipes.js';
 import type { DriverErrorCode } from './error.js';
 import { DriverError } from './error.js';
 import { withExactNumbers } from './exact-answer.js';
-import { isNestedDeeperThan } from './json.js';
+import { isNestedDeeperThan } from '../../base/objects.js';
 import { escapeLineSeparators } from './line-buffer.js';
 import { StderrTail, describeExit, describeInput, describeSpawnError } from './process-failure.js';
 import type { ProcessGroup } from './process-group.js';
@@ -35,6 +35,7 @@ export interface DriverOptions {
   readonly timeout?: number;
   /** Limit in bytes on one answer, and on output that no command asked for. Default: 1 MiB. */
   readonly maxBytes?: number;
+  readonly onStderr?: (chunk: Buffer) => void;
   readonly record?: TranscriptRecorder | undefined;
   /**
    * The role of the implementation under test, which selects the schema that its answers must
@@ -325,7 +326,7 @@ export class AdapterProcess implements Connection {
       const text = chunk.toString('latin1');
       if (isCurrentGroup()) this.onOutput(group.pipes?.withoutWakeBytes(text) ?? text);
     });
-    child.stderr.on('data', (chunk: Buffer) => this.stderr.push(chunk));
+    child.stderr.on('data', (chunk: Buffer) => this.onStderr(chunk));
     child.on('exit', () => this.onProcessEnded(group, 'ended'));
     child.stdout.on('end', () => this.onProcessEnded(group, 'closed its output'));
     // Ignore stdin errors here, because the callback in `write` handles them.
@@ -341,6 +342,11 @@ export class AdapterProcess implements Connection {
       if (this.processGroup === group && this.pendingCall !== undefined)
         this.fail('ADAPTER_EXITED', `${describeExit(group.child) ?? reason} before it answered`);
     }, EXIT_GRACE_MS);
+  }
+
+  private onStderr(chunk: Buffer): void {
+    this.stderr.push(chunk);
+    this.options.onStderr?.(chunk);
   }
 
   private onOutput(text: string): void {
@@ -433,7 +439,7 @@ export class AdapterProcess implements Connection {
   private fail(code: DriverErrorCode, message: string): DriverError {
     if (this.failure !== undefined) return this.failure;
     const pipes = this.processGroup?.pipes;
-    if (pipes !== undefined) this.stderr.push(pipes.readStderr());
+    if (pipes !== undefined) this.onStderr(pipes.readStderr());
     const stderr = this.stderr.lines();
     const hint = code === 'ADAPTER_TIMEOUT' ? this.adviseOnTimeout() : undefined;
     this.failure = new DriverError(

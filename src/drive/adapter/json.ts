@@ -92,13 +92,3 @@ function shallowFingerprintOf(value: unknown): number {
   if (typeof value === 'string') return value.length << 10;
   return Array.isArray(value) ? value.length << 16 : 0;
 }
-
-/** Returns true if arrays and objects are nested more than `levels` deep. */
-export function isNestedDeeperThan(value: unknown, levels: number): boolean {
-  if (typeof value !== 'object' || value === null) return false;
-  if (levels === 0) return true;
-  if (Array.isArray(value)) return value.some((item) => isNestedDeeperThan(item, levels - 1));
-  for (const name in value)
-    if (isNestedDeeperThan((value as Fields)[name], levels - 1)) return true;
-  return false;
-}

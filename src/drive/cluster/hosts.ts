@@ -50,11 +50,18 @@ const initialOperationTypes = (hello: HelloAnswer): Set<ClientDeed> =>
  * the adapter did not declare a register. Clients still send plain proposals.
  */
 export const asRegisterHosts = (hosts: NodeHosts): NodeHosts => ({
+  ...delegateTo(hosts),
   hello: { ...hosts.hello, profiles: ['register'] },
   isUndeclaredRegister: true,
+  operationTypes: new Set(),
+});
+
+/** Returns a plain object, in which a caller can replace some members. */
+export const delegateTo = (hosts: NodeHosts): NodeHosts => ({
+  hello: hosts.hello,
   caps: hosts.caps,
   canCrash: hosts.canCrash,
-  operationTypes: new Set(),
+  operationTypes: hosts.operationTypes,
   pipelineInit: (body) => hosts.pipelineInit?.(body),
   init: (body) => hosts.init(body),
   callNode: (node, body) => hosts.callNode(node, body),

@@ -1,6 +1,6 @@
 /** Reads and writes schedule files. */
 import { parseExactJson, stringifyExactJson } from '../../base/exact-json.js';
-import { isObject } from '../../base/objects.js';
+import { isNestedDeeperThan, isObject } from '../../base/objects.js';
 import { REGISTER_OPERATION_TYPES } from '../../trace/client-request.js';
 import { isSafeJson } from '../../trace/parse/scan.js';
 import { didYouMean } from '../../trace/parse/spelling.js';
@@ -9,6 +9,9 @@ import { truncateText } from '../text/lines.js';
 import { findRecordingProblem } from './recording-problem.js';
 import type { Envelope, NodeAction, Schedule } from './schedule.js';
 import { MAX_NODES, nodeIds } from './schedule.js';
+
+/** More than any adapter may send. Readers traverse messages and states recursively. */
+const MAX_DEPTH = 200;
 
 const MAX_VALUE_CHARS = 100;
 
@@ -99,7 +102,9 @@ function findActionProblem(action: unknown, nodes: readonly string[]): string | 
 
 /** Returns true if the text claims to be a schedule, even if it is malformed. */
 export const isScheduleText = (text: string): boolean =>
-  /^\s*\{/.test(text) && /"format"\s*:\s*"paxcheck-schedule"/.test(text);
+  // A tool that sorts keys puts the actions first.
+  /^\s*\{\s*"actions"\s*:\s*\[\s*\{\s*"do"/.test(text) ||
+  (/^\s*\{/.test(text) && /"format"\s*:\s*"([^"]*)"/.exec(text)?.[1] === 'paxcheck-schedule');
 
 /** Parses a schedule file with its recording. Returns a description of the problem if it is invalid. */
 export function readRecordedSchedule(text: string): Schedule | string {
@@ -120,6 +125,8 @@ export function readSchedule(text: string): Schedule | string {
   }
   if (!isObject(data) || data.format !== 'paxcheck-schedule')
     return '"format" must be "paxcheck-schedule"';
+  if (isNestedDeeperThan(data, MAX_DEPTH))
+    return `the JSON is nested more than ${MAX_DEPTH} levels deep`;
   if (data.version !== 1)
     return `"version" is ${formatTruncated(data.version)}, but this paxcheck reads only version 1`;
   if (!isCount(data.nodes, MAX_NODES) || data.nodes < 1)

@@ -1,9 +1,8 @@
 /** Prepares runs for the teaching page, and enforces the page's limits before a server starts. */
 import { count } from '../../../base/base.js';
-import { TraceError } from '../../../trace/parse/errors.js';
 import type { Trace } from '../../../trace/trace.js';
 import { tracesOnOriginalLines } from '../../../trace/write.js';
-import { MAX_PAGE_EVENTS, pageProfileOf } from '../../../web/playback/profiles.js';
+import { MAX_PAGE_EVENTS } from '../../../web/playback/profiles.js';
 import { UsageError } from '../../../base/usage-error.js';
 import type { EmbeddedTrace } from '../../terminal/web-server.js';
 import type { Run } from './run.js';
@@ -46,16 +45,7 @@ export function toPageTraces(runs: readonly Run[]): EmbeddedTrace[] {
   });
 }
 
-function findObstacle({ header, traces, name }: Run): UsageError | undefined {
-  try {
-    pageProfileOf(header);
-  } catch (error) {
-    if (!(error instanceof TraceError)) throw error;
-    return new UsageError(
-      `The page cannot show ${name}, because it does not support the profile "${header.profile}".`,
-      'use "paxcheck check --format html" for a report in the browser',
-    );
-  }
+function findObstacle({ traces, name }: Run): UsageError | undefined {
   if (traces.every(({ events }) => events.length <= MAX_PAGE_EVENTS)) return undefined;
   return new UsageError(
     `The page cannot show ${name}, because it has more than ${count(MAX_PAGE_EVENTS)} events.`,

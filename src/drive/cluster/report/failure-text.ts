@@ -8,10 +8,11 @@ import {
   formatDetail,
   labelledLines,
 } from '../../../report/text/drive-layout.js';
-import { describeEvent } from '../../../report/text/event.js';
+import type { FailureMarks } from '../../../report/schedule/schedule-text.js';
+import { MARKS_LEGEND, describeSteps } from '../../../report/schedule/schedule-text.js';
 import { indent } from '../../../report/text/lines.js';
 import type { NodeAction } from '../schedule.js';
-import { formatNodeAction } from '../schedule.js';
+import { formatNodeAction, formatWholeAction } from '../schedule.js';
 import { ASSERTION } from '../node-failure.js';
 import { describeStall } from '../search/distinct-failures.js';
 import type { ClusterFinding } from './finding.js';
@@ -26,6 +27,8 @@ export function numberedFile(file: string, index: number): string {
     ? file
     : `${file.slice(0, file.length - extension.length)}-${index + 1}${extension}`;
 }
+
+const VIEW_ADVICE = 'add --open to step through the run in a browser';
 
 /** Lists the commands that repeat the report's finding with this index. */
 export function reproduceCommands(
@@ -51,6 +54,12 @@ export function reproduceCommands(
     return [
       ...found,
       ['Reproduce', commandWith('--replay', numberedFile(scheduleFile, replay ? 0 : index))],
+      [
+        'View',
+        replay
+          ? VIEW_ADVICE
+          : `paxcheck web --open ${formatCommand([numberedFile(scheduleFile, index)])}`,
+      ],
     ];
   // The adapter arguments contain the seed if the user gave one.
   const runArguments = simulatedRun === undefined ? [] : ['--run', String(simulatedRun)];
@@ -58,6 +67,7 @@ export function reproduceCommands(
     ...found,
     ['Reproduce', commandWith(...runArguments)],
     ['Save', 'add --save FILE to write the schedule, and rerun it with --replay FILE'],
+    ['View', VIEW_ADVICE],
   ];
 }
 
@@ -65,53 +75,38 @@ export function reproduceCommands(
 const escapeControlCharacters = (line: string): string =>
   line.replace(/[\p{Cc}\p{Cf}]/gu, (character) => `\\u{${character.codePointAt(0)!.toString(16)}}`);
 
-/** Returns the lines of each action: the action, then the events that it caused. */
-function describeActions(
-  { actions, events, severity }: ClusterFinding,
-  showsEvent: (line: number) => boolean = () => true,
-): string[][] {
-  const lines = actions.map((action, index) => [`${index + 1}. ${formatNodeAction(action)}`]);
-  if (severity !== 'liveness')
-    for (const [index, { action, event }] of events.entries())
-      if (event.kind !== 'propose' && showsEvent(index + 1))
-        lines[action]?.push(`     event ${index + 1}: ${describeEvent(event)}`);
-  return lines;
+/** Finds the steps at which a finding fails, and whose events it cites. */
+export function marksOf({
+  actions,
+  start = [],
+  events,
+  line,
+  because,
+}: ClusterFinding): FailureMarks {
+  const startEventCount = start.flatMap((step) => step.events ?? []).length;
+  const lastStep = actions.length - 1;
+  const stepOf = (event: number): number =>
+    event <= startEventCount ? -1 : (events[event - 1]?.action ?? lastStep);
+  const step = line === undefined ? lastStep : stepOf(line);
+  const cited = new Set(because.map(stepOf).filter((index) => index >= 0 && index !== step));
+  return {
+    step,
+    cited: [...cited].sort((a, b) => a - b),
+    events: new Set([...because, line ?? 0]),
+  };
 }
 
-/** Formats a schedule step by step, with the events that each step caused. */
-export const describeSchedule = (finding: ClusterFinding): string[] =>
-  describeActions(finding).flat().map(escapeControlCharacters);
-
-/** A longer schedule is shown in full only with `--verbose`. */
-const MAX_FULL_SCHEDULE_ACTIONS = 30;
-const SHOWN_LAST_ACTIONS = 5;
-const MAX_SHOWN_CITED_EVENTS = 8;
-
-/** Formats the last actions of a schedule, and the events that the finding cites with their actions. */
-function describeScheduleExcerpt(finding: ClusterFinding): string[] {
-  const { actions, events, because, line } = finding;
-  const citedLines = [...because.slice(-MAX_SHOWN_CITED_EVENTS), line ?? 0];
-  const citedActions = new Set(citedLines.map((cited) => events[cited - 1]?.action));
-  const isShown = (index: number): boolean =>
-    index >= actions.length - SHOWN_LAST_ACTIONS || citedActions.has(index);
-  const hiddenCount = actions.filter((_, index) => !isShown(index)).length;
-  return [
-    ...describeActions(finding, (eventLine) => citedLines.includes(eventLine)).flatMap(
-      (lines, index) => {
-        if (isShown(index)) return lines;
-        return index === 0 || isShown(index - 1) ? ['...'] : [];
-      },
-    ),
-    `${count(hiddenCount)} of ${plural(actions.length, 'action')} hidden; --verbose and --save give all.`,
-  ];
-}
+/** Formats a schedule step by step, with what the nodes did. */
+export const describeSchedule = (finding: ClusterFinding, verbose = false): string[] =>
+  describeSteps(finding, marksOf(finding), verbose).map(escapeControlCharacters);
 
 /** Summarizes a failing schedule in one line. */
 export function describeScheduleFailure(finding: ClusterFinding): string {
-  const { actions, events, line = 0, rule, at = 'a node', severity } = finding;
-  if (severity === 'liveness') return `${describeStall(actions)} (action ${actions.length})`;
-  const action = (events[line - 1]?.action ?? actions.length - 1) + 1;
-  return `${at} ${rule === ASSERTION ? 'fails an assertion' : `violates ${rule}`} in action ${action}`;
+  const { actions, rule, at = 'a node', severity } = finding;
+  if (severity === 'liveness') return `${describeStall(actions)} (step ${actions.length})`;
+  const { step } = marksOf(finding);
+  const deed = rule === ASSERTION ? 'fails an assertion' : `violates ${rule}`;
+  return `${at} ${deed} ${step < 0 ? 'as it starts' : `in step ${step + 1}`}`;
 }
 
 function describeEarlyStop(
@@ -131,8 +126,17 @@ function describeEarlyStop(
   ];
 }
 
-export function describeFinding(finding: ClusterFinding, verbose: boolean): string[] {
-  const { expected, got, check, sentence, actions, output = [] } = finding;
+/** Matches a quoted value, which must stay as it is, or the checker's word for an event. */
+const STRING_OR_LINE = /"(?:[^"\\]|\\.)*"|\b[Ll]ine(?=s? \d)/g;
+const EVENT_WORDS: Readonly<Record<string, string>> = { line: 'event', Line: 'Event' };
+
+/** The checker cites the lines of a trace, but the reader of a schedule sees numbered events. */
+export const citingEvents = (text: string): string =>
+  text.replace(STRING_OR_LINE, (match) => EVENT_WORDS[match] ?? match);
+
+/** Says what went wrong, without the schedule. */
+export function explainFinding(finding: ClusterFinding, verbose: boolean): string[] {
+  const { expected, got, check, sentence, output = [], lastActions = [], notRecorded } = finding;
   const details: LabelledDetail[] = [
     ['Expected', expected],
     ['Actual', got],
@@ -147,33 +151,46 @@ export function describeFinding(finding: ClusterFinding, verbose: boolean): stri
           `Cause: ${failure}`,
           ...indent(details.map(formatDetail)),
           ...indent(labelledLines('Output', stackTrace)),
-          '',
-          'Schedule:',
+          ...indent(
+            labelledLines(
+              'Ends in',
+              lastActions.map(verbose ? formatWholeAction : formatNodeAction),
+            ),
+          ),
         ]
       : // The trace checker's first line is its own headline.
-        [...check.slice(1), '', `Schedule (line numbers above are event numbers): ${failure}`];
-  const isShownInFull = verbose || actions.length <= MAX_FULL_SCHEDULE_ACTIONS;
+        check.slice(1).map(citingEvents);
+  return notRecorded === undefined
+    ? explanation
+    : [...explanation, '', `Not recorded: ${notRecorded}`];
+}
+
+export function describeFinding(finding: ClusterFinding, verbose: boolean): string[] {
+  const { actions, check } = finding;
   return [
-    ...explanation,
-    ...indent(isShownInFull ? describeSchedule(finding) : describeScheduleExcerpt(finding)),
+    ...explainFinding(finding, verbose),
+    '',
+    check.length === 0
+      ? 'Schedule:'
+      : `Schedule (${MARKS_LEGEND}): ${describeScheduleFailure(finding)}`,
+    ...describeSchedule(finding, verbose),
     ...indent(describeEarlyStop(actions, finding.shrinking)),
   ].map(escapeControlCharacters);
 }
 
-/** Formats the end of the schedule that made a node fail. `scheduleFile` is where it was saved. */
+/** Formats the schedule that made a node fail. `scheduleFile` is where it was saved. */
 export function describeNodeFailure(
   { schedule: { actions }, shrinking }: NodeFailure,
   scheduleFile: string | undefined,
   verbose: boolean,
 ): string[] {
-  const lines = actions.map((action, index) => `${index + 1}. ${formatNodeAction(action)}`);
-  const shown = verbose ? lines : lines.slice(-MAX_FULL_SCHEDULE_ACTIONS);
+  const marks = { step: actions.length - 1, cited: [], events: new Set<number>() };
   const originalCount = shrinking?.originalActions ?? actions.length;
   return [
-    `The failure occurred in action ${actions.length} of this schedule` +
+    `The failure occurred in step ${actions.length} of this schedule` +
       (originalCount > actions.length ? `, shrunk from ${plural(originalCount, 'action')}` : '') +
-      (shown.length < lines.length ? ` (last ${shown.length} shown; --verbose shows all):` : ':'),
-    ...indent(shown),
+      ':',
+    ...describeSteps({ actions }, marks, verbose),
     ...describeEarlyStop(actions, shrinking),
     scheduleFile === undefined
       ? 'To reproduce the failure, save the schedule with --save FILE and run it with --replay FILE.'

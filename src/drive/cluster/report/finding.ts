@@ -17,9 +17,11 @@ import { originOf } from '../search/distinct-failures.js';
 import type { ReportedFailure } from '../search/failures.js';
 import { findingFor } from '../search/failures.js';
 import type { Shrinking } from '../shrink/shrink.js';
+import type { RunSteps } from './steps.js';
+import { stepsOf } from './steps.js';
 
 /** A failing schedule with the checker's explanation. */
-export interface ClusterFinding {
+export interface ClusterFinding extends Partial<RunSteps> {
   /** The id of the violated rule, such as `agreement`, or else `stuck` or `assertion`. */
   readonly rule: string;
   /** The rule that the run violates first, if that is another. */
@@ -56,10 +58,16 @@ export interface ClusterFinding {
   readonly foundAfter?: number;
   /** For an assertion: the node's stack trace, or the end of its stderr. */
   readonly output?: readonly string[];
+  /** For a stuck cluster: the last actions of the liveness check. */
+  readonly lastActions?: readonly NodeAction[];
+  /** Why the steps lack some of the nodes' states or printed lines. */
+  readonly notRecorded?: string;
   readonly shrinking?: Shrinking;
   /** The events as a paxos-trace file. */
   readonly trace: string;
 }
+
+const MAX_LAST_ACTIONS = 10;
 
 export const worstFirst = (a: ClusterFinding, b: ClusterFinding): number =>
   VERDICTS.indexOf(a.verdict) - VERDICTS.indexOf(b.verdict);
@@ -76,10 +84,12 @@ export function buildFinding(
     action: recorder.stepOf({ line: index + 1 } as Finding),
     event,
   }));
+  const actions = failureKind === 'stuck' ? run.actions : performedActions;
   const commonFields = {
     trigger,
     nodes: run.cluster.nodes.length,
-    actions: failureKind === 'stuck' ? run.actions : performedActions,
+    actions,
+    ...stepsOf(run.cluster, actions),
     events,
     trace: recorder.serialize(),
     ...(rerunDifference !== null && { differs: rerunDifference }),
@@ -113,6 +123,7 @@ export function buildFinding(
       severity: 'liveness',
       verdict: decideVerdict({ impacts: ['harmless'], gaps: [], tested: true }),
       at: node,
+      lastActions: performedActions.slice(actions.length - 1).slice(-MAX_LAST_ACTIONS),
       because: [],
       check: [],
       sentence:

@@ -31,6 +31,8 @@ import { asShardReport } from '../report/shard-report.js';
 import type { WorkSplit } from './simulated-runs.js';
 import type { TimeBudget } from './budget.js';
 import { USUAL_SECONDS, startBudget } from './budget.js';
+import type { ConnectPrinting } from './final-replay.js';
+import { withFinalReplays } from './final-replay.js';
 import { replaySchedule } from './replay.js';
 import { runClusterSuite } from './search.js';
 
@@ -84,6 +86,8 @@ export async function driveClusterCommand(
         answering: 'node',
         record: createRecorder(options, disks, node),
       }),
+    (printed) =>
+      new AdapterProcess(command, { ...adapterLimits, answering: 'node', onStderr: printed.push }),
     disks,
     { ...options, threads: options.threads ?? 1 },
     USUAL_SECONDS.command,
@@ -104,6 +108,7 @@ export async function driveClusterModule(
   const disks = createDisksFor(module);
   return replayOrSearch(
     () => new LocalClusterConnection(module, name, createRecorder(options, disks)),
+    () => new LocalClusterConnection(module, name),
     disks,
     options,
     USUAL_SECONDS.module,
@@ -119,6 +124,7 @@ type ConnectToNode = (node: string) => Connection;
  */
 async function replayOrSearch(
   connect: ConnectToNode,
+  connectPrinting: ConnectPrinting,
   disks: Disks,
   options: DriveClusterOptions,
   usualSeconds: number,
@@ -131,14 +137,22 @@ async function replayOrSearch(
     // A transcript must contain every run, in order.
     subject: options.transcript === undefined ? subject : undefined,
   };
-  const report = await withDisks(disks, () =>
+  const test = (): Promise<ClusterReport> =>
     replay === undefined
       ? searchClusterSizes(connect, disks, searchOptions)
       : withNodes(connect, replay.nodes, (hosts) =>
           // A replay that is cut off would pass.
           replaySchedule(hosts, disks, replay, { ...options, isLate: () => false }),
-        ),
-  );
+        );
+  const report = await withDisks(disks, async () => {
+    try {
+      return await withFinalReplays(await test(), connectPrinting, disks);
+    } catch (error) {
+      if (!(error instanceof NodeFailure) || error.report === undefined) throw error;
+      const recorded = await withFinalReplays(error.report, connectPrinting, disks);
+      throw new NodeFailure(error, error.schedule, error.shrinking, recorded);
+    }
+  });
   return options.shard === undefined ? report : asShardReport(report, options.shard, options);
 }
 

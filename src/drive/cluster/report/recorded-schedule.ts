@@ -1,0 +1,51 @@
+/** Turns a finding into a schedule file that explains itself without the adapter. */
+import type { Schedule } from '../schedule.js';
+import { citingEvents, describeScheduleFailure, explainFinding, marksOf } from './failure-text.js';
+import type { ClusterFinding } from './finding.js';
+import type { ClusterReport } from './report.js';
+
+export function recordedScheduleOf(
+  finding: ClusterFinding,
+  { implementation: { name, version }, bounds: { seed } }: ClusterReport,
+): Schedule {
+  const {
+    nodes,
+    actions,
+    start,
+    steps,
+    trace,
+    rule,
+    cause,
+    trigger,
+    verdict,
+    sentence,
+    expected,
+    got,
+  } = finding;
+  const { step, cited } = marksOf(finding);
+  return {
+    format: 'paxcheck-schedule',
+    version: 1,
+    nodes,
+    seed,
+    actions,
+    implementation: version === undefined ? name : `${name} ${version}`,
+    failure: {
+      rule,
+      ...(cause !== undefined && { cause }),
+      trigger,
+      verdict,
+      title: describeScheduleFailure(finding),
+      sentence,
+      expected: citingEvents(expected),
+      // An assertion's "line 5" is in the node's source.
+      got: finding.line === undefined ? got : citingEvents(got),
+      step,
+      cited,
+      explanation: explainFinding(finding, false),
+    },
+    ...(start && steps && { start, steps }),
+    // A stuck run's trace is mostly the liveness check, whose steps are not shown.
+    ...(finding.severity !== 'liveness' && { trace }),
+  };
+}

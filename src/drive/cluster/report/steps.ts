@@ -1,0 +1,55 @@
+/** Lists what the nodes answered in each step of a finished run. */
+import type { Finding } from '../../../check/rules/finding.js';
+import type { DrivenCluster } from '../cluster.js';
+import type { NodeAction, RecordedStep } from '../schedule.js';
+import { actingNode } from '../schedule.js';
+
+export interface RunSteps {
+  /** What each node did as it started. */
+  readonly start: readonly RecordedStep[];
+  /** What happened in each action. */
+  readonly steps: readonly RecordedStep[];
+}
+
+const toStep = (
+  node: string,
+  { out = [], timers = [] }: RecordedStep = {},
+  events: RecordedStep['events'] = [],
+): RecordedStep => ({
+  node,
+  ...(out.length > 0 && { out }),
+  ...(events.length > 0 && { events }),
+  ...(timers.length > 0 && { timers }),
+});
+
+/** `actions` are the cluster's own, in which a `quiet` action may stand for a liveness phase. */
+export function stepsOf(cluster: DrivenCluster, actions: readonly NodeAction[]): RunSteps {
+  const { nodes, answers, recorder, performedActions, startEventCount } = cluster;
+  const events = recorder.events.map((event, index) => ({ number: index + 1, event }));
+  const startEvents = events.splice(0, startEventCount);
+  const eventsByStep = performedActions.map((): typeof events => []);
+  for (const numbered of events)
+    eventsByStep[recorder.stepOf({ line: numbered.number } as Finding)]?.push(numbered);
+
+  let answerIndex = 0;
+  const start = nodes.map((node) =>
+    toStep(
+      node,
+      answers[answerIndex++],
+      startEvents.filter(({ event }) => event.at === node),
+    ),
+  );
+  const performedSteps = performedActions.map((action, index) => {
+    const node = actingNode(action);
+    if (node === null) return {};
+    return toStep(node, action.do === 'crash' ? {} : answers[answerIndex++], eventsByStep[index]);
+  });
+
+  let position = 0;
+  const steps = actions.map((action) => {
+    const index = performedActions.indexOf(action, position);
+    position = Math.max(position, index + 1);
+    return performedSteps[index] ?? {};
+  });
+  return { start, steps };
+}

@@ -1,0 +1,165 @@
+/**
+ * Replays each finding to add what its nodes print and their states, which would slow the search.
+ * It uses new processes after the verdict is decided, so nothing that happens here can change that.
+ */
+import { isSameJson } from '../../../base/objects.js';
+import type { Connection } from '../../adapter/connection.js';
+import { DriverError } from '../../adapter/error.js';
+import { PrintedLines, capturingConsole } from '../../adapter/printed-lines.js';
+import type { Disks } from '../../adapter/temp-folder.js';
+import type { DrivenCluster } from '../cluster.js';
+import { ClusterHarness } from '../harness.js';
+import type { NodeHosts } from '../hosts.js';
+import { delegateTo, openHosts } from '../hosts.js';
+import { ASSERTION, assertionMessageOf, failedCommandOf, isAssertion } from '../node-failure.js';
+import { CLUSTER_DEFAULTS } from '../options.js';
+import type { ClusterFinding } from '../report/finding.js';
+import type { ClusterReport } from '../report/report.js';
+import { stepsOf } from '../report/steps.js';
+import type { RecordedStep } from '../schedule.js';
+import { actingNode, nodeIds } from '../schedule.js';
+
+/** Connects to a node whose stderr goes to `printed`. */
+export type ConnectPrinting = (printed: PrintedLines) => Connection;
+
+/** Only an unshrunk schedule should reach these limits. */
+const MAX_RECORDED_CHARS = 4_000_000;
+const MAX_REPLAY_MS = 10_000;
+
+const DIFFERENT_RUN = 'states and printed lines, because the nodes did not repeat this run';
+
+export async function withFinalReplays(
+  report: ClusterReport,
+  connect: ConnectPrinting,
+  disks: Disks,
+): Promise<ClusterReport> {
+  const findings: ClusterFinding[] = [];
+  for (const finding of report.findings)
+    findings.push(
+      await withFinalReplay(finding, {
+        connect,
+        disks,
+        seed: report.bounds.seed,
+        asksForState: true,
+      }),
+    );
+  return { ...report, findings };
+}
+
+interface ReplaySetup {
+  readonly connect: ConnectPrinting;
+  readonly disks: Disks;
+  readonly seed: number;
+  readonly asksForState: boolean;
+}
+
+async function withFinalReplay(
+  finding: ClusterFinding,
+  setup: ReplaySetup,
+): Promise<ClusterFinding> {
+  const unrecorded = { ...finding, notRecorded: DIFFERENT_RUN };
+  if (finding.differs !== undefined) return unrecorded;
+  const printed = new PrintedLines();
+  let stateError: DriverError;
+  let hosts: NodeHosts | undefined;
+  try {
+    hosts = await openHosts(nodeIds(finding.nodes), () => setup.connect(printed));
+    const replay = new FinalReplay(hosts, printed, setup);
+    return (await capturingConsole(printed, () => replay.record(finding))) ?? unrecorded;
+  } catch (error) {
+    if (!(error instanceof DriverError)) throw error;
+    if (!setup.asksForState || failedCommandOf(error).command !== 'state') return unrecorded;
+    stateError = error;
+  } finally {
+    await hosts?.close();
+  }
+  return withFinalReplay(
+    {
+      ...finding,
+      notRecorded: `states, because the state command failed: ${assertionMessageOf(stateError)}`,
+    },
+    { ...setup, asksForState: false },
+  );
+}
+
+class FinalReplay {
+  /** One for each node's start, then one for each action. */
+  private readonly observations: Pick<RecordedStep, 'printed' | 'state'>[] = [];
+  private recordedChars = 0;
+
+  constructor(
+    private readonly hosts: NodeHosts,
+    private readonly printed: PrintedLines,
+    private readonly setup: ReplaySetup,
+  ) {}
+
+  /** Returns undefined if the nodes answer otherwise than in the finding. Throws DriverError. */
+  async record(finding: ClusterFinding): Promise<ClusterFinding | undefined> {
+    const { actions, nodes, start = [], steps = [] } = finding;
+    const cluster = await this.startCluster(nodes);
+    const deadlineMs = performance.now() + MAX_REPLAY_MS;
+    let notRecorded = finding.notRecorded;
+    for (const [index, action] of actions.entries()) {
+      if (action.do === 'quiet') break;
+      if (this.recordedChars > MAX_RECORDED_CHARS || performance.now() > deadlineMs) {
+        notRecorded = `states and printed lines after step ${index}, because the run is too long`;
+        break;
+      }
+      const isLast = index === actions.length - 1;
+      try {
+        if (!(await cluster.apply(action)) || (isLast && finding.rule === ASSERTION))
+          return undefined;
+      } catch (error) {
+        if (!isLast || !(error instanceof DriverError) || !isAssertion(error)) throw error;
+        await this.observe(null);
+        break;
+      }
+      await this.observe(action.do === 'crash' ? null : actingNode(action));
+    }
+    const repeated = stepsOf(cluster, cluster.performedActions);
+    if (!isSameJson(repeated, { start, steps: steps.slice(0, repeated.steps.length) }))
+      return undefined;
+    const observed = [...start, ...steps].map((step, index) => ({
+      ...step,
+      ...this.observations[index],
+    }));
+    return {
+      ...finding,
+      start: observed.slice(0, nodes),
+      steps: observed.slice(nodes),
+      ...(notRecorded !== undefined && { notRecorded }),
+    };
+  }
+
+  private async startCluster(nodes: number): Promise<DrivenCluster> {
+    const { disks, seed } = this.setup;
+    const hosts: NodeHosts = {
+      ...delegateTo(this.hosts),
+      // Nodes that start in parallel would mix their output.
+      pipelineInit: () => undefined,
+      init: async (body) => {
+        const answer = await this.hosts.init(body);
+        if (this.observations.length < nodes) await this.observe(body.node);
+        return answer;
+      },
+    };
+    // Discard the output of launchers and build tools.
+    await this.printed.take();
+    return new ClusterHarness(hosts, disks, { ...CLUSTER_DEFAULTS, nodes, seed }).createCluster();
+  }
+
+  /** Ends a step. `node` is null unless a node has acted and is still running. */
+  private async observe(node: string | null): Promise<void> {
+    const { caps } = this.hosts;
+    const hasState = this.setup.asksForState && (caps.state === true || caps.display === true);
+    const answer =
+      hasState && node !== null ? await this.hosts.callNode(node, { command: 'state' }) : {};
+    const printed = await this.printed.take();
+    const observation = {
+      ...(printed.length > 0 && { printed }),
+      ...('state' in answer && { state: answer.state }),
+    };
+    this.observations.push(observation);
+    this.recordedChars += JSON.stringify(observation).length;
+  }
+}

@@ -1,0 +1,89 @@
+import { describe, expect, it } from 'vitest';
+import { shortenMessage } from './action-text.js';
+import {
+  isScheduleText,
+  readRecordedSchedule,
+  readSchedule,
+  serializeSchedule,
+} from './schedule-file.js';
+import { describeSteps } from './schedule-text.js';
+import type { NodeAction, Schedule } from './schedule.js';
+
+describe('a shortened message from n1 to n2', () => {
+  it.each([
+    [{ rpc: '1.2', body: { type: 'prepare', votes: [] } }, { type: 'prepare' }],
+    [
+      { rpcReply: '1.2', body: { ok: false, n: 0, vote: null } },
+      { ok: false, n: 0 },
+    ],
+    [{ src: 'n1', dest: 'n2', body: 'AAEC' }, 'AAEC'],
+    [{ Paxos: { from: 1, to: 2, msg: { Ping: {} } } }, { Paxos: { Ping: {} } }],
+  ])('loses the envelope and empty fields of %j', (message, short) => {
+    expect(shortenMessage({ from: 'n1', to: 'n2', message })).toEqual(short);
+  });
+
+  it.each([
+    { type: 'prepare', from: 1 },
+    { from: 'n3', n: 1 },
+    { rpc: 'Vote', n: 1 },
+    { log: [null, 'x'] },
+  ])('keeps all of %j', (message) => {
+    expect(shortenMessage({ from: 'n1', to: 'n2', message })).toEqual(message);
+  });
+});
+
+describe('the text of a schedule', () => {
+  const marks = { step: 2, cited: [1], events: new Set<number>() };
+  const heals = (length: number) => ({ actions: Array<NodeAction>(length).fill({ do: 'heal' }) });
+
+  it('shows 200 steps whole, and the marked ones of a longer run', () => {
+    expect(describeSteps(heals(200), marks, false)).toHaveLength(200);
+    expect(describeSteps(heals(500), marks, false).slice(0, 4)).toEqual([
+      '  ...',
+      '* 2. heal the partition',
+      '! 3. heal the partition',
+      '  ...',
+    ]);
+  });
+
+  it('cuts nothing with --verbose', () => {
+    expect(describeSteps(heals(500), marks, true)).toHaveLength(500);
+    const message = { rpc: '1', body: 'x'.repeat(5000) };
+    const [line] = describeSteps(
+      { actions: [{ do: 'deliver', from: 'n1', to: 'n2', message }] },
+      marks,
+      true,
+    );
+    expect(line).toContain(JSON.stringify(message));
+  });
+});
+
+describe('a recorded schedule', () => {
+  const fileWith = (fields: string): string =>
+    `{"format":"paxcheck-schedule","version":1,"nodes":1,"seed":1,"actions":[{"do":"heal"}],${fields}}\n`;
+
+  it('keeps wide numbers in states', () => {
+    const text = fileWith('"steps":[{"state":18446744073709551615}]');
+    expect(serializeSchedule(readRecordedSchedule(text) as Schedule)).toBe(text);
+  });
+
+  it.each([
+    ['"steps":[]', '"steps" has length 0; expected 1'],
+    ['"steps":[{"out":[{"to":"n2"}]}]', '"steps[0].out[0].to" must be one of n1'],
+    ['"start":[{"printed":[1]}]', '"start[0].printed[0]" must be a string'],
+    ['"failure":null', '"failure" must be an object'],
+  ])('with %s can be replayed, but not shown', (fields, problem) => {
+    expect(readRecordedSchedule(fileWith(fields))).toBe(problem);
+    expect(readSchedule(fileWith(fields))).toMatchObject({ nodes: 1 });
+  });
+
+  it('is refused if it is too deep to traverse', () => {
+    const state = '['.repeat(50_000) + ']'.repeat(50_000);
+    expect(readRecordedSchedule(fileWith(`"steps":[{"state":${state}}]`))).toContain('nested');
+  });
+
+  it('is told from a report that contains one', () => {
+    expect(isScheduleText(fileWith('"steps":['))).toBe(true);
+    expect(isScheduleText(`{"format":"paxcheck-drive","error":${fileWith('"a":1')}}`)).toBe(false);
+  });
+});
