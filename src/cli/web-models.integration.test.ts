@@ -1,11 +1,9 @@
-import { once } from 'node:events';
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { bundled } from '../testing/bundled.mjs';
-import { startPaxcheck } from '../testing/cli.js';
 import { loadModelRuns } from '../web/playback/model-file.js';
+import { runWithPage } from './testing/served-page.js';
 
 const folder = mkdtempSync(join(tmpdir(), 'paxcheck-web-model-'));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -26,39 +24,11 @@ writeFileSync(
   `export default { initial: { n: 0 }, next: () => [], properties: [{ name: 'No', kind: 'state', holds: () => false }] };`,
 );
 
-// The test bundle has no page, and these tests read only what is embedded in it.
-const pageFile = bundled('src/web/page.html');
-mkdirSync(dirname(pageFile), { recursive: true });
-writeFileSync(pageFile, '<script id="code"></script>');
-
-/** Runs a command. If it serves the page, returns the embedded runs and stops the server. */
 async function paxcheck(command: string) {
-  const child = startPaxcheck(command.split(' '), {
-    cwd: folder,
-    // Without a PATH, --open finds no browser to start.
-    env: { PATH: folder },
-  });
-  const output = { stdout: '', stderr: '' };
-  let page: Promise<string> | undefined;
-  for (const stream of ['stdout', 'stderr'] as const)
-    child[stream].setEncoding('utf8').on('data', (text: string) => {
-      output[stream] += text;
-      const address = /http:\/\/127\.0\.0\.1:\d+\//.exec(output[stream])?.[0];
-      if (address !== undefined)
-        page ??= fetch(address)
-          .then((response) => response.text())
-          .finally(() => child.kill('SIGINT'));
-    });
-  const [code] = (await once(child, 'close')) as [number];
-  const embedded = /id="given">(.*?)<\/script>/.exec((await page) ?? '')?.[1] ?? '[]';
-  const result = loadModelRuns(
-    (JSON.parse(embedded) as { name: string; base64: string }[]).map(({ name, base64 }) => ({
-      name,
-      bytes: Buffer.from(base64, 'base64'),
-    })),
-  );
+  const { files, ...output } = await runWithPage(command.split(' '), folder);
+  const result = loadModelRuns(files);
   const runs = result.kind === 'model' ? result.model.runs : [];
-  return { code, ...output, runs: runs.map(({ kind, property }) => `${kind} ${property}`) };
+  return { ...output, runs: runs.map(({ kind, property }) => `${kind} ${property}`) };
 }
 
 describe("the teaching page for a user's model", () => {

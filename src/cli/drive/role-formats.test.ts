@@ -116,12 +116,14 @@ describe.each(Object.entries(EXPECTED_FINDINGS))('%s in all formats', (name, exp
     }
   });
 
-  it('html: is a complete page that links rules to their findings and shows the verdict', () => {
-    const page = printInFormat(name, 'html');
-    expect(page).toMatch(/^<!doctype html>/i);
-    expect(page).toContain(`<a href="#f1"><code>${expectedFindings[0]}</code></a>`);
-    expect(page).toContain('<span class="unsafe">unsafe</span>');
-  });
+  // A cluster's page is tested in web-schedules.integration.test.ts.
+  if (name !== 'cluster')
+    it('html: is a complete page that links rules to their findings and shows the verdict', () => {
+      const page = printInFormat(name, 'html');
+      expect(page).toMatch(/^<!doctype html>/i);
+      expect(page).toContain(`<a href="#f1"><code>${expectedFindings[0]}</code></a>`);
+      expect(page).toContain('<span class="unsafe">unsafe</span>');
+    });
 
   it('json: prints the report unchanged', () => {
     expect(JSON.parse(printInFormat(name, 'json'))).toEqual(

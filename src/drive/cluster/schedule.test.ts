@@ -10,8 +10,8 @@ const ACTION_EXAMPLES: readonly [NodeAction, string][] = [
   [{ do: 'deliver', from: 'n1', to: 'n2', message: { a: 1 } }, 'deliver n1 -> n2: {"a":1}'],
   [{ do: 'drop', from: 'n1', to: 'n2', message: null }, 'drop n1 -> n2: null'],
   [
-    { do: 'duplicate', from: 'n1', to: 'n1', message: 'm'.repeat(200) },
-    `duplicate n1 -> n1: "${'m'.repeat(98)}…`,
+    { do: 'duplicate', from: 'n1', to: 'n1', message: 'm'.repeat(2000) },
+    `duplicate n1 -> n1: "${'m'.repeat(998)}…`,
   ],
   [{ do: 'fire', node: 'n3', timer: 't' }, 'fire timer "t" of n3'],
   [{ do: 'crash', node: 'n3' }, 'crash n3'],

@@ -152,11 +152,13 @@ describe('shrink, web and convert', () => {
     await expect(verdictsOf(folder)).rejects.toMatchObject({ code: 'HEADER_AGAIN' });
   });
 
-  it('reject a profile that the page cannot show', async () => {
+  it('pass a whole-log trace to the page', async () => {
     const header = { ...HEADER, version: '1.2', profile: 'whole-log', stamp: 'entry' };
-    await expect(pageVerdictOf(folderWith({ 'raft.ndjson': lines(header) }))).rejects.toThrow(
-      'does not support the profile "whole-log"',
-    );
+    expect(await pageVerdictOf(folderWith({ 'raft.ndjson': lines(header) }))).toBe('inconclusive');
+  });
+
+  it('pass a Fast Paxos trace to the page', async () => {
+    expect(await pageVerdictOf('traces/accepted/fast-accept-takes-highest-vote-kept.ndjson')).toBe('conforms');
   });
 });
 

@@ -75,25 +75,21 @@ export function reproduceCommands(
 const escapeControlCharacters = (line: string): string =>
   line.replace(/[\p{Cc}\p{Cf}]/gu, (character) => `\\u{${character.codePointAt(0)!.toString(16)}}`);
 
-/** Finds the steps at which a finding fails, and whose events it cites. */
-export function marksOf({
-  actions,
-  start = [],
-  events,
-  line,
-  because,
-}: ClusterFinding): FailureMarks {
-  const startEventCount = start.flatMap((step) => step.events ?? []).length;
-  const lastStep = actions.length - 1;
-  const stepOf = (event: number): number =>
-    event <= startEventCount ? -1 : (events[event - 1]?.action ?? lastStep);
-  const step = line === undefined ? lastStep : stepOf(line);
-  const cited = new Set(because.map(stepOf).filter((index) => index >= 0 && index !== step));
-  return {
-    step,
-    cited: [...cited].sort((a, b) => a - b),
-    events: new Set([...because, line ?? 0]),
-  };
+/** Returns the index of an event's action, or -1 for the nodes' start. */
+function stepOf({ actions, start = [], events }: ClusterFinding, event = Infinity): number {
+  if (event <= start.flatMap((step) => step.events ?? []).length) return -1;
+  return events[event - 1]?.action ?? actions.length - 1;
+}
+
+/** Finds the step at which a finding fails, and those whose events it or its cause cites. */
+export function marksOf(finding: ClusterFinding): FailureMarks {
+  const { line, because, firstViolation: first } = finding;
+  const events = [line ?? [], because, first?.line ?? [], first?.because ?? []].flat();
+  const step = stepOf(finding, line);
+  const cited = [...new Set(events.map((event) => stepOf(finding, event)))]
+    .filter((index) => index >= 0 && index !== step)
+    .sort((a, b) => a - b);
+  return { step, cited, events: new Set(events) };
 }
 
 /** Formats a schedule step by step, with what the nodes did. */
@@ -102,11 +98,16 @@ export const describeSchedule = (finding: ClusterFinding, verbose = false): stri
 
 /** Summarizes a failing schedule in one line. */
 export function describeScheduleFailure(finding: ClusterFinding): string {
-  const { actions, rule, at = 'a node', severity } = finding;
+  const { actions, rule, at = 'a node', severity, line, firstViolation: first } = finding;
   if (severity === 'liveness') return `${describeStall(actions)} (step ${actions.length})`;
-  const { step } = marksOf(finding);
+  const timeOf = (event: number | undefined): string => {
+    const step = stepOf(finding, event);
+    return step < 0 ? 'at the start' : `in step ${step + 1}`;
+  };
   const deed = rule === ASSERTION ? 'fails an assertion' : `violates ${rule}`;
-  return `${at} ${deed} ${step < 0 ? 'as it starts' : `in step ${step + 1}`}`;
+  const cause =
+    first === undefined ? '' : `, after a violation of ${first.rule} ${timeOf(first.line)}`;
+  return `${at} ${deed} ${timeOf(line)}${cause}`;
 }
 
 function describeEarlyStop(
@@ -127,8 +128,12 @@ function describeEarlyStop(
 }
 
 /** Matches a quoted value, which must stay as it is, or the checker's word for an event. */
-const STRING_OR_LINE = /"(?:[^"\\]|\\.)*"|\b[Ll]ine(?=s? \d)/g;
-const EVENT_WORDS: Readonly<Record<string, string>> = { line: 'event', Line: 'Event' };
+const STRING_OR_LINE = /"(?:[^"\\]|\\.)*"|\b[Ll]ine(?=s? \d)|\bevents:(?=\d)/g;
+const EVENT_WORDS: Readonly<Record<string, string>> = {
+  line: 'event',
+  Line: 'Event',
+  'events:': 'event ',
+};
 
 /** The checker cites the lines of a trace, but the reader of a schedule sees numbered events. */
 export const citingEvents = (text: string): string =>
@@ -159,7 +164,7 @@ export function explainFinding(finding: ClusterFinding, verbose: boolean): strin
           ),
         ]
       : // The trace checker's first line is its own headline.
-        check.slice(1).map(citingEvents);
+        (verbose ? (finding.verboseCheck ?? check) : check).slice(1).map(citingEvents);
   return notRecorded === undefined
     ? explanation
     : [...explanation, '', `Not recorded: ${notRecorded}`];

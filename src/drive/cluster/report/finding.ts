@@ -50,6 +50,9 @@ export interface ClusterFinding extends Partial<RunSteps> {
    * whether it can break safety.
    */
   readonly check: readonly string[];
+  readonly verboseCheck?: readonly string[];
+  /** The violation with which the failure begins, if that is at an earlier event. */
+  readonly firstViolation?: Pick<Finding, 'rule' | 'line' | 'because'>;
   /** How a second run of the same schedule differed, if it did. */
   readonly differs?: string;
   /** The number of the simulated run that failed, as `--run` takes it. */
@@ -142,6 +145,7 @@ export function buildFinding(
     result.first ??
     result.findings[0]!;
   const { rule, severity, line, at, expected, got, because } = primaryFinding;
+  const first = result.findings.find((finding) => finding.rule === cause);
   return {
     ...commonFields,
     rule,
@@ -156,12 +160,18 @@ export function buildFinding(
     expected,
     got,
     because,
-    check: describeCheck(result).map((text) =>
-      // An adapter writes no trace header.
-      referLimitHintsToCheck(text).replaceAll(
-        '"complete" in the header',
-        '"complete" in the answer to hello',
-      ),
-    ),
+    ...(first !== undefined &&
+      first.line < line && {
+        firstViolation: { rule: first.rule, line: first.line, because: first.because },
+      }),
+    check: describeCheck(result).map(forAdapter),
+    verboseCheck: describeCheck(result, { verbose: true }).map(forAdapter),
   };
 }
+
+/** An adapter writes no trace header. */
+const forAdapter = (text: string): string =>
+  referLimitHintsToCheck(text).replaceAll(
+    '"complete" in the header',
+    '"complete" in the answer to hello',
+  );

@@ -65,6 +65,20 @@ describe('the recording of a failure', () => {
     expect(first.text).not.toContain('"event 1"');
   });
 
+  it('cites the earlier violation that leads to the disagreement', async () => {
+    const deliver = () => ({
+      events: [
+        { kind: 'promise', ballot: 2, votes: [] },
+        { kind: 'accepted', ballot: 1, value: 'line 1' },
+      ],
+    });
+    const { failure } = await record(hastyNodes({ deliver }));
+    expect(failure!.title).toBe(
+      'n2 violates agreement in step 5, after a violation of promise-kept in step 4',
+    );
+    expect(failure!.cited).toEqual([0, 3]);
+  });
+
   it('asks for a display state only once per step of a finding', async () => {
     const state = vi.fn(() => 0);
     const { findings, bounds } = await driveClusterModule(hastyNodes({ state }), 'hasty', {
