@@ -90,8 +90,10 @@ func start(host *Host) Node {
 
 // onDisplay has the library's own indexes, as do the messages.
 func (n *node) onDisplay() any {
-	return object{"role": n.raft.BasicStatus().RaftState.String(), "term": n.state.Term, "vote": n.state.Vote,
-		"lastIndex": must(n.disk.LastIndex()), "commit": n.state.Commit}
+	status := n.raft.BasicStatus()
+	state := convert[record](status.HardState)
+	return object{"role": status.RaftState.String(), "term": state.Term, "vote": state.Vote,
+		"lastIndex": must(n.disk.LastIndex()), "commit": state.Commit}
 }
 
 func (n *node) onRequest(request Request) {

@@ -15,7 +15,7 @@ async function nodeThatRuns(...lines: string[]): Promise<ProbeNode> {
   cpSync(join(python.starterFolder, 'paxos-cluster'), folder, { recursive: true });
   writeFileSync(
     join(folder, 'main.py'),
-    `import asyncio, gc, time
+    `import asyncio, gc, os, time, weakref
 from paxos_host import serve
 class Node:
     def __init__(self, host):
@@ -56,12 +56,11 @@ describe.runIf(spawnSync('bash', ['-c', python.requires]).status === 0)('the Pyt
     expect(await node.fireAll()).toEqual(Array(20).fill(true));
   });
 
-  test("a crashed node's file buffer is not written after its restart", async () => {
+  test("a crashed node's finalizer does not write after its restart", async () => {
     const node = await nodeThatRuns(
       'gc.collect()',
-      'self.file = open(self.host.dir + "/log", "a")',
-      'self.note(self.file.tell())',
-      'self.file.write("never flushed")',
+      'self.note(len(os.listdir(self.host.dir)))',
+      'weakref.finalize(self, os.mkdir, self.host.dir + "/late")',
     );
     await node.run();
     await node.restart();
