@@ -46,7 +46,7 @@ const drive = (options: string): string[] => [
 
 describe('the page for a failing cluster', () => {
   it('gets the same recordings of all failures from --save, --open and --format html', async () => {
-    await runPaxcheck(drive('--save schedule.json'), { cwd: folder });
+    runPaxcheck(drive('--save schedule.json'), { cwd: folder });
     const { start, steps } = JSON.parse(
       readFileSync(join(folder, 'schedule-2.json'), 'utf8'),
     ) as Schedule;

@@ -97,14 +97,11 @@ export function printDriveOutput(
 ): void {
   const { format } = outputOptions;
   if (format === 'html' && schedules !== undefined) {
-    const textReport = `<pre>${escapeXmlText(subject.textLines.join('\n'))}</pre>`;
-    // Some CI servers block the scripts of artifacts. The page empties this element when it starts.
-    print(
-      embedTraces(loadPageHtml(), schedules()).replace(
-        '</noscript>',
-        () => `</noscript>${textReport}`,
-      ),
-    );
+    // Some CI servers block the scripts of artifacts, which leaves only this part readable.
+    const textReport =
+      '<details><summary>Text report</summary>' +
+      `<pre>${escapeXmlText(subject.textLines.join('\n'))}</pre></details>\n`;
+    print(embedTraces(loadPageHtml(), schedules()).replace('<script', (tag) => textReport + tag));
     return;
   }
   const formatter = createFormatter(outputOptions);

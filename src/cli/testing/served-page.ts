@@ -10,7 +10,7 @@ import { startPaxcheck } from '../../testing/cli.js';
 const pageFile = bundled('src/web/page.html');
 const draftFile = `${pageFile}.${randomUUID()}`;
 mkdirSync(dirname(pageFile), { recursive: true });
-writeFileSync(draftFile, '<noscript></noscript><script id="code"></script>');
+writeFileSync(draftFile, '<script id="code"></script>');
 renameSync(draftFile, pageFile);
 
 /** Stops the server, if the command starts one. */

@@ -33,7 +33,7 @@ const ACTIONS: NodeAction[] = [
 ];
 
 const debug = vi.spyOn(console, 'debug').mockImplementation(() => {});
-afterEach(() => expect(globalThis.console.debug).toBe(debug));
+afterEach(() => expect(Reflect.get(console, 'debug')).toBe(debug));
 
 async function record(module: NodeModule, actions = ACTIONS) {
   const report = await driveClusterModule(module, 'hasty', {
