@@ -1,5 +1,4 @@
 /** Tells failures apart, so that a search that continues after one reports each only once. */
-import { isObject } from '../../../base/objects.js';
 import type { ClusterRun } from '../harness.js';
 import { ASSERTION, signatureOf } from '../node-failure.js';
 import type { NodeAction } from '../schedule.js';
@@ -73,7 +72,7 @@ export function describeStall(actions: readonly NodeAction[]): string {
 function triggerOf(action: NodeAction | undefined): string {
   switch (action?.do) {
     case 'deliver':
-      return messageTypeOf(action.message) ?? 'message';
+      return kindOf(action.message) ?? 'message';
     case 'fire':
       return 'timer';
     case 'propose':
@@ -83,26 +82,4 @@ function triggerOf(action: NodeAction | undefined): string {
     default:
       return action?.do ?? 'start';
   }
-}
-
-const ENVELOPE_FIELD = /^(body|msg|message|payload)$/i;
-const TYPE_FIELD = /^(m|msg|message)?_?(type|kind|tag)$/i;
-
-/** Like `kindOf`, but looks into envelopes, and accepts `["prepare", 1]` and `{"type": 3}`. */
-function messageTypeOf(message: unknown): string | undefined {
-  if (Array.isArray(message)) return typeof message[0] === 'string' ? message[0] : undefined;
-  if (!isObject(message)) return undefined;
-  const fieldOf = (object: Readonly<Record<string, unknown>>, name: RegExp): unknown =>
-    Object.entries(object).find(([key]) => name.test(key))?.[1];
-  const kind = kindOf(message);
-  const wrapped = message[kind ?? ''];
-  if (kind !== undefined && wrapped === undefined) return kind;
-  const body =
-    fieldOf(message, ENVELOPE_FIELD) ?? (isObject(wrapped) && fieldOf(wrapped, ENVELOPE_FIELD));
-  const code = fieldOf(message, TYPE_FIELD);
-  return (
-    (isObject(body) ? messageTypeOf(body) : undefined) ??
-    kind ??
-    (typeof code === 'number' ? `type ${code}` : undefined)
-  );
 }

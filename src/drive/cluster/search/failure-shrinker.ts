@@ -21,8 +21,8 @@ import {
 /** While a busy, stuck cluster is shrunk, its liveness phase has this share of the usual steps. */
 const TRIAL_LIVENESS_SHARE = 0.05;
 
-/** A stall or a deviation is worth only this much shrinking. */
-const MAX_MILD_SHRINKING_STEPS = 30_000;
+/** Every trial for a stall has a liveness phase, and few succeed, so it gets only this much work. */
+const MAX_STALL_SHRINKING_STEPS = 30_000;
 
 export class FailureShrinker {
   constructor(
@@ -86,9 +86,8 @@ export class FailureShrinker {
   /** Throws DriverError if a node hangs in a trial run, and that is the more severe finding. */
   private async shrinkUnjudged(failure: Failure): Promise<Failure> {
     const isMild = failure.failureKind !== 'error';
-    const lastStep = isMild ? this.harness.stepCount + MAX_MILD_SHRINKING_STEPS : Infinity;
-    const hasDoneEnough = (): boolean => this.harness.stepCount >= lastStep;
-    const budget = new UserShrinkBudget(this.harness.options, this.progress, hasDoneEnough);
+    const work = failure.failureKind === 'stuck' ? MAX_STALL_SHRINKING_STEPS : Infinity;
+    const budget = new UserShrinkBudget(this.harness.options, this.progress, work);
     const { shrunk, error } = await shrinkFailure(
       this.harness,
       failure,

@@ -18,6 +18,12 @@ export interface Step {
   readonly action: NodeAction;
   /** For an action on a message: the id of the step that sent or duplicated the message. */
   readonly origin?: number;
+  /** For a timer: how often it fired until the node sent a message. The default is once. */
+  readonly ticks?: number;
+  /** Set on a performed step in which the node sent a message. */
+  hasSent?: boolean;
+  /** Set on a performed tick at which the node neither sent a message nor reported an event. */
+  readonly isSilent?: boolean;
 }
 
 /** The origin of the messages that nodes send when the cluster starts. */
@@ -77,7 +83,6 @@ export class AdaptedRun {
   private readonly links = new Map<string, SentMessage[]>();
   /** For each link, the origins of the messages that the planned steps use. */
   private readonly usedOrigins = new Map<string, Set<number>>();
-  private sentCount = 0;
   private currentId = START;
   private plannedId = START;
   private nextUnusedId: number;
@@ -104,7 +109,8 @@ export class AdaptedRun {
         origin: this.currentId,
         plannedOrigin: this.plannedId,
       };
-      this.sentCount++;
+      const sender = this.performedSteps.at(-1);
+      if (sender !== undefined) sender.hasSent = true;
       this.messagesOn(sentMessage).push(sentMessage);
     };
     cluster.inFlightMessages.forEach(onSend);
@@ -158,29 +164,39 @@ export class AdaptedRun {
       );
     }
     const fromOrigin = messages.filter((message) => message.plannedOrigin === origin);
-    if (fromOrigin.length > 0 || this.matching === 'origin')
-      return nearestMessage(wanted, fromOrigin, 0);
-    const usedOrigins = this.usedOrigins.get(linkOf(wanted));
-    const unusedMessages = messages.filter(
-      (message) => usedOrigins?.has(message.plannedOrigin) !== true,
-    );
     const kind = kindOf(wanted.message);
-    const candidates = unusedMessages.filter(({ message }) => kindOf(message) === kind).reverse();
-    return nearestMessage(wanted, candidates, kind === undefined ? MIN_SUBSTITUTE_SIMILARITY : 0);
+    const isSameKind = ({ message }: SentMessage): boolean => kindOf(message) === kind;
+    if (fromOrigin.some(isSameKind))
+      return nearestMessage(wanted, fromOrigin.filter(isSameKind), 0);
+    if (this.matching === 'origin') return nearestMessage(wanted, fromOrigin, 0);
+    const usedOrigins = this.usedOrigins.get(linkOf(wanted));
+    const candidates = messages
+      .filter((message) => usedOrigins?.has(message.plannedOrigin) !== true && isSameKind(message))
+      .reverse();
+    return (
+      nearestMessage(wanted, candidates, kind === undefined ? MIN_SUBSTITUTE_SIMILARITY : 0) ??
+      nearestMessage(wanted, fromOrigin, 0)
+    );
   }
 
   /** A node that counts ticks may now need more of them to send the messages that later steps use. */
-  private *attemptAtNode(cluster: DrivenCluster, { id, action }: Step): Generator<NodeAction> {
+  private *attemptAtNode(
+    cluster: DrivenCluster,
+    { id, action, ticks = 1 }: Step,
+  ): Generator<NodeAction> {
     const mustSend =
       action.do === 'fire' && [...this.usedOrigins.values()].some((origins) => origins.has(id));
-    const sentCountBefore = this.sentCount;
-    for (let tick = 0; tick < MAX_TICKS_PER_TIMEOUT; tick++) {
-      const step = {
-        id: tick === 0 ? id : this.nextUnusedId++,
-        action: this.withPendingTimer(cluster, action),
-      };
-      const wasPossible = yield* this.attempt(cluster, step);
-      if (!wasPossible || !mustSend || this.sentCount > sentCountBefore) return;
+    const maxTicks = mustSend ? Math.max(ticks, MAX_TICKS_PER_TIMEOUT) : ticks;
+    for (let tick = 0; tick < maxTicks; tick++) {
+      const step: Step = { id, action: this.withPendingTimer(cluster, action) };
+      const eventCount = cluster.recorder.events.length;
+      if (!(yield* this.attempt(cluster, step)) || step.hasSent === true) return;
+      this.performedSteps.splice(-1, 1, {
+        ...step,
+        // The id stays with the last tick.
+        id: tick + 1 < maxTicks ? this.nextUnusedId++ : id,
+        isSilent: action.do === 'fire' && cluster.recorder.events.length === eventCount,
+      });
     }
   }
 

@@ -1,5 +1,21 @@
 /** Limits the effort of shrinking. */
+import type { ClusterRun } from '../harness.js';
+import type { NodeHosts } from '../hosts.js';
 import type { ClusterOptions } from '../options.js';
+import { CLUSTER_DEFAULTS } from '../options.js';
+
+/** The work that each of `--shrink-runs` adds. A limit below the default bounds only the runs. */
+const STEPS_PER_RUN = 30;
+
+/** Starting a process takes about as long as this many steps. */
+const STEPS_PER_PROCESS_START = 300;
+
+/** Measures a trial in steps, so that a busy machine shrinks as far as an idle one. */
+export function workOf({ cluster, error }: ClusterRun, { caps }: NodeHosts): number {
+  const killCount = caps.crash === true ? 0 : cluster.crashCount;
+  const startCount = killCount + (error === undefined ? 0 : 1);
+  return cluster.performedActions.length + STEPS_PER_PROCESS_START * startCount;
+}
 
 /** Shrinking for the report ends at this share of the time limit, so that later tests still run. */
 const SHRINKING_TIME_SHARE = 0.95;
@@ -7,8 +23,8 @@ const SHRINKING_TIME_SHARE = 0.95;
 export type ShrinkLimit = 'shrink-seconds' | 'shrink-runs' | 'max-seconds';
 
 export interface ShrinkBudget {
-  /** Counts a trial run, or returns false if there may be no more. */
-  claimRun(): boolean;
+  /** Counts a trial run, or returns false if there may be no more after this much work. */
+  claimRun(spentWork: number): boolean;
   /** The option that made `claimRun` return false. */
   readonly reachedLimit?: ShrinkLimit | undefined;
   /** The deadline of the whole test, which also interrupts a run. */
@@ -26,17 +42,22 @@ export class UserShrinkBudget implements ShrinkBudget {
     private readonly options: ClusterOptions,
     readonly progress: (text: string) => void,
     /** Lets the caller end shrinking before any limit is reached. */
-    private readonly hasDoneEnough = (): boolean => false,
+    private readonly sufficientWork = Infinity,
   ) {}
 
   readonly isLate = (): boolean => this.options.isLate();
 
-  claimRun(): boolean {
+  claimRun(spentWork: number): boolean {
+    this.reachedLimit = this.findReachedLimit(spentWork);
+    this.runCount++;
+    return this.reachedLimit === undefined && spentWork < this.sufficientWork;
+  }
+
+  private findReachedLimit(spentWork: number): ShrinkLimit | undefined {
     const { shrinkRuns, shrinkSeconds, isLate } = this.options;
-    const seconds = (performance.now() - this.startMs) / 1000;
-    if (this.runCount++ >= shrinkRuns) this.reachedLimit ??= 'shrink-runs';
-    if (seconds >= shrinkSeconds) this.reachedLimit ??= 'shrink-seconds';
-    if (isLate(SHRINKING_TIME_SHARE)) this.reachedLimit ??= 'max-seconds';
-    return this.reachedLimit === undefined && !this.hasDoneEnough();
+    const maxWork = STEPS_PER_RUN * Math.max(shrinkRuns, CLUSTER_DEFAULTS.shrinkRuns);
+    if (this.runCount >= shrinkRuns || spentWork >= maxWork) return 'shrink-runs';
+    if (performance.now() - this.startMs >= 1000 * shrinkSeconds) return 'shrink-seconds';
+    return isLate(SHRINKING_TIME_SHARE) ? 'max-seconds' : undefined;
   }
 }

@@ -19,13 +19,18 @@ const ofKind =
 
 const withSame =
   (keyOf: (action: NodeAction) => unknown): Group =>
-  (steps, sample) =>
-    steps.filter(({ action }) => keyOf(action) === keyOf(sample));
+  (steps, sample) => {
+    const key = keyOf(sample);
+    return steps.filter(({ action }) => keyOf(action) === key);
+  };
 
 function inputKindOf(action: NodeAction): unknown {
   if (action.do === 'fire') return timerKindOf(action.timer);
   return 'message' in action ? kindOf(action.message) : action.do;
 }
+
+const partiesOf = (action: NodeAction): unknown =>
+  'message' in action ? [action.from, action.to].sort().join() : actingNode(action);
 
 /** Steps whose messages never arrive, such as surplus replies and idle ticks. */
 const deadEnds =
@@ -34,6 +39,20 @@ const deadEnds =
     const origins = new Set(steps.map(({ origin }) => origin));
     return steps.slice(0, -1).filter(({ id, action }) => action.do === kind && !origins.has(id));
   };
+
+/** Returns the ids of the last `count` steps that can go without taking a message from another. */
+export function lastDeadEnds(
+  steps: readonly Step[],
+  neededIds: ReadonlySet<number>,
+  count: number,
+): number[] {
+  const origins = new Set<number | undefined>();
+  const ids: number[] = [];
+  for (const { id, origin } of [...steps].reverse())
+    if (neededIds.has(id) || origins.has(id)) origins.add(origin);
+    else ids.push(id);
+  return ids.slice(0, count);
+}
 
 /** Deliveries of messages that a later one on their link has overtaken. Nodes ignore most of them. */
 const overtaken: Group = (steps) => {
@@ -73,6 +92,7 @@ const GROUPS: readonly Group[] = [
   otherSlots,
   withSame(inputKindOf),
   withSame(actingNode),
+  withSame(partiesOf),
 ];
 
 /** The size of a kind of cut shrinks by this factor after each failure, and doubles on success. */

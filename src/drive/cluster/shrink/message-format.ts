@@ -6,17 +6,34 @@ import { isExactNumber, roundExactNumber } from '../../../base/exact-json.js';
 import { isObject, isSameJson } from '../../../base/objects.js';
 
 const KIND_FIELDS = [/^(m|msg|message)?_?type$/i, /^kind$/i, /^(tag|method|t|k)$/i];
+const CODE_FIELD = /^(m|msg|message)?_?(type|kind|tag)$/i;
+const BODY_FIELD = /^(body|msg|message|payload)$/i;
 
-/** Returns the kind that a message names, as in `{"type":"prepare"}` or `{"Prepare":{...}}`. */
+const fieldOf = (value: unknown, pattern: RegExp): unknown =>
+  isObject(value) ? value[Object.keys(value).find((name) => pattern.test(name)) ?? ''] : undefined;
+
+const isName = (value: unknown): value is string =>
+  typeof value === 'string' && !isExactNumber(value);
+
+const nameOfCode = (code: unknown): string | undefined =>
+  typeof code === 'number' ? `type ${code}` : undefined;
+
+/**
+ * Returns the kind that a message names, as in `{"type":"prepare"}`, `{"Prepare":{...}}`,
+ * `["prepare",1]` or `{"type":3}`. An envelope such as `{"rpc":"1.2","body":{...}}` has its body's kind.
+ */
 export function kindOf(message: unknown): string | undefined {
+  if (Array.isArray(message)) return isName(message[0]) ? message[0] : undefined;
   if (!isObject(message)) return undefined;
-  const names = Object.keys(message);
   for (const pattern of KIND_FIELDS) {
-    const kind = message[names.find((name) => pattern.test(name)) ?? ''];
-    if (typeof kind === 'string' && !isExactNumber(kind)) return kind;
+    const kind = fieldOf(message, pattern);
+    if (isName(kind)) return kind;
   }
-  const wrapper = names.length === 1 ? names[0]! : '';
-  return isFieldName(wrapper) && isObject(message[wrapper]) ? wrapper : undefined;
+  const [name = '', ...otherNames] = Object.keys(message);
+  const isWrapper = otherNames.length === 0 && isFieldName(name) && isObject(message[name]);
+  const body = fieldOf(message, BODY_FIELD) ?? (isWrapper && fieldOf(message[name], BODY_FIELD));
+  const bodyKind = isObject(body) ? kindOf(body) : undefined;
+  return bodyKind ?? (isWrapper ? name : nameOfCode(fieldOf(message, CODE_FIELD)));
 }
 
 const SLOT_FIELD = /^(slot|instance)/i;
@@ -56,7 +73,9 @@ function fieldsByPath(messages: readonly unknown[]): Map<string, Set<string>> {
   const visit = (value: unknown, parentPath: readonly string[]): void => {
     if (Array.isArray(value)) for (const item of value) visit(item, parentPath);
     if (!isObject(value)) return;
-    const path = [...parentPath, kindOf(value) ?? []].flat();
+    const kind = kindOf(value);
+    const path =
+      kind === undefined || parentPath.includes(kind) ? parentPath : [...parentPath, kind];
     for (const [key, child] of Object.entries(value)) {
       const name = isFieldName(key) ? key : '*';
       fields.set(path.join('.'), (fields.get(path.join('.')) ?? new Set<string>()).add(name));
@@ -71,9 +90,14 @@ function fieldsByPath(messages: readonly unknown[]): Map<string, Set<string>> {
 /** Returns what a message says apart from its kind. */
 function contentOf(message: unknown): unknown {
   const kind = kindOf(message);
-  if (kind === undefined || !isObject(message)) return message;
-  if (Object.keys(message).length === 1) return message[kind] ?? {};
-  return Object.fromEntries(Object.entries(message).filter(([, value]) => value !== kind));
+  if (kind === undefined) return message;
+  if (!isObject(message)) return (message as readonly unknown[]).slice(1);
+  if (isSameJson(Object.keys(message), [kind])) return message[kind];
+  return Object.fromEntries(
+    Object.entries(message)
+      .filter(([name, value]) => value !== kind && !CODE_FIELD.test(name))
+      .map(([name, value]) => [name, kindOf(value) === kind ? contentOf(value) : value]),
+  );
 }
 
 /**

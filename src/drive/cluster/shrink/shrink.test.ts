@@ -1,5 +1,10 @@
 import { expect, test } from 'vitest';
-import { createThreeNodeHarness } from '../../../../conformance/subjects/nodes/test-cluster.js';
+import {
+  createHarnessOf,
+  createThreeNodeHarness,
+} from '../../../../conformance/subjects/nodes/test-cluster.js';
+import type { NodeModule } from '../../adapter/module/node.js';
+import type { ClusterOptions } from '../options.js';
 import type { NodeAction } from '../schedule.js';
 import { targetFor } from '../search/failures.js';
 import { UserShrinkBudget } from './budget.js';
@@ -45,4 +50,59 @@ test('idle firings are removed although each timer has a new id', async () => {
     'propose',
     'fire',
   ]);
+});
+
+const TICKS_PER_ROUND = 20;
+
+/** After each round of ticks, a node sends its request to the others, which decide it. */
+const announcers: NodeModule = {
+  disks: 'names',
+  createNode: ({ node, nodes }) => {
+    let [ticks, message]: [number, unknown] = [0, null];
+    const timers = [{ id: 'tick' }];
+    const peers = nodes.filter((peer) => peer !== node);
+    return {
+      start: () => ({ timers }),
+      propose: (value) => void (message = value),
+      fire: () => ({
+        timers,
+        out: ++ticks % TICKS_PER_ROUND === 0 ? peers.map((to) => ({ to, message })) : [],
+      }),
+      deliver: (value) => ({ events: value === null ? [] : [{ kind: 'decided', value }] }),
+    };
+  },
+};
+
+/** Four of five nodes take part in the disagreement, so none of them can simply be left out. */
+async function shrinkAnnouncements(options: Partial<ClusterOptions>) {
+  const harness = await createHarnessOf(5, announcers, options);
+  const announce = (node: string, to: string): NodeAction[] => [
+    { do: 'propose', node, value: node },
+    ...Array<NodeAction>(3 * TICKS_PER_ROUND).fill({ do: 'fire', node, timer: 'tick' }),
+    { do: 'deliver', from: node, to, message: node },
+  ];
+  const actions = [...announce('n5', 'n2'), ...announce('n4', 'n3')];
+  const run = await harness.run(actions, 'consensus', false, 5);
+  const target = targetFor({ failureKind: 'consensus', run });
+  const budget = new UserShrinkBudget(harness.options, () => {});
+  const shrunk = await shrinkSchedule(harness, run, target, budget);
+  const nodeCount = shrunk.run.cluster.nodes.length;
+  const replayed = await harness.run(shrunk.run.actions, 'consensus', false, nodeCount);
+  expect(target.hasSameFailure(replayed)).toBe(true);
+  return shrunk;
+}
+
+test.each([3, 5])(
+  'a failure of five nodes is reported with the %i that were asked for',
+  async (nodes) => {
+    const { run } = await shrinkAnnouncements({ nodes });
+    expect(run.cluster.nodes).toHaveLength(nodes);
+    // Each value needs its request, a round of ticks and a delivery.
+    expect(run.actions).toHaveLength(2 * (TICKS_PER_ROUND + 2));
+  },
+);
+
+test('the ticks of a timeout do not each cost a trial', async () => {
+  const { run, runCount } = await shrinkAnnouncements({ nodes: 5 });
+  expect(runCount).toBeLessThan(run.actions.length);
 });

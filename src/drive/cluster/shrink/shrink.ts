@@ -4,7 +4,7 @@
  *
  * In this folder, adapted-run.ts runs a schedule whose messages have changed, similarity.ts compares
  * messages, and causal-past.ts finds the actions that a violation can depend on. cuts.ts chooses
- * the actions to remove.
+ * the actions to remove from a plan (plan.ts), and smaller-cluster.ts the nodes.
  */
 import type { Finding } from '../../../check/rules/finding.js';
 import { DriverError } from '../../adapter/error.js';
@@ -14,8 +14,11 @@ import type { StopCondition } from '../trace-recorder.js';
 import type { Matching, Step } from './adapted-run.js';
 import { AdaptedRun } from './adapted-run.js';
 import type { ShrinkBudget, ShrinkLimit } from './budget.js';
+import { workOf } from './budget.js';
 import { causalPast } from './causal-past.js';
-import { CutChooser } from './cuts.js';
+import { CutChooser, lastDeadEnds } from './cuts.js';
+import { mergeTicks } from './plan.js';
+import { listMerges, listRemovals, renameNodes } from './smaller-cluster.js';
 
 /** The failure that a shrunk schedule must still produce. */
 export interface ShrinkTarget {
@@ -52,7 +55,7 @@ export interface ShrinkResult {
 
 /** Removes actions from a failing run for as long as the same failure occurs. */
 export async function shrinkSchedule(
-  harness: Pick<ClusterHarness, 'run'>,
+  harness: ClusterHarness,
   run: ClusterRun,
   target: ShrinkTarget,
   budget: ShrinkBudget,
@@ -73,6 +76,9 @@ const ENDING_GROWTH = 1.3;
 
 /** At this length, trying each step once gains more than random cuts do. */
 const SHORT_SCHEDULE_STEPS = 50;
+
+/** The failed cuts in a row after which other ways of shrinking get their turn. */
+const FIRST_PATIENCE = 30;
 
 const isNetworkFault = ({ action }: Step): boolean =>
   ['drop', 'partition', 'heal'].includes(action.do);
@@ -96,17 +102,21 @@ function* takeUntil<T>(isOver: () => boolean, items: Iterable<T>): Generator<T> 
 }
 
 class Shrinker {
+  /** One step for each action of the shortest run. */
+  private performedSteps: readonly Step[] = [];
+  /** The plan of that run, from which trials remove steps. */
   private steps: readonly Step[];
   private readonly cuts = new CutChooser();
   /** The trials since the last success. */
   private readonly failedTrials = new Set<string>();
   private cost = Infinity;
   private runCount = 0;
+  private spentWork = 0;
   private isStopped = false;
   private hasRecurred: boolean | undefined;
 
   constructor(
-    private readonly harness: Pick<ClusterHarness, 'run'>,
+    private readonly harness: ClusterHarness,
     private run: ClusterRun,
     private readonly target: ShrinkTarget,
     private readonly budget: ShrinkBudget,
@@ -124,20 +134,38 @@ class Shrinker {
     if (!(await this.findOrigins())) return;
     await this.keepCausalPast();
     await this.trySteps(without(this.steps, isNetworkFault), 'origin');
+    await this.removeNodes();
     if (this.steps.length > SHORT_SCHEDULE_STEPS) await this.keepShortEnding();
-    await this.removeChunks(SHORT_SCHEDULE_STEPS);
+    await this.removeChunks(FIRST_PATIENCE, SHORT_SCHEDULE_STEPS);
+    for (let costBefore = Infinity; this.cost < costBefore && !this.isStopped;) {
+      costBefore = this.cost;
+      await this.removeNodes();
+      await this.removeDeadEnds();
+      await this.removeChunks(FIRST_PATIENCE);
+      await this.removeSingleSteps();
+      await this.useSmallerCluster(listMerges);
+      if (this.cost === costBefore) await this.removeChunks(Infinity);
+    }
+  }
+
+  /** Tries only the size of the systematic search, since the nodes may support no smaller one. */
+  private async useSmallerCluster(listRenamings: typeof listRemovals): Promise<void> {
+    const { nodes } = this.run.cluster;
+    const size = this.harness.nodes.length;
+    // The nodes that are down in a stall could be a majority of a smaller cluster.
+    if (nodes.length <= size || this.run.stuckNode !== null || this.isStopped) return;
+    for (const names of listRenamings(nodes, size))
+      if (await this.trySteps(renameNodes(this.steps, names), 'substitute', size))
+        return this.keepCausalPast();
+  }
+
+  private async removeNodes(): Promise<void> {
+    await this.useSmallerCluster(listRemovals);
     for (const node of this.run.cluster.nodes)
       await this.trySteps(
         without(this.steps, ({ action }) => actingNode(action) === node),
         'origin',
       );
-    await this.removeSingleSteps('origin');
-    for (let costBefore = Infinity; this.cost < costBefore && !this.isStopped;) {
-      await this.removeChunks();
-      costBefore = this.cost;
-      await this.removeSingleSteps('origin');
-      await this.removeSingleSteps('substitute');
-    }
   }
 
   /**
@@ -164,8 +192,9 @@ class Shrinker {
       recorder.stepOf({ ...finding, line }),
     );
     // A violation may depend on more events than its finding cites, so each result is tested.
-    if (!(await this.trySteps(causalPast(this.steps, indices), 'origin')))
-      await this.trySteps(this.steps.slice(0, indices[0]! + 1), 'origin');
+    const steps = this.performedSteps;
+    if (!(await this.trySteps(this.planOf(causalPast(steps, indices)), 'origin')))
+      await this.trySteps(this.planOf(steps.slice(0, indices[0]! + 1)), 'origin');
   }
 
   /** Most bugs need only the last few leaders, and short runs are cheap to try. */
@@ -179,14 +208,15 @@ class Shrinker {
         return this.keepCausalPast();
   }
 
-  private async removeChunks(targetLength = 0): Promise<void> {
-    for (let misses = 0; misses < patienceFor(this.steps) && !this.isStopped; misses++) {
+  private async removeChunks(patience: number, targetLength = 0): Promise<void> {
+    for (
+      let misses = 0;
+      misses < Math.min(patience, patienceFor(this.performedSteps)) && !this.isStopped;
+      misses++
+    ) {
       if (this.steps.length <= targetLength) return;
       const costBefore = this.cost;
-      // A FIFO link loses messages as needed, so only a liveness phase depends on explicit losses.
-      const steps = this.steps.filter(
-        ({ action }) => action.do !== 'drop' || this.run.stuckNode !== null,
-      );
+      const { steps } = this;
       const cut = this.cuts.choose(steps);
       const keptSteps = without(steps, ({ id }) => cut.ids.has(id));
       if (keptSteps.length < steps.length && (await this.trySteps(keptSteps, cut.kind.matching))) {
@@ -197,28 +227,60 @@ class Shrinker {
     }
   }
 
-  private async removeSingleSteps(matching: Matching): Promise<void> {
+  /**
+   * Goes backwards through the steps whose messages never arrive, so that a removed reply exposes its
+   * request. Needless steps come in rounds, so each success doubles the next cut.
+   */
+  private async removeDeadEnds(): Promise<void> {
+    const neededIds = new Set<number>();
+    for (let size = 1; !this.isStopped;) {
+      const ids = lastDeadEnds(this.steps, neededIds, size);
+      if (ids.length === 0) return;
+      const steps = without(this.steps, ({ id }) => ids.includes(id));
+      if (await this.trySteps(steps, 'substitute')) size *= 2;
+      else if (ids.length > 1) size = 1;
+      else neededIds.add(ids[0]!);
+    }
+  }
+
+  private async removeSingleSteps(): Promise<void> {
     for (const step of [...this.steps].reverse())
       if (!this.isStopped)
         await this.trySteps(
           without(this.steps, ({ id }) => id === step.id),
-          matching,
+          'substitute',
         );
   }
 
-  private async trySteps(steps: readonly Step[], matching: Matching): Promise<boolean> {
-    const key = `${matching} ${steps.map(({ id }) => id).join()}`;
-    if (steps.length === this.steps.length || this.failedTrials.has(key)) return false;
+  /** A FIFO link loses messages as needed, so only a liveness phase depends on explicit losses. */
+  private planOf(steps: readonly Step[]): Step[] {
+    const keepsLosses = this.run.stuckNode !== null;
+    return mergeTicks(steps.filter(({ action }) => keepsLosses || action.do !== 'drop'));
+  }
+
+  private async trySteps(
+    steps: readonly Step[],
+    matching: Matching,
+    nodeCount = this.run.cluster.nodes.length,
+  ): Promise<boolean> {
+    const key = `${matching} ${nodeCount} ${steps.map(({ id, action }) => [id, actingNode(action)]).join()}`;
+    const isSamePlan =
+      steps.length === this.steps.length && nodeCount === this.run.cluster.nodes.length;
+    if (isSamePlan || this.failedTrials.has(key)) return false;
     this.failedTrials.add(key);
-    this.isStopped ||= this.budget.isLate() || !this.budget.claimRun();
+    this.isStopped ||= this.budget.isLate() || !this.budget.claimRun(this.spentWork);
     if (this.isStopped) return false;
-    this.budget.progress(`shrinking the schedule: ${this.steps.length} actions`);
+    this.budget.progress(`shrinking the schedule: ${this.run.actions.length} actions`);
     this.runCount++;
-    return this.runSteps(steps, matching);
+    return this.runSteps(steps, matching, nodeCount);
   }
 
   /** Runs the steps, and keeps the run if it is shorter and has the same failure. */
-  private async runSteps(steps: readonly Step[], matching: Matching): Promise<boolean> {
+  private async runSteps(
+    steps: readonly Step[],
+    matching: Matching,
+    nodeCount = this.run.cluster.nodes.length,
+  ): Promise<boolean> {
     const { isLate } = this.budget;
     if (isLate()) return false;
     const adaptedRun = new AdaptedRun(steps, matching);
@@ -226,15 +288,18 @@ class Shrinker {
       (cluster) => takeUntil(isLate, adaptedRun.actionsFor(cluster)),
       this.target.stopCondition,
       true,
-      this.run.cluster.nodes.length,
+      nodeCount,
     );
-    const cost = costOf(adaptedRun.performedSteps);
+    this.spentWork += workOf(run, this.harness.hosts);
+    const cost = costOf(adaptedRun.performedSteps) + nodeCount;
     if (isLate() || cost >= this.cost) return false;
     const hasSameFailure = this.target.hasSameFailure(run);
     if (this.hasRecurred !== true) this.hasRecurred = hasSameFailure;
     if (!hasSameFailure || this.target.confirms?.(run) === false) return false;
     this.failedTrials.clear();
-    [this.run, this.steps, this.cost] = [run, adaptedRun.performedSteps, cost];
+    [this.run, this.performedSteps, this.cost] = [run, adaptedRun.performedSteps, cost];
+    // The original run may have needless losses, which only a trial can remove.
+    this.steps = matching === 'content' ? this.performedSteps : this.planOf(this.performedSteps);
     return true;
   }
 }

@@ -1,0 +1,48 @@
+/** Moves a schedule to a cluster with fewer nodes. */
+import type { NodeAction } from '../schedule.js';
+import { nodeIds } from '../schedule.js';
+import type { Step } from './adapted-run.js';
+
+/** The new name of each node whose steps are kept. */
+type Renaming = ReadonlyMap<string, string>;
+
+function subsetsOf(nodes: readonly string[], size: number): string[][] {
+  if (size === 0) return [[]];
+  return nodes.flatMap((node, index) =>
+    subsetsOf(nodes.slice(index + 1), size - 1).map((rest) => [node, ...rest]),
+  );
+}
+
+function renameAction(action: NodeAction, names: Renaming): NodeAction | null {
+  if ('message' in action) {
+    const [from, to] = [names.get(action.from), names.get(action.to)];
+    return from === undefined || to === undefined ? null : { ...action, from, to };
+  }
+  if (!('node' in action) || action.do === 'quiet') return null;
+  const node = names.get(action.node);
+  return node === undefined ? null : { ...action, node };
+}
+
+export const renameNodes = (steps: readonly Step[], names: Renaming): Step[] =>
+  steps.flatMap((step) => {
+    const action = renameAction(step.action, names);
+    return action === null ? [] : [{ ...step, action }];
+  });
+
+/** Lists the ways to keep `size` nodes. They keep their order, which often breaks ties between ballots. */
+export const listRemovals = (nodes: readonly string[], size: number): Renaming[] =>
+  subsetsOf(nodes, size).map(
+    (keptNodes) => new Map(nodeIds(size).map((name, index) => [keptNodes[index]!, name])),
+  );
+
+/** Like `listRemovals`, but a kept node may also take over the steps of each removed one. */
+export function listMerges(nodes: readonly string[], size: number): Renaming[] {
+  let renamings = listRemovals(nodes, size);
+  for (const node of nodes)
+    renamings = renamings.flatMap((names) =>
+      names.has(node)
+        ? [names]
+        : [names, ...nodeIds(size).map((name) => new Map(names).set(node, name))],
+    );
+  return renamings;
+}
