@@ -165,8 +165,14 @@ export function buildFinding(
         firstViolation: { rule: first.rule, line: first.line, because: first.because },
       }),
     check: describeCheck(result).map(forAdapter),
-    verboseCheck: describeCheck(result, { verbose: true }).map(forAdapter),
+    verboseCheck: withoutEvidence(describeCheck(result, { verbose: true })).map(forAdapter),
   };
+}
+
+/** The closing rows of a verbose report give advice on log files, which an adapter does not have. */
+function withoutEvidence(lines: string[]): string[] {
+  const start = lines.findIndex((line) => line.startsWith('Read:'));
+  return start < 0 ? lines : lines.slice(0, lines.lastIndexOf('', start));
 }
 
 /** An adapter writes no trace header. */

@@ -43,6 +43,7 @@ async function record(module: NodeModule, actions = ACTIONS) {
   const finding = report.findings[0]!;
   const schedule = recordedScheduleOf(finding, report);
   expect(readRecordedSchedule(serializeSchedule(schedule))).toEqual(schedule);
+  expect(describeFinding(finding, true).join()).not.toMatch(/Read:|--verbose/);
   return { ...schedule, text: describeFinding(finding, false).join('\n') };
 }
 
