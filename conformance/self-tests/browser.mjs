@@ -3,7 +3,7 @@
 // install it and skips.
 //
 //   --find     Only reports whether Chromium is available.
-//   --picture  Runs no tests; retakes the screenshot in README.md and docs/guides/teaching.md.
+//   --picture  Runs no tests; retakes the screenshots in README.md and docs/guides/teaching.md.
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, rmSync, statSync } from 'node:fs';
@@ -12,7 +12,12 @@ import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { buildPage } from '../../src/tools/build/page.mjs';
 
-const SCREENSHOT_PATH = fileURLToPath(new URL('../../src/web/page.png', import.meta.url));
+const webFile = (name) => fileURLToPath(new URL(`../../src/web/${name}`, import.meta.url));
+/**
+ * To record it again, build the adapter with `npm run bench:libraries -- --only etcd-raft@3.6.0`,
+ * and run `paxcheck drive --role cluster --replay FILE --save FILE -- ADAPTER`.
+ */
+const PICTURED_SCHEDULE = webFile('models/testing/etcd-stale-read.json');
 /** The same engine without the browser's own interface, which takes half of the tests' time. */
 const HEADLESS_SHELL = 'chromium-headless-shell';
 const CHROMIUM_COMMANDS = [
@@ -64,8 +69,8 @@ async function runPageTests(executablePath, page, extraArguments) {
   await server.close();
 }
 
-/** Saves a screenshot of the last step of lesson 9. */
-async function takeScreenshot(executablePath, page) {
+/** Saves screenshots of the last step of lesson 9, and of a schedule. */
+async function takeScreenshots(executablePath, page) {
   const { chromium: browsers } = await import('playwright-core');
   const browser = await browsers.launch(launchOptions(executablePath));
   const tab = await browser.newPage({
@@ -74,10 +79,19 @@ async function takeScreenshot(executablePath, page) {
   });
   await tab.goto(`${pathToFileURL(page).href}#lesson=9&at=17`);
   await tab.getByRole('button', { name: 'Show answer' }).first().click();
-  await tab.mouse.move(0, 0);
-  await tab.screenshot({ path: SCREENSHOT_PATH });
+  await saveScreenshot(tab, webFile('page.png'));
+  await tab.setViewportSize({ width: 1280, height: 800 });
+  await tab.getByRole('button', { name: 'Lab' }).click();
+  await tab.setInputFiles('input[type=file]', PICTURED_SCHEDULE);
+  await tab.locator('.step.now.is-wrong').waitFor();
+  await saveScreenshot(tab, webFile('schedule.png'));
   await browser.close();
-  console.log(`${SCREENSHOT_PATH}: ${statSync(SCREENSHOT_PATH).size} bytes`);
+}
+
+async function saveScreenshot(tab, path) {
+  await tab.mouse.move(0, 0);
+  await tab.screenshot({ path, animations: 'disabled' });
+  console.log(`${path}: ${statSync(path).size} bytes`);
 }
 
 const chromium = findInstalledChromium();
@@ -92,7 +106,7 @@ if (chromium === undefined) {
   const folder = mkdtempSync(join(tmpdir(), 'paxcheck-page-'));
   const file = join(folder, 'page.html');
   await buildPage(file);
-  if (process.argv.includes('--picture')) await takeScreenshot(resolveExecutable(chromium), file);
+  if (process.argv.includes('--picture')) await takeScreenshots(resolveExecutable(chromium), file);
   else await runPageTests(resolveExecutable(chromium), file, process.argv.slice(2));
   rmSync(folder, { recursive: true, force: true });
 }

@@ -35,6 +35,8 @@ export interface TimelineProps {
   readonly playback: TimelinePlayback;
   readonly cursor: number;
   readonly goToStep: (targetStep: number) => void;
+  /** In diagram units. Narrow lanes leave more room for the text of the steps. */
+  readonly maxLaneWidth?: number;
 }
 
 const pixelsPerRem = (): number =>
@@ -43,13 +45,23 @@ const toRem = (diagramUnits: number, { rowHeightRem }: Scale): string =>
   `${(diagramUnits / ROW_HEIGHT) * rowHeightRem}rem`;
 export const isNarrowScreen = (): boolean => matchMedia('(max-width: 47.99rem)').matches;
 /** Returns the scale at which the lanes fill the width that the text of the steps leaves. */
-function scaleFor(laneCount: number, widthRem: number, isNarrow: boolean): Scale {
+function scaleFor(
+  laneCount: number,
+  widthRem: number,
+  isNarrow: boolean,
+  maxLaneWidth: number,
+): Scale {
   const { rowHeightRem, textWidthRem } = isNarrow ? NARROW_SIZES : WIDE_SIZES;
   const laneWidth = Math.floor(((widthRem - textWidthRem) * ROW_HEIGHT) / rowHeightRem / laneCount);
-  return { rowHeightRem, laneWidth: Math.max(MIN_LANE_WIDTH, Math.min(MAX_LANE_WIDTH, laneWidth)) };
+  return { rowHeightRem, laneWidth: Math.max(MIN_LANE_WIDTH, Math.min(maxLaneWidth, laneWidth)) };
 }
 
-export function Timeline({ playback, cursor, goToStep }: TimelineProps) {
+export function Timeline({
+  playback,
+  cursor,
+  goToStep,
+  maxLaneWidth = MAX_LANE_WIDTH,
+}: TimelineProps) {
   const container = useRef<HTMLDivElement>(null);
   const [viewport, setViewport] = useState({
     top: 0,
@@ -57,7 +69,7 @@ export function Timeline({ playback, cursor, goToStep }: TimelineProps) {
     widthRem: 0,
     isNarrow: isNarrowScreen(),
   });
-  const scale = scaleFor(playback.lanes.length, viewport.widthRem, viewport.isNarrow);
+  const scale = scaleFor(playback.lanes.length, viewport.widthRem, viewport.isNarrow, maxLaneWidth);
   const rowCount = playback.rows.length + 1;
   const measureViewport = (): void => {
     // Unlike `clientWidth`, `offsetWidth` does not change when a scroll bar appears.

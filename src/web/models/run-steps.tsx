@@ -13,6 +13,8 @@ import type { GeneralRun, RunBallots } from '../views/general-run.js';
 import type { PageCommand } from '../views/page-state.js';
 import { BallotTableView } from '../views/table.js';
 
+const MAX_LANE_WIDTH = 64;
+
 export interface SteppingProps {
   readonly cursor: number;
   readonly dispatch: (command: PageCommand) => void;
@@ -34,7 +36,12 @@ export function RunSteps({
         {'source' in run && <Nodes key={run} run={run} cursor={cursor} />}
         <StepPanel {...run.describeStep(cursor)} />
         <section class="figure" aria-label="The run">
-          <Timeline playback={run} cursor={cursor} goToStep={goToStep} />
+          <Timeline
+            playback={run}
+            cursor={cursor}
+            goToStep={goToStep}
+            maxLaneWidth={MAX_LANE_WIDTH}
+          />
         </section>
       </div>
       <Controls

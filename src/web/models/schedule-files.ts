@@ -1,6 +1,5 @@
 /** Opens the schedules that `paxcheck drive --save` writes. */
 import { isScheduleText, readRecordedSchedule } from '../../report/schedule/schedule-file.js';
-import { MAX_DEPTH, isShallow, parseJson } from '../playback/model-file.js';
 import type { LogFile } from '../playback/trace-file.js';
 import { loadLogs } from '../playback/trace-file.js';
 import type { GeneralRun } from '../views/general-run.js';
@@ -16,9 +15,7 @@ export async function loadSchedules(files: readonly LogFile[]): Promise<GeneralR
     const { name, bytes } = file;
     if (!isScheduleFile(file))
       return `Cannot show ${name}: it is not a schedule. Open schedules and other files separately.`;
-    const schedule = isShallow(parseJson(bytes), MAX_DEPTH)
-      ? readRecordedSchedule(new TextDecoder().decode(bytes))
-      : `it is nested more than ${MAX_DEPTH} levels deep`;
+    const schedule = readRecordedSchedule(new TextDecoder().decode(bytes));
     if (typeof schedule === 'string')
       return `Cannot show ${name}: ${schedule}. Save it again with "paxcheck drive --save FILE".`;
     // A faulty node may report invalid events. Its schedule then opens without a ballot table.

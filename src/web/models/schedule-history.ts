@@ -17,17 +17,26 @@ export interface NodeStatus {
   readonly cutOffFrom?: readonly string[];
 }
 
+/** The numbers of the steps that put a message in flight. */
+interface MessageOrigin {
+  readonly sentIn: number;
+  readonly duplicatedIn?: number;
+}
+
 /** The start of a run or one of its steps, with the cluster after it. */
 export interface Moment {
   readonly action?: NodeAction;
   /** What the nodes did. The start has a record for each node. */
   readonly records: readonly RecordedStep[];
   readonly sent: readonly Envelope[];
-  /** The number of the step that sent the action's message, if the recording has it. */
-  readonly sentIn?: number | undefined;
+  /** Where the action's message comes from, if the recording tells. */
+  readonly origin: MessageOrigin | undefined;
   readonly nodes: ReadonlyMap<string, NodeStatus>;
   readonly lastEventNumber: number;
 }
+
+export const hasMessage = (action: NodeAction): action is Extract<NodeAction, Envelope> =>
+  ['deliver', 'drop', 'duplicate'].includes(action.do);
 
 const keyOf = ({ from, to, message }: Envelope): string => literalOf([from, to, message]);
 
@@ -38,25 +47,25 @@ const sentBy = ({ node, out = [] }: RecordedStep): Envelope[] =>
 export function historyOf({ nodes, actions, start = [], steps = [] }: Schedule): Moment[] {
   const ids = nodeIds(nodes);
   const history: Moment[] = [];
-  /** For each message, the steps that sent its copies in flight, oldest first. */
-  const inFlight = new Map<string, number[]>();
-  const copiesOf = (envelope: Envelope): number[] => {
+  /** For each message, its copies in flight, oldest first. */
+  const inFlight = new Map<string, MessageOrigin[]>();
+  const copiesOf = (envelope: Envelope): MessageOrigin[] => {
     const key = keyOf(envelope);
     if (!inFlight.has(key)) inFlight.set(key, []);
     return inFlight.get(key)!;
   };
-  const takeMessage = (action: NodeAction): number | undefined => {
-    if (!('message' in action)) return undefined;
+  const takeMessage = (action: NodeAction): MessageOrigin | undefined => {
+    if (!hasMessage(action)) return undefined;
     const copies = copiesOf(action);
     if (action.do !== 'duplicate') return copies.shift();
-    copies.push(...copies.slice(0, 1));
+    if (copies[0]) copies.push({ ...copies[0], duplicatedIn: history.length });
     return copies[0];
   };
   const addMoment = (records: readonly RecordedStep[], action?: NodeAction): void => {
     const previous = history.at(-1);
-    const sentIn = action && takeMessage(action);
+    const origin = action && takeMessage(action);
     const sent = records.flatMap(sentBy);
-    for (const envelope of sent) copiesOf(envelope).push(history.length);
+    for (const envelope of sent) copiesOf(envelope).push({ sentIn: history.length });
     const events = records.flatMap((record) => record.events ?? []);
     const statusOf = (id: string): NodeStatus => {
       const state = records.find(({ node }) => node === id)?.state;
@@ -72,7 +81,7 @@ export function historyOf({ nodes, actions, start = [], steps = [] }: Schedule):
       ...(action && { action }),
       records,
       sent,
-      sentIn,
+      origin,
       nodes: new Map(ids.map((id) => [id, statusOf(id)])),
       lastEventNumber: events.at(-1)?.number ?? previous?.lastEventNumber ?? 0,
     });

@@ -1,6 +1,5 @@
 /** Prepares a cluster's schedule for display, with whatever it has recorded. */
 import { plural } from '../../base/base.js';
-import { stringifyExactJson } from '../../base/exact-json.js';
 import type { Envelope, NodeAction, Schedule } from '../../report/schedule/schedule.js';
 import { actingNode, nodeIds } from '../../report/schedule/schedule.js';
 import { truncateText } from '../../report/text/lines.js';
@@ -13,7 +12,7 @@ import type { GlyphShape, PlaybackRow } from '../playback/playback.js';
 import type { LoadedTrace } from '../playback/trace-file.js';
 import type { GeneralRun, RunBallots } from '../views/general-run.js';
 import type { Moment, NodeStatus } from './schedule-history.js';
-import { historyOf } from './schedule-history.js';
+import { hasMessage, historyOf } from './schedule-history.js';
 import { actionText, eventText, messageName, messageText, sendClauses } from './schedule-text.js';
 import { changesBetween, factsOf, valueText } from './state-changes.js';
 
@@ -35,7 +34,7 @@ const SHAPE_BY_ACTION: Readonly<Record<NodeAction['do'], GlyphShape>> = {
   quiet: 'network',
 };
 
-const MAX_FACT_CHARS = 80;
+const MAX_FACT_CHARS = 400;
 
 const UNRECORDED_TEXT =
   'This file has only the actions. To see what the nodes did, replay it: add "--replay FILE --open" to your "paxcheck drive" command.';
@@ -105,8 +104,8 @@ function rowOf(run: ScheduleRun, index: number): PlaybackRow {
   };
   // A duplicate gets no arrow, because nothing arrives yet.
   if (action.do === 'duplicate') return { ...row, laneIndex: laneOf(action.from) };
-  if (action.do !== 'deliver' && action.do !== 'drop') return row;
-  const { sentIn = 0 } = history[index + 1]!;
+  if (!hasMessage(action)) return row;
+  const sentIn = history[index + 1]!.origin?.sentIn ?? 0;
   return {
     ...row,
     laneIndex: laneOf(action.to),
@@ -116,28 +115,32 @@ function rowOf(run: ScheduleRun, index: number): PlaybackRow {
 
 function describeStep(run: ScheduleRun, cursor: number): StepDescription {
   const { history } = run;
-  const { action, nodes, records, sentIn } = history[cursor]!;
+  const { action, nodes, records } = history[cursor]!;
   const failure = run.failure?.step === cursor - 1 ? run.failure : undefined;
-  const origin = sentIn === undefined ? '' : `, sent in step ${sentIn}`;
   const changes = [...nodes].flatMap(([id, { state }]) =>
     changesBetween(history[cursor - 1]?.nodes.get(id)!.state, state, id),
   );
   return {
-    title: action ? `Step ${cursor}: ${actionText(action, messageName)}${origin}` : 'Initial state',
-    paragraphs: failure ? [`This step violates ${failure.rule}. ${failure.sentence}`] : [],
+    title: action ? `Step ${cursor}: ${actionText(action, messageName)}` : 'Initial state',
+    paragraphs: failure ? [`${failure.rule}: ${failure.sentence}`] : [],
     changes: records.some(({ state }) => state !== undefined) ? changes : undefined,
-    lists: [...listsOf(run, cursor), { title: 'Report', items: failure?.explanation ?? [] }],
+    lists: [
+      ...listsOf(run, cursor),
+      { title: 'Report', items: failure?.explanation.filter(Boolean) ?? [] },
+    ],
   };
 }
 
 function listsOf({ history, header }: ScheduleRun, cursor: number): StepList[] {
-  const { action, records, sent } = history[cursor]!;
+  const { action, records, sent, origin } = history[cursor]!;
+  const copyText = origin?.duplicatedIn ? `, duplicated in step ${origin.duplicatedIn}` : '';
   const prefixOf = (node: string | undefined): string => (cursor === 0 ? `${node}: ` : '');
   return [
     {
       title: 'Message',
-      items: action && 'message' in action ? [stringifyExactJson(action.message)] : [],
+      items: action && hasMessage(action) ? [valueText(action.message)] : [],
     },
+    { title: 'Origin', items: origin ? [`sent in step ${origin.sentIn}${copyText}`] : [] },
     {
       title: 'Events',
       items: records.flatMap(({ events = [] }) =>
@@ -152,7 +155,7 @@ function listsOf({ history, header }: ScheduleRun, cursor: number): StepList[] {
     },
     {
       title: 'Sends',
-      items: sent.map(({ from, to, message }) => `${from} → ${to}: ${stringifyExactJson(message)}`),
+      items: sent.map(({ from, to, message }) => `${from} → ${to}: ${valueText(message)}`),
     },
     {
       title: 'Timers',

@@ -7,10 +7,11 @@ import type { Envelope, NodeAction } from '../../report/schedule/schedule.js';
 import { describeEventWithSource } from '../../report/text/event.js';
 import { truncateText } from '../../report/text/lines.js';
 import type { TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
+import { hasMessage } from './schedule-history.js';
 import { valueText } from './state-changes.js';
 
 const MAX_NAME_CHARS = 24;
-const MAX_MESSAGE_CHARS = 100;
+const MAX_MESSAGE_CHARS = 80;
 
 /** Splits a message into its type and the rest, unless it has no type that names it. */
 function splitMessage(envelope: Envelope): { name?: string; content: unknown } {
@@ -31,15 +32,16 @@ export function messageName(envelope: Envelope): string {
   return truncateText(name ?? valueText(content), MAX_NAME_CHARS);
 }
 
+/** Gives a long message's name alone, because its first few fields say little. */
 export function messageText(envelope: Envelope): string {
   const { name, content } = splitMessage(envelope);
   const text = valueText(content);
-  return truncateText(name === undefined ? text : `${name} ${text}`, MAX_MESSAGE_CHARS);
+  if (name === undefined) return truncateText(text, MAX_MESSAGE_CHARS);
+  return text.length > MAX_MESSAGE_CHARS || text === '{}' ? name : `${name} ${text}`;
 }
 
 export function actionText(action: NodeAction, formatMessage: typeof messageName): string {
-  if (action.do !== 'deliver' && action.do !== 'drop' && action.do !== 'duplicate')
-    return formatNodeAction(action);
+  if (!hasMessage(action)) return formatNodeAction(action);
   const route = `${action.from} → ${action.to}: ${formatMessage(action)}`;
   return action.do === 'deliver' ? route : `${action.do} ${route}`;
 }

@@ -13,13 +13,14 @@ grid-template: minmax(0, 1fr) 11rem / minmax(0, 1.15fr) minmax(0, 1fr); }
 /* A route between peers would run behind the nodes between them. */
 .model-cluster .routes { display: none; }
 .model-run .what { font-size: .8125rem; }
+.model-run .step .number { width: auto; min-width: 2.2em; font-size: .875rem; }
 .model-changes { padding: .3rem .7rem; font-size: .875rem; line-height: 1.3; }
 .model-changes h2 { margin: 0; font-size: 1.1em; overflow-wrap: anywhere; }
 .model-changes table { width: 100%; border-collapse: collapse; }
 .model-changes th, .model-changes td { text-align: left; vertical-align: top; \
 padding: .05rem .6rem .05rem 0; border-bottom: 1px solid var(--line); }
 .model-changes td { font-family: ui-monospace, monospace; font-size: .9em; overflow-wrap: anywhere; min-width: 7em; }
-.model-changes dl { margin: .3rem 0; }
+.model-changes dl { display: block; margin: .3rem 0; }
 .model-changes dl > div { display: grid; grid-template-columns: 4.6rem minmax(0, 1fr); gap: .15rem .4rem; margin-top: .3rem; }
 .model-changes dt { font-weight: 700; }
 .model-changes dd { grid-column: 2; margin: 0; font: .9em/1.4 ui-monospace, monospace; white-space: pre-wrap; overflow-wrap: anywhere; }
@@ -31,7 +32,7 @@ padding: .05rem .6rem .05rem 0; border-bottom: 1px solid var(--line); }
 .of-schedule { grid-template: fit-content(50%) minmax(0, 1fr) / minmax(0, 1fr) minmax(0, 1.15fr); }
 .of-schedule .cluster, .of-schedule .cluster > .scroll { flex-basis: auto; }
 .of-schedule .station { justify-content: start; }
-.of-schedule .inbox { min-height: 2.6em; align-content: end; }
+.of-schedule .inbox { min-height: 2.9em; align-content: end; }
 .of-schedule .node-group h2 { display: none; }
 .of-events .model-changes { grid-row: span 2; }
 @media (max-width: 47.99rem) {

@@ -1,6 +1,6 @@
 /** Reads the runs of a node model from the output of `paxcheck explore --module FILE --json`. */
 import type { NodeAction, NodeState } from '../../../model/nodes/types.js';
-import { isObject } from '../../base/objects.js';
+import { isNestedDeeperThan, isObject } from '../../base/objects.js';
 
 export type ModelState = Omit<NodeState<Record<string, unknown>, unknown>, 'crashes'>;
 
@@ -65,7 +65,7 @@ function readReport(bytes: Uint8Array): ModelRun[] | { reason: string; hint: str
     };
   const report = parseJson(bytes);
   if (!isObject(report)) return { reason: 'it is not valid JSON', hint: SAVE_HINT };
-  if (!isShallow(report, MAX_DEPTH))
+  if (isNestedDeeperThan(report, MAX_DEPTH))
     return { reason: `it is nested more than ${MAX_DEPTH} levels deep`, hint: SAVE_HINT };
   if (typeof report.module !== 'string')
     return {
@@ -93,7 +93,7 @@ function readReport(bytes: Uint8Array): ModelRun[] | { reason: string; hint: str
       };
 }
 
-export function parseJson(bytes: Uint8Array): unknown {
+function parseJson(bytes: Uint8Array): unknown {
   try {
     return JSON.parse(new TextDecoder().decode(bytes));
   } catch {
@@ -102,12 +102,7 @@ export function parseJson(bytes: Uint8Array): unknown {
 }
 
 /** Values are formatted recursively, so their depth must be limited. */
-export const MAX_DEPTH = 200;
-
-export const isShallow = (value: unknown, depth: number): boolean =>
-  typeof value !== 'object' ||
-  value === null ||
-  (depth > 0 && Object.values(value).every((part) => isShallow(part, depth - 1)));
+const MAX_DEPTH = 200;
 
 type Fields = Readonly<Record<string, unknown>>;
 type SavedRun = { readonly [Field in keyof ModelRun]: unknown };

@@ -129,11 +129,15 @@ async function checkTraces(
 ): Promise<CheckResult[]> {
   const totalOrderResults = traces
     .filter(({ header }) => header.order === 'total')
-    .map((trace) => checkTrace(trace, trust));
+    .map((trace) => withAllEvents(checkTrace(trace, trust), trace));
   const runs = groupParts(traces.filter(({ header }) => header.order !== 'total'));
   const perNodeResults = runs.map((run) => checkNodeLogs(toNodeLogs(run), trust));
   return [...totalOrderResults, ...(await Promise.all(perNodeResults))];
 }
+
+/** The checker keeps only the decisions of an incomplete Fast Paxos trace. */
+const withAllEvents = (result: CheckResult, { events }: Trace): CheckResult =>
+  result.unseen === undefined ? result : { ...result, trace: { ...result.trace, events } };
 
 interface SelectorEntry {
   readonly title: string;

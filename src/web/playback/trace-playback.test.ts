@@ -74,6 +74,16 @@ describe("loading a user's trace", () => {
     expect((await loadLogs([file('1.ndjson', 1), file('copy.ndjson', 1)])).kind).toBe('loaded');
   });
 
+  it('shows every event of a Fast Paxos trace of which only the decisions are checked', async () => {
+    const text = new TextDecoder().decode(bytesOf('accepted/fast-chosen.ndjson'));
+    const loaded = await loadText(text.replace(/"complete":\[.*?]/, '"complete":[]'));
+    expect(loaded).toHaveProperty('trace.result.unseen');
+    expect(loaded).toHaveProperty(
+      'trace.eventSteps.rows.length',
+      text.trim().split('\n').length - 1,
+    );
+  });
+
   it("opens at the first violation, with the checker's state [A1]", async () => {
     const trace = await loadCorpusTrace('rejected/mutant-A1.ndjson');
     expect(trace.firstViolationStep).toBe(14);

@@ -11,6 +11,10 @@ describe('value labels', () => {
     expect(labelsOf('x=1', 'x=2', 7)).toEqual(['x=1', 'x=2', '7']);
   });
 
+  it('keep null, and tell it from the string', () => {
+    expect(labelsOf(null, 'null')).toEqual(['null', 'A']);
+  });
+
   it('name long values with letters, skipping letters that are values', () => {
     expect(labelsOf('set account 1', 'set account 2', 'A')).toEqual(['B', 'C', 'A']);
   });

@@ -1,0 +1,64 @@
+import { describe, expect, it } from 'vitest';
+import { loadSchedules } from './schedule-files.js';
+import { playbackOfSchedule } from './schedule-playback.js';
+import { messageText } from './schedule-text.js';
+import { GOSSIP } from './testing/gossip-schedule.js';
+
+const load = (text: string) =>
+  loadSchedules([{ name: 's.json', bytes: new TextEncoder().encode(text) }]);
+
+describe('the playback of a schedule', () => {
+  const run = playbackOfSchedule(GOSSIP, 's.json');
+
+  it('takes the oldest of equal messages, and traces a duplicate to its original', () => {
+    expect([3, 6, 9].map((index) => run.rows[index]!.causeStepIndexes)).toEqual([[0], [1], [0]]);
+  });
+
+  it('shows crashes and partitions until they end', () => {
+    const faultsAt = (cursor: number) =>
+      run.sceneAt(cursor).groups[0]!.nodes.map(({ fault }) => fault);
+    expect(faultsAt(7)).toEqual(['down', 'cut off from n3', 'cut off from n1, n2']);
+    expect(faultsAt(9)).toEqual([undefined, undefined, undefined]);
+    expect(faultsAt(11)).toEqual([undefined, undefined, 'down']);
+  });
+
+  it.each([
+    [{ kind: 'prepare', ballot: 2 }, 'prepare {ballot: 2}'],
+    [{ Prepare: { n: 2 } }, 'Prepare {n: 2}'],
+    [{ type: 'Vote', content: { from: 1, to: 2, term: 3 } }, 'Vote {term: 3}'],
+    [{ type: 5, term: 3 }, '{type: 5, term: 3}'],
+    [null, 'null'],
+  ])('names the message %j', (message, text) => {
+    expect(messageText({ from: 'n1', to: 'n2', message })).toBe(text);
+  });
+
+  it('keeps 64-bit numbers in messages and states', async () => {
+    const wide = '18446744073709551615';
+    const runs = await load(JSON.stringify(GOSSIP).replaceAll(':null', `:${wide}`));
+    if (typeof runs === 'string') throw new Error(runs);
+    expect(runs[0]!.rows[9]!.actionText).toContain(`vote: ${wide}}`);
+    expect(runs[0]!.describeStep(10).changes![1]!.before).toBe(wide);
+  });
+
+  it('never crashes, whichever value is replaced', async () => {
+    let valueCount = 0;
+    const damage = (position: number, replacement: unknown): string => {
+      valueCount = 0;
+      return JSON.stringify(GOSSIP, (_, value: unknown) =>
+        valueCount++ === position ? replacement : value,
+      );
+    };
+    for (const replacement of [undefined, null, 'promise', [], {}]) {
+      damage(-1, null);
+      for (let position = valueCount - 1; position > 0; position--) {
+        const runs = await load(damage(position, replacement));
+        if (typeof runs === 'string') expect(runs).toMatch(/^Cannot show s\.json: /);
+        else
+          for (let cursor = 0; cursor <= runs[0]!.rows.length; cursor++) {
+            runs[0]!.sceneAt(cursor);
+            runs[0]!.describeStep(cursor);
+          }
+      }
+    }
+  });
+});
