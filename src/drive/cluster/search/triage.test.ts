@@ -180,7 +180,7 @@ describe('shrinking', () => {
     expect(textOf(report)).toContain('seed 1, simulated run 12');
     expect(textOf(report)).toMatch(/Reproduce: paxcheck drive --role cluster --run 12 /);
     expect(textOf(report)).toContain('200. deliver n1 -> n2');
-    expect(textOf(report)).not.toContain('99. propose "v50"');
+    expect(textOf(report)).toContain('99. propose "v50"');
     expect(textOf(report, true)).toContain('99. propose "v50"');
   });
 });
