@@ -1,6 +1,7 @@
 /** Says what the events of a cluster's nodes leave unchecked, and which events would help. */
 import { count } from '../../base/base.js';
-import type { HelloAnswer } from '../../trace/wire/wire.js';
+import { checkProfileOf } from '../../check/profiles/profiles.js';
+import type { HelloAnswer, TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
 import { driveProfileOf } from '../adapter/profiles.js';
 import type { ClusterCoverage } from './coverage.js';
 import { wantsReads } from './request-ids.js';
@@ -72,18 +73,42 @@ export function adviseDecisionEvents(hello: HelloAnswer): string {
 /** The rules that a correct node violates first if it is checked under the wrong stamp. */
 const STAMP_RULES = [
   'promise-reports-log',
+  'leader-has-quorum',
   'adopts-most-up-to-date',
   'chosen-has-votes',
   'decided-is-chosen',
 ];
 
+interface FailedRun {
+  readonly rule: string;
+  readonly events: readonly { readonly event: TraceEvent }[];
+  /** The same events as a paxos-trace file. */
+  readonly trace: string;
+}
+
+function passesWithHistoryStamp({ events, trace }: FailedRun): boolean {
+  const header: TraceHeader = {
+    ...(JSON.parse(trace.split('\n', 1)[0]!) as TraceHeader),
+    stamp: 'history',
+  };
+  const violations = checkProfileOf(header).findViolations({
+    file: 'events',
+    header,
+    headerLine: 0,
+    warnings: [],
+    events: events.map(({ event }, index) => ({ event, line: index + 1 })),
+  });
+  return violations.length === 0;
+}
+
 /** Names what a whole-log adapter may have left out, if that would explain the violated rule. */
-export function adviseDeclarations(hello: HelloAnswer, rule: string): string[] {
+export function adviseDeclarations(hello: HelloAnswer, run: FailedRun): string[] {
+  const { rule } = run;
   if (!driveProfileOf(hello).adoptsWholeLog) return [];
-  if (hello.stamp === undefined && STAMP_RULES.includes(rule))
+  if (hello.stamp === undefined && STAMP_RULES.includes(rule) && passesWithHistoryStamp(run))
     return [
-      'The nodes were checked as Raft nodes. For Viewstamped Replication or Sequence Paxos, ' +
-        'add "stamp": "history" to the answer to hello.',
+      'This run is a bug in Raft, but valid in Viewstamped Replication and Sequence Paxos. ' +
+        'Only if the nodes implement one of those two, add "stamp": "history" to the answer to hello.',
     ];
   return hello.stamp === 'history' && rule === 'leader-has-quorum'
     ? ['If the first ballot starts without an election, report it as ballot 0.']

@@ -2,6 +2,7 @@
 import { count, plural } from '../../base/base.js';
 import { stringifyExactJson } from '../../base/exact-json.js';
 import { isObject, isSameJson } from '../../base/objects.js';
+import type { TraceHeader } from '../../trace/wire/wire.js';
 import { describeEvent } from '../text/event.js';
 import { truncateText } from '../text/lines.js';
 import { formatNodeAction, formatWholeAction } from './action-text.js';
@@ -22,12 +23,19 @@ export interface FailureMarks extends Pick<RecordedFailure, 'step' | 'cited'> {
 export const MARKS_LEGEND = '! fails, * is cited';
 
 export function describeSteps(
-  { actions, start = [], steps = [] }: Pick<Schedule, 'actions' | 'start' | 'steps'>,
+  {
+    actions,
+    start = [],
+    steps = [],
+    trace,
+  }: Pick<Schedule, 'actions' | 'start' | 'steps' | 'trace'>,
   marks: FailureMarks,
   verbose: boolean,
 ): string[] {
   const states = new Map(start.map(({ node, state }) => [node, state]));
   const cited = new Set(marks.cited);
+  const header =
+    trace === undefined ? undefined : (JSON.parse(trace.split('\n', 1)[0]!) as TraceHeader);
   const blocks = actions.map((action, index) => {
     const step = steps[index] ?? {};
     const changes =
@@ -36,13 +44,13 @@ export function describeSteps(
     const mark = index === marks.step ? '!' : cited.has(index) ? '*' : ' ';
     return [
       `${mark} ${index + 1}. ${verbose ? formatWholeAction(action) : formatNodeAction(action)}`,
-      ...describeEffects(step, changes, marks, verbose),
+      ...describeEffects(step, changes, marks, verbose, header),
     ];
   });
   const startLines = start.flatMap((step) => {
     const state =
       verbose && step.state !== undefined ? [`state: ${stringifyExactJson(step.state)}`] : [];
-    const effects = describeEffects(step, state, marks, verbose);
+    const effects = describeEffects(step, state, marks, verbose, header);
     return effects.length === 0 ? [] : [`  start ${step.node}`, ...effects];
   });
   return [
@@ -70,6 +78,7 @@ function describeEffects(
   changes: readonly string[],
   marks: FailureMarks,
   verbose: boolean,
+  header: TraceHeader | undefined,
 ): string[] {
   const shownEvents = events.filter(
     ({ number }, index) => verbose || index < MAX_LINES_PER_KIND || marks.events.has(number),
@@ -85,7 +94,7 @@ function describeEffects(
     ...shownEvents
       // A request's event repeats its action.
       .filter(({ number, event }) => event.kind !== 'propose' || marks.events.has(number))
-      .map(({ number, event }) => `event ${number}: ${describeEvent(event)}`),
+      .map(({ number, event }) => `event ${number}: ${describeEvent(event, header)}`),
     ...describeOmitted(events.length - shownEvents.length, 'event'),
     ...shorten(
       printed.map((line) => `printed: ${line.replaceAll('\t', '    ')}`),

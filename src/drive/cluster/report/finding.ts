@@ -1,6 +1,7 @@
 /** One failure in the JSON report of the cluster suite. */
+import { FAILURE_KINDS } from '../../../../model/rules/finding-kinds.js';
 import type { Severity, Verdict } from '../../../../model/rules/rules.js';
-import { VERDICTS, ruleNamed } from '../../../../model/rules/rules.js';
+import { VERDICTS } from '../../../../model/rules/rules.js';
 import { referLimitHintsToCheck } from '../../../check/evidence/limits.js';
 import type { Finding } from '../../../check/rules/finding.js';
 import { describeCheck } from '../../../report/check/check-report.js';
@@ -72,6 +73,8 @@ export interface ClusterFinding extends Partial<RunSteps> {
 
 const MAX_LAST_ACTIONS = 10;
 
+const sentenceOf = (rule: string): string => FAILURE_KINDS.find(({ id }) => id === rule)!.sentence;
+
 export const worstFirst = (a: ClusterFinding, b: ClusterFinding): number =>
   VERDICTS.indexOf(a.verdict) - VERDICTS.indexOf(b.verdict);
 
@@ -112,7 +115,7 @@ export function buildFinding(
       at: failedCommandOf(error).node!,
       because: [],
       check: [],
-      sentence: 'A node handles every input without failing an assertion, throwing or exiting.',
+      sentence: sentenceOf(ASSERTION),
       expected: 'the node keeps running',
       got: assertionMessageOf(error),
       output: failureOutputOf(error),
@@ -129,9 +132,7 @@ export function buildFinding(
       lastActions: performedActions.slice(actions.length - 1).slice(-MAX_LAST_ACTIONS),
       because: [],
       check: [],
-      sentence:
-        'When a quorum of nodes is up and their network is reliable, a client that retries ' +
-        'gets a new request completed.',
+      sentence: sentenceOf('stuck'),
       expected: 'a decision',
       got: `no request completed in ${steps} steps: ${reason}`,
     };
@@ -154,7 +155,7 @@ export function buildFinding(
     verdict: isUnfinished
       ? decideVerdict({ impacts: ['unknown'], gaps: [], tested: true })
       : result.verdict,
-    sentence: ruleNamed(rule).sentence,
+    sentence: sentenceOf(rule),
     line,
     ...(at !== undefined && { at }),
     expected,

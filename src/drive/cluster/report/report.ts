@@ -524,7 +524,7 @@ function suggestNextSteps(
   if (findings.length > 0)
     return [
       ...new Set(ownEventHints),
-      ...adviseDeclarations(results.harness.hosts.hello, findings[0]!.rule),
+      ...adviseDeclarations(results.harness.hosts.hello, findings[0]!),
       ...staleStateHints,
       ...(findings.some(({ actions }) => hasNodesDown(actions))
         ? [
