@@ -140,7 +140,7 @@ export const CLUSTER_OPTIONS = {
   ),
   shrinkSeconds: new Option(
     '--shrink-seconds <s>',
-    `Cluster: maximum time spent on shrinking a failure (default: ${CLUSTER_DEFAULTS.shrinkSeconds})`,
+    'Cluster: maximum time spent on shrinking a failure (default: no limit)',
   ).argParser(parsePositive),
   threads: integerOption(
     '--threads <n>',
