@@ -3,7 +3,7 @@ import { openHosts } from '../../../src/drive/cluster/hosts.js';
 import { ClusterHarness } from '../../../src/drive/cluster/harness.js';
 import type { ClusterOptions } from '../../../src/drive/cluster/options.js';
 import { CLUSTER_DEFAULTS } from '../../../src/drive/cluster/options.js';
-import { nodeIds } from '../../../src/drive/cluster/schedule.js';
+import { nodeIds } from '../../../src/report/schedule/schedule.js';
 import type { Effects, NodeModule } from '../../../src/drive/adapter/module/node.js';
 import { LocalClusterConnection } from '../../../src/drive/adapter/module/node.js';
 import { createDisksFor } from '../../../src/drive/adapter/module/setup.js';

@@ -7,7 +7,7 @@ import type { DrivenCluster } from './cluster.js';
 import { RequestEntries } from './request-entries.js';
 import type { RequiredKinds } from './required-kinds.js';
 import { describeUnreportedKinds, mergeRequiredKinds, requiredKindsOf } from './required-kinds.js';
-import type { NodeAction } from './schedule.js';
+import type { NodeAction } from '../../report/schedule/schedule.js';
 
 type Counts = Readonly<Record<string, number>>;
 

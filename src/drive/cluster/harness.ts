@@ -25,8 +25,8 @@ import type { ClusterOptions } from './options.js';
 import { clientValueAt } from './options.js';
 import type { LivenessPhase, StuckNode } from './liveness-phase.js';
 import { runLivenessPhase } from './liveness-phase.js';
-import type { NodeAction, Schedule } from './schedule.js';
-import { nodeIds } from './schedule.js';
+import type { NodeAction, Schedule } from '../../report/schedule/schedule.js';
+import { nodeIds } from '../../report/schedule/schedule.js';
 
 /** The result of running one schedule. */
 export interface ClusterRun {

@@ -4,7 +4,7 @@ import { createThreeNodeHarness } from '../../../conformance/subjects/nodes/test
 import type { NodeEvent, NodeTimer } from '../../trace/wire/wire.js';
 import type { Effects, LocalNode, NodeModule } from '../adapter/module/node.js';
 import type { StuckNode } from './liveness-phase.js';
-import type { NodeAction } from './schedule.js';
+import type { NodeAction } from '../../report/schedule/schedule.js';
 
 /** Runs the actions and then a liveness phase that starts at n1. */
 async function stuckAfter(

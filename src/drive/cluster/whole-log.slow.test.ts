@@ -6,7 +6,7 @@ import { singleRoleProfileOf } from '../adapter/profiles.js';
 import type { Effects, NodeModule } from '../adapter/module/node.js';
 import type { DriveClusterOptions } from './search/drive.js';
 import { driveClusterModule } from './search/drive.js';
-import type { NodeAction } from './schedule.js';
+import type { NodeAction } from '../../report/schedule/schedule.js';
 
 const search = (module: NodeModule, options: DriveClusterOptions = {}) =>
   driveClusterModule(module, 'raft', {

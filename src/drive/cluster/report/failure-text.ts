@@ -11,8 +11,8 @@ import {
 import type { FailureMarks } from '../../../report/schedule/schedule-text.js';
 import { MARKS_LEGEND, describeSteps } from '../../../report/schedule/schedule-text.js';
 import { indent } from '../../../report/text/lines.js';
-import type { NodeAction } from '../schedule.js';
-import { formatNodeAction, formatWholeAction } from '../schedule.js';
+import type { NodeAction } from '../../../report/schedule/schedule.js';
+import { formatNodeAction, formatWholeAction } from '../../../report/schedule/action-text.js';
 import { ASSERTION } from '../node-failure.js';
 import { describeStall } from '../search/distinct-failures.js';
 import type { ClusterFinding } from './finding.js';

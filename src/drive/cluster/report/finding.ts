@@ -13,7 +13,7 @@ import {
   failedCommandOf,
   failureOutputOf,
 } from '../node-failure.js';
-import type { NodeAction } from '../schedule.js';
+import type { NodeAction } from '../../../report/schedule/schedule.js';
 import { originOf } from '../search/distinct-failures.js';
 import type { ReportedFailure } from '../search/failures.js';
 import { findingFor } from '../search/failures.js';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { TraceEvent } from '../../../trace/wire/wire.js';
-import { nodeIds } from '../schedule.js';
+import { nodeIds } from '../../../report/schedule/schedule.js';
 import { hintAtUnreportedOwnEvent } from './own-event-hint.js';
 
 /** Each event is written as "node kind ballot value". */

@@ -1,5 +1,5 @@
 /** Turns a finding into a schedule file that explains itself without the adapter. */
-import type { Schedule } from '../schedule.js';
+import type { Schedule } from '../../../report/schedule/schedule.js';
 import { citingEvents, describeScheduleFailure, explainFinding, marksOf } from './failure-text.js';
 import type { ClusterFinding } from './finding.js';
 import type { ClusterReport } from './report.js';

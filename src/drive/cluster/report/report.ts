@@ -26,7 +26,7 @@ import {
   listUncheckedValues,
 } from '../event-advice.js';
 import type { ClusterHarness, ClusterRun } from '../harness.js';
-import type { Schedule } from '../schedule.js';
+import type { Schedule } from '../../../report/schedule/schedule.js';
 import { ASSERTION, isAssertion } from '../node-failure.js';
 import { describeStall } from '../search/distinct-failures.js';
 import type { ClusterFinding } from './finding.js';

@@ -1,8 +1,8 @@
 /** Lists what the nodes answered in each step of a finished run. */
 import type { Finding } from '../../../check/rules/finding.js';
 import type { DrivenCluster } from '../cluster.js';
-import type { NodeAction, RecordedStep } from '../schedule.js';
-import { actingNode } from '../schedule.js';
+import type { NodeAction, RecordedStep } from '../../../report/schedule/schedule.js';
+import { actingNode } from '../../../report/schedule/schedule.js';
 
 export interface RunSteps {
   /** What each node did as it started. */

@@ -1,7 +1,7 @@
 /** Tells failures apart, so that a search that continues after one reports each only once. */
 import type { ClusterRun } from '../harness.js';
 import { ASSERTION, signatureOf } from '../node-failure.js';
-import type { NodeAction } from '../schedule.js';
+import type { NodeAction } from '../../../report/schedule/schedule.js';
 import { kindOf } from '../shrink/message-format.js';
 import type { Failure } from './failures.js';
 import { classifyFailure, findingFor } from './failures.js';

@@ -16,8 +16,8 @@ import { CLUSTER_DEFAULTS } from '../options.js';
 import type { ClusterFinding } from '../report/finding.js';
 import type { ClusterReport } from '../report/report.js';
 import { stepsOf } from '../report/steps.js';
-import type { RecordedStep } from '../schedule.js';
-import { actingNode, nodeIds } from '../schedule.js';
+import type { RecordedStep } from '../../../report/schedule/schedule.js';
+import { actingNode, nodeIds } from '../../../report/schedule/schedule.js';
 
 /** Connects to a node whose stderr goes to `printed`. */
 export type ConnectPrinting = (printed: PrintedLines) => Connection;

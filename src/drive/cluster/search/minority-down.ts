@@ -8,7 +8,7 @@ import { quorumsOf } from '../../../check/rules/compile.js';
 import type { HelloAnswer } from '../../../trace/wire/wire.js';
 import type { DrivenCluster } from '../cluster.js';
 import type { ClusterHarness, ClusterRun } from '../harness.js';
-import type { NodeAction } from '../schedule.js';
+import type { NodeAction } from '../../../report/schedule/schedule.js';
 import { fastQuorumsFor, quorumsFor } from '../trace-recorder.js';
 
 const MAX_REPEATED_ACTIONS = 200;

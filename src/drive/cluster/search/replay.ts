@@ -14,7 +14,7 @@ import type { NodeHosts } from '../hosts.js';
 import type { ClusterOptions } from '../options.js';
 import { CLUSTER_DEFAULTS, reportsEachFailure } from '../options.js';
 import { wantsReads } from '../request-ids.js';
-import type { NodeAction, Schedule } from '../schedule.js';
+import type { NodeAction, Schedule } from '../../../report/schedule/schedule.js';
 import type { Step } from '../shrink/adapted-run.js';
 import { AdaptedRun } from '../shrink/adapted-run.js';
 import { findFormatMismatch } from '../shrink/message-format.js';

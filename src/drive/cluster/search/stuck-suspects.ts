@@ -1,6 +1,6 @@
 /** The runs whose liveness phase was cut off, kept until the search has time to finish it. */
 import type { ClusterHarness, ClusterRun } from '../harness.js';
-import type { NodeAction } from '../schedule.js';
+import type { NodeAction } from '../../../report/schedule/schedule.js';
 import { hasNodesDown } from './minority-down.js';
 
 interface Suspect {

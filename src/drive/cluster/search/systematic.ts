@@ -14,8 +14,8 @@ import { randomBelow, randomSequence } from '../../../base/random.js';
 import type { DrivenCluster } from '../cluster.js';
 import type { ClusterHarness, ClusterRun } from '../harness.js';
 import { KILL_SHARES } from '../options.js';
-import type { NodeAction } from '../schedule.js';
-import { actingNode } from '../schedule.js';
+import type { NodeAction } from '../../../report/schedule/schedule.js';
+import { actingNode } from '../../../report/schedule/schedule.js';
 
 /**
  * A scheduling decision. `delay` moves the oldest message to the back of the queue; `bounce` is a

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { parentPort, workerData } from 'node:worker_threads';
 import { ClusterHarness } from '../harness.js';
 import { openHosts } from '../hosts.js';
-import { nodeIds } from '../schedule.js';
+import { nodeIds } from '../../../report/schedule/schedule.js';
 import { withDisks } from '../../adapter/module/setup.js';
 import { prepareSubject } from '../threads/connect.js';
 import { resetHarness, statisticsOf } from '../threads/statistics.js';

@@ -7,7 +7,7 @@
  */
 import { isSameJson } from '../../../base/objects.js';
 import type { DrivenCluster } from '../cluster.js';
-import type { Envelope, NodeAction } from '../schedule.js';
+import type { Envelope, NodeAction } from '../../../report/schedule/schedule.js';
 import { MAX_TICKS_PER_TIMEOUT } from '../timers.js';
 import { isExtensionOf, kindOf, timerKindOf } from './message-format.js';
 import { nearestMessage } from './similarity.js';

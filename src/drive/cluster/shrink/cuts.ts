@@ -4,8 +4,8 @@
  * that follows its success.
  */
 import { RandomChoices } from '../../../base/random-choices.js';
-import type { NodeAction } from '../schedule.js';
-import { actingNode } from '../schedule.js';
+import type { NodeAction } from '../../../report/schedule/schedule.js';
+import { actingNode } from '../../../report/schedule/schedule.js';
 import type { Matching, Step } from './adapted-run.js';
 import { kindOf, slotOf, timerKindOf } from './message-format.js';
 

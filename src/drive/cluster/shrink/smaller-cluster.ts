@@ -1,6 +1,6 @@
 /** Moves a schedule to a cluster with fewer nodes. */
-import type { NodeAction } from '../schedule.js';
-import { nodeIds } from '../schedule.js';
+import type { NodeAction } from '../../../report/schedule/schedule.js';
+import { nodeIds } from '../../../report/schedule/schedule.js';
 import type { Step } from './adapted-run.js';
 
 /** The new name of each node whose steps are kept. */

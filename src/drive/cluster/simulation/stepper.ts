@@ -1,7 +1,7 @@
 /** Performs the steps of a simulated run as schedule actions, and observes them from outside. */
 import { MAX_TICKS_PER_TIMEOUT } from '../timers.js';
 import type { DrivenCluster, InFlightMessage, PendingTimer } from '../cluster.js';
-import type { NodeAction } from '../schedule.js';
+import type { NodeAction } from '../../../report/schedule/schedule.js';
 
 type ActionAtNode = Extract<NodeAction, { do: 'propose' | 'fire' | 'crash' | 'restart' }>;
 
