@@ -6,9 +6,6 @@
  *   monitor   a profile's monitor checks each event against the model's rules (profiles/, rules/)
  *   diagnose  findings are classified (evidence/), and their impact is searched for (diagnosis/)
  *   verdict   verdict.ts applies the verdict table
- *
- * The `...With` variants take the profile as an argument. The teaching page uses only those, so that
- * the bundler can drop the full profile table and the profiles that the page does not support.
  */
 import { provenanceOf } from '../trace/provenance.js';
 import type { Trace } from '../trace/trace.js';
@@ -98,15 +95,7 @@ export class TraceCheck {
 
 /** Checks a trace that is in memory. A violation is a finding, never an exception. */
 export function checkTrace(trace: Trace, trust: Trust, options: CheckOptions = {}): CheckResult {
-  return checkTraceWith(checkProfileOf(trace.header), trace, trust, options);
-}
-
-export function checkTraceWith(
-  profile: CheckProfile,
-  trace: Trace,
-  trust: Trust,
-  options: CheckOptions = {},
-): CheckResult {
+  const profile = checkProfileOf(trace.header);
   if (trace.header.order !== 'total') return checkNodeTracesWith(profile, [trace], trust, options);
   const check = new TraceCheck(profile, trace.header, trust, options);
   for (const { event, line } of trace.events) check.push(event, line);

@@ -91,7 +91,7 @@ function findActionProblem(action: unknown, nodes: readonly string[]): string | 
         checkPresent('do') ??
         `"do" is ${formatTruncated(action.do)} (` +
           didYouMean(
-            String(action.do),
+            typeof action.do === 'string' ? action.do : '',
             ACTION_KINDS,
             `expected one of ${ACTION_KINDS.join(', ')}`,
           ) +

@@ -48,7 +48,7 @@ describe('the playback of a schedule', () => {
         valueCount++ === position ? replacement : value,
       );
     };
-    for (const replacement of [undefined, null, 'promise', [], {}]) {
+    for (const replacement of [undefined, null, 'promise', [], { toString: 1 }]) {
       damage(-1, null);
       for (let position = valueCount - 1; position > 0; position--) {
         const runs = await load(damage(position, replacement));
