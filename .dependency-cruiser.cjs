@@ -204,7 +204,10 @@ const rules = [
   {
     name: 'conformance-imports-drive-and-trace-only',
     from: { path: '^conformance/', pathNot: [test, thirdPartyAdapter] },
-    to: { path: '^src/', pathNot: ['^src/(drive|trace|report/text)/', baseFolder, entryPoints] },
+    to: {
+      path: '^src/',
+      pathNot: ['^src/(drive|trace|report/(text|schedule))/', baseFolder, entryPoints],
+    },
   },
   {
     name: 'src-does-not-import-conformance',
