@@ -10,7 +10,7 @@ import {
   isExploreJson,
   loadModelRuns,
 } from '../web/playback/model-file.js';
-import { MAX_PAGE_EVENTS } from '../web/playback/profiles.js';
+import { MAX_PAGE_EVENTS } from '../web/playback/limits.js';
 import type { InputOptions } from './check/runs/input-options.js';
 import {
   checkModuleOptions,

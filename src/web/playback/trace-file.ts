@@ -12,7 +12,7 @@ import type { CheckResult } from '../../check/pipeline.js';
 import { checkNodeLogs, checkTrace, toNodeLogs } from '../../check/pipeline.js';
 import { stepsOfEvents } from './event-steps.js';
 import type { GeneralSteps } from './general-steps.js';
-import { MAX_PAGE_EVENTS } from './profiles.js';
+import { MAX_PAGE_EVENTS } from './limits.js';
 
 export interface LogFile {
   readonly name: string;

@@ -2,7 +2,7 @@
 import { count } from '../../../base/base.js';
 import type { Trace } from '../../../trace/trace.js';
 import { tracesOnOriginalLines } from '../../../trace/write.js';
-import { MAX_PAGE_EVENTS } from '../../../web/playback/profiles.js';
+import { MAX_PAGE_EVENTS } from '../../../web/playback/limits.js';
 import { UsageError } from '../../../base/usage-error.js';
 import type { EmbeddedTrace } from '../../terminal/web-server.js';
 import type { Run } from './run.js';
