@@ -8,6 +8,7 @@ import {
   reportingOnlyDecisions,
   withDistortedMessages,
 } from '../../conformance/subjects/nodes/test-cluster.js';
+import { formatSchedulePage } from '../cli/drive/schedule-page.js';
 import type { NodeModule } from '../drive/adapter/module/node.js';
 import { recordedScheduleOf } from '../drive/cluster/report/recorded-schedule.js';
 import { driveClusterModule } from '../drive/cluster/search/drive.js';
@@ -192,6 +193,34 @@ describe.skipIf(PAGE_PATH === undefined)('schedules in Chromium (npm run test:pa
     expect(await page.locator('.arrow').count()).toBe(3);
     await saveScreenshot(page, 'schedule-released');
   });
+
+  it.each([true, false])(
+    'opens a report of --format html (scripts: %s)',
+    async (javaScriptEnabled) => {
+      const schedules = [GOSSIP, await relayFailure(6)].map((schedule, index) => ({
+        name: `schedule-${index}.json`,
+        bytes: Buffer.from(JSON.stringify(schedule)),
+      }));
+      const text = `UNSAFE ${MARKUP} ${'long'.repeat(100)}`;
+      const tab = await browser.newPage({
+        javaScriptEnabled,
+        viewport: { width: 390, height: 720 },
+      });
+      await tab.setContent(
+        formatSchedulePage(await readFile(PAGE_PATH!, 'utf8'), schedules, [text]),
+      );
+      if (javaScriptEnabled) {
+        await tab.getByLabel('Run to show').selectOption({ index: 1 });
+        await tab.getByText('sent in step 5').waitFor();
+      }
+      await tab.getByText('Text report', { exact: true }).press('Enter');
+      expect(await tab.locator('body > details pre').innerText()).toBe(text);
+      // The page's script installs its styles.
+      if (javaScriptEnabled)
+        expect(await tab.evaluate('document.documentElement.scrollWidth')).toBeLessThanOrEqual(390);
+      await tab.close();
+    },
+  );
 
   it.each(['whole-log-broken-promise-per-node', 'fast-one-vote-per-ballot-broken'])(
     'shows the events of the trace %s',

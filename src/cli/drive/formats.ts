@@ -41,10 +41,9 @@ import { writeTrace } from '../../trace/write.js';
 import { print } from '../terminal/print.js';
 import type { DriveFormat } from '../terminal/options.js';
 import { appendSummary } from '../terminal/save-text.js';
-import { escapeXmlText } from '../../report/formats/xml.js';
 import { loadPageHtml } from '../terminal/browser.js';
 import type { EmbeddedTrace } from '../terminal/web-server.js';
-import { embedTraces } from '../terminal/web-server.js';
+import { formatSchedulePage } from './schedule-page.js';
 import { VERSION } from '../terminal/version.js';
 import { paintVerdict } from '../terminal/terminal.js';
 import { isFile } from '../../inputs/paths.js';
@@ -97,11 +96,7 @@ export function printDriveOutput(
 ): void {
   const { format } = outputOptions;
   if (format === 'html' && schedules !== undefined) {
-    // Some CI servers block the scripts of artifacts, which leaves only this part readable.
-    const textReport =
-      '<details><summary>Text report</summary>' +
-      `<pre>${escapeXmlText(subject.textLines.join('\n'))}</pre></details>\n`;
-    print(embedTraces(loadPageHtml(), schedules()).replace('<script', (tag) => textReport + tag));
+    print(formatSchedulePage(loadPageHtml(), schedules(), subject.textLines));
     return;
   }
   const formatter = createFormatter(outputOptions);

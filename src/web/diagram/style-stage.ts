@@ -11,6 +11,8 @@ html.present { font-size: clamp(10px, min(1.6vw, 2.85vh), 54px); }
 .present header, .narrow { display: none; }
 header { display: flex; align-items: center; gap: .8rem; }
 .blank #page { visibility: hidden; }
+#page + details { padding: 0 .9rem .6rem; }
+#page + details pre { white-space: pre-wrap; overflow-wrap: anywhere; }
 .brand { white-space: nowrap; }
 .lesson-picker { position: relative; }
 .lesson-picker select { font-weight: 600; }
