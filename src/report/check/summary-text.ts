@@ -15,6 +15,8 @@ import { summarizeViolation } from './violation.js';
 export interface CheckTextOptions {
   /** If true, the report shows every violation, every file and the rules that were not exercised. */
   readonly verbose?: boolean;
+  /** If true, the report also details its input and coverage. Default: the same as `verbose`. */
+  readonly verboseEvidence?: boolean;
   readonly paint?: (verdict: Verdict) => string;
   /**
    * The column at which lines wrap; unlimited by default. Headings and commands never wrap, so
@@ -101,7 +103,7 @@ export function formatTraceReport(
   options: CheckTextOptions,
   nextCommands: readonly NextCommand[] = [],
 ): string[] {
-  const { verbose = false, width } = options;
+  const { verbose = false, verboseEvidence = verbose, width } = options;
   const summary = summarizeTrace(result, verbose);
   const { verdict, name, outcome, blocks, otherFindings } = summary;
   const headline = formatHeadline(verdict, `${name}: ${outcome}`, options);
@@ -123,7 +125,7 @@ export function formatTraceReport(
     ...result.trace.warnings.flatMap(({ file = result.trace.file, line, message }) =>
       wrapAfter(formatLabel('Warning'), `${file}:${line}: ${message}`, width),
     ),
-    ...(verbose ? evidenceRows : briefEvidenceRows)(result).flatMap((row) =>
+    ...(verboseEvidence ? evidenceRows : briefEvidenceRows)(result).flatMap((row) =>
       evidenceRowLines(row, width),
     ),
     ...nextCommands.map(([label, command]) => unwrapped(`${formatLabel(label)}${command}`)),

@@ -12,7 +12,7 @@ const SENDER_FIELD = /^(from|src|source|sender)$/i;
 const RECIPIENT_FIELD = /^(to|dest|dst|destination|recipient|receiver)$/i;
 /** The starters' hosts match a reply to its call with these. */
 const CALL_FIELD = /^rpc(Reply)?$/;
-const BODY_FIELD = /^(body|msg|message|payload)$/i;
+const BODY_FIELD = /^(body|content|msg|message|payload)$/i;
 
 const isEmpty = (value: unknown): boolean =>
   value === '' || (typeof value === 'object' && Object.keys(value ?? {}).length === 0);
@@ -27,7 +27,8 @@ const namesNode = (value: unknown, node: string): boolean =>
  */
 export function shortenMessage({ from, to, message }: Envelope): unknown {
   if (!isObject(message)) return withoutEmptyFields(message);
-  const hasBody = Object.keys(message).some((name) => BODY_FIELD.test(name));
+  const bodyName = Object.keys(message).find((name) => BODY_FIELD.test(name));
+  const hasBody = bodyName !== undefined;
   const addresses = Object.keys(message).filter(
     (name) =>
       (SENDER_FIELD.test(name) && namesNode(message[name], from)) ||
@@ -38,10 +39,13 @@ export function shortenMessage({ from, to, message }: Envelope): unknown {
     (hasBody && CALL_FIELD.test(name)) ||
     (addresses.includes(name) && (addresses.length > 1 || typeof message[name] === 'string'));
   const fields = Object.entries(message).filter(([name]) => !isEnvelope(name));
-  if (fields.length !== 1) return withoutEmptyFields(Object.fromEntries(fields));
-  const [name, value] = fields[0]!;
-  const content = shortenMessage({ from, to, message: value });
-  return hasBody ? content : { [name]: content };
+  const contentName = fields.length === 1 ? fields[0]![0] : bodyName;
+  const otherFields = Object.fromEntries(fields.filter(([name]) => name !== contentName));
+  if (contentName === undefined) return withoutEmptyFields(otherFields);
+  const content = shortenMessage({ from, to, message: message[contentName] });
+  if (hasBody && fields.length === 1) return content;
+  // The content goes last, so that the line begins with the message's type.
+  return withoutEmptyFields({ ...otherFields, [contentName]: content });
 }
 
 function withoutEmptyFields(value: unknown): unknown {

@@ -1,11 +1,13 @@
 /** Formats a schedule step by step, with what the nodes did. */
 import { count, plural } from '../../base/base.js';
 import { stringifyExactJson } from '../../base/exact-json.js';
-import { isObject, isSameJson } from '../../base/objects.js';
 import type { TraceHeader } from '../../trace/wire/wire.js';
 import { describeEvent } from '../text/event.js';
 import { truncateText } from '../text/lines.js';
 import { formatNodeAction, formatWholeAction } from './action-text.js';
+import type { JsonChange } from './json-changes.js';
+import { listChanges } from './json-changes.js';
+import { describeOrigin, historyOf } from './schedule-history.js';
 import type { RecordedFailure, RecordedStep, Schedule } from './schedule.js';
 
 // These limits do not apply with --verbose.
@@ -23,15 +25,12 @@ export interface FailureMarks extends Pick<RecordedFailure, 'step' | 'cited'> {
 export const MARKS_LEGEND = '! fails, * is cited';
 
 export function describeSteps(
-  {
-    actions,
-    start = [],
-    steps = [],
-    trace,
-  }: Pick<Schedule, 'actions' | 'start' | 'steps' | 'trace'>,
+  schedule: Pick<Schedule, 'nodes' | 'actions' | 'start' | 'steps' | 'trace'>,
   marks: FailureMarks,
   verbose: boolean,
 ): string[] {
+  const { actions, start = [], steps = [], trace } = schedule;
+  const history = historyOf(schedule);
   const states = new Map(start.map(({ node, state }) => [node, state]));
   const cited = new Set(marks.cited);
   const header =
@@ -42,9 +41,12 @@ export function describeSteps(
       step.state === undefined ? [] : listChanges('state', states.get(step.node), step.state);
     if (step.state !== undefined) states.set(step.node, step.state);
     const mark = index === marks.step ? '!' : cited.has(index) ? '*' : ' ';
+    const { origin } = history[index + 1]!;
+    const isDelayed = action.do === 'deliver' && origin !== undefined && origin.sentIn < index;
     return [
-      `${mark} ${index + 1}. ${verbose ? formatWholeAction(action) : formatNodeAction(action)}`,
-      ...describeEffects(step, changes, marks, verbose, header),
+      `${mark} ${index + 1}. ${verbose ? formatWholeAction(action) : formatNodeAction(action)}` +
+        (isDelayed ? ` (${describeOrigin(origin)})` : ''),
+      ...describeEffects(step, changes.map(describeChange), marks, verbose, header),
     ];
   });
   const startLines = start.flatMap((step) => {
@@ -110,15 +112,5 @@ function describeEffects(
 const describeOmitted = (omittedCount: number, noun: string): string[] =>
   omittedCount > 0 ? [`(${plural(omittedCount, `more ${noun}`)} with --verbose)`] : [];
 
-/** Lists the new values of the fields that changed, such as `state.log[2] = "x"`. */
-function listChanges(path: string, before: unknown, after: unknown): string[] {
-  if (after === undefined) return [`${path} is removed`];
-  if (before !== undefined && isSameJson(before, after)) return [];
-  if (isObject(before) && isObject(after))
-    return Object.keys({ ...before, ...after }).flatMap((name) =>
-      listChanges(`${path}.${name}`, before[name], after[name]),
-    );
-  if (Array.isArray(before) && Array.isArray(after) && before.length <= after.length)
-    return after.flatMap((item, index) => listChanges(`${path}[${index}]`, before[index], item));
-  return [`${path} = ${stringifyExactJson(after)}`];
-}
+const describeChange = ({ path, after }: JsonChange): string =>
+  after === undefined ? `${path} is removed` : `${path} = ${stringifyExactJson(after)}`;

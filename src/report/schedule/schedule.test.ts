@@ -18,12 +18,17 @@ describe('a shortened message from n1 to n2', () => {
     ],
     [{ src: 'n1', dest: 'n2', body: 'AAEC' }, 'AAEC'],
     [{ Paxos: { from: 1, to: 2, msg: { Ping: {} } } }, { Paxos: { Ping: {} } }],
+    [
+      { content: { from: 1, to: 2, term: 3 }, type: 'Vote' },
+      { type: 'Vote', content: { term: 3 } },
+    ],
   ])('loses the envelope and empty fields of %j', (message, short) => {
     expect(shortenMessage({ from: 'n1', to: 'n2', message })).toEqual(short);
   });
 
   it.each([
     { type: 'prepare', from: 1 },
+    { type: 'fetch', slots: { from: 1, to: 2 } },
     { from: 'n3', n: 1 },
     { rpc: 'Vote', n: 1 },
     { log: [null, 'x'] },
@@ -34,7 +39,10 @@ describe('a shortened message from n1 to n2', () => {
 
 describe('the text of a schedule', () => {
   const marks = { step: 2, cited: [1], events: new Set<number>() };
-  const heals = (length: number) => ({ actions: Array<NodeAction>(length).fill({ do: 'heal' }) });
+  const heals = (length: number) => ({
+    nodes: 2,
+    actions: Array<NodeAction>(length).fill({ do: 'heal' }),
+  });
 
   it('shows 200 steps whole, and the marked ones of a longer run', () => {
     expect(describeSteps(heals(200), marks, false)).toHaveLength(200);
@@ -46,11 +54,38 @@ describe('the text of a schedule', () => {
     ]);
   });
 
+  it('says when a message was sent, unless that was in the step before', () => {
+    const envelope = { from: 'n1', to: 'n2', message: 'ping' };
+    const delivery: NodeAction = { do: 'deliver', ...envelope };
+    const sending = { node: 'n1', out: [envelope] };
+    const lines = describeSteps(
+      {
+        nodes: 2,
+        start: [sending],
+        actions: [
+          { do: 'duplicate', ...envelope },
+          delivery,
+          delivery,
+          { do: 'fire', node: 'n1', timer: 'tick' },
+          delivery,
+        ],
+        steps: [{}, {}, {}, sending, {}],
+      },
+      marks,
+      false,
+    );
+    expect(lines.filter((line) => line.includes('deliver'))).toEqual([
+      '* 2. deliver n1 -> n2: "ping" (sent at the start)',
+      '! 3. deliver n1 -> n2: "ping" (sent at the start, duplicated in step 1)',
+      '  5. deliver n1 -> n2: "ping"',
+    ]);
+  });
+
   it('cuts nothing with --verbose', () => {
     expect(describeSteps(heals(500), marks, true)).toHaveLength(500);
     const message = { rpc: '1', body: 'x'.repeat(5000) };
     const [line] = describeSteps(
-      { actions: [{ do: 'deliver', from: 'n1', to: 'n2', message }] },
+      { nodes: 2, actions: [{ do: 'deliver', from: 'n1', to: 'n2', message }] },
       marks,
       true,
     );

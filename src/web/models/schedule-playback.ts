@@ -11,8 +11,8 @@ import { PLAIN_ROW, plainTimeline } from '../playback/general-steps.js';
 import type { GlyphShape, PlaybackRow } from '../playback/playback.js';
 import type { LoadedTrace } from '../playback/trace-file.js';
 import type { GeneralRun, RunBallots } from '../views/general-run.js';
-import type { Moment, NodeStatus } from './schedule-history.js';
-import { hasMessage, historyOf } from './schedule-history.js';
+import type { Moment, NodeStatus } from '../../report/schedule/schedule-history.js';
+import { describeOrigin, hasMessage, historyOf } from '../../report/schedule/schedule-history.js';
 import { actionText, eventText, messageName, messageText, sendClauses } from './schedule-text.js';
 import { changesBetween, factsOf, valueText } from './state-changes.js';
 
@@ -133,14 +133,13 @@ function describeStep(run: ScheduleRun, cursor: number): StepDescription {
 
 function listsOf({ history, header }: ScheduleRun, cursor: number): StepList[] {
   const { action, records, sent, origin } = history[cursor]!;
-  const copyText = origin?.duplicatedIn ? `, duplicated in step ${origin.duplicatedIn}` : '';
   const prefixOf = (node: string | undefined): string => (cursor === 0 ? `${node}: ` : '');
   return [
     {
       title: 'Message',
       items: action && hasMessage(action) ? [valueText(action.message)] : [],
     },
-    { title: 'Origin', items: origin ? [`sent in step ${origin.sentIn}${copyText}`] : [] },
+    { title: 'Origin', items: origin ? [describeOrigin(origin)] : [] },
     {
       title: 'Events',
       items: records.flatMap(({ events = [] }) =>

@@ -7,7 +7,7 @@ import type { Envelope, NodeAction } from '../../report/schedule/schedule.js';
 import { describeEventWithSource } from '../../report/text/event.js';
 import { truncateText } from '../../report/text/lines.js';
 import type { TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
-import { hasMessage } from './schedule-history.js';
+import { hasMessage } from '../../report/schedule/schedule-history.js';
 import { valueText } from './state-changes.js';
 
 const MAX_NAME_CHARS = 24;

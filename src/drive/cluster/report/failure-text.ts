@@ -83,8 +83,8 @@ function stepOf({ actions, start = [], events }: ClusterFinding, event = Infinit
 
 /** Finds the step at which a finding fails, and those whose events it or its cause cites. */
 export function marksOf(finding: ClusterFinding): FailureMarks {
-  const { line, because, firstViolation: first } = finding;
-  const events = [line ?? [], because, first?.line ?? [], first?.because ?? []].flat();
+  const { line, because, citedEvents = [], firstViolation: first } = finding;
+  const events = [line ?? [], because, citedEvents, first?.line ?? [], first?.because ?? []].flat();
   const step = stepOf(finding, line);
   const cited = [...new Set(events.map((event) => stepOf(finding, event)))]
     .filter((index) => index >= 0 && index !== step)
@@ -185,7 +185,7 @@ export function describeFinding(finding: ClusterFinding, verbose: boolean): stri
 
 /** Formats the schedule that made a node fail. `scheduleFile` is where it was saved. */
 export function describeNodeFailure(
-  { schedule: { actions }, shrinking }: NodeFailure,
+  { schedule: { nodes, actions }, shrinking }: NodeFailure,
   scheduleFile: string | undefined,
   verbose: boolean,
 ): string[] {
@@ -195,7 +195,7 @@ export function describeNodeFailure(
     `The failure occurred in step ${actions.length} of this schedule` +
       (originalCount > actions.length ? `, shrunk from ${plural(originalCount, 'action')}` : '') +
       ':',
-    ...describeSteps({ actions }, marks, verbose),
+    ...describeSteps({ nodes, actions }, marks, verbose),
     ...describeEarlyStop(actions, shrinking),
     scheduleFile === undefined
       ? 'To reproduce the failure, save the schedule with --save FILE and run it with --replay FILE.'

@@ -3,8 +3,10 @@ import { FAILURE_KINDS } from '../../../../model/rules/finding-kinds.js';
 import type { Severity, Verdict } from '../../../../model/rules/rules.js';
 import { VERDICTS } from '../../../../model/rules/rules.js';
 import { referLimitHintsToCheck } from '../../../check/evidence/limits.js';
+import type { CheckResult } from '../../../check/pipeline.js';
 import type { Finding } from '../../../check/rules/finding.js';
 import { describeCheck } from '../../../report/check/check-report.js';
+import { summarizeTrace } from '../../../report/check/summary.js';
 import type { TraceEvent } from '../../../trace/wire/wire.js';
 import { decideVerdict } from '../../verdict.js';
 import {
@@ -52,6 +54,8 @@ export interface ClusterFinding extends Partial<RunSteps> {
    */
   readonly check: readonly string[];
   readonly verboseCheck?: readonly string[];
+  /** The numbers of the events that `check` lists, which include context such as a restart. */
+  readonly citedEvents?: readonly number[];
   /** The violation with which the failure begins, if that is at an earlier event. */
   readonly firstViolation?: Pick<Finding, 'rule' | 'line' | 'because'>;
   /** How a second run of the same schedule differed, if it did. */
@@ -165,16 +169,17 @@ export function buildFinding(
       first.line < line && {
         firstViolation: { rule: first.rule, line: first.line, because: first.because },
       }),
+    citedEvents: [...new Set(eventsCitedBy(result))],
     check: describeCheck(result).map(forAdapter),
-    verboseCheck: withoutEvidence(describeCheck(result, { verbose: true })).map(forAdapter),
+    // The detailed evidence gives advice on log files, which an adapter does not have.
+    verboseCheck: describeCheck(result, { verbose: true, verboseEvidence: false }).map(forAdapter),
   };
 }
 
-/** The closing rows of a verbose report give advice on log files, which an adapter does not have. */
-function withoutEvidence(lines: string[]): string[] {
-  const start = lines.findIndex((line) => line.startsWith('Read:'));
-  return start < 0 ? lines : lines.slice(0, lines.lastIndexOf('', start));
-}
+const eventsCitedBy = (result: CheckResult): number[] =>
+  summarizeTrace(result, false).blocks.flatMap((block) =>
+    'finding' in block ? block.events.map(({ line }) => line) : [],
+  );
 
 /** An adapter writes no trace header. */
 const forAdapter = (text: string): string =>

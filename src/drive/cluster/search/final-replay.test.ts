@@ -73,11 +73,34 @@ describe('the recording of a failure', () => {
         { kind: 'accepted', ballot: 1, value: 'line 1' },
       ],
     });
-    const { failure } = await record(hastyNodes({ deliver }));
+    const { failure, text } = await record(hastyNodes({ deliver }));
     expect(failure!.title).toBe(
       'n2 violates agreement in step 5, after a violation of promise-kept in step 4',
     );
-    expect(failure!.cited).toEqual([0, 3]);
+    expect(text).toContain('n3 restarted');
+    expect(failure!.cited).toEqual([0, 2, 3]);
+  });
+
+  it('marks the restart that the explanation lists', async () => {
+    const { failure, text } = await record(
+      hastyNodes({
+        propose: (value) => ({
+          events: [
+            value === 'x'
+              ? { kind: 'promise', ballot: 2, votes: [] }
+              : { kind: 'accepted', ballot: 1, value },
+          ],
+        }),
+      }),
+      [
+        { do: 'propose', node: 'n1', value: 'x' },
+        { do: 'crash', node: 'n1' },
+        { do: 'restart', node: 'n1' },
+        { do: 'propose', node: 'n1', value: 'y' },
+      ],
+    );
+    expect(text).toContain('n1 restarted');
+    expect(failure!.cited).toEqual([0, 2]);
   });
 
   it('asks for a display state only once per step of a finding', async () => {

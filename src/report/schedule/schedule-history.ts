@@ -1,12 +1,7 @@
 /** Follows the nodes and messages of a schedule from step to step. */
 import { literalOf } from '../../../model/nodes/text.js';
-import type {
-  Envelope,
-  NodeAction,
-  RecordedStep,
-  Schedule,
-} from '../../report/schedule/schedule.js';
-import { actingNode, nodeIds } from '../../report/schedule/schedule.js';
+import type { Envelope, NodeAction, RecordedStep, Schedule } from './schedule.js';
+import { actingNode, nodeIds } from './schedule.js';
 import type { TraceEvent } from '../../trace/wire/wire.js';
 
 export interface NodeStatus {
@@ -22,6 +17,10 @@ interface MessageOrigin {
   readonly sentIn: number;
   readonly duplicatedIn?: number;
 }
+
+export const describeOrigin = ({ sentIn, duplicatedIn }: MessageOrigin): string =>
+  (sentIn === 0 ? 'sent at the start' : `sent in step ${sentIn}`) +
+  (duplicatedIn === undefined ? '' : `, duplicated in step ${duplicatedIn}`);
 
 /** The start of a run or one of its steps, with the cluster after it. */
 export interface Moment {
@@ -44,7 +43,12 @@ const sentBy = ({ node, out = [] }: RecordedStep): Envelope[] =>
   node === undefined ? [] : out.map(({ to, message }) => ({ from: node, to, message }));
 
 /** Returns the start of the run, and then one moment for each action. */
-export function historyOf({ nodes, actions, start = [], steps = [] }: Schedule): Moment[] {
+export function historyOf({
+  nodes,
+  actions,
+  start = [],
+  steps = [],
+}: Pick<Schedule, 'nodes' | 'actions' | 'start' | 'steps'>): Moment[] {
   const ids = nodeIds(nodes);
   const history: Moment[] = [];
   /** For each message, its copies in flight, oldest first. */
