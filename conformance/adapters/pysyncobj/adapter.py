@@ -21,6 +21,8 @@ from paxos_host import Host, Json, Request, serve
 
 TICK_MS = 101  # just over the heartbeat period
 BATCH_BYTES = 40  # two entries per message, so that short runs have several batches
+# A failed assertion ends its run, and so can hide the other one.
+CHECKS_NEXT_INDEX = "--one-assertion" not in sys.argv
 
 
 class Service(SyncObj):  # type: ignore[misc]
@@ -146,7 +148,8 @@ class Adapter(Transport):  # type: ignore[misc]
             earlier_index = self.match_indexes.get(key, 0)
             self.match_indexes[key] = match_index
             assert match_index >= earlier_index, "matchIndex decreased within a term"
-            assert next_index > match_index, "nextIndex is not above matchIndex"
+            if CHECKS_NEXT_INDEX:
+                assert next_index > match_index, "nextIndex is not above matchIndex"
 
     def report_proposals(self) -> None:
         term = self.raft.raftCurrentTerm

@@ -109,7 +109,8 @@ export const BUGS: readonly Bug[] = [
   {
     title: 'the match index decreases',
     source: `meteam2022, ${pySyncObjIssue(167)}; SandTable #4`,
-    faulty: 'pysyncobj@0.3.11',
+    // With both assertions, the previous bug ends nearly every run that leads to this one.
+    faulty: 'pysyncobj@0.3.11+one-assertion',
     fixed: 'pysyncobj@0.3.12',
     rules: ['assertion'],
     signature: ({ got }) => got.includes('matchIndex decreased'),

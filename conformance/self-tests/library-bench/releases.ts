@@ -33,7 +33,7 @@ const etcdRaft = (version: string): Release => ({
   command: [join(ADAPTERS, 'etcd-raft-cluster/build', version)],
 });
 
-const pySyncObj = (version: string): Release => ({
+const pySyncObj = (version: string, ...flags: string[]): Release => ({
   folder: 'pysyncobj',
   installer: pipInstall(`requirements-${version}.txt`, `build/${version}`),
   role: 'cluster',
@@ -42,6 +42,7 @@ const pySyncObj = (version: string): Release => ({
     `PYTHONPATH=${join(ADAPTERS, 'pysyncobj/build', version)}`,
     'python3',
     join(ADAPTERS, 'pysyncobj/adapter.py'),
+    ...flags,
   ],
 });
 
@@ -63,6 +64,7 @@ export const RELEASES = {
   'etcd-raft@3.6.0': etcdRaft('3.6.0'),
   'etcd-raft@3.7.0': { ...etcdRaft('3.7.0'), mustConform: true },
   'pysyncobj@0.3.11': pySyncObj('0.3.11'),
+  'pysyncobj@0.3.11+one-assertion': pySyncObj('0.3.11', '--one-assertion'),
   'pysyncobj@0.3.12': pySyncObj('0.3.12'),
   'pysyncobj@0.3.17': pySyncObj('0.3.17'),
   'composable-paxos@1.0.0': pythonSubject('composable-paxos', 'cluster'),

@@ -105,6 +105,26 @@ describe('keepGoing', () => {
     expect(findings.map(({ severity }) => severity)).toContain('deviation');
   });
 
+  test('reports an assertion that fails only after an unsafe violation', async () => {
+    // The leader of ballot 1 proposes every request, and notices that only at the fifth.
+    const module: NodeModule = {
+      createNode: ({ node }) => {
+        const values = new Set<unknown>();
+        return {
+          propose: (value) => {
+            if (node !== 'n1') return {};
+            if (values.add(value).size === 5) throw new Error('too many proposals');
+            return { events: [{ kind: 'accept', ballot: 1, value }] };
+          },
+          deliver: () => undefined,
+        };
+      },
+    };
+    expect(
+      labelsOf(await drive(module, { keepGoing: true, nodes: 3, proposals: 30, quietSteps: 0 })),
+    ).toEqual(['assertion at request', 'one-value-per-ballot at request']);
+  });
+
   test('leaves the search of correct nodes as it is', async () => {
     const report = await drive(logWith(), {});
     expect(report.verdict).toBe('conforms');

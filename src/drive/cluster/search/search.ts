@@ -243,7 +243,7 @@ class ClusterSuite {
     const stopsAt = ({ rule }: { readonly rule: string }): boolean =>
       this.simulatedRuns.plannedCount > 1 &&
       ((stoppedRunsByRule.get(rule) ?? 0) < MAX_STOPPED_RUNS_PER_RULE ||
-        this.triage.hasUnsafeViolationOf(rule));
+        (!harness.options.keepGoing && this.triage.hasUnsafeViolationOf(rule)));
     const bounds = runNumber < CRASH_FREE_OFFSET ? this.bounds : { ...this.bounds, crashes: 0 };
     const run = await harness.attempt(() =>
       simulateRun(harness, bounds, runNumber % CRASH_FREE_OFFSET, stopsAt),

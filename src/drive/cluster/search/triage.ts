@@ -110,6 +110,8 @@ export class FailureTriage {
   async examine(run: ClusterRun, simulatedRun?: number): Promise<void> {
     const { options, reached } = this.harness;
     const failures = listFailures(run).slice(0, reportsEachFailure(options) ? undefined : 1);
+    // An assertion may only fail in runs that another bug has led astray.
+    if (options.keepGoing && run.error !== undefined) failures.push({ failureKind: 'error', run });
     for (const failure of failures)
       await this.examineFailure({ ...failure, simulatedRun, foundAfter: reached.simulatedRuns });
     if (this.isOver) return;
