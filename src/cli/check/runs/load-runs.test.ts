@@ -158,7 +158,9 @@ describe('shrink, web and convert', () => {
   });
 
   it('pass a Fast Paxos trace to the page', async () => {
-    expect(await pageVerdictOf('traces/accepted/fast-accept-takes-highest-vote-kept.ndjson')).toBe('conforms');
+    expect(await pageVerdictOf('traces/accepted/fast-accept-takes-highest-vote-kept.ndjson')).toBe(
+      'conforms',
+    );
   });
 });
 
