@@ -4,14 +4,17 @@ import { hasAnyFile, listProjectFiles, posixPathBetween } from './project.js';
 import { installPytest, installSerdeJson } from './starter.js';
 import type { Starter } from './starter.js';
 
-/** Each language's folder has the layout that its files get in the project. */
+/**
+ * Each language's folder has the layout that its files get in the project. A leading underscore is
+ * dropped: it keeps a project's test runner from collecting the file in node_modules.
+ */
 function clusterFiles(language: string): Starter['files'] {
   const source = `starters/cluster/${language}`;
   const folder = packagePath(`conformance/${source}`);
   return listProjectFiles(folder)
     .map((path) => posixPathBetween(folder, path))
     .sort()
-    .map((file) => [`${source}/${file}`, file]);
+    .map((file) => [`${source}/${file}`, file.replace('/_', '/')]);
 }
 
 export const pythonCluster = (folder: string): Starter => ({
