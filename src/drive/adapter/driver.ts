@@ -35,7 +35,7 @@ export interface DriverOptions {
   readonly timeout?: number;
   /** Limit in bytes on one answer, and on output that no command asked for. Default: 1 MiB. */
   readonly maxBytes?: number;
-  readonly onStderr?: (chunk: Buffer) => void;
+  readonly onStderr?: (chunk: Uint8Array) => void;
   readonly record?: TranscriptRecorder | undefined;
   /**
    * The role of the implementation under test, which selects the schema that its answers must

@@ -7,10 +7,10 @@ import { plural } from '../../base/base.js';
 const MAX_BYTES_PER_STEP = 16_384;
 
 export class PrintedLines {
-  private chunks: Buffer[] = [];
+  private chunks: Uint8Array[] = [];
   private byteCount = 0;
 
-  readonly push = (chunk: Buffer): void => {
+  readonly push = (chunk: Uint8Array): void => {
     if (this.byteCount < MAX_BYTES_PER_STEP) this.chunks.push(chunk);
     this.byteCount += chunk.length;
   };
