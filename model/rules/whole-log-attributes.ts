@@ -24,8 +24,6 @@ interface WholeLogAttributes {
   readonly needs: EvidenceKind | null;
   /** If the trace has this kind of event but not the needed kind, the report says what it lacks. */
   readonly trigger?: EvidenceKind;
-  /** An unresolved finding shows entries that no logged `accept` accounts for. */
-  readonly showsUnseenEntries?: true;
   /** An acceptor violates the rule by acting against its own promise. */
   readonly breaksPromise?: true;
 }
@@ -44,7 +42,6 @@ const ATTRIBUTES: Readonly<
     sources: ['logs', 'own-log'],
     needs: 'accepted',
     trigger: 'promise',
-    showsUnseenEntries: true,
   },
   'leader-has-quorum': {
     sources: ['promises', 'configuration', 'prerequisite'],
@@ -60,7 +57,6 @@ const ATTRIBUTES: Readonly<
     sources: ['proposals', 'prerequisite'],
     needs: 'accept',
     trigger: 'accepted',
-    showsUnseenEntries: true,
   },
   'vote-keeps-log': { sources: ['logs'], needs: 'accept', trigger: 'accepted' },
   'vote-cuts-stale-tail': { sources: ['logs', 'own-log'], needs: 'accept', trigger: 'accepted' },
@@ -69,7 +65,7 @@ const ATTRIBUTES: Readonly<
   'one-change-at-a-time': { sources: CHOSEN_ENTRIES, needs: 'accepted' },
   'commit-before-change': { sources: CHOSEN_ENTRIES, needs: 'accepted' },
   'configurations-intersect': { sources: ['configuration'], needs: null },
-  'activation-is-due': { sources: OWN_CHOSEN_ENTRIES, needs: null, showsUnseenEntries: true },
+  'activation-is-due': { sources: OWN_CHOSEN_ENTRIES, needs: null },
   'configuration-is-current': { sources: ['logs', 'configuration'], needs: null },
   'stop-sign-is-last': { sources: ['logs', 'configuration'], needs: null },
 
@@ -79,7 +75,6 @@ const ATTRIBUTES: Readonly<
   'snapshot-is-chosen': {
     sources: OWN_CHOSEN_ENTRIES,
     needs: 'accepted',
-    showsUnseenEntries: true,
   },
   'snapshot-keeps-log': { sources: ['logs'], needs: 'accepted' },
   'trim-is-chosen': { sources: OWN_CHOSEN_ENTRIES, needs: 'accepted' },

@@ -66,12 +66,12 @@ describe.each(['total', 'per-node'])('a late trace in %s order', (order) => {
     },
   );
 
-  it('conforms with a declared boundary, and has a violation if that is too low', async () => {
+  it('conforms with a declared boundary, and is inconclusive if that is too low', async () => {
     const { verdict, evidence } = await check(LATE_START, { since: 55 });
     expect(verdict).toBe('conforms');
     expect(evidence?.assumptions).toMatchObject([{ kind: 'excused-start', since: '55' }]);
-    const { first } = await check(`${LATE_START} n3 promise 5 last=[3,20]`, { since: 40 });
-    expect(first).toMatchObject({ at: 'n1' });
+    const tooLow = await check(`${LATE_START} n3 promise 5 last=[3,20]`, { since: 40 });
+    expect(tooLow).toMatchObject({ verdict: 'inconclusive', findings: [] });
   });
 
   it('conforms if it begins with a replay of the first entries', async () => {

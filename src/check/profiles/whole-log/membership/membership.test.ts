@@ -296,7 +296,7 @@ describe('a trace that starts in mid-run', () => {
 
   describe('whose leader was the only voter until it applied a change', () => {
     const decided = (upto: number): Step => each('a', { kind: 'decided', upto });
-    const findingsAfter = (...steps: Step[]) =>
+    const checkWith = (...steps: Step[]) =>
       checkInOrder(
         headerOf('commit', nodesOf('abcde')),
         eventsOf([
@@ -309,25 +309,21 @@ describe('a trace that starts in mid-run', () => {
           vote('a', 7, 82),
           ...steps,
         ]),
-      ).findings;
+      );
 
     it('may decide the entries that the leader chose alone', () => {
-      expect(findingsAfter(decided(81))).toEqual([]);
+      expect(checkWith(decided(81)).findings).toEqual([]);
     });
 
-    it('must have the votes for a decision once the new voters have chosen a later entry', () => {
-      expect(findingsAfter(vote('b', 7, 82), accept('a', 7, 83), decided(83))).toMatchObject([
-        { rule: 'decided-is-chosen' },
-      ]);
+    it('cannot pass with a decision that lacks the votes of the new voters', () => {
+      const result = checkWith(vote('b', 7, 82), accept('a', 7, 83), decided(83));
+      expect(result).toMatchObject({ verdict: 'inconclusive', findings: [] });
     });
   });
 
-  it('is conclusive again once a change is logged, although removed nodes stay silent', () => {
+  it('neither passes nor blames a commit without a quorum of a logged change', () => {
     const known = [...commits(50), change('a', 7, 80, 'ab'), ...commits(80)];
     const events = eventsOf([...known, commit('a', 7, 110)]);
-    expect(checkInOrder(header, events).first).toMatchObject({
-      rule: 'chosen-has-votes',
-      line: events.length,
-    });
+    expect(checkInOrder(header, events)).toMatchObject({ verdict: 'inconclusive', findings: [] });
   });
 });
