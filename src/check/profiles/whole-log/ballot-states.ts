@@ -4,6 +4,7 @@ import { commonPrefixLength as modelCommonPrefixLength } from '../../../../model
 import type { Ballot } from '../../../../model/types.js';
 import { NO_BALLOT } from '../../../../model/types.js';
 import { findFirstIndex } from '../../../../model/util/lists.js';
+import type { TracedEvent } from '../../../trace/trace.js';
 import type { SharedLog } from './shared-log.js';
 import { logPrefix, toComparableLogs } from './shared-log.js';
 
@@ -22,6 +23,8 @@ export interface BallotState {
   readonly ballot: Ballot;
   /** The last promise of each node to each leader. */
   readonly promises: Map<string, ReceivedPromise>;
+  /** The ballot's first `prepare`. */
+  prepare?: TracedEvent;
   leader?: string;
   log?: SharedLog;
   /** The line of the leader's first logged `accept`. Without it, `leader` and `log` are inferred. */

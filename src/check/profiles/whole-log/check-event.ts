@@ -20,6 +20,11 @@ export function checkWholeLogEvent(
       checkerState.symbols.rankOf(event.ballot),
     );
   switch (event.kind) {
+    case 'prepare': {
+      const { ballots, symbols } = checkerState;
+      ballots.stateOf(symbols.rankOf(event.ballot)).prepare ??= { event, line };
+      break;
+    }
     case 'promise':
       onPromise(checkerState, event);
       break;

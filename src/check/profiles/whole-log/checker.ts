@@ -7,7 +7,7 @@ import { createImpactBudget } from '../../types/result.js';
 import type { Finding } from '../../rules/finding.js';
 import { findHeaderViolation } from '../../rules/header.js';
 import type { WholeLogFinding } from './state.js';
-import { confirmedFindings, WholeLogCheckerState } from './state.js';
+import { WholeLogCheckerState } from './state.js';
 import { linesOfSupport } from './cited-lines.js';
 import { withMinimalCauses } from './minimal-causes.js';
 import { findImpactAt } from './impact.js';
@@ -18,7 +18,6 @@ import type { CheckContext } from '../../types/profile.js';
 import { AMNESIA_IMPACT } from '../../diagnosis/amnesia.js';
 import { IMPACT_SEVERITY } from '../../diagnosis/impact-search.js';
 import type { Boundary } from './boundary.js';
-import { WholeLogClassifier } from './classify.js';
 import { DecidedIndices } from './decided-indices.js';
 import { ServiceChecker } from './service/service-checker.js';
 import { PassedOverLines } from '../../evidence/passed-over.js';
@@ -38,7 +37,6 @@ export class WholeLogChecker {
   private readonly passedOver = new PassedOverLines();
   readonly checkerState: WholeLogCheckerState;
   readonly boundary: Boundary;
-  private readonly classifier: WholeLogClassifier;
   private readonly service: ServiceChecker;
   private readonly decidedIndices: DecidedIndices;
   private readonly impactBudget: ImpactSearchBudget;
@@ -56,7 +54,11 @@ export class WholeLogChecker {
     lastLines?: ReadonlyMap<string, number>,
   ) {
     const { header, blindSpots, options } = context;
-    const checkerState = (this.checkerState = new WholeLogCheckerState(header));
+    const checkerState = (this.checkerState = new WholeLogCheckerState(
+      header,
+      blindSpots,
+      lastLines,
+    ));
     this.impactBudget = options.explorations ?? createImpactBudget(options.limits);
     const { quorums, names } = checkerState.symbols;
     this.headerViolation = findHeaderViolation(quorums, names);
@@ -68,14 +70,9 @@ export class WholeLogChecker {
         this.impactBudget,
         options.limits,
       );
-    this.classifier = new WholeLogClassifier(checkerState, blindSpots, lastLines);
-    this.boundary = this.classifier.boundary;
+    this.boundary = checkerState.boundary;
     this.decidedIndices = new DecidedIndices(context);
-    this.service = new ServiceChecker(checkerState, {
-      blindSpots,
-      limits: options.limits,
-      areLogsUncertain: () => this.classifier.areLogsGuessed,
-    });
+    this.service = new ServiceChecker(checkerState, { blindSpots, limits: options.limits });
   }
 
   /**
@@ -89,12 +86,12 @@ export class WholeLogChecker {
     if (event.kind === 'nack') this.passedOver.add('no-rule', { event, line });
     const mayConfirm =
       checkerState.findings.length > 0 &&
-      (this.classifier.confirmFinding(event) || !checkerState.seenKinds.has(event.kind));
+      (checkerState.classifier.confirmFinding(event) || !checkerState.seenKinds.has(event.kind));
     if (this.context.blindSpots.mayLackEvents) this.boundary.record(event);
     checkWholeLogEvent(checkerState, event, line);
     const mayViolateService = this.service.feed(event, line);
     const lowersDecidedIndex = this.decidedIndices.feed(event, line);
-    this.classifier.afterEvent({ event, line });
+    checkerState.doubts.afterEvent(event);
     if ('upto' in event)
       this.longestLogLength = Math.max(this.longestLogLength, Number(event.upto));
     if (event.kind === 'restart' && event.promised !== undefined)
@@ -117,7 +114,7 @@ export class WholeLogChecker {
     // never logged or events may be missing, the later findings must not count as harmless.
     if (this.impacts.some(({ safetyImpact }) => safetyImpact.kind === 'disagreement'))
       return IMPACT_WITH_UNKNOWN_LOGS;
-    if (this.classifier.areLogsUncertain) return IMPACT_WITH_UNKNOWN_LOGS;
+    if (this.checkerState.doubts.exist) return IMPACT_WITH_UNKNOWN_LOGS;
     const safetyImpact = findImpactAt(
       this.checkerState,
       event,
@@ -136,7 +133,7 @@ export class WholeLogChecker {
    */
   analyze(trace: Trace, completeUpTo = Infinity): Analysis {
     const { seenKinds, ruleCoverage: exercisedSoFar } = this.checkerState;
-    const { definite, unresolved } = this.classifier.finish(confirmedFindings(this.checkerState));
+    const { definite, unresolved } = this.checkerState.classifier.finish();
     const headerImpacts = this.headerImpactsAt(trace.headerLine);
     const findings = [...headerImpacts.map(({ finding }) => finding), ...definite];
     const ruleCoverage = { ...exercisedSoFar };

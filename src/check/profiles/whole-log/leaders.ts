@@ -91,9 +91,9 @@ function checkFirstAccept(
   ballotState: BallotState,
   node: NodeState,
 ): void {
-  const { ballots, symbols } = checkerState;
+  const { ballots, blindSpots, doubts, symbols } = checkerState;
   const { ballot } = ballotState;
-  if (checkerState.isLogUnknown(event.at))
+  if (node.log.length === 0 && !doubts.wereLogsDetermined && doubts.startsLate(event.at))
     node.log = logPrefix(bestKnownLog(checkerState, ballotState), Number(event.upto));
   const ownPromise: ReceivedPromise = {
     node: event.at,
@@ -107,7 +107,7 @@ function checkFirstAccept(
   const adoptedLogEnd = adoptedLogEndOf(checkerState, event, ballotState, reports);
   const description = `the first accept of ${checkerState.formatBallot(ballot)}`;
   if (needsNoPromises(checkerState, ballotState)) {
-    if (checkerState.startsAtFirstBallot()) checkerState.initialBallot = ballot;
+    if (blindSpots.latestSlot < 0) checkerState.initialBallot = ballot;
     for (const id of checkerState.symbols.acceptors)
       checkerState.node(id).promisedBallot = Math.max(
         checkerState.node(id).promisedBallot,
@@ -263,7 +263,7 @@ export function inferLeaderLog(
   const { symbols, nodes, logs, ballots, seenKinds } = checkerState;
   if (ballotState.log === undefined) {
     if (!checkerState.isEarlyEntry(upto))
-      checkerState.guessLogs([{ kind: 'inferred-events', eventKinds: ['accept'] }]);
+      checkerState.doubts.add([{ kind: 'inferred-events', eventKinds: ['accept'] }]);
     const leader = [...ballotState.promises.values()].find(({ to }) => to !== '')?.to;
     // Use the leader's last known log only if the trace has no `accept` events at all. Otherwise
     // part of this leader's log file is missing, so its latest votes may be missing too.

@@ -5,11 +5,9 @@
 import { minimizeList } from '../../../base/minimize.js';
 import type { Trace, TracedEvent } from '../../../trace/trace.js';
 import type { TraceHeader } from '../../../trace/wire/wire.js';
-import { BlindSpots } from '../../evidence/blind-spots.js';
 import type { Finding } from '../../rules/finding.js';
-import { confirmedFindings, WholeLogCheckerState } from './state.js';
+import { WholeLogCheckerState } from './state.js';
 import { checkWholeLogEvent } from './check-event.js';
-import { WholeLogClassifier } from './classify.js';
 import { ServiceChecker } from './service/service-checker.js';
 
 /**
@@ -21,19 +19,15 @@ export function findWholeLogViolations(
   events: readonly TracedEvent[],
 ): readonly Finding[] {
   const checkerState = new WholeLogCheckerState(header);
-  const blindSpots = new BlindSpots(header, 'harness', 'slot');
-  const classifier = new WholeLogClassifier(checkerState, blindSpots, undefined);
-  const service = new ServiceChecker(checkerState, {
-    blindSpots,
-    areLogsUncertain: () => classifier.areLogsGuessed,
-  });
+  const { blindSpots, classifier, doubts } = checkerState;
+  const service = new ServiceChecker(checkerState, { blindSpots });
   for (const { event, line } of events) {
     classifier.confirmFinding(event);
     checkWholeLogEvent(checkerState, event, line);
     service.feed(event, line);
-    classifier.afterEvent({ event, line });
+    doubts.afterEvent(event);
   }
-  const { definite } = classifier.finish(confirmedFindings(checkerState));
+  const { definite } = classifier.finish();
   return [...definite, ...service.findings()].sort((a, b) => a.line - b.line);
 }
 

@@ -16,10 +16,14 @@ import { compareEnds } from '../../../../model/whole-log/whole-log.js';
 import type { Ballot } from '../../../../model/types.js';
 import { NO_BALLOT } from '../../../../model/types.js';
 import type { RestartEvent, TraceEvent, TraceHeader } from '../../../trace/wire/wire.js';
+import { BlindSpots } from '../../evidence/blind-spots.js';
 import type { BlindSpot } from '../../evidence/types.js';
 import type { Finding } from '../../rules/finding.js';
 import type { ChosenLog } from './ballot-states.js';
 import { BallotStates } from './ballot-states.js';
+import { Boundary } from './boundary.js';
+import { WholeLogClassifier } from './classify.js';
+import { Doubts } from './doubts.js';
 import { Membership } from './membership/membership.js';
 import type { SharedLog } from './shared-log.js';
 import { logPrefix, endOfSharedLog, SharedLogFactory } from './shared-log.js';
@@ -132,39 +136,34 @@ export class WholeLogCheckerState {
    */
   initialBallot = NO_BALLOT;
   /**
-   * Returns true for a finding that events missing from the trace may explain. Such a finding is
-   * not added to `findings`.
-   */
-  isUnresolved: (
-    finding: WholeLogFinding,
-    event: TraceEvent,
-    details: ViolationDetails,
-  ) => boolean = () => false;
-  /**
    * True if missing events may explain the most recent finding. The checker then continues as if
    * those events had happened.
    */
   isLastFindingUnresolved = false;
-  /**
-   * Notes that the reconstructed logs are only one of several possibilities, because of these
-   * omissions. Findings about log contents are unresolved until the logs are known again.
-   */
-  guessLogs: (omissions: readonly BlindSpot[]) => void = () => undefined;
-  /** True once the ballots of some entries may have been reconstructed wrongly. */
-  hasGuessedEntries = false;
-  /** Returns true for a node whose replicated log may have entries that no event has revealed. */
-  isLogUnknown: (node: string) => boolean = () => false;
-  /** Returns true for an entry up to the boundary of a trace that starts in mid-run. */
-  isEarlyEntry: (entry: number) => boolean = () => false;
-  /** Returns false if some node's log file may start after the first ballot. */
-  startsAtFirstBallot: () => boolean = () => true;
+  readonly boundary: Boundary;
+  readonly doubts = new Doubts(this);
+  readonly classifier = new WholeLogClassifier(this);
 
-  constructor(header: TraceHeader) {
+  /**
+   * By default, only the header's undeclared kinds can be missing. `lastLines` gives each node's last
+   * line, if the full trace is known in advance.
+   */
+  constructor(
+    header: TraceHeader,
+    readonly blindSpots = new BlindSpots(header, 'harness', 'slot'),
+    readonly lastLines?: ReadonlyMap<string, number>,
+  ) {
     this.symbols = new WholeLogSymbols(header);
     this.membership = new Membership(
       this.symbols,
       (id) => this.nodes.get(id)?.log ?? this.logs.emptyLog,
     );
+    this.boundary = new Boundary(this, blindSpots);
+  }
+
+  /** Returns true for an entry up to the boundary of a trace that starts in mid-run. */
+  isEarlyEntry(entry: number): boolean {
+    return entry <= this.boundary.lastEntry && this.doubts.lateStarts.length > 0;
   }
 
   /**
@@ -207,7 +206,7 @@ export class WholeLogCheckerState {
       ...(details.unchosenEntry !== undefined && { unchosenEntry: details.unchosenEntry }),
     };
     if (isDefinite) this.definiteFindings.add(finding);
-    this.isLastFindingUnresolved = !isDefinite && this.isUnresolved(finding, event, details);
+    this.isLastFindingUnresolved = !isDefinite && this.classifier.classify(finding, event, details);
     const isFirstDisagreement =
       severity === 'consensus' &&
       !this.findings.some(
@@ -286,15 +285,3 @@ export class WholeLogCheckerState {
     };
   }
 }
-
-/**
- * Returns the findings, except those that depend on an event kind that the trace never contains.
- */
-export const confirmedFindings = ({
-  findings,
-  seenKinds,
-}: WholeLogCheckerState): WholeLogFinding[] =>
-  findings.filter(
-    ({ missingKinds }) =>
-      missingKinds.length === 0 || missingKinds.some((kind) => seenKinds.has(kind)),
-  );

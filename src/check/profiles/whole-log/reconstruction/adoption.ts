@@ -59,7 +59,7 @@ export function adoptedLogEndOf(
   const upto = Number(event.upto);
   for (const report of reports)
     if (mayIncludeLostEntries(checkerState, report))
-      checkerState.guessLogs(doubtsAboutCrash(checkerState, report.node));
+      checkerState.doubts.add(doubtsAboutCrash(checkerState, report.node));
   if (event.last !== undefined) {
     const emptyReports = reports.filter(({ last }) => last.length === 0);
     if (Number(event.last[1]) > 0) return symbols.endOf(event.last);
@@ -85,9 +85,9 @@ export function adoptedLogEndOf(
   );
   if (statedAdoption !== undefined || checkerState.isEarlyEntry(upto)) return last;
   if (candidates.some((candidate) => compareEnds(candidate.last, last) !== 0))
-    checkerState.guessLogs([omittedField('accept', 'last')]);
+    checkerState.doubts.add([omittedField('accept', 'last')]);
   if (symbols.stamp === 'history' && mayUseUnloggedPromise(checkerState, event, reports, last))
-    checkerState.guessLogs(
+    checkerState.doubts.add(
       // A merge may place the promise after the election.
       symbols.header.linearized === true
         ? [omittedField('accept', 'last')]
@@ -95,7 +95,7 @@ export function adoptedLogEndOf(
     );
   const mayHaveMore =
     upto > last.length && (ballots.stateOf(last.ballot).log?.length ?? 0) > last.length;
-  if (!isStated && mayHaveMore) checkerState.guessLogs(doubtsAboutTail(checkerState, node));
+  if (!isStated && mayHaveMore) checkerState.doubts.add(doubtsAboutTail(checkerState, node));
   return last;
 }
 

@@ -151,7 +151,7 @@ export function recoveredLogOf(
       .find((log) => compareEnds(endOfSharedLog(log, symbols.stamp), end) === 0);
   // The earlier positions would contradict a wrong guess, and the last one identifies the log.
   const mayBeGuessed =
-    checkerState.hasGuessedEntries ||
+    checkerState.doubts.hasArisen ||
     checkerState.isEarlyEntry(1) ||
     ends.some(({ ballot }) => ballots.stateOf(ballot).log === undefined);
   const guessedLog = mayBeGuessed ? knownLogEndingAt(ends.at(-1)!) : undefined;
@@ -165,7 +165,7 @@ export function recoveredLogOf(
     nodeLogs.some((log) => log.length > 0) &&
     (firstEnd.length > 1 || symbols.stamp === 'history')
   )
-    checkerState.guessLogs([doubtAboutRecovery(checkerState, nodeId, firstEnd)]);
+    checkerState.doubts.add([doubtAboutRecovery(checkerState, nodeId, firstEnd)]);
   return ends.reduce(append, snapshotLog ?? logs.emptyLog);
 }
 

@@ -27,16 +27,15 @@ export class ChosenPrefix {
   /** The length up to which the ballots of the chosen entries may be reconstructed wrongly. */
   private doubtfulLength = 0;
 
-  constructor(
-    private readonly checkerState: WholeLogCheckerState,
-    private readonly areLogsUncertain: () => boolean,
-  ) {}
+  constructor(private readonly checkerState: WholeLogCheckerState) {}
 
   /** Takes note of newly chosen entries, and returns true if there are any. */
   advance(): boolean {
     const { last, length } = this.log;
     if (length <= this.knownLength) return false;
-    if (this.areLogsUncertain()) {
+    const { classifier, doubts, symbols } = this.checkerState;
+    const logsReplication = symbols.isComplete('accept') && symbols.isComplete('accepted');
+    if (!logsReplication || classifier.hasProvisionalFinding || doubts.exist) {
       // Events may still state that the latest leader wrote the entries, and that they are chosen.
       const stated = this.checkerState.stated.find(last.ballot);
       const isStated = stated !== undefined && stated.chosen.length >= length;
