@@ -17,17 +17,17 @@ function somePair({ header, events }: Run, test: PairTest): boolean {
   );
 }
 
-const valuesDiffer = (a: RunEvent, b: RunEvent): boolean =>
+export const valuesDiffer = (a: RunEvent, b: RunEvent): boolean =>
   a.slot === b.slot &&
   a.value !== undefined &&
   b.value !== undefined &&
   JSON.stringify(a.value) !== JSON.stringify(b.value);
 
-const coversSlot = ({ from = 0, floor = 0 }: RunEvent, slot = 0): boolean =>
+export const coversSlot = ({ from = 0, floor = 0 }: RunEvent, slot = 0): boolean =>
   Math.max(from, floor) <= slot;
 
 /** Returns the highest ballot that a promise reports for the slot, or Infinity if not logged. */
-const reportedBallot = ({ votes }: RunEvent, slot: number | undefined): number =>
+export const reportedBallot = ({ votes }: RunEvent, slot: number | undefined): number =>
   votes === undefined
     ? Infinity
     : Math.max(0, ...votes.filter((vote) => vote.slot === slot).map(({ ballot }) => ballot));

@@ -2,7 +2,7 @@
 import type { ProgramName } from '../testing/whole-log-programs.js';
 import { traceOf } from '../testing/whole-log-programs.js';
 import type { Run, RunSource } from './run.js';
-import { parseRun } from './run.js';
+import { parseRun, without } from './run.js';
 
 /** The first events of a run are a run too, and are quicker to check. */
 const MAX_EVENTS = 800;
@@ -16,16 +16,25 @@ const withIntegerBallots = (line: string): string =>
     )
     .replace('"kind":"pair"', '"kind":"integer"');
 
-async function runOf(name: ProgramName, seed: number): Promise<Run> {
-  // The mode `full` adds membership changes, snapshots and clients, which etcd's runs always have.
-  const mode = name !== 'etcd-raft' && seed % 2 === 0 ? ['full'] : [];
+export async function libraryRunOf(
+  name: ProgramName,
+  seed: number,
+  mode: readonly string[],
+  maxLines: number,
+): Promise<Run> {
   const lines = await traceOf(name, seed, ...mode);
-  return parseRun(lines.slice(0, MAX_EVENTS).map(withIntegerBallots).join('\n'));
+  const { header, events } = parseRun(lines.slice(0, maxLines).map(withIntegerBallots).join('\n'));
+  // The programs declare `since: 0`, which a cut would make untrue.
+  return { header: without(header, 'since'), events };
 }
+
+/** The mode `full` adds membership changes, snapshots and clients, which etcd's runs always have. */
+const modeOf = (name: ProgramName, seed: number): string[] =>
+  name !== 'etcd-raft' && seed % 2 === 0 ? ['full'] : [];
 
 export const librarySourceOf = (name: ProgramName): RunSource => ({
   name,
-  healthyRun: (seed) => runOf(name, seed),
+  healthyRun: (seed) => libraryRunOf(name, seed, modeOf(name, seed), MAX_EVENTS),
   features: ['decision', 'several leaders', 'restart'],
   minConformingPercent: { total: 0, 'per-node': 0 },
 });

@@ -19,6 +19,8 @@ import { shrink } from './shrink.js';
 import { LATE_START_SOURCES, SOURCES } from './sources.js';
 import type { Failure } from './survey.js';
 import { survey } from './survey.js';
+import { RUST_SOURCES, SIMULATOR_SOURCES } from './windows/sources.js';
+import { surveyWindows } from './windows/windows.js';
 
 /** Shrinking is slow, so only the first failures with each problem are shrunk and written. */
 const SHRUNK_PER_PROBLEM = 4;
@@ -30,6 +32,7 @@ const { values: options } = parseArgs({
     cases: { type: 'string', default: '200' },
     seed: { type: 'string', default: '1' },
     shares: { type: 'boolean', default: false },
+    windows: { type: 'boolean', default: false },
     late: { type: 'string' },
     out: { type: 'string' },
   },
@@ -78,8 +81,13 @@ function printOutcomes(name: string, outcomes: readonly Outcome[]): void {
     const group = outcomes.filter((outcome) => outcome.text === text);
     print(`  ${group.length} (${Math.round((100 * group.length) / outcomes.length)}%) ${text}`);
     if (options.out === undefined) continue;
-    for (const { testCase, runSeed } of group.filter(({ grade }) => grade !== 'right'))
-      writeCase(join(options.out, `${name} ${text} ${runSeed}`.replace(/\W+/g, '-')), testCase);
+    for (const [index, { testCase, runSeed }] of group
+      .filter(({ grade }) => grade !== 'right')
+      .entries())
+      writeCase(
+        join(options.out, `${name} ${text} ${runSeed} ${index + 1}`.replace(/\W+/g, '-')),
+        testCase,
+      );
   }
 }
 
@@ -120,4 +128,12 @@ async function printSurveys(): Promise<void> {
     }
 }
 
-await (options.late === undefined ? printSurveys() : printLateStarts(options.late));
+async function printWindows(): Promise<void> {
+  const sources = [...RUST_SOURCES, ...SIMULATOR_SOURCES];
+  for (const source of sources.filter(({ name }) => name.includes(options.source)))
+    printOutcomes(source.name, await surveyWindows(checker, source, sample));
+}
+
+if (options.windows) await printWindows();
+else if (options.late === undefined) await printSurveys();
+else await printLateStarts(options.late);

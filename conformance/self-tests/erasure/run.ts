@@ -20,6 +20,8 @@ export interface RunEvent {
   readonly from?: number;
   readonly floor?: number;
   readonly value?: unknown;
+  readonly to?: string;
+  readonly op?: string;
   readonly ops?: readonly string[];
   readonly votes?: readonly Vote[];
   readonly promised?: number | readonly [];
@@ -33,6 +35,8 @@ export interface RunHeader {
   readonly version?: string;
   readonly since?: number;
   readonly stamp?: string;
+  readonly activation?: string;
+  readonly quorums?: { readonly kind: string };
   readonly nodes: readonly { readonly id: string; readonly roles: readonly string[] }[];
   readonly complete?: readonly string[];
 }
