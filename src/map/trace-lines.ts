@@ -386,6 +386,7 @@ function headerOf(source: MapFile, facts: TraceFacts, ballotNames: ReadonlySet<s
     since,
     stamp,
     activation,
+    configuration,
   } = header;
   return {
     format: 'paxos-trace',
@@ -406,6 +407,7 @@ function headerOf(source: MapFile, facts: TraceFacts, ballotNames: ReadonlySet<s
     ...(finishes !== undefined && { finishes }),
     ...(stamp !== undefined && { stamp }),
     ...(activation !== undefined && { activation }),
+    ...(configuration !== undefined && { configuration }),
     // This flag makes reports cite the original log line instead of the generated trace line.
     'x-mapped': true,
     'x-log': { ...provenance, mappedKinds: mappedKindsOf(source) },

@@ -1,4 +1,5 @@
 /** What a user who knows the whole run does on reading each remedy. */
+import type { ConfigureEvent } from '../../../src/trace/wire/wire.js';
 import type { Case } from './cases.js';
 import type { Erasure } from './erasures.js';
 import { erase, firstWholeSlot, removesLine } from './erasures.js';
@@ -93,17 +94,41 @@ const keepLogging: Action = (testCase, [, slotCount]) => {
   return longer !== testCase && lastDecided - lastLogged >= Number(slotCount) ? longer : 'untrue';
 };
 
+const withHeaderFields = (testCase: Case, fields: object): Case => ({
+  ...testCase,
+  run: { ...testCase.run, header: { ...testCase.run.header, version: '1.7', ...fields } },
+});
+
+const declareConfiguration: Action = (testCase) => {
+  const { run, erasures } = testCase;
+  const since = Math.max(2, Number(run.header.since ?? firstWholeSlot(run, erasures)));
+  const change = (run.events as readonly Partial<ConfigureEvent>[])
+    .filter(({ kind, pending, from }) => kind === 'configure' && !pending && Number(from) < since)
+    .sort((a, b) => Number(a.from) - Number(b.from))
+    .at(-1);
+  if (!startsLate(testCase) || change === undefined) return 'untrue';
+  const { members, outgoing = [], from } = change;
+  return withHeaderFields(testCase, { since, configuration: { members, outgoing, from } });
+};
+
 const ACTIONS: readonly (readonly [RegExp, Action])[] = [
   [
     /^if logging began with the run, declare "since": 0/,
     (testCase) => (startsLate(testCase) ? 'untrue' : declareSince(testCase, 0)),
   ],
   [
-    /^supply the log files from the start of the run/,
+    /^if earlier log files still exist, supply them/,
     // Logging then began with the run, so the remedy also asks for `since: 0`.
     (testCase) =>
       startsLate(testCase) ? declareSince(restoreTypes(testCase, 'prefix'), 0) : 'untrue',
   ],
+  [/give the last membership change below "since"/, declareConfiguration],
+  [
+    /, write ("(?:since|configuration)": .*\})/,
+    (testCase, [, fields]) => withHeaderFields(testCase, JSON.parse(`{${fields!}}`) as object),
+  ],
+  // This remedy is for a declaration that is too low, and the generated ones are right.
+  [/^read that line, which may show a real fault/, () => 'untrue'],
   [
     /^set "since" to the first slot above all .*\(at least (\d+)\)/,
     (testCase, [, lowest]) =>

@@ -23,7 +23,9 @@ export interface ProgressFields {
 /** Returns the highest slot or log length that the event names. */
 function slotOf(event: TraceEvent): number | undefined {
   const { slot, upto, votes = [], last, log } = event as ProgressFields;
-  if (slot !== undefined || upto !== undefined) return Number(slot ?? upto);
+  if (slot !== undefined) return Number(slot);
+  // A promise's `upto` ends a page of its report, and shows no progress.
+  if (upto !== undefined && event.kind !== 'promise') return Number(upto);
   if (Array.isArray(last)) return Number(last[1]);
   if (log !== undefined) return Number(log.at(-1)?.[1] ?? 0);
   return votes.reduce<number | undefined>(
@@ -68,6 +70,9 @@ export class LogStart {
   highestOpeningBallot: BallotToken | undefined;
   /** The nodes that start up, with at most an initial entry, before any event names a ballot. */
   readonly newNodes = new Set<string>();
+  /** True if the node begins outside the initial configuration, and then receives its entries. */
+  joinsLater = false;
+  private isOutsider = false;
   private hasVote = false;
   private hasProposal = false;
 
@@ -97,7 +102,16 @@ export class LogStart {
     // After the first vote and the first proposal, no event changes the starting point.
     if (this.hasVote && this.hasProposal) return;
     if (this.firstAcceptorBallot === undefined) this.recordFirstElection(event);
+    if (this.firstSlot === undefined) this.recordJoining(event);
     this.updateStartingPoint(event);
+  }
+
+  private recordJoining(event: TraceEvent): void {
+    if (event.kind === 'configure')
+      this.isOutsider = Number(event.from) === 0 && event.members?.includes(event.at) === false;
+    const isReceipt =
+      event.kind === 'accepted' || (event.kind === 'snapshot' && event.installed === true);
+    this.joinsLater = this.isOutsider && (isReceipt || slotOf(event) === undefined);
   }
 
   private recordFirstElection(event: TraceEvent): void {
@@ -117,11 +131,12 @@ export class LogStart {
     this.isFresh ||= 'log' in event && (length === 0 || isNew);
   }
 
-  private recordFirstPromise({ ballot, votes, last, slot, from, floor }: PromiseEvent): void {
+  private recordFirstPromise(event: PromiseEvent): void {
+    const { ballot, votes, last, slot, from, floor } = event;
     if ([slot, from, floor].some((bound = 0) => Number(bound) > HIGHEST_INITIAL_NUMBER)) return;
     const report = last === undefined ? votes?.length : Number(last[1]);
     this.isFresh ||= report === 0 || (report === undefined && this.ballots.isInitialBallot(ballot));
-    this.hadNeverVoted = votes?.length === 0 && slot === undefined;
+    this.hadNeverVoted = votes?.length === 0 && slot === undefined && !('upto' in event);
   }
 
   private updateStartingPoint(event: TraceEvent): void {

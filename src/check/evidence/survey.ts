@@ -9,6 +9,7 @@ import type { ProgressFields } from './log-start.js';
 import { LogStart } from './log-start.js';
 import type { OpeningRules } from './opening.js';
 import { HIGHEST_INITIAL_NUMBER } from './opening.js';
+import { LoggedConfigurations } from './start-configuration.js';
 import type { GapCause } from './types.js';
 
 /** A stretch of missing lines in one node's events. */
@@ -58,6 +59,7 @@ export class Survey {
    * ordered.
    */
   readonly traceStart: LogStart;
+  readonly configurations: LoggedConfigurations;
   /** The number of missing lines, by cause. */
   readonly missingLineCounts: Record<GapCause, number> = { lost: 0, unreadable: 0, join: 0 };
   hasGaps = false;
@@ -81,6 +83,10 @@ export class Survey {
       roles.includes('acceptor') ? id : [],
     );
     this.traceStart = new LogStart(this, this.openingRulesOf(header.nodes));
+    this.configurations = new LoggedConfigurations(
+      header,
+      (node) => this.nodes.get(node)?.start.lastInProgressSlot ?? Infinity,
+    );
   }
 
   /** Returns what the events of these nodes show of a slot if none is missing. */
@@ -126,6 +132,7 @@ export class Survey {
     }
     node.start.recordEvent(event);
     this.traceStart.recordEvent(event);
+    if (event.kind === 'configure') this.configurations.record(event);
     const { ballot, votes = NO_VOTES } = event as ProgressFields;
     this.recordBallot(ballot);
     for (const vote of votes) this.recordBallot(vote.ballot);

@@ -53,7 +53,9 @@ export class TraceStart {
   }
 
   /** Returns true if the events begin beyond the first slot or ballot of a run. */
-  beginsLate({ firstSlot = Infinity, firstBallot, isFresh }: LogStart): boolean {
+  beginsLate(start: LogStart): boolean {
+    if (this.joinsLoggedRun(start)) return false;
+    const { firstSlot = Infinity, firstBallot, isFresh } = start;
     const { lowestBallot, isInitialBallot, compareBallots } = this.survey;
     // A system that is read through a map may clear its votes after a decision.
     const isMapped = provenanceOf(this.header) !== undefined;
@@ -69,11 +71,22 @@ export class TraceStart {
   }
 
   /** Returns true if the events begin in the first slot, but not as those of a run do, and go on. */
-  isUnclear({ opening, isFresh, initialKind }: LogStart): boolean {
-    if (!this.continuesAfter(HIGHEST_INITIAL_NUMBER)) return false;
+  isUnclear(start: LogStart): boolean {
+    const { opening, isFresh, initialKind } = start;
+    if (!this.continuesAfter(HIGHEST_INITIAL_NUMBER) || this.joinsLoggedRun(start)) return false;
     const joinsElection = this.isTotalOrder || isFresh || initialKind !== undefined;
     if (this.showsFirstElection) return !joinsElection && opening.skipsAhead;
     return opening.skipsAhead || this.header.complete.includes('promise');
+  }
+
+  /** A new member's first entries say when it joined, not when its logging began. */
+  private joinsLoggedRun({ joinsLater }: LogStart): boolean {
+    return (
+      joinsLater &&
+      !this.isTotalOrder &&
+      !isMultiPaxos(this.header) &&
+      this.logStarts.some(({ firstProposedSlot }) => firstProposedSlot === 0)
+    );
   }
 
   continuesAfter(slot: number): boolean {

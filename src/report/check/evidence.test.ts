@@ -94,6 +94,8 @@ const GAPS = Object.values({
   'ambiguous-report': { kind: 'ambiguous-report', at: 'n2' },
   'unlisted-batch': { kind: 'unlisted-batch', slot: 4 },
   'values-not-comparable': { kind: 'values-not-comparable', slot: 4 },
+  'unknown-configuration': { kind: 'unknown-configuration' },
+  'wrong-configuration': { kind: 'wrong-configuration', at: 'a1', logged: { members: ['a1'] } },
   'mostly-excused': { kind: 'mostly-excused', excused: 5, checked: 2 },
   'decisions-only': { kind: 'decisions-only', eventKinds: ['accepted'] },
   'search-limit': { kind: 'search-limit' },

@@ -7,10 +7,9 @@ import type { BlindSpot } from '../../check/evidence/types.js';
 import type { CheckResult } from '../../check/pipeline.js';
 import { provenanceOf } from '../../trace/provenance.js';
 import { traceProfileOf } from '../../trace/wire/profiles.js';
+import type { StartConfiguration } from '../../trace/wire/wire.js';
 
 export type Remedy = string | undefined;
-
-const SUPPLY_START = 'supply the log files from the start of the run';
 
 const join = (remedies: readonly Remedy[], separator: string): Remedy =>
   [...new Set(remedies)].filter((remedy) => remedy !== undefined).join(separator) || undefined;
@@ -65,19 +64,50 @@ export const declareEnd = (result: CheckResult): Remedy =>
     ? undefined
     : 'copy the log files while the cluster is idle, and set "events" (the event count) in each header';
 
-const canDeclareStart = (result: CheckResult): boolean =>
-  result.trace.header.since === undefined && !hasFixedLogging(result);
-
-/** Returns the ways to have the first slots checked too. */
-export function completeStart(result: CheckResult): Remedy {
-  if (Number(result.trace.header.since ?? 0) > 0) return `${SUPPLY_START}, with "since": 0`;
-  return canDeclareStart(result)
-    ? `if logging began with the run, declare "since": 0 in ${headerPlace(result)}; otherwise ${SUPPLY_START}`
-    : SUPPLY_START;
-}
+/** Returns the way to have the first slots checked too. Rotation may have deleted earlier files. */
+export const declareRunStart = (result: CheckResult): Remedy =>
+  result.trace.header.since === undefined && !hasFixedLogging(result)
+    ? `if logging began with the run, declare "since": 0 in ${headerPlace(result)}`
+    : undefined;
 
 /** Slots may count from 1, so `since: 1` would not say that the trace starts late. */
-export const declareLateStart = (result: CheckResult): Remedy =>
-  canDeclareStart(result) && traceProfileOf(result.trace.header).hasSlots
-    ? 'set "since" to the first slot above all that were in use before logging began (at least 2)'
-    : undefined;
+const SET_SINCE =
+  'set "since" to the first slot above all that were in use before logging began (at least 2)';
+
+/** Returns the ways to get a verdict for log files that may start in mid-run. */
+export function resolveStart(result: CheckResult): Remedy {
+  const { header } = result.trace;
+  const { hasSlots, adoptsWholeLogs } = traceProfileOf(header);
+  // These gaps have the remedy.
+  const lacksConfiguration = result.evidence?.gaps.some(
+    ({ kind }) => kind === 'unknown-configuration' || kind === 'wrong-configuration',
+  );
+  if (lacksConfiguration === true) return undefined;
+  if (Number(header.since ?? 0) > 0) {
+    const fields = header.configuration === undefined ? '"since"' : '"since" and "configuration"';
+    return (
+      `read that line, which may show a real fault. If it depends on events ` +
+      `from before logging began, move ${fields} beyond it`
+    );
+  }
+  return anyOf(
+    declareRunStart(result),
+    (hasSlots || adoptsWholeLogs) && !hasFixedLogging(result)
+      ? SET_SINCE
+      : 'if earlier log files still exist, supply them',
+  );
+}
+
+/** `logged` is a chosen change, which shows who votes after it but not who voted before. */
+export function declareConfiguration(result: CheckResult, logged?: StartConfiguration): Remedy {
+  const place = headerPlace(result);
+  const setSince = Number(result.trace.header.since ?? 0) > 1 ? '' : `${SET_SINCE}, and `;
+  return anyOf(
+    declareRunStart(result),
+    `${setSince}give the last membership change below "since" as ` +
+      `"configuration": {"members": [VOTERS], "from": POSITION} in ${place}`,
+    logged &&
+      `to check only from the next logged change on, write "since": ${Number(logged.from) + 1}, ` +
+        `"configuration": ${JSON.stringify(logged)} in ${place}`,
+  );
+}

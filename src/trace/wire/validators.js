@@ -1,7 +1,7 @@
 // Generated from spec/schema by `npm run types`: change the schemas, not this file.
 import traceSchema from '../../../spec/schema/trace.schema.json' with { type: 'json' };
 import { codePointLength } from './code-points.js';
-export const isHeader = validate341;
+export const isHeader = validate347;
 const schema20 = traceSchema.$defs.header;
 const func1 = Object.prototype.hasOwnProperty;
 const pattern3 = new RegExp("^x-", "u");
@@ -992,22 +992,142 @@ validate94.errors = vErrors;
 return errors === 0;
 }
 
+const schema38 = traceSchema.$defs.startConfiguration;
 
-function validate341(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
+function validate97(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
+let vErrors = null;
+let errors = 0;
+if(errors === 0){
+if(data && typeof data == "object" && !Array.isArray(data)){
+let missing0;
+if((data.members === undefined) && (missing0 = "members")){
+validate97.errors = [{instancePath,schemaPath:"#/required",keyword:"required",params:{missingProperty: missing0},schema:schema38.required,parentSchema:schema38,data}];
+return false;
+}
+else {
+const _errs1 = errors;
+for(const key0 in data){
+if(!((((key0 === "members") || (key0 === "outgoing")) || (key0 === "quorums")) || (key0 === "from"))){
+validate97.errors = [{instancePath,schemaPath:"#/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key0},schema:false,parentSchema:schema38,data}];
+return false;
+break;
+}
+}
+if(_errs1 === errors){
+if(data.members !== undefined){
+let data0 = data.members;
+const _errs2 = errors;
+if(errors === _errs2){
+if(Array.isArray(data0)){
+var valid1 = true;
+const len0 = data0.length;
+for(let i0=0; i0<len0; i0++){
+const _errs4 = errors;
+if(!(validate55(data0[i0], {instancePath:instancePath+"/members/" + i0,parentData:data0,parentDataProperty:i0,rootData}))){
+vErrors = vErrors === null ? validate55.errors : vErrors.concat(validate55.errors);
+errors = vErrors.length;
+}
+var valid1 = _errs4 === errors;
+if(!valid1){
+break;
+}
+}
+}
+else {
+validate97.errors = [{instancePath:instancePath+"/members",schemaPath:"#/properties/members/type",keyword:"type",params:{type: "array"},schema:schema38.properties.members.type,parentSchema:schema38.properties.members,data:data0}];
+return false;
+}
+}
+var valid0 = _errs2 === errors;
+}
+else {
+var valid0 = true;
+}
+if(valid0){
+if(data.outgoing !== undefined){
+let data2 = data.outgoing;
+const _errs5 = errors;
+if(errors === _errs5){
+if(Array.isArray(data2)){
+var valid2 = true;
+const len1 = data2.length;
+for(let i1=0; i1<len1; i1++){
+const _errs7 = errors;
+if(!(validate55(data2[i1], {instancePath:instancePath+"/outgoing/" + i1,parentData:data2,parentDataProperty:i1,rootData}))){
+vErrors = vErrors === null ? validate55.errors : vErrors.concat(validate55.errors);
+errors = vErrors.length;
+}
+var valid2 = _errs7 === errors;
+if(!valid2){
+break;
+}
+}
+}
+else {
+validate97.errors = [{instancePath:instancePath+"/outgoing",schemaPath:"#/properties/outgoing/type",keyword:"type",params:{type: "array"},schema:schema38.properties.outgoing.type,parentSchema:schema38.properties.outgoing,data:data2}];
+return false;
+}
+}
+var valid0 = _errs5 === errors;
+}
+else {
+var valid0 = true;
+}
+if(valid0){
+if(data.quorums !== undefined){
+const _errs8 = errors;
+if(!(validate60(data.quorums, {instancePath:instancePath+"/quorums",parentData:data,parentDataProperty:"quorums",rootData}))){
+vErrors = vErrors === null ? validate60.errors : vErrors.concat(validate60.errors);
+errors = vErrors.length;
+}
+var valid0 = _errs8 === errors;
+}
+else {
+var valid0 = true;
+}
+if(valid0){
+if(data.from !== undefined){
+const _errs9 = errors;
+if(!(validate94(data.from, {instancePath:instancePath+"/from",parentData:data,parentDataProperty:"from",rootData}))){
+vErrors = vErrors === null ? validate94.errors : vErrors.concat(validate94.errors);
+errors = vErrors.length;
+}
+var valid0 = _errs9 === errors;
+}
+else {
+var valid0 = true;
+}
+}
+}
+}
+}
+}
+}
+else {
+validate97.errors = [{instancePath,schemaPath:"#/type",keyword:"type",params:{type: "object"},schema:schema38.type,parentSchema:schema38,data}];
+return false;
+}
+}
+validate97.errors = vErrors;
+return errors === 0;
+}
+
+
+function validate347(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
 let vErrors = null;
 let errors = 0;
 if(errors === 0){
 if(data && typeof data == "object" && !Array.isArray(data)){
 let missing0;
 if(((((((((((data.format === undefined) && (missing0 = "format")) || ((data.version === undefined) && (missing0 = "version"))) || ((data.profile === undefined) && (missing0 = "profile"))) || ((data.nodes === undefined) && (missing0 = "nodes"))) || ((data.quorums === undefined) && (missing0 = "quorums"))) || ((data.ballots === undefined) && (missing0 = "ballots"))) || ((data.order === undefined) && (missing0 = "order"))) || ((data.complete === undefined) && (missing0 = "complete"))) || ((data.durable === undefined) && (missing0 = "durable"))) || ((data.source === undefined) && (missing0 = "source"))){
-validate341.errors = [{instancePath,schemaPath:"#/required",keyword:"required",params:{missingProperty: missing0},schema:schema20.required,parentSchema:schema20,data}];
+validate347.errors = [{instancePath,schemaPath:"#/required",keyword:"required",params:{missingProperty: missing0},schema:schema20.required,parentSchema:schema20,data}];
 return false;
 }
 else {
 const _errs1 = errors;
 for(const key0 in data){
 if(!((func1.call(schema20.properties, key0)) || (pattern3.test(key0)))){
-validate341.errors = [{instancePath,schemaPath:"#/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key0},schema:false,parentSchema:schema20,data}];
+validate347.errors = [{instancePath,schemaPath:"#/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key0},schema:false,parentSchema:schema20,data}];
 return false;
 break;
 }
@@ -1017,7 +1137,7 @@ if(data.format !== undefined){
 let data0 = data.format;
 const _errs2 = errors;
 if("paxos-trace" !== data0){
-validate341.errors = [{instancePath:instancePath+"/format",schemaPath:"#/properties/format/const",keyword:"const",params:{allowedValue: "paxos-trace"},schema:"paxos-trace",parentSchema:schema20.properties.format,data:data0}];
+validate347.errors = [{instancePath:instancePath+"/format",schemaPath:"#/properties/format/const",keyword:"const",params:{allowedValue: "paxos-trace"},schema:"paxos-trace",parentSchema:schema20.properties.format,data:data0}];
 return false;
 }
 var valid0 = _errs2 === errors;
@@ -1032,12 +1152,12 @@ const _errs3 = errors;
 if(errors === _errs3){
 if(typeof data1 === "string"){
 if(!pattern4.test(data1)){
-validate341.errors = [{instancePath:instancePath+"/version",schemaPath:"#/properties/version/pattern",keyword:"pattern",params:{pattern: "^[0-9]+\\.[0-9]+$"},schema:"^[0-9]+\\.[0-9]+$",parentSchema:schema20.properties.version,data:data1}];
+validate347.errors = [{instancePath:instancePath+"/version",schemaPath:"#/properties/version/pattern",keyword:"pattern",params:{pattern: "^[0-9]+\\.[0-9]+$"},schema:"^[0-9]+\\.[0-9]+$",parentSchema:schema20.properties.version,data:data1}];
 return false;
 }
 }
 else {
-validate341.errors = [{instancePath:instancePath+"/version",schemaPath:"#/properties/version/type",keyword:"type",params:{type: "string"},schema:schema20.properties.version.type,parentSchema:schema20.properties.version,data:data1}];
+validate347.errors = [{instancePath:instancePath+"/version",schemaPath:"#/properties/version/type",keyword:"type",params:{type: "string"},schema:schema20.properties.version.type,parentSchema:schema20.properties.version,data:data1}];
 return false;
 }
 }
@@ -1051,7 +1171,7 @@ if(data.id !== undefined){
 let data2 = data.id;
 const _errs5 = errors;
 if(typeof data2 !== "string"){
-validate341.errors = [{instancePath:instancePath+"/id",schemaPath:"#/properties/id/type",keyword:"type",params:{type: "string"},schema:schema20.properties.id.type,parentSchema:schema20.properties.id,data:data2}];
+validate347.errors = [{instancePath:instancePath+"/id",schemaPath:"#/properties/id/type",keyword:"type",params:{type: "string"},schema:schema20.properties.id.type,parentSchema:schema20.properties.id,data:data2}];
 return false;
 }
 var valid0 = _errs5 === errors;
@@ -1064,7 +1184,7 @@ if(data.title !== undefined){
 let data3 = data.title;
 const _errs7 = errors;
 if(typeof data3 !== "string"){
-validate341.errors = [{instancePath:instancePath+"/title",schemaPath:"#/properties/title/type",keyword:"type",params:{type: "string"},schema:schema20.properties.title.type,parentSchema:schema20.properties.title,data:data3}];
+validate347.errors = [{instancePath:instancePath+"/title",schemaPath:"#/properties/title/type",keyword:"type",params:{type: "string"},schema:schema20.properties.title.type,parentSchema:schema20.properties.title,data:data3}];
 return false;
 }
 var valid0 = _errs7 === errors;
@@ -1077,7 +1197,7 @@ if(data.note !== undefined){
 let data4 = data.note;
 const _errs9 = errors;
 if(typeof data4 !== "string"){
-validate341.errors = [{instancePath:instancePath+"/note",schemaPath:"#/properties/note/type",keyword:"type",params:{type: "string"},schema:schema20.properties.note.type,parentSchema:schema20.properties.note,data:data4}];
+validate347.errors = [{instancePath:instancePath+"/note",schemaPath:"#/properties/note/type",keyword:"type",params:{type: "string"},schema:schema20.properties.note.type,parentSchema:schema20.properties.note,data:data4}];
 return false;
 }
 var valid0 = _errs9 === errors;
@@ -1090,7 +1210,7 @@ if(data.profile !== undefined){
 let data5 = data.profile;
 const _errs11 = errors;
 if(!(((((data5 === "synod") || (data5 === "multi")) || (data5 === "fast")) || (data5 === "register")) || (data5 === "whole-log"))){
-validate341.errors = [{instancePath:instancePath+"/profile",schemaPath:"#/properties/profile/enum",keyword:"enum",params:{allowedValues: schema20.properties.profile.enum},schema:schema20.properties.profile.enum,parentSchema:schema20.properties.profile,data:data5}];
+validate347.errors = [{instancePath:instancePath+"/profile",schemaPath:"#/properties/profile/enum",keyword:"enum",params:{allowedValues: schema20.properties.profile.enum},schema:schema20.properties.profile.enum,parentSchema:schema20.properties.profile,data:data5}];
 return false;
 }
 var valid0 = _errs11 === errors;
@@ -1119,7 +1239,7 @@ break;
 }
 }
 else {
-validate341.errors = [{instancePath:instancePath+"/nodes",schemaPath:"#/properties/nodes/type",keyword:"type",params:{type: "array"},schema:schema20.properties.nodes.type,parentSchema:schema20.properties.nodes,data:data6}];
+validate347.errors = [{instancePath:instancePath+"/nodes",schemaPath:"#/properties/nodes/type",keyword:"type",params:{type: "array"},schema:schema20.properties.nodes.type,parentSchema:schema20.properties.nodes,data:data6}];
 return false;
 }
 }
@@ -1169,7 +1289,7 @@ if(data.order !== undefined){
 let data11 = data.order;
 const _errs18 = errors;
 if(!((data11 === "total") || (data11 === "per-node"))){
-validate341.errors = [{instancePath:instancePath+"/order",schemaPath:"#/properties/order/enum",keyword:"enum",params:{allowedValues: schema20.properties.order.enum},schema:schema20.properties.order.enum,parentSchema:schema20.properties.order,data:data11}];
+validate347.errors = [{instancePath:instancePath+"/order",schemaPath:"#/properties/order/enum",keyword:"enum",params:{allowedValues: schema20.properties.order.enum},schema:schema20.properties.order.enum,parentSchema:schema20.properties.order,data:data11}];
 return false;
 }
 var valid0 = _errs18 === errors;
@@ -1182,7 +1302,7 @@ if(data.linearized !== undefined){
 let data12 = data.linearized;
 const _errs19 = errors;
 if(typeof data12 !== "boolean"){
-validate341.errors = [{instancePath:instancePath+"/linearized",schemaPath:"#/properties/linearized/type",keyword:"type",params:{type: "boolean"},schema:schema20.properties.linearized.type,parentSchema:schema20.properties.linearized,data:data12}];
+validate347.errors = [{instancePath:instancePath+"/linearized",schemaPath:"#/properties/linearized/type",keyword:"type",params:{type: "boolean"},schema:schema20.properties.linearized.type,parentSchema:schema20.properties.linearized,data:data12}];
 return false;
 }
 var valid0 = _errs19 === errors;
@@ -1202,7 +1322,7 @@ for(let i1=0; i1<len1; i1++){
 let data14 = data13[i1];
 const _errs23 = errors;
 if(typeof data14 !== "string"){
-validate341.errors = [{instancePath:instancePath+"/complete/" + i1,schemaPath:"#/properties/complete/items/type",keyword:"type",params:{type: "string"},schema:schema20.properties.complete.items.type,parentSchema:schema20.properties.complete.items,data:data14}];
+validate347.errors = [{instancePath:instancePath+"/complete/" + i1,schemaPath:"#/properties/complete/items/type",keyword:"type",params:{type: "string"},schema:schema20.properties.complete.items.type,parentSchema:schema20.properties.complete.items,data:data14}];
 return false;
 }
 var valid2 = _errs23 === errors;
@@ -1212,7 +1332,7 @@ break;
 }
 }
 else {
-validate341.errors = [{instancePath:instancePath+"/complete",schemaPath:"#/properties/complete/type",keyword:"type",params:{type: "array"},schema:schema20.properties.complete.type,parentSchema:schema20.properties.complete,data:data13}];
+validate347.errors = [{instancePath:instancePath+"/complete",schemaPath:"#/properties/complete/type",keyword:"type",params:{type: "array"},schema:schema20.properties.complete.type,parentSchema:schema20.properties.complete,data:data13}];
 return false;
 }
 }
@@ -1226,7 +1346,7 @@ if(data.durable !== undefined){
 let data15 = data.durable;
 const _errs25 = errors;
 if(!((data15 === "before-send") || (data15 === "none"))){
-validate341.errors = [{instancePath:instancePath+"/durable",schemaPath:"#/properties/durable/enum",keyword:"enum",params:{allowedValues: schema20.properties.durable.enum},schema:schema20.properties.durable.enum,parentSchema:schema20.properties.durable,data:data15}];
+validate347.errors = [{instancePath:instancePath+"/durable",schemaPath:"#/properties/durable/enum",keyword:"enum",params:{allowedValues: schema20.properties.durable.enum},schema:schema20.properties.durable.enum,parentSchema:schema20.properties.durable,data:data15}];
 return false;
 }
 var valid0 = _errs25 === errors;
@@ -1275,7 +1395,7 @@ if(data.finishes !== undefined){
 let data19 = data.finishes;
 const _errs29 = errors;
 if(!(((data19 === true) || (data19 === false)) || (data19 === "quorum"))){
-validate341.errors = [{instancePath:instancePath+"/finishes",schemaPath:"#/properties/finishes/enum",keyword:"enum",params:{allowedValues: schema20.properties.finishes.enum},schema:schema20.properties.finishes.enum,parentSchema:schema20.properties.finishes,data:data19}];
+validate347.errors = [{instancePath:instancePath+"/finishes",schemaPath:"#/properties/finishes/enum",keyword:"enum",params:{allowedValues: schema20.properties.finishes.enum},schema:schema20.properties.finishes.enum,parentSchema:schema20.properties.finishes,data:data19}];
 return false;
 }
 var valid0 = _errs29 === errors;
@@ -1288,7 +1408,7 @@ if(data.stamp !== undefined){
 let data20 = data.stamp;
 const _errs30 = errors;
 if(!((data20 === "entry") || (data20 === "history"))){
-validate341.errors = [{instancePath:instancePath+"/stamp",schemaPath:"#/properties/stamp/enum",keyword:"enum",params:{allowedValues: schema20.properties.stamp.enum},schema:schema20.properties.stamp.enum,parentSchema:schema20.properties.stamp,data:data20}];
+validate347.errors = [{instancePath:instancePath+"/stamp",schemaPath:"#/properties/stamp/enum",keyword:"enum",params:{allowedValues: schema20.properties.stamp.enum},schema:schema20.properties.stamp.enum,parentSchema:schema20.properties.stamp,data:data20}];
 return false;
 }
 var valid0 = _errs30 === errors;
@@ -1301,7 +1421,7 @@ if(data.activation !== undefined){
 let data21 = data.activation;
 const _errs31 = errors;
 if(!(((data21 === "append") || (data21 === "commit")) || (data21 === "stop-sign"))){
-validate341.errors = [{instancePath:instancePath+"/activation",schemaPath:"#/properties/activation/enum",keyword:"enum",params:{allowedValues: schema20.properties.activation.enum},schema:schema20.properties.activation.enum,parentSchema:schema20.properties.activation,data:data21}];
+validate347.errors = [{instancePath:instancePath+"/activation",schemaPath:"#/properties/activation/enum",keyword:"enum",params:{allowedValues: schema20.properties.activation.enum},schema:schema20.properties.activation.enum,parentSchema:schema20.properties.activation,data:data21}];
 return false;
 }
 var valid0 = _errs31 === errors;
@@ -1310,10 +1430,10 @@ else {
 var valid0 = true;
 }
 if(valid0){
-if(data.initial !== undefined){
+if(data.configuration !== undefined){
 const _errs32 = errors;
-if(!(validate92(data.initial, {instancePath:instancePath+"/initial",parentData:data,parentDataProperty:"initial",rootData}))){
-vErrors = vErrors === null ? validate92.errors : vErrors.concat(validate92.errors);
+if(!(validate97(data.configuration, {instancePath:instancePath+"/configuration",parentData:data,parentDataProperty:"configuration",rootData}))){
+vErrors = vErrors === null ? validate97.errors : vErrors.concat(validate97.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs32 === errors;
@@ -1322,28 +1442,40 @@ else {
 var valid0 = true;
 }
 if(valid0){
-if(data.events !== undefined){
-let data23 = data.events;
+if(data.initial !== undefined){
 const _errs33 = errors;
-if(!(((typeof data23 == "number") && (!(data23 % 1) && !isNaN(data23))) && (isFinite(data23)))){
-validate341.errors = [{instancePath:instancePath+"/events",schemaPath:"#/properties/events/type",keyword:"type",params:{type: "integer"},schema:schema20.properties.events.type,parentSchema:schema20.properties.events,data:data23}];
+if(!(validate92(data.initial, {instancePath:instancePath+"/initial",parentData:data,parentDataProperty:"initial",rootData}))){
+vErrors = vErrors === null ? validate92.errors : vErrors.concat(validate92.errors);
+errors = vErrors.length;
+}
+var valid0 = _errs33 === errors;
+}
+else {
+var valid0 = true;
+}
+if(valid0){
+if(data.events !== undefined){
+let data24 = data.events;
+const _errs34 = errors;
+if(!(((typeof data24 == "number") && (!(data24 % 1) && !isNaN(data24))) && (isFinite(data24)))){
+validate347.errors = [{instancePath:instancePath+"/events",schemaPath:"#/properties/events/type",keyword:"type",params:{type: "integer"},schema:schema20.properties.events.type,parentSchema:schema20.properties.events,data:data24}];
 return false;
 }
-if(errors === _errs33){
-if((typeof data23 == "number") && (isFinite(data23))){
-if(data23 > 2147483647 || isNaN(data23)){
-validate341.errors = [{instancePath:instancePath+"/events",schemaPath:"#/properties/events/maximum",keyword:"maximum",params:{comparison: "<=", limit: 2147483647},schema:2147483647,parentSchema:schema20.properties.events,data:data23}];
+if(errors === _errs34){
+if((typeof data24 == "number") && (isFinite(data24))){
+if(data24 > 2147483647 || isNaN(data24)){
+validate347.errors = [{instancePath:instancePath+"/events",schemaPath:"#/properties/events/maximum",keyword:"maximum",params:{comparison: "<=", limit: 2147483647},schema:2147483647,parentSchema:schema20.properties.events,data:data24}];
 return false;
 }
 else {
-if(data23 < 0 || isNaN(data23)){
-validate341.errors = [{instancePath:instancePath+"/events",schemaPath:"#/properties/events/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},schema:0,parentSchema:schema20.properties.events,data:data23}];
+if(data24 < 0 || isNaN(data24)){
+validate347.errors = [{instancePath:instancePath+"/events",schemaPath:"#/properties/events/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},schema:0,parentSchema:schema20.properties.events,data:data24}];
 return false;
 }
 }
 }
 }
-var valid0 = _errs33 === errors;
+var valid0 = _errs34 === errors;
 }
 else {
 var valid0 = true;
@@ -1372,21 +1504,22 @@ var valid0 = true;
 }
 }
 }
+}
 else {
-validate341.errors = [{instancePath,schemaPath:"#/type",keyword:"type",params:{type: "object"},schema:schema20.type,parentSchema:schema20,data}];
+validate347.errors = [{instancePath,schemaPath:"#/type",keyword:"type",params:{type: "object"},schema:schema20.type,parentSchema:schema20,data}];
 return false;
 }
 }
-validate341.errors = vErrors;
+validate347.errors = vErrors;
 return errors === 0;
 }
 
-export const isEvent = validate350;
-const schema38 = traceSchema.$defs.event;
-const schema39 = traceSchema.$defs.prepareEvent;
-const schema40 = traceSchema.$defs.ballot;
+export const isEvent = validate357;
+const schema39 = traceSchema.$defs.event;
+const schema40 = traceSchema.$defs.prepareEvent;
+const schema41 = traceSchema.$defs.ballot;
 
-function validate102(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
+function validate108(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
 let vErrors = null;
 let errors = 0;
 const _errs0 = errors;
@@ -1411,7 +1544,7 @@ const _errs3 = errors;
 if(errors === _errs3){
 if(Array.isArray(data)){
 if(data.length > 2){
-const err0 = {instancePath,schemaPath:"#/anyOf/2/maxItems",keyword:"maxItems",params:{limit: 2},schema:2,parentSchema:schema40.anyOf[2],data};
+const err0 = {instancePath,schemaPath:"#/anyOf/2/maxItems",keyword:"maxItems",params:{limit: 2},schema:2,parentSchema:schema41.anyOf[2],data};
 if(vErrors === null){
 vErrors = [err0];
 }
@@ -1422,7 +1555,7 @@ errors++;
 }
 else {
 if(data.length < 2){
-const err1 = {instancePath,schemaPath:"#/anyOf/2/minItems",keyword:"minItems",params:{limit: 2},schema:2,parentSchema:schema40.anyOf[2],data};
+const err1 = {instancePath,schemaPath:"#/anyOf/2/minItems",keyword:"minItems",params:{limit: 2},schema:2,parentSchema:schema41.anyOf[2],data};
 if(vErrors === null){
 vErrors = [err1];
 }
@@ -1453,7 +1586,7 @@ var valid1 = _errs6 === errors;
 if(valid1){
 const len1 = data.length;
 if(!(len1 <= 2)){
-const err2 = {instancePath,schemaPath:"#/anyOf/2/items",keyword:"items",params:{limit: 2},schema:false,parentSchema:schema40.anyOf[2],data};
+const err2 = {instancePath,schemaPath:"#/anyOf/2/items",keyword:"items",params:{limit: 2},schema:false,parentSchema:schema41.anyOf[2],data};
 if(vErrors === null){
 vErrors = [err2];
 }
@@ -1468,7 +1601,7 @@ errors++;
 }
 }
 else {
-const err3 = {instancePath,schemaPath:"#/anyOf/2/type",keyword:"type",params:{type: "array"},schema:schema40.anyOf[2].type,parentSchema:schema40.anyOf[2],data};
+const err3 = {instancePath,schemaPath:"#/anyOf/2/type",keyword:"type",params:{type: "array"},schema:schema41.anyOf[2].type,parentSchema:schema41.anyOf[2],data};
 if(vErrors === null){
 vErrors = [err3];
 }
@@ -1483,7 +1616,7 @@ valid0 = valid0 || _valid0;
 }
 }
 if(!valid0){
-const err4 = {instancePath,schemaPath:"#/anyOf",keyword:"anyOf",params:{},schema:schema40.anyOf,parentSchema:schema40,data};
+const err4 = {instancePath,schemaPath:"#/anyOf",keyword:"anyOf",params:{},schema:schema41.anyOf,parentSchema:schema41,data};
 if(vErrors === null){
 vErrors = [err4];
 }
@@ -1491,7 +1624,7 @@ else {
 vErrors.push(err4);
 }
 errors++;
-validate102.errors = vErrors;
+validate108.errors = vErrors;
 return false;
 }
 else {
@@ -1505,27 +1638,27 @@ vErrors = null;
 }
 }
 }
-validate102.errors = vErrors;
+validate108.errors = vErrors;
 return errors === 0;
 }
 
-const schema41 = traceSchema.$defs.eventReference;
+const schema42 = traceSchema.$defs.eventReference;
 
-function validate112(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
+function validate118(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
 let vErrors = null;
 let errors = 0;
 if(errors === 0){
 if(data && typeof data == "object" && !Array.isArray(data)){
 let missing0;
 if(((data.at === undefined) && (missing0 = "at")) || ((data.i === undefined) && (missing0 = "i"))){
-validate112.errors = [{instancePath,schemaPath:"#/required",keyword:"required",params:{missingProperty: missing0},schema:schema41.required,parentSchema:schema41,data}];
+validate118.errors = [{instancePath,schemaPath:"#/required",keyword:"required",params:{missingProperty: missing0},schema:schema42.required,parentSchema:schema42,data}];
 return false;
 }
 else {
 const _errs1 = errors;
 for(const key0 in data){
 if(!(((key0 === "at") || (key0 === "i")) || (pattern3.test(key0)))){
-validate112.errors = [{instancePath,schemaPath:"#/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key0},schema:false,parentSchema:schema41,data}];
+validate118.errors = [{instancePath,schemaPath:"#/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key0},schema:false,parentSchema:schema42,data}];
 return false;
 break;
 }
@@ -1559,30 +1692,30 @@ var valid0 = true;
 }
 }
 else {
-validate112.errors = [{instancePath,schemaPath:"#/type",keyword:"type",params:{type: "object"},schema:schema41.type,parentSchema:schema41,data}];
+validate118.errors = [{instancePath,schemaPath:"#/type",keyword:"type",params:{type: "object"},schema:schema42.type,parentSchema:schema42,data}];
 return false;
 }
 }
-validate112.errors = vErrors;
+validate118.errors = vErrors;
 return errors === 0;
 }
 
 
-function validate100(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
+function validate106(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
 let vErrors = null;
 let errors = 0;
 if(errors === 0){
 if(data && typeof data == "object" && !Array.isArray(data)){
 let missing0;
 if((((data.at === undefined) && (missing0 = "at")) || ((data.kind === undefined) && (missing0 = "kind"))) || ((data.ballot === undefined) && (missing0 = "ballot"))){
-validate100.errors = [{instancePath,schemaPath:"#/required",keyword:"required",params:{missingProperty: missing0},schema:schema39.required,parentSchema:schema39,data}];
+validate106.errors = [{instancePath,schemaPath:"#/required",keyword:"required",params:{missingProperty: missing0},schema:schema40.required,parentSchema:schema40,data}];
 return false;
 }
 else {
 const _errs1 = errors;
 for(const key0 in data){
-if(!((func1.call(schema39.properties, key0)) || (pattern3.test(key0)))){
-validate100.errors = [{instancePath,schemaPath:"#/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key0},schema:false,parentSchema:schema39,data}];
+if(!((func1.call(schema40.properties, key0)) || (pattern3.test(key0)))){
+validate106.errors = [{instancePath,schemaPath:"#/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key0},schema:false,parentSchema:schema40,data}];
 return false;
 break;
 }
@@ -1604,7 +1737,7 @@ if(data.kind !== undefined){
 let data1 = data.kind;
 const _errs3 = errors;
 if("prepare" !== data1){
-validate100.errors = [{instancePath:instancePath+"/kind",schemaPath:"#/properties/kind/const",keyword:"const",params:{allowedValue: "prepare"},schema:"prepare",parentSchema:schema39.properties.kind,data:data1}];
+validate106.errors = [{instancePath:instancePath+"/kind",schemaPath:"#/properties/kind/const",keyword:"const",params:{allowedValue: "prepare"},schema:"prepare",parentSchema:schema40.properties.kind,data:data1}];
 return false;
 }
 var valid0 = _errs3 === errors;
@@ -1615,8 +1748,8 @@ var valid0 = true;
 if(valid0){
 if(data.ballot !== undefined){
 const _errs4 = errors;
-if(!(validate102(data.ballot, {instancePath:instancePath+"/ballot",parentData:data,parentDataProperty:"ballot",rootData}))){
-vErrors = vErrors === null ? validate102.errors : vErrors.concat(validate102.errors);
+if(!(validate108(data.ballot, {instancePath:instancePath+"/ballot",parentData:data,parentDataProperty:"ballot",rootData}))){
+vErrors = vErrors === null ? validate108.errors : vErrors.concat(validate108.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs4 === errors;
@@ -1675,8 +1808,8 @@ var valid0 = true;
 if(valid0){
 if(data.cause !== undefined){
 const _errs9 = errors;
-if(!(validate112(data.cause, {instancePath:instancePath+"/cause",parentData:data,parentDataProperty:"cause",rootData}))){
-vErrors = vErrors === null ? validate112.errors : vErrors.concat(validate112.errors);
+if(!(validate118(data.cause, {instancePath:instancePath+"/cause",parentData:data,parentDataProperty:"cause",rootData}))){
+vErrors = vErrors === null ? validate118.errors : vErrors.concat(validate118.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs9 === errors;
@@ -1689,7 +1822,7 @@ if(data.loc !== undefined){
 let data8 = data.loc;
 const _errs10 = errors;
 if(typeof data8 !== "string"){
-validate100.errors = [{instancePath:instancePath+"/loc",schemaPath:"#/properties/loc/type",keyword:"type",params:{type: "string"},schema:schema39.properties.loc.type,parentSchema:schema39.properties.loc,data:data8}];
+validate106.errors = [{instancePath:instancePath+"/loc",schemaPath:"#/properties/loc/type",keyword:"type",params:{type: "string"},schema:schema40.properties.loc.type,parentSchema:schema40.properties.loc,data:data8}];
 return false;
 }
 var valid0 = _errs10 === errors;
@@ -1709,18 +1842,18 @@ var valid0 = true;
 }
 }
 else {
-validate100.errors = [{instancePath,schemaPath:"#/type",keyword:"type",params:{type: "object"},schema:schema39.type,parentSchema:schema39,data}];
+validate106.errors = [{instancePath,schemaPath:"#/type",keyword:"type",params:{type: "object"},schema:schema40.type,parentSchema:schema40,data}];
 return false;
 }
 }
-validate100.errors = vErrors;
+validate106.errors = vErrors;
 return errors === 0;
 }
 
-const schema42 = traceSchema.$defs.promiseEvent;
-const schema43 = traceSchema.$defs.promiseVote;
+const schema43 = traceSchema.$defs.promiseEvent;
+const schema44 = traceSchema.$defs.promiseVote;
 
-function validate119(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
+function validate125(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
 let vErrors = null;
 let errors = 0;
 if(errors === 0){
@@ -1728,7 +1861,7 @@ if(data && typeof data == "object" && !Array.isArray(data)){
 const _errs1 = errors;
 for(const key0 in data){
 if(!(((((key0 === "ballot") || (key0 === "value")) || (key0 === "slot")) || (key0 === "chosen")) || (pattern3.test(key0)))){
-validate119.errors = [{instancePath,schemaPath:"#/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key0},schema:false,parentSchema:schema43,data}];
+validate125.errors = [{instancePath,schemaPath:"#/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key0},schema:false,parentSchema:schema44,data}];
 return false;
 break;
 }
@@ -1736,8 +1869,8 @@ break;
 if(_errs1 === errors){
 if(data.ballot !== undefined){
 const _errs2 = errors;
-if(!(validate102(data.ballot, {instancePath:instancePath+"/ballot",parentData:data,parentDataProperty:"ballot",rootData}))){
-vErrors = vErrors === null ? validate102.errors : vErrors.concat(validate102.errors);
+if(!(validate108(data.ballot, {instancePath:instancePath+"/ballot",parentData:data,parentDataProperty:"ballot",rootData}))){
+vErrors = vErrors === null ? validate108.errors : vErrors.concat(validate108.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs2 === errors;
@@ -1774,7 +1907,7 @@ if(data.chosen !== undefined){
 let data3 = data.chosen;
 const _errs5 = errors;
 if(true !== data3){
-validate119.errors = [{instancePath:instancePath+"/chosen",schemaPath:"#/properties/chosen/const",keyword:"const",params:{allowedValue: true},schema:true,parentSchema:schema43.properties.chosen,data:data3}];
+validate125.errors = [{instancePath:instancePath+"/chosen",schemaPath:"#/properties/chosen/const",keyword:"const",params:{allowedValue: true},schema:true,parentSchema:schema44.properties.chosen,data:data3}];
 return false;
 }
 var valid0 = _errs5 === errors;
@@ -1788,36 +1921,36 @@ var valid0 = true;
 }
 }
 else {
-validate119.errors = [{instancePath,schemaPath:"#/type",keyword:"type",params:{type: "object"},schema:schema43.type,parentSchema:schema43,data}];
+validate125.errors = [{instancePath,schemaPath:"#/type",keyword:"type",params:{type: "object"},schema:schema44.type,parentSchema:schema44,data}];
 return false;
 }
 }
-validate119.errors = vErrors;
+validate125.errors = vErrors;
 return errors === 0;
 }
 
-const schema44 = traceSchema.$defs.logEnd;
+const schema45 = traceSchema.$defs.logEnd;
 
-function validate128(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
+function validate134(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
 let vErrors = null;
 let errors = 0;
 if(errors === 0){
 if(Array.isArray(data)){
 if(data.length > 2){
-validate128.errors = [{instancePath,schemaPath:"#/maxItems",keyword:"maxItems",params:{limit: 2},schema:2,parentSchema:schema44,data}];
+validate134.errors = [{instancePath,schemaPath:"#/maxItems",keyword:"maxItems",params:{limit: 2},schema:2,parentSchema:schema45,data}];
 return false;
 }
 else {
 if(data.length < 2){
-validate128.errors = [{instancePath,schemaPath:"#/minItems",keyword:"minItems",params:{limit: 2},schema:2,parentSchema:schema44,data}];
+validate134.errors = [{instancePath,schemaPath:"#/minItems",keyword:"minItems",params:{limit: 2},schema:2,parentSchema:schema45,data}];
 return false;
 }
 else {
 const len0 = data.length;
 if(len0 > 0){
 const _errs1 = errors;
-if(!(validate102(data[0], {instancePath:instancePath+"/0",parentData:data,parentDataProperty:0,rootData}))){
-vErrors = vErrors === null ? validate102.errors : vErrors.concat(validate102.errors);
+if(!(validate108(data[0], {instancePath:instancePath+"/0",parentData:data,parentDataProperty:0,rootData}))){
+vErrors = vErrors === null ? validate108.errors : vErrors.concat(validate108.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs1 === errors;
@@ -1834,7 +1967,7 @@ var valid0 = _errs2 === errors;
 if(valid0){
 const len1 = data.length;
 if(!(len1 <= 2)){
-validate128.errors = [{instancePath,schemaPath:"#/items",keyword:"items",params:{limit: 2},schema:false,parentSchema:schema44,data}];
+validate134.errors = [{instancePath,schemaPath:"#/items",keyword:"items",params:{limit: 2},schema:false,parentSchema:schema45,data}];
 return false;
 }
 }
@@ -1843,30 +1976,30 @@ return false;
 }
 }
 else {
-validate128.errors = [{instancePath,schemaPath:"#/type",keyword:"type",params:{type: "array"},schema:schema44.type,parentSchema:schema44,data}];
+validate134.errors = [{instancePath,schemaPath:"#/type",keyword:"type",params:{type: "array"},schema:schema45.type,parentSchema:schema45,data}];
 return false;
 }
 }
-validate128.errors = vErrors;
+validate134.errors = vErrors;
 return errors === 0;
 }
 
 
-function validate116(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
+function validate122(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
 let vErrors = null;
 let errors = 0;
 if(errors === 0){
 if(data && typeof data == "object" && !Array.isArray(data)){
 let missing0;
 if((((data.at === undefined) && (missing0 = "at")) || ((data.kind === undefined) && (missing0 = "kind"))) || ((data.ballot === undefined) && (missing0 = "ballot"))){
-validate116.errors = [{instancePath,schemaPath:"#/required",keyword:"required",params:{missingProperty: missing0},schema:schema42.required,parentSchema:schema42,data}];
+validate122.errors = [{instancePath,schemaPath:"#/required",keyword:"required",params:{missingProperty: missing0},schema:schema43.required,parentSchema:schema43,data}];
 return false;
 }
 else {
 const _errs1 = errors;
 for(const key0 in data){
-if(!((func1.call(schema42.properties, key0)) || (pattern3.test(key0)))){
-validate116.errors = [{instancePath,schemaPath:"#/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key0},schema:false,parentSchema:schema42,data}];
+if(!((func1.call(schema43.properties, key0)) || (pattern3.test(key0)))){
+validate122.errors = [{instancePath,schemaPath:"#/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key0},schema:false,parentSchema:schema43,data}];
 return false;
 break;
 }
@@ -1888,7 +2021,7 @@ if(data.kind !== undefined){
 let data1 = data.kind;
 const _errs3 = errors;
 if("promise" !== data1){
-validate116.errors = [{instancePath:instancePath+"/kind",schemaPath:"#/properties/kind/const",keyword:"const",params:{allowedValue: "promise"},schema:"promise",parentSchema:schema42.properties.kind,data:data1}];
+validate122.errors = [{instancePath:instancePath+"/kind",schemaPath:"#/properties/kind/const",keyword:"const",params:{allowedValue: "promise"},schema:"promise",parentSchema:schema43.properties.kind,data:data1}];
 return false;
 }
 var valid0 = _errs3 === errors;
@@ -1899,8 +2032,8 @@ var valid0 = true;
 if(valid0){
 if(data.ballot !== undefined){
 const _errs4 = errors;
-if(!(validate102(data.ballot, {instancePath:instancePath+"/ballot",parentData:data,parentDataProperty:"ballot",rootData}))){
-vErrors = vErrors === null ? validate102.errors : vErrors.concat(validate102.errors);
+if(!(validate108(data.ballot, {instancePath:instancePath+"/ballot",parentData:data,parentDataProperty:"ballot",rootData}))){
+vErrors = vErrors === null ? validate108.errors : vErrors.concat(validate108.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs4 === errors;
@@ -1918,8 +2051,8 @@ var valid1 = true;
 const len0 = data3.length;
 for(let i0=0; i0<len0; i0++){
 const _errs7 = errors;
-if(!(validate119(data3[i0], {instancePath:instancePath+"/votes/" + i0,parentData:data3,parentDataProperty:i0,rootData}))){
-vErrors = vErrors === null ? validate119.errors : vErrors.concat(validate119.errors);
+if(!(validate125(data3[i0], {instancePath:instancePath+"/votes/" + i0,parentData:data3,parentDataProperty:i0,rootData}))){
+vErrors = vErrors === null ? validate125.errors : vErrors.concat(validate125.errors);
 errors = vErrors.length;
 }
 var valid1 = _errs7 === errors;
@@ -1929,7 +2062,7 @@ break;
 }
 }
 else {
-validate116.errors = [{instancePath:instancePath+"/votes",schemaPath:"#/properties/votes/type",keyword:"type",params:{type: "array"},schema:schema42.properties.votes.type,parentSchema:schema42.properties.votes,data:data3}];
+validate122.errors = [{instancePath:instancePath+"/votes",schemaPath:"#/properties/votes/type",keyword:"type",params:{type: "array"},schema:schema43.properties.votes.type,parentSchema:schema43.properties.votes,data:data3}];
 return false;
 }
 }
@@ -1989,8 +2122,8 @@ var valid0 = true;
 if(valid0){
 if(data.last !== undefined){
 const _errs12 = errors;
-if(!(validate128(data.last, {instancePath:instancePath+"/last",parentData:data,parentDataProperty:"last",rootData}))){
-vErrors = vErrors === null ? validate128.errors : vErrors.concat(validate128.errors);
+if(!(validate134(data.last, {instancePath:instancePath+"/last",parentData:data,parentDataProperty:"last",rootData}))){
+vErrors = vErrors === null ? validate134.errors : vErrors.concat(validate134.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs12 === errors;
@@ -2025,8 +2158,8 @@ var valid0 = true;
 if(valid0){
 if(data.cause !== undefined){
 const _errs15 = errors;
-if(!(validate112(data.cause, {instancePath:instancePath+"/cause",parentData:data,parentDataProperty:"cause",rootData}))){
-vErrors = vErrors === null ? validate112.errors : vErrors.concat(validate112.errors);
+if(!(validate118(data.cause, {instancePath:instancePath+"/cause",parentData:data,parentDataProperty:"cause",rootData}))){
+vErrors = vErrors === null ? validate118.errors : vErrors.concat(validate118.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs15 === errors;
@@ -2039,7 +2172,7 @@ if(data.loc !== undefined){
 let data13 = data.loc;
 const _errs16 = errors;
 if(typeof data13 !== "string"){
-validate116.errors = [{instancePath:instancePath+"/loc",schemaPath:"#/properties/loc/type",keyword:"type",params:{type: "string"},schema:schema42.properties.loc.type,parentSchema:schema42.properties.loc,data:data13}];
+validate122.errors = [{instancePath:instancePath+"/loc",schemaPath:"#/properties/loc/type",keyword:"type",params:{type: "string"},schema:schema43.properties.loc.type,parentSchema:schema43.properties.loc,data:data13}];
 return false;
 }
 var valid0 = _errs16 === errors;
@@ -2063,45 +2196,45 @@ var valid0 = true;
 }
 }
 else {
-validate116.errors = [{instancePath,schemaPath:"#/type",keyword:"type",params:{type: "object"},schema:schema42.type,parentSchema:schema42,data}];
+validate122.errors = [{instancePath,schemaPath:"#/type",keyword:"type",params:{type: "object"},schema:schema43.type,parentSchema:schema43,data}];
 return false;
 }
 }
-validate116.errors = vErrors;
+validate122.errors = vErrors;
 return errors === 0;
 }
 
-const schema45 = traceSchema.$defs.acceptEvent;
-const schema46 = traceSchema.$defs.operations;
-const schema47 = traceSchema.$defs.operation;
+const schema46 = traceSchema.$defs.acceptEvent;
+const schema47 = traceSchema.$defs.operations;
+const schema48 = traceSchema.$defs.operation;
 
-function validate144(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
+function validate150(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
 let vErrors = null;
 let errors = 0;
 if(errors === 0){
 if(typeof data === "string"){
 if(func2(data) > 128){
-validate144.errors = [{instancePath,schemaPath:"#/maxLength",keyword:"maxLength",params:{limit: 128},schema:128,parentSchema:schema47,data}];
+validate150.errors = [{instancePath,schemaPath:"#/maxLength",keyword:"maxLength",params:{limit: 128},schema:128,parentSchema:schema48,data}];
 return false;
 }
 else {
 if(func2(data) < 1){
-validate144.errors = [{instancePath,schemaPath:"#/minLength",keyword:"minLength",params:{limit: 1},schema:1,parentSchema:schema47,data}];
+validate150.errors = [{instancePath,schemaPath:"#/minLength",keyword:"minLength",params:{limit: 1},schema:1,parentSchema:schema48,data}];
 return false;
 }
 }
 }
 else {
-validate144.errors = [{instancePath,schemaPath:"#/type",keyword:"type",params:{type: "string"},schema:schema47.type,parentSchema:schema47,data}];
+validate150.errors = [{instancePath,schemaPath:"#/type",keyword:"type",params:{type: "string"},schema:schema48.type,parentSchema:schema48,data}];
 return false;
 }
 }
-validate144.errors = vErrors;
+validate150.errors = vErrors;
 return errors === 0;
 }
 
 
-function validate143(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
+function validate149(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
 let vErrors = null;
 let errors = 0;
 if(errors === 0){
@@ -2110,8 +2243,8 @@ var valid0 = true;
 const len0 = data.length;
 for(let i0=0; i0<len0; i0++){
 const _errs1 = errors;
-if(!(validate144(data[i0], {instancePath:instancePath+"/" + i0,parentData:data,parentDataProperty:i0,rootData}))){
-vErrors = vErrors === null ? validate144.errors : vErrors.concat(validate144.errors);
+if(!(validate150(data[i0], {instancePath:instancePath+"/" + i0,parentData:data,parentDataProperty:i0,rootData}))){
+vErrors = vErrors === null ? validate150.errors : vErrors.concat(validate150.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs1 === errors;
@@ -2121,30 +2254,30 @@ break;
 }
 }
 else {
-validate143.errors = [{instancePath,schemaPath:"#/type",keyword:"type",params:{type: "array"},schema:schema46.type,parentSchema:schema46,data}];
+validate149.errors = [{instancePath,schemaPath:"#/type",keyword:"type",params:{type: "array"},schema:schema47.type,parentSchema:schema47,data}];
 return false;
 }
 }
-validate143.errors = vErrors;
+validate149.errors = vErrors;
 return errors === 0;
 }
 
 
-function validate135(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
+function validate141(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
 let vErrors = null;
 let errors = 0;
 if(errors === 0){
 if(data && typeof data == "object" && !Array.isArray(data)){
 let missing0;
 if((((data.at === undefined) && (missing0 = "at")) || ((data.kind === undefined) && (missing0 = "kind"))) || ((data.ballot === undefined) && (missing0 = "ballot"))){
-validate135.errors = [{instancePath,schemaPath:"#/required",keyword:"required",params:{missingProperty: missing0},schema:schema45.required,parentSchema:schema45,data}];
+validate141.errors = [{instancePath,schemaPath:"#/required",keyword:"required",params:{missingProperty: missing0},schema:schema46.required,parentSchema:schema46,data}];
 return false;
 }
 else {
 const _errs1 = errors;
 for(const key0 in data){
-if(!((func1.call(schema45.properties, key0)) || (pattern3.test(key0)))){
-validate135.errors = [{instancePath,schemaPath:"#/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key0},schema:false,parentSchema:schema45,data}];
+if(!((func1.call(schema46.properties, key0)) || (pattern3.test(key0)))){
+validate141.errors = [{instancePath,schemaPath:"#/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key0},schema:false,parentSchema:schema46,data}];
 return false;
 break;
 }
@@ -2166,7 +2299,7 @@ if(data.kind !== undefined){
 let data1 = data.kind;
 const _errs3 = errors;
 if("accept" !== data1){
-validate135.errors = [{instancePath:instancePath+"/kind",schemaPath:"#/properties/kind/const",keyword:"const",params:{allowedValue: "accept"},schema:"accept",parentSchema:schema45.properties.kind,data:data1}];
+validate141.errors = [{instancePath:instancePath+"/kind",schemaPath:"#/properties/kind/const",keyword:"const",params:{allowedValue: "accept"},schema:"accept",parentSchema:schema46.properties.kind,data:data1}];
 return false;
 }
 var valid0 = _errs3 === errors;
@@ -2177,8 +2310,8 @@ var valid0 = true;
 if(valid0){
 if(data.ballot !== undefined){
 const _errs4 = errors;
-if(!(validate102(data.ballot, {instancePath:instancePath+"/ballot",parentData:data,parentDataProperty:"ballot",rootData}))){
-vErrors = vErrors === null ? validate102.errors : vErrors.concat(validate102.errors);
+if(!(validate108(data.ballot, {instancePath:instancePath+"/ballot",parentData:data,parentDataProperty:"ballot",rootData}))){
+vErrors = vErrors === null ? validate108.errors : vErrors.concat(validate108.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs4 === errors;
@@ -2203,7 +2336,7 @@ if(data.any !== undefined){
 let data4 = data.any;
 const _errs6 = errors;
 if(true !== data4){
-validate135.errors = [{instancePath:instancePath+"/any",schemaPath:"#/properties/any/const",keyword:"const",params:{allowedValue: true},schema:true,parentSchema:schema45.properties.any,data:data4}];
+validate141.errors = [{instancePath:instancePath+"/any",schemaPath:"#/properties/any/const",keyword:"const",params:{allowedValue: true},schema:true,parentSchema:schema46.properties.any,data:data4}];
 return false;
 }
 var valid0 = _errs6 === errors;
@@ -2244,7 +2377,7 @@ break;
 }
 }
 else {
-validate135.errors = [{instancePath:instancePath+"/quorum",schemaPath:"#/properties/quorum/type",keyword:"type",params:{type: "array"},schema:schema45.properties.quorum.type,parentSchema:schema45.properties.quorum,data:data6}];
+validate141.errors = [{instancePath:instancePath+"/quorum",schemaPath:"#/properties/quorum/type",keyword:"type",params:{type: "array"},schema:schema46.properties.quorum.type,parentSchema:schema46.properties.quorum,data:data6}];
 return false;
 }
 }
@@ -2268,8 +2401,8 @@ var valid0 = true;
 if(valid0){
 if(data.last !== undefined){
 const _errs12 = errors;
-if(!(validate128(data.last, {instancePath:instancePath+"/last",parentData:data,parentDataProperty:"last",rootData}))){
-vErrors = vErrors === null ? validate128.errors : vErrors.concat(validate128.errors);
+if(!(validate134(data.last, {instancePath:instancePath+"/last",parentData:data,parentDataProperty:"last",rootData}))){
+vErrors = vErrors === null ? validate134.errors : vErrors.concat(validate134.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs12 === errors;
@@ -2280,8 +2413,8 @@ var valid0 = true;
 if(valid0){
 if(data.ops !== undefined){
 const _errs13 = errors;
-if(!(validate143(data.ops, {instancePath:instancePath+"/ops",parentData:data,parentDataProperty:"ops",rootData}))){
-vErrors = vErrors === null ? validate143.errors : vErrors.concat(validate143.errors);
+if(!(validate149(data.ops, {instancePath:instancePath+"/ops",parentData:data,parentDataProperty:"ops",rootData}))){
+vErrors = vErrors === null ? validate149.errors : vErrors.concat(validate149.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs13 === errors;
@@ -2316,8 +2449,8 @@ var valid0 = true;
 if(valid0){
 if(data.cause !== undefined){
 const _errs16 = errors;
-if(!(validate112(data.cause, {instancePath:instancePath+"/cause",parentData:data,parentDataProperty:"cause",rootData}))){
-vErrors = vErrors === null ? validate112.errors : vErrors.concat(validate112.errors);
+if(!(validate118(data.cause, {instancePath:instancePath+"/cause",parentData:data,parentDataProperty:"cause",rootData}))){
+vErrors = vErrors === null ? validate118.errors : vErrors.concat(validate118.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs16 === errors;
@@ -2330,7 +2463,7 @@ if(data.loc !== undefined){
 let data14 = data.loc;
 const _errs17 = errors;
 if(typeof data14 !== "string"){
-validate135.errors = [{instancePath:instancePath+"/loc",schemaPath:"#/properties/loc/type",keyword:"type",params:{type: "string"},schema:schema45.properties.loc.type,parentSchema:schema45.properties.loc,data:data14}];
+validate141.errors = [{instancePath:instancePath+"/loc",schemaPath:"#/properties/loc/type",keyword:"type",params:{type: "string"},schema:schema46.properties.loc.type,parentSchema:schema46.properties.loc,data:data14}];
 return false;
 }
 var valid0 = _errs17 === errors;
@@ -2355,31 +2488,31 @@ var valid0 = true;
 }
 }
 else {
-validate135.errors = [{instancePath,schemaPath:"#/type",keyword:"type",params:{type: "object"},schema:schema45.type,parentSchema:schema45,data}];
+validate141.errors = [{instancePath,schemaPath:"#/type",keyword:"type",params:{type: "object"},schema:schema46.type,parentSchema:schema46,data}];
 return false;
 }
 }
-validate135.errors = vErrors;
+validate141.errors = vErrors;
 return errors === 0;
 }
 
-const schema48 = traceSchema.$defs.acceptedEvent;
+const schema49 = traceSchema.$defs.acceptedEvent;
 
-function validate150(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
+function validate156(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
 let vErrors = null;
 let errors = 0;
 if(errors === 0){
 if(data && typeof data == "object" && !Array.isArray(data)){
 let missing0;
 if((((data.at === undefined) && (missing0 = "at")) || ((data.kind === undefined) && (missing0 = "kind"))) || ((data.ballot === undefined) && (missing0 = "ballot"))){
-validate150.errors = [{instancePath,schemaPath:"#/required",keyword:"required",params:{missingProperty: missing0},schema:schema48.required,parentSchema:schema48,data}];
+validate156.errors = [{instancePath,schemaPath:"#/required",keyword:"required",params:{missingProperty: missing0},schema:schema49.required,parentSchema:schema49,data}];
 return false;
 }
 else {
 const _errs1 = errors;
 for(const key0 in data){
-if(!((func1.call(schema48.properties, key0)) || (pattern3.test(key0)))){
-validate150.errors = [{instancePath,schemaPath:"#/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key0},schema:false,parentSchema:schema48,data}];
+if(!((func1.call(schema49.properties, key0)) || (pattern3.test(key0)))){
+validate156.errors = [{instancePath,schemaPath:"#/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key0},schema:false,parentSchema:schema49,data}];
 return false;
 break;
 }
@@ -2401,7 +2534,7 @@ if(data.kind !== undefined){
 let data1 = data.kind;
 const _errs3 = errors;
 if("accepted" !== data1){
-validate150.errors = [{instancePath:instancePath+"/kind",schemaPath:"#/properties/kind/const",keyword:"const",params:{allowedValue: "accepted"},schema:"accepted",parentSchema:schema48.properties.kind,data:data1}];
+validate156.errors = [{instancePath:instancePath+"/kind",schemaPath:"#/properties/kind/const",keyword:"const",params:{allowedValue: "accepted"},schema:"accepted",parentSchema:schema49.properties.kind,data:data1}];
 return false;
 }
 var valid0 = _errs3 === errors;
@@ -2412,8 +2545,8 @@ var valid0 = true;
 if(valid0){
 if(data.ballot !== undefined){
 const _errs4 = errors;
-if(!(validate102(data.ballot, {instancePath:instancePath+"/ballot",parentData:data,parentDataProperty:"ballot",rootData}))){
-vErrors = vErrors === null ? validate102.errors : vErrors.concat(validate102.errors);
+if(!(validate108(data.ballot, {instancePath:instancePath+"/ballot",parentData:data,parentDataProperty:"ballot",rootData}))){
+vErrors = vErrors === null ? validate108.errors : vErrors.concat(validate108.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs4 === errors;
@@ -2472,8 +2605,8 @@ var valid0 = true;
 if(valid0){
 if(data.ops !== undefined){
 const _errs9 = errors;
-if(!(validate143(data.ops, {instancePath:instancePath+"/ops",parentData:data,parentDataProperty:"ops",rootData}))){
-vErrors = vErrors === null ? validate143.errors : vErrors.concat(validate143.errors);
+if(!(validate149(data.ops, {instancePath:instancePath+"/ops",parentData:data,parentDataProperty:"ops",rootData}))){
+vErrors = vErrors === null ? validate149.errors : vErrors.concat(validate149.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs9 === errors;
@@ -2508,8 +2641,8 @@ var valid0 = true;
 if(valid0){
 if(data.cause !== undefined){
 const _errs12 = errors;
-if(!(validate112(data.cause, {instancePath:instancePath+"/cause",parentData:data,parentDataProperty:"cause",rootData}))){
-vErrors = vErrors === null ? validate112.errors : vErrors.concat(validate112.errors);
+if(!(validate118(data.cause, {instancePath:instancePath+"/cause",parentData:data,parentDataProperty:"cause",rootData}))){
+vErrors = vErrors === null ? validate118.errors : vErrors.concat(validate118.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs12 === errors;
@@ -2522,7 +2655,7 @@ if(data.loc !== undefined){
 let data11 = data.loc;
 const _errs13 = errors;
 if(typeof data11 !== "string"){
-validate150.errors = [{instancePath:instancePath+"/loc",schemaPath:"#/properties/loc/type",keyword:"type",params:{type: "string"},schema:schema48.properties.loc.type,parentSchema:schema48.properties.loc,data:data11}];
+validate156.errors = [{instancePath:instancePath+"/loc",schemaPath:"#/properties/loc/type",keyword:"type",params:{type: "string"},schema:schema49.properties.loc.type,parentSchema:schema49.properties.loc,data:data11}];
 return false;
 }
 var valid0 = _errs13 === errors;
@@ -2545,25 +2678,25 @@ var valid0 = true;
 }
 }
 else {
-validate150.errors = [{instancePath,schemaPath:"#/type",keyword:"type",params:{type: "object"},schema:schema48.type,parentSchema:schema48,data}];
+validate156.errors = [{instancePath,schemaPath:"#/type",keyword:"type",params:{type: "object"},schema:schema49.type,parentSchema:schema49,data}];
 return false;
 }
 }
-validate150.errors = vErrors;
+validate156.errors = vErrors;
 return errors === 0;
 }
 
-const schema49 = traceSchema.$defs.nackEvent;
-const schema50 = traceSchema.$defs.promised;
+const schema50 = traceSchema.$defs.nackEvent;
+const schema51 = traceSchema.$defs.promised;
 
-function validate164(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
+function validate170(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
 let vErrors = null;
 let errors = 0;
 const _errs0 = errors;
 let valid0 = false;
 const _errs1 = errors;
-if(!(validate102(data, {instancePath,parentData,parentDataProperty,rootData}))){
-vErrors = vErrors === null ? validate102.errors : vErrors.concat(validate102.errors);
+if(!(validate108(data, {instancePath,parentData,parentDataProperty,rootData}))){
+vErrors = vErrors === null ? validate108.errors : vErrors.concat(validate108.errors);
 errors = vErrors.length;
 }
 var _valid0 = _errs1 === errors;
@@ -2573,7 +2706,7 @@ const _errs2 = errors;
 if(errors === _errs2){
 if(Array.isArray(data)){
 if(data.length > 0){
-const err0 = {instancePath,schemaPath:"#/anyOf/1/maxItems",keyword:"maxItems",params:{limit: 0},schema:0,parentSchema:schema50.anyOf[1],data};
+const err0 = {instancePath,schemaPath:"#/anyOf/1/maxItems",keyword:"maxItems",params:{limit: 0},schema:0,parentSchema:schema51.anyOf[1],data};
 if(vErrors === null){
 vErrors = [err0];
 }
@@ -2584,7 +2717,7 @@ errors++;
 }
 }
 else {
-const err1 = {instancePath,schemaPath:"#/anyOf/1/type",keyword:"type",params:{type: "array"},schema:schema50.anyOf[1].type,parentSchema:schema50.anyOf[1],data};
+const err1 = {instancePath,schemaPath:"#/anyOf/1/type",keyword:"type",params:{type: "array"},schema:schema51.anyOf[1].type,parentSchema:schema51.anyOf[1],data};
 if(vErrors === null){
 vErrors = [err1];
 }
@@ -2598,7 +2731,7 @@ var _valid0 = _errs2 === errors;
 valid0 = valid0 || _valid0;
 }
 if(!valid0){
-const err2 = {instancePath,schemaPath:"#/anyOf",keyword:"anyOf",params:{},schema:schema50.anyOf,parentSchema:schema50,data};
+const err2 = {instancePath,schemaPath:"#/anyOf",keyword:"anyOf",params:{},schema:schema51.anyOf,parentSchema:schema51,data};
 if(vErrors === null){
 vErrors = [err2];
 }
@@ -2606,7 +2739,7 @@ else {
 vErrors.push(err2);
 }
 errors++;
-validate164.errors = vErrors;
+validate170.errors = vErrors;
 return false;
 }
 else {
@@ -2620,26 +2753,26 @@ vErrors = null;
 }
 }
 }
-validate164.errors = vErrors;
+validate170.errors = vErrors;
 return errors === 0;
 }
 
 
-function validate161(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
+function validate167(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
 let vErrors = null;
 let errors = 0;
 if(errors === 0){
 if(data && typeof data == "object" && !Array.isArray(data)){
 let missing0;
 if(((((data.at === undefined) && (missing0 = "at")) || ((data.kind === undefined) && (missing0 = "kind"))) || ((data.ballot === undefined) && (missing0 = "ballot"))) || ((data.of === undefined) && (missing0 = "of"))){
-validate161.errors = [{instancePath,schemaPath:"#/required",keyword:"required",params:{missingProperty: missing0},schema:schema49.required,parentSchema:schema49,data}];
+validate167.errors = [{instancePath,schemaPath:"#/required",keyword:"required",params:{missingProperty: missing0},schema:schema50.required,parentSchema:schema50,data}];
 return false;
 }
 else {
 const _errs1 = errors;
 for(const key0 in data){
-if(!((func1.call(schema49.properties, key0)) || (pattern3.test(key0)))){
-validate161.errors = [{instancePath,schemaPath:"#/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key0},schema:false,parentSchema:schema49,data}];
+if(!((func1.call(schema50.properties, key0)) || (pattern3.test(key0)))){
+validate167.errors = [{instancePath,schemaPath:"#/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key0},schema:false,parentSchema:schema50,data}];
 return false;
 break;
 }
@@ -2661,7 +2794,7 @@ if(data.kind !== undefined){
 let data1 = data.kind;
 const _errs3 = errors;
 if("nack" !== data1){
-validate161.errors = [{instancePath:instancePath+"/kind",schemaPath:"#/properties/kind/const",keyword:"const",params:{allowedValue: "nack"},schema:"nack",parentSchema:schema49.properties.kind,data:data1}];
+validate167.errors = [{instancePath:instancePath+"/kind",schemaPath:"#/properties/kind/const",keyword:"const",params:{allowedValue: "nack"},schema:"nack",parentSchema:schema50.properties.kind,data:data1}];
 return false;
 }
 var valid0 = _errs3 === errors;
@@ -2672,8 +2805,8 @@ var valid0 = true;
 if(valid0){
 if(data.ballot !== undefined){
 const _errs4 = errors;
-if(!(validate102(data.ballot, {instancePath:instancePath+"/ballot",parentData:data,parentDataProperty:"ballot",rootData}))){
-vErrors = vErrors === null ? validate102.errors : vErrors.concat(validate102.errors);
+if(!(validate108(data.ballot, {instancePath:instancePath+"/ballot",parentData:data,parentDataProperty:"ballot",rootData}))){
+vErrors = vErrors === null ? validate108.errors : vErrors.concat(validate108.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs4 === errors;
@@ -2686,7 +2819,7 @@ if(data.of !== undefined){
 let data3 = data.of;
 const _errs5 = errors;
 if(!((data3 === "prepare") || (data3 === "accept"))){
-validate161.errors = [{instancePath:instancePath+"/of",schemaPath:"#/properties/of/enum",keyword:"enum",params:{allowedValues: schema49.properties.of.enum},schema:schema49.properties.of.enum,parentSchema:schema49.properties.of,data:data3}];
+validate167.errors = [{instancePath:instancePath+"/of",schemaPath:"#/properties/of/enum",keyword:"enum",params:{allowedValues: schema50.properties.of.enum},schema:schema50.properties.of.enum,parentSchema:schema50.properties.of,data:data3}];
 return false;
 }
 var valid0 = _errs5 === errors;
@@ -2697,8 +2830,8 @@ var valid0 = true;
 if(valid0){
 if(data.promised !== undefined){
 const _errs6 = errors;
-if(!(validate164(data.promised, {instancePath:instancePath+"/promised",parentData:data,parentDataProperty:"promised",rootData}))){
-vErrors = vErrors === null ? validate164.errors : vErrors.concat(validate164.errors);
+if(!(validate170(data.promised, {instancePath:instancePath+"/promised",parentData:data,parentDataProperty:"promised",rootData}))){
+vErrors = vErrors === null ? validate170.errors : vErrors.concat(validate170.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs6 === errors;
@@ -2745,8 +2878,8 @@ var valid0 = true;
 if(valid0){
 if(data.cause !== undefined){
 const _errs10 = errors;
-if(!(validate112(data.cause, {instancePath:instancePath+"/cause",parentData:data,parentDataProperty:"cause",rootData}))){
-vErrors = vErrors === null ? validate112.errors : vErrors.concat(validate112.errors);
+if(!(validate118(data.cause, {instancePath:instancePath+"/cause",parentData:data,parentDataProperty:"cause",rootData}))){
+vErrors = vErrors === null ? validate118.errors : vErrors.concat(validate118.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs10 === errors;
@@ -2759,7 +2892,7 @@ if(data.loc !== undefined){
 let data9 = data.loc;
 const _errs11 = errors;
 if(typeof data9 !== "string"){
-validate161.errors = [{instancePath:instancePath+"/loc",schemaPath:"#/properties/loc/type",keyword:"type",params:{type: "string"},schema:schema49.properties.loc.type,parentSchema:schema49.properties.loc,data:data9}];
+validate167.errors = [{instancePath:instancePath+"/loc",schemaPath:"#/properties/loc/type",keyword:"type",params:{type: "string"},schema:schema50.properties.loc.type,parentSchema:schema50.properties.loc,data:data9}];
 return false;
 }
 var valid0 = _errs11 === errors;
@@ -2780,31 +2913,31 @@ var valid0 = true;
 }
 }
 else {
-validate161.errors = [{instancePath,schemaPath:"#/type",keyword:"type",params:{type: "object"},schema:schema49.type,parentSchema:schema49,data}];
+validate167.errors = [{instancePath,schemaPath:"#/type",keyword:"type",params:{type: "object"},schema:schema50.type,parentSchema:schema50,data}];
 return false;
 }
 }
-validate161.errors = vErrors;
+validate167.errors = vErrors;
 return errors === 0;
 }
 
-const schema51 = traceSchema.$defs.chosenEvent;
+const schema52 = traceSchema.$defs.chosenEvent;
 
-function validate171(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
+function validate177(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
 let vErrors = null;
 let errors = 0;
 if(errors === 0){
 if(data && typeof data == "object" && !Array.isArray(data)){
 let missing0;
 if(((data.at === undefined) && (missing0 = "at")) || ((data.kind === undefined) && (missing0 = "kind"))){
-validate171.errors = [{instancePath,schemaPath:"#/required",keyword:"required",params:{missingProperty: missing0},schema:schema51.required,parentSchema:schema51,data}];
+validate177.errors = [{instancePath,schemaPath:"#/required",keyword:"required",params:{missingProperty: missing0},schema:schema52.required,parentSchema:schema52,data}];
 return false;
 }
 else {
 const _errs1 = errors;
 for(const key0 in data){
-if(!((func1.call(schema51.properties, key0)) || (pattern3.test(key0)))){
-validate171.errors = [{instancePath,schemaPath:"#/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key0},schema:false,parentSchema:schema51,data}];
+if(!((func1.call(schema52.properties, key0)) || (pattern3.test(key0)))){
+validate177.errors = [{instancePath,schemaPath:"#/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key0},schema:false,parentSchema:schema52,data}];
 return false;
 break;
 }
@@ -2826,7 +2959,7 @@ if(data.kind !== undefined){
 let data1 = data.kind;
 const _errs3 = errors;
 if("chosen" !== data1){
-validate171.errors = [{instancePath:instancePath+"/kind",schemaPath:"#/properties/kind/const",keyword:"const",params:{allowedValue: "chosen"},schema:"chosen",parentSchema:schema51.properties.kind,data:data1}];
+validate177.errors = [{instancePath:instancePath+"/kind",schemaPath:"#/properties/kind/const",keyword:"const",params:{allowedValue: "chosen"},schema:"chosen",parentSchema:schema52.properties.kind,data:data1}];
 return false;
 }
 var valid0 = _errs3 === errors;
@@ -2849,8 +2982,8 @@ var valid0 = true;
 if(valid0){
 if(data.ballot !== undefined){
 const _errs5 = errors;
-if(!(validate102(data.ballot, {instancePath:instancePath+"/ballot",parentData:data,parentDataProperty:"ballot",rootData}))){
-vErrors = vErrors === null ? validate102.errors : vErrors.concat(validate102.errors);
+if(!(validate108(data.ballot, {instancePath:instancePath+"/ballot",parentData:data,parentDataProperty:"ballot",rootData}))){
+vErrors = vErrors === null ? validate108.errors : vErrors.concat(validate108.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs5 === errors;
@@ -2903,7 +3036,7 @@ break;
 }
 }
 else {
-validate171.errors = [{instancePath:instancePath+"/quorum",schemaPath:"#/properties/quorum/type",keyword:"type",params:{type: "array"},schema:schema51.properties.quorum.type,parentSchema:schema51.properties.quorum,data:data6}];
+validate177.errors = [{instancePath:instancePath+"/quorum",schemaPath:"#/properties/quorum/type",keyword:"type",params:{type: "array"},schema:schema52.properties.quorum.type,parentSchema:schema52.properties.quorum,data:data6}];
 return false;
 }
 }
@@ -2915,8 +3048,8 @@ var valid0 = true;
 if(valid0){
 if(data.ops !== undefined){
 const _errs11 = errors;
-if(!(validate143(data.ops, {instancePath:instancePath+"/ops",parentData:data,parentDataProperty:"ops",rootData}))){
-vErrors = vErrors === null ? validate143.errors : vErrors.concat(validate143.errors);
+if(!(validate149(data.ops, {instancePath:instancePath+"/ops",parentData:data,parentDataProperty:"ops",rootData}))){
+vErrors = vErrors === null ? validate149.errors : vErrors.concat(validate149.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs11 === errors;
@@ -2951,8 +3084,8 @@ var valid0 = true;
 if(valid0){
 if(data.cause !== undefined){
 const _errs14 = errors;
-if(!(validate112(data.cause, {instancePath:instancePath+"/cause",parentData:data,parentDataProperty:"cause",rootData}))){
-vErrors = vErrors === null ? validate112.errors : vErrors.concat(validate112.errors);
+if(!(validate118(data.cause, {instancePath:instancePath+"/cause",parentData:data,parentDataProperty:"cause",rootData}))){
+vErrors = vErrors === null ? validate118.errors : vErrors.concat(validate118.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs14 === errors;
@@ -2965,7 +3098,7 @@ if(data.loc !== undefined){
 let data12 = data.loc;
 const _errs15 = errors;
 if(typeof data12 !== "string"){
-validate171.errors = [{instancePath:instancePath+"/loc",schemaPath:"#/properties/loc/type",keyword:"type",params:{type: "string"},schema:schema51.properties.loc.type,parentSchema:schema51.properties.loc,data:data12}];
+validate177.errors = [{instancePath:instancePath+"/loc",schemaPath:"#/properties/loc/type",keyword:"type",params:{type: "string"},schema:schema52.properties.loc.type,parentSchema:schema52.properties.loc,data:data12}];
 return false;
 }
 var valid0 = _errs15 === errors;
@@ -2988,31 +3121,31 @@ var valid0 = true;
 }
 }
 else {
-validate171.errors = [{instancePath,schemaPath:"#/type",keyword:"type",params:{type: "object"},schema:schema51.type,parentSchema:schema51,data}];
+validate177.errors = [{instancePath,schemaPath:"#/type",keyword:"type",params:{type: "object"},schema:schema52.type,parentSchema:schema52,data}];
 return false;
 }
 }
-validate171.errors = vErrors;
+validate177.errors = vErrors;
 return errors === 0;
 }
 
-const schema52 = traceSchema.$defs.decidedEvent;
+const schema53 = traceSchema.$defs.decidedEvent;
 
-function validate182(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
+function validate188(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
 let vErrors = null;
 let errors = 0;
 if(errors === 0){
 if(data && typeof data == "object" && !Array.isArray(data)){
 let missing0;
 if(((data.at === undefined) && (missing0 = "at")) || ((data.kind === undefined) && (missing0 = "kind"))){
-validate182.errors = [{instancePath,schemaPath:"#/required",keyword:"required",params:{missingProperty: missing0},schema:schema52.required,parentSchema:schema52,data}];
+validate188.errors = [{instancePath,schemaPath:"#/required",keyword:"required",params:{missingProperty: missing0},schema:schema53.required,parentSchema:schema53,data}];
 return false;
 }
 else {
 const _errs1 = errors;
 for(const key0 in data){
-if(!((func1.call(schema52.properties, key0)) || (pattern3.test(key0)))){
-validate182.errors = [{instancePath,schemaPath:"#/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key0},schema:false,parentSchema:schema52,data}];
+if(!((func1.call(schema53.properties, key0)) || (pattern3.test(key0)))){
+validate188.errors = [{instancePath,schemaPath:"#/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key0},schema:false,parentSchema:schema53,data}];
 return false;
 break;
 }
@@ -3034,7 +3167,7 @@ if(data.kind !== undefined){
 let data1 = data.kind;
 const _errs3 = errors;
 if("decided" !== data1){
-validate182.errors = [{instancePath:instancePath+"/kind",schemaPath:"#/properties/kind/const",keyword:"const",params:{allowedValue: "decided"},schema:"decided",parentSchema:schema52.properties.kind,data:data1}];
+validate188.errors = [{instancePath:instancePath+"/kind",schemaPath:"#/properties/kind/const",keyword:"const",params:{allowedValue: "decided"},schema:"decided",parentSchema:schema53.properties.kind,data:data1}];
 return false;
 }
 var valid0 = _errs3 === errors;
@@ -3057,8 +3190,8 @@ var valid0 = true;
 if(valid0){
 if(data.ballot !== undefined){
 const _errs5 = errors;
-if(!(validate102(data.ballot, {instancePath:instancePath+"/ballot",parentData:data,parentDataProperty:"ballot",rootData}))){
-vErrors = vErrors === null ? validate102.errors : vErrors.concat(validate102.errors);
+if(!(validate108(data.ballot, {instancePath:instancePath+"/ballot",parentData:data,parentDataProperty:"ballot",rootData}))){
+vErrors = vErrors === null ? validate108.errors : vErrors.concat(validate108.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs5 === errors;
@@ -3111,7 +3244,7 @@ break;
 }
 }
 else {
-validate182.errors = [{instancePath:instancePath+"/quorum",schemaPath:"#/properties/quorum/type",keyword:"type",params:{type: "array"},schema:schema52.properties.quorum.type,parentSchema:schema52.properties.quorum,data:data6}];
+validate188.errors = [{instancePath:instancePath+"/quorum",schemaPath:"#/properties/quorum/type",keyword:"type",params:{type: "array"},schema:schema53.properties.quorum.type,parentSchema:schema53.properties.quorum,data:data6}];
 return false;
 }
 }
@@ -3123,8 +3256,8 @@ var valid0 = true;
 if(valid0){
 if(data.ops !== undefined){
 const _errs11 = errors;
-if(!(validate143(data.ops, {instancePath:instancePath+"/ops",parentData:data,parentDataProperty:"ops",rootData}))){
-vErrors = vErrors === null ? validate143.errors : vErrors.concat(validate143.errors);
+if(!(validate149(data.ops, {instancePath:instancePath+"/ops",parentData:data,parentDataProperty:"ops",rootData}))){
+vErrors = vErrors === null ? validate149.errors : vErrors.concat(validate149.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs11 === errors;
@@ -3159,8 +3292,8 @@ var valid0 = true;
 if(valid0){
 if(data.cause !== undefined){
 const _errs14 = errors;
-if(!(validate112(data.cause, {instancePath:instancePath+"/cause",parentData:data,parentDataProperty:"cause",rootData}))){
-vErrors = vErrors === null ? validate112.errors : vErrors.concat(validate112.errors);
+if(!(validate118(data.cause, {instancePath:instancePath+"/cause",parentData:data,parentDataProperty:"cause",rootData}))){
+vErrors = vErrors === null ? validate118.errors : vErrors.concat(validate118.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs14 === errors;
@@ -3173,7 +3306,7 @@ if(data.loc !== undefined){
 let data12 = data.loc;
 const _errs15 = errors;
 if(typeof data12 !== "string"){
-validate182.errors = [{instancePath:instancePath+"/loc",schemaPath:"#/properties/loc/type",keyword:"type",params:{type: "string"},schema:schema52.properties.loc.type,parentSchema:schema52.properties.loc,data:data12}];
+validate188.errors = [{instancePath:instancePath+"/loc",schemaPath:"#/properties/loc/type",keyword:"type",params:{type: "string"},schema:schema53.properties.loc.type,parentSchema:schema53.properties.loc,data:data12}];
 return false;
 }
 var valid0 = _errs15 === errors;
@@ -3196,31 +3329,31 @@ var valid0 = true;
 }
 }
 else {
-validate182.errors = [{instancePath,schemaPath:"#/type",keyword:"type",params:{type: "object"},schema:schema52.type,parentSchema:schema52,data}];
+validate188.errors = [{instancePath,schemaPath:"#/type",keyword:"type",params:{type: "object"},schema:schema53.type,parentSchema:schema53,data}];
 return false;
 }
 }
-validate182.errors = vErrors;
+validate188.errors = vErrors;
 return errors === 0;
 }
 
-const schema53 = traceSchema.$defs.appliedEvent;
+const schema54 = traceSchema.$defs.appliedEvent;
 
-function validate193(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
+function validate199(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
 let vErrors = null;
 let errors = 0;
 if(errors === 0){
 if(data && typeof data == "object" && !Array.isArray(data)){
 let missing0;
 if(((((data.at === undefined) && (missing0 = "at")) || ((data.kind === undefined) && (missing0 = "kind"))) || ((data.slot === undefined) && (missing0 = "slot"))) || ((data.value === undefined) && (missing0 = "value"))){
-validate193.errors = [{instancePath,schemaPath:"#/required",keyword:"required",params:{missingProperty: missing0},schema:schema53.required,parentSchema:schema53,data}];
+validate199.errors = [{instancePath,schemaPath:"#/required",keyword:"required",params:{missingProperty: missing0},schema:schema54.required,parentSchema:schema54,data}];
 return false;
 }
 else {
 const _errs1 = errors;
 for(const key0 in data){
-if(!((func1.call(schema53.properties, key0)) || (pattern3.test(key0)))){
-validate193.errors = [{instancePath,schemaPath:"#/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key0},schema:false,parentSchema:schema53,data}];
+if(!((func1.call(schema54.properties, key0)) || (pattern3.test(key0)))){
+validate199.errors = [{instancePath,schemaPath:"#/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key0},schema:false,parentSchema:schema54,data}];
 return false;
 break;
 }
@@ -3242,7 +3375,7 @@ if(data.kind !== undefined){
 let data1 = data.kind;
 const _errs3 = errors;
 if("applied" !== data1){
-validate193.errors = [{instancePath:instancePath+"/kind",schemaPath:"#/properties/kind/const",keyword:"const",params:{allowedValue: "applied"},schema:"applied",parentSchema:schema53.properties.kind,data:data1}];
+validate199.errors = [{instancePath:instancePath+"/kind",schemaPath:"#/properties/kind/const",keyword:"const",params:{allowedValue: "applied"},schema:"applied",parentSchema:schema54.properties.kind,data:data1}];
 return false;
 }
 var valid0 = _errs3 === errors;
@@ -3277,8 +3410,8 @@ var valid0 = true;
 if(valid0){
 if(data.ops !== undefined){
 const _errs6 = errors;
-if(!(validate143(data.ops, {instancePath:instancePath+"/ops",parentData:data,parentDataProperty:"ops",rootData}))){
-vErrors = vErrors === null ? validate143.errors : vErrors.concat(validate143.errors);
+if(!(validate149(data.ops, {instancePath:instancePath+"/ops",parentData:data,parentDataProperty:"ops",rootData}))){
+vErrors = vErrors === null ? validate149.errors : vErrors.concat(validate149.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs6 === errors;
@@ -3313,8 +3446,8 @@ var valid0 = true;
 if(valid0){
 if(data.cause !== undefined){
 const _errs9 = errors;
-if(!(validate112(data.cause, {instancePath:instancePath+"/cause",parentData:data,parentDataProperty:"cause",rootData}))){
-vErrors = vErrors === null ? validate112.errors : vErrors.concat(validate112.errors);
+if(!(validate118(data.cause, {instancePath:instancePath+"/cause",parentData:data,parentDataProperty:"cause",rootData}))){
+vErrors = vErrors === null ? validate118.errors : vErrors.concat(validate118.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs9 === errors;
@@ -3327,7 +3460,7 @@ if(data.loc !== undefined){
 let data8 = data.loc;
 const _errs10 = errors;
 if(typeof data8 !== "string"){
-validate193.errors = [{instancePath:instancePath+"/loc",schemaPath:"#/properties/loc/type",keyword:"type",params:{type: "string"},schema:schema53.properties.loc.type,parentSchema:schema53.properties.loc,data:data8}];
+validate199.errors = [{instancePath:instancePath+"/loc",schemaPath:"#/properties/loc/type",keyword:"type",params:{type: "string"},schema:schema54.properties.loc.type,parentSchema:schema54.properties.loc,data:data8}];
 return false;
 }
 var valid0 = _errs10 === errors;
@@ -3347,31 +3480,31 @@ var valid0 = true;
 }
 }
 else {
-validate193.errors = [{instancePath,schemaPath:"#/type",keyword:"type",params:{type: "object"},schema:schema53.type,parentSchema:schema53,data}];
+validate199.errors = [{instancePath,schemaPath:"#/type",keyword:"type",params:{type: "object"},schema:schema54.type,parentSchema:schema54,data}];
 return false;
 }
 }
-validate193.errors = vErrors;
+validate199.errors = vErrors;
 return errors === 0;
 }
 
-const schema54 = traceSchema.$defs.crashEvent;
+const schema55 = traceSchema.$defs.crashEvent;
 
-function validate201(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
+function validate207(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
 let vErrors = null;
 let errors = 0;
 if(errors === 0){
 if(data && typeof data == "object" && !Array.isArray(data)){
 let missing0;
 if(((data.at === undefined) && (missing0 = "at")) || ((data.kind === undefined) && (missing0 = "kind"))){
-validate201.errors = [{instancePath,schemaPath:"#/required",keyword:"required",params:{missingProperty: missing0},schema:schema54.required,parentSchema:schema54,data}];
+validate207.errors = [{instancePath,schemaPath:"#/required",keyword:"required",params:{missingProperty: missing0},schema:schema55.required,parentSchema:schema55,data}];
 return false;
 }
 else {
 const _errs1 = errors;
 for(const key0 in data){
 if(!(((((((key0 === "at") || (key0 === "kind")) || (key0 === "i")) || (key0 === "incarnation")) || (key0 === "cause")) || (key0 === "loc")) || (pattern3.test(key0)))){
-validate201.errors = [{instancePath,schemaPath:"#/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key0},schema:false,parentSchema:schema54,data}];
+validate207.errors = [{instancePath,schemaPath:"#/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key0},schema:false,parentSchema:schema55,data}];
 return false;
 break;
 }
@@ -3393,7 +3526,7 @@ if(data.kind !== undefined){
 let data1 = data.kind;
 const _errs3 = errors;
 if("crash" !== data1){
-validate201.errors = [{instancePath:instancePath+"/kind",schemaPath:"#/properties/kind/const",keyword:"const",params:{allowedValue: "crash"},schema:"crash",parentSchema:schema54.properties.kind,data:data1}];
+validate207.errors = [{instancePath:instancePath+"/kind",schemaPath:"#/properties/kind/const",keyword:"const",params:{allowedValue: "crash"},schema:"crash",parentSchema:schema55.properties.kind,data:data1}];
 return false;
 }
 var valid0 = _errs3 === errors;
@@ -3428,8 +3561,8 @@ var valid0 = true;
 if(valid0){
 if(data.cause !== undefined){
 const _errs6 = errors;
-if(!(validate112(data.cause, {instancePath:instancePath+"/cause",parentData:data,parentDataProperty:"cause",rootData}))){
-vErrors = vErrors === null ? validate112.errors : vErrors.concat(validate112.errors);
+if(!(validate118(data.cause, {instancePath:instancePath+"/cause",parentData:data,parentDataProperty:"cause",rootData}))){
+vErrors = vErrors === null ? validate118.errors : vErrors.concat(validate118.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs6 === errors;
@@ -3442,7 +3575,7 @@ if(data.loc !== undefined){
 let data5 = data.loc;
 const _errs7 = errors;
 if(typeof data5 !== "string"){
-validate201.errors = [{instancePath:instancePath+"/loc",schemaPath:"#/properties/loc/type",keyword:"type",params:{type: "string"},schema:schema54.properties.loc.type,parentSchema:schema54.properties.loc,data:data5}];
+validate207.errors = [{instancePath:instancePath+"/loc",schemaPath:"#/properties/loc/type",keyword:"type",params:{type: "string"},schema:schema55.properties.loc.type,parentSchema:schema55.properties.loc,data:data5}];
 return false;
 }
 var valid0 = _errs7 === errors;
@@ -3459,32 +3592,32 @@ var valid0 = true;
 }
 }
 else {
-validate201.errors = [{instancePath,schemaPath:"#/type",keyword:"type",params:{type: "object"},schema:schema54.type,parentSchema:schema54,data}];
+validate207.errors = [{instancePath,schemaPath:"#/type",keyword:"type",params:{type: "object"},schema:schema55.type,parentSchema:schema55,data}];
 return false;
 }
 }
-validate201.errors = vErrors;
+validate207.errors = vErrors;
 return errors === 0;
 }
 
-const schema55 = traceSchema.$defs.restartEvent;
-const schema56 = traceSchema.$defs.vote;
+const schema56 = traceSchema.$defs.restartEvent;
+const schema57 = traceSchema.$defs.vote;
 
-function validate209(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
+function validate215(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
 let vErrors = null;
 let errors = 0;
 if(errors === 0){
 if(data && typeof data == "object" && !Array.isArray(data)){
 let missing0;
 if((data.ballot === undefined) && (missing0 = "ballot")){
-validate209.errors = [{instancePath,schemaPath:"#/required",keyword:"required",params:{missingProperty: missing0},schema:schema56.required,parentSchema:schema56,data}];
+validate215.errors = [{instancePath,schemaPath:"#/required",keyword:"required",params:{missingProperty: missing0},schema:schema57.required,parentSchema:schema57,data}];
 return false;
 }
 else {
 const _errs1 = errors;
 for(const key0 in data){
 if(!((((key0 === "ballot") || (key0 === "value")) || (key0 === "slot")) || (pattern3.test(key0)))){
-validate209.errors = [{instancePath,schemaPath:"#/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key0},schema:false,parentSchema:schema56,data}];
+validate215.errors = [{instancePath,schemaPath:"#/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key0},schema:false,parentSchema:schema57,data}];
 return false;
 break;
 }
@@ -3492,8 +3625,8 @@ break;
 if(_errs1 === errors){
 if(data.ballot !== undefined){
 const _errs2 = errors;
-if(!(validate102(data.ballot, {instancePath:instancePath+"/ballot",parentData:data,parentDataProperty:"ballot",rootData}))){
-vErrors = vErrors === null ? validate102.errors : vErrors.concat(validate102.errors);
+if(!(validate108(data.ballot, {instancePath:instancePath+"/ballot",parentData:data,parentDataProperty:"ballot",rootData}))){
+vErrors = vErrors === null ? validate108.errors : vErrors.concat(validate108.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs2 === errors;
@@ -3531,30 +3664,30 @@ var valid0 = true;
 }
 }
 else {
-validate209.errors = [{instancePath,schemaPath:"#/type",keyword:"type",params:{type: "object"},schema:schema56.type,parentSchema:schema56,data}];
+validate215.errors = [{instancePath,schemaPath:"#/type",keyword:"type",params:{type: "object"},schema:schema57.type,parentSchema:schema57,data}];
 return false;
 }
 }
-validate209.errors = vErrors;
+validate215.errors = vErrors;
 return errors === 0;
 }
 
 
-function validate206(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
+function validate212(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
 let vErrors = null;
 let errors = 0;
 if(errors === 0){
 if(data && typeof data == "object" && !Array.isArray(data)){
 let missing0;
 if(((data.at === undefined) && (missing0 = "at")) || ((data.kind === undefined) && (missing0 = "kind"))){
-validate206.errors = [{instancePath,schemaPath:"#/required",keyword:"required",params:{missingProperty: missing0},schema:schema55.required,parentSchema:schema55,data}];
+validate212.errors = [{instancePath,schemaPath:"#/required",keyword:"required",params:{missingProperty: missing0},schema:schema56.required,parentSchema:schema56,data}];
 return false;
 }
 else {
 const _errs1 = errors;
 for(const key0 in data){
-if(!((func1.call(schema55.properties, key0)) || (pattern3.test(key0)))){
-validate206.errors = [{instancePath,schemaPath:"#/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key0},schema:false,parentSchema:schema55,data}];
+if(!((func1.call(schema56.properties, key0)) || (pattern3.test(key0)))){
+validate212.errors = [{instancePath,schemaPath:"#/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key0},schema:false,parentSchema:schema56,data}];
 return false;
 break;
 }
@@ -3576,7 +3709,7 @@ if(data.kind !== undefined){
 let data1 = data.kind;
 const _errs3 = errors;
 if("restart" !== data1){
-validate206.errors = [{instancePath:instancePath+"/kind",schemaPath:"#/properties/kind/const",keyword:"const",params:{allowedValue: "restart"},schema:"restart",parentSchema:schema55.properties.kind,data:data1}];
+validate212.errors = [{instancePath:instancePath+"/kind",schemaPath:"#/properties/kind/const",keyword:"const",params:{allowedValue: "restart"},schema:"restart",parentSchema:schema56.properties.kind,data:data1}];
 return false;
 }
 var valid0 = _errs3 === errors;
@@ -3587,8 +3720,8 @@ var valid0 = true;
 if(valid0){
 if(data.promised !== undefined){
 const _errs4 = errors;
-if(!(validate164(data.promised, {instancePath:instancePath+"/promised",parentData:data,parentDataProperty:"promised",rootData}))){
-vErrors = vErrors === null ? validate164.errors : vErrors.concat(validate164.errors);
+if(!(validate170(data.promised, {instancePath:instancePath+"/promised",parentData:data,parentDataProperty:"promised",rootData}))){
+vErrors = vErrors === null ? validate170.errors : vErrors.concat(validate170.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs4 === errors;
@@ -3606,8 +3739,8 @@ var valid1 = true;
 const len0 = data3.length;
 for(let i0=0; i0<len0; i0++){
 const _errs7 = errors;
-if(!(validate209(data3[i0], {instancePath:instancePath+"/votes/" + i0,parentData:data3,parentDataProperty:i0,rootData}))){
-vErrors = vErrors === null ? validate209.errors : vErrors.concat(validate209.errors);
+if(!(validate215(data3[i0], {instancePath:instancePath+"/votes/" + i0,parentData:data3,parentDataProperty:i0,rootData}))){
+vErrors = vErrors === null ? validate215.errors : vErrors.concat(validate215.errors);
 errors = vErrors.length;
 }
 var valid1 = _errs7 === errors;
@@ -3617,7 +3750,7 @@ break;
 }
 }
 else {
-validate206.errors = [{instancePath:instancePath+"/votes",schemaPath:"#/properties/votes/type",keyword:"type",params:{type: "array"},schema:schema55.properties.votes.type,parentSchema:schema55.properties.votes,data:data3}];
+validate212.errors = [{instancePath:instancePath+"/votes",schemaPath:"#/properties/votes/type",keyword:"type",params:{type: "array"},schema:schema56.properties.votes.type,parentSchema:schema56.properties.votes,data:data3}];
 return false;
 }
 }
@@ -3648,8 +3781,8 @@ var valid2 = true;
 const len1 = data6.length;
 for(let i1=0; i1<len1; i1++){
 const _errs11 = errors;
-if(!(validate128(data6[i1], {instancePath:instancePath+"/log/" + i1,parentData:data6,parentDataProperty:i1,rootData}))){
-vErrors = vErrors === null ? validate128.errors : vErrors.concat(validate128.errors);
+if(!(validate134(data6[i1], {instancePath:instancePath+"/log/" + i1,parentData:data6,parentDataProperty:i1,rootData}))){
+vErrors = vErrors === null ? validate134.errors : vErrors.concat(validate134.errors);
 errors = vErrors.length;
 }
 var valid2 = _errs11 === errors;
@@ -3659,7 +3792,7 @@ break;
 }
 }
 else {
-validate206.errors = [{instancePath:instancePath+"/log",schemaPath:"#/properties/log/type",keyword:"type",params:{type: "array"},schema:schema55.properties.log.type,parentSchema:schema55.properties.log,data:data6}];
+validate212.errors = [{instancePath:instancePath+"/log",schemaPath:"#/properties/log/type",keyword:"type",params:{type: "array"},schema:schema56.properties.log.type,parentSchema:schema56.properties.log,data:data6}];
 return false;
 }
 }
@@ -3695,8 +3828,8 @@ var valid0 = true;
 if(valid0){
 if(data.cause !== undefined){
 const _errs14 = errors;
-if(!(validate112(data.cause, {instancePath:instancePath+"/cause",parentData:data,parentDataProperty:"cause",rootData}))){
-vErrors = vErrors === null ? validate112.errors : vErrors.concat(validate112.errors);
+if(!(validate118(data.cause, {instancePath:instancePath+"/cause",parentData:data,parentDataProperty:"cause",rootData}))){
+vErrors = vErrors === null ? validate118.errors : vErrors.concat(validate118.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs14 === errors;
@@ -3709,7 +3842,7 @@ if(data.loc !== undefined){
 let data11 = data.loc;
 const _errs15 = errors;
 if(typeof data11 !== "string"){
-validate206.errors = [{instancePath:instancePath+"/loc",schemaPath:"#/properties/loc/type",keyword:"type",params:{type: "string"},schema:schema55.properties.loc.type,parentSchema:schema55.properties.loc,data:data11}];
+validate212.errors = [{instancePath:instancePath+"/loc",schemaPath:"#/properties/loc/type",keyword:"type",params:{type: "string"},schema:schema56.properties.loc.type,parentSchema:schema56.properties.loc,data:data11}];
 return false;
 }
 var valid0 = _errs15 === errors;
@@ -3730,31 +3863,31 @@ var valid0 = true;
 }
 }
 else {
-validate206.errors = [{instancePath,schemaPath:"#/type",keyword:"type",params:{type: "object"},schema:schema55.type,parentSchema:schema55,data}];
+validate212.errors = [{instancePath,schemaPath:"#/type",keyword:"type",params:{type: "object"},schema:schema56.type,parentSchema:schema56,data}];
 return false;
 }
 }
-validate206.errors = vErrors;
+validate212.errors = vErrors;
 return errors === 0;
 }
 
-const schema57 = traceSchema.$defs.configureEvent;
+const schema58 = traceSchema.$defs.configureEvent;
 
-function validate219(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
+function validate225(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
 let vErrors = null;
 let errors = 0;
 if(errors === 0){
 if(data && typeof data == "object" && !Array.isArray(data)){
 let missing0;
 if(((data.at === undefined) && (missing0 = "at")) || ((data.kind === undefined) && (missing0 = "kind"))){
-validate219.errors = [{instancePath,schemaPath:"#/required",keyword:"required",params:{missingProperty: missing0},schema:schema57.required,parentSchema:schema57,data}];
+validate225.errors = [{instancePath,schemaPath:"#/required",keyword:"required",params:{missingProperty: missing0},schema:schema58.required,parentSchema:schema58,data}];
 return false;
 }
 else {
 const _errs1 = errors;
 for(const key0 in data){
-if(!((func1.call(schema57.properties, key0)) || (pattern3.test(key0)))){
-validate219.errors = [{instancePath,schemaPath:"#/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key0},schema:false,parentSchema:schema57,data}];
+if(!((func1.call(schema58.properties, key0)) || (pattern3.test(key0)))){
+validate225.errors = [{instancePath,schemaPath:"#/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key0},schema:false,parentSchema:schema58,data}];
 return false;
 break;
 }
@@ -3776,7 +3909,7 @@ if(data.kind !== undefined){
 let data1 = data.kind;
 const _errs3 = errors;
 if("configure" !== data1){
-validate219.errors = [{instancePath:instancePath+"/kind",schemaPath:"#/properties/kind/const",keyword:"const",params:{allowedValue: "configure"},schema:"configure",parentSchema:schema57.properties.kind,data:data1}];
+validate225.errors = [{instancePath:instancePath+"/kind",schemaPath:"#/properties/kind/const",keyword:"const",params:{allowedValue: "configure"},schema:"configure",parentSchema:schema58.properties.kind,data:data1}];
 return false;
 }
 var valid0 = _errs3 === errors;
@@ -3817,7 +3950,7 @@ break;
 }
 }
 else {
-validate219.errors = [{instancePath:instancePath+"/members",schemaPath:"#/properties/members/type",keyword:"type",params:{type: "array"},schema:schema57.properties.members.type,parentSchema:schema57.properties.members,data:data3}];
+validate225.errors = [{instancePath:instancePath+"/members",schemaPath:"#/properties/members/type",keyword:"type",params:{type: "array"},schema:schema58.properties.members.type,parentSchema:schema58.properties.members,data:data3}];
 return false;
 }
 }
@@ -3847,7 +3980,7 @@ break;
 }
 }
 else {
-validate219.errors = [{instancePath:instancePath+"/outgoing",schemaPath:"#/properties/outgoing/type",keyword:"type",params:{type: "array"},schema:schema57.properties.outgoing.type,parentSchema:schema57.properties.outgoing,data:data5}];
+validate225.errors = [{instancePath:instancePath+"/outgoing",schemaPath:"#/properties/outgoing/type",keyword:"type",params:{type: "array"},schema:schema58.properties.outgoing.type,parentSchema:schema58.properties.outgoing,data:data5}];
 return false;
 }
 }
@@ -3885,7 +4018,7 @@ if(data.pending !== undefined){
 let data9 = data.pending;
 const _errs13 = errors;
 if(typeof data9 !== "boolean"){
-validate219.errors = [{instancePath:instancePath+"/pending",schemaPath:"#/properties/pending/type",keyword:"type",params:{type: "boolean"},schema:schema57.properties.pending.type,parentSchema:schema57.properties.pending,data:data9}];
+validate225.errors = [{instancePath:instancePath+"/pending",schemaPath:"#/properties/pending/type",keyword:"type",params:{type: "boolean"},schema:schema58.properties.pending.type,parentSchema:schema58.properties.pending,data:data9}];
 return false;
 }
 var valid0 = _errs13 === errors;
@@ -3920,8 +4053,8 @@ var valid0 = true;
 if(valid0){
 if(data.cause !== undefined){
 const _errs17 = errors;
-if(!(validate112(data.cause, {instancePath:instancePath+"/cause",parentData:data,parentDataProperty:"cause",rootData}))){
-vErrors = vErrors === null ? validate112.errors : vErrors.concat(validate112.errors);
+if(!(validate118(data.cause, {instancePath:instancePath+"/cause",parentData:data,parentDataProperty:"cause",rootData}))){
+vErrors = vErrors === null ? validate118.errors : vErrors.concat(validate118.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs17 === errors;
@@ -3934,7 +4067,7 @@ if(data.loc !== undefined){
 let data13 = data.loc;
 const _errs18 = errors;
 if(typeof data13 !== "string"){
-validate219.errors = [{instancePath:instancePath+"/loc",schemaPath:"#/properties/loc/type",keyword:"type",params:{type: "string"},schema:schema57.properties.loc.type,parentSchema:schema57.properties.loc,data:data13}];
+validate225.errors = [{instancePath:instancePath+"/loc",schemaPath:"#/properties/loc/type",keyword:"type",params:{type: "string"},schema:schema58.properties.loc.type,parentSchema:schema58.properties.loc,data:data13}];
 return false;
 }
 var valid0 = _errs18 === errors;
@@ -3957,31 +4090,31 @@ var valid0 = true;
 }
 }
 else {
-validate219.errors = [{instancePath,schemaPath:"#/type",keyword:"type",params:{type: "object"},schema:schema57.type,parentSchema:schema57,data}];
+validate225.errors = [{instancePath,schemaPath:"#/type",keyword:"type",params:{type: "object"},schema:schema58.type,parentSchema:schema58,data}];
 return false;
 }
 }
-validate219.errors = vErrors;
+validate225.errors = vErrors;
 return errors === 0;
 }
 
-const schema58 = traceSchema.$defs.trimEvent;
+const schema59 = traceSchema.$defs.trimEvent;
 
-function validate229(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
+function validate235(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
 let vErrors = null;
 let errors = 0;
 if(errors === 0){
 if(data && typeof data == "object" && !Array.isArray(data)){
 let missing0;
 if((((data.at === undefined) && (missing0 = "at")) || ((data.kind === undefined) && (missing0 = "kind"))) || ((data.upto === undefined) && (missing0 = "upto"))){
-validate229.errors = [{instancePath,schemaPath:"#/required",keyword:"required",params:{missingProperty: missing0},schema:schema58.required,parentSchema:schema58,data}];
+validate235.errors = [{instancePath,schemaPath:"#/required",keyword:"required",params:{missingProperty: missing0},schema:schema59.required,parentSchema:schema59,data}];
 return false;
 }
 else {
 const _errs1 = errors;
 for(const key0 in data){
 if(!((((((((key0 === "at") || (key0 === "kind")) || (key0 === "upto")) || (key0 === "i")) || (key0 === "incarnation")) || (key0 === "cause")) || (key0 === "loc")) || (pattern3.test(key0)))){
-validate229.errors = [{instancePath,schemaPath:"#/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key0},schema:false,parentSchema:schema58,data}];
+validate235.errors = [{instancePath,schemaPath:"#/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key0},schema:false,parentSchema:schema59,data}];
 return false;
 break;
 }
@@ -4003,7 +4136,7 @@ if(data.kind !== undefined){
 let data1 = data.kind;
 const _errs3 = errors;
 if("trim" !== data1){
-validate229.errors = [{instancePath:instancePath+"/kind",schemaPath:"#/properties/kind/const",keyword:"const",params:{allowedValue: "trim"},schema:"trim",parentSchema:schema58.properties.kind,data:data1}];
+validate235.errors = [{instancePath:instancePath+"/kind",schemaPath:"#/properties/kind/const",keyword:"const",params:{allowedValue: "trim"},schema:"trim",parentSchema:schema59.properties.kind,data:data1}];
 return false;
 }
 var valid0 = _errs3 === errors;
@@ -4050,8 +4183,8 @@ var valid0 = true;
 if(valid0){
 if(data.cause !== undefined){
 const _errs7 = errors;
-if(!(validate112(data.cause, {instancePath:instancePath+"/cause",parentData:data,parentDataProperty:"cause",rootData}))){
-vErrors = vErrors === null ? validate112.errors : vErrors.concat(validate112.errors);
+if(!(validate118(data.cause, {instancePath:instancePath+"/cause",parentData:data,parentDataProperty:"cause",rootData}))){
+vErrors = vErrors === null ? validate118.errors : vErrors.concat(validate118.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs7 === errors;
@@ -4064,7 +4197,7 @@ if(data.loc !== undefined){
 let data6 = data.loc;
 const _errs8 = errors;
 if(typeof data6 !== "string"){
-validate229.errors = [{instancePath:instancePath+"/loc",schemaPath:"#/properties/loc/type",keyword:"type",params:{type: "string"},schema:schema58.properties.loc.type,parentSchema:schema58.properties.loc,data:data6}];
+validate235.errors = [{instancePath:instancePath+"/loc",schemaPath:"#/properties/loc/type",keyword:"type",params:{type: "string"},schema:schema59.properties.loc.type,parentSchema:schema59.properties.loc,data:data6}];
 return false;
 }
 var valid0 = _errs8 === errors;
@@ -4082,31 +4215,31 @@ var valid0 = true;
 }
 }
 else {
-validate229.errors = [{instancePath,schemaPath:"#/type",keyword:"type",params:{type: "object"},schema:schema58.type,parentSchema:schema58,data}];
+validate235.errors = [{instancePath,schemaPath:"#/type",keyword:"type",params:{type: "object"},schema:schema59.type,parentSchema:schema59,data}];
 return false;
 }
 }
-validate229.errors = vErrors;
+validate235.errors = vErrors;
 return errors === 0;
 }
 
-const schema59 = traceSchema.$defs.snapshotEvent;
+const schema60 = traceSchema.$defs.snapshotEvent;
 
-function validate235(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
+function validate241(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
 let vErrors = null;
 let errors = 0;
 if(errors === 0){
 if(data && typeof data == "object" && !Array.isArray(data)){
 let missing0;
 if((((data.at === undefined) && (missing0 = "at")) || ((data.kind === undefined) && (missing0 = "kind"))) || ((data.upto === undefined) && (missing0 = "upto"))){
-validate235.errors = [{instancePath,schemaPath:"#/required",keyword:"required",params:{missingProperty: missing0},schema:schema59.required,parentSchema:schema59,data}];
+validate241.errors = [{instancePath,schemaPath:"#/required",keyword:"required",params:{missingProperty: missing0},schema:schema60.required,parentSchema:schema60,data}];
 return false;
 }
 else {
 const _errs1 = errors;
 for(const key0 in data){
-if(!((func1.call(schema59.properties, key0)) || (pattern3.test(key0)))){
-validate235.errors = [{instancePath,schemaPath:"#/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key0},schema:false,parentSchema:schema59,data}];
+if(!((func1.call(schema60.properties, key0)) || (pattern3.test(key0)))){
+validate241.errors = [{instancePath,schemaPath:"#/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key0},schema:false,parentSchema:schema60,data}];
 return false;
 break;
 }
@@ -4128,7 +4261,7 @@ if(data.kind !== undefined){
 let data1 = data.kind;
 const _errs3 = errors;
 if("snapshot" !== data1){
-validate235.errors = [{instancePath:instancePath+"/kind",schemaPath:"#/properties/kind/const",keyword:"const",params:{allowedValue: "snapshot"},schema:"snapshot",parentSchema:schema59.properties.kind,data:data1}];
+validate241.errors = [{instancePath:instancePath+"/kind",schemaPath:"#/properties/kind/const",keyword:"const",params:{allowedValue: "snapshot"},schema:"snapshot",parentSchema:schema60.properties.kind,data:data1}];
 return false;
 }
 var valid0 = _errs3 === errors;
@@ -4165,7 +4298,7 @@ if(data.installed !== undefined){
 let data4 = data.installed;
 const _errs6 = errors;
 if(typeof data4 !== "boolean"){
-validate235.errors = [{instancePath:instancePath+"/installed",schemaPath:"#/properties/installed/type",keyword:"type",params:{type: "boolean"},schema:schema59.properties.installed.type,parentSchema:schema59.properties.installed,data:data4}];
+validate241.errors = [{instancePath:instancePath+"/installed",schemaPath:"#/properties/installed/type",keyword:"type",params:{type: "boolean"},schema:schema60.properties.installed.type,parentSchema:schema60.properties.installed,data:data4}];
 return false;
 }
 var valid0 = _errs6 === errors;
@@ -4176,8 +4309,8 @@ var valid0 = true;
 if(valid0){
 if(data.ballot !== undefined){
 const _errs8 = errors;
-if(!(validate102(data.ballot, {instancePath:instancePath+"/ballot",parentData:data,parentDataProperty:"ballot",rootData}))){
-vErrors = vErrors === null ? validate102.errors : vErrors.concat(validate102.errors);
+if(!(validate108(data.ballot, {instancePath:instancePath+"/ballot",parentData:data,parentDataProperty:"ballot",rootData}))){
+vErrors = vErrors === null ? validate108.errors : vErrors.concat(validate108.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs8 === errors;
@@ -4224,8 +4357,8 @@ var valid0 = true;
 if(valid0){
 if(data.cause !== undefined){
 const _errs12 = errors;
-if(!(validate112(data.cause, {instancePath:instancePath+"/cause",parentData:data,parentDataProperty:"cause",rootData}))){
-vErrors = vErrors === null ? validate112.errors : vErrors.concat(validate112.errors);
+if(!(validate118(data.cause, {instancePath:instancePath+"/cause",parentData:data,parentDataProperty:"cause",rootData}))){
+vErrors = vErrors === null ? validate118.errors : vErrors.concat(validate118.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs12 === errors;
@@ -4238,7 +4371,7 @@ if(data.loc !== undefined){
 let data10 = data.loc;
 const _errs13 = errors;
 if(typeof data10 !== "string"){
-validate235.errors = [{instancePath:instancePath+"/loc",schemaPath:"#/properties/loc/type",keyword:"type",params:{type: "string"},schema:schema59.properties.loc.type,parentSchema:schema59.properties.loc,data:data10}];
+validate241.errors = [{instancePath:instancePath+"/loc",schemaPath:"#/properties/loc/type",keyword:"type",params:{type: "string"},schema:schema60.properties.loc.type,parentSchema:schema60.properties.loc,data:data10}];
 return false;
 }
 var valid0 = _errs13 === errors;
@@ -4260,32 +4393,32 @@ var valid0 = true;
 }
 }
 else {
-validate235.errors = [{instancePath,schemaPath:"#/type",keyword:"type",params:{type: "object"},schema:schema59.type,parentSchema:schema59,data}];
+validate241.errors = [{instancePath,schemaPath:"#/type",keyword:"type",params:{type: "object"},schema:schema60.type,parentSchema:schema60,data}];
 return false;
 }
 }
-validate235.errors = vErrors;
+validate241.errors = vErrors;
 return errors === 0;
 }
 
-const schema60 = traceSchema.$defs.stateEvent;
-const schema61 = traceSchema.$defs.decision;
+const schema61 = traceSchema.$defs.stateEvent;
+const schema62 = traceSchema.$defs.decision;
 
-function validate248(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
+function validate254(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
 let vErrors = null;
 let errors = 0;
 if(errors === 0){
 if(data && typeof data == "object" && !Array.isArray(data)){
 let missing0;
 if((data.value === undefined) && (missing0 = "value")){
-validate248.errors = [{instancePath,schemaPath:"#/required",keyword:"required",params:{missingProperty: missing0},schema:schema61.required,parentSchema:schema61,data}];
+validate254.errors = [{instancePath,schemaPath:"#/required",keyword:"required",params:{missingProperty: missing0},schema:schema62.required,parentSchema:schema62,data}];
 return false;
 }
 else {
 const _errs1 = errors;
 for(const key0 in data){
 if(!(((key0 === "value") || (key0 === "slot")) || (pattern3.test(key0)))){
-validate248.errors = [{instancePath,schemaPath:"#/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key0},schema:false,parentSchema:schema61,data}];
+validate254.errors = [{instancePath,schemaPath:"#/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key0},schema:false,parentSchema:schema62,data}];
 return false;
 break;
 }
@@ -4319,30 +4452,30 @@ var valid0 = true;
 }
 }
 else {
-validate248.errors = [{instancePath,schemaPath:"#/type",keyword:"type",params:{type: "object"},schema:schema61.type,parentSchema:schema61,data}];
+validate254.errors = [{instancePath,schemaPath:"#/type",keyword:"type",params:{type: "object"},schema:schema62.type,parentSchema:schema62,data}];
 return false;
 }
 }
-validate248.errors = vErrors;
+validate254.errors = vErrors;
 return errors === 0;
 }
 
 
-function validate244(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
+function validate250(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
 let vErrors = null;
 let errors = 0;
 if(errors === 0){
 if(data && typeof data == "object" && !Array.isArray(data)){
 let missing0;
 if(((data.at === undefined) && (missing0 = "at")) || ((data.kind === undefined) && (missing0 = "kind"))){
-validate244.errors = [{instancePath,schemaPath:"#/required",keyword:"required",params:{missingProperty: missing0},schema:schema60.required,parentSchema:schema60,data}];
+validate250.errors = [{instancePath,schemaPath:"#/required",keyword:"required",params:{missingProperty: missing0},schema:schema61.required,parentSchema:schema61,data}];
 return false;
 }
 else {
 const _errs1 = errors;
 for(const key0 in data){
-if(!((func1.call(schema60.properties, key0)) || (pattern3.test(key0)))){
-validate244.errors = [{instancePath,schemaPath:"#/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key0},schema:false,parentSchema:schema60,data}];
+if(!((func1.call(schema61.properties, key0)) || (pattern3.test(key0)))){
+validate250.errors = [{instancePath,schemaPath:"#/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key0},schema:false,parentSchema:schema61,data}];
 return false;
 break;
 }
@@ -4364,7 +4497,7 @@ if(data.kind !== undefined){
 let data1 = data.kind;
 const _errs3 = errors;
 if("state" !== data1){
-validate244.errors = [{instancePath:instancePath+"/kind",schemaPath:"#/properties/kind/const",keyword:"const",params:{allowedValue: "state"},schema:"state",parentSchema:schema60.properties.kind,data:data1}];
+validate250.errors = [{instancePath:instancePath+"/kind",schemaPath:"#/properties/kind/const",keyword:"const",params:{allowedValue: "state"},schema:"state",parentSchema:schema61.properties.kind,data:data1}];
 return false;
 }
 var valid0 = _errs3 === errors;
@@ -4375,8 +4508,8 @@ var valid0 = true;
 if(valid0){
 if(data.promised !== undefined){
 const _errs4 = errors;
-if(!(validate164(data.promised, {instancePath:instancePath+"/promised",parentData:data,parentDataProperty:"promised",rootData}))){
-vErrors = vErrors === null ? validate164.errors : vErrors.concat(validate164.errors);
+if(!(validate170(data.promised, {instancePath:instancePath+"/promised",parentData:data,parentDataProperty:"promised",rootData}))){
+vErrors = vErrors === null ? validate170.errors : vErrors.concat(validate170.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs4 === errors;
@@ -4394,8 +4527,8 @@ var valid1 = true;
 const len0 = data3.length;
 for(let i0=0; i0<len0; i0++){
 const _errs7 = errors;
-if(!(validate209(data3[i0], {instancePath:instancePath+"/votes/" + i0,parentData:data3,parentDataProperty:i0,rootData}))){
-vErrors = vErrors === null ? validate209.errors : vErrors.concat(validate209.errors);
+if(!(validate215(data3[i0], {instancePath:instancePath+"/votes/" + i0,parentData:data3,parentDataProperty:i0,rootData}))){
+vErrors = vErrors === null ? validate215.errors : vErrors.concat(validate215.errors);
 errors = vErrors.length;
 }
 var valid1 = _errs7 === errors;
@@ -4405,7 +4538,7 @@ break;
 }
 }
 else {
-validate244.errors = [{instancePath:instancePath+"/votes",schemaPath:"#/properties/votes/type",keyword:"type",params:{type: "array"},schema:schema60.properties.votes.type,parentSchema:schema60.properties.votes,data:data3}];
+validate250.errors = [{instancePath:instancePath+"/votes",schemaPath:"#/properties/votes/type",keyword:"type",params:{type: "array"},schema:schema61.properties.votes.type,parentSchema:schema61.properties.votes,data:data3}];
 return false;
 }
 }
@@ -4424,8 +4557,8 @@ var valid2 = true;
 const len1 = data5.length;
 for(let i1=0; i1<len1; i1++){
 const _errs10 = errors;
-if(!(validate248(data5[i1], {instancePath:instancePath+"/decided/" + i1,parentData:data5,parentDataProperty:i1,rootData}))){
-vErrors = vErrors === null ? validate248.errors : vErrors.concat(validate248.errors);
+if(!(validate254(data5[i1], {instancePath:instancePath+"/decided/" + i1,parentData:data5,parentDataProperty:i1,rootData}))){
+vErrors = vErrors === null ? validate254.errors : vErrors.concat(validate254.errors);
 errors = vErrors.length;
 }
 var valid2 = _errs10 === errors;
@@ -4435,7 +4568,7 @@ break;
 }
 }
 else {
-validate244.errors = [{instancePath:instancePath+"/decided",schemaPath:"#/properties/decided/type",keyword:"type",params:{type: "array"},schema:schema60.properties.decided.type,parentSchema:schema60.properties.decided,data:data5}];
+validate250.errors = [{instancePath:instancePath+"/decided",schemaPath:"#/properties/decided/type",keyword:"type",params:{type: "array"},schema:schema61.properties.decided.type,parentSchema:schema61.properties.decided,data:data5}];
 return false;
 }
 }
@@ -4483,8 +4616,8 @@ var valid0 = true;
 if(valid0){
 if(data.cause !== undefined){
 const _errs14 = errors;
-if(!(validate112(data.cause, {instancePath:instancePath+"/cause",parentData:data,parentDataProperty:"cause",rootData}))){
-vErrors = vErrors === null ? validate112.errors : vErrors.concat(validate112.errors);
+if(!(validate118(data.cause, {instancePath:instancePath+"/cause",parentData:data,parentDataProperty:"cause",rootData}))){
+vErrors = vErrors === null ? validate118.errors : vErrors.concat(validate118.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs14 === errors;
@@ -4497,7 +4630,7 @@ if(data.loc !== undefined){
 let data11 = data.loc;
 const _errs15 = errors;
 if(typeof data11 !== "string"){
-validate244.errors = [{instancePath:instancePath+"/loc",schemaPath:"#/properties/loc/type",keyword:"type",params:{type: "string"},schema:schema60.properties.loc.type,parentSchema:schema60.properties.loc,data:data11}];
+validate250.errors = [{instancePath:instancePath+"/loc",schemaPath:"#/properties/loc/type",keyword:"type",params:{type: "string"},schema:schema61.properties.loc.type,parentSchema:schema61.properties.loc,data:data11}];
 return false;
 }
 var valid0 = _errs15 === errors;
@@ -4518,44 +4651,44 @@ var valid0 = true;
 }
 }
 else {
-validate244.errors = [{instancePath,schemaPath:"#/type",keyword:"type",params:{type: "object"},schema:schema60.type,parentSchema:schema60,data}];
+validate250.errors = [{instancePath,schemaPath:"#/type",keyword:"type",params:{type: "object"},schema:schema61.type,parentSchema:schema61,data}];
 return false;
 }
 }
-validate244.errors = vErrors;
+validate250.errors = vErrors;
 return errors === 0;
 }
 
-const schema62 = traceSchema.$defs.proposeEvent;
-const schema63 = traceSchema.$defs.deed;
+const schema63 = traceSchema.$defs.proposeEvent;
+const schema64 = traceSchema.$defs.deed;
 
-function validate259(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
+function validate265(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
 let vErrors = null;
 let errors = 0;
 if(!(((data === "read") || (data === "write")) || (data === "compare-and-set"))){
-validate259.errors = [{instancePath,schemaPath:"#/enum",keyword:"enum",params:{allowedValues: schema63.enum},schema:schema63.enum,parentSchema:schema63,data}];
+validate265.errors = [{instancePath,schemaPath:"#/enum",keyword:"enum",params:{allowedValues: schema64.enum},schema:schema64.enum,parentSchema:schema64,data}];
 return false;
 }
-validate259.errors = vErrors;
+validate265.errors = vErrors;
 return errors === 0;
 }
 
 
-function validate256(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
+function validate262(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
 let vErrors = null;
 let errors = 0;
 if(errors === 0){
 if(data && typeof data == "object" && !Array.isArray(data)){
 let missing0;
 if((((data.at === undefined) && (missing0 = "at")) || ((data.kind === undefined) && (missing0 = "kind"))) || ((data.value === undefined) && (missing0 = "value"))){
-validate256.errors = [{instancePath,schemaPath:"#/required",keyword:"required",params:{missingProperty: missing0},schema:schema62.required,parentSchema:schema62,data}];
+validate262.errors = [{instancePath,schemaPath:"#/required",keyword:"required",params:{missingProperty: missing0},schema:schema63.required,parentSchema:schema63,data}];
 return false;
 }
 else {
 const _errs1 = errors;
 for(const key0 in data){
-if(!((func1.call(schema62.properties, key0)) || (pattern3.test(key0)))){
-validate256.errors = [{instancePath,schemaPath:"#/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key0},schema:false,parentSchema:schema62,data}];
+if(!((func1.call(schema63.properties, key0)) || (pattern3.test(key0)))){
+validate262.errors = [{instancePath,schemaPath:"#/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key0},schema:false,parentSchema:schema63,data}];
 return false;
 break;
 }
@@ -4577,7 +4710,7 @@ if(data.kind !== undefined){
 let data1 = data.kind;
 const _errs3 = errors;
 if("propose" !== data1){
-validate256.errors = [{instancePath:instancePath+"/kind",schemaPath:"#/properties/kind/const",keyword:"const",params:{allowedValue: "propose"},schema:"propose",parentSchema:schema62.properties.kind,data:data1}];
+validate262.errors = [{instancePath:instancePath+"/kind",schemaPath:"#/properties/kind/const",keyword:"const",params:{allowedValue: "propose"},schema:"propose",parentSchema:schema63.properties.kind,data:data1}];
 return false;
 }
 var valid0 = _errs3 === errors;
@@ -4600,8 +4733,8 @@ var valid0 = true;
 if(valid0){
 if(data.does !== undefined){
 const _errs5 = errors;
-if(!(validate259(data.does, {instancePath:instancePath+"/does",parentData:data,parentDataProperty:"does",rootData}))){
-vErrors = vErrors === null ? validate259.errors : vErrors.concat(validate259.errors);
+if(!(validate265(data.does, {instancePath:instancePath+"/does",parentData:data,parentDataProperty:"does",rootData}))){
+vErrors = vErrors === null ? validate265.errors : vErrors.concat(validate265.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs5 === errors;
@@ -4624,8 +4757,8 @@ var valid0 = true;
 if(valid0){
 if(data.op !== undefined){
 const _errs7 = errors;
-if(!(validate144(data.op, {instancePath:instancePath+"/op",parentData:data,parentDataProperty:"op",rootData}))){
-vErrors = vErrors === null ? validate144.errors : vErrors.concat(validate144.errors);
+if(!(validate150(data.op, {instancePath:instancePath+"/op",parentData:data,parentDataProperty:"op",rootData}))){
+vErrors = vErrors === null ? validate150.errors : vErrors.concat(validate150.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs7 === errors;
@@ -4672,8 +4805,8 @@ var valid0 = true;
 if(valid0){
 if(data.cause !== undefined){
 const _errs11 = errors;
-if(!(validate112(data.cause, {instancePath:instancePath+"/cause",parentData:data,parentDataProperty:"cause",rootData}))){
-vErrors = vErrors === null ? validate112.errors : vErrors.concat(validate112.errors);
+if(!(validate118(data.cause, {instancePath:instancePath+"/cause",parentData:data,parentDataProperty:"cause",rootData}))){
+vErrors = vErrors === null ? validate118.errors : vErrors.concat(validate118.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs11 === errors;
@@ -4686,7 +4819,7 @@ if(data.loc !== undefined){
 let data10 = data.loc;
 const _errs12 = errors;
 if(typeof data10 !== "string"){
-validate256.errors = [{instancePath:instancePath+"/loc",schemaPath:"#/properties/loc/type",keyword:"type",params:{type: "string"},schema:schema62.properties.loc.type,parentSchema:schema62.properties.loc,data:data10}];
+validate262.errors = [{instancePath:instancePath+"/loc",schemaPath:"#/properties/loc/type",keyword:"type",params:{type: "string"},schema:schema63.properties.loc.type,parentSchema:schema63.properties.loc,data:data10}];
 return false;
 }
 var valid0 = _errs12 === errors;
@@ -4708,31 +4841,31 @@ var valid0 = true;
 }
 }
 else {
-validate256.errors = [{instancePath,schemaPath:"#/type",keyword:"type",params:{type: "object"},schema:schema62.type,parentSchema:schema62,data}];
+validate262.errors = [{instancePath,schemaPath:"#/type",keyword:"type",params:{type: "object"},schema:schema63.type,parentSchema:schema63,data}];
 return false;
 }
 }
-validate256.errors = vErrors;
+validate262.errors = vErrors;
 return errors === 0;
 }
 
-const schema64 = traceSchema.$defs.returnedEvent;
+const schema65 = traceSchema.$defs.returnedEvent;
 
-function validate267(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
+function validate273(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
 let vErrors = null;
 let errors = 0;
 if(errors === 0){
 if(data && typeof data == "object" && !Array.isArray(data)){
 let missing0;
 if(((data.at === undefined) && (missing0 = "at")) || ((data.kind === undefined) && (missing0 = "kind"))){
-validate267.errors = [{instancePath,schemaPath:"#/required",keyword:"required",params:{missingProperty: missing0},schema:schema64.required,parentSchema:schema64,data}];
+validate273.errors = [{instancePath,schemaPath:"#/required",keyword:"required",params:{missingProperty: missing0},schema:schema65.required,parentSchema:schema65,data}];
 return false;
 }
 else {
 const _errs1 = errors;
 for(const key0 in data){
-if(!((func1.call(schema64.properties, key0)) || (pattern3.test(key0)))){
-validate267.errors = [{instancePath,schemaPath:"#/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key0},schema:false,parentSchema:schema64,data}];
+if(!((func1.call(schema65.properties, key0)) || (pattern3.test(key0)))){
+validate273.errors = [{instancePath,schemaPath:"#/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key0},schema:false,parentSchema:schema65,data}];
 return false;
 break;
 }
@@ -4754,7 +4887,7 @@ if(data.kind !== undefined){
 let data1 = data.kind;
 const _errs3 = errors;
 if("returned" !== data1){
-validate267.errors = [{instancePath:instancePath+"/kind",schemaPath:"#/properties/kind/const",keyword:"const",params:{allowedValue: "returned"},schema:"returned",parentSchema:schema64.properties.kind,data:data1}];
+validate273.errors = [{instancePath:instancePath+"/kind",schemaPath:"#/properties/kind/const",keyword:"const",params:{allowedValue: "returned"},schema:"returned",parentSchema:schema65.properties.kind,data:data1}];
 return false;
 }
 var valid0 = _errs3 === errors;
@@ -4779,7 +4912,7 @@ if(data.applied !== undefined){
 let data3 = data.applied;
 const _errs5 = errors;
 if(typeof data3 !== "boolean"){
-validate267.errors = [{instancePath:instancePath+"/applied",schemaPath:"#/properties/applied/type",keyword:"type",params:{type: "boolean"},schema:schema64.properties.applied.type,parentSchema:schema64.properties.applied,data:data3}];
+validate273.errors = [{instancePath:instancePath+"/applied",schemaPath:"#/properties/applied/type",keyword:"type",params:{type: "boolean"},schema:schema65.properties.applied.type,parentSchema:schema65.properties.applied,data:data3}];
 return false;
 }
 var valid0 = _errs5 === errors;
@@ -4790,8 +4923,8 @@ var valid0 = true;
 if(valid0){
 if(data.op !== undefined){
 const _errs7 = errors;
-if(!(validate144(data.op, {instancePath:instancePath+"/op",parentData:data,parentDataProperty:"op",rootData}))){
-vErrors = vErrors === null ? validate144.errors : vErrors.concat(validate144.errors);
+if(!(validate150(data.op, {instancePath:instancePath+"/op",parentData:data,parentDataProperty:"op",rootData}))){
+vErrors = vErrors === null ? validate150.errors : vErrors.concat(validate150.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs7 === errors;
@@ -4838,8 +4971,8 @@ var valid0 = true;
 if(valid0){
 if(data.cause !== undefined){
 const _errs11 = errors;
-if(!(validate112(data.cause, {instancePath:instancePath+"/cause",parentData:data,parentDataProperty:"cause",rootData}))){
-vErrors = vErrors === null ? validate112.errors : vErrors.concat(validate112.errors);
+if(!(validate118(data.cause, {instancePath:instancePath+"/cause",parentData:data,parentDataProperty:"cause",rootData}))){
+vErrors = vErrors === null ? validate118.errors : vErrors.concat(validate118.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs11 === errors;
@@ -4852,7 +4985,7 @@ if(data.loc !== undefined){
 let data9 = data.loc;
 const _errs12 = errors;
 if(typeof data9 !== "string"){
-validate267.errors = [{instancePath:instancePath+"/loc",schemaPath:"#/properties/loc/type",keyword:"type",params:{type: "string"},schema:schema64.properties.loc.type,parentSchema:schema64.properties.loc,data:data9}];
+validate273.errors = [{instancePath:instancePath+"/loc",schemaPath:"#/properties/loc/type",keyword:"type",params:{type: "string"},schema:schema65.properties.loc.type,parentSchema:schema65.properties.loc,data:data9}];
 return false;
 }
 var valid0 = _errs12 === errors;
@@ -4873,31 +5006,31 @@ var valid0 = true;
 }
 }
 else {
-validate267.errors = [{instancePath,schemaPath:"#/type",keyword:"type",params:{type: "object"},schema:schema64.type,parentSchema:schema64,data}];
+validate273.errors = [{instancePath,schemaPath:"#/type",keyword:"type",params:{type: "object"},schema:schema65.type,parentSchema:schema65,data}];
 return false;
 }
 }
-validate267.errors = vErrors;
+validate273.errors = vErrors;
 return errors === 0;
 }
 
-const schema65 = traceSchema.$defs.unknownEvent;
+const schema66 = traceSchema.$defs.unknownEvent;
 
-function validate275(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
+function validate281(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
 let vErrors = null;
 let errors = 0;
 if(errors === 0){
 if(data && typeof data == "object" && !Array.isArray(data)){
 let missing0;
 if(((data.at === undefined) && (missing0 = "at")) || ((data.kind === undefined) && (missing0 = "kind"))){
-validate275.errors = [{instancePath,schemaPath:"#/required",keyword:"required",params:{missingProperty: missing0},schema:schema65.required,parentSchema:schema65,data}];
+validate281.errors = [{instancePath,schemaPath:"#/required",keyword:"required",params:{missingProperty: missing0},schema:schema66.required,parentSchema:schema66,data}];
 return false;
 }
 else {
 const _errs1 = errors;
 for(const key0 in data){
 if(!(((((((((key0 === "at") || (key0 === "kind")) || (key0 === "op")) || (key0 === "slot")) || (key0 === "i")) || (key0 === "incarnation")) || (key0 === "cause")) || (key0 === "loc")) || (pattern3.test(key0)))){
-validate275.errors = [{instancePath,schemaPath:"#/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key0},schema:false,parentSchema:schema65,data}];
+validate281.errors = [{instancePath,schemaPath:"#/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key0},schema:false,parentSchema:schema66,data}];
 return false;
 break;
 }
@@ -4919,7 +5052,7 @@ if(data.kind !== undefined){
 let data1 = data.kind;
 const _errs3 = errors;
 if("unknown" !== data1){
-validate275.errors = [{instancePath:instancePath+"/kind",schemaPath:"#/properties/kind/const",keyword:"const",params:{allowedValue: "unknown"},schema:"unknown",parentSchema:schema65.properties.kind,data:data1}];
+validate281.errors = [{instancePath:instancePath+"/kind",schemaPath:"#/properties/kind/const",keyword:"const",params:{allowedValue: "unknown"},schema:"unknown",parentSchema:schema66.properties.kind,data:data1}];
 return false;
 }
 var valid0 = _errs3 === errors;
@@ -4930,8 +5063,8 @@ var valid0 = true;
 if(valid0){
 if(data.op !== undefined){
 const _errs4 = errors;
-if(!(validate144(data.op, {instancePath:instancePath+"/op",parentData:data,parentDataProperty:"op",rootData}))){
-vErrors = vErrors === null ? validate144.errors : vErrors.concat(validate144.errors);
+if(!(validate150(data.op, {instancePath:instancePath+"/op",parentData:data,parentDataProperty:"op",rootData}))){
+vErrors = vErrors === null ? validate150.errors : vErrors.concat(validate150.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs4 === errors;
@@ -4978,8 +5111,8 @@ var valid0 = true;
 if(valid0){
 if(data.cause !== undefined){
 const _errs8 = errors;
-if(!(validate112(data.cause, {instancePath:instancePath+"/cause",parentData:data,parentDataProperty:"cause",rootData}))){
-vErrors = vErrors === null ? validate112.errors : vErrors.concat(validate112.errors);
+if(!(validate118(data.cause, {instancePath:instancePath+"/cause",parentData:data,parentDataProperty:"cause",rootData}))){
+vErrors = vErrors === null ? validate118.errors : vErrors.concat(validate118.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs8 === errors;
@@ -4992,7 +5125,7 @@ if(data.loc !== undefined){
 let data7 = data.loc;
 const _errs9 = errors;
 if(typeof data7 !== "string"){
-validate275.errors = [{instancePath:instancePath+"/loc",schemaPath:"#/properties/loc/type",keyword:"type",params:{type: "string"},schema:schema65.properties.loc.type,parentSchema:schema65.properties.loc,data:data7}];
+validate281.errors = [{instancePath:instancePath+"/loc",schemaPath:"#/properties/loc/type",keyword:"type",params:{type: "string"},schema:schema66.properties.loc.type,parentSchema:schema66.properties.loc,data:data7}];
 return false;
 }
 var valid0 = _errs9 === errors;
@@ -5011,31 +5144,31 @@ var valid0 = true;
 }
 }
 else {
-validate275.errors = [{instancePath,schemaPath:"#/type",keyword:"type",params:{type: "object"},schema:schema65.type,parentSchema:schema65,data}];
+validate281.errors = [{instancePath,schemaPath:"#/type",keyword:"type",params:{type: "object"},schema:schema66.type,parentSchema:schema66,data}];
 return false;
 }
 }
-validate275.errors = vErrors;
+validate281.errors = vErrors;
 return errors === 0;
 }
 
-const schema66 = traceSchema.$defs.failedEvent;
+const schema67 = traceSchema.$defs.failedEvent;
 
-function validate282(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
+function validate288(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
 let vErrors = null;
 let errors = 0;
 if(errors === 0){
 if(data && typeof data == "object" && !Array.isArray(data)){
 let missing0;
 if(((data.at === undefined) && (missing0 = "at")) || ((data.kind === undefined) && (missing0 = "kind"))){
-validate282.errors = [{instancePath,schemaPath:"#/required",keyword:"required",params:{missingProperty: missing0},schema:schema66.required,parentSchema:schema66,data}];
+validate288.errors = [{instancePath,schemaPath:"#/required",keyword:"required",params:{missingProperty: missing0},schema:schema67.required,parentSchema:schema67,data}];
 return false;
 }
 else {
 const _errs1 = errors;
 for(const key0 in data){
 if(!(((((((((key0 === "at") || (key0 === "kind")) || (key0 === "op")) || (key0 === "slot")) || (key0 === "i")) || (key0 === "incarnation")) || (key0 === "cause")) || (key0 === "loc")) || (pattern3.test(key0)))){
-validate282.errors = [{instancePath,schemaPath:"#/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key0},schema:false,parentSchema:schema66,data}];
+validate288.errors = [{instancePath,schemaPath:"#/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key0},schema:false,parentSchema:schema67,data}];
 return false;
 break;
 }
@@ -5057,7 +5190,7 @@ if(data.kind !== undefined){
 let data1 = data.kind;
 const _errs3 = errors;
 if("failed" !== data1){
-validate282.errors = [{instancePath:instancePath+"/kind",schemaPath:"#/properties/kind/const",keyword:"const",params:{allowedValue: "failed"},schema:"failed",parentSchema:schema66.properties.kind,data:data1}];
+validate288.errors = [{instancePath:instancePath+"/kind",schemaPath:"#/properties/kind/const",keyword:"const",params:{allowedValue: "failed"},schema:"failed",parentSchema:schema67.properties.kind,data:data1}];
 return false;
 }
 var valid0 = _errs3 === errors;
@@ -5068,8 +5201,8 @@ var valid0 = true;
 if(valid0){
 if(data.op !== undefined){
 const _errs4 = errors;
-if(!(validate144(data.op, {instancePath:instancePath+"/op",parentData:data,parentDataProperty:"op",rootData}))){
-vErrors = vErrors === null ? validate144.errors : vErrors.concat(validate144.errors);
+if(!(validate150(data.op, {instancePath:instancePath+"/op",parentData:data,parentDataProperty:"op",rootData}))){
+vErrors = vErrors === null ? validate150.errors : vErrors.concat(validate150.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs4 === errors;
@@ -5116,8 +5249,8 @@ var valid0 = true;
 if(valid0){
 if(data.cause !== undefined){
 const _errs8 = errors;
-if(!(validate112(data.cause, {instancePath:instancePath+"/cause",parentData:data,parentDataProperty:"cause",rootData}))){
-vErrors = vErrors === null ? validate112.errors : vErrors.concat(validate112.errors);
+if(!(validate118(data.cause, {instancePath:instancePath+"/cause",parentData:data,parentDataProperty:"cause",rootData}))){
+vErrors = vErrors === null ? validate118.errors : vErrors.concat(validate118.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs8 === errors;
@@ -5130,7 +5263,7 @@ if(data.loc !== undefined){
 let data7 = data.loc;
 const _errs9 = errors;
 if(typeof data7 !== "string"){
-validate282.errors = [{instancePath:instancePath+"/loc",schemaPath:"#/properties/loc/type",keyword:"type",params:{type: "string"},schema:schema66.properties.loc.type,parentSchema:schema66.properties.loc,data:data7}];
+validate288.errors = [{instancePath:instancePath+"/loc",schemaPath:"#/properties/loc/type",keyword:"type",params:{type: "string"},schema:schema67.properties.loc.type,parentSchema:schema67.properties.loc,data:data7}];
 return false;
 }
 var valid0 = _errs9 === errors;
@@ -5149,31 +5282,31 @@ var valid0 = true;
 }
 }
 else {
-validate282.errors = [{instancePath,schemaPath:"#/type",keyword:"type",params:{type: "object"},schema:schema66.type,parentSchema:schema66,data}];
+validate288.errors = [{instancePath,schemaPath:"#/type",keyword:"type",params:{type: "object"},schema:schema67.type,parentSchema:schema67,data}];
 return false;
 }
 }
-validate282.errors = vErrors;
+validate288.errors = vErrors;
 return errors === 0;
 }
 
-const schema67 = traceSchema.$defs.readEvent;
+const schema68 = traceSchema.$defs.readEvent;
 
-function validate289(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
+function validate295(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
 let vErrors = null;
 let errors = 0;
 if(errors === 0){
 if(data && typeof data == "object" && !Array.isArray(data)){
 let missing0;
 if(((data.at === undefined) && (missing0 = "at")) || ((data.kind === undefined) && (missing0 = "kind"))){
-validate289.errors = [{instancePath,schemaPath:"#/required",keyword:"required",params:{missingProperty: missing0},schema:schema67.required,parentSchema:schema67,data}];
+validate295.errors = [{instancePath,schemaPath:"#/required",keyword:"required",params:{missingProperty: missing0},schema:schema68.required,parentSchema:schema68,data}];
 return false;
 }
 else {
 const _errs1 = errors;
 for(const key0 in data){
 if(!(((((((((key0 === "at") || (key0 === "kind")) || (key0 === "op")) || (key0 === "upto")) || (key0 === "i")) || (key0 === "incarnation")) || (key0 === "cause")) || (key0 === "loc")) || (pattern3.test(key0)))){
-validate289.errors = [{instancePath,schemaPath:"#/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key0},schema:false,parentSchema:schema67,data}];
+validate295.errors = [{instancePath,schemaPath:"#/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key0},schema:false,parentSchema:schema68,data}];
 return false;
 break;
 }
@@ -5195,7 +5328,7 @@ if(data.kind !== undefined){
 let data1 = data.kind;
 const _errs3 = errors;
 if("read" !== data1){
-validate289.errors = [{instancePath:instancePath+"/kind",schemaPath:"#/properties/kind/const",keyword:"const",params:{allowedValue: "read"},schema:"read",parentSchema:schema67.properties.kind,data:data1}];
+validate295.errors = [{instancePath:instancePath+"/kind",schemaPath:"#/properties/kind/const",keyword:"const",params:{allowedValue: "read"},schema:"read",parentSchema:schema68.properties.kind,data:data1}];
 return false;
 }
 var valid0 = _errs3 === errors;
@@ -5206,8 +5339,8 @@ var valid0 = true;
 if(valid0){
 if(data.op !== undefined){
 const _errs4 = errors;
-if(!(validate144(data.op, {instancePath:instancePath+"/op",parentData:data,parentDataProperty:"op",rootData}))){
-vErrors = vErrors === null ? validate144.errors : vErrors.concat(validate144.errors);
+if(!(validate150(data.op, {instancePath:instancePath+"/op",parentData:data,parentDataProperty:"op",rootData}))){
+vErrors = vErrors === null ? validate150.errors : vErrors.concat(validate150.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs4 === errors;
@@ -5254,8 +5387,8 @@ var valid0 = true;
 if(valid0){
 if(data.cause !== undefined){
 const _errs8 = errors;
-if(!(validate112(data.cause, {instancePath:instancePath+"/cause",parentData:data,parentDataProperty:"cause",rootData}))){
-vErrors = vErrors === null ? validate112.errors : vErrors.concat(validate112.errors);
+if(!(validate118(data.cause, {instancePath:instancePath+"/cause",parentData:data,parentDataProperty:"cause",rootData}))){
+vErrors = vErrors === null ? validate118.errors : vErrors.concat(validate118.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs8 === errors;
@@ -5268,7 +5401,7 @@ if(data.loc !== undefined){
 let data7 = data.loc;
 const _errs9 = errors;
 if(typeof data7 !== "string"){
-validate289.errors = [{instancePath:instancePath+"/loc",schemaPath:"#/properties/loc/type",keyword:"type",params:{type: "string"},schema:schema67.properties.loc.type,parentSchema:schema67.properties.loc,data:data7}];
+validate295.errors = [{instancePath:instancePath+"/loc",schemaPath:"#/properties/loc/type",keyword:"type",params:{type: "string"},schema:schema68.properties.loc.type,parentSchema:schema68.properties.loc,data:data7}];
 return false;
 }
 var valid0 = _errs9 === errors;
@@ -5287,31 +5420,31 @@ var valid0 = true;
 }
 }
 else {
-validate289.errors = [{instancePath,schemaPath:"#/type",keyword:"type",params:{type: "object"},schema:schema67.type,parentSchema:schema67,data}];
+validate295.errors = [{instancePath,schemaPath:"#/type",keyword:"type",params:{type: "object"},schema:schema68.type,parentSchema:schema68,data}];
 return false;
 }
 }
-validate289.errors = vErrors;
+validate295.errors = vErrors;
 return errors === 0;
 }
 
-const schema68 = traceSchema.$defs.lostEvent;
+const schema69 = traceSchema.$defs.lostEvent;
 
-function validate296(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
+function validate302(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
 let vErrors = null;
 let errors = 0;
 if(errors === 0){
 if(data && typeof data == "object" && !Array.isArray(data)){
 let missing0;
 if(((data.at === undefined) && (missing0 = "at")) || ((data.kind === undefined) && (missing0 = "kind"))){
-validate296.errors = [{instancePath,schemaPath:"#/required",keyword:"required",params:{missingProperty: missing0},schema:schema68.required,parentSchema:schema68,data}];
+validate302.errors = [{instancePath,schemaPath:"#/required",keyword:"required",params:{missingProperty: missing0},schema:schema69.required,parentSchema:schema69,data}];
 return false;
 }
 else {
 const _errs1 = errors;
 for(const key0 in data){
 if(!((((((((key0 === "at") || (key0 === "kind")) || (key0 === "count")) || (key0 === "i")) || (key0 === "incarnation")) || (key0 === "cause")) || (key0 === "loc")) || (pattern3.test(key0)))){
-validate296.errors = [{instancePath,schemaPath:"#/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key0},schema:false,parentSchema:schema68,data}];
+validate302.errors = [{instancePath,schemaPath:"#/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key0},schema:false,parentSchema:schema69,data}];
 return false;
 break;
 }
@@ -5333,7 +5466,7 @@ if(data.kind !== undefined){
 let data1 = data.kind;
 const _errs3 = errors;
 if("lost" !== data1){
-validate296.errors = [{instancePath:instancePath+"/kind",schemaPath:"#/properties/kind/const",keyword:"const",params:{allowedValue: "lost"},schema:"lost",parentSchema:schema68.properties.kind,data:data1}];
+validate302.errors = [{instancePath:instancePath+"/kind",schemaPath:"#/properties/kind/const",keyword:"const",params:{allowedValue: "lost"},schema:"lost",parentSchema:schema69.properties.kind,data:data1}];
 return false;
 }
 var valid0 = _errs3 === errors;
@@ -5380,8 +5513,8 @@ var valid0 = true;
 if(valid0){
 if(data.cause !== undefined){
 const _errs7 = errors;
-if(!(validate112(data.cause, {instancePath:instancePath+"/cause",parentData:data,parentDataProperty:"cause",rootData}))){
-vErrors = vErrors === null ? validate112.errors : vErrors.concat(validate112.errors);
+if(!(validate118(data.cause, {instancePath:instancePath+"/cause",parentData:data,parentDataProperty:"cause",rootData}))){
+vErrors = vErrors === null ? validate118.errors : vErrors.concat(validate118.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs7 === errors;
@@ -5394,7 +5527,7 @@ if(data.loc !== undefined){
 let data6 = data.loc;
 const _errs8 = errors;
 if(typeof data6 !== "string"){
-validate296.errors = [{instancePath:instancePath+"/loc",schemaPath:"#/properties/loc/type",keyword:"type",params:{type: "string"},schema:schema68.properties.loc.type,parentSchema:schema68.properties.loc,data:data6}];
+validate302.errors = [{instancePath:instancePath+"/loc",schemaPath:"#/properties/loc/type",keyword:"type",params:{type: "string"},schema:schema69.properties.loc.type,parentSchema:schema69.properties.loc,data:data6}];
 return false;
 }
 var valid0 = _errs8 === errors;
@@ -5412,31 +5545,31 @@ var valid0 = true;
 }
 }
 else {
-validate296.errors = [{instancePath,schemaPath:"#/type",keyword:"type",params:{type: "object"},schema:schema68.type,parentSchema:schema68,data}];
+validate302.errors = [{instancePath,schemaPath:"#/type",keyword:"type",params:{type: "object"},schema:schema69.type,parentSchema:schema69,data}];
 return false;
 }
 }
-validate296.errors = vErrors;
+validate302.errors = vErrors;
 return errors === 0;
 }
 
-const schema69 = traceSchema.$defs.executedEvent;
+const schema70 = traceSchema.$defs.executedEvent;
 
-function validate302(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
+function validate308(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
 let vErrors = null;
 let errors = 0;
 if(errors === 0){
 if(data && typeof data == "object" && !Array.isArray(data)){
 let missing0;
 if(((((data.at === undefined) && (missing0 = "at")) || ((data.kind === undefined) && (missing0 = "kind"))) || ((data.slot === undefined) && (missing0 = "slot"))) || ((data.op === undefined) && (missing0 = "op"))){
-validate302.errors = [{instancePath,schemaPath:"#/required",keyword:"required",params:{missingProperty: missing0},schema:schema69.required,parentSchema:schema69,data}];
+validate308.errors = [{instancePath,schemaPath:"#/required",keyword:"required",params:{missingProperty: missing0},schema:schema70.required,parentSchema:schema70,data}];
 return false;
 }
 else {
 const _errs1 = errors;
 for(const key0 in data){
-if(!((func1.call(schema69.properties, key0)) || (pattern3.test(key0)))){
-validate302.errors = [{instancePath,schemaPath:"#/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key0},schema:false,parentSchema:schema69,data}];
+if(!((func1.call(schema70.properties, key0)) || (pattern3.test(key0)))){
+validate308.errors = [{instancePath,schemaPath:"#/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key0},schema:false,parentSchema:schema70,data}];
 return false;
 break;
 }
@@ -5458,7 +5591,7 @@ if(data.kind !== undefined){
 let data1 = data.kind;
 const _errs3 = errors;
 if("executed" !== data1){
-validate302.errors = [{instancePath:instancePath+"/kind",schemaPath:"#/properties/kind/const",keyword:"const",params:{allowedValue: "executed"},schema:"executed",parentSchema:schema69.properties.kind,data:data1}];
+validate308.errors = [{instancePath:instancePath+"/kind",schemaPath:"#/properties/kind/const",keyword:"const",params:{allowedValue: "executed"},schema:"executed",parentSchema:schema70.properties.kind,data:data1}];
 return false;
 }
 var valid0 = _errs3 === errors;
@@ -5481,8 +5614,8 @@ var valid0 = true;
 if(valid0){
 if(data.op !== undefined){
 const _errs5 = errors;
-if(!(validate144(data.op, {instancePath:instancePath+"/op",parentData:data,parentDataProperty:"op",rootData}))){
-vErrors = vErrors === null ? validate144.errors : vErrors.concat(validate144.errors);
+if(!(validate150(data.op, {instancePath:instancePath+"/op",parentData:data,parentDataProperty:"op",rootData}))){
+vErrors = vErrors === null ? validate150.errors : vErrors.concat(validate150.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs5 === errors;
@@ -5529,8 +5662,8 @@ var valid0 = true;
 if(valid0){
 if(data.cause !== undefined){
 const _errs9 = errors;
-if(!(validate112(data.cause, {instancePath:instancePath+"/cause",parentData:data,parentDataProperty:"cause",rootData}))){
-vErrors = vErrors === null ? validate112.errors : vErrors.concat(validate112.errors);
+if(!(validate118(data.cause, {instancePath:instancePath+"/cause",parentData:data,parentDataProperty:"cause",rootData}))){
+vErrors = vErrors === null ? validate118.errors : vErrors.concat(validate118.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs9 === errors;
@@ -5543,7 +5676,7 @@ if(data.loc !== undefined){
 let data8 = data.loc;
 const _errs10 = errors;
 if(typeof data8 !== "string"){
-validate302.errors = [{instancePath:instancePath+"/loc",schemaPath:"#/properties/loc/type",keyword:"type",params:{type: "string"},schema:schema69.properties.loc.type,parentSchema:schema69.properties.loc,data:data8}];
+validate308.errors = [{instancePath:instancePath+"/loc",schemaPath:"#/properties/loc/type",keyword:"type",params:{type: "string"},schema:schema70.properties.loc.type,parentSchema:schema70.properties.loc,data:data8}];
 return false;
 }
 var valid0 = _errs10 === errors;
@@ -5563,31 +5696,31 @@ var valid0 = true;
 }
 }
 else {
-validate302.errors = [{instancePath,schemaPath:"#/type",keyword:"type",params:{type: "object"},schema:schema69.type,parentSchema:schema69,data}];
+validate308.errors = [{instancePath,schemaPath:"#/type",keyword:"type",params:{type: "object"},schema:schema70.type,parentSchema:schema70,data}];
 return false;
 }
 }
-validate302.errors = vErrors;
+validate308.errors = vErrors;
 return errors === 0;
 }
 
-const schema70 = traceSchema.$defs.skippedEvent;
+const schema71 = traceSchema.$defs.skippedEvent;
 
-function validate310(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
+function validate316(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
 let vErrors = null;
 let errors = 0;
 if(errors === 0){
 if(data && typeof data == "object" && !Array.isArray(data)){
 let missing0;
 if(((((data.at === undefined) && (missing0 = "at")) || ((data.kind === undefined) && (missing0 = "kind"))) || ((data.slot === undefined) && (missing0 = "slot"))) || ((data.op === undefined) && (missing0 = "op"))){
-validate310.errors = [{instancePath,schemaPath:"#/required",keyword:"required",params:{missingProperty: missing0},schema:schema70.required,parentSchema:schema70,data}];
+validate316.errors = [{instancePath,schemaPath:"#/required",keyword:"required",params:{missingProperty: missing0},schema:schema71.required,parentSchema:schema71,data}];
 return false;
 }
 else {
 const _errs1 = errors;
 for(const key0 in data){
-if(!((func1.call(schema70.properties, key0)) || (pattern3.test(key0)))){
-validate310.errors = [{instancePath,schemaPath:"#/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key0},schema:false,parentSchema:schema70,data}];
+if(!((func1.call(schema71.properties, key0)) || (pattern3.test(key0)))){
+validate316.errors = [{instancePath,schemaPath:"#/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key0},schema:false,parentSchema:schema71,data}];
 return false;
 break;
 }
@@ -5609,7 +5742,7 @@ if(data.kind !== undefined){
 let data1 = data.kind;
 const _errs3 = errors;
 if("skipped" !== data1){
-validate310.errors = [{instancePath:instancePath+"/kind",schemaPath:"#/properties/kind/const",keyword:"const",params:{allowedValue: "skipped"},schema:"skipped",parentSchema:schema70.properties.kind,data:data1}];
+validate316.errors = [{instancePath:instancePath+"/kind",schemaPath:"#/properties/kind/const",keyword:"const",params:{allowedValue: "skipped"},schema:"skipped",parentSchema:schema71.properties.kind,data:data1}];
 return false;
 }
 var valid0 = _errs3 === errors;
@@ -5632,8 +5765,8 @@ var valid0 = true;
 if(valid0){
 if(data.op !== undefined){
 const _errs5 = errors;
-if(!(validate144(data.op, {instancePath:instancePath+"/op",parentData:data,parentDataProperty:"op",rootData}))){
-vErrors = vErrors === null ? validate144.errors : vErrors.concat(validate144.errors);
+if(!(validate150(data.op, {instancePath:instancePath+"/op",parentData:data,parentDataProperty:"op",rootData}))){
+vErrors = vErrors === null ? validate150.errors : vErrors.concat(validate150.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs5 === errors;
@@ -5680,8 +5813,8 @@ var valid0 = true;
 if(valid0){
 if(data.cause !== undefined){
 const _errs9 = errors;
-if(!(validate112(data.cause, {instancePath:instancePath+"/cause",parentData:data,parentDataProperty:"cause",rootData}))){
-vErrors = vErrors === null ? validate112.errors : vErrors.concat(validate112.errors);
+if(!(validate118(data.cause, {instancePath:instancePath+"/cause",parentData:data,parentDataProperty:"cause",rootData}))){
+vErrors = vErrors === null ? validate118.errors : vErrors.concat(validate118.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs9 === errors;
@@ -5694,7 +5827,7 @@ if(data.loc !== undefined){
 let data8 = data.loc;
 const _errs10 = errors;
 if(typeof data8 !== "string"){
-validate310.errors = [{instancePath:instancePath+"/loc",schemaPath:"#/properties/loc/type",keyword:"type",params:{type: "string"},schema:schema70.properties.loc.type,parentSchema:schema70.properties.loc,data:data8}];
+validate316.errors = [{instancePath:instancePath+"/loc",schemaPath:"#/properties/loc/type",keyword:"type",params:{type: "string"},schema:schema71.properties.loc.type,parentSchema:schema71.properties.loc,data:data8}];
 return false;
 }
 var valid0 = _errs10 === errors;
@@ -5714,176 +5847,176 @@ var valid0 = true;
 }
 }
 else {
-validate310.errors = [{instancePath,schemaPath:"#/type",keyword:"type",params:{type: "object"},schema:schema70.type,parentSchema:schema70,data}];
+validate316.errors = [{instancePath,schemaPath:"#/type",keyword:"type",params:{type: "object"},schema:schema71.type,parentSchema:schema71,data}];
 return false;
 }
 }
-validate310.errors = vErrors;
+validate316.errors = vErrors;
 return errors === 0;
 }
 
 
-function validate350(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
+function validate357(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
 let vErrors = null;
 let errors = 0;
 if(errors === 0){
 if(data && typeof data == "object" && !Array.isArray(data)){
 let missing0;
 if((data.kind === undefined) && (missing0 = "kind")){
-validate350.errors = [{instancePath,schemaPath:"#/required",keyword:"required",params:{missingProperty: missing0},schema:schema38.required,parentSchema:schema38,data}];
+validate357.errors = [{instancePath,schemaPath:"#/required",keyword:"required",params:{missingProperty: missing0},schema:schema39.required,parentSchema:schema39,data}];
 return false;
 }
 else {
 const tag0 = data.kind;
 if(typeof tag0 == "string"){
 if(tag0 === "prepare"){
-if(!(validate100(data, {instancePath,parentData,parentDataProperty,rootData}))){
-vErrors = vErrors === null ? validate100.errors : vErrors.concat(validate100.errors);
+if(!(validate106(data, {instancePath,parentData,parentDataProperty,rootData}))){
+vErrors = vErrors === null ? validate106.errors : vErrors.concat(validate106.errors);
 errors = vErrors.length;
 }
 }
 else if(tag0 === "promise"){
-if(!(validate116(data, {instancePath,parentData,parentDataProperty,rootData}))){
-vErrors = vErrors === null ? validate116.errors : vErrors.concat(validate116.errors);
+if(!(validate122(data, {instancePath,parentData,parentDataProperty,rootData}))){
+vErrors = vErrors === null ? validate122.errors : vErrors.concat(validate122.errors);
 errors = vErrors.length;
 }
 }
 else if(tag0 === "accept"){
-if(!(validate135(data, {instancePath,parentData,parentDataProperty,rootData}))){
-vErrors = vErrors === null ? validate135.errors : vErrors.concat(validate135.errors);
+if(!(validate141(data, {instancePath,parentData,parentDataProperty,rootData}))){
+vErrors = vErrors === null ? validate141.errors : vErrors.concat(validate141.errors);
 errors = vErrors.length;
 }
 }
 else if(tag0 === "accepted"){
-if(!(validate150(data, {instancePath,parentData,parentDataProperty,rootData}))){
-vErrors = vErrors === null ? validate150.errors : vErrors.concat(validate150.errors);
+if(!(validate156(data, {instancePath,parentData,parentDataProperty,rootData}))){
+vErrors = vErrors === null ? validate156.errors : vErrors.concat(validate156.errors);
 errors = vErrors.length;
 }
 }
 else if(tag0 === "nack"){
-if(!(validate161(data, {instancePath,parentData,parentDataProperty,rootData}))){
-vErrors = vErrors === null ? validate161.errors : vErrors.concat(validate161.errors);
+if(!(validate167(data, {instancePath,parentData,parentDataProperty,rootData}))){
+vErrors = vErrors === null ? validate167.errors : vErrors.concat(validate167.errors);
 errors = vErrors.length;
 }
 }
 else if(tag0 === "chosen"){
-if(!(validate171(data, {instancePath,parentData,parentDataProperty,rootData}))){
-vErrors = vErrors === null ? validate171.errors : vErrors.concat(validate171.errors);
+if(!(validate177(data, {instancePath,parentData,parentDataProperty,rootData}))){
+vErrors = vErrors === null ? validate177.errors : vErrors.concat(validate177.errors);
 errors = vErrors.length;
 }
 }
 else if(tag0 === "decided"){
-if(!(validate182(data, {instancePath,parentData,parentDataProperty,rootData}))){
-vErrors = vErrors === null ? validate182.errors : vErrors.concat(validate182.errors);
+if(!(validate188(data, {instancePath,parentData,parentDataProperty,rootData}))){
+vErrors = vErrors === null ? validate188.errors : vErrors.concat(validate188.errors);
 errors = vErrors.length;
 }
 }
 else if(tag0 === "applied"){
-if(!(validate193(data, {instancePath,parentData,parentDataProperty,rootData}))){
-vErrors = vErrors === null ? validate193.errors : vErrors.concat(validate193.errors);
+if(!(validate199(data, {instancePath,parentData,parentDataProperty,rootData}))){
+vErrors = vErrors === null ? validate199.errors : vErrors.concat(validate199.errors);
 errors = vErrors.length;
 }
 }
 else if(tag0 === "crash"){
-if(!(validate201(data, {instancePath,parentData,parentDataProperty,rootData}))){
-vErrors = vErrors === null ? validate201.errors : vErrors.concat(validate201.errors);
+if(!(validate207(data, {instancePath,parentData,parentDataProperty,rootData}))){
+vErrors = vErrors === null ? validate207.errors : vErrors.concat(validate207.errors);
 errors = vErrors.length;
 }
 }
 else if(tag0 === "restart"){
-if(!(validate206(data, {instancePath,parentData,parentDataProperty,rootData}))){
-vErrors = vErrors === null ? validate206.errors : vErrors.concat(validate206.errors);
+if(!(validate212(data, {instancePath,parentData,parentDataProperty,rootData}))){
+vErrors = vErrors === null ? validate212.errors : vErrors.concat(validate212.errors);
 errors = vErrors.length;
 }
 }
 else if(tag0 === "configure"){
-if(!(validate219(data, {instancePath,parentData,parentDataProperty,rootData}))){
-vErrors = vErrors === null ? validate219.errors : vErrors.concat(validate219.errors);
+if(!(validate225(data, {instancePath,parentData,parentDataProperty,rootData}))){
+vErrors = vErrors === null ? validate225.errors : vErrors.concat(validate225.errors);
 errors = vErrors.length;
 }
 }
 else if(tag0 === "trim"){
-if(!(validate229(data, {instancePath,parentData,parentDataProperty,rootData}))){
-vErrors = vErrors === null ? validate229.errors : vErrors.concat(validate229.errors);
-errors = vErrors.length;
-}
-}
-else if(tag0 === "snapshot"){
 if(!(validate235(data, {instancePath,parentData,parentDataProperty,rootData}))){
 vErrors = vErrors === null ? validate235.errors : vErrors.concat(validate235.errors);
 errors = vErrors.length;
 }
 }
+else if(tag0 === "snapshot"){
+if(!(validate241(data, {instancePath,parentData,parentDataProperty,rootData}))){
+vErrors = vErrors === null ? validate241.errors : vErrors.concat(validate241.errors);
+errors = vErrors.length;
+}
+}
 else if(tag0 === "state"){
-if(!(validate244(data, {instancePath,parentData,parentDataProperty,rootData}))){
-vErrors = vErrors === null ? validate244.errors : vErrors.concat(validate244.errors);
+if(!(validate250(data, {instancePath,parentData,parentDataProperty,rootData}))){
+vErrors = vErrors === null ? validate250.errors : vErrors.concat(validate250.errors);
 errors = vErrors.length;
 }
 }
 else if(tag0 === "propose"){
-if(!(validate256(data, {instancePath,parentData,parentDataProperty,rootData}))){
-vErrors = vErrors === null ? validate256.errors : vErrors.concat(validate256.errors);
+if(!(validate262(data, {instancePath,parentData,parentDataProperty,rootData}))){
+vErrors = vErrors === null ? validate262.errors : vErrors.concat(validate262.errors);
 errors = vErrors.length;
 }
 }
 else if(tag0 === "returned"){
-if(!(validate267(data, {instancePath,parentData,parentDataProperty,rootData}))){
-vErrors = vErrors === null ? validate267.errors : vErrors.concat(validate267.errors);
+if(!(validate273(data, {instancePath,parentData,parentDataProperty,rootData}))){
+vErrors = vErrors === null ? validate273.errors : vErrors.concat(validate273.errors);
 errors = vErrors.length;
 }
 }
 else if(tag0 === "unknown"){
-if(!(validate275(data, {instancePath,parentData,parentDataProperty,rootData}))){
-vErrors = vErrors === null ? validate275.errors : vErrors.concat(validate275.errors);
+if(!(validate281(data, {instancePath,parentData,parentDataProperty,rootData}))){
+vErrors = vErrors === null ? validate281.errors : vErrors.concat(validate281.errors);
 errors = vErrors.length;
 }
 }
 else if(tag0 === "failed"){
-if(!(validate282(data, {instancePath,parentData,parentDataProperty,rootData}))){
-vErrors = vErrors === null ? validate282.errors : vErrors.concat(validate282.errors);
+if(!(validate288(data, {instancePath,parentData,parentDataProperty,rootData}))){
+vErrors = vErrors === null ? validate288.errors : vErrors.concat(validate288.errors);
 errors = vErrors.length;
 }
 }
 else if(tag0 === "read"){
-if(!(validate289(data, {instancePath,parentData,parentDataProperty,rootData}))){
-vErrors = vErrors === null ? validate289.errors : vErrors.concat(validate289.errors);
+if(!(validate295(data, {instancePath,parentData,parentDataProperty,rootData}))){
+vErrors = vErrors === null ? validate295.errors : vErrors.concat(validate295.errors);
 errors = vErrors.length;
 }
 }
 else if(tag0 === "lost"){
-if(!(validate296(data, {instancePath,parentData,parentDataProperty,rootData}))){
-vErrors = vErrors === null ? validate296.errors : vErrors.concat(validate296.errors);
-errors = vErrors.length;
-}
-}
-else if(tag0 === "executed"){
 if(!(validate302(data, {instancePath,parentData,parentDataProperty,rootData}))){
 vErrors = vErrors === null ? validate302.errors : vErrors.concat(validate302.errors);
 errors = vErrors.length;
 }
 }
+else if(tag0 === "executed"){
+if(!(validate308(data, {instancePath,parentData,parentDataProperty,rootData}))){
+vErrors = vErrors === null ? validate308.errors : vErrors.concat(validate308.errors);
+errors = vErrors.length;
+}
+}
 else if(tag0 === "skipped"){
-if(!(validate310(data, {instancePath,parentData,parentDataProperty,rootData}))){
-vErrors = vErrors === null ? validate310.errors : vErrors.concat(validate310.errors);
+if(!(validate316(data, {instancePath,parentData,parentDataProperty,rootData}))){
+vErrors = vErrors === null ? validate316.errors : vErrors.concat(validate316.errors);
 errors = vErrors.length;
 }
 }
 else {
-validate350.errors = [{instancePath,schemaPath:"#/discriminator",keyword:"discriminator",params:{error: "mapping", tag: "kind", tagValue: tag0},schema:schema38.discriminator,parentSchema:schema38,data}];
+validate357.errors = [{instancePath,schemaPath:"#/discriminator",keyword:"discriminator",params:{error: "mapping", tag: "kind", tagValue: tag0},schema:schema39.discriminator,parentSchema:schema39,data}];
 return false;
 }
 }
 else {
-validate350.errors = [{instancePath,schemaPath:"#/discriminator",keyword:"discriminator",params:{error: "tag", tag: "kind", tagValue: tag0},schema:schema38.discriminator,parentSchema:schema38,data}];
+validate357.errors = [{instancePath,schemaPath:"#/discriminator",keyword:"discriminator",params:{error: "tag", tag: "kind", tagValue: tag0},schema:schema39.discriminator,parentSchema:schema39,data}];
 return false;
 }
 }
 }
 else {
-validate350.errors = [{instancePath,schemaPath:"#/type",keyword:"type",params:{type: "object"},schema:schema38.type,parentSchema:schema38,data}];
+validate357.errors = [{instancePath,schemaPath:"#/type",keyword:"type",params:{type: "object"},schema:schema39.type,parentSchema:schema39,data}];
 return false;
 }
 }
-validate350.errors = vErrors;
+validate357.errors = vErrors;
 return errors === 0;
 }

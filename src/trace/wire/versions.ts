@@ -8,6 +8,9 @@ export const COMMANDS_VERSION = '1.4';
 /** The version that added membership, snapshots, reads and replies to whole-log traces. */
 const MEMBERSHIP_VERSION = '1.5';
 
+/** The version that added the header's `configuration`. */
+const START_CONFIGURATION_VERSION = '1.7';
+
 /** Returns true for the event kinds that describe one command of a slot. */
 export const isCommandKind = (kind: string): boolean => kind === 'executed' || kind === 'skipped';
 
@@ -18,7 +21,9 @@ interface EventLike {
   readonly kind: string;
 }
 
-type HeaderLike = Partial<Pick<TraceHeader, 'stamp' | 'activation' | 'complete'>>;
+type HeaderLike = Partial<Pick<TraceHeader, 'stamp' | 'activation' | 'complete'>> & {
+  readonly configuration?: object;
+};
 
 function needsCommandsVersion(event: EventLike): boolean {
   const { votes } = event as { readonly votes?: unknown };
@@ -50,6 +55,7 @@ export function versionNeededBy(
   events: readonly EventLike[],
 ): string | undefined {
   const { activation, complete = [] } = header;
+  if (header.configuration !== undefined) return START_CONFIGURATION_VERSION;
   if (activation !== undefined || events.some((event) => needsMembershipVersion(event, header)))
     return MEMBERSHIP_VERSION;
   if (complete.some(isCommandKind) || events.some(needsCommandsVersion)) return COMMANDS_VERSION;

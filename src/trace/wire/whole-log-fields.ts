@@ -53,8 +53,8 @@ export function rejectWholeLogFields(
 }
 
 /**
- * Checks that a whole-log header has a `stamp`, and that no other header has `stamp` or
- * `activation`. Throws TraceSchemaError MISSING_FIELD or NOT_IN_PROFILE.
+ * Checks that a whole-log header has a `stamp`, and that no other header has `stamp`,
+ * `activation` or `configuration`. Throws TraceSchemaError MISSING_FIELD or NOT_IN_PROFILE.
  */
 export function checkWholeLogHeader(
   header: TraceHeader,
@@ -62,7 +62,9 @@ export function checkWholeLogHeader(
   position: SourcePosition,
 ): void {
   const { profile, stamp } = header;
-  const field = (['stamp', 'activation'] as const).find((name) => header[name] !== undefined);
+  const field = (['stamp', 'activation', 'configuration'] as const).find(
+    (name) => header[name] !== undefined,
+  );
   if (!isWholeLog && field !== undefined)
     throw traceError(
       'NOT_IN_PROFILE',
@@ -86,6 +88,28 @@ export function checkWholeLogHeader(
         'write "entry" for Raft, where the last entry determines the ballot of a ' +
         'replicated log. Write "history" for Viewstamped Replication and Sequence ' +
         'Paxos, where a node adopts the log of the leader in a separate step',
+    },
+  );
+}
+
+/** Throws TraceSchemaError BAD_VALUE or LIMIT. */
+export function checkStartConfiguration(
+  { configuration, since }: TraceHeader,
+  position: SourcePosition,
+): void {
+  if (configuration === undefined) return;
+  checkMembershipChange(configuration, position);
+  const lowestSince = Math.max(2, Number(configuration.from ?? 0) + 1);
+  if (Number(since ?? 0) >= lowestSince) return;
+  throw traceError(
+    'BAD_VALUE',
+    { ...position, field: 'since' },
+    {
+      expected: `at least ${lowestSince}, because "configuration" describes the entries below it`,
+      got: since === undefined ? 'no such field' : showJson(since),
+      hint:
+        'set "since" to the first entry that is logged in full. If logging began with ' +
+        'the run, remove "configuration" and log a "configure" event with "from": 0',
     },
   );
 }
@@ -154,7 +178,7 @@ export function checkWholeLogEvent(event: TraceEvent, position: SourcePosition):
     checkSafeInteger(event.upto, ['upto'], position);
 }
 
-function checkMembershipChange(event: ConfigureEvent, position: SourcePosition): void {
+function checkMembershipChange(event: Partial<ConfigureEvent>, position: SourcePosition): void {
   const { members, outgoing, quorums, pending } = event;
   checkSafeInteger(event.epoch, ['epoch'], position);
   checkSafeInteger(event.from, ['from'], position);

@@ -165,12 +165,16 @@ export class Boundary {
 
   /** Returns true for a leader's first logged `accept`, if the trace does not show its earlier log. */
   private mayResumeBallot(event: AcceptEvent): boolean {
-    const { ballots, symbols } = this.checkerState;
+    const { ballots, membership, symbols } = this.checkerState;
     const ballotState = ballots.stateOf(symbols.rankOf(event.ballot));
     if (ballotState.firstAcceptLine !== undefined || this.isDeclared) return false;
     const adoptedEnd = statedAdoptionOf(this.checkerState, event, ballotState);
-    if (adoptedEnd !== undefined && ballotState.promises.has(`${event.at} ${event.at}`))
+    const showsElection = ballotState.promises.has(`${event.at} ${event.at}`);
+    if (adoptedEnd !== undefined && showsElection)
       return adoptedEnd.length > this.lastEntry && this.mayLackProposals(adoptedEnd.ballot);
+    // A member that joins a fresh instance reports no log, but its entries all have logged proposals.
+    const isLoggedFromStart = this.lastEntry === 0 && !this.blindSpots.startsLate;
+    if (showsElection && isLoggedFromStart && membership.activation === 'stop-sign') return false;
     return (
       this.logOf(event.at).length <= this.lastEntryAt(event.at) &&
       (this.startsSeparately(event.at) || this.mayLackProposals(ballotState.ballot))

@@ -56,8 +56,8 @@ export class Membership {
   readonly activation: Activation;
   readonly changes = new ChangeIndex();
   readonly votersTable: VotersTable;
-  /** True once the trace has had a `configure` event. */
-  isUsed = false;
+  /** True once the trace has had a `configure` event, or if its header declares a configuration. */
+  isUsed: boolean;
   /**
    * True once, under `append`, a change has omitted `from`. Followers need not log changes, so the
    * trace then does not show which nodes have it.
@@ -79,7 +79,13 @@ export class Membership {
   ) {
     this.activation = symbols.header.activation ?? 'append';
     this.votersTable = new VotersTable(symbols);
-    this.initialAdoption = { voters: this.votersTable.initial, from: 0, line: 0, appliedUpto: 0 };
+    const { configuration } = symbols.header;
+    const declaredVoters = configuration && this.votersTable.votersOf(configuration);
+    const from = Number(configuration?.from ?? 0);
+    const voters = declaredVoters ?? this.votersTable.initial;
+    this.initialAdoption = { voters, from, line: 0, appliedUpto: from };
+    this.isUsed = declaredVoters !== undefined;
+    if (this.isUsed) this.addVoters(voters);
     this.latestAdoption = this.initialAdoption;
   }
 

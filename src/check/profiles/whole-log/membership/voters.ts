@@ -23,7 +23,7 @@ const keyOf = (members: AcceptorSet, outgoing: AcceptorSet, rule: QuorumRule): s
   `${members} ${outgoing} ${canonicalJson(rule)}`;
 
 export class VotersTable {
-  /** The header's configuration. */
+  /** The configuration that the header's `quorums` describe. */
   readonly initial: NamedVoters;
   private readonly votersByKey = new Map<string, NamedVoters>();
 
@@ -35,7 +35,9 @@ export class VotersTable {
   }
 
   /** Returns undefined for a pending change that does not name its members. */
-  votersOf(event: ConfigureEvent): NamedVoters | undefined {
+  votersOf(
+    event: Pick<ConfigureEvent, 'members' | 'outgoing' | 'quorums'>,
+  ): NamedVoters | undefined {
     const { members: memberIds, outgoing: outgoingIds = [], quorums: rule = MAJORITY } = event;
     if (memberIds === undefined) return undefined;
     const { acceptors } = this.symbols;
