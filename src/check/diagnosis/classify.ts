@@ -222,6 +222,7 @@ export class FindingClassifier {
       kind,
       ballot: ballot === undefined ? undefined : this.compiledTrace.tokenOf(ballot),
       slot: this.visibility.slot,
+      isApproximate: prerequisite.isApproximate,
       candidates: nodes.flatMap(
         (node) => this.describeCandidateNode(prerequisite, node, mayHaveEnded(node)) ?? [],
       ),
@@ -309,6 +310,7 @@ export const anyCompleteEvent = ({ header, hasInferredReports }: CompiledTrace):
     )
     .map((kind) => ({
       kind,
+      isApproximate: true,
       changesReport: kind === 'accepted',
       nodes: header.nodes
         .filter(({ roles }) => roles.includes(kind === 'accept' ? 'leader' : 'acceptor'))

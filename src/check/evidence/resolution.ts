@@ -15,6 +15,7 @@ import type { BlindSpots } from './blind-spots.js';
 import { HIGHEST_INITIAL_NUMBER } from './opening.js';
 import type { Gap } from './survey.js';
 import { indexOf } from './survey.js';
+import { lastCoveredSlot } from './tail.js';
 import type { BlindSpot } from './types.js';
 
 /** A node that could have logged a missing event. */
@@ -60,6 +61,8 @@ export interface MissingEvents {
    * cluster member that no log file mentions.
    */
   readonly suffices: (nodes: readonly string[], withUnknownMember: boolean) => boolean;
+  /** True if such events only might explain the finding, which is too little to excuse a tail. */
+  readonly isApproximate?: boolean | undefined;
 }
 
 /** What a trace that starts late may lack and still conform. */
@@ -73,6 +76,8 @@ export interface Resolution {
   readonly needs: readonly string[];
   readonly blindSpots: readonly BlindSpot[];
   readonly excuse?: Excuse;
+  /** If open ends alone explain the finding, the last slot that they leave intact (tail.ts). */
+  readonly coveredUpto?: number;
   /**
    * True if the finding can be explained only by treating a logged event as a retransmission of an
    * unlogged one.
@@ -242,7 +247,14 @@ function placeInBlindSpots(
     .filter((placement) => placement.spots.length > 0);
   const nodes = placements.map(({ node }) => node);
   const blindSpots = distinctBlindSpots(placements.flatMap((placement) => placement.spots));
+  const { slot = NaN, isApproximate = false } = missingEvents;
+  const endedNodes = blindSpots.flatMap((spot) => (spot.kind === 'open-end' ? spot.node : []));
+  const coveredUpto =
+    Number.isFinite(slot) && !isApproximate
+      ? lastCoveredSlot(slot, endedNodes, (some) => missingEvents.suffices(some, false), spots)
+      : undefined;
   const basis = {
+    ...(coveredUpto !== undefined && { coveredUpto }),
     needs: [missingEvents.kind],
     ...(allowsResends && { assumesRetransmission: true }),
   };

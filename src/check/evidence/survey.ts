@@ -29,12 +29,22 @@ export interface NodeSurvey {
   readonly start: LogStart;
   readonly gaps: Gap[];
   lastLine: number;
+  /** The highest slot or entry that the node proposed, voted for or learned, or -1. */
+  highestSlot: number;
   /** The gaps in the node's log file that come after its latest event so far. */
   trailingGaps: Gap[];
 }
 
 /** Returns the position of an event among those of its node. Traces in total order may have no `i`. */
 export const indexOf = (event: TraceEvent, line: number): number => Number(event.i ?? line);
+
+const PROGRESS_KINDS: ReadonlySet<string> = new Set([
+  'accept',
+  'accepted',
+  'chosen',
+  'decided',
+  'applied',
+]);
 
 const NO_VOTES: NonNullable<ProgressFields['votes']> = [];
 
@@ -109,7 +119,8 @@ export class Survey {
 
   /**
    * Records one event. Each node's events must arrive in that node's order. Repeats of an event in
-   * later slots may be skipped once the openings of the node and the trace are over.
+   * later slots may be skipped once the openings of the node and the trace are over, if the caller
+   * updates the node's `highestSlot`.
    */
   recordEvent(event: TraceEvent, line: number): void {
     this.eventCount += 1;
@@ -126,6 +137,10 @@ export class Survey {
       return;
     }
     node.lastLine = line;
+    if (PROGRESS_KINDS.has(event.kind)) {
+      const { upto = -1, slot = upto } = event as ProgressFields;
+      node.highestSlot = Math.max(node.highestSlot, Number(slot));
+    }
     if (node.trailingGaps.length > 0) {
       for (const gap of node.trailingGaps) gap.nextLine = line;
       node.trailingGaps = [];
@@ -158,6 +173,7 @@ export class Survey {
       start: new LogStart(this, this.openingRulesOf(declarations)),
       gaps: [],
       lastLine: 0,
+      highestSlot: -1,
       trailingGaps: [],
     };
     this.nodes.set(id, node);

@@ -32,6 +32,8 @@ export interface Prerequisite {
    * reported. This applies to promises that were logged without their reported vote.
    */
   readonly changesReport?: boolean;
+  /** See `MissingEvents.isApproximate`. */
+  readonly isApproximate?: boolean;
   /**
    * Returns true if events at the given nodes would satisfy the rule. `withUnknownMember` adds one
    * cluster member that no log file mentions.
@@ -130,8 +132,9 @@ export const anyPhase2Event = (context: PrerequisiteContext): Prerequisite[] => 
     nodes: context.symbols.acceptors,
     changesReport: true,
     suffices: anyNodeSuffices,
+    isApproximate: true,
   },
-  leaderMessage(context, 'accept'),
+  { ...leaderMessage(context, 'accept'), isApproximate: true },
 ];
 
 /**

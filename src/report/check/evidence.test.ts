@@ -75,6 +75,7 @@ const ASSUMPTIONS = Object.values({
   'omitted-fields': { kind: 'omitted-fields', events: 4, hasUnknownValues: true },
   'inferred-members': { kind: 'inferred-members', nodes: ['n2', 'n3'] },
   'excused-start': { kind: 'excused-start', since: '42', lacksPhase1: true },
+  'excused-end': { kind: 'excused-end', upto: '97', slots: 3 },
   since: { kind: 'since', since: '42', slots: 2 },
   reordered: { kind: 'reordered', nodes: ['n3'] },
   'map-limit': { kind: 'map-limit', text: 'reports are not logged' },
@@ -396,7 +397,7 @@ describe('evidence in JSON output', () => {
       trust: 'log',
       files: ['n2.log', 'n3.log'],
       map: 'ceph',
-      checked: '7 of 25 rules exercised (9 events); fully checked from slot 42 on',
+      checked: '7 of 25 rules exercised (9 events); fully checked from slot 42 up to slot 97',
       blindSpots: BLIND_SPOTS,
       gaps: GAPS,
     });

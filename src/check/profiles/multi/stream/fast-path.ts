@@ -17,6 +17,7 @@ import { SLOTS_PER_PAGE } from '../slots/slot-pages.js';
 import { ballotsAfterTransition, readinessKey } from '../slots/state-cache.js';
 import type { SlotTransition } from '../slots/state-cache.js';
 import { EVENT_KIND_CODES, MAX_PACKED_NODES, packTransitionKey } from '../slots/transition-keys.js';
+import type { NodeSurvey } from '../../../evidence/survey.js';
 import type { StreamingChecker } from './streaming-checker.js';
 import { settlesValue } from './slot-table.js';
 
@@ -33,6 +34,7 @@ export const MIN_FAST_PATH_EVENTS = 500;
 interface EventTemplate {
   readonly event: TraceEvent;
   readonly node: number;
+  readonly survey: NodeSurvey | undefined;
   /** The event kind's code in transition keys. */
   readonly kind: number;
   /** The event's ballot, if it has one. */
@@ -127,6 +129,7 @@ export class RepeatedLineFastPath {
     this.lines.cachePrefix(this.bytes, this.start, event, () => ({
       event,
       node,
+      survey: blindSpots?.survey.nodes.get(at),
       kind: EVENT_KIND_CODES[kind]!,
       ballots: ballot === undefined ? [] : [ranks.rankOf(ballot)],
       lastBallotChange: null,
@@ -229,7 +232,7 @@ export class RepeatedLineFastPath {
   }
 
   /** Applies the event's effects outside the slot's state. */
-  private applySideEffects(slot: number, { event, ballots }: EventTemplate): void {
+  private applySideEffects(slot: number, { event, ballots, survey }: EventTemplate): void {
     const {
       checker,
       line,
@@ -238,6 +241,7 @@ export class RepeatedLineFastPath {
     } = this;
     const { slotUsage } = checker.configurations;
     if (onEvent !== null) onEvent({ ...event, slot, value } as TraceEvent, line);
+    if (survey !== undefined && slot > survey.highestSlot) survey.highestSlot = slot;
     if (slot > slotUsage.highestSlot || slotUsage.tracksProposals)
       slotUsage.record(slot, event, line);
     if (event.kind === 'accept') checker.cumulativeVotes.propose(ballots[0]!, slot);

@@ -48,7 +48,7 @@ const MAX_DEVIATING_SLOTS = 10;
 const MAX_REPROPOSED_SLOTS = 200;
 /**
  * The maximum number of slot groups that the second pass examines. A group consists of slots with
- * the same findings and state, and two of its slots are examined. A trace that starts mid-run can
+ * the same findings and state, and up to three of its slots are examined. A trace that starts mid-run can
  * have thousands of slots with missing earlier events, but they fall into few groups.
  */
 const MAX_GROUPS = 300;
@@ -79,17 +79,22 @@ export function finishFirstPass(
       0,
       scaled(MAX_DEVIATING_SLOTS),
     ),
-    ...groups.slice(0, scaled(MAX_GROUPS)).flatMap((group) => [group[0]!, group.at(-1)!]),
+    ...groups
+      .slice(0, scaled(MAX_GROUPS))
+      .flatMap((group) => [group[0]!, group.at(-1)!, lowestOf(group)]),
   ]);
   const suspectSlots = [...selectedCandidates]
     .sort((a, b) => Number(b.isSerious) - Number(a.isSerious) || a.line - b.line)
     .map(({ slot }) => slot);
   const isLeftOut = (candidate: CandidateViolation): boolean => !selectedCandidates.has(candidate);
   // The trace can still pass if its only possible violations may be explained by events from before
-  // the trace began, or by unlogged proposals.
+  // the trace began or after a file ends, or by unlogged proposals.
+  const hasOpenEnd = checker.symbols.header.nodes.some(
+    ({ id }) => blindSpots?.hasOpenEnd(id) === true,
+  );
   const mayPass =
     seriousCandidates.every(({ rule }) => mayNeedUnloggedProposal(checker.symbols.header, rule)) ||
-    (violations.length === 0 && (blindSpots?.latestSlot ?? -1) >= 0);
+    (violations.length === 0 && (hasOpenEnd || (blindSpots?.latestSlot ?? -1) >= 0));
   const searchedSlots = new Set(
     mayPass ? checker.hiddenEventSlots.selectSlots(checker.eventCount) : [],
   );
@@ -142,6 +147,10 @@ function withLinesInIndexOrder(candidates: readonly CandidateViolation[]): Candi
     line: newLines.get(candidate.line) ?? candidate.line,
   }));
 }
+
+/** A group's lowest slot decides where the trace's tail begins. */
+const lowestOf = (group: readonly CandidateViolation[]): CandidateViolation =>
+  group.reduce((lowest, candidate) => (candidate.slot < lowest.slot ? candidate : lowest));
 
 const mayBeUnresolved = ({
   violationHistoryId,
