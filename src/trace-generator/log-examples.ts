@@ -32,6 +32,16 @@ const trimmedAfter = (leaders: readonly string[]): RuleExample['keeps'] => [
   { at: 'a2', kind: 'promise', ballot: 2, votes: REPORTED_VOTES.slice(1) },
 ];
 
+/** p2 has the whole promise of a3, and the first page of a2's. */
+const FIRST_PAGE: RuleExample['keeps'] = [
+  ...TWO_SLOTS,
+  { at: 'p2', kind: 'propose', value: 'z' },
+  { at: 'p2', kind: 'prepare', ballot: 2 },
+  { at: 'a3', kind: 'promise', ballot: 2, votes: [] },
+  { at: 'a2', kind: 'promise', ballot: 2, upto: 0, votes: REPORTED_VOTES.slice(0, 1) },
+  { at: 'p2', kind: 'accept', ballot: 2, slot: 0, value: 'x' },
+];
+
 export const LOG_EXAMPLES: readonly RuleExample[] = [
   {
     rule: 'promise-covers-slots',
@@ -53,6 +63,20 @@ export const LOG_EXAMPLES: readonly RuleExample[] = [
     because:
       'a2 omits its vote for the chosen value y in slot 1, so the leader ' +
       'of ballot 2 can choose another value there with a3',
+  },
+  {
+    rule: 'accept-has-quorum',
+    name: 'accept-has-quorum-of-pages',
+    header: { version: '1.7' },
+    keeps: [
+      ...FIRST_PAGE,
+      { at: 'a2', kind: 'promise', ballot: 2, from: 1, votes: REPORTED_VOTES.slice(1) },
+      { at: 'p2', kind: 'accept', ballot: 2, slot: 1, value: 'y' },
+    ],
+    breaks: [...FIRST_PAGE, { at: 'p2', kind: 'accept', ballot: 2, slot: 1, value: 'z' }],
+    line: 18,
+    verdict: 'unsafe',
+    because: 'p2 proposes z in slot 1 without the page in which a2 would report the chosen value y',
   },
   {
     rule: 'promise-covers-slots',

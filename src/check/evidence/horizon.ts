@@ -30,7 +30,7 @@ export class CausalHorizon {
   }
 
   recordAnswer(event: TraceEvent): void {
-    if ((event.kind !== 'promise' && event.kind !== 'accepted') || 'upto' in event) return;
+    if (event.kind !== 'promise' && (event.kind !== 'accepted' || 'upto' in event)) return;
     const key = `${ANSWERED_KIND[event.kind]!} ${this.keyOfBallot(event.ballot)}`;
     const slots = this.answers.get(key) ?? new Map<string, number>();
     this.answers.set(key, slots);

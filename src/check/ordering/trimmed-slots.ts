@@ -40,13 +40,13 @@ export class TrimmedPromiseGate {
    * Returns true if the events merged so far allow the promise to omit all of its trimmed slots.
    */
   isReady(event: PromiseEvent, stateOf: (slot: number) => CheckState | undefined): boolean {
-    const { at, floor = 0, from = 0 } = event;
+    const { at, floor = 0, from = 0, upto = Infinity } = event;
     if (Number(floor) === 0) return true;
     const previousWaitingPromise = this.waitingByNode.get(at);
     const waitingPromise =
       previousWaitingPromise?.event === event
         ? previousWaitingPromise
-        : this.startWaiting(event, this.slotsUpTo(Number(floor) - 1));
+        : this.startWaiting(event, this.slotsUpTo(Math.min(Number(floor) - 1, Number(upto))));
     const acceptor = this.acceptors.indexOf(at);
     for (
       ;

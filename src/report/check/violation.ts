@@ -1,6 +1,7 @@
 /** Summarises one violation: the rule, the expected and actual behaviour, and the events that show it. */
 import { ruleNamed } from '../../../model/rules/rules.js';
 import type { CheckResult } from '../../check/pipeline.js';
+import { isPossiblePage } from '../../check/profiles/multi/slots/unmarked-pages.js';
 import type { Finding } from '../../check/rules/finding.js';
 import { showText } from '../../trace/parse/show.js';
 import type { Trace } from '../../trace/trace.js';
@@ -78,7 +79,8 @@ function citeEvents(
 
 function listFacts(
   { unexplained }: CheckResult,
-  { line, expected, got, blocked, unresolved }: Finding,
+  trace: Trace,
+  { line, rule, expected, got, blocked, unresolved }: Finding,
   verbose: boolean,
 ): ViolationSummary['facts'] {
   const facts: [string, string][] = [
@@ -97,6 +99,11 @@ function listFacts(
     facts.push(['Order', describeWaitChain(waitChain, unresolved)]);
   if (unresolved === true)
     facts.push(['Unproven', 'events that were not logged could make this event valid']);
+  if (rule === 'promise-covers-slots' && isPossiblePage(eventAt(trace, line)))
+    facts.push([
+      'Hint',
+      'if this promise is sent in pages, end every page but the last with "upto": its last slot',
+    ]);
   return facts;
 }
 
@@ -121,7 +128,7 @@ export function summarizeViolation(
     place: formatPlace(trace, line),
     scope: `${at === undefined ? '' : ` at ${at}`}${slotSuffix(slot)}`,
     ruleSentence: ruleNamed(rule).sentence,
-    facts: listFacts(result, finding, verbose),
+    facts: listFacts(result, trace, finding, verbose),
     ...citeEvents(trace, finding, verbose),
   };
 }

@@ -124,7 +124,8 @@ function describeAction(event: TraceEvent, unit: Unit): string {
         );
       return (
         'promise ' +
-        `${formatBallot(event.ballot)}${fromSlotSuffix(event.from)}${slotSuffix(event.slot)}, ` +
+        `${formatBallot(event.ballot)}${fromSlotSuffix(event.from)}` +
+        `${uptoSuffix(event.upto, unit)}${slotSuffix(event.slot)}, ` +
         (event.votes === undefined ? 'votes not logged' : formatVotes(event.votes))
       );
     case 'trim':
@@ -247,11 +248,12 @@ function narrateAction(event: TraceEvent, unit: Unit): string {
     case 'prepare':
       return `sent prepare for ballot ${formatBallot(event.ballot)}${fromSlotSuffix(event.from)}`;
     case 'promise': {
-      const { ballot, to, from, last, votes } = event;
+      const { ballot, to, from, upto, last, votes } = event;
       const report = last === undefined ? votes && narrateVotes(votes) : formatLogEnd(last);
       return (
         `promised ballot ${formatBallot(ballot)}${to === undefined ? '' : ` to ${to}`}` +
-        `${fromSlotSuffix(from)}${report === undefined ? '' : ` and reported ${report}`}`
+        `${fromSlotSuffix(from)}${uptoSuffix(upto, unit)}` +
+        (report === undefined ? '' : ` and reported ${report}`)
       );
     }
     case 'accept':

@@ -6,7 +6,14 @@ import type { SourcePosition, TraceError } from '../parse/errors.js';
 import { traceError } from '../parse/errors.js';
 import type { FieldPath } from '../parse/show.js';
 import { showJson, showPath } from '../parse/show.js';
-import type { ConfigureEvent, Index, PromiseVote, ReportedDecision, TraceEvent } from './wire.js';
+import type {
+  ConfigureEvent,
+  Index,
+  PromiseEvent,
+  PromiseVote,
+  ReportedDecision,
+  TraceEvent,
+} from './wire.js';
 
 /** The event kinds that are valid only in a trace with slots. */
 const SLOT_ONLY_KINDS: ReadonlySet<string> = new Set([
@@ -108,9 +115,9 @@ export function checkSlottedEvent(event: TraceEvent & SlotFields, position: Sour
       position,
     );
   for (const [part, path] of parts.slice(1)) {
-    if (hasSlot)
-      rejectFields(part, ['slot'], path, 'no slot here, because the event has a "slot"', position);
-    else if (part.slot === undefined)
+    if (hasSlot && Number(part.slot) !== Number(event.slot))
+      rejectFields(part, ['slot'], path, `the event's slot ${event.slot}, or no slot`, position);
+    if (!hasSlot && part.slot === undefined)
       throw missingFieldError(
         [...path, 'slot'],
         'add "slot" to this entry or to the event',
@@ -119,7 +126,30 @@ export function checkSlottedEvent(event: TraceEvent & SlotFields, position: Sour
   }
   if (event.kind === 'accepted' && event.upto !== undefined)
     rejectFields(event, ['value', 'ops'], [], 'no "value" or "ops" together with "upto"', position);
+  if (event.kind === 'promise') checkPageEnd(event, position);
   checkDecisionValue(event, position);
+}
+
+/** Checks that a page of a promise includes its first slot and every slot that it reports. */
+function checkPageEnd(
+  { from = 0, upto, votes = [] }: PromiseEvent,
+  position: SourcePosition,
+): void {
+  if (upto === undefined) return;
+  const highestSlot = votes.reduce(
+    (highest, { slot }) => Math.max(highest, Number(slot)),
+    Number(from),
+  );
+  if (Number(upto) < highestSlot)
+    throw traceError(
+      'BAD_VALUE',
+      { ...position, field: 'upto' },
+      {
+        expected: `at least ${highestSlot}, because the promise names that slot`,
+        got: showJson(upto),
+        hint: 'give the last slot that this page covers, and omit "upto" on the last page',
+      },
+    );
 }
 
 /** The fields that a `configure` event needs in a trace with slots. */

@@ -11,6 +11,9 @@ const MEMBERSHIP_VERSION = '1.5';
 /** The version that added the header's `configuration`. */
 const START_CONFIGURATION_VERSION = '1.7';
 
+/** The version that added promises in pages. */
+const PAGES_VERSION = '1.7';
+
 /** Returns true for the event kinds that describe one command of a slot. */
 export const isCommandKind = (kind: string): boolean => kind === 'executed' || kind === 'skipped';
 
@@ -56,6 +59,7 @@ export function versionNeededBy(
 ): string | undefined {
   const { activation, complete = [] } = header;
   if (header.configuration !== undefined) return START_CONFIGURATION_VERSION;
+  if (events.some((event) => event.kind === 'promise' && 'upto' in event)) return PAGES_VERSION;
   if (activation !== undefined || events.some((event) => needsMembershipVersion(event, header)))
     return MEMBERSHIP_VERSION;
   if (complete.some(isCommandKind) || events.some(needsCommandsVersion)) return COMMANDS_VERSION;

@@ -129,6 +129,7 @@ const KINDS_WITH_POSITION: ReadonlySet<string> = new Set([
 function findMultiPaxosField(event: TraceEvent): string | undefined {
   if ('slot' in event && !KINDS_WITH_POSITION.has(event.kind)) return 'slot';
   if ('from' in event && event.kind !== 'configure') return 'from';
+  if ('upto' in event && event.kind === 'promise') return 'upto';
   if ('floor' in event) return 'floor';
   return 'votes' in event ? 'votes' : undefined;
 }

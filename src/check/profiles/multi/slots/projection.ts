@@ -1,7 +1,7 @@
 /**
  * Projects Multi-Paxos events onto one slot, so that each slot can be checked as a single decision.
  * An event with `slot` belongs to that slot only. An event without it belongs to all slots, or to
- * those from `from` on.
+ * those from `from` to `upto`.
  */
 import type {
   AcceptedEvent,
@@ -21,6 +21,11 @@ interface SlotFields {
   readonly upto?: Index;
 }
 
+interface SlotLists {
+  readonly votes?: readonly { readonly slot?: Index }[];
+  readonly decided?: readonly { readonly slot?: Index }[];
+}
+
 /**
  * Returns the single-decree event that a Multi-Paxos event amounts to in one slot, or null if it
  * does not affect the slot. It also returns null for a cumulative vote (`upto`), because the slots
@@ -32,8 +37,8 @@ export function projectOntoSlot(event: TraceEvent, slot: number): TraceEvent | n
   // A restart affects all slots, but the recovered state that it reports applies only to the slot
   // in its `slot` field.
   if (event.kind === 'restart' && eventSlot !== undefined)
-    return Number(eventSlot) === slot ? withoutSlotFields(event) : withoutRecoveredState(event);
-  if (eventSlot !== undefined) return Number(eventSlot) === slot ? withoutSlotFields(event) : null;
+    return Number(eventSlot) === slot ? projectOntoOwnSlot(event) : withoutRecoveredState(event);
+  if (eventSlot !== undefined) return Number(eventSlot) === slot ? projectOntoOwnSlot(event) : null;
   switch (event.kind) {
     case 'prepare':
       return Number(from ?? 0) <= slot ? withoutSlotFields(event) : null;
@@ -70,7 +75,7 @@ export function projectOntoSlot(event: TraceEvent, slot: number): TraceEvent | n
  */
 function projectPromise(event: PromiseEvent, slot: number): TraceEvent | null {
   const { from = 0, floor = 0 } = event;
-  if (Number(from) > slot) return null;
+  if (slot < Number(from) || slot > lastSlotOf(event)) return null;
   const votes = event.votes && votesInSlot(event.votes, slot);
   return {
     ...withoutSlotFields(event),
@@ -79,11 +84,34 @@ function projectPromise(event: PromiseEvent, slot: number): TraceEvent | null {
   } as TraceEvent;
 }
 
+/** The votes and decisions of an event with a `slot` may repeat that slot. */
+function projectOntoOwnSlot(event: TraceEvent): TraceEvent {
+  const { votes, decided } = event as SlotLists;
+  return {
+    ...withoutSlotFields(event),
+    ...(votes !== undefined && { votes: votes.map(withoutSlot) }),
+    ...(decided !== undefined && { decided: decided.map(withoutSlot) }),
+  } as TraceEvent;
+}
+
+/** Returns a multi-slot event as it applies to a covered slot that is neither named nor trimmed. */
+export function projectOntoOrdinarySlot(event: TraceEvent): TraceEvent {
+  return projectOntoSlot(withoutSlotFields(event), firstUnnamedSlot(event, 0))!;
+}
+
+/** Returns the last slot of a multi-slot event. Only a page of a promise has one. */
+export const lastSlotOf = (event: TraceEvent): number =>
+  event.kind === 'promise' ? Number(event.upto ?? Infinity) : Infinity;
+
+const withoutSlot = <T extends { readonly slot?: Index }>({
+  slot: _,
+  ...entry
+}: T): Omit<T, 'slot'> => entry;
+
 const votesInSlot = <T extends { readonly slot?: Index }>(
   votes: readonly T[],
   slot: number,
-): Omit<T, 'slot'>[] =>
-  votes.filter((vote) => Number(vote.slot) === slot).map(({ slot: _, ...vote }) => vote);
+): Omit<T, 'slot'>[] => votes.filter((vote) => Number(vote.slot) === slot).map(withoutSlot);
 
 /**
  * Selects one slot's votes from the recovered votes that a `restart` or `state` event lists. An
@@ -124,10 +152,7 @@ function withoutSlotFields(event: TraceEvent): TraceEvent {
 /** Returns the slots that an event names explicitly, in `slot`, `votes` or `decided`. */
 export function namedSlotsOf(event: TraceEvent & SlotFields): readonly number[] {
   if (event.slot !== undefined) return [Number(event.slot)];
-  const { votes = [], decided = [] } = event as {
-    votes?: readonly { slot?: Index }[];
-    decided?: readonly { slot?: Index }[];
-  };
+  const { votes = [], decided = [] } = event as SlotLists;
   return [...new Set([...votes, ...decided].map(({ slot }) => Number(slot)))];
 }
 
@@ -152,9 +177,10 @@ export interface MultiSlotEvent {
   readonly event: TraceEvent;
   readonly line: number;
   /**
-   * The event does not affect slots below `from`. The sender has trimmed the slots below `floor`.
+   * The event affects the slots from `from` to `upto`. The sender has trimmed those below `floor`.
    */
   readonly from: number;
+  readonly upto: number;
   readonly floor: number;
   /** True for a prepare whose ballot may have another leader in some slot. */
   readonly isContested?: boolean;

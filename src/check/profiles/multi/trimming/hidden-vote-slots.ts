@@ -6,7 +6,7 @@
  */
 import type { AcceptorSet } from '../../../../../model/quorum.js';
 import type { PromiseEvent } from '../../../../trace/wire/wire.js';
-import { namedSlotsOf } from '../slots/projection.js';
+import { lastSlotOf, namedSlotsOf } from '../slots/projection.js';
 import type { TrimmedSlotStore } from './trimmed-slot-store.js';
 
 export class HiddenVoteSlots {
@@ -38,9 +38,10 @@ export class HiddenVoteSlots {
     const acceptor = this.acceptors.indexOf(event.at);
     const hasVoted = (voters: AcceptorSet): boolean => ((voters >> acceptor) & 1) === 1;
     const [from, floor] = [Number(event.from ?? 0), Number(event.floor ?? 0)];
+    const upto = lastSlotOf(event);
     const slots: number[] = [];
     for (const [slot, voters] of this.unchosenSlots)
-      if (slot >= from && slot < floor && hasVoted(voters)) {
+      if (slot >= from && slot <= upto && slot < floor && hasVoted(voters)) {
         slots.push(slot);
         this.unchosenSlots.delete(slot);
       }
@@ -57,6 +58,7 @@ export class HiddenVoteSlots {
       Math.max(firstCoveredSlot, this.firstNeededSlot),
       (slot, { voters }) => hasVoted(voters) && !reportedSlots.has(slot) && !mayForget(slot),
     );
-    return firstOmittedSlot === undefined ? slots : [...slots, firstOmittedSlot, lastVotedSlot];
+    if (firstOmittedSlot === undefined || firstOmittedSlot > upto) return slots;
+    return [...slots, firstOmittedSlot, Math.min(lastVotedSlot, upto)];
   }
 }
