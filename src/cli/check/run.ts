@@ -40,6 +40,7 @@ import { InputLog } from './input-log.js';
 import { repeatedHeaderError, LineRelocator } from './rotated.js';
 import { formatShard } from '../../base/shard.js';
 import { isInShard } from './shard.js';
+import { RecoveryCoverage } from '../../report/check/recovery.js';
 import { addErrorToTally, addToTally, emptyTally, formatTally, countTraces } from './tally.js';
 import { VERSION } from '../terminal/version.js';
 import type { NodeLog } from '../../check/types/profile.js';
@@ -66,6 +67,7 @@ export type RunOutcome =
 
 export class CheckRun {
   readonly tally = emptyTally();
+  private readonly recovery = new RecoveryCoverage();
   readonly reporter: CheckReporter;
   private readonly nodeLogs = new Map<
     Trace,
@@ -185,6 +187,7 @@ export class CheckRun {
       notUnderstood: badFiles,
       ...(internalErrors > 0 && { internalErrors }),
       untested,
+      ...(this.recovery.untested.length > 0 && { untestedRecovery: this.recovery.untested }),
       ...(this.skippedLineCount > 0 && { passedOver: this.skippedLineCount }),
       inputs: this.inputs.summary,
     };
@@ -348,6 +351,7 @@ export class CheckRun {
         this.reporter.result(this.relocator.result(reportFragment as CheckResult));
       else this.reporter.fragments.add(reportFragment);
       addToTally(this.tally, tallyEntry);
+      if (tallyEntry.recovery !== undefined) this.recovery.add(tallyEntry.recovery);
     } catch (error) {
       this.confinedErrorCount++;
       const { file, line } = tallyEntry;

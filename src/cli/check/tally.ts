@@ -8,6 +8,8 @@ import { paintVerdict } from '../terminal/terminal.js';
 import type { CheckResult } from '../../check/pipeline.js';
 import type { TraceOutcome } from '../../report/check/problems.js';
 import { outcomeOfTrace } from '../../report/check/problems.js';
+import type { RecoveryStatus } from '../../report/check/recovery.js';
+import { recoveryStatusOf } from '../../report/check/recovery.js';
 
 export interface Tally {
   readonly verdicts: Record<Verdict, number>;
@@ -54,10 +56,12 @@ export interface TallyEntry extends TraceOutcome {
    */
   readonly isPerKeyTrace: boolean;
   readonly hasFailed?: boolean;
+  readonly recovery?: RecoveryStatus;
 }
 
 export const toTallyEntry = (result: CheckResult): TallyEntry => ({
   ...outcomeOfTrace(result),
+  recovery: recoveryStatusOf(result),
   isPerKeyTrace:
     (result.evidence?.map !== undefined || result.evidence?.history === true) &&
     result.trace.header.id !== undefined,

@@ -13,6 +13,7 @@ import { registerJson } from './safety-failure.js';
 import { describeGap } from './evidence.js';
 import { evidenceJson } from './evidence-json.js';
 import { formatLineReference, formatPlace, inputPlace } from './places.js';
+import { describeUntestedRecovery } from './recovery.js';
 import { describeOutcome, describeSeverity, findCause } from './summary.js';
 import type { CheckTextOptions } from './summary-text.js';
 import { formatTraceReport } from './summary-text.js';
@@ -106,6 +107,7 @@ export interface TraceIdentity {
 
 export function checkJson(result: CheckResult, identity?: TraceIdentity): object {
   const { trace, verdict, first, findings, exercised, notTested, lost } = result;
+  const untestedRecovery = describeUntestedRecovery(result);
   const impactFinding = findingWithImpact(result);
   return {
     format: 'paxcheck-verdict',
@@ -133,6 +135,7 @@ export function checkJson(result: CheckResult, identity?: TraceIdentity): object
     }),
     exercised,
     notTested,
+    ...(untestedRecovery !== undefined && { untestedRecovery }),
     ...(result.lacking.length > 0 && { lacking: result.lacking }),
     ...(result.missed !== undefined && { missed: result.missed }),
     ...(result.since !== undefined && { since: result.since }),

@@ -19,6 +19,7 @@ import { unknownImpactReason, unknownImpactRemedy } from './impact.js';
 import { commonFolder, inputFilesOf } from './places.js';
 import { findObservedFailure } from './safety-failure.js';
 import { describePassedOver } from './passed-over.js';
+import { describeUntestedRecovery } from './recovery.js';
 import { hasFixedLogging } from './remedies.js';
 
 /** The label that reports print before each kind of row. */
@@ -134,6 +135,11 @@ function untestedRows(rules: readonly string[], result: CheckResult): EvidenceRo
   return rules.length === 0 ? [] : [{ label: 'untested', text }];
 }
 
+export function recoveryRows(result: CheckResult): EvidenceRow[] {
+  const note = describeUntestedRecovery(result);
+  return note === undefined ? [] : [{ label: 'untested', ...note }];
+}
+
 const passedOverNotes = (result: CheckResult): EvidenceNote[] =>
   (result.evidence?.passedOver ?? []).map((group) => describePassedOver(group, result));
 
@@ -162,6 +168,7 @@ export const evidenceRows = (result: CheckResult): EvidenceRow[] => [
     [...new Set([...result.notTested, ...result.lacking.map(({ rule }) => rule)])],
     result,
   ),
+  ...recoveryRows(result),
 ];
 
 /**

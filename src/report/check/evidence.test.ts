@@ -235,14 +235,20 @@ describe('remedies', () => {
 });
 
 describe('the text report', () => {
-  it('has two lines for a pass with nothing assumed, and counts the files if there are several', () => {
+  const recoveryLines: unknown[] = [
+    expect.stringMatching(/^Untested: recovery by a new leader/),
+    expect.stringMatching(/^ {2}To fix: stop the leader/),
+  ];
+
+  it('has no caveat for a pass with nothing assumed, and counts the files if there are several', () => {
     expect(describeCheck(overrideEvidence(passingResult, {}))).toEqual([
       'CONFORMS  rule-promise-kept-kept: no violations; 7 of 25 rules exercised (9 events)',
       'Read:     run.ndjson',
+      ...recoveryLines,
     ]);
     expect(
       describeCheck(overrideEvidence(passingResult, { files: ['logs/a', 'logs/b'] })).slice(1),
-    ).toEqual(['Read:     2 files in logs/']);
+    ).toEqual(['Read:     2 files in logs/', ...recoveryLines]);
   });
 
   it.each<Assumption>([
@@ -264,6 +270,7 @@ describe('the text report', () => {
       'Caveat:   the log files of n0, n1, n2, n3, n4, n5, n6, n7 and 2 more may end before the run did',
       expect.stringMatching(/^ {2}To fix: copy the log files while the cluster is idle/),
       'Read:     run.ndjson',
+      ...recoveryLines,
     ]);
   });
 
