@@ -12,12 +12,12 @@ import type {
   TraceEvent,
 } from '../../../trace/wire/wire.js';
 import type { BlindSpots } from '../../evidence/blind-spots.js';
-import { statedAdoptionOf } from './reconstruction/adoption.js';
+import { statedAdoptionOf } from './stated/adoption.js';
 import { coveredLengthOf } from './service/covered-length.js';
-import { isInstalled } from './service/snapshots.js';
+import { isInstalled } from './service/installed.js';
 import type { SharedLog } from './shared-log.js';
 import { toComparableLogs } from './shared-log.js';
-import type { WholeLogCheckerState } from './state.js';
+import type { RunState } from './run-state.js';
 
 /** An acknowledgement of a duplicated message may cover this many entries fewer than its node has. */
 const MAX_ACKNOWLEDGEMENT_LAG_ENTRIES = 16;
@@ -50,7 +50,7 @@ export class Boundary {
   private readonly firstStatedLengths = new Map<string, number>();
 
   constructor(
-    private readonly checkerState: WholeLogCheckerState,
+    private readonly checkerState: RunState,
     private readonly blindSpots: BlindSpots,
   ) {
     this.isDeclared = blindSpots.header.since !== undefined;

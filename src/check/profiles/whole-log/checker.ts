@@ -6,7 +6,7 @@ import type { ImpactSearchBudget, WholeLogImpact } from '../../types/result.js';
 import { createImpactBudget } from '../../types/result.js';
 import type { Finding } from '../../rules/finding.js';
 import { findHeaderViolation } from '../../rules/header.js';
-import type { WholeLogFinding } from './state.js';
+import type { WholeLogFinding } from './finding.js';
 import { WholeLogCheckerState } from './state.js';
 import { linesOfSupport } from './cited-lines.js';
 import { withMinimalCauses } from './minimal-causes.js';
@@ -92,6 +92,7 @@ export class WholeLogChecker {
     const mayViolateService = this.service.feed(event, line);
     const lowersDecidedIndex = this.decidedIndices.feed(event, line);
     checkerState.doubts.afterEvent(event);
+    if (this.context.blindSpots.since !== 0) checkerState.denials.record(event);
     if ('upto' in event)
       this.longestLogLength = Math.max(this.longestLogLength, Number(event.upto));
     if (event.kind === 'restart' && event.promised !== undefined)

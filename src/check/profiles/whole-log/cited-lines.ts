@@ -5,7 +5,7 @@
 import type { Trace, TracedEvent } from '../../../trace/trace.js';
 import { canonicalJson } from '../../../trace/wire/values.js';
 import type { BallotToken, TraceEvent } from '../../../trace/wire/wire.js';
-import type { WholeLogFinding } from './state.js';
+import type { WholeLogFinding } from './finding.js';
 
 type Events = readonly TracedEvent[];
 

@@ -10,8 +10,9 @@ import { isLogPrefixOf } from '../../../../model/whole-log/whole-log.js';
 import type { AcceptedEvent, AcceptEvent, TraceEvent } from '../../../trace/wire/wire.js';
 import type { BlindSpot } from '../../evidence/types.js';
 import type { BallotState } from './ballot-states.js';
+import type { Boundary } from './boundary.js';
 import { toComparableLogs } from './shared-log.js';
-import type { WholeLogCheckerState } from './state.js';
+import type { RunState } from './run-state.js';
 
 export class Doubts {
   /** True once there was a doubt. The ballots of the entries from that time stay unreliable. */
@@ -28,7 +29,10 @@ export class Doubts {
   /** The line of the first vote for entries that no logged `accept` proposes. */
   private unproposedVoteLine = Infinity;
 
-  constructor(private readonly state: WholeLogCheckerState) {}
+  constructor(
+    private readonly state: RunState,
+    private readonly boundary: Boundary,
+  ) {}
 
   /** Notes that these blind spots make the reconstructed logs one of several possibilities. */
   add(blindSpots: readonly BlindSpot[]): void {
@@ -44,10 +48,9 @@ export class Doubts {
 
   /** Returns the current doubts about the logs of the voters, and of `node`. */
   aboutLogs(node = ''): BlindSpot[] {
-    const { blindSpots, boundary } = this.state;
-    if (blindSpots.isLossy) return [{ kind: 'lossy' }];
+    if (this.state.blindSpots.isLossy) return [{ kind: 'lossy' }];
     return [
-      ...(boundary.isPassed ? [] : this.lateStarts),
+      ...(this.boundary.isPassed ? [] : this.lateStarts),
       ...this.pending.values(),
       ...(this.pendingAtLearners.get(node) ?? []),
     ];

@@ -3,12 +3,11 @@ import type { Source } from '../../../../model/rules/whole-log-attributes.js';
 import type { Resolution } from '../../evidence/resolution.js';
 import { resolveFinding } from '../../evidence/resolution.js';
 import type { BlindSpot } from '../../evidence/types.js';
-import type { WholeLogCheckerState } from './state.js';
-import type { Suspicion } from './suspicion.js';
+import type { Reconstruction, Suspicion } from './suspicion.js';
 
 /** What is known about the trace as a whole. It leaves out the logs, which later events change. */
 type TraceFacts = Pick<
-  WholeLogCheckerState,
+  Reconstruction,
   'blindSpots' | 'doubts' | 'membership' | 'seenKinds' | 'symbols'
 >;
 
@@ -36,34 +35,51 @@ function resolutionBy(blindSpots: readonly BlindSpot[], kind = 'accepted'): Reso
   return blindSpots.length === 0 ? undefined : { needs: [...new Set(needs)], blindSpots };
 }
 
+/** Returns a resolution that leaves its finding unresolved, and grants no pass. */
+export const withoutExcuse = ({
+  needs,
+  blindSpots,
+  assumesRetransmission,
+}: Resolution): Resolution => ({
+  needs,
+  blindSpots,
+  ...(assumesRetransmission && { assumesRetransmission }),
+});
+
 /** The entry's proposal or votes may precede the trace. */
 const byBoundary: Explanation = (suspicion, { blindSpots, doubts, membership, symbols }) => {
   const { event, sources, isEarly, earlyHolders, mayHaveHeld } = suspicion;
   const [missing] = suspicion.missing;
   const restsOnChange = sources.includes('configuration') && membership.mayChange;
   if (!restsOnLogs(suspicion) && !restsOnChange) return undefined;
-  const excusedAt = (nodes: readonly string[]): Resolution => ({
+  // Below the boundary, changing members may have had any quorums.
+  const needsQuorum = missing?.kind === 'accepted' && !(isEarly && membership.mayChange);
+  const resolveAt = (nodes: readonly string[]): Resolution => ({
     needs: [missing?.kind ?? 'accepted'],
     blindSpots: nodes.map((node) => blindSpots.describeOpenStart(node)),
-    excuse: 'early-slot',
+    ...((!needsQuorum || suspicion.possible[0]!.suffices(nodes, false)) && {
+      excuse: 'early-slot',
+    }),
   });
   if (missing?.kind === 'accepted') {
     const voters = missing.candidates
       .map(({ node }) => node)
       .filter((node) => earlyHolders.includes(node) && blindSpots.excusesStartOf(node));
-    if (voters.length > 0 && missing.suffices(voters, false)) return excusedAt(voters);
+    if (voters.length > 0 && missing.suffices(voters, false)) return resolveAt(voters);
   }
   // A leader's proposals only grow, so none before the trace is longer than a logged one.
   if (missing?.kind === 'accept' && !missing.candidates.some((node) => node.fitsBeforeStart))
     return undefined;
   const lateNodes = symbols.acceptors.filter((node) => doubts.startsLate(node));
-  if (isEarly && lateNodes.length > 0) return excusedAt(lateNodes);
+  if (isEarly && lateNodes.length > 0) return resolveAt(lateNodes);
   const isOwnStart = missing === undefined && mayHaveHeld && lateNodes.includes(event.at);
-  return isOwnStart ? excusedAt([event.at]) : undefined;
+  return isOwnStart ? resolveAt([event.at]) : undefined;
 };
 
-export const byPrerequisite: Explanation = ({ missing }, { blindSpots }) =>
-  resolveFinding(missing, blindSpots);
+export const byPrerequisite: Explanation = ({ missing, possible }, { blindSpots }) => {
+  const resolution = resolveFinding(missing, blindSpots);
+  return resolution && (resolveFinding(possible, blindSpots) ?? withoutExcuse(resolution));
+};
 
 const byGuessedLogs: Explanation = (suspicion) =>
   restsOnLogs(suspicion) ? resolutionBy(suspicion.doubtsAboutLogs) : undefined;

@@ -10,11 +10,13 @@ import {
 } from '../../../../model/whole-log/whole-log.js';
 import type { LogEnd } from '../../../../model/whole-log/whole-log.js';
 import type { AcceptEvent } from '../../../trace/wire/wire.js';
-import type { NodeState, WholeLogCheckerState } from './state.js';
+import type { NodeState } from './run-state.js';
+import type { WholeLogCheckerState } from './state.js';
 import type { ReceivedPromise, BallotState } from './ballot-states.js';
 import { logPrefix, endOfSharedLog, toComparableLogs } from './shared-log.js';
 import type { SharedLog } from './shared-log.js';
-import { adoptedLogEndOf, statedAdoptionOf } from './reconstruction/adoption.js';
+import { adoptedLogEndOf } from './reconstruction/adoption.js';
+import { statedAdoptionOf } from './stated/adoption.js';
 import { reportedLogOf } from './reconstruction/logs.js';
 import { updateChosenLog } from './learners.js';
 import { checkCurrentConfiguration, checkStopSign } from './membership/rules.js';

@@ -13,7 +13,8 @@ import {
   logsAgree,
 } from '../../../../model/whole-log/whole-log.js';
 import type { ChosenEvent, DecidedEvent, TraceEvent } from '../../../trace/wire/wire.js';
-import type { NodeState, WholeLogCheckerState } from './state.js';
+import type { NodeState } from './run-state.js';
+import type { WholeLogCheckerState } from './state.js';
 import type { BallotState } from './ballot-states.js';
 import type { SharedLog } from './shared-log.js';
 import { logPrefix, endOfSharedLog, toComparableLogs } from './shared-log.js';

@@ -6,10 +6,15 @@ import { isLogPrefixOf } from '../../../../model/whole-log/whole-log.js';
 import type { TraceEvent } from '../../../trace/wire/wire.js';
 import type { MissingEvents } from '../../evidence/resolution.js';
 import type { BlindSpot } from '../../evidence/types.js';
+import type { Boundary } from './boundary.js';
+import type { Doubts } from './doubts.js';
 import { describeMissingEvents } from './missing.js';
-import { omittedField } from './reconstruction/logs.js';
+import { narrowToPossible } from './possible-events.js';
 import { toComparableLogs } from './shared-log.js';
-import type { ViolationDetails, WholeLogCheckerState } from './state.js';
+import type { ViolationDetails } from './finding.js';
+import type { RunState } from './run-state.js';
+
+export type Reconstruction = RunState & { readonly boundary: Boundary; readonly doubts: Doubts };
 
 export interface Suspicion {
   readonly event: TraceEvent;
@@ -17,6 +22,8 @@ export interface Suspicion {
   readonly sources: readonly Source[];
   /** The unlogged prerequisites that would make the event valid. */
   readonly missing: readonly MissingEvents[];
+  /** Those of them that the logged lines allow. Only they can grant a pass. */
+  readonly possible: readonly MissingEvents[];
   /** The last entry that the finding is about. */
   readonly entry: number;
   /** True if the entry lies below the boundary. */
@@ -34,7 +41,7 @@ export interface Suspicion {
 }
 
 export function suspicionOf(
-  state: WholeLogCheckerState,
+  state: Reconstruction,
   rule: string,
   event: TraceEvent,
   details: ViolationDetails,
@@ -48,16 +55,19 @@ export function suspicionOf(
   if (sources.has('configuration')) {
     // Under `append`, the configuration in force depends on the node's replicated log.
     if (membership.isUsed && membership.activation === 'append') sources.add('logs').add('own-log');
-    if (membership.hasUnplacedChange) omissions.push(omittedField('configure', 'from'));
+    if (membership.hasUnplacedChange)
+      omissions.push({ kind: 'omitted-field', eventKind: 'configure', field: 'from' });
   }
+  const missing =
+    blindSpots.mayLackEvents && sources.has('prerequisite')
+      ? missingEventsOf(state, event, details.countedAcceptors ?? 0)
+      : [];
   return {
     event,
     line,
     sources: [...sources],
-    missing:
-      blindSpots.mayLackEvents && sources.has('prerequisite')
-        ? missingEventsOf(state, event, details.countedAcceptors ?? 0)
-        : [],
+    missing,
+    possible: missing.map((events) => narrowToPossible(state, events, entry)),
     entry,
     isEarly: boundary.lastEntry > 0 && entry <= boundary.lastEntry,
     earlyHolders: symbols.acceptors.filter((node) => entry <= boundary.lastEntryAt(node)),
@@ -70,7 +80,7 @@ export function suspicionOf(
 }
 
 function missingEventsOf(
-  state: WholeLogCheckerState,
+  state: Reconstruction,
   event: TraceEvent,
   counted: AcceptorSet,
 ): MissingEvents[] {

@@ -4,7 +4,8 @@ import type { AcceptorSet } from '../../../../model/quorum.js';
 import { isLogPrefixOf } from '../../../../model/whole-log/whole-log.js';
 import type { SharedLog } from './shared-log.js';
 import { endOfSharedLog, logPrefix, toComparableLogs } from './shared-log.js';
-import type { ViolationDetails, WholeLogCheckerState } from './state.js';
+import type { ViolationDetails } from './finding.js';
+import type { WholeLogCheckerState } from './state.js';
 
 /** Returns the nodes whose logs contain all entries of `log`, whether or not they voted for them. */
 export const nodesHoldingLog = (checkerState: WholeLogCheckerState, log: SharedLog): AcceptorSet =>

@@ -9,19 +9,6 @@ import { endOfSharedLog } from '../shared-log.js';
 import type { WholeLogCheckerState } from '../state.js';
 import { doubtsAboutCrash, doubtsAboutTail, omittedField, unloggedKind } from './logs.js';
 
-/** Returns the end of the log that a leader adopted, if an event states it. */
-export function statedAdoptionOf(
-  { symbols }: WholeLogCheckerState,
-  { at, last }: AcceptEvent,
-  { promises }: BallotState,
-): LogEnd | undefined {
-  if (last !== undefined) return symbols.endOf(last);
-  // In Raft, a leader keeps the log with which it stood for election.
-  return symbols.stamp === 'entry'
-    ? [...promises.values()].find(({ node, isStated }) => node === at && isStated)?.last
-    : undefined;
-}
-
 const mostUpToDateOf = (reports: readonly ReceivedPromise[]): ReceivedPromise =>
   reports.reduce((best, report) => (compareEnds(report.last, best.last) > 0 ? report : best));
 

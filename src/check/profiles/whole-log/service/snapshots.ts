@@ -10,28 +10,18 @@ import {
   compareEnds,
   isLogPrefixOf,
 } from '../../../../../model/whole-log/whole-log.js';
-import type {
-  ReadEvent,
-  SnapshotEvent,
-  TraceHeader,
-  TrimEvent,
-} from '../../../../trace/wire/wire.js';
+import type { ReadEvent, SnapshotEvent, TrimEvent } from '../../../../trace/wire/wire.js';
 import { withUnknownEntries } from '../reconstruction/logs.js';
 import type { SharedLog } from '../shared-log.js';
 import { endOfSharedLog, logPrefix, toComparableLogs } from '../shared-log.js';
-import type { NodeState, WholeLogCheckerState } from '../state.js';
+import type { NodeState } from '../run-state.js';
+import type { WholeLogCheckerState } from '../state.js';
 import { proofOfLoss } from '../stated/lost-entries.js';
 import type { ChosenPrefix } from './chosen-prefix.js';
+import { isInstalled } from './installed.js';
 
 const sharedLengthOf = (a: SharedLog, b: SharedLog): number =>
   commonPrefixLength(...toComparableLogs(a, b));
-
-/**
- * Returns undefined if the event may mean either kind of snapshot, as in `multi`, because the
- * trace's version has no `installed`.
- */
-export const isInstalled = (event: SnapshotEvent, { version }: TraceHeader): boolean | undefined =>
-  event.installed ?? (/^1\.[0-4]$/.test(version) ? undefined : false);
 
 /** Checks that a snapshot or a read covers only chosen entries of `log`. */
 export function checkCoveredEntries(

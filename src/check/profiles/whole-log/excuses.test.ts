@@ -1,0 +1,57 @@
+import { describe, expect, it } from 'vitest';
+import { checkInOrder, checkPerNode } from './membership/testing/traces.js';
+import { eventsOf, wholeLogHeader } from './testing/scripts.js';
+
+const THREE = wholeLogHeader(['n1', 'n2', 'n3'], { stamp: 'entry' });
+const FIVE = wholeLogHeader(['n1', 'n2', 'n3', 'n4', 'n5'], { stamp: 'entry' });
+
+/** `nodes` has one digit for each node. */
+const atEach = (nodes: string, event: string): string =>
+  nodes.replaceAll(/\d/g, (node) => `n${node} ${event};`);
+
+/** `n1` leads ballot 4, and decides these entries after the voters' votes. */
+const commits = (voters: string, from: number, to: number): string =>
+  Array.from({ length: to - from + 1 }, (_, index) => from + index)
+    .map((n) => `n1 accept 4 ${n}; ${atEach(voters, `accepted 4 ${n} last=${n}`)} n1 decided ${n};`)
+    .join('');
+
+const election = (voters: string): string =>
+  `n1 prepare ballot=4; ${atEach(voters, 'promise 4 to=n1 last=[0,0]')} n1 accept 4 0;`;
+
+describe.each([
+  ['total', checkInOrder],
+  ['per-node', checkPerNode],
+])('a late start in %s order', (_, check) => {
+  it.each(['chosen 1', 'decided'])('does not excuse a `%s` that later promises deny', (commit) => {
+    const run = (lengthAtN2: number): string =>
+      `n1 accept 1 20; n1 accepted 1 20; n1 ${commit} 20; n1 promise 4 to=n1 last=[1,20];
+      n2 promise 4 to=n1 last=[1,${lengthAtN2}]; n3 promise 4 to=n1 last=[1,5];
+      n1 accept 4 20; ${commits('123', 21, 40)}`;
+    expect(check(THREE, eventsOf(run(20))).verdict).toBe('conforms');
+    expect(check(THREE, eventsOf(run(19))).verdict).toBe('inconclusive');
+  });
+
+  it('does not excuse an election whose voters promised the ballot to a rival', () => {
+    const run = (rivalVoters: string): string =>
+      `${atEach(rivalVoters, 'promise 4 to=n3 last=[1,20]')} ${commits('123', 21, 40)}`;
+    expect(check(THREE, eventsOf(run('3'))).verdict).toBe('conforms');
+    expect(check(THREE, eventsOf(run('23'))).verdict).toBe('inconclusive');
+  });
+});
+
+it('lets one late file complete a quorum, but not stand for one', () => {
+  const run = (voters: string): string =>
+    election('1234') + commits('1234', 1, 5) + commits(voters, 6, 8) + commits('12345', 9, 40);
+  expect(checkPerNode(FIVE, eventsOf(run('12'))).verdict).toBe('conforms');
+  expect(checkPerNode(FIVE, eventsOf(run('1'))).verdict).toBe('inconclusive');
+});
+
+it("lets no node vote after its file's end in a ballot that it has left", () => {
+  const run = (deserters: string): string =>
+    election('123') +
+    commits('123', 1, 40) +
+    atEach(deserters, 'promise 5 to=n3 last=[4,40]') +
+    commits('1', 41, 41);
+  expect(checkPerNode(THREE, eventsOf(run('3'))).verdict).toBe('conforms');
+  expect(checkPerNode(THREE, eventsOf(run('23'))).verdict).toBe('inconclusive');
+});

@@ -1,0 +1,48 @@
+/**
+ * Narrows the events that may be missing to those that the logged lines allow. This depends on the
+ * merged order, which is a guess, so the result can withhold a pass but never blames a node.
+ */
+import { includesQuorum } from '../../../../model/quorum.js';
+import type { MissingEvents } from '../../evidence/resolution.js';
+import type { RunState } from './run-state.js';
+
+export function narrowToPossible(
+  state: RunState,
+  missing: MissingEvents,
+  entry: number,
+): MissingEvents {
+  const { event } = missing.before;
+  if (event.kind === 'decided' || event.kind === 'configure')
+    return narrowToQuorum(state, missing, entry);
+  if (event.kind !== 'accept') return missing;
+  // A node that promised the ballot to a rival cannot have promised it to this leader too.
+  const { promises } = state.ballots.stateOf(state.symbols.rankOf(event.ballot));
+  const promisers = new Set([...promises.values()].map(({ node }) => node));
+  return { ...missing, candidates: missing.candidates.filter(({ node }) => !promisers.has(node)) };
+}
+
+/** A decision names no ballot, so the missing votes may complete a quorum in any current one. */
+function narrowToQuorum(state: RunState, missing: MissingEvents, entry: number): MissingEvents {
+  const { ballots, membership, nodes } = state;
+  const followedBallots = [...nodes.values()].map(({ followedBallot }) => followedBallot);
+  const tallies = [...new Set([ballots.highestLedBallot, ...followedBallots])].flatMap((ballot) => {
+    const ballotState = ballots.stateOf(ballot);
+    const voters = [...ballotState.votes].filter(([, upto]) => upto >= entry).map(([id]) => id);
+    const previous = membership.leadershipOf(ballotState)?.previous;
+    const configurations = [membership.quorumsOf(ballotState)];
+    if (previous !== undefined && entry <= previous.upto) configurations.push(previous.quorums);
+    return configurations.map(({ phase2 }) => ({ phase2, voters }));
+  });
+  const { ballot: ledBallot = Infinity } = membership.ledBallots.get(missing.before.event.at) ?? {};
+  const hasMovedOn = (node: string): boolean => (nodes.get(node)?.promisedBallot ?? 0) > ledBallot;
+  return {
+    ...missing,
+    candidates: missing.candidates.map((candidate) =>
+      hasMovedOn(candidate.node) ? { ...candidate, fitsAfterEnd: false } : candidate,
+    ),
+    suffices: (others) =>
+      tallies.some(({ phase2, voters }) =>
+        includesQuorum(phase2, state.acceptorSetOf([...voters, ...others])),
+      ),
+  };
+}

@@ -1,0 +1,73 @@
+/**
+ * Finds commits that later promises deny. A node whose vote helped to choose an entry never loses
+ * it, so one that reports a shorter log afterwards was not in the quorum, whatever is missing.
+ */
+import { includesQuorum } from '../../../../../model/quorum.js';
+import type { Ballot } from '../../../../../model/types.js';
+import type { TraceEvent } from '../../../../trace/wire/wire.js';
+import type { RunState } from '../run-state.js';
+
+interface Report {
+  readonly node: string;
+  readonly ballot: Ballot;
+  readonly length: number;
+  /** The entries that were committed earlier, if the trace shows the real order. */
+  readonly committedLength: number;
+}
+
+export class Denials {
+  /** The latest report of each length by each node, which denies the most. */
+  private readonly reports = new Map<string, Report>();
+  /** The most entries that each ballot's leader has committed. */
+  private readonly commits = new Map<Ballot, number>();
+  private committedLength = 0;
+
+  constructor(private readonly state: RunState) {}
+
+  record(event: TraceEvent): void {
+    const { blindSpots, membership, symbols } = this.state;
+    if (event.kind === 'promise' && event.last !== undefined) {
+      const length = Number(event.last[1]);
+      this.reports.set(`${event.at} ${length}`, {
+        node: event.at,
+        ballot: symbols.rankOf(event.ballot),
+        length,
+        committedLength: blindSpots.isTotalOrder ? this.committedLength : 0,
+      });
+    } else if (event.kind === 'chosen' || event.kind === 'decided') {
+      const upto = Number(event.upto);
+      const ballot =
+        event.kind === 'chosen' && event.ballot !== undefined
+          ? symbols.rankOf(event.ballot)
+          : membership.ledBallots.get(event.at)?.ballot;
+      this.committedLength = Math.max(this.committedLength, upto);
+      if (ballot !== undefined && upto > (this.commits.get(ballot) ?? 0))
+        this.commits.set(ballot, upto);
+    }
+  }
+
+  /** Returns true if no quorum can have voted for some committed entry up to `lastEntry`. */
+  denyCommitUpTo(lastEntry: number): boolean {
+    const { membership, symbols } = this.state;
+    if (membership.mayChange) return false;
+    const denials = [...this.reports.values()]
+      .filter(({ length }) => length < lastEntry)
+      .map((report) => ({ ...report, upto: this.lengthCommittedBefore(report) }))
+      .filter(({ length, upto }) => length < upto);
+    const lacksQuorum = (entry: number): boolean => {
+      const deniers = denials
+        .filter(({ length, upto }) => length < entry && entry <= upto)
+        .map(({ node }) => node);
+      return !includesQuorum(symbols.quorums.phase2, ~this.state.acceptorSetOf(deniers));
+    };
+    return denials.some(({ length }) => lacksQuorum(length + 1));
+  }
+
+  private lengthCommittedBefore({ ballot, committedLength }: Report): number {
+    const chosenLength = this.state.ballots.longestChosenLogBelow(ballot)?.log.length ?? 0;
+    return [...this.commits].reduce(
+      (longest, [earlier, upto]) => (earlier < ballot ? Math.max(longest, upto) : longest),
+      Math.max(committedLength, chosenLength),
+    );
+  }
+}
