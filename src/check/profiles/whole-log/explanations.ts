@@ -52,8 +52,8 @@ const byBoundary: Explanation = (suspicion, { blindSpots, doubts, membership, sy
   const [missing] = suspicion.missing;
   const restsOnChange = sources.includes('configuration') && membership.mayChange;
   if (!restsOnLogs(suspicion) && !restsOnChange) return undefined;
-  // Below the boundary, changing members may have had any quorums.
-  const needsQuorum = missing?.kind === 'accepted' && !(isEarly && membership.mayChange);
+  // The merge does not wait for the votes of early entries, so those cannot be counted yet.
+  const needsQuorum = missing?.kind === 'accepted' && !isEarly;
   const resolveAt = (nodes: readonly string[]): Resolution => ({
     needs: [missing?.kind ?? 'accepted'],
     blindSpots: nodes.map((node) => blindSpots.describeOpenStart(node)),

@@ -12,8 +12,10 @@ export function narrowToPossible(
   entry: number,
 ): MissingEvents {
   const { event } = missing.before;
-  if (event.kind === 'decided' || event.kind === 'configure')
-    return narrowToQuorum(state, missing, entry);
+  if (event.kind === 'decided') return narrowToQuorum(state, missing, entry);
+  // A change may need only an earlier entry to be chosen.
+  if (event.kind === 'configure')
+    return narrowToQuorum(state, missing, Math.min(entry, state.chosen.log.length + 1));
   if (event.kind !== 'accept') return missing;
   // A node that promised the ballot to a rival cannot have promised it to this leader too.
   const { promises } = state.ballots.stateOf(state.symbols.rankOf(event.ballot));
