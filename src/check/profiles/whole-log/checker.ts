@@ -92,7 +92,7 @@ export class WholeLogChecker {
     const mayViolateService = this.service.feed(event, line);
     const lowersDecidedIndex = this.decidedIndices.feed(event, line);
     checkerState.doubts.afterEvent(event);
-    if (this.context.blindSpots.since !== 0) checkerState.denials.record(event);
+    if (this.context.blindSpots.mayLackEvents) checkerState.denials.record(event);
     if ('upto' in event)
       this.longestLogLength = Math.max(this.longestLogLength, Number(event.upto));
     if (event.kind === 'restart' && event.promised !== undefined)

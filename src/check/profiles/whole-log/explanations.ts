@@ -52,8 +52,8 @@ const byBoundary: Explanation = (suspicion, { blindSpots, doubts, membership, sy
   const [missing] = suspicion.missing;
   const restsOnChange = sources.includes('configuration') && membership.mayChange;
   if (!restsOnLogs(suspicion) && !restsOnChange) return undefined;
-  // The merge does not wait for the votes of early entries, so those cannot be counted yet.
-  const needsQuorum = missing?.kind === 'accepted' && !isEarly;
+  // A decision of entries that precede its node's trace may be merged before their logged votes.
+  const needsQuorum = missing?.kind === 'accepted' && !isEarly && !earlyHolders.includes(event.at);
   const resolveAt = (nodes: readonly string[]): Resolution => ({
     needs: [missing?.kind ?? 'accepted'],
     blindSpots: nodes.map((node) => blindSpots.describeOpenStart(node)),

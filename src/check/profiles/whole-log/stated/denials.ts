@@ -46,14 +46,13 @@ export class Denials {
     }
   }
 
-  /** Returns true if no quorum can have voted for some committed entry up to `lastEntry`. */
-  denyCommitUpTo(lastEntry: number): boolean {
+  /** Returns true if no quorum can have voted for some committed entry in this range. */
+  denyCommitIn(firstEntry: number, lastEntry: number): boolean {
     const { membership, symbols } = this.state;
     if (membership.mayChange) return false;
-    const denials = [...this.reports.values()]
-      .filter(({ length }) => length < lastEntry)
-      .map((report) => ({ ...report, upto: this.lengthCommittedBefore(report) }))
-      .filter(({ length, upto }) => length < upto);
+    const denials = this.deniedRanges().filter(
+      ({ length, upto }) => Math.max(length + 1, firstEntry) <= Math.min(upto, lastEntry),
+    );
     const lacksQuorum = (entry: number): boolean => {
       const deniers = denials
         .filter(({ length, upto }) => length < entry && entry <= upto)
@@ -63,11 +62,16 @@ export class Denials {
     return denials.some(({ length }) => lacksQuorum(length + 1));
   }
 
-  private lengthCommittedBefore({ ballot, committedLength }: Report): number {
-    const chosenLength = this.state.ballots.longestChosenLogBelow(ballot)?.log.length ?? 0;
-    return [...this.commits].reduce(
-      (longest, [earlier, upto]) => (earlier < ballot ? Math.max(longest, upto) : longest),
-      Math.max(committedLength, chosenLength),
-    );
+  /** Each report denies the entries after its `length`, up to the last one committed before it. */
+  private deniedRanges(): { node: string; length: number; upto: number }[] {
+    const laterCommits = [...this.commits].sort(([a], [b]) => b - a);
+    const reports = [...this.reports.values()].sort((a, b) => a.ballot - b.ballot);
+    let claimedLength = 0;
+    return reports.map(({ node, ballot, length, committedLength }) => {
+      while ((laterCommits.at(-1)?.[0] ?? Infinity) < ballot)
+        claimedLength = Math.max(claimedLength, laterCommits.pop()![1]);
+      const chosenLength = this.state.ballots.longestChosenLogBelow(ballot)?.log.length ?? 0;
+      return { node, length, upto: Math.max(committedLength, claimedLength, chosenLength) };
+    });
   }
 }
