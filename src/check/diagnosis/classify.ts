@@ -17,6 +17,7 @@ import { createCheckerContext } from '../rules/context.js';
 import type { Finding } from '../rules/finding.js';
 import type { Prerequisite } from '../rules/prerequisites.js';
 import { mayOmitDecisions } from '../rules/leader-knowledge.js';
+import { acceptorsThatDeny } from './denied-votes.js';
 import { silentTrimLines } from './silent-trims.js';
 import { hasInferredReport } from '../rules/compile.js';
 import { compactedBy } from '../rules/forgotten-votes.js';
@@ -146,7 +147,25 @@ export class FindingClassifier {
     if (prerequisites.length === 0 || !mayBeUnresolved(this.compiledTrace, this.visibility))
       return undefined;
     const hasEnded = (node: string): boolean => this.index.node(node).lastLine < line;
-    return this.classifyAt(this.index.eventsByLine.get(line)!, prerequisites, hasEnded);
+    const resolve = (alternatives: readonly Prerequisite[]): Resolution | undefined =>
+      this.classifyAt(this.index.eventsByLine.get(line)!, alternatives, hasEnded);
+    const resolution = resolve(prerequisites);
+    if (resolution?.excuse === undefined) return resolution;
+    if (prerequisites.every(({ chosenValue }) => chosenValue === undefined)) return resolution;
+    const { excuse: _excuse, ...unexcused } = resolution;
+    return (
+      resolve(prerequisites.flatMap((each) => this.withoutDeniedVotes(each, line))) ?? unexcused
+    );
+  }
+
+  /** Leaves out the voters whose promises deny the choice. The result is empty if too few remain. */
+  private withoutDeniedVotes(prerequisite: Prerequisite, line: number): Prerequisite[] {
+    const { spots, slot } = this.visibility;
+    const { chosenValue: value, ballot } = prerequisite;
+    if (value === undefined || slot === undefined) return [prerequisite];
+    const deniers = acceptorsThatDeny({ slot, value, ballot, line }, this.compiledTrace, spots);
+    const nodes = prerequisite.nodes.filter((node) => !deniers.has(node));
+    return prerequisite.suffices(nodes, false) ? [{ ...prerequisite, nodes }] : [];
   }
 
   /**

@@ -2,6 +2,8 @@
 import { allows } from '../../../model/guard.js';
 import { mayForgetVote } from '../../../model/trimming/guard.js';
 import type { Trace } from '../../trace/trace.js';
+import { votesWithBallot } from '../../trace/wire/promise-votes.js';
+import type { BallotToken, PromiseEvent, TraceEvent } from '../../trace/wire/wire.js';
 import type { BlindSpots } from '../evidence/blind-spots.js';
 import { compactedBy, isEmptyPromise, leadersIn } from '../rules/forgotten-votes.js';
 
@@ -9,7 +11,7 @@ const DECISION_KINDS = new Set(['chosen', 'decided', 'applied']);
 
 /**
  * Returns the lines of these promises in a slot's trace. With `mayLackDecisions`, it is enough that
- * the acceptor itself knows the decision.
+ * the acceptor itself knows the decision, or may have learned it before the trace starts.
  */
 export function silentTrimLines(
   { header, events }: Trace,
@@ -17,22 +19,71 @@ export function silentTrimLines(
   mayLackDecisions: boolean,
 ): number[] {
   if (visibility?.slot === undefined) return [];
-  const isEarlySlot = visibility.slot <= visibility.spots.latestSlot;
+  const { slot, spots } = visibility;
+  const isEarlySlot = slot <= spots.latestSlot;
   const deciders = new Set<string>();
   const lines: number[] = [];
-  for (const { event, line } of events) {
+  for (const [position, { event, line }] of events.entries()) {
     if (DECISION_KINDS.has(event.kind)) deciders.add(event.at);
-    if (!isEmptyPromise(event)) continue;
+    if (event.kind !== 'promise' || !isEmptyPromise(event)) continue;
     const knows = (node: string): boolean =>
       deciders.has(node) || compactedBy(event)?.includes(node) === true;
     const leadersKnow = leadersIn(header).map(({ id }) => knows(id));
+    const mayBeTrimmedBeforeStart = (): boolean =>
+      isEarlySlot &&
+      !events.slice(position).some((later) => showsVoteBelow(later.event, event, spots));
     if (
       allows(mayForgetVote, { isChosen: true, leadersKnow }) ||
-      (mayLackDecisions && (isEarlySlot || knows(event.at)))
+      (mayLackDecisions && (knows(event.at) || mayBeTrimmedBeforeStart()))
     )
       lines.push(line);
   }
   return lines;
+}
+
+function ballotsVotedIn(event: TraceEvent): BallotToken[] {
+  if (event.kind === 'accepted') return [event.ballot];
+  return 'votes' in event ? votesWithBallot(event.votes ?? []).map(({ ballot }) => ballot) : [];
+}
+
+/** An acceptor that has trimmed its vote can neither resend nor report it. */
+const showsVoteBelow = (
+  event: TraceEvent,
+  promise: PromiseEvent,
+  { survey }: BlindSpots,
+): boolean =>
+  event.at === promise.at &&
+  ballotsVotedIn(event).some((ballot) => survey.compareBallots(ballot, promise.ballot) < 0);
+
+/**
+ * Returns true if the slot seems to be still in progress after the promise on this line, whereas a
+ * silent trim requires that every leader has finished it. This is no proof, because a leader may
+ * repeat a decision, or propose the decided value again.
+ */
+export function isInProgressAfter(
+  { header, events }: Trace,
+  line: number,
+  spots: BlindSpots,
+): boolean {
+  const position = events.findIndex((each) => each.line === line);
+  const promise = events[position]?.event;
+  if (promise?.kind !== 'promise') return false;
+  const follows = ({ at }: TraceEvent, index: number): boolean =>
+    index > position && (spots.isTotalOrder || at === promise.at);
+  const undecidedLeaders = new Set(leadersIn(header).map(({ id }) => id));
+  for (const node of compactedBy(promise) ?? []) undecidedLeaders.delete(node);
+  for (const [index, { event }] of events.entries()) {
+    if (index > position && showsVoteBelow(event, promise, spots)) return true;
+    if (!undecidedLeaders.has(event.at)) continue;
+    if (DECISION_KINDS.has(event.kind)) {
+      if (follows(event, index)) return true;
+      undecidedLeaders.delete(event.at);
+    } else if (event.kind === 'accept' || event.kind === 'accepted') {
+      const mayFollow = index > position || !(spots.isTotalOrder || event.at === promise.at);
+      if (mayFollow && spots.survey.compareBallots(event.ballot, promise.ballot) >= 0) return true;
+    }
+  }
+  return false;
 }
 
 /** Gives the promises on these lines a floor, which marks the slot as trimmed. */

@@ -5,7 +5,8 @@
  * module compares them with the unlogged parts of the run.
  *
  * A description may allow more than a real run could. That can turn a violation into an unresolved
- * finding, but never a correct run into a violation. Tested against a brute-force oracle in
+ * finding, but never a correct run into a violation. An excuse grants a pass, however, so the
+ * caller must withdraw one that logged lines refute. Tested against a brute-force oracle in
  * properties.slow.test.ts.
  */
 import type { TracedEvent } from '../../trace/trace.js';
@@ -104,6 +105,16 @@ export function resolveFinding(
   if (resolution === undefined)
     spots.testRunStartAssumption(alternatives[0].before.event.at, () => resolve() !== undefined);
   return resolution;
+}
+
+/** Resolves a finding that needs all of these events. It is excused only if all of them are. */
+export function resolveAll(
+  needs: readonly MissingEvents[],
+  spots: BlindSpots,
+): Resolution | undefined {
+  const resolutions = needs.map((missingEvents) => resolveFinding([missingEvents], spots));
+  if (resolutions.includes(undefined)) return undefined;
+  return resolutions.filter((each) => each?.excuse === undefined).at(-1) ?? resolutions.at(-1);
 }
 
 const resolveFirst = (

@@ -20,6 +20,8 @@ export interface Prerequisite {
   /** The ballot of the missing events. Undefined if any ballot will do. */
   readonly ballot?: Ballot | undefined;
   readonly nodes: readonly string[];
+  /** The value that the missing votes would choose. */
+  readonly chosenValue?: Value | undefined;
   /** The line that the missing events must precede, if that line is earlier than the finding's. */
   readonly before?: number | undefined;
   /**
@@ -170,7 +172,7 @@ export function quorumOfVotes(
       return (voters & countedVoters) === countedVoters && includesQuorum(phase2, countedVoters);
     };
     const nodes = symbols.acceptors.filter((_, acceptor) => ((knownVoters >> acceptor) & 1) === 0);
-    return { kind: 'accepted', ballot: candidateBallot, nodes, suffices };
+    return { kind: 'accepted', ballot: candidateBallot, chosenValue: value, nodes, suffices };
   });
 }
 

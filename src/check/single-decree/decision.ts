@@ -12,11 +12,11 @@ import { isFastPaxos } from '../../trace/wire/profiles.js';
 import type { Trace } from '../../trace/trace.js';
 import type { TraceHeader } from '../../trace/wire/wire.js';
 import type { Analysis } from '../types/analysis.js';
-import { withProbableCause } from '../types/analysis.js';
+import { isExcused, withProbableCause } from '../types/analysis.js';
 import type { CheckOptions } from '../types/result.js';
 import { createImpactBudget } from '../types/result.js';
 import type { Visibility } from '../diagnosis/classify.js';
-import { silentTrimLines, withFloorsAt } from '../diagnosis/silent-trims.js';
+import { isInProgressAfter, silentTrimLines, withFloorsAt } from '../diagnosis/silent-trims.js';
 import type { MergedTrace } from '../ordering/linearize.js';
 import { isSafetyFinding } from '../rules/finding.js';
 import { onlyDecisions } from './decisions-only.js';
@@ -93,14 +93,41 @@ function searchHiddenEvents(reading: Analysis, options: DecisionOptions): Analys
 
 const hasViolation = ({ findings }: Analysis): boolean => findings.some(isSafetyFinding);
 
+/**
+ * A violation is definite if it remains with every silent trim that is possible. One that only an
+ * implausible trim explains is unresolved, and a late start does not excuse it.
+ */
 function withOpenReading(closedReading: Analysis, options: DecisionOptions): Analysis {
-  const { unresolved } = closedReading;
-  const trace = withFloorsAt(closedReading.trace, [
-    ...silentTrimLines(closedReading.trace, options.visibility, true),
+  const { trace, unresolved } = closedReading;
+  const possibleTrims = [
+    ...silentTrimLines(trace, options.visibility, true),
     ...unresolved.flatMap(({ finding, resolution }) =>
       resolution.needs.includes('decided') ? finding.line : [],
     ),
-  ]);
+  ];
+  const analysis = withContradictions(closedReading, possibleTrims, options);
+  const spots = options.visibility?.spots;
+  if (spots === undefined || hasViolation(analysis) || !unresolved.every(isExcused))
+    return analysis;
+
+  const plausibleTrims = possibleTrims.filter((line) => !isInProgressAfter(trace, line, spots));
+  if (plausibleTrims.length === possibleTrims.length) return analysis;
+  const finding = withContradictions(closedReading, plausibleTrims, {
+    ...options,
+    explorations: { left: 0 },
+  }).findings.find(isSafetyFinding);
+  if (finding === undefined) return analysis;
+  const resolution = { needs: ['trim'], blindSpots: unresolved[0]!.resolution.blindSpots };
+  return { ...analysis, unresolved: [...unresolved, { finding, resolution, count: 1 }] };
+}
+
+function withContradictions(
+  closedReading: Analysis,
+  trimLines: readonly number[],
+  options: DecisionOptions,
+): Analysis {
+  const { unresolved } = closedReading;
+  const trace = withFloorsAt(closedReading.trace, trimLines);
   const showsDisagreement = unresolved.some(({ finding }) => finding.severity === 'consensus');
   const maxSteps = Math.min(
     options.maxSteps ?? Infinity,

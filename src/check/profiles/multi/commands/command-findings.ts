@@ -5,7 +5,7 @@ import { allows } from '../../../../../model/guard.js';
 import type { TraceEvent } from '../../../../trace/wire/wire.js';
 import type { BlindSpots } from '../../../evidence/blind-spots.js';
 import type { Resolution } from '../../../evidence/resolution.js';
-import { resolveFinding } from '../../../evidence/resolution.js';
+import { resolveAll } from '../../../evidence/resolution.js';
 import type { CheckerContext, ViolationDetails } from '../../../rules/context.js';
 import { checkRule, isComplete } from '../../../rules/context.js';
 import type { UnresolvedFinding } from '../../../types/analysis.js';
@@ -120,13 +120,13 @@ export class CommandFindings {
       const finding = this.context.findings[index]!;
       const { at = '', line, slot } = finding;
       const before = { event: { at, kind: 'state' as const, i: 2 ** 31 - 1 }, line };
-      const resolutions = needs.map(({ kind, nodes, suffices }) => {
+      const missingEvents = needs.map(({ kind, nodes, suffices }) => {
         const candidates = nodes.map((node) => ({
           node,
           fitsBeforeStart: true,
           fitsAfterEnd: true,
         }));
-        return resolveFinding([{ kind, slot, candidates, before, suffices }], blindSpots);
+        return { kind, slot, candidates, before, suffices };
       });
       const resolution =
         unloggedKinds.length > 0
@@ -134,9 +134,7 @@ export class CommandFindings {
               needs: unloggedKinds,
               blindSpots: [{ kind: 'inferred-events' as const, eventKinds: unloggedKinds }],
             }
-          : resolutions.includes(undefined)
-            ? undefined
-            : resolutions.at(-1);
+          : resolveAll(missingEvents, blindSpots);
       const explanation = resolution ?? resolveByOpenStart(startOf, blindSpots);
       return explanation === undefined ? [] : [{ finding, resolution: explanation, count: 1 }];
     });

@@ -29,10 +29,10 @@ interface ApplyPosition extends ApplyProgress {
 export class ApplyOrder {
   private readonly progressByNode = new Map<string, ApplyPosition>();
   /**
-   * Maps the index of an `applied-in-order` finding to the first slot that the node skipped. It has
+   * Maps the index of an `applied-in-order` finding to the slots that the node skipped. It has
    * an entry only if the skipped slots may hold no-ops whose votes were not logged.
    */
-  readonly possibleNoOpSkips = new Map<number, number>();
+  readonly possibleNoOpSkips = new Map<number, { readonly from: number; readonly upto: number }>();
 
   /** `areNoOps` returns true if every slot in [from, to) decided a no-op or needs no `applied` line. */
   constructor(
@@ -96,7 +96,7 @@ export class ApplyOrder {
       slot > next! &&
       this.areNoOps(next!, slot, false, { at, line })
     )
-      this.possibleNoOpSkips.set(findingIndex, next!);
+      this.possibleNoOpSkips.set(findingIndex, { from: next!, upto: slot - 1 });
     this.proposals.recordApplied(at, slot, line);
     const isAhead = applyProgress.mayRepeat || slot >= (next ?? 0);
     this.progressByNode.set(

@@ -4,10 +4,11 @@
  * violation is decided at the end, when the start and the gaps of the trace are known.
  */
 import { snapshotIsChosen } from '../../../../../model/rules/log-rules.js';
+import type { TracedEvent } from '../../../../trace/trace.js';
 import type { TraceEvent } from '../../../../trace/wire/wire.js';
 import type { BlindSpots } from '../../../evidence/blind-spots.js';
 import type { MissingEvents, Resolution } from '../../../evidence/resolution.js';
-import { resolveFinding } from '../../../evidence/resolution.js';
+import { resolveAll } from '../../../evidence/resolution.js';
 import type { CheckerContext } from '../../../rules/context.js';
 import { checkRule } from '../../../rules/context.js';
 import type { Finding } from '../../../rules/finding.js';
@@ -115,7 +116,7 @@ export class CoveredSlots {
   private check(cover: EarlyCover): CoverFinding[] {
     const { event, line, upto, unchosen } = cover;
     const { slot } = unchosen;
-    const resolution = this.resolve(cover);
+    const resolution = this.resolve(cover, unchosen);
     if (resolution?.excuse !== undefined) return [];
     const findings: Finding[] = [];
     checkRule(
@@ -134,22 +135,25 @@ export class CoveredSlots {
     return findings.map((finding) => ({ finding: { ...finding, slot }, resolution }));
   }
 
-  private resolve({ event, line, unchosen }: EarlyCover): Resolution | undefined {
+  /** Returns true if each slot in [from, upto] is chosen, or may have been before the trace starts. */
+  areChosenOrExcused(from: number, upto: number, dependentEvent: TracedEvent): boolean {
+    const unchosen = this.log.lastUnchosen(from, upto);
+    return unchosen === undefined || this.resolve(dependentEvent, unchosen)?.excuse !== undefined;
+  }
+
+  private resolve({ event, line }: TracedEvent, unchosen: UnchosenSlot): Resolution | undefined {
     const { blindSpots } = this;
     if (blindSpots === undefined) return undefined;
     const { slot } = unchosen;
     const isProposed = this.log.hasProposal(slot);
-    const resolutions = unchosen.needs.map(({ kind, nodes, suffices }) => {
+    const missingEvents = unchosen.needs.map(({ kind, nodes, suffices }) => {
       const candidates = nodes.map((node) => ({
         node,
         fitsBeforeStart: true,
         fitsAfterEnd: !isProposed || kind === 'accepted',
       }));
-      return resolveFinding(
-        [{ kind, slot, candidates, before: { event, line }, suffices }],
-        blindSpots,
-      );
+      return { kind, slot, candidates, before: { event, line }, suffices };
     });
-    return resolutions.includes(undefined) ? undefined : resolutions.at(-1);
+    return resolveAll(missingEvents, blindSpots);
   }
 }

@@ -1,0 +1,166 @@
+import { describe, expect, test } from 'vitest';
+import { checkAll } from '../../library/check.js';
+import type { TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
+
+const NODES = ['a', 'b', 'c', 'd', 'e'];
+const QUORUM = ['a', 'b', 'c'];
+
+/** Returns the verdict of a pass, or else the rule that prevents one. */
+async function outcomeOf(
+  events: readonly TraceEvent[],
+  fields: Partial<TraceHeader>,
+): Promise<string> {
+  const header: TraceHeader = {
+    format: 'paxos-trace',
+    version: '1.6',
+    profile: 'multi',
+    nodes: NODES.map((id) => ({ id, roles: ['leader', 'acceptor', 'learner'] })),
+    quorums: { kind: 'majority' },
+    ballots: { kind: 'integer' },
+    order: 'total',
+    complete: ['promise', 'accept', 'accepted', 'applied', 'snapshot'],
+    durable: 'before-send',
+    noop: 'no-op',
+    source: { implementation: 'by hand' },
+    ...fields,
+  };
+  const lines =
+    header.order === 'total'
+      ? events
+      : NODES.flatMap((node) =>
+          events.filter(({ at }) => at === node).map((event, i) => ({ ...event, i })),
+        );
+  const tracedEvents = lines.map((event, index) => ({ event, line: index + 2 }));
+  const [result] = await checkAll([
+    { file: 'log', header, headerLine: 1, warnings: [], events: tracedEvents },
+  ]);
+  const { first, verdict, evidence } = result!;
+  if (first !== undefined) return `violates ${first.rule}`;
+  const [rule] = evidence.gaps.flatMap((gap) => ('rule' in gap ? gap.rule : []));
+  return rule === undefined ? verdict : `may violate ${rule}`;
+}
+
+const vote = (at: string, slot: number, ballot: number): TraceEvent => ({
+  at,
+  kind: 'accepted',
+  slot,
+  ballot,
+  value: `v${slot}`,
+});
+const decision = (at: string, slot: number): TraceEvent => ({
+  at,
+  kind: 'decided',
+  slot,
+  value: `v${slot}`,
+});
+const applied = (at: string, slot: number): TraceEvent => ({
+  at,
+  kind: 'applied',
+  slot,
+  value: `v${slot}`,
+});
+const emptyPromises = (nodes: readonly string[], ballot: number, from: number): TraceEvent[] =>
+  nodes.map((at) => ({ at, kind: 'promise', ballot, from, votes: [] }));
+
+/** Node a leads ballot 1, and b leads ballot 2. */
+const leaderOf = (ballot: number): string => NODES[ballot - 1]!;
+const phase2 = (slot: number, ballot: number, voters: readonly string[]): TraceEvent[] => [
+  { at: leaderOf(ballot), kind: 'accept', slot, ballot, value: `v${slot}` },
+  ...voters.map((at) => vote(at, slot, ballot)),
+];
+const rounds = (from: number, upto: number, ballot: number, voters = NODES): TraceEvent[] =>
+  Array.from({ length: upto - from + 1 }, (_, index) => from + index).flatMap((slot) => [
+    ...phase2(slot, ballot, voters),
+    decision(leaderOf(ballot), slot),
+  ]);
+
+describe.each<Partial<TraceHeader>>([
+  { order: 'total' },
+  { order: 'total', since: 22 },
+  { order: 'per-node' },
+  { order: 'per-node', since: 22 },
+])('slot 20, below the boundary (%j)', (fields) => {
+  const election = emptyPromises(['b', 'c', 'd'], 2, 20);
+  const check = (...events: TraceEvent[]): Promise<string> =>
+    outcomeOf(
+      [...NODES.map((at) => decision(at, 21)), vote('a', 20, 1), ...events, ...rounds(22, 40, 2)],
+      fields,
+    );
+
+  test('has no vote below a promise that reported none [promise-kept]', async () => {
+    expect(await check(...election, vote('c', 20, 1))).toBe('violates promise-kept');
+  });
+
+  test('does not pass with such a vote even if the acceptor knows the decision', async () => {
+    expect(await check(decision('c', 20), ...election, vote('c', 20, 1))).toMatch(/^may violate/);
+  });
+
+  test('may have a vote that is resent after the promise that reported it', async () => {
+    const votes = [{ slot: 20, ballot: 1, value: 'v20' }];
+    const promise: TraceEvent = { at: 'e', kind: 'promise', ballot: 2, from: 20, votes };
+    expect(await check(...election, promise, vote('e', 20, 1))).toBe('conforms');
+  });
+
+  test('does not pass if the promises that recover it deny its decision', async () => {
+    // In per-node order, a decision that names no ballot may stem from the recovery.
+    const denied = { ...decision('a', 20), ...(fields.order === 'per-node' && { ballot: 1 }) };
+    expect(await check(denied, ...election, ...phase2(20, 2, ['b']))).toBe(
+      'may violate decision-has-quorum',
+    );
+  });
+
+  test('does not pass if a promise omits a vote before its acceptor decides', async () => {
+    expect(await check(vote('c', 20, 1), ...election, decision('c', 20))).toBe(
+      'may violate promise-covers-slots',
+    );
+  });
+
+  test('may have been trimmed silently after its last decision', async () => {
+    expect(await check(vote('c', 20, 1), decision('c', 20), ...election)).toBe('conforms');
+  });
+
+  test('does not pass if a quorum reports another value than its decision', async () => {
+    const votes = [{ slot: 20, ballot: 0, value: 'older' }];
+    const promises = election.map((promise) => ({ ...promise, votes }));
+    expect(await check(decision('a', 20), ...promises)).toContain('decision-has-quorum');
+  });
+
+  test('passes if only a minority denies its decision', async () => {
+    const votes = [{ slot: 20, ballot: 1, value: 'v20' }];
+    const promises = election.map((promise) =>
+      promise.at === 'd' ? { ...promise, votes } : promise,
+    );
+    expect(await check(decision('a', 20), ...promises, ...phase2(20, 2, ['b']))).toBe('conforms');
+  });
+});
+
+describe.each<[string, TraceEvent[]]>([
+  ['decision-has-quorum', [decision('a', 10)]],
+  ['applied-is-decided', [applied('a', 10)]],
+  ['snapshot-is-chosen', [{ at: 'a', kind: 'snapshot', upto: 10 }]],
+  ['applied-in-order', [applied('a', 11)]],
+])('one file that starts late [%s]', (rule, dependentEvents) => {
+  const withVotesOf = (voters: readonly string[]): Promise<string> =>
+    outcomeOf(
+      [
+        ...emptyPromises(['a', 'b', 'c', 'd'], 1, 1),
+        ...rounds(1, 9, 1, [...QUORUM, 'd']),
+        ...Array.from({ length: 9 }, (_, index) => applied('a', index + 1)),
+        ...phase2(10, 1, voters),
+        ...rounds(11, 11, 1, QUORUM),
+        ...dependentEvents,
+        ...rounds(12, 40, 1),
+      ].map((event) =>
+        'slot' in event && event.slot === 10 ? { ...event, value: 'no-op' } : event,
+      ),
+      { order: 'per-node' },
+    );
+
+  test('may hold the last vote of a quorum', async () => {
+    expect(await withVotesOf(['a', 'b'])).toBe('conforms');
+  });
+
+  test('cannot hold two votes', async () => {
+    expect(await withVotesOf(['a'])).toContain(rule);
+  });
+});
