@@ -35,8 +35,8 @@ async function outcomeOf(
     { file: 'log', header, headerLine: 1, warnings: [], events: tracedEvents },
   ]);
   const { first, verdict, evidence } = result!;
-  if (first !== undefined) return `violates ${first.rule}`;
-  const [rule] = evidence.gaps.flatMap((gap) => ('rule' in gap ? gap.rule : []));
+  if (first !== undefined) return `violates ${first.rule} (${verdict})`;
+  const [rule] = evidence!.gaps.flatMap((gap) => ('rule' in gap ? gap.rule : []));
   return rule === undefined ? verdict : `may violate ${rule}`;
 }
 
@@ -88,7 +88,18 @@ describe.each<Partial<TraceHeader>>([
     );
 
   test('has no vote below a promise that reported none [promise-kept]', async () => {
-    expect(await check(...election, vote('c', 20, 1))).toBe('violates promise-kept');
+    expect(await check(...election, vote('c', 20, 1))).toContain('violates promise-kept');
+  });
+
+  test('is not unsafe merely because the proposal of such a vote precedes the trace', async () => {
+    const events = [
+      ...NODES.map((at) => decision(at, 21)),
+      ...emptyPromises(['c'], 2, 20),
+      vote('c', 20, 1),
+    ];
+    expect(await outcomeOf([...events, ...phase2(22, 1, ['a'])], fields)).toBe(
+      'violates promise-kept (inconclusive)',
+    );
   });
 
   test('does not pass with such a vote even if the acceptor knows the decision', async () => {

@@ -109,12 +109,21 @@ export class ImpactSearch {
     }
     const impactResult = this.searchFrom(this.checker);
     const isProven = impactResult.kind !== 'disagreement' || finding.severity === 'consensus';
-    if (isProven || !this.wasUnsafeBefore(finding)) return impactResult;
+    if (isProven || !(this.mayLackProposalOf(finding) || this.wasUnsafeBefore(finding)))
+      return impactResult;
     return {
       kind: 'unknown',
       reason:
         'earlier events are missing, and the counterexample that was found depends on their absence',
     };
+  }
+
+  /** A value whose proposal may be unlogged only seems to violate validity. */
+  private mayLackProposalOf({ line }: Finding): boolean {
+    const lacksProposal = [...this.checker.resolutions].some(
+      ([finding, { needs }]) => finding.line === line && needs.includes('accept'),
+    );
+    return lacksProposal && unrequestedValues(this.checker).length > 0;
   }
 
   /**
