@@ -81,6 +81,11 @@ describe.each(['total', 'per-node'] as const)('a promise in pages, in %s order',
   it.each([
     ['a proposal beyond the page', 'accept-has-quorum', [first, proposal(1, 'z')]],
     [
+      'a proposal beyond a page that has every vote',
+      'accept-has-quorum',
+      [page({ upto: 1 }, [0, 1]), proposal(2)],
+    ],
+    [
       'a proposal between two pages',
       'accept-has-quorum',
       [first, page({ from: 2 }, []), proposal(1, 'z')],
