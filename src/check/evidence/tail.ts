@@ -4,6 +4,7 @@
  * "The end of a trace" in spec/evidence.md.
  */
 import type { BlindSpots } from './blind-spots.js';
+import type { Survey } from './survey.js';
 
 /** A leader that commits alone after its followers died also leaves a tail, but one that grows. */
 const MAX_TAIL_SLOTS = 64;
@@ -16,6 +17,9 @@ export interface Tail {
   readonly slots: number;
 }
 
+const highestSlotOf = ({ nodes }: Survey): number =>
+  [...nodes.values()].reduce((highest, { highestSlot }) => Math.max(highest, highestSlot), -1);
+
 /**
  * Returns the last slot before the tail, if events after the ends of the nodes' files suffice to
  * explain a finding in `slot`. The tail begins where the files that are needed end, so a node that
@@ -27,6 +31,8 @@ export function lastCoveredSlot(
   suffices: (nodes: readonly string[]) => boolean,
   { survey }: BlindSpots,
 ): number | undefined {
+  // The tail's length would not count a slot that no node reached, such as one that is only trimmed.
+  if (slot > highestSlotOf(survey)) return undefined;
   const endOf = (node: string): number => survey.nodes.get(node)?.highestSlot ?? -1;
   const latestEnd = endedNodes
     .map(endOf)
@@ -47,8 +53,7 @@ export function findExcusedTail(
   if (coveredSlots.length === 0 || !coveredSlots.every((slot) => slot !== undefined))
     return undefined;
   const upto = coveredSlots.reduce((a, b) => Math.min(a, b));
-  const ends = [...survey.nodes.values()].map(({ highestSlot }) => highestSlot);
-  const slots = Math.max(upto + 1, ...ends) - upto;
+  const slots = highestSlotOf(survey) - upto;
   const checkedCount = Math.min(slotCount - slots, upto - latestSlot);
   const isShort =
     slots <= MAX_TAIL_SLOTS && checkedCount >= slots * MIN_CHECKED_SLOTS_PER_TAIL_SLOT;
