@@ -112,7 +112,10 @@ export function resolveAll(
   needs: readonly MissingEvents[],
   spots: BlindSpots,
 ): Resolution | undefined {
-  const resolutions = needs.map((missingEvents) => resolveFinding([missingEvents], spots));
+  // No single one of them explains the finding.
+  const resolutions = needs.map((each) =>
+    resolveFinding([{ ...each, isApproximate: true }], spots),
+  );
   if (resolutions.includes(undefined)) return undefined;
   return resolutions.filter((each) => each?.excuse === undefined).at(-1) ?? resolutions.at(-1);
 }

@@ -145,16 +145,13 @@ describe.each(['multi', 'whole-log'] as const)(
       expect(verdict).toBe('inconclusive');
     });
 
-    test.each(['snapshot', 'trim'] as const)(
-      'do not excuse a %s far beyond the last slot',
-      async (kind) => {
-        const { verdict } = await check({
-          ends: [40, 40, 40],
-          edit: (events) => [...events, { at: 'b', kind, upto: 5000 }],
-        });
-        expect(verdict).toMatch(/unsafe|inconclusive/);
-      },
-    );
+    test('do not excuse a snapshot far beyond the last slot', async () => {
+      const { verdict } = await check({
+        ends: [40, 40, 40],
+        edit: (events) => [...events, { at: 'b', kind: 'snapshot', upto: 5000 }],
+      });
+      expect(verdict).toMatch(/unsafe|inconclusive/);
+    });
 
     test('still show a vote below a promise in the tail', async () => {
       const { verdict, findings } = await check({

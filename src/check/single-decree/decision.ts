@@ -12,7 +12,7 @@ import { isFastPaxos } from '../../trace/wire/profiles.js';
 import type { Trace } from '../../trace/trace.js';
 import type { TraceHeader } from '../../trace/wire/wire.js';
 import type { Analysis } from '../types/analysis.js';
-import { isExcused, withProbableCause } from '../types/analysis.js';
+import { mayBeExcused, withProbableCause } from '../types/analysis.js';
 import type { CheckOptions } from '../types/result.js';
 import { createImpactBudget } from '../types/result.js';
 import type { Visibility } from '../diagnosis/classify.js';
@@ -107,7 +107,7 @@ function withOpenReading(closedReading: Analysis, options: DecisionOptions): Ana
   ];
   const analysis = withContradictions(closedReading, possibleTrims, options);
   const spots = options.visibility?.spots;
-  if (spots === undefined || hasViolation(analysis) || !unresolved.every(isExcused))
+  if (spots === undefined || hasViolation(analysis) || !unresolved.every(mayBeExcused))
     return analysis;
 
   const plausibleTrims = possibleTrims.filter((line) => !isInProgressAfter(trace, line, spots));

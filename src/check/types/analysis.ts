@@ -70,6 +70,10 @@ export const hasCounterexample = (analysis: Analysis): boolean =>
 export const isExcused = ({ resolution }: UnresolvedFinding): boolean =>
   resolution.excuse !== undefined;
 
+/** Also true for a finding in the trace's tail, which only the verdict can excuse. */
+export const mayBeExcused = (entry: UnresolvedFinding): boolean =>
+  isExcused(entry) || entry.resolution.coveredUpto !== undefined;
+
 /**
  * Returns true if the analysis found no violation, and the trace is sufficient evidence for a pass.
  */
