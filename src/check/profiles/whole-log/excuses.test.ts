@@ -31,6 +31,24 @@ describe.each([
     expect(check(THREE, eventsOf(run(19))).verdict).toBe('inconclusive');
   });
 
+  it.each([
+    ['conforms', '20 quorum=[n1,n2]'],
+    ['inconclusive', '20 quorum=[n1,n3]'],
+    ['inconclusive', '20 quorum=[n1]'],
+  ])('%s after `chosen 1 %s`, if n3 lacks the entry', (verdict, commit) => {
+    const script = `n1 accept 1 20; n1 accepted 1 20; n1 chosen 1 ${commit};
+      ${atEach('12', 'promise 4 to=n1 last=[1,20]')} n3 promise 4 to=n1 last=[1,5];
+      n1 accept 4 20; ${commits('123', 21, 40)}`;
+    expect(check(THREE, eventsOf(script)).verdict).toBe(verdict);
+  });
+
+  it("does not take a former leader's decision for a commit in its old ballot", () => {
+    const script = `n2 accept 1 20; n2 accepted 1 20; n2 chosen 1 20;
+      ${atEach('123', 'promise 4 to=n1 last=[1,20]')} n1 accept 4 20;
+      ${commits('123', 21, 40)} n2 decided 40`;
+    expect(check({ ...THREE, since: 25 }, eventsOf(script)).verdict).toBe('conforms');
+  });
+
   it('does not excuse an election whose voters promised the ballot to a rival', () => {
     const run = (rivalVoters: string): string =>
       `${atEach(rivalVoters, 'promise 4 to=n3 last=[1,20]')} ${commits('123', 21, 40)}`;
@@ -55,3 +73,11 @@ it("lets no node vote after its file's end in a ballot that it has left", () => 
   expect(checkPerNode(THREE, eventsOf(run('3'))).verdict).toBe('conforms');
   expect(checkPerNode(THREE, eventsOf(run('23'))).verdict).toBe('inconclusive');
 });
+
+it.each(['chosen 4 41', 'decided 41'])(
+  "lets no tail excuse a leader's unproposed `%s`",
+  (commit) => {
+    const script = `${election('123')} ${commits('123', 1, 40)} n1 ${commit}`;
+    expect(checkPerNode(THREE, eventsOf(script)).verdict).toBe('inconclusive');
+  },
+);

@@ -52,12 +52,18 @@ const byBoundary: Explanation = (suspicion, { blindSpots, doubts, membership, sy
   const [missing] = suspicion.missing;
   const restsOnChange = sources.includes('configuration') && membership.mayChange;
   if (!restsOnLogs(suspicion) && !restsOnChange) return undefined;
-  // A decision of entries that precede its node's trace may be merged before their logged votes.
-  const needsQuorum = missing?.kind === 'accepted' && !isEarly && !earlyHolders.includes(event.at);
+  const isPossible = (nodes: readonly string[]): boolean => {
+    const [votes] = suspicion.possible;
+    if (votes?.kind !== 'accepted') return true;
+    if (!isEarly && !earlyHolders.includes(event.at)) return votes.suffices(nodes, false);
+    // A commit of early entries may be merged before their logged votes, so any node may have voted.
+    const candidates = votes.candidates.map(({ node }) => node);
+    return membership.mayChange || votes.suffices(candidates, false);
+  };
   const resolveAt = (nodes: readonly string[]): Resolution => ({
     needs: [missing?.kind ?? 'accepted'],
     blindSpots: nodes.map((node) => blindSpots.describeOpenStart(node)),
-    ...((!needsQuorum || suspicion.possible[0]!.suffices(nodes, false)) && {
+    ...(isPossible(nodes) && {
       excuse: 'early-slot',
     }),
   });

@@ -12,6 +12,11 @@ export function narrowToPossible(
   entry: number,
 ): MissingEvents {
   const { event } = missing.before;
+  // Nobody has voted for entries that the committing leader has not proposed.
+  const led = state.ballotLedBy(event.at);
+  const isUnproposed = led?.firstAcceptLine !== undefined && entry > led.statedLength;
+  if (isUnproposed && (event.kind === 'chosen' || event.kind === 'decided'))
+    return { ...missing, candidates: [], suffices: () => false };
   if (event.kind === 'decided') return narrowToQuorum(state, missing, entry);
   // A change may need only an earlier entry to be chosen.
   if (event.kind === 'configure')
@@ -35,7 +40,7 @@ function narrowToQuorum(state: RunState, missing: MissingEvents, entry: number):
     if (previous !== undefined && entry <= previous.upto) configurations.push(previous.quorums);
     return configurations.map(({ phase2 }) => ({ phase2, voters }));
   });
-  const { ballot: ledBallot = Infinity } = membership.ledBallots.get(missing.before.event.at) ?? {};
+  const { ballot: ledBallot = Infinity } = state.ballotLedBy(missing.before.event.at) ?? {};
   const hasMovedOn = (node: string): boolean => (nodes.get(node)?.promisedBallot ?? 0) > ledBallot;
   return {
     ...missing,

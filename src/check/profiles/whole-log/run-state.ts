@@ -7,7 +7,7 @@ import type { Ballot } from '../../../../model/types.js';
 import { NO_BALLOT } from '../../../../model/types.js';
 import type { RestartEvent, TraceHeader } from '../../../trace/wire/wire.js';
 import { BlindSpots } from '../../evidence/blind-spots.js';
-import type { ChosenLog } from './ballot-states.js';
+import type { BallotState, ChosenLog } from './ballot-states.js';
 import { BallotStates } from './ballot-states.js';
 import { Membership } from './membership/membership.js';
 import type { SharedLog } from './shared-log.js';
@@ -95,6 +95,12 @@ export class RunState {
     };
     this.nodes.set(id, nodeState);
     return nodeState;
+  }
+
+  /** Returns the ballot that the node leads, unless it has since promised a higher one. */
+  ballotLedBy(id: string): BallotState | undefined {
+    const led = this.membership.ledBallots.get(id);
+    return led !== undefined && this.node(id).promisedBallot <= led.ballot ? led : undefined;
   }
 
   acceptorSetOf(ids: Iterable<string>): AcceptorSet {

@@ -20,12 +20,14 @@ export class Denials {
   private readonly reports = new Map<string, Report>();
   /** The most entries that each ballot's leader has committed. */
   private readonly commits = new Map<Ballot, number>();
+  /** For each node and ballot, the last commit whose `quorum` names the node. */
+  private readonly namedVotes = new Map<string, { node: string; ballot: Ballot; upto: number }>();
   private committedLength = 0;
 
   constructor(private readonly state: RunState) {}
 
   record(event: TraceEvent): void {
-    const { blindSpots, membership, symbols } = this.state;
+    const { blindSpots, symbols } = this.state;
     if (event.kind === 'promise' && event.last !== undefined) {
       const length = Number(event.last[1]);
       this.reports.set(`${event.at} ${length}`, {
@@ -39,10 +41,13 @@ export class Denials {
       const ballot =
         event.kind === 'chosen' && event.ballot !== undefined
           ? symbols.rankOf(event.ballot)
-          : membership.ledBallots.get(event.at)?.ballot;
+          : this.state.ballotLedBy(event.at)?.ballot;
       this.committedLength = Math.max(this.committedLength, upto);
-      if (ballot !== undefined && upto > (this.commits.get(ballot) ?? 0))
-        this.commits.set(ballot, upto);
+      if (ballot === undefined || upto < (this.commits.get(ballot) ?? 0)) return;
+      this.commits.set(ballot, upto);
+      if (event.kind === 'chosen')
+        for (const node of event.quorum ?? [])
+          this.namedVotes.set(`${node} ${ballot}`, { node, ballot, upto });
     }
   }
 
@@ -59,11 +64,16 @@ export class Denials {
         .map(({ node }) => node);
       return !includesQuorum(symbols.quorums.phase2, ~this.state.acceptorSetOf(deniers));
     };
-    return denials.some(({ length }) => lacksQuorum(length + 1));
+    const namedVotes = [...this.namedVotes.values()];
+    return denials.some(
+      ({ node, ballot, length }) =>
+        lacksQuorum(length + 1) ||
+        namedVotes.some((vote) => vote.node === node && vote.ballot < ballot && vote.upto > length),
+    );
   }
 
   /** Each report denies the entries after its `length`, up to the last one committed before it. */
-  private deniedRanges(): { node: string; length: number; upto: number }[] {
+  private deniedRanges(): { node: string; ballot: Ballot; length: number; upto: number }[] {
     const laterCommits = [...this.commits].sort(([a], [b]) => b - a);
     const reports = [...this.reports.values()].sort((a, b) => a.ballot - b.ballot);
     let claimedLength = 0;
@@ -71,7 +81,7 @@ export class Denials {
       while ((laterCommits.at(-1)?.[0] ?? Infinity) < ballot)
         claimedLength = Math.max(claimedLength, laterCommits.pop()![1]);
       const chosenLength = this.state.ballots.longestChosenLogBelow(ballot)?.log.length ?? 0;
-      return { node, length, upto: Math.max(committedLength, claimedLength, chosenLength) };
+      return { node, ballot, length, upto: Math.max(committedLength, claimedLength, chosenLength) };
     });
   }
 }
