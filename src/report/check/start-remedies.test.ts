@@ -129,7 +129,16 @@ describe('a member that joins later', () => {
     expect(evidence!.blindSpots.filter(({ kind }) => kind === 'open-start')).toEqual([]);
   });
 
-  it('otherwise still gets no entries excused', async () => {
+  it('does not stand in for the missing votes of rotated files', async () => {
+    const script = `c accepted 3 20 last=20; ${commits(['a', 'b'], 50, 55)} ${commits(['a'], 56, 63)}
+      a configure members=["a","d","e"] outgoing=["a","b","c"] from=63;
+      ${commits(['a', 'b', 'd', 'e'], 64, 80)}`;
+    const { verdict, evidence } = await checkIn('per-node', script);
+    expect(verdict).toBe('inconclusive');
+    expect(evidence!.gaps[0]).toMatchObject({ kind: 'unknown-configuration' });
+  });
+
+  it('gets no entries excused by leading a fresh instance', async () => {
     expect(await check(initially(['a']) + handOver)).toMatchObject({
       verdict: 'conforms',
       evidence: { assumptions: [] },
