@@ -7,6 +7,8 @@ import { existsSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
 import { checkAll, readTraces } from '../../src/index.js';
+import { conformsWhenRotated } from './erasure/rotated-runs.js';
+import { RUST_SOURCES } from './erasure/windows/sources.js';
 import type { LogEvent } from './testing/whole-log-faults.js';
 import { FAULTS } from './testing/whole-log-faults.js';
 
@@ -117,6 +119,14 @@ describe.skipIf(process.env.PAXCHECK_SUBJECTS === undefined)(
           ]),
         );
         expect([verdict, first]).toEqual(['conforms', undefined]);
+      });
+
+      it('conforms in 85% of rotated and cut runs, once the advice is followed', async () => {
+        const outcomes: boolean[] = [];
+        for (const source of RUST_SOURCES.filter(({ program }) => program === name))
+          for (let seed = 701; seed <= 730; seed++)
+            outcomes.push(await conformsWhenRotated(await source.healthyRun(seed), seed));
+        expect(outcomes.filter(Boolean).length / outcomes.length).toBeGreaterThanOrEqual(0.85);
       });
 
       it('is deterministic for a given seed', () => {
