@@ -101,7 +101,7 @@ const withHeaderFields = (testCase: Case, fields: object): Case => ({
 
 const declareConfiguration: Action = (testCase) => {
   const { run, erasures } = testCase;
-  const since = Math.max(2, Number(run.header.since ?? firstWholeSlot(run, erasures)));
+  const since = Math.max(2, run.header.since ?? firstWholeSlot(run, erasures));
   const change = (run.events as readonly Partial<ConfigureEvent>[])
     .filter(({ kind, pending, from }) => kind === 'configure' && !pending && Number(from) < since)
     .sort((a, b) => Number(a.from) - Number(b.from))
