@@ -143,5 +143,7 @@ describe('a member that joins later', () => {
       verdict: 'conforms',
       evidence: { assumptions: [] },
     });
+    const script = `${initially(['a'])} ${handOver} a promise 3 last=[2,21];`;
+    expect((await check(script)).evidence!.assumptions).toEqual([]);
   });
 });
