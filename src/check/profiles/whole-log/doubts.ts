@@ -25,6 +25,7 @@ export class Doubts {
   private readonly pendingAtLearners = new Map<string, BlindSpot[]>();
   /** The nodes that may hold unknown entries, until they vote for a leader's whole log. */
   private readonly nodesAfterGap = new Set<string>();
+  private readonly firstGapLines = new Map<string, number>();
   private readonly firstProposedLengths = new Map<BallotState, number>();
   /** The line of the first vote for entries that no logged `accept` proposes. */
   private unproposedVoteLine = Infinity;
@@ -72,9 +73,12 @@ export class Doubts {
             (hasUnseenLeader || membership.ledBallots.has(spot.node))
           );
         case 'gap':
-          return !blindSpots.isTotalOrder || blindSpots.gapsOf(spot.node)[0]!.previousLine < line;
+          return (this.firstGapLines.get(spot.node) ?? Infinity) < line;
+        case 'open-start':
+          // Where changes may be unlogged anyway, a start that declares its log hides nothing more.
+          return this.startsLate(spot.node) || this.state.symbols.isComplete('configure');
         default:
-          return spot.kind === 'open-start' || spot.kind === 'lossy';
+          return spot.kind === 'lossy';
       }
     });
   }
@@ -101,6 +105,7 @@ export class Doubts {
     if (kind === 'accept') this.afterAccept(event);
     else if (kind === 'accepted') this.afterVote(event);
     else if (kind === 'lost') {
+      if (!this.firstGapLines.has(at)) this.firstGapLines.set(at, this.state.line);
       this.add(this.state.blindSpots.describeGaps(at));
       this.nodesAfterGap.add(at);
     } else if (kind === 'snapshot' && event.installed === true) {
