@@ -23,7 +23,7 @@ export const valuesDiffer = (a: RunEvent, b: RunEvent): boolean =>
   b.value !== undefined &&
   JSON.stringify(a.value) !== JSON.stringify(b.value);
 
-export const coversSlot = ({ from = 0, floor = 0 }: RunEvent, slot = 0): boolean =>
+const coversSlot = ({ from = 0, floor = 0 }: RunEvent, slot = 0): boolean =>
   Math.max(from, floor) <= slot;
 
 /** Returns the highest ballot that a promise reports for the slot, or Infinity if not logged. */

@@ -5,7 +5,7 @@
  * The checker must report the pairs in contradictions.ts as violations. For the further proofs
  * here, it only must not say `conforms`.
  */
-import { coversSlot, isContradictory, reportedBallot, valuesDiffer } from '../contradictions.js';
+import { isContradictory, reportedBallot, valuesDiffer } from '../contradictions.js';
 import { profileOf } from '../profiles.js';
 import type { Run, RunEvent } from '../run.js';
 import { isDecision } from '../run.js';
@@ -53,21 +53,27 @@ const nodeCountOf = (events: Events): number => new Set(events.map(({ at }) => a
 
 function contradictsChosenValue(run: Run): boolean {
   const majority = majorityOf(run);
-  const mustAgree = (event: RunEvent, vote: RunEvent): boolean =>
-    isDecision(event) || event.kind === 'applied' || event.ballot! > vote.ballot!;
+  const mustAgree = (event: RunEvent, choice: RunEvent): boolean =>
+    isDecision(event) || event.kind === 'applied' || event.ballot! > choice.ballot!;
   const events = ofKind(run, 'accept', 'accepted', 'chosen', 'decided', 'applied');
-  return groupsOf(ofKind(run, 'accepted'), 'slot', 'ballot', 'value')
+  const choosingVotes = groupsOf(ofKind(run, 'accepted'), 'slot', 'ballot', 'value')
     .filter((votes) => nodeCountOf(votes) >= majority)
-    .some(([vote]) =>
-      events.some((event) => valuesDiffer(event, vote!) && mustAgree(event, vote!)),
-    );
+    .map(([vote]) => vote!);
+  return [...choosingVotes, ...ofKind(run, 'chosen')].some((choice) =>
+    events.some((event) => valuesDiffer(event, choice) && mustAgree(event, choice)),
+  );
 }
 
-/** Every majority includes a voter of a chosen value, who reports that vote or a later one. */
+/**
+ * Every majority includes a voter of a chosen value, who reports no lower vote afterwards. Reporting
+ * none proves nothing, because an acceptor may trim a decided slot silently.
+ */
 function promisesDenyChoice(run: Run): boolean {
   const [promises, majority] = [ofKind(run, 'promise'), majorityOf(run)];
-  const denies = (promise: RunEvent, { ballot = Infinity, slot }: RunEvent): boolean =>
-    promise.ballot! > ballot && coversSlot(promise, slot) && reportedBallot(promise, slot) < ballot;
+  const denies = (promise: RunEvent, { ballot = Infinity, slot }: RunEvent): boolean => {
+    const reported = reportedBallot(promise, slot);
+    return promise.ballot! > ballot && reported > 0 && reported < ballot;
+  };
   return ofKind(run, 'chosen').some(
     (chosen) => nodeCountOf(promises.filter((promise) => denies(promise, chosen))) >= majority,
   );
