@@ -96,8 +96,18 @@ describe.each(['multi', 'whole-log'] as const)(
       );
     });
 
-    test('have the same tail when they are streamed, which skips repetitive lines', async () => {
-      const logs = tracesOf({ ends: [900, 890, 880] }).map((trace) => ({
+    const withoutLastCommits = (events: TraceEvent[]): TraceEvent[] =>
+      events.filter(
+        ({ kind, slot }: { kind: string; slot?: unknown }) =>
+          kind !== 'chosen' || Number(slot ?? 0) < 880,
+      );
+
+    test.each<[string, Run]>([
+      ['followers', { ends: [900, 890, 880] }],
+      // These last lines wait for no other node, so only the fast path sees them.
+      ['leader', { ends: [890, 900, 900], edit: withoutLastCommits }],
+    ])('have the same tail when they are streamed (%s cut short)', async (_, run) => {
+      const logs = tracesOf(run).map((trace) => ({
         trace: { ...trace, events: [] },
         async *open() {
           yield Buffer.from(
