@@ -17,7 +17,7 @@ import { createCheckerContext } from '../rules/context.js';
 import type { Finding } from '../rules/finding.js';
 import type { Prerequisite } from '../rules/prerequisites.js';
 import { mayOmitDecisions } from '../rules/leader-knowledge.js';
-import { acceptorsThatDeny } from './denied-votes.js';
+import { deniersByBallot } from './denied-votes.js';
 import { silentTrimLines } from './silent-trims.js';
 import { hasInferredReport } from '../rules/compile.js';
 import { compactedBy } from '../rules/forgotten-votes.js';
@@ -163,9 +163,10 @@ export class FindingClassifier {
     const { spots, slot } = this.visibility;
     const { chosenValue: value, ballot } = prerequisite;
     if (value === undefined || slot === undefined) return [prerequisite];
-    const deniers = acceptorsThatDeny({ slot, value, ballot, line }, this.compiledTrace, spots);
-    const nodes = prerequisite.nodes.filter((node) => !deniers.has(node));
-    return prerequisite.suffices(nodes, false) ? [{ ...prerequisite, nodes }] : [];
+    return deniersByBallot({ value, ballot, line }, this.compiledTrace, spots)
+      .map((deniers) => prerequisite.nodes.filter((node) => !deniers.has(node)))
+      .filter((nodes) => prerequisite.suffices(nodes, false))
+      .map((nodes) => ({ ...prerequisite, nodes }));
   }
 
   /**

@@ -4,41 +4,64 @@ import type { TracedEvent } from '../../trace/trace.js';
 import type { BlindSpots } from '../evidence/blind-spots.js';
 import type { CompiledTrace } from '../rules/compile.js';
 import { hasInferredReport } from '../rules/compile.js';
-import { isInProgressAfter, silentTrimLines } from './silent-trims.js';
+import { isEmptyPromise } from '../rules/forgotten-votes.js';
+import { isPlausibleTrim } from './silent-trims.js';
 
 interface AssumedChoice {
-  readonly slot: number;
   readonly value: Value;
-  /** Undefined for a ballot that the trace does not show. */
+  /** Undefined if any ballot will do. */
   readonly ballot: Ballot | undefined;
   /** The line that relies on the choice. */
   readonly line: number;
 }
 
+/** Stands for a ballot that precedes all those in the trace. */
+const UNSEEN_BALLOT = 0;
+
+/** Returns the deniers of each ballot that may have made the choice, as a quorum votes in one. */
+export function deniersByBallot(
+  choice: AssumedChoice,
+  compiledTrace: CompiledTrace,
+  spots: BlindSpots,
+): Set<string>[] {
+  const { trace, rankOf, valueOf } = compiledTrace;
+  const loggedBallots = trace.events.flatMap(({ event }) =>
+    (event.kind === 'accept' || event.kind === 'accepted') && valueOf(event.value) === choice.value
+      ? rankOf(event.ballot)
+      : [],
+  );
+  const ballots =
+    choice.ballot === undefined ? [UNSEEN_BALLOT, ...new Set(loggedBallots)] : [choice.ballot];
+  return ballots.map((ballot) => {
+    const isRecovery = loggedBallots.some((other) => other < ballot);
+    return acceptorsThatDeny({ ...choice, ballot, isRecovery }, compiledTrace, spots);
+  });
+}
+
 /**
- * Every member of the quorum that chose a value reports that value in all higher ballots. A denial
- * is no proof, because the promise may be a resend, or follow a silent trim after all.
+ * Every member of the quorum that chose a value reports that value in all higher ballots. And if a
+ * ballot recovers the value, an acceptor that logged an earlier step would have logged its vote. A
+ * denial is no proof, because the line may be a resend, or follow a silent trim after all.
  */
-export function acceptorsThatDeny(
-  { slot, value, ballot = 0, line: dependentLine }: AssumedChoice,
+function acceptorsThatDeny(
+  choice: AssumedChoice & { readonly ballot: Ballot; readonly isRecovery: boolean },
   { trace, rankOf, valueOf }: CompiledTrace,
   spots: BlindSpots,
 ): Set<string> {
-  const trimLines = silentTrimLines(trace, { spots, slot }, true);
+  const { value, ballot, isRecovery } = choice;
   const isDenial = ({ event, line }: TracedEvent): boolean => {
-    if (event.kind !== 'promise' || rankOf(event.ballot) <= ballot) return false;
+    if (event.kind === 'accepted') return isRecovery && rankOf(event.ballot) < ballot;
+    if (event.kind !== 'promise' || (rankOf(event.ballot) <= ballot && !isRecovery)) return false;
     if (event.votes === undefined || event.floor !== undefined || hasInferredReport(event))
       return false;
-    if (trimLines.includes(line) && !isInProgressAfter(trace, line, spots)) return false;
+    if (isEmptyPromise(event) && isPlausibleTrim(trace, line, spots)) return false;
     return event.votes.every((vote) => valueOf(vote.value) !== value);
   };
-  const deniers = new Set<string>();
-  for (const tracedEvent of trace.events) {
-    const { event, line } = tracedEvent;
-    const mayPrecede = !spots.isTotalOrder || line < dependentLine;
-    if (isDenial(tracedEvent)) deniers.add(event.at);
-    else if (event.kind === 'accepted' && mayPrecede && valueOf(event.value) === value)
-      deniers.delete(event.at);
+  const deniers = new Set(trace.events.filter(isDenial).map(({ event }) => event.at));
+  for (const { event, line } of trace.events) {
+    const mayPrecede = !spots.isTotalOrder || line < choice.line;
+    if (event.kind !== 'accepted' || !mayPrecede) continue;
+    if (rankOf(event.ballot) === ballot && valueOf(event.value) === value) deniers.delete(event.at);
   }
   return deniers;
 }

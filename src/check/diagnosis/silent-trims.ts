@@ -56,34 +56,36 @@ const showsVoteBelow = (
   ballotsVotedIn(event).some((ballot) => survey.compareBallots(ballot, promise.ballot) < 0);
 
 /**
- * Returns true if the slot seems to be still in progress after the promise on this line, whereas a
- * silent trim requires that every leader has finished it. This is no proof, because a leader may
- * repeat a decision, or propose the decided value again.
+ * A possible trim prevents blame, but only a plausible one allows a pass: the acceptor or every
+ * leader knew the decision before the promise on this line, and no leader still works on the slot.
  */
-export function isInProgressAfter(
+export function isPlausibleTrim(
   { header, events }: Trace,
   line: number,
   spots: BlindSpots,
 ): boolean {
   const position = events.findIndex((each) => each.line === line);
   const promise = events[position]?.event;
-  if (promise?.kind !== 'promise') return false;
-  const follows = ({ at }: TraceEvent, index: number): boolean =>
-    index > position && (spots.isTotalOrder || at === promise.at);
-  const undecidedLeaders = new Set(leadersIn(header).map(({ id }) => id));
-  for (const node of compactedBy(promise) ?? []) undecidedLeaders.delete(node);
+  if (promise?.kind !== 'promise') return true;
+  const leaders = leadersIn(header).map(({ id }) => id);
+  const informed = new Set(compactedBy(promise));
+  const preparers = new Set<string>();
   for (const [index, { event }] of events.entries()) {
-    if (index > position && showsVoteBelow(event, promise, spots)) return true;
-    if (!undecidedLeaders.has(event.at)) continue;
+    if (index > position && showsVoteBelow(event, promise, spots)) return false;
+    const isOrdered = spots.isTotalOrder || event.at === promise.at;
+    const isUndecidedLeader = leaders.includes(event.at) && !informed.has(event.at);
     if (DECISION_KINDS.has(event.kind)) {
-      if (follows(event, index)) return true;
-      undecidedLeaders.delete(event.at);
-    } else if (event.kind === 'accept' || event.kind === 'accepted') {
-      const mayFollow = index > position || !(spots.isTotalOrder || event.at === promise.at);
-      if (mayFollow && spots.survey.compareBallots(event.ballot, promise.ballot) >= 0) return true;
+      if (index < position || !isOrdered) informed.add(event.at);
+      else if (isUndecidedLeader) return false;
+    } else if (event.kind === 'prepare') {
+      preparers.add(event.at);
+    } else if (isUndecidedLeader && (event.kind === 'accept' || event.kind === 'accepted')) {
+      const mayFollow = index > position || !isOrdered;
+      if (mayFollow && spots.survey.compareBallots(event.ballot, promise.ballot) >= 0) return false;
     }
   }
-  return false;
+  const knows = (node: string): boolean => informed.has(node);
+  return leaders.every(knows) || [promise.at, ...preparers].every(knows);
 }
 
 /** Gives the promises on these lines a floor, which marks the slot as trimmed. */

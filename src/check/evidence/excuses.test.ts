@@ -113,9 +113,7 @@ describe.each<Partial<TraceHeader>>([
   });
 
   test('does not pass if the promises that recover it deny its decision', async () => {
-    // In per-node order, a decision that names no ballot may stem from the recovery.
-    const denied = { ...decision('a', 20), ...(fields.order === 'per-node' && { ballot: 1 }) };
-    expect(await check(denied, ...election, ...phase2(20, 2, ['b']))).toBe(
+    expect(await check(decision('a', 20), ...election, ...phase2(20, 2, ['b']))).toBe(
       'may violate decision-has-quorum',
     );
   });
@@ -134,6 +132,32 @@ describe.each<Partial<TraceHeader>>([
     const votes = [{ slot: 20, ballot: 0, value: 'older' }];
     const promises = election.map((promise) => ({ ...promise, votes }));
     expect(await check(decision('a', 20), ...promises)).toContain('decision-has-quorum');
+  });
+
+  test('does not pass if a quorum denies its decision without knowing it', async () => {
+    expect(await check(decision('a', 20), ...election)).toBe('may violate decision-has-quorum');
+  });
+
+  test('does not pass if a voter that the decision names denies it', async () => {
+    const chosen = { ...vote('a', 20, 1), kind: 'chosen', quorum: QUORUM } as TraceEvent;
+    expect(await check(chosen, ...emptyPromises(['b'], 2, 20))).toMatch(/^may violate/);
+  });
+
+  test('was not trimmed if a leader that has not decided it still prepares it', async () => {
+    const decisions = [decision('a', 20), decision('c', 20)];
+    const prepare: TraceEvent = { at: 'b', kind: 'prepare', ballot: 2, from: 20 };
+    expect(await check(...decisions, ...election)).toBe('conforms');
+    expect(await check(...decisions, prepare, ...election)).toBe('may violate decision-has-quorum');
+  });
+
+  test('may be decided and trimmed silently by all, just after a cut in ballot 1', async () => {
+    const events = [
+      vote('a', 20, 1),
+      ...NODES.map((at) => decision(at, 20)),
+      ...emptyPromises(NODES, 2, 0),
+      ...rounds(21, 40, 2),
+    ];
+    expect(await outcomeOf(events, fields)).toBe('conforms');
   });
 
   test('passes if only a minority denies its decision', async () => {

@@ -43,6 +43,8 @@ function highestDecidedSlotOf(event: TraceEvent): number | undefined {
   return slot > 0 ? slot : undefined;
 }
 
+const KINDS_AFTER_DECISION = new Set(['chosen', 'decided', 'applied', 'snapshot', 'trim']);
+
 interface BallotRules {
   readonly compareBallots: (a: BallotToken, b: BallotToken) => number;
   readonly isInitialBallot: (ballot: BallotToken) => boolean;
@@ -73,6 +75,7 @@ export class LogStart {
   /** True if the node begins outside the initial configuration, and then receives its entries. */
   joinsLater = false;
   private isOutsider = false;
+  private knowsDecision = false;
   private hasVote = false;
   private hasProposal = false;
 
@@ -115,6 +118,7 @@ export class LogStart {
   }
 
   private recordFirstElection(event: TraceEvent): void {
+    this.knowsDecision ||= KINDS_AFTER_DECISION.has(event.kind);
     if (event.kind === 'promise') this.recordFirstPromise(event);
     else if (event.kind === 'restart') this.recordFirstRestart(event);
     const isPhase1 = event.kind === 'prepare' || event.kind === 'promise';
@@ -134,6 +138,8 @@ export class LogStart {
   private recordFirstPromise(event: PromiseEvent): void {
     const { ballot, votes, last, slot, from, floor } = event;
     if ([slot, from, floor].some((bound = 0) => Number(bound) > HIGHEST_INITIAL_NUMBER)) return;
+    // A node that knows a decision may have trimmed its votes silently.
+    if (this.knowsDecision && votes !== undefined && this.firstSlot !== undefined) return;
     const report = last === undefined ? votes?.length : Number(last[1]);
     this.isFresh ||= report === 0 || (report === undefined && this.ballots.isInitialBallot(ballot));
     this.hadNeverVoted = votes?.length === 0 && slot === undefined && !('upto' in event);

@@ -16,7 +16,7 @@ import { mayBeExcused, withProbableCause } from '../types/analysis.js';
 import type { CheckOptions } from '../types/result.js';
 import { createImpactBudget } from '../types/result.js';
 import type { Visibility } from '../diagnosis/classify.js';
-import { isInProgressAfter, silentTrimLines, withFloorsAt } from '../diagnosis/silent-trims.js';
+import { isPlausibleTrim, silentTrimLines, withFloorsAt } from '../diagnosis/silent-trims.js';
 import type { MergedTrace } from '../ordering/linearize.js';
 import { isSafetyFinding } from '../rules/finding.js';
 import { onlyDecisions } from './decisions-only.js';
@@ -110,7 +110,7 @@ function withOpenReading(closedReading: Analysis, options: DecisionOptions): Ana
   if (spots === undefined || hasViolation(analysis) || !unresolved.every(mayBeExcused))
     return analysis;
 
-  const plausibleTrims = possibleTrims.filter((line) => !isInProgressAfter(trace, line, spots));
+  const plausibleTrims = possibleTrims.filter((line) => isPlausibleTrim(trace, line, spots));
   if (plausibleTrims.length === possibleTrims.length) return analysis;
   const finding = withContradictions(closedReading, plausibleTrims, {
     ...options,
