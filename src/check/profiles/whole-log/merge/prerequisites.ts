@@ -63,7 +63,8 @@ export class Prerequisites {
     private readonly checkerState: WholeLogCheckerState,
     private readonly blindSpots: BlindSpots,
   ) {
-    this.hasConfigurations = allMessages.kinds.has('configure');
+    this.hasConfigurations =
+      allMessages.kinds.has('configure') || allMessages.symbols.header.configuration !== undefined;
   }
 
   /** Returns true if the event has its prerequisites, and no reason to wait longer. */
