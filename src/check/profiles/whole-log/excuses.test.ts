@@ -1,9 +1,22 @@
 import { describe, expect, it } from 'vitest';
+import type { TraceHeader } from '../../../trace/wire/wire.js';
 import { checkInOrder, checkPerNode } from './membership/testing/traces.js';
 import { eventsOf, wholeLogHeader } from './testing/scripts.js';
 
 const THREE = wholeLogHeader(['n1', 'n2', 'n3'], { stamp: 'entry' });
 const FIVE = wholeLogHeader(['n1', 'n2', 'n3', 'n4', 'n5'], { stamp: 'entry' });
+
+/** Headers under which `n1` to `n3` are the voters of entry 20. */
+const THREE_VOTERS: Record<string, TraceHeader> = {
+  fixed: THREE,
+  changeable: { ...THREE, activation: 'commit' },
+  declared: {
+    ...FIVE,
+    version: '1.7',
+    since: 25,
+    configuration: { members: ['n1', 'n2', 'n3'], from: 3 },
+  },
+};
 
 /** `nodes` has one digit for each node. */
 const atEach = (nodes: string, event: string): string =>
@@ -22,24 +35,47 @@ describe.each([
   ['total', checkInOrder],
   ['per-node', checkPerNode],
 ])('a late start in %s order', (_, check) => {
-  it.each(['chosen 1', 'decided'])('does not excuse a `%s` that later promises deny', (commit) => {
-    const run = (lengthAtN2: number): string =>
-      `n1 accept 1 20; n1 accepted 1 20; n1 ${commit} 20; n1 promise 4 to=n1 last=[1,20];
+  describe.each(Object.entries(THREE_VOTERS))('with %s members', (_members, header) => {
+    it.each(['chosen 1', 'decided'])(
+      'does not excuse a `%s` that later promises deny',
+      (commit) => {
+        const run = (lengthAtN2: number): string =>
+          `n1 accept 1 20; n1 accepted 1 20; n1 ${commit} 20; n1 promise 4 to=n1 last=[1,20];
       n2 promise 4 to=n1 last=[1,${lengthAtN2}]; n3 promise 4 to=n1 last=[1,5];
       n1 accept 4 20; ${commits('123', 21, 40)}`;
-    expect(check(THREE, eventsOf(run(20))).verdict).toBe('conforms');
-    expect(check(THREE, eventsOf(run(19))).verdict).toBe('inconclusive');
-  });
+        expect(check(header, eventsOf(run(20))).verdict).toBe('conforms');
+        expect(check(header, eventsOf(run(19))).verdict).toBe('inconclusive');
+      },
+    );
 
-  it.each([
-    ['conforms', '20 quorum=[n1,n2]'],
-    ['inconclusive', '20 quorum=[n1,n3]'],
-    ['inconclusive', '20 quorum=[n1]'],
-  ])('%s after `chosen 1 %s`, if n3 lacks the entry', (verdict, commit) => {
-    const script = `n1 accept 1 20; n1 accepted 1 20; n1 chosen 1 ${commit};
+    it.each([
+      ['conforms', '20 quorum=[n1,n2]'],
+      ['inconclusive', '20 quorum=[n1,n3]'],
+      ['inconclusive', '20 quorum=[n1]'],
+    ])('%s after `chosen 1 %s`, if n3 lacks the entry', (verdict, commit) => {
+      const script = `n1 accept 1 20; n1 accepted 1 20; n1 chosen 1 ${commit};
       ${atEach('12', 'promise 4 to=n1 last=[1,20]')} n3 promise 4 to=n1 last=[1,5];
       n1 accept 4 20; ${commits('123', 21, 40)}`;
-    expect(check(THREE, eventsOf(script)).verdict).toBe(verdict);
+      expect(check(header, eventsOf(script)).verdict).toBe(verdict);
+    });
+
+    it("does not excuse a follower's decision that later promises deny", () => {
+      const run = (length: number): string =>
+        `n3 accepted 1 20; n3 decided 20; n1 promise 4 to=n1 last=[1,${length}];
+      n2 promise 4 to=n1 last=[1,19]; n1 accept 4 ${length}; ${commits('12', 21, 40)}`;
+      expect(check(header, eventsOf(run(20))).verdict).toBe('conforms');
+      expect(check(header, eventsOf(run(19))).verdict).not.toBe('conforms');
+    });
+  });
+
+  it.each(['chosen 2', 'decided'])('lets a longer log of an older ballot deny a `%s`', (commit) => {
+    const run = (lastAtN2: string): string =>
+      `n1 accept 2 19; n1 accept 2 20; n1 accepted 2 20; n1 ${commit} 20; n1 promise 4 to=n1 last=[2,20];
+      n2 promise 4 to=n1 last=${lastAtN2}; n3 promise 4 to=n1 last=[1,5];
+      n1 accept 4 20; ${commits('123', 21, 40)}`;
+    const header = { ...THREE, since: 25 };
+    expect(check(header, eventsOf(run('[2,20]'))).verdict).toBe('conforms');
+    expect(check(header, eventsOf(run('[1,22]'))).verdict).toBe('inconclusive');
   });
 
   it("does not take a former leader's decision for a commit in its old ballot", () => {
@@ -74,6 +110,27 @@ it("lets no node vote after its file's end in a ballot that it has left", () => 
   expect(checkPerNode(THREE, eventsOf(run('23'))).verdict).toBe('inconclusive');
 });
 
+it("lets no deposed leader propose after its file's end", () => {
+  const run = (deserters: string): string =>
+    `${election('123')} ${commits('123', 1, 40)}
+    ${atEach(deserters, 'promise 5 to=n2 last=[4,40]')} n3 accepted 4 41`;
+  expect(checkPerNode(THREE, eventsOf(run('2'))).verdict).toBe('conforms');
+  expect(checkPerNode(THREE, eventsOf(run('12'))).verdict).toBe('inconclusive');
+});
+
+it("excuses a follower's decision in the tail only if a quorum remains in its ballot", () => {
+  const run = (deserters: string): string =>
+    `${election('12345')} ${commits('12345', 1, 40)}
+    ${atEach(deserters, 'promise 5 to=n3')} n2 accepted 4 41; n2 decided 41`;
+  expect(checkPerNode(FIVE, eventsOf(run('34'))).verdict).toBe('conforms');
+  expect(checkPerNode(FIVE, eventsOf(run('345'))).verdict).toBe('inconclusive');
+});
+
+it("excuses a follower's decision of entries proposed after the end of the leader's file", () => {
+  const script = `${election('123')} ${commits('123', 1, 40)} n3 accepted 4 42; n3 decided 42`;
+  expect(checkPerNode(THREE, eventsOf(script)).verdict).toBe('conforms');
+});
+
 it.each(['chosen 4 41', 'decided 41'])(
   "lets no tail excuse a leader's unproposed `%s`",
   (commit) => {
@@ -81,3 +138,8 @@ it.each(['chosen 4 41', 'decided 41'])(
     expect(checkPerNode(THREE, eventsOf(script)).verdict).toBe('inconclusive');
   },
 );
+
+it('merges per-node traces by the declared quorums, even if no node logs `configure`', () => {
+  const script = commits('123', 21, 30) + commits('12', 31, 60);
+  expect(checkPerNode(THREE_VOTERS.declared!, eventsOf(script)).verdict).toBe('conforms');
+});

@@ -58,7 +58,9 @@ const byBoundary: Explanation = (suspicion, { blindSpots, doubts, membership, sy
     if (!isEarly && !earlyHolders.includes(event.at)) return votes.suffices(nodes, false);
     // A commit of early entries may be merged before their logged votes, so any node may have voted.
     const candidates = votes.candidates.map(({ node }) => node);
-    return membership.mayChange || votes.suffices(candidates, false);
+    // The voters before a declared change are unknown.
+    const precedesChange = suspicion.entry <= Number(symbols.header.configuration?.from ?? 0);
+    return precedesChange || votes.suffices(candidates, false);
   };
   const resolveAt = (nodes: readonly string[]): Resolution => ({
     needs: [missing?.kind ?? 'accepted'],

@@ -3,7 +3,8 @@
  * merged order, which is a guess, so the result can withhold a pass but never blames a node.
  */
 import { includesQuorum } from '../../../../model/quorum.js';
-import type { MissingEvents } from '../../evidence/resolution.js';
+import type { Ballot } from '../../../../model/types.js';
+import type { CandidateNode, MissingEvents } from '../../evidence/resolution.js';
 import type { RunState } from './run-state.js';
 
 export function narrowToPossible(
@@ -21,11 +22,28 @@ export function narrowToPossible(
   // A change may need only an earlier entry to be chosen.
   if (event.kind === 'configure')
     return narrowToQuorum(state, missing, Math.min(entry, state.chosen.log.length + 1));
+  if (event.kind === 'accepted')
+    return {
+      ...missing,
+      candidates: candidatesIn(state, missing, state.symbols.rankOf(event.ballot)),
+    };
   if (event.kind !== 'accept') return missing;
   // A node that promised the ballot to a rival cannot have promised it to this leader too.
   const { promises } = state.ballots.stateOf(state.symbols.rankOf(event.ballot));
   const promisers = new Set([...promises.values()].map(({ node }) => node));
   return { ...missing, candidates: missing.candidates.filter(({ node }) => !promisers.has(node)) };
+}
+
+/** A node whose file ends in a higher ballot neither proposes nor votes in `ballot` afterwards. */
+function candidatesIn(
+  { nodes }: RunState,
+  { candidates }: MissingEvents,
+  ballot: Ballot,
+): CandidateNode[] {
+  return candidates.map((candidate) => {
+    const hasMovedOn = (nodes.get(candidate.node)?.promisedBallot ?? ballot) > ballot;
+    return hasMovedOn ? { ...candidate, fitsAfterEnd: false } : candidate;
+  });
 }
 
 /** A decision names no ballot, so the missing votes may complete a quorum in any current one. */
@@ -35,18 +53,12 @@ function narrowToQuorum(state: RunState, missing: MissingEvents, entry: number):
   const tallies = [...new Set([ballots.highestLedBallot, ...followedBallots])].flatMap((ballot) => {
     const ballotState = ballots.stateOf(ballot);
     const voters = [...ballotState.votes].filter(([, upto]) => upto >= entry).map(([id]) => id);
-    const previous = membership.leadershipOf(ballotState)?.previous;
-    const configurations = [membership.quorumsOf(ballotState)];
-    if (previous !== undefined && entry <= previous.upto) configurations.push(previous.quorums);
-    return configurations.map(({ phase2 }) => ({ phase2, voters }));
+    return membership.quorumsChoosing(ballotState, entry).map(({ phase2 }) => ({ phase2, voters }));
   });
-  const { ballot: ledBallot = Infinity } = state.ballotLedBy(missing.before.event.at) ?? {};
-  const hasMovedOn = (node: string): boolean => (nodes.get(node)?.promisedBallot ?? 0) > ledBallot;
+  const ballot = state.ballotDeciding(missing.before.event.at, entry) ?? Infinity;
   return {
     ...missing,
-    candidates: missing.candidates.map((candidate) =>
-      hasMovedOn(candidate.node) ? { ...candidate, fitsAfterEnd: false } : candidate,
-    ),
+    candidates: candidatesIn(state, missing, ballot),
     suffices: (others) =>
       tallies.some(({ phase2, voters }) =>
         includesQuorum(phase2, state.acceptorSetOf([...voters, ...others])),

@@ -103,6 +103,18 @@ export class RunState {
     return led !== undefined && this.node(id).promisedBallot <= led.ballot ? led : undefined;
   }
 
+  /**
+   * Returns the ballot by which an entry seems to be chosen if the node decides it now: the one that
+   * it leads, or its current one if it has voted for the entry there. This is too weak for blame.
+   */
+  ballotDeciding(id: string, entry: number): Ballot | undefined {
+    const node = this.nodes.get(id);
+    if (node === undefined) return undefined;
+    const { lastVote, promisedBallot } = node;
+    const hasVoted = lastVote.ballot === promisedBallot && entry <= lastVote.length;
+    return this.ballotLedBy(id)?.ballot ?? (hasVoted ? lastVote.ballot : undefined);
+  }
+
   acceptorSetOf(ids: Iterable<string>): AcceptorSet {
     return setOf(
       [...new Set(ids)]

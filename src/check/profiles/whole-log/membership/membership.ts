@@ -134,6 +134,15 @@ export class Membership {
     return this.configurationOf(ballotState).voters.quorums;
   }
 
+  /** Returns the quorums of each configuration that can choose an entry in a ballot. */
+  quorumsChoosing(ballotState: BallotState, entry: number): Quorums[] {
+    const previous = this.leaderships.get(ballotState)?.previous;
+    const current = this.quorumsOf(ballotState);
+    return previous !== undefined && entry <= previous.upto
+      ? [current, previous.quorums]
+      : [current];
+  }
+
   leadershipOf(ballotState: BallotState): Leadership | undefined {
     return this.leaderships.get(ballotState);
   }

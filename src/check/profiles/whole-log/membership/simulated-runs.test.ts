@@ -27,6 +27,7 @@ const RARE_SEEDS = {
   ],
   'stop-sign': [
     750, // Only the header's quorums would choose a request's entry, which is then overwritten.
+    4820, // A finding rests on a guessed log or configuration, and must not become definite.
     5306, // A leader prefers an older log to an empty one, whose report has no ballot.
     5689, // Votes of an old ballot follow those of a ballot whose leader's log is guessed.
   ],

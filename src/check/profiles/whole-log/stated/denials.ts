@@ -1,27 +1,43 @@
 /**
  * Finds commits that later promises deny. A node whose vote helped to choose an entry never loses
- * it, so one that reports a shorter log afterwards was not in the quorum, whatever is missing.
+ * it, so one that later reports a shorter or older log was not in the quorum, whatever is missing.
  */
+import type { Quorums } from '../../../../../model/quorum.js';
 import { includesQuorum } from '../../../../../model/quorum.js';
 import type { Ballot } from '../../../../../model/types.js';
-import type { TraceEvent } from '../../../../trace/wire/wire.js';
+import type { ChosenEvent, DecidedEvent, TraceEvent } from '../../../../trace/wire/wire.js';
 import type { RunState } from '../run-state.js';
 
 interface Report {
   readonly node: string;
   readonly ballot: Ballot;
   readonly length: number;
+  /** The ballot of the reported log. */
+  readonly lastBallot: Ballot;
   /** The entries that were committed earlier, if the trace shows the real order. */
   readonly committedLength: number;
 }
 
+/** The configurations under which the entries from `from` up to the next span were first committed. */
+interface Span {
+  readonly from: number;
+  readonly quorums: readonly Quorums[];
+}
+
+/** The first and last commit that need votes of one ballot, and the configurations of the first. */
+interface Tally extends Span {
+  readonly upto: number;
+}
+
 export class Denials {
-  /** The latest report of each length by each node, which denies the most. */
+  /** The latest report of each log by each node, which denies the most. */
   private readonly reports = new Map<string, Report>();
-  /** The most entries that each ballot's leader has committed. */
+  /** The most entries that were committed by the end of each ballot. */
   private readonly commits = new Map<Ballot, number>();
   /** For each node and ballot, the last commit whose `quorum` names the node. */
   private readonly namedVotes = new Map<string, { node: string; ballot: Ballot; upto: number }>();
+  private readonly tallies = new Map<Ballot, Tally>();
+  private readonly spans: Span[] = [];
   private committedLength = 0;
 
   constructor(private readonly state: RunState) {}
@@ -29,32 +45,88 @@ export class Denials {
   record(event: TraceEvent): void {
     const { blindSpots, symbols } = this.state;
     if (event.kind === 'promise' && event.last !== undefined) {
-      const length = Number(event.last[1]);
-      this.reports.set(`${event.at} ${length}`, {
+      const { ballot: lastBallot, length } = symbols.endOf(event.last);
+      this.reports.set(`${event.at} ${lastBallot} ${length}`, {
         node: event.at,
         ballot: symbols.rankOf(event.ballot),
         length,
+        lastBallot,
         committedLength: blindSpots.isTotalOrder ? this.committedLength : 0,
       });
-    } else if (event.kind === 'chosen' || event.kind === 'decided') {
-      const upto = Number(event.upto);
-      const ballot =
-        event.kind === 'chosen' && event.ballot !== undefined
-          ? symbols.rankOf(event.ballot)
-          : this.state.ballotLedBy(event.at)?.ballot;
-      this.committedLength = Math.max(this.committedLength, upto);
-      if (ballot === undefined || upto < (this.commits.get(ballot) ?? 0)) return;
-      this.commits.set(ballot, upto);
-      if (event.kind === 'chosen')
-        for (const node of event.quorum ?? [])
-          this.namedVotes.set(`${node} ${ballot}`, { node, ballot, upto });
+    } else if (event.kind === 'chosen' || event.kind === 'decided') this.recordCommit(event);
+  }
+
+  private recordCommit(event: ChosenEvent | DecidedEvent): void {
+    const { ballots, membership, symbols } = this.state;
+    const upto = Number(event.upto);
+    const ballot =
+      event.kind === 'chosen' && event.ballot !== undefined
+        ? symbols.rankOf(event.ballot)
+        : this.state.ballotDeciding(event.at, upto);
+    if (upto > this.committedLength) {
+      const quorums =
+        ballot === undefined
+          ? [membership.quorumsAt(event.at)]
+          : membership.quorumsChoosing(ballots.stateOf(ballot), upto);
+      const [current, previous] = this.spans.at(-1)?.quorums ?? [];
+      if (quorums[0] !== current || quorums[1] !== previous)
+        this.spans.push({ from: this.committedLength + 1, quorums });
+      this.committedLength = upto;
     }
+    if (ballot === undefined) return;
+    this.commits.set(ballot, Math.max(upto, this.commits.get(ballot) ?? 0));
+    this.recordTally(event, ballot);
+    if (event.kind !== 'chosen') return;
+    for (const node of event.quorum ?? []) {
+      const key = `${node} ${ballot}`;
+      if (upto > (this.namedVotes.get(key)?.upto ?? 0))
+        this.namedVotes.set(key, { node, ballot, upto });
+    }
+  }
+
+  private recordTally(event: ChosenEvent | DecidedEvent, ballot: Ballot): void {
+    const { ballots, membership, stated } = this.state;
+    const upto = Number(event.upto);
+    // An earlier ballot may have chosen the entries that the leader adopted.
+    const adoptedLength = 'ballot' in event ? 0 : (stated.find(ballot)?.start.length ?? Infinity);
+    if (upto <= adoptedLength) return;
+    const tally = this.tallies.get(ballot) ?? {
+      from: upto,
+      upto,
+      quorums: membership.quorumsChoosing(ballots.stateOf(ballot), upto),
+    };
+    this.tallies.set(ballot, { ...tally, upto: Math.max(upto, tally.upto) });
   }
 
   /** Returns true if no quorum can have voted for some committed entry in this range. */
   denyCommitIn(firstEntry: number, lastEntry: number): boolean {
-    const { membership, symbols } = this.state;
-    if (membership.mayChange) return false;
+    return this.denyBallotIn(firstEntry, lastEntry) || this.denyEntryIn(firstEntry, lastEntry);
+  }
+
+  /** However long a log of an older ballot is, it shows that the node has not voted since. */
+  private denyBallotIn(firstEntry: number, lastEntry: number): boolean {
+    const reports = [...this.reports.values()];
+    return [...this.tallies].some(([ballot, { from, upto, quorums }]) => {
+      if (upto < firstEntry || from > lastEntry) return false;
+      const deniers = reports
+        .filter(
+          (report) =>
+            report.ballot > ballot && (report.lastBallot < ballot || report.length < from),
+        )
+        .map(({ node }) => node);
+      return (
+        !this.hasQuorumWithout(deniers, quorums) ||
+        deniers.some((node) => this.namedVotes.has(`${node} ${ballot}`))
+      );
+    });
+  }
+
+  private hasQuorumWithout(nodes: readonly string[], quorums: readonly Quorums[]): boolean {
+    const others = ~this.state.acceptorSetOf(nodes);
+    return quorums.some(({ phase2 }) => includesQuorum(phase2, others));
+  }
+
+  private denyEntryIn(firstEntry: number, lastEntry: number): boolean {
     const denials = this.deniedRanges().filter(
       ({ length, upto }) => Math.max(length + 1, firstEntry) <= Math.min(upto, lastEntry),
     );
@@ -62,8 +134,11 @@ export class Denials {
       const deniers = denials
         .filter(({ length, upto }) => length < entry && entry <= upto)
         .map(({ node }) => node);
-      return !includesQuorum(symbols.quorums.phase2, ~this.state.acceptorSetOf(deniers));
+      const { quorums = [this.state.symbols.quorums] } =
+        this.spans.filter(({ from }) => from <= entry).at(-1) ?? {};
+      return !this.hasQuorumWithout(deniers, quorums);
     };
+    if (this.spans.some(({ from }) => from <= lastEntry && lacksQuorum(from))) return true;
     const namedVotes = [...this.namedVotes.values()];
     return denials.some(
       ({ node, ballot, length }) =>
