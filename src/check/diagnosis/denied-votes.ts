@@ -33,7 +33,8 @@ export function deniersByBallot(
   const ballots =
     choice.ballot === undefined ? [UNSEEN_BALLOT, ...new Set(loggedBallots)] : [choice.ballot];
   return ballots.map((ballot) => {
-    const isRecovery = loggedBallots.some((other) => other < ballot);
+    // A ballot that was known before the decision has a prerequisite of its own.
+    const isRecovery = choice.ballot === undefined || loggedBallots.some((other) => other < ballot);
     return acceptorsThatDeny({ ...choice, ballot, isRecovery }, compiledTrace, spots);
   });
 }

@@ -169,6 +169,19 @@ describe.each<Partial<TraceHeader>>([
   });
 });
 
+test.each([{}, { since: 22 }])(
+  'a later proposal excuses no denied decision (%j)',
+  async (fields) => {
+    const events = [
+      decision('a', 20),
+      ...emptyPromises(['b', 'c', 'd'], 2, 20),
+      ...phase2(20, 2, ['b']),
+      ...rounds(21, 40, 2),
+    ];
+    expect(await outcomeOf(events, fields)).toContain('decision-has-quorum');
+  },
+);
+
 describe.each<[string, TraceEvent[]]>([
   ['decision-has-quorum', [decision('a', 10)]],
   ['applied-is-decided', [applied('a', 10)]],
