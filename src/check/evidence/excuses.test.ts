@@ -9,6 +9,7 @@ const QUORUM = ['a', 'b', 'c'];
 async function outcomeOf(
   events: readonly TraceEvent[],
   fields: Partial<TraceHeader>,
+  limits = {},
 ): Promise<string> {
   const header: TraceHeader = {
     format: 'paxos-trace',
@@ -31,9 +32,10 @@ async function outcomeOf(
           events.filter(({ at }) => at === node).map((event, i) => ({ ...event, i })),
         );
   const tracedEvents = lines.map((event, index) => ({ event, line: index + 2 }));
-  const [result] = await checkAll([
-    { file: 'log', header, headerLine: 1, warnings: [], events: tracedEvents },
-  ]);
+  const [result] = await checkAll(
+    [{ file: 'log', header, headerLine: 1, warnings: [], events: tracedEvents }],
+    { limits },
+  );
   const { first, verdict, evidence } = result!;
   if (first !== undefined) return `violates ${first.rule} (${verdict})`;
   const [rule] = evidence!.gaps.flatMap((gap) => ('rule' in gap ? gap.rule : []));
@@ -73,6 +75,17 @@ const rounds = (from: number, upto: number, ballot: number, voters = NODES): Tra
     ...phase2(slot, ballot, voters),
     decision(leaderOf(ballot), slot),
   ]);
+
+test('a search for contradictions that reaches its limit grants no excuse', async () => {
+  const events: TraceEvent[] = [
+    { at: 'a', kind: 'accepted', slot: 20, ballot: 2, value: 'other' },
+    { at: 'e', kind: 'chosen', slot: 20, ballot: 1, value: 'v20' },
+    ...rounds(21, 40, 2),
+  ];
+  const fields = { order: 'per-node', since: 21 } as const;
+  expect(await outcomeOf(events, fields)).toMatch(/^violates/);
+  expect(await outcomeOf(events, fields, { 'unlogged-steps': 1 })).toBe('inconclusive');
+});
 
 describe.each<Partial<TraceHeader>>([
   { order: 'total' },

@@ -50,7 +50,7 @@ export interface DecisionOptions extends CheckOptions {
 /**
  * The step limit of the second pass, which assumes that any event may be missing. That pass only
  * looks for additional contradictions, so its limit is lower than the first pass's, unless the
- * logged events already show two chosen values.
+ * logged events already show two chosen values or the trace may pass.
  */
 const MAX_OPEN_STEPS = 20_000;
 
@@ -129,9 +129,10 @@ function withContradictions(
   const { unresolved } = closedReading;
   const trace = withFloorsAt(closedReading.trace, trimLines);
   const showsDisagreement = unresolved.some(({ finding }) => finding.severity === 'consensus');
+  const mayPass = unresolved.every(mayBeExcused);
   const maxSteps = Math.min(
     options.maxSteps ?? Infinity,
-    showsDisagreement
+    showsDisagreement || mayPass
       ? limitOf(options.limits, 'unlogged-steps')
       : scaledByLimit(options.limits, 'unlogged-steps', MAX_OPEN_STEPS),
   );
@@ -149,6 +150,10 @@ function withContradictions(
       return closedReading;
   }
   const openReading = checkWithAllKindsIncomplete(trace, openOptions);
+  const { explanation } = openReading;
+  // An excuse needs a run that explains the events.
+  if (mayPass && explanation?.outcome === 'spent')
+    return { ...closedReading, explanation, gaps: [...closedReading.gaps, ...openReading.gaps] };
   if (!hasViolation(openReading)) return closedReading;
   const definiteReading = withoutGuessedViolations(openReading, openOptions);
   return hasViolation(definiteReading)
