@@ -163,7 +163,7 @@ export class FindingClassifier {
     const { spots, slot } = this.visibility;
     const { chosenValue: value, ballot } = prerequisite;
     if (value === undefined || slot === undefined) return [prerequisite];
-    return deniersByBallot({ value, ballot, line }, this.compiledTrace, spots)
+    return deniersByBallot({ slot, value, ballot, line }, this.compiledTrace, spots)
       .map((deniers) => prerequisite.nodes.filter((node) => !deniers.has(node)))
       .filter((nodes) => prerequisite.suffices(nodes, false))
       .map((nodes) => ({ ...prerequisite, nodes }));

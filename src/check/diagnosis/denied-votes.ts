@@ -8,6 +8,7 @@ import { isEmptyPromise } from '../rules/forgotten-votes.js';
 import { isPlausibleTrim } from './silent-trims.js';
 
 interface AssumedChoice {
+  readonly slot: number;
   readonly value: Value;
   /** Undefined if any ballot will do. */
   readonly ballot: Ballot | undefined;
@@ -49,13 +50,13 @@ function acceptorsThatDeny(
   { trace, rankOf, valueOf }: CompiledTrace,
   spots: BlindSpots,
 ): Set<string> {
-  const { value, ballot, isRecovery } = choice;
+  const { slot, value, ballot, isRecovery } = choice;
   const isDenial = ({ event, line }: TracedEvent): boolean => {
     if (event.kind === 'accepted') return isRecovery && rankOf(event.ballot) < ballot;
     if (event.kind !== 'promise' || (rankOf(event.ballot) <= ballot && !isRecovery)) return false;
     if (event.votes === undefined || event.floor !== undefined || hasInferredReport(event))
       return false;
-    if (isEmptyPromise(event) && isPlausibleTrim(trace, line, spots)) return false;
+    if (isEmptyPromise(event) && isPlausibleTrim(trace, line, { spots, slot })) return false;
     return event.votes.every((vote) => valueOf(vote.value) !== value);
   };
   const deniers = new Set(trace.events.filter(isDenial).map(({ event }) => event.at));

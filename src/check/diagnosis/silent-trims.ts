@@ -62,7 +62,7 @@ const showsVoteBelow = (
 export function isPlausibleTrim(
   { header, events }: Trace,
   line: number,
-  spots: BlindSpots,
+  { spots, slot = Infinity }: { readonly spots: BlindSpots; readonly slot?: number },
 ): boolean {
   const position = events.findIndex((each) => each.line === line);
   const promise = events[position]?.event;
@@ -85,7 +85,15 @@ export function isPlausibleTrim(
     }
   }
   const knows = (node: string): boolean => informed.has(node);
-  return leaders.every(knows) || [promise.at, ...preparers].every(knows);
+  if (leaders.every(knows) || [promise.at, ...preparers].every(knows)) return true;
+
+  // A leader also shows its knowledge if it hears of no vote at all, and still begins above the slot.
+  const { nodes } = spots.survey;
+  return (
+    nodes.get(promise.at)?.start.hadNeverVoted === true &&
+    preparers.size > 0 &&
+    [...preparers].every((node) => (nodes.get(node)?.start.firstProposedSlot ?? -1) > slot)
+  );
 }
 
 /** Gives the promises on these lines a floor, which marks the slot as trimmed. */

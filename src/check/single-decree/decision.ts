@@ -106,11 +106,11 @@ function withOpenReading(closedReading: Analysis, options: DecisionOptions): Ana
     ),
   ];
   const analysis = withContradictions(closedReading, possibleTrims, options);
-  const spots = options.visibility?.spots;
-  if (spots === undefined || hasViolation(analysis) || !unresolved.every(mayBeExcused))
+  const { visibility } = options;
+  if (visibility === undefined || hasViolation(analysis) || !unresolved.every(mayBeExcused))
     return analysis;
 
-  const plausibleTrims = possibleTrims.filter((line) => isPlausibleTrim(trace, line, spots));
+  const plausibleTrims = possibleTrims.filter((line) => isPlausibleTrim(trace, line, visibility));
   if (plausibleTrims.length === possibleTrims.length) return analysis;
   const finding = withContradictions(closedReading, plausibleTrims, {
     ...options,
