@@ -36,7 +36,7 @@ describe.each([
   ['per-node', checkPerNode],
 ])('a late start in %s order', (_, check) => {
   describe.each(Object.entries(THREE_VOTERS))('with %s members', (_members, header) => {
-    it.each(['chosen 1', 'decided'])(
+    it.each(['chosen 1', 'decided', 'snapshot', 'trim'])(
       'does not excuse a `%s` that later promises deny',
       (commit) => {
         const run = (lengthAtN2: number): string =>
@@ -78,6 +78,16 @@ describe.each([
     expect(check(header, eventsOf(run('[1,22]'))).verdict).toBe('inconclusive');
   });
 
+  it('does not excuse a commit that restarts in a higher ballot deny', () => {
+    const run = (lengthAtN2: number): string =>
+      `n1 accept 1 20; n1 accepted 1 20; n1 chosen 1 20; ${atEach('123', 'promise 4 to=n1')}
+      n2 restart promised=4 log=[[1,${lengthAtN2}]]; n3 restart promised=4 log=[[1,5]];
+      n1 accept 4 20; ${commits('123', 21, 40)}`;
+    const header = { ...THREE, since: 25 };
+    expect(check(header, eventsOf(run(20))).verdict).toBe('conforms');
+    expect(check(header, eventsOf(run(19))).verdict).toBe('inconclusive');
+  });
+
   it("does not take a former leader's decision for a commit in its old ballot", () => {
     const script = `n2 accept 1 20; n2 accepted 1 20; n2 chosen 1 20;
       ${atEach('123', 'promise 4 to=n1 last=[1,20]')} n1 accept 4 20;
@@ -108,6 +118,14 @@ it("lets no node vote after its file's end in a ballot that it has left", () => 
     commits('1', 41, 41);
   expect(checkPerNode(THREE, eventsOf(run('3'))).verdict).toBe('conforms');
   expect(checkPerNode(THREE, eventsOf(run('23'))).verdict).toBe('inconclusive');
+});
+
+it("lets only a node that can win a ballot propose after its file's end", () => {
+  const run = (candidate: string): string =>
+    `${election('123')} ${commits('123', 1, 40)}
+    ${atEach('123', `promise 5 to=${candidate} last=[4,40]`)} n2 accepted 5 41`;
+  expect(checkPerNode(THREE, eventsOf(run('n3'))).verdict).toBe('conforms');
+  expect(checkPerNode(THREE, eventsOf(run('n2'))).verdict).toBe('inconclusive');
 });
 
 it("lets no deposed leader propose after its file's end", () => {

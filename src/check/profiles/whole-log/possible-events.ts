@@ -23,10 +23,7 @@ export function narrowToPossible(
   if (event.kind === 'configure')
     return narrowToQuorum(state, missing, Math.min(entry, state.chosen.log.length + 1));
   if (event.kind === 'accepted')
-    return {
-      ...missing,
-      candidates: candidatesIn(state, missing, state.symbols.rankOf(event.ballot)),
-    };
+    return narrowToLeaders(state, missing, state.symbols.rankOf(event.ballot));
   if (event.kind !== 'accept') return missing;
   // A node that promised the ballot to a rival cannot have promised it to this leader too.
   const { promises } = state.ballots.stateOf(state.symbols.rankOf(event.ballot));
@@ -44,6 +41,19 @@ function candidatesIn(
     const hasMovedOn = (nodes.get(candidate.node)?.promisedBallot ?? ballot) > ballot;
     return hasMovedOn ? { ...candidate, fitsAfterEnd: false } : candidate;
   });
+}
+
+/** A missing proposal needs a leader, so a quorum that has not promised the ballot to its rivals. */
+function narrowToLeaders(state: RunState, missing: MissingEvents, ballot: Ballot): MissingEvents {
+  const { promises, firstAcceptLine } = state.ballots.stateOf(ballot);
+  const mayLead = ({ node }: CandidateNode): boolean => {
+    if (firstAcceptLine !== undefined) return true;
+    const opponents = [...promises.values()]
+      .filter(({ to }) => to !== '' && to !== node)
+      .map((promise) => promise.node);
+    return includesQuorum(state.membership.quorumsAt(node).phase1, ~state.acceptorSetOf(opponents));
+  };
+  return { ...missing, candidates: candidatesIn(state, missing, ballot).filter(mayLead) };
 }
 
 /** A decision names no ballot, so the missing votes may complete a quorum in any current one. */

@@ -1,11 +1,18 @@
 /**
- * Finds commits that later promises deny. A node whose vote helped to choose an entry never loses
- * it, so one that later reports a shorter or older log was not in the quorum, whatever is missing.
+ * Finds commits that later promises or restarts deny. A node whose vote helped to choose an entry
+ * never loses it, so one that later reports a shorter or older log was not in the quorum, whatever
+ * is missing.
  */
 import type { Quorums } from '../../../../../model/quorum.js';
 import { includesQuorum } from '../../../../../model/quorum.js';
 import type { Ballot } from '../../../../../model/types.js';
-import type { ChosenEvent, DecidedEvent, TraceEvent } from '../../../../trace/wire/wire.js';
+import type { LogEnd } from '../../../../../model/whole-log/whole-log.js';
+import type {
+  PromisedBallot,
+  ChosenEvent,
+  DecidedEvent,
+  TraceEvent,
+} from '../../../../trace/wire/wire.js';
 import type { RunState } from '../run-state.js';
 
 interface Report {
@@ -43,17 +50,27 @@ export class Denials {
   constructor(private readonly state: RunState) {}
 
   record(event: TraceEvent): void {
+    const { at, kind } = event;
+    if (kind === 'promise' && event.last !== undefined)
+      this.recordReport(at, event.ballot, this.state.symbols.endOf(event.last));
+    else if (kind === 'restart' && event.promised !== undefined && event.log !== undefined) {
+      // A recovered log may be a snapshot, whose ballot need not be that of the last vote.
+      const length = Number(event.log.at(-1)?.[1] ?? 0);
+      this.recordReport(at, event.promised, { ballot: Infinity, length });
+    } else if (kind === 'chosen' || kind === 'decided') this.recordCommit(event);
+    else if (kind === 'trim' || (kind === 'snapshot' && event.installed !== true))
+      this.recordCommit({ at, kind: 'decided', upto: event.upto });
+  }
+
+  private recordReport(node: string, promised: PromisedBallot, end: LogEnd): void {
     const { blindSpots, symbols } = this.state;
-    if (event.kind === 'promise' && event.last !== undefined) {
-      const { ballot: lastBallot, length } = symbols.endOf(event.last);
-      this.reports.set(`${event.at} ${lastBallot} ${length}`, {
-        node: event.at,
-        ballot: symbols.rankOf(event.ballot),
-        length,
-        lastBallot,
-        committedLength: blindSpots.isTotalOrder ? this.committedLength : 0,
-      });
-    } else if (event.kind === 'chosen' || event.kind === 'decided') this.recordCommit(event);
+    this.reports.set(`${node} ${end.ballot} ${end.length}`, {
+      node,
+      ballot: symbols.promisedBallotOf(promised),
+      length: end.length,
+      lastBallot: end.ballot,
+      committedLength: blindSpots.isTotalOrder ? this.committedLength : 0,
+    });
   }
 
   private recordCommit(event: ChosenEvent | DecidedEvent): void {
