@@ -87,6 +87,25 @@ test('a search for contradictions that reaches its limit grants no excuse', asyn
   expect(await outcomeOf(events, fields, { 'unlogged-steps': 1 })).toBe('inconclusive');
 });
 
+test.each(['total', 'per-node'] as const)(
+  'a denied decision below `since` does not pass if votes are never logged (%s)',
+  async (order) => {
+    const check = (from: number): Promise<string> =>
+      outcomeOf(
+        [
+          ...phase2(20, 1, []),
+          { at: 'a', kind: 'chosen', slot: 20, ballot: 1, value: 'v20' },
+          { at: 'b', kind: 'prepare', ballot: 2, from },
+          ...emptyPromises(['b', 'c', 'd'], 2, from),
+          ...rounds(21, 40, 2, []),
+        ],
+        { order, since: 22, complete: ['promise', 'accept'] },
+      );
+    expect(await check(21)).toBe('conforms');
+    expect(await check(20)).toMatch(/violate/);
+  },
+);
+
 describe.each<Partial<TraceHeader>>([
   { order: 'total' },
   { order: 'total', since: 22 },

@@ -112,11 +112,12 @@ function withOpenReading(closedReading: Analysis, options: DecisionOptions): Ana
 
   const plausibleTrims = possibleTrims.filter((line) => isPlausibleTrim(trace, line, visibility));
   if (plausibleTrims.length === possibleTrims.length) return analysis;
-  const finding = withContradictions(closedReading, plausibleTrims, {
+  const plausibleReading = withContradictions(closedReading, plausibleTrims, {
     ...options,
     explorations: { left: 0 },
-  }).findings.find(isSafetyFinding);
-  if (finding === undefined) return analysis;
+  });
+  const finding = plausibleReading.findings.find(isSafetyFinding);
+  if (finding === undefined) return plausibleReading;
   const resolution = { needs: ['trim'], blindSpots: unresolved[0]!.resolution.blindSpots };
   return { ...analysis, unresolved: [...unresolved, { finding, resolution, count: 1 }] };
 }

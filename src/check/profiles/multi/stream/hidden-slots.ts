@@ -31,10 +31,11 @@ export class HiddenEventSlots {
   private hasCrashes = false;
   private readonly hidesPromises: boolean;
   /**
-   * The lowest slot that can be searched for unlogged events. Lower slots began before the trace or
-   * were trimmed by some node, so their promises are unknown.
+   * The lowest slot that can be searched for unlogged events. Lower slots were trimmed by some
+   * node, so their promises are unknown.
    */
   private firstSearchableSlot = 0;
+  private readonly since: number;
 
   /** `usedSlots` lists the slots that have events. */
   constructor(
@@ -42,7 +43,7 @@ export class HiddenEventSlots {
     private readonly usedSlots: () => Iterable<number>,
     private readonly overrides?: Limits,
   ) {
-    this.firstSearchableSlot = Number(since);
+    this.since = Number(since);
     this.hidesPromises = !complete.includes('promise');
     this.omitsEvents =
       !complete.includes('accepted') ||
@@ -87,8 +88,9 @@ export class HiddenEventSlots {
     };
   }
 
-  /** Returns the number of slots that may have unlogged events and were not searched. */
-  countUnsearched(searchedCount: number, slotCount: number): number {
+  /** Of the `slotCount` slots from `since` on, counts those that needed a search and had none. */
+  countUnsearched(searchedSlots: ReadonlySet<number>, slotCount: number): number {
+    const searchedCount = [...searchedSlots].filter((slot) => slot >= this.since).length;
     return this.mayHaveUnloggedEvents ? slotCount - searchedCount : 0;
   }
 
@@ -101,7 +103,8 @@ export class HiddenEventSlots {
     const maxSlots = this.limits.slots;
     const selectedSlots: number[] = [];
     for (const slot of this.usedSlots()) {
-      if (slot < this.firstSearchableSlot) continue;
+      // Below `since`, a missing event of a complete kind already leads to a search for contradictions.
+      if (slot < this.firstSearchableSlot || (slot < this.since && !this.omitsEvents)) continue;
       if (selectedSlots.push(slot) > maxSlots) return [];
     }
     return selectedSlots;
