@@ -78,6 +78,16 @@ describe.each([
     expect(check(header, eventsOf(run('[1,22]'))).verdict).toBe('inconclusive');
   });
 
+  it("lets an older and a shorter log together deny a ballot's last commit", () => {
+    const run = (lengthAtN3: number): string =>
+      `n1 chosen 2 18; n1 accept 2 20; n1 accepted 2 20; n1 chosen 2 20; n1 promise 4 to=n1 last=[2,20];
+      n2 promise 4 to=n1 last=[1,22]; n3 promise 4 to=n1 last=[2,${lengthAtN3}];
+      n1 accept 4 20; ${commits('123', 21, 40)}`;
+    const header = { ...THREE, since: 25 };
+    expect(check(header, eventsOf(run(20))).verdict).toBe('conforms');
+    expect(check(header, eventsOf(run(19))).verdict).toBe('inconclusive');
+  });
+
   it('does not excuse a commit that restarts in a higher ballot deny', () => {
     const run = (lengthAtN2: number): string =>
       `n1 accept 1 20; n1 accepted 1 20; n1 chosen 1 20; ${atEach('123', 'promise 4 to=n1')}

@@ -31,10 +31,14 @@ interface Span {
   readonly quorums: readonly Quorums[];
 }
 
-/** The first and last commit that need votes of one ballot, and the configurations of the first. */
+/** The first and last commit that need votes of one ballot under the same configurations. */
 interface Tally extends Span {
-  readonly upto: number;
+  readonly ballot: Ballot;
+  upto: number;
 }
+
+const hasQuorums = (span: Span | undefined, quorums: readonly Quorums[]): boolean =>
+  span?.quorums[0] === quorums[0] && span?.quorums[1] === quorums[1];
 
 export class Denials {
   /** The latest report of each log by each node, which denies the most. */
@@ -43,7 +47,7 @@ export class Denials {
   private readonly commits = new Map<Ballot, number>();
   /** For each node and ballot, the last commit whose `quorum` names the node. */
   private readonly namedVotes = new Map<string, { node: string; ballot: Ballot; upto: number }>();
-  private readonly tallies = new Map<Ballot, Tally>();
+  private readonly tallies = new Map<Ballot, Tally[]>();
   private readonly spans: Span[] = [];
   private committedLength = 0;
 
@@ -85,8 +89,7 @@ export class Denials {
         ballot === undefined
           ? [membership.quorumsAt(event.at)]
           : membership.quorumsChoosing(ballots.stateOf(ballot), upto);
-      const [current, previous] = this.spans.at(-1)?.quorums ?? [];
-      if (quorums[0] !== current || quorums[1] !== previous)
+      if (!hasQuorums(this.spans.at(-1), quorums))
         this.spans.push({ from: this.committedLength + 1, quorums });
       this.committedLength = upto;
     }
@@ -107,12 +110,13 @@ export class Denials {
     // An earlier ballot may have chosen the entries that the leader adopted.
     const adoptedLength = 'ballot' in event ? 0 : (stated.find(ballot)?.start.length ?? Infinity);
     if (upto <= adoptedLength) return;
-    const tally = this.tallies.get(ballot) ?? {
-      from: upto,
-      upto,
-      quorums: membership.quorumsChoosing(ballots.stateOf(ballot), upto),
-    };
-    this.tallies.set(ballot, { ...tally, upto: Math.max(upto, tally.upto) });
+    const tallies = this.tallies.get(ballot) ?? [];
+    const latest = tallies.at(-1);
+    if (upto <= (latest?.upto ?? 0)) return;
+    const quorums = membership.quorumsChoosing(ballots.stateOf(ballot), upto);
+    if (latest !== undefined && hasQuorums(latest, quorums)) latest.upto = upto;
+    else tallies.push({ ballot, from: (latest?.upto ?? upto - 1) + 1, upto, quorums });
+    this.tallies.set(ballot, tallies);
   }
 
   /** Returns true if no quorum can have voted for some committed entry in this range. */
@@ -123,17 +127,19 @@ export class Denials {
   /** However long a log of an older ballot is, it shows that the node has not voted since. */
   private denyBallotIn(firstEntry: number, lastEntry: number): boolean {
     const reports = [...this.reports.values()];
-    return [...this.tallies].some(([ballot, { from, upto, quorums }]) => {
+    return [...this.tallies.values()].flat().some(({ ballot, from, upto, quorums }) => {
       if (upto < firstEntry || from > lastEntry) return false;
-      const deniers = reports
-        .filter(
-          (report) =>
-            report.ballot > ballot && (report.lastBallot < ballot || report.length < from),
-        )
-        .map(({ node }) => node);
+      const deniers = reports.filter(
+        (report) => report.ballot > ballot && (report.lastBallot < ballot || report.length < upto),
+      );
       return (
-        !this.hasQuorumWithout(deniers, quorums) ||
-        deniers.some((node) => this.namedVotes.has(`${node} ${ballot}`))
+        !this.hasQuorumWithout(
+          deniers.map(({ node }) => node),
+          quorums,
+        ) ||
+        deniers.some(
+          ({ node, lastBallot }) => lastBallot < ballot && this.namedVotes.has(`${node} ${ballot}`),
+        )
       );
     });
   }
