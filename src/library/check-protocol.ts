@@ -9,6 +9,7 @@ import type {
   ModelEvent,
   ModelLine,
 } from '../check/node-model/types.js';
+import { isHeapFull } from '../engine/general/heap.nodejs.js';
 import {
   booleanValidator,
   createValidator,
@@ -115,5 +116,8 @@ export async function checkProtocol<S, A>(
     events: [events, eventsValidator],
     options: [options, optionsValidator],
   });
-  return checkModelTrace(protocol, [{ ...options, batches: batchesOf(events) }], options);
+  return checkModelTrace(protocol, [{ ...options, batches: batchesOf(events) }], {
+    ...options,
+    isHeapFull,
+  });
 }

@@ -13,9 +13,11 @@ import type { Move } from './candidates.js';
 import type { Packet } from './channels.js';
 import { GroupTally } from './coverage.js';
 import { Follower } from './follower.js';
-import { NOTHING_EXERCISED } from './gaps.js';
+import { MEMORY_LIMIT, NOTHING_EXERCISED, unconfirmedMessage } from './gaps.js';
 import { Invariants } from './invariants.js';
 import type { ClusterProtocol } from './invariants.js';
+import { HeapFullError, Monitor } from './monitor.js';
+import type { MonitorOptions } from './monitor.js';
 import { CAUSAL_ORDER, MoveCursor, explainRefusedDelivery } from './order.js';
 import { Reader } from './reader.js';
 import { RecentRun, actionOf } from './recent-run.js';
@@ -32,10 +34,15 @@ import { hashOf } from './values.js';
 
 const DEFAULT_MAX_CANDIDATES = 2000;
 
+interface Options extends ModelCheckOptions, MonitorOptions {
+  /** Every file is complete, and no message is taken on trust. */
+  readonly isStrict?: boolean | undefined;
+}
+
 export async function checkModelTrace<S, A>(
   protocol: Protocol<S, A>,
   sources: readonly ModelSource[],
-  { maxCandidates = DEFAULT_MAX_CANDIDATES }: ModelCheckOptions = {},
+  { maxCandidates = DEFAULT_MAX_CANDIDATES, isStrict = false, ...monitorOptions }: Options = {},
 ): Promise<ModelCheckResult> {
   const cluster = clusterBehind(protocol);
   if (cluster === undefined)
@@ -44,18 +51,26 @@ export async function checkModelTrace<S, A>(
       'A trace can be checked only against a model of nodes and messages.',
       'Build the model with nodeProtocol, and leave its initial and next unchanged.',
     );
-  const followers = cluster.nodes.map((node) => new Follower(cluster, node, maxCandidates));
+  const monitor = new Monitor(monitorOptions);
+  const followers = cluster.nodes.map(
+    (node) => new Follower(cluster, node, maxCandidates, monitor),
+  );
   const reader = new Reader(
-    sources,
+    sources.map((source) => ({
+      ...source,
+      complete: isStrict || source.complete === true,
+      batches: monitor.watch(source.batches),
+    })),
     new Map(followers.map((follower) => [follower.node.name, follower])),
   );
   try {
-    await reader.refuseUnknownNodes();
     return await new MergedCheck(
       cluster,
       protocol as unknown as ClusterProtocol,
       followers,
       reader,
+      monitor,
+      isStrict,
     ).run();
   } finally {
     await reader.close();
@@ -78,6 +93,8 @@ class MergedCheck {
     protocol: ClusterProtocol,
     private readonly followers: readonly Follower[],
     private readonly reader: Reader,
+    private readonly monitor: Monitor,
+    private readonly isStrict: boolean,
   ) {
     for (const follower of followers) {
       const { name, group } = follower.node;
@@ -90,27 +107,62 @@ class MergedCheck {
   }
 
   async run(): Promise<ModelCheckResult> {
+    try {
+      await this.reader.refuseUnknownNodes();
+      await this.merge();
+    } catch (error) {
+      if (!(error instanceof HeapFullError)) throw error;
+      this.gaps.push(MEMORY_LIMIT);
+    }
+    return this.result();
+  }
+
+  private async merge(): Promise<void> {
     const { followers, reader, invariants } = this;
     // A node's declarations arrive with its first line, and the channels depend on them.
     for (const follower of followers) {
       while (!follower.advance()) await reader.readFor(follower);
       const { declarations, firstLine } = follower;
-      if (declarations.lateStart === true && firstLine !== undefined) invariants.stop(firstLine);
+      if (declarations.lateStart === true && firstLine !== undefined)
+        this.loseTrackOf(follower, firstLine);
     }
     for (const next of mergeNodes(this.cursors, CAUSAL_ORDER, () => this.fill())) {
       if (!(next instanceof MoveCursor)) await next;
       else if (next.isDoubtfulRepeat)
         next.channel!.spareRepeats = await countSpareRepeats(next, reader);
       else if (this.admitDelivery(next)) this.apply(next, next.head!);
-      else {
-        await reader.readAll();
-        for (const follower of followers) follower.advance(Infinity);
-        this.mismatch = explainRefusedDelivery(next);
-      }
+      else await this.refuseDelivery(next);
       if (this.mismatch !== undefined || invariants.violation !== undefined) break;
+      this.monitor.tick();
     }
-    invariants.catchUp();
-    return this.result();
+    const completeNodes = followers
+      .filter(({ declarations }) => declarations.complete === true)
+      .map(({ node }) => node);
+    if (invariants.violation === undefined)
+      invariants.finish(this.mismatch === undefined ? completeNodes : []);
+  }
+
+  private async refuseDelivery(cursor: MoveCursor): Promise<void> {
+    try {
+      await this.reader.readAll();
+      for (const follower of this.followers) follower.advance(Infinity);
+    } finally {
+      // The later lines only improve the explanation, so a full heap does not change the verdict.
+      this.mismatch = explainRefusedDelivery(cursor);
+    }
+  }
+
+  /** The node's unseen steps may depend on moves that are not merged yet, or on a node without lines. */
+  private loseTrackOf({ node }: Follower, event: ModelEvent): void {
+    this.invariants.loseOrder(event);
+    this.invariants.forget(node);
+    for (const other of this.followers)
+      if (
+        other.hasAllLines &&
+        other.firstLine === undefined &&
+        other.declarations.complete !== true
+      )
+        this.invariants.forget(other.node);
   }
 
   /** Gives every unfinished node a next move, or starts to read the lines that one needs. */
@@ -129,12 +181,15 @@ class MergedCheck {
     if (delivery === 'ready' || delivery === 'repeat') return true;
     if (!cursor.mayTrustSender) return false;
     const { event } = cursor.head!;
-    const { handlers, node } = cursor.sender!.follower;
+    const { follower, head } = cursor.sender!;
+    const { handlers, node, declarations } = follower;
     this.unconfirmed.count++;
     this.unconfirmed.first ??= event;
-    // The unlogged steps of a sender that reacts may depend on moves that are not merged yet.
-    if (handlers.canReact()) this.invariants.stop(event);
-    else this.invariants.forget(node);
+    // Otherwise the message is from before a late start, which leaves the sender's state known.
+    if (head === undefined && declarations.complete !== true) {
+      if (handlers.canReact()) this.loseTrackOf(follower, event);
+      else this.invariants.forget(node);
+    }
     const packet = this.packetOf(node.name, event.data.message);
     this.post(cursor.sender!, event.node, packet, hashOf(event.data.message));
     return true;
@@ -150,7 +205,7 @@ class MergedCheck {
       return;
     }
     if (stop?.gap !== undefined) this.gaps.push(stop.gap);
-    if (kind === 'skip') invariants.stop(event);
+    if (kind === 'skip') this.loseTrackOf(cursor.follower, event);
     if (kind !== 'queue') {
       this.time++;
       cursor.channel?.deliver(this.time);
@@ -160,8 +215,10 @@ class MergedCheck {
       // On a persistent network, the model has no step for an ignored or lost message.
       const { network } = this.cluster;
       const isStep = network !== 'persistent' || (kind !== 'ignore' && kind !== 'lose');
-      if (isStep && invariants.isActive)
+      if (isStep && kind !== 'skip' && invariants.isActive) {
+        invariants.recall(node, cursor.local);
         invariants.check(this.time, node, local, actionOf(network, move), event);
+      }
     }
     cursor.finishMove();
   }
@@ -201,7 +258,7 @@ class MergedCheck {
       gaps,
       coverage: [...this.tallies.values()].map(({ coverage }) => coverage),
       invariants: invariants.counts,
-      invariantsStoppedAt: invariants.stoppedAt,
+      invariantsStoppedAt: invariants.orderLostAt,
       unloggedNodes: followers
         .filter(({ firstLine }) => firstLine === undefined)
         .map(({ node }) => node.name),
@@ -211,7 +268,10 @@ class MergedCheck {
       return { verdict: 'unsafe', violation, run: this.recentRun.toRun(), ...facts };
     if (mismatch !== undefined)
       return { verdict: 'deviates', mismatch, run: this.recentRun.toRun(), ...facts };
-    gaps.push(...followers.flatMap(({ startGap }) => startGap ?? []));
+    if (!gaps.includes(MEMORY_LIMIT))
+      gaps.push(...followers.flatMap(({ startGap }) => startGap ?? []));
+    if (this.isStrict && this.unconfirmed.first !== undefined)
+      gaps.push(unconfirmedMessage(this.unconfirmed.first));
     if (gaps.length === 0 && !followers.some(({ isExercised }) => isExercised))
       gaps.push(NOTHING_EXERCISED);
     return { verdict: gaps.length > 0 ? 'inconclusive' : 'conforms', ...facts };

@@ -12,9 +12,12 @@ import { Handlers } from './handlers.js';
 import { LineSearch, afterSend } from './line-search.js';
 import type { NodeRules } from './line-search.js';
 import { explainMismatch } from './mismatch.js';
+import { HeapFullError } from './monitor.js';
+import type { Monitor } from './monitor.js';
 import { LOOKAHEAD_LINES, PendingLines } from './pending-lines.js';
 import type { Line } from './pending-lines.js';
 import { Queue } from './queue.js';
+import { SearchBudget } from './search-budget.js';
 import type { ModelDeclarations, ModelGap } from './types.js';
 import { isSameJson } from '../../base/objects.js';
 
@@ -32,6 +35,7 @@ export class Follower {
   /** True once a line has shown a send or a new state that the model could have refused. */
   isExercised = false;
   peakCandidates = 0;
+  private readonly budget: SearchBudget;
   private rules: NodeRules | undefined;
   /** Empty before the state of a late start, after a stop, and at the end. */
   private candidates: Candidate[] = [];
@@ -42,8 +46,10 @@ export class Follower {
     private readonly cluster: Cluster,
     readonly node: ClusterNode,
     private readonly maxCandidates: number,
+    monitor: Monitor,
   ) {
-    this.handlers = new Handlers(cluster, node, this.lines);
+    this.handlers = new Handlers(cluster, node, this.lines, monitor);
+    this.budget = new SearchBudget(maxCandidates);
   }
 
   private get isFinished(): boolean {
@@ -102,6 +108,7 @@ export class Follower {
     try {
       this.search(line, this.rules!);
     } catch (cause) {
+      if (cause instanceof HeapFullError) throw cause;
       // The merge throws it in its turn, because an earlier mismatch may have caused it.
       const error = new ModelError(
         'HANDLER_FAILED',
@@ -117,14 +124,17 @@ export class Follower {
     const isBeforeRestart = this.lines.at(1)?.data.restart === true;
     const { before, after, width } = new LineSearch(rules, this.candidates, line, isBeforeRestart);
     this.peakCandidates = Math.max(this.peakCandidates, width);
-    if (width > this.maxCandidates) {
+    if (!this.budget.spend(width, before.list[0]!.move.local)) {
       const silentSteps = rules.unloggedSteps.filter((name) =>
-        before.list.some(
-          ({ move, owed }) => move.name === name && move.event === line && owed.length === 0,
+        before.list.some(({ move }) =>
+          this.handlers
+            .step(name, move.local)
+            .some(({ sent }) => sent.every(({ to }) => to.length === 0)),
         ),
       );
       const gap = tooManyCandidates(
         line,
+        width,
         this.maxCandidates,
         silentSteps,
         rules.hasUnloggedRestarts,

@@ -16,13 +16,17 @@ export const lateStart = (event: ModelEvent): ModelGap => ({
 
 export const tooManyCandidates = (
   event: ModelEvent,
+  width: number,
   limit: number,
   silentSteps: readonly string[],
   hasUnloggedRestarts: boolean,
 ): ModelGap => ({
   kind: 'too-many-candidates',
   event,
-  message: `${event.node} could be in more than ${limit} states of the model.`,
+  message:
+    width > limit
+      ? `${event.node} could be in more than ${limit} states of the model.`
+      : `${event.node} could be in ${width} states of the model, and following so many has used up the work that --limit candidates=${limit} allows.`,
   remedy:
     (hasUnloggedRestarts ? 'Log each restart, and remove "unloggedRestarts". ' : '') +
     (silentSteps.length > 0
@@ -46,13 +50,26 @@ export const unknownInbox = (event: ModelEvent): ModelGap => ({
   remedy: 'Log each message in the inbox as {"from": NODE, "message": MESSAGE, "queued": true}.',
 });
 
-export const unloggedSender = (
+export const doubtfulViolation = (
   event: ModelEvent,
   invariant: string,
   senders: readonly string[],
 ): ModelGap => ({
   kind: 'unlogged-sender',
   event,
-  message: `${invariant} is false here, but it reads inboxes that may lack messages from ${senders.join(', ')}.`,
-  remedy: `Log all that ${senders.join(', ')} sent.`,
+  message: `${invariant} does not hold here, but missing events of ${senders.join(', ')} might explain that.`,
+  remedy: `Log all that ${senders.join(', ')} received and sent, from the start of the run to its end.`,
 });
+
+export const unconfirmedMessage = (event: ModelEvent): ModelGap => ({
+  kind: 'unlogged-sender',
+  event,
+  message: `The trace does not show that ${event.data.from!} sent this message, and --strict takes none on trust.`,
+  remedy: `Record ${event.data.from!} from its start, or leave out --strict.`,
+});
+
+export const MEMORY_LIMIT: ModelGap = {
+  kind: 'memory-limit',
+  message: "The check stopped at Node's heap limit.",
+  remedy: 'Raise it with NODE_OPTIONS=--max-old-space-size=MB, or record a shorter run.',
+};

@@ -10,6 +10,7 @@ import { SearchBounds } from '../../../model/nodes/search-bounds.js';
 import { typeNameOf } from '../../../model/nodes/text.js';
 import type { NodeContext, NodeEnvelope } from '../../../model/nodes/types.js';
 import { canonicalText } from '../../engine/general/plain-data.js';
+import type { Monitor } from './monitor.js';
 import type { PendingLines } from './pending-lines.js';
 import type { ModelLine } from './types.js';
 import { isSameJson } from '../../base/objects.js';
@@ -45,6 +46,7 @@ export class Handlers {
     private readonly cluster: Cluster,
     node: ClusterNode,
     private readonly lines: PendingLines,
+    private readonly monitor: Monitor,
   ) {
     const { within, choose, readInbox } = this;
     this.stepNames = Object.keys(node.steps ?? {});
@@ -125,6 +127,7 @@ export class Handlers {
   };
 
   private call(kind: HandlerKind, input: HandlerInput, local: unknown): Effect[] {
+    this.monitor.noteHandlerCall();
     if (this.callCount++ < CHECKED_CALLS || this.callCount % SAMPLE_INTERVAL === 0)
       this.assertPure(kind, input, local);
     let effects = this.run(kind, input, local, FIRST_EXCESSES);

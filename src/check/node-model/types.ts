@@ -84,6 +84,7 @@ export interface ModelGap {
     | 'nothing-exercised'
     | 'late-start'
     | 'too-many-candidates'
+    | 'memory-limit'
     | 'endless-choice'
     | 'unknown-inbox'
     | 'unlogged-sender';
@@ -128,7 +129,7 @@ export interface ModelCheckResult {
     readonly evaluations: number;
     readonly firstSkippedAt?: ModelEvent | undefined;
   }[];
-  /** The line from which the global state was unknown, so that no invariant was evaluated. */
+  /** The line from which the global state was unknown, so that invariants saw only the logged nodes. */
   readonly invariantsStoppedAt?: ModelEvent | undefined;
   readonly unloggedNodes: readonly string[];
   /** The receives that were taken on trust, because the send may lie outside the sender's lines. */

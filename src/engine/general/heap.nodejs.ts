@@ -1,5 +1,6 @@
 import { totalmem } from 'node:os';
-import { getHeapSpaceStatistics, getHeapStatistics } from 'node:v8';
+import { getHeapSpaceStatistics, getHeapStatistics, setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
 import type { Heap } from './memory.js';
 
 /** Returns the default memory limit: three quarters of the memory available to this process. */
@@ -33,3 +34,11 @@ export const nodeHeap: Heap = {
     return oldBytes > MAX_HEAP_FRACTION * limitBytes;
   },
 };
+
+/** Confirms a nearly full heap by a collection, because an earlier task may have left it full of garbage. */
+export function isHeapFull(): boolean {
+  if (!nodeHeap.isNearlyFull()) return false;
+  setFlagsFromString('--expose-gc');
+  runInNewContext('globalThis.gc?.()');
+  return nodeHeap.isNearlyFull();
+}

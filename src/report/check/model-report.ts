@@ -183,12 +183,12 @@ function limitationRows({
     if (evaluations > 0 && firstSkippedAt !== undefined)
       rows.push([
         'Note',
-        `${name} was evaluated only ${plural(evaluations, 'time')}: from ${placeOf(firstSkippedAt)} on, it reads long inboxes or a node whose events are missing.`,
+        `${name} was evaluated only ${plural(evaluations, 'time')}: from ${placeOf(firstSkippedAt)} on, it reads long inboxes or state that depends on missing events.`,
       ]);
   if (invariantsStoppedAt !== undefined && skippedNames.length < invariants.length)
     rows.push([
       'Note',
-      `No invariant was evaluated from ${placeOf(invariantsStoppedAt)} on, because the global state is unknown.`,
+      `The global state is unknown from ${placeOf(invariantsStoppedAt)} on, so the invariants saw only the logged nodes.`,
     ]);
   return rows;
 }
