@@ -24,13 +24,46 @@ const UNUSUAL_NUMBER = /\d(?:[.eE]|\d{9})|-0/;
 /** A quick test. If it is false, every number is a plain integer of at most nine digits. */
 export const mayHaveUnusualNumber = (json: string): boolean => UNUSUAL_NUMBER.test(json);
 
+const markNumber = (text: string): string => `"${ESCAPED_MARKER}${text}"`;
+
 /** Like `JSON.parse`, but with exact numbers. A caller that has its result passes it as `rounded`. */
 export function parseExactJson(json: string, rounded: unknown = JSON.parse(json)): unknown {
   const markedJson = replaceNumbers(json, (text) =>
-    String(Number(text)) === text ? text : `"${ESCAPED_MARKER}${text}"`,
+    String(Number(text)) === text ? text : markNumber(text),
   );
   return markedJson === json ? rounded : JSON.parse(markedJson);
 }
+
+const LONG_INTEGER = /^-?[1-9]\d{15,127}$/;
+
+/** Returns true for an integer of up to 128 digits whose magnitude exceeds 2^53 - 1. */
+export const isWideInteger = (text: string): boolean =>
+  LONG_INTEGER.test(text) && (text.length > 17 || !Number.isSafeInteger(Number(text)));
+
+const markIfWide = (text: string): string => (isWideInteger(text) ? markNumber(text) : text);
+
+/** Parses valid JSON. Only wide integers become exact numbers, so 1.0 still equals 1. */
+export const parseWideJson = (json: string): unknown =>
+  JSON.parse(/\d{16}/.test(json) ? replaceNumbers(json, markIfWide) : json);
+
+const LIKELY_WIDE_INTEGER = /((?:[^\\]":|[,[]) ?)(-?\d{16,})(?=[,\]}])/g;
+
+/**
+ * A quicker `parseWideJson` for any text, which does not track strings. It rounds an integer amid
+ * unusual white space. If it marks digits inside a string, a backslash follows that string, so it
+ * throws, as it does for invalid JSON.
+ */
+export const parseWideJsonQuickly = (json: string): unknown =>
+  JSON.parse(
+    json.replace(
+      LIKELY_WIDE_INTEGER,
+      (_, before: string, text: string) => before + markIfWide(text),
+    ),
+  );
+
+export const exactNumber = (text: string): string => MARKER + text;
+
+export const exactNumberText = (value: unknown): string => (value as string).slice(MARKER.length);
 
 export const isExactNumber = (value: unknown): boolean =>
   typeof value === 'string' && value.startsWith(MARKER);
@@ -38,7 +71,7 @@ export const isExactNumber = (value: unknown): boolean =>
 /** Returns what ordinary JSON makes of an exact number, and any other value as it is. */
 export function roundExactNumber(value: unknown): unknown {
   if (!isExactNumber(value)) return value;
-  const number = Number((value as string).slice(MARKER.length));
+  const number = Number(exactNumberText(value));
   return Number.isFinite(number) ? number : null;
 }
 

@@ -6,6 +6,7 @@
  * This file holds what the exporters share: the list of values, syntax-safe node names and one-line
  * event descriptions.
  */
+import { isExactNumber } from '../base/exact-json.js';
 import { highestVoteAmong } from '../../model/history.js';
 import { showVote } from '../../model/types.js';
 import type { CompiledTrace } from '../check/rules/compile.js';
@@ -59,7 +60,9 @@ export function traceValuesOf({ trace, valueOf }: CompiledTrace): unknown[] {
  * their canonical JSON.
  */
 export const formatValues = (values: readonly unknown[]): string[] =>
-  values.every((value) => typeof value === 'string') ? [...values] : values.map(canonicalJson);
+  values.every((value): value is string => typeof value === 'string' && !isExactNumber(value))
+    ? [...values]
+    : values.map(canonicalJson);
 
 /**
  * Returns the trace header to export. If the header declares an `events` count, the count is

@@ -203,15 +203,15 @@ describe('invalid files', () => {
     ],
     [
       'NUMBER_TOO_LARGE',
-      'a ballot beyond 2^53',
+      'a float ballot beyond 2^53',
       2,
-      `${HEADER_WITHOUT_COUNT}{"at":"p1","kind":"prepare","ballot":9007199254740993}\n`,
+      `${HEADER_WITHOUT_COUNT}{"at":"p1","kind":"prepare","ballot":9.1e15}\n`,
     ],
     [
       'NUMBER_TOO_LARGE',
-      'a value beyond 2^53',
+      'a float value beyond 2^53',
       2,
-      `${HEADER_WITHOUT_COUNT}{"at":"p1","kind":"propose","value":[-9007199254740993]}\n`,
+      `${HEADER_WITHOUT_COUNT}{"at":"p1","kind":"propose","value":[-9.1e15]}\n`,
     ],
     [
       'BALLOT_NOT_ALLOWED',

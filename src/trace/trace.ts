@@ -1,4 +1,5 @@
 /** Reads the traces in a file one after another, as a stream of bytes. */
+import { fieldOf } from './wire/field-names.js';
 import { plural } from '../base/base.js';
 import type { SourcePosition } from './parse/errors.js';
 import { TraceError, traceError } from './parse/errors.js';
@@ -238,7 +239,7 @@ export class TraceReader {
   private readLine(line: Line): void {
     const data = this.trace === undefined ? this.parseFirstLine(line) : parseLine(line, this.file);
     const position = { file: this.file, line: line.number };
-    if ('format' in data) {
+    if (fieldOf(data, 'format') !== undefined) {
       if (this.trace !== undefined) closeTrace(this.trace);
       this.trace = undefined;
       this.trace = openTrace(data, position, this.openConsumer);
@@ -429,7 +430,7 @@ function addEventLine(
   }
   trace.lineCount += 1;
   trace.lastLine = position.line;
-  const { kind } = data;
+  const kind = fieldOf(data, 'kind');
   if (
     typeof kind !== 'string' ||
     !(isUnknownKind(kind) || isCustomEvent(kind, data, trace, position))
@@ -471,9 +472,10 @@ function isCustomEvent(
 /** Records only the node and sequence number of a line whose event kind the checker ignores. */
 function recordIgnoredLine(
   { ignored, context, consumer }: OpenTrace,
-  { at, i }: JsonObject,
+  data: JsonObject,
   { line }: Required<SourcePosition>,
 ): void {
+  const [at, i] = [fieldOf(data, 'at'), fieldOf(data, 'i')];
   const isIndex =
     (typeof i === 'number' && Number.isInteger(i) && i >= 0) ||
     (typeof i === 'string' && /^(0|[1-9][0-9]{0,127})$/.test(i));

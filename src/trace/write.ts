@@ -1,4 +1,5 @@
 /** Writes a trace as NDJSON. */
+import { stringifyExactJson } from '../base/exact-json.js';
 import type { Trace } from './trace.js';
 import { EVENT_FIELDS, HEADER_FIELDS } from './wire/fields.js';
 import type { TraceEvent, TraceHeader } from './wire/wire.js';
@@ -28,7 +29,7 @@ function serializeLine(data: TraceHeader | TraceEvent, fields: readonly string[]
   const entries = Object.entries(data);
   const fieldRank = (name: string): number =>
     fields.includes(name) ? fields.indexOf(name) : fields.length;
-  return `${JSON.stringify(Object.fromEntries(entries.sort(([a], [b]) => fieldRank(a) - fieldRank(b))))}\n`;
+  return `${stringifyExactJson(Object.fromEntries(entries.sort(([a], [b]) => fieldRank(a) - fieldRank(b))))}\n`;
 }
 
 /**

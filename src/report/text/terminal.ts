@@ -1,6 +1,7 @@
 /**
  * Prepares report lines for a terminal or CI log, by wrapping them and escaping workflow commands.
  */
+import { stringifyExactJson } from '../../base/exact-json.js';
 
 /** Matches the prefix of a line: its indentation and an optional label, number or arrow. */
 const LINE_PREFIX = /^ *(?:[a-z]+ {2,}|\d+\. |=> )?/;
@@ -47,7 +48,7 @@ export const escapeWorkflowCommands = (line: string): string =>
  */
 export const toPrintableJson = (value: unknown): string =>
   escapeWorkflowCommands(
-    JSON.stringify(value).replace(
+    stringifyExactJson(value).replace(
       /[\u007f-\u009f\u2028\u2029]/g,
       (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`,
     ),

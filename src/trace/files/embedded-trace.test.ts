@@ -215,7 +215,7 @@ it.each([
   ],
   [
     'a number that is rounded',
-    '{"level":30,"at":"a1","kind":"accepted","ballot":1,"value":9007199254740993}',
+    '{"level":30,"at":"a1","kind":"accepted","ballot":1,"value":9007199254740993.5}',
     'NUMBER_TOO_LARGE',
   ],
   [

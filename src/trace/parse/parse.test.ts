@@ -1,5 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
+import { parseWideJson } from '../../base/exact-json.js';
 import { TraceError } from './errors.js';
 import { parseLine } from './parse.js';
 import { MAX_JSON_DEPTH } from './scan.js';
@@ -54,7 +55,7 @@ describe('parseLine', () => {
       ...Array.from('{}[]:,"\\/ \t\n-+.0123456789eEtrufalsnd\u0000\u001f\u00e9\ufeff\u2028'),
     );
     const expectAccepted = (text: string): void => {
-      expect(parse(text)).toEqual(JSON.parse(text));
+      expect(parse(text)).toEqual(parseWideJson(text));
     };
     fc.assert(fc.property(safeJsonObject, expectAccepted), { numRuns: 400 });
     fc.assert(
@@ -168,14 +169,14 @@ describe('parseLine', () => {
   });
 
   test.each([
-    '9007199254740992',
-    '-9007199254740992',
-    '9007199254740993',
+    '9007199254740992.0',
+    '-9007199254740992.5',
+    '9'.repeat(129),
     '1e16',
     '1e400',
     '-1e400',
     '4e99999999',
-  ])('rejects a number beyond the safe integer range: %s', (number) => {
+  ])('rejects a large number that it cannot compare exactly: %s', (number) => {
     expect(parseErrorOf(`{"v":[${number}]}`)).toMatchObject({
       code: 'NUMBER_TOO_LARGE',
       location: { line: 7, column: 7 },

@@ -1,9 +1,11 @@
 /** Parses one line of a trace into a JSON object. */
+import { parseWideJson, parseWideJsonQuickly } from '../../base/exact-json.js';
+import { isObject } from '../../base/objects.js';
 import type { ErrorDetails } from './errors.js';
 import { traceError } from './errors.js';
 import type { Line } from './lines.js';
-import type { ScanCode } from './scan.js';
-import { scanJson } from './scan.js';
+import type { ScanCode, ScanErrorFactory } from './scan.js';
+import { needsScan, scanJson } from './scan.js';
 import { showJson, showText } from './show.js';
 import { TRUNCATED_FILE_HINT } from './utf8.js';
 
@@ -16,7 +18,8 @@ const HINTS: Readonly<Record<ScanCode, string>> = {
   TOO_DEEP: 'replace the deeply nested value with a string or a hash',
   FORBIDDEN_KEY: 'rename the key, because it has a special meaning in JavaScript',
   DUPLICATE_KEY: 'remove the duplicate key, because JSON parsers disagree on which value to keep',
-  NUMBER_TOO_LARGE: 'write the number as a string, such as "9007199254740993", to avoid rounding',
+  NUMBER_TOO_LARGE:
+    'write the number as a string, or as an integer of up to 128 digits without a point or an exponent',
 };
 
 /** The hint for input that looks like a model checker's run. */
@@ -50,13 +53,23 @@ function hintFor({ text }: Line, code: ScanCode): string {
 
 /**
  * Parses a line as a JSON object that is safe to use: it has no duplicate or prototype-polluting
- * keys, no numbers beyond the safe integer range, and at most 64 levels of nesting. Throws
+ * keys, and at most 64 levels of nesting. Integers beyond 53 bits become exact numbers. Throws
  * TraceSyntaxError with a code of scan.ts, TRACE_CUT for a truncated last line, or NOT_AN_OBJECT.
  */
 export function parseLine(line: Line, file: string): JsonObject {
+  try {
+    const data = parseWideJsonQuickly(line.text);
+    if (isObject(data) && !needsScan(line.text, data)) return data;
+  } catch {
+    // The scanner locates the error, if there is one.
+  }
+  return scanAndParseLine(line, file);
+}
+
+function scanAndParseLine(line: Line, file: string): JsonObject {
   const { number, text, isTerminated } = line;
   const isMultilineJson = number === 1 && MULTILINE_JSON_START.test(text);
-  scanJson(text, (code, offset, expected, end) => {
+  const createError: ScanErrorFactory = (code, offset, expected, end) => {
     const isTruncated = code === 'INVALID_JSON' && offset === text.length && !isTerminated;
     const details: ErrorDetails = {
       expected,
@@ -72,9 +85,10 @@ export function parseLine(line: Line, file: string): JsonObject {
       { file, line: number, column: offset + 1 },
       details,
     );
-  });
-  const data: unknown = JSON.parse(text);
-  if (typeof data === 'object' && data !== null && !Array.isArray(data)) return data as JsonObject;
+  };
+  scanJson(text, createError, { allowsWideIntegers: true });
+  const data = parseWideJson(text);
+  if (isObject(data)) return data;
   throw traceError(
     'NOT_AN_OBJECT',
     { file, line: number },

@@ -4,6 +4,7 @@
  * and numbers beyond the safe integer range. parse.test.ts checks that it otherwise accepts exactly
  * what JSON.parse accepts.
  */
+import { isWideInteger } from '../../base/exact-json.js';
 
 export type ScanCode =
   'INVALID_JSON' | 'TOO_DEEP' | 'FORBIDDEN_KEY' | 'DUPLICATE_KEY' | 'NUMBER_TOO_LARGE';
@@ -22,11 +23,14 @@ export type ScanErrorFactory = (
 /** The maximum nesting depth of objects and arrays. */
 export const MAX_JSON_DEPTH = 64;
 
+const QUOTE = 0x22;
+
 const FORBIDDEN_KEYS = new Set(['__proto__', 'constructor', 'prototype']);
 
 interface Cursor {
   readonly text: string;
   readonly createError: ScanErrorFactory;
+  readonly allowsWideIntegers: boolean;
   offset: number;
 }
 
@@ -34,8 +38,12 @@ interface Cursor {
  * Validates a line of JSON in linear time, and throws the result of `createError` at the first
  * error.
  */
-export function scanJson(text: string, createError: ScanErrorFactory): void {
-  const cursor: Cursor = { text, createError, offset: 0 };
+export function scanJson(
+  text: string,
+  createError: ScanErrorFactory,
+  { allowsWideIntegers = false } = {},
+): void {
+  const cursor: Cursor = { text, createError, allowsWideIntegers, offset: 0 };
   scanValue(cursor, 0);
   if (skipSpace(cursor) !== undefined)
     throw createError('INVALID_JSON', cursor.offset, 'the end of the line');
@@ -59,6 +67,35 @@ export function isSafeJson(value: unknown, depth = 0): boolean {
       return false;
   return true;
 }
+
+/** Returns the number of keys at all depths of a parsed value, or NaN if it is not safe. */
+function countSafeKeys(value: unknown, depth: number): number {
+  if (typeof value !== 'object' || value === null) return isSafeJson(value) ? 0 : NaN;
+  if (depth === MAX_JSON_DEPTH) return NaN;
+  let count = 0;
+  if (Array.isArray(value)) for (const item of value) count += countSafeKeys(item, depth + 1);
+  else
+    for (const name in value) {
+      if (FORBIDDEN_KEYS.has(name)) return NaN;
+      count += 1 + countSafeKeys((value as Record<string, unknown>)[name], depth + 1);
+    }
+  return count;
+}
+
+/** Returns an upper bound: the colon of a key follows an unescaped quote or white space. */
+function maxKeysIn(text: string): number {
+  let count = 0;
+  for (let index = text.indexOf(':'); index >= 0; index = text.indexOf(':', index + 1)) {
+    if (text.charCodeAt(index - 1) > QUOTE) continue;
+    const isEscaped = text[index - 2] === '\\' && text[index - 3] !== '\\';
+    if (!isEscaped) count += 1;
+  }
+  return count;
+}
+
+/** A quick test of a text and its parsed value. If it is false, `scanJson` would find no fault. */
+export const needsScan = (text: string, value: unknown): boolean =>
+  countSafeKeys(value, 0) !== maxKeysIn(text);
 
 function scanValue(cursor: Cursor, depth: number): void {
   const nextCharacter = skipSpace(cursor);
@@ -182,7 +219,7 @@ function scanScalar(cursor: Cursor): void {
   const token = cursor.text.slice(start, end);
   if (NUMBER.test(token)) {
     const isSafe = Math.abs(Number(token)) <= Number.MAX_SAFE_INTEGER;
-    if (!isSafe)
+    if (!isSafe && !(cursor.allowsWideIntegers && isWideInteger(token)))
       throw cursor.createError(
         'NUMBER_TOO_LARGE',
         start,

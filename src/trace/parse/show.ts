@@ -2,6 +2,7 @@
  * Sanitizes untrusted text for messages: short, on one line, and free of terminal control
  * characters.
  */
+import { stringifyExactJson } from '../../base/exact-json.js';
 import { escapeConfusables, escapeCodeUnits } from './confusables.js';
 
 const MAX_SHOWN_LENGTH = 80;
@@ -45,7 +46,7 @@ function digest(text: string): string {
 
 /** Formats a value as sanitized, truncated JSON. */
 export const showJson = (value: unknown): string =>
-  value === undefined ? 'nothing' : showText(JSON.stringify(value));
+  value === undefined ? 'nothing' : showText(stringifyExactJson(value));
 
 /**
  * Formats choices as `"a", "b" or "c"`. After eight choices, it gives only the number of the

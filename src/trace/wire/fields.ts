@@ -7,7 +7,9 @@ export type EventKind = TraceEvent['kind'];
 /** One definition in the JSON Schema. */
 export interface SchemaDefinition {
   readonly description?: string;
-  readonly properties?: Readonly<Record<string, { readonly const?: string }>>;
+  readonly properties?: Readonly<Record<string, SchemaDefinition>>;
+  readonly $ref?: string;
+  readonly items?: SchemaDefinition;
   readonly required?: readonly string[];
   readonly oneOf?: readonly { readonly $ref: string }[];
   readonly enum?: readonly string[];
@@ -16,9 +18,9 @@ export interface SchemaDefinition {
 }
 
 const definitions = schema.$defs as unknown as Readonly<Record<string, SchemaDefinition>>;
-const definitionOf = (reference: string): SchemaDefinition =>
+export const definitionOf = (reference: string): SchemaDefinition =>
   definitions[reference.slice('#/$defs/'.length)]!;
-const kindOf = (definition: SchemaDefinition): string => definition.properties!.kind!.const!;
+export const kindOf = (definition: SchemaDefinition): string => definition.properties!.kind!.const!;
 export const kindsOf = (union: SchemaDefinition): string[] =>
   union.oneOf!.map(({ $ref }) => kindOf(definitionOf($ref)));
 

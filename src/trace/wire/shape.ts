@@ -84,7 +84,7 @@ function toTraceError(
   return traceError('BAD_VALUE', locationOf(), {
     expected: describeExpectedValue(definition),
     got: showJson(data),
-    hint: hintFor(data, definition),
+    hint: hintFor(data),
   });
 }
 
@@ -119,14 +119,7 @@ function describeExpectedValue({
   return type === undefined ? 'another value' : `${/^[aeiou]/.test(type) ? 'an' : 'a'} ${type}`;
 }
 
-function hintFor(actualValue: unknown, { description = '' }: SchemaDefinition): string {
-  if (actualValue === null)
-    return 'do not use null. Omit the field if it was not logged, or write [] for "none"';
-  if (
-    typeof actualValue === 'number' &&
-    actualValue > 0x7fffffff &&
-    description.includes('decimal string')
-  )
-    return `write integers over 31 bits as strings: "${actualValue}"`;
+function hintFor(actualValue: unknown): string {
+  if (actualValue === null) return 'give a value, because only an optional field may be null';
   return 'correct the value; spec/trace-format.md lists the fields';
 }

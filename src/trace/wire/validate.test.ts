@@ -151,7 +151,7 @@ describe('header validation', () => {
     ['BAD_VALUE', 'linearized', { linearized: 1 }],
     ['BAD_VALUE', 'events', { events: -1 }],
     ['BAD_VALUE', 'events', { events: 1.5 }],
-    ['BAD_VALUE', 'title', { title: null }],
+    ['BAD_VALUE', 'title', { title: 7 }],
     ['MISSING_FIELD', 'fastQuorums', { profile: 'fast' }],
     ['NOT_IN_PROFILE', 'fastQuorums', { fastQuorums: { kind: 'majority' } }],
     [
@@ -252,12 +252,12 @@ describe('event validation', () => {
     ['BAD_VALUE', 'kind', { at: 'p1', kind: 'prepared' }],
     ['BAD_VALUE', 'ballot', { ...PREPARE, ballot: -1 }],
     ['BAD_VALUE', 'ballot', { ...PREPARE, ballot: 1.5 }],
-    ['BAD_VALUE', 'ballot', { ...PREPARE, ballot: 2147483648 }],
+    ['BAD_VALUE', 'ballot', { ...PREPARE, ballot: 2147483648.5 }],
     ['BAD_VALUE', 'ballot', { ...PREPARE, ballot: null }],
     ['BAD_VALUE', 'ballot', { ...PREPARE, ballot: [] }],
     ['BAD_VALUE', 'ballot', { ...PREPARE, ballot: [1, 'p1', 2] }],
     ['BAD_VALUE', 'ballot', { ...PREPARE, ballot: ['01', 'p1'] }],
-    ['BAD_VALUE', 'votes', { ...PROMISE, votes: null }],
+    ['BAD_VALUE', 'votes', { ...PROMISE, votes: {} }],
     ['BAD_VALUE', 'votes[1]', { ...PROMISE, votes: [{ ballot: 1, value: 1 }, null] }],
     ['BAD_VALUE', 'i', { ...PREPARE, i: '01' }],
     ['BAD_VALUE', 'of', { at: 'a1', kind: 'nack', ballot: 1, of: 'promise' }],
@@ -413,9 +413,8 @@ describe('error messages', () => {
   test('give the location, the expected and actual values, and a hint', () => {
     expect(describeError(eventError({ ...PREPARE, ballot: 'x7' }))).toBe(
       'log.ndjson:3: The ballot does not match the header. [BALLOT_NOT_ALLOWED]\n' +
-        '  field "ballot": expected an integer from 0 to 2147483647, or a larger one as a ' +
-        'decimal string, got "x7"\n' +
-        '  hint: write the ballot as a number or, above 31 bits, as a string of digits without ' +
+        '  field "ballot": expected a non-negative integer, got "x7"\n' +
+        '  hint: write the ballot as an unsigned number, or as a string of digits without ' +
         'leading zeros. For other kinds of ballot, change "ballots" in the header',
     );
   });
@@ -428,8 +427,7 @@ describe('error messages', () => {
     ['did you mean "a1"?', () => eventError({ ...PROMISE, at: 'A1' })],
     ['did you mean "prepare"?', () => eventError({ at: 'p1', kind: 'prepar' })],
     ['did you mean "synod"?', () => headerError({ profile: 'sinod' })],
-    ['do not use null', () => eventError({ ...PROMISE, votes: null })],
-    ['as strings: "4294967297"', () => eventError({ ...PREPARE, ballot: 4294967297 })],
+    ['only an optional field may be null', () => eventError({ ...PROMISE, ballot: null })],
     [
       '"ballots":{"kind":"pair"} in the header',
       () => eventError({ ...PREPARE, ballot: [1, 'p1'] }),

@@ -2,12 +2,14 @@
  * Defines equality of values. A value is any JSON, and two values are equal if their canonical JSON
  * is.
  */
+import { exactNumberText, isExactNumber } from '../../base/exact-json.js';
 
 /**
  * Serializes a parsed JSON value without white space and with keys sorted by UTF-16 code units, as
  * in RFC 8785, so that equal values give equal strings. -0 becomes 0.
  */
 export function canonicalJson(value: unknown): string {
+  if (isExactNumber(value)) return exactNumberText(value);
   if (typeof value !== 'object' || value === null) return JSON.stringify(value);
   if (Array.isArray(value)) return `[${value.map(canonicalJson).join(',')}]`;
   const members = Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1));

@@ -115,7 +115,7 @@ export function checkStartConfiguration(
 }
 
 /** The event kinds whose `slot` is the position of an entry in the replicated log. */
-const KINDS_WITH_POSITION: ReadonlySet<string> = new Set([
+export const KINDS_WITH_POSITION: ReadonlySet<string> = new Set([
   'propose',
   'returned',
   'unknown',

@@ -1,5 +1,5 @@
-/** Rewrites the large numbers in a running node's events as the strings that traces use for them. */
-import { replaceNumbers } from '../../base/exact-json.js';
+/** Rewrites the large numbers in events as the strings that traces use for them. */
+import { exactNumberText, isExactNumber, replaceNumbers } from '../../base/exact-json.js';
 import { isObject } from '../../base/objects.js';
 
 /** Turns each number whose magnitude exceeds 2^53 - 1 into a string. */
@@ -14,13 +14,22 @@ export const quoteUnsafeNumbers = (json: string): string =>
 
 const MAX_NUMERIC_BALLOT = 2 ** 31 - 1;
 
+/** Returns an integer of any size as a decimal string, and other data as it is. */
+export function quoteInteger(data: unknown): unknown {
+  if (isExactNumber(data)) return exactNumberText(data);
+  return Number.isSafeInteger(data) ? String(data) : data;
+}
+
+/** Like `quoteInteger`, but an integer of at most 31 bits stays a number. */
+export const quoteWideInteger = (data: unknown): unknown =>
+  typeof data === 'number' && data <= MAX_NUMERIC_BALLOT ? data : quoteInteger(data);
+
 /** The fields of an event or a vote that contain ballots. */
 const BALLOT_FIELDS = ['ballot', 'promised', 'votes', 'last', 'log'];
 
 /** Copies an event, or a list of them, with its ballots of more than 31 bits as strings. */
 export function quoteWideBallots(data: unknown): unknown {
-  if (typeof data === 'number')
-    return Number.isInteger(data) && data > MAX_NUMERIC_BALLOT ? String(data) : data;
+  if (typeof data === 'number') return quoteWideInteger(data);
   if (Array.isArray(data)) return data.map(quoteWideBallots);
   if (!isObject(data)) return data;
   const copy = { ...data };

@@ -1,4 +1,5 @@
 /** Shows a trace that has no ballot table as a general run, with one step for each event. */
+import { stringifyExactJson } from '../../base/exact-json.js';
 import { PLAIN_NAMES } from '../../../model/types.js';
 import { count } from '../../base/base.js';
 import type { CheckResult } from '../../check/pipeline.js';
@@ -52,7 +53,7 @@ export function stepsOfEvents(result: CheckResult): GeneralSteps {
         ...violationsAt(traced?.line ?? trace.headerLine).flatMap((finding) =>
           listsOfFinding(finding, result),
         ),
-        { title: 'JSON', items: [JSON.stringify(traced?.event ?? trace.header)] },
+        { title: 'JSON', items: [stringifyExactJson(traced?.event ?? trace.header)] },
       ],
     };
   };

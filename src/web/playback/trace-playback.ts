@@ -2,6 +2,7 @@
  * Converts a trace to a playback, the step-by-step form that the page displays, so that the trace
  * can be drawn like a run of the model.
  */
+import { stringifyExactJson } from '../../base/exact-json.js';
 import { synod, initialCluster } from '../../../model/synod.js';
 import type { Cluster } from '../../../model/synod.js';
 import type { Names } from '../../../model/types.js';
@@ -134,7 +135,7 @@ export function titleOfLine(trace: Trace, line: number = trace.headerLine): stri
 function fullLineText(trace: Trace, cursor: number): string {
   const tracedEvent = trace.events[cursor - 1];
   const { file, line } = positionInTrace(trace, tracedEvent?.line ?? trace.headerLine);
-  return `${file}, line ${line}:\n${toPrintable(JSON.stringify(tracedEvent?.event ?? trace.header))}`;
+  return `${file}, line ${line}:\n${toPrintable(stringifyExactJson(tracedEvent?.event ?? trace.header))}`;
 }
 
 export function lanesOf({ header, events }: Trace): Lane[] {

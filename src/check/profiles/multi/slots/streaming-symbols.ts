@@ -2,6 +2,7 @@
  * The symbol table for streaming checks, which maps a trace's values and ballots to numbers. It
  * describes one slot at a time, without knowing the events still to come.
  */
+import { isExactNumber, parseWideJson } from '../../../../base/exact-json.js';
 import { needsPhase1 } from '../../../../../model/rules/cluster-rules.js';
 import type { Quorums } from '../../../../../model/quorum.js';
 import type { Ballot, Names, Value } from '../../../../../model/types.js';
@@ -21,13 +22,13 @@ const JSON_KEY_PREFIX = '\0';
  * their own keys.
  */
 export const keyOfValue = (value: unknown): string =>
-  typeof value === 'string' && !value.startsWith(JSON_KEY_PREFIX)
+  typeof value === 'string' && !value.startsWith(JSON_KEY_PREFIX) && !isExactNumber(value)
     ? value
     : JSON_KEY_PREFIX + canonicalJson(value);
 
 /** The inverse of `keyOfValue`. */
 export const valueOfKey = (key: string): unknown =>
-  key.startsWith(JSON_KEY_PREFIX) ? (JSON.parse(key.slice(1)) as unknown) : key;
+  key.startsWith(JSON_KEY_PREFIX) ? parseWideJson(key.slice(1)) : key;
 
 const EMPTY_BALLOTS: readonly Ballot[] = [];
 

@@ -1,0 +1,92 @@
+/**
+ * Decides what a zero means in an untagged Go struct, which writes every field whether or not the
+ * program has set it.
+ */
+import { hasFields } from '../../base/objects.js';
+import type { SourcePosition, TraceError } from '../parse/errors.js';
+import { traceError } from '../parse/errors.js';
+import type { JsonObject } from '../parse/parse.js';
+import { showJson } from '../parse/show.js';
+import { fieldNameOf } from './field-names.js';
+import type { TraceProfile } from './profiles.js';
+import { SLOT_KINDS } from './slots.js';
+import { KINDS_WITH_LOG_LENGTH, KINDS_WITH_POSITION } from './whole-log-fields.js';
+
+export const isZeroValue = (data: unknown): boolean =>
+  hasFields(data) ? Object.values(data).every(isZeroValue) : !data;
+
+/**
+ * A zero is `unset` if it is invalid there, or if omitting the field only claims less. It is
+ * `ambiguous` if omitting the field claims something else.
+ */
+type ZeroMeaning = 'stated' | 'unset' | 'ambiguous';
+
+const statedIf = (isStated: boolean): ZeroMeaning => (isStated ? 'stated' : 'unset');
+
+/** Returns the meaning of a zero in an optional field of the event's kind. */
+export function meaningOfZero(name: string, event: JsonObject, profile: TraceProfile): ZeroMeaning {
+  switch (name) {
+    case 'value':
+      return statedIf(!excludesValue(event, profile));
+    case 'expected':
+      return statedIf(profile.hasMutableValue);
+    case 'applied':
+      return profile.hasMutableValue ? 'ambiguous' : 'unset';
+    case 'ballot':
+      return statedIf(!('value' in event || event.kind === 'snapshot' || profile.adoptsWholeLogs));
+    case 'slot':
+      return meaningOfSlotZero(event, profile);
+    case 'upto':
+      return meaningOfUptoZero(event, profile);
+    case 'from':
+      return statedIf(event.kind === 'configure');
+    case 'last':
+      return statedIf(profile.adoptsWholeLogs && event.kind === 'promise');
+    case 'promised':
+      return statedIf(Array.isArray(event.promised) && event.promised.length === 0);
+    default:
+      // An unset slice is null, so a list was set.
+      return statedIf(ALWAYS_STATED.has(name) || Array.isArray(event[name]));
+  }
+}
+
+const ALWAYS_STATED: ReadonlySet<string> = new Set(['i', 'incarnation', 'epoch', 'result']);
+
+const excludesValue = ({ kind, any, upto, slot }: JsonObject, profile: TraceProfile): boolean =>
+  (profile.hasFastBallots && any === true) ||
+  (profile.hasSlots &&
+    kind === 'accepted' &&
+    upto !== undefined &&
+    (upto !== 0 || slot === undefined));
+
+function meaningOfSlotZero(
+  { kind, from, floor, upto }: JsonObject,
+  profile: TraceProfile,
+): ZeroMeaning {
+  if (profile.adoptsWholeLogs)
+    return KINDS_WITH_POSITION.has(kind as string) ? 'ambiguous' : 'unset';
+  if (!profile.hasSlots || !isZeroValue([from, floor, upto])) return 'unset';
+  return SLOT_KINDS.has(kind as string) ? 'stated' : 'ambiguous';
+}
+
+function meaningOfUptoZero({ kind, slot }: JsonObject, profile: TraceProfile): ZeroMeaning {
+  if (kind === 'read') return 'ambiguous';
+  if (profile.adoptsWholeLogs) return statedIf(KINDS_WITH_LOG_LENGTH.has(kind as string));
+  if (!profile.hasSlots || slot !== undefined) return 'unset';
+  return kind === 'promise' ? 'ambiguous' : statedIf(kind === 'accepted');
+}
+
+export const ambiguousZeroError = (
+  key: string,
+  zero: unknown,
+  position: SourcePosition,
+): TraceError =>
+  traceError(
+    'BAD_VALUE',
+    { ...position, field: key },
+    {
+      expected: 'a field that shows whether it was set',
+      got: `${showJson(zero)}, which Go also writes for an unset field`,
+      hint: `make ${key} a pointer with the tag \`json:"${fieldNameOf(key)}"\`, and leave it nil where it does not apply`,
+    },
+  );
