@@ -99,6 +99,14 @@ const cut = (random: RandomNumbers, logs: Logs): Logs =>
     ]),
   );
 
+/** Moves some sends behind the lines that follow them, as a send queue or a thread does. */
+function delaySends(random: RandomNumbers, logs: Logs): void {
+  for (const lines of Object.values(logs))
+    for (let index = 1; index < lines.length; index++)
+      if ('to' in lines[index - 1]! && randomBelow(random, 'from' in lines[index]! ? 2 : 6) === 0)
+        lines.splice(index, 0, ...lines.splice(index - 1, 1));
+}
+
 function alter(random: RandomNumbers, logs: Logs): void {
   const lines = pick(
     random,
@@ -142,15 +150,16 @@ describe.each(MODELS)('traces of %s', (_, create) => {
     }
   });
 
-  it('agrees with a global search on altered runs', async () => {
+  it('agrees with a global search on altered runs and late sends', async () => {
     const answers = new Set<boolean>();
-    for (let seed = 0; seed < 8 * SCALE || answers.size < 2; seed++) {
+    for (let seed = 0; seed < 12 * SCALE || answers.size < 2; seed++) {
       expect(seed, 'both answers occur').toBeLessThan(100 * SCALE);
       const random = randomSequence(seed);
       const protocol = { ...create(random), properties: [] };
       const logs = randomLogs(random, protocol, 9);
       if (Object.values(logs).flat().length === 0) continue;
-      alter(random, logs);
+      if (seed % 3 !== 0) delaySends(random, logs);
+      if (seed % 3 !== 1) alter(random, logs);
       const isComplete = seed % 2 === 0;
       const isAllowed = allowsNaively(
         withSpare(clusterBehind(protocol)!, 10),
@@ -158,8 +167,10 @@ describe.each(MODELS)('traces of %s', (_, create) => {
         logs,
         isComplete,
       );
-      const { verdict } = await check(protocol, logs, isComplete);
-      expect(verdict !== 'deviates', `seed ${seed}: ${JSON.stringify(logs)}`).toBe(isAllowed);
+      const { verdict, gaps } = await check(protocol, logs, isComplete);
+      const isMatched =
+        verdict !== 'deviates' && gaps.every(({ kind }) => kind === 'nothing-exercised');
+      expect(isMatched, `seed ${seed}: ${JSON.stringify(logs)}`).toBe(isAllowed);
       answers.add(isAllowed);
     }
   });

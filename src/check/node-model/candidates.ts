@@ -15,10 +15,10 @@ export interface Stop {
 /**
  * One atomic step of a node. `ignore` is a receive without an outcome, and `lose` one whose handler
  * a crash prevented. `skip` is a line that was not compared with the model, and only passes its
- * message to or from the network.
+ * message to or from the network. `send` is no step either: it passes on an earlier move's message.
  */
 export interface Move extends Effect {
-  readonly kind: 'step' | 'receive' | 'ignore' | 'lose' | 'queue' | 'crash' | 'skip';
+  readonly kind: 'step' | 'receive' | 'ignore' | 'lose' | 'queue' | 'crash' | 'skip' | 'send';
   /** The name of a step. */
   readonly name: string | undefined;
   /** The move's first line or, if it has none, the next line. */
@@ -26,15 +26,29 @@ export interface Move extends Effect {
   readonly depth: number;
   /** Cleared once the earlier moves are settled, to free them. */
   previous: Candidate | undefined;
-  /** The sends that have no line, because of a crash or the end of the file. Set when settled. */
+  /** For a `send`, the item of an earlier move's `unsent`. */
+  readonly origin?: ModelSend;
+  /** The sends that are logged late, or lost in a crash or at the file's end. Set when settled. */
   unsent: readonly ModelSend[];
   stop: Stop | undefined;
 }
 
 export interface Candidate {
   readonly move: Move;
-  /** The sends of `move` whose lines are still to come. */
+  /** The sends of the last handler whose lines are still to come, unless the node stops first. */
   readonly owed: readonly ModelSend[];
+  /** The sends of `move` that went from `owed` to `late`. */
+  readonly postponed: readonly ModelSend[];
+  /** The later lines that belong to handlers which have already run, in order. */
+  readonly late: readonly LateSend[];
+  /** How often the candidate has assumed that a send is late or a retransmission. */
+  readonly assumptions: number;
+}
+
+export interface LateSend {
+  /** The index of its line among all lines of the node. */
+  readonly position: number;
+  readonly send: ModelSend;
 }
 
 export const NONE: readonly never[] = [];
@@ -70,6 +84,9 @@ export function candidateAfter(
   return {
     move: { kind, name, event, local, sent, depth, previous, unsent: NONE, stop: undefined },
     owed,
+    postponed: NONE,
+    late: previous?.late ?? NONE,
+    assumptions: previous?.assumptions ?? 0,
   };
 }
 
@@ -89,7 +106,13 @@ export function commonMove(candidates: readonly Candidate[]): Move | undefined {
 
 const MAX_UNHASHED_CANDIDATES = 8;
 
-/** Keeps the first of the candidates that have the same future. */
+const haveSameFuture = (left: Candidate, right: Candidate): boolean =>
+  left.late.length === right.late.length &&
+  isSameJson(left.owed, right.owed) &&
+  isSameJson(left.move.local, right.move.local) &&
+  left.late.every(({ position }, index) => position === right.late[index]!.position);
+
+/** Of the candidates that have the same future, keeps the first with the fewest assumptions. */
 export class CandidateSet {
   private byHash: Map<number, Candidate[]> | undefined;
 
@@ -98,20 +121,25 @@ export class CandidateSet {
   add(candidate: Candidate): void {
     const { list } = this;
     const similar = list.length > MAX_UNHASHED_CANDIDATES ? this.bucketOf(candidate) : list;
-    for (const { move, owed } of similar)
-      if (isSameJson(owed, candidate.owed) && isSameJson(move.local, candidate.move.local)) return;
+    for (const other of similar) {
+      if (!haveSameFuture(other, candidate)) continue;
+      if (candidate.assumptions >= other.assumptions) return;
+      list[list.indexOf(other)] = candidate;
+      if (similar !== list) similar[similar.indexOf(other)] = candidate;
+      return;
+    }
     if (similar !== list) similar.push(candidate);
     // A literal is much smaller than the array that a first `push` allocates.
     if (list.length === 0) this.list = [candidate];
     else list.push(candidate);
   }
 
-  private bucketOf({ move, owed }: Candidate): Candidate[] {
+  private bucketOf({ move, owed, late }: Candidate): Candidate[] {
     if (this.byHash === undefined) {
       this.byHash = new Map();
       for (const other of this.list) this.bucketOf(other).push(other);
     }
-    const hash = hashOf([move.local, owed]);
+    const hash = hashOf([move.local, owed, late.length]);
     if (!this.byHash.has(hash)) this.byHash.set(hash, []);
     return this.byHash.get(hash)!;
   }

@@ -28,6 +28,8 @@ export interface Channel {
   /** Announces the next receive. `status` then stays current until `deliver`. */
   expect(message: unknown, isQueued: boolean): void;
   readonly status: Delivery;
+  /** True if the expected message is known to have been delivered, and no copy is left. */
+  readonly isUsedUp: boolean;
   /** How many more receives of the last message can be duplicates, once repeats.ts has counted. */
   spareRepeats?: number | undefined;
   deliver(time: number): void;
@@ -78,6 +80,10 @@ class UnorderedChannel implements Channel {
     return this.keepsMessages || this.copies[this.expectedId]!.length > 0 ? 'ready' : 'absent';
   }
 
+  get isUsedUp(): boolean {
+    return this.expectedId !== ABSENT && this.status === 'absent';
+  }
+
   deliver(time: number): void {
     if (!this.keepsMessages) this.copies[this.expectedId]!.pop()!.goneAt = time;
   }
@@ -102,6 +108,7 @@ class FifoChannel implements Channel {
   /** With duplication, the last packet delivered. It stays in the inbox until the next one is. */
   private repeatable: Packet | undefined;
   private expected: unknown;
+  private lastDelivered: Packet | undefined;
   private isQueued = false;
   /** The number of packets at the front that are known to differ from the expected message. */
   private skipped = 0;
@@ -134,6 +141,10 @@ class FifoChannel implements Channel {
     return this.skipped < queue.size ? 'ready' : 'absent';
   }
 
+  get isUsedUp(): boolean {
+    return this.status !== 'ready' && carries(this.lastDelivered, this.expected);
+  }
+
   deliver(time: number): void {
     const { queue, expected, repeatable, status } = this;
     const isRepeat = carries(repeatable, expected);
@@ -144,6 +155,7 @@ class FifoChannel implements Channel {
     if (repeatable !== undefined) repeatable.goneAt = time - 1;
     for (; this.skipped > 0; this.skipped--) queue.take().goneAt = time - 1;
     const packet = queue.take();
+    this.lastDelivered = packet;
     if (this.mayDuplicate) this.repeatable = packet;
     else packet.goneAt = time;
   }

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { nodeProtocol } from '../../../model/nodes/node-protocol.js';
 import type { NodeContext, NodeGroup, NodeModel } from '../../../model/nodes/types.js';
+import { describeModelRun } from '../../report/check/model-report.js';
 import { checkModelTrace } from './check.js';
 import type { ModelCheckOptions, ModelDeclarations, ModelLine } from './types.js';
 
@@ -141,6 +142,129 @@ describe('a mismatch', () => {
   });
 });
 
+async function reportOf(...args: Parameters<typeof check>): Promise<string> {
+  const result = await check(...args);
+  const { statement, lines } = describeModelRun(
+    { name: 'run', id: undefined, files: ['run'], module: 'model', params: {}, result },
+    { checker: '', sha256: '' },
+    { width: Infinity, webCommand: undefined },
+  );
+  return [statement, ...lines].join('\n');
+}
+
+const ECHO: Changes = {
+  acceptor: { receive: (_, { ballot }) => ({ send: { to: 'p', message: promise(ballot) } }) },
+};
+
+describe('a late send', () => {
+  const overlap = [asked(1), asked(2), answer(1), answer(2)];
+  const swapped = [asked(1), asked(2), answer(2), answer(1)];
+
+  it.each<[string, string, ModelLine[], Changes?]>([
+    ['follows the next input', 'conforms', overlap, { network: {} }],
+    ['is overtaken', 'conforms', swapped],
+    ['is overtaken on a FIFO network', 'missing-send a:2', swapped, { network: {} }],
+    ['waits behind many inputs', 'conforms', [...upTo(900).map(asked), ...upTo(900).map(answer)]],
+    ['never comes', 'missing-send a:2', [asked(1), ...round(2)]],
+    ['never comes, unlike others', 'missing-send a:6', [...overlap, asked(3), ...round(4)]],
+    ['has only the line of an equal one', 'missing-send a:3', [asked(1), ...round(1)], ECHO],
+    ['follows a restart', 'missing-send a:2', [asked(1), asked(1), RESTART, answer(1)]],
+    ['may still be queued', 'inconclusive unsent-messages', [...overlap, asked(3), asked(4)]],
+    ['leaves the queue in the end', 'conforms', [...overlap, asked(3), asked(4), answer(3)]],
+  ])('that %s: %s', async (_, expected, a, changes = {}) => {
+    expect(await outcomeOf({ a }, changes)).toBe(expected);
+  });
+
+  it('cannot still be queued in a complete file', async () => {
+    const a = [...overlap, asked(3), asked(4)];
+    expect(await outcomeOf({ a }, {}, { complete: true })).toBe('missing-send a:6');
+  });
+
+  it('is cited if it is wrong', async () => {
+    expect(await reportOf({ a: [asked(5), asked(1), answer(4)] })).toMatch(
+      /Closest: +a:3[^]*message.ballot is 4, but 5/,
+    );
+  });
+
+  it('is not received before its line, but is in the inbox for the invariants', async () => {
+    expect(await outcomeOf({ p: [ask(1), answered(1), ask(2)], a: overlap })).toMatch(
+      /^out-of-order/,
+    );
+    const isAnswered = invariant(({ nodes, inboxes }) => inboxes.p!.length === nodes.acceptors.a);
+    const { verdict, coverage } = await check(
+      { p: [ask(1), ask(2)], a: overlap },
+      { ...isAnswered, network: {} },
+    );
+    expect([verdict, coverage[1]!.sent]).toEqual(['conforms', { promise: 2 }]);
+  });
+
+  it('does not hide the next choice', async () => {
+    const timeout = { step: 'timeout' };
+    expect(await outcomeOf({ p: [timeout, timeout, ask(5), ask(7)] })).toBe('conforms');
+  });
+
+  it('needs a step event if an input overtakes all sends of a step', async () => {
+    const changes: Changes = { proposer: { receive: (_, { ballot }) => ({ state: ballot }) } };
+    const p = [answered(9), ask(5)];
+    expect(await reportOf({ p }, changes)).toContain('log {"step":NAME}');
+    expect(await outcomeOf({ p: [{ step: 'timeout' }, ...p] }, changes)).toBe('conforms');
+  });
+});
+
+describe('a retransmission', () => {
+  it('needs a network that keeps messages, and the same receiver', async () => {
+    const a = [...round(1), ...round(2), answer(1)];
+    expect(await outcomeOf({ a })).toBe('conforms');
+    expect(await outcomeOf({ a }, { network: { reordering: true } })).toBe('unexpected-send a:5');
+    expect(await outcomeOf({ a: [...a, { ...answer(1), to: 'b' }] })).toBe('unexpected-send a:6');
+  });
+
+  it('neither replaces a reply nor hides a choice', async () => {
+    expect(await outcomeOf({ a: [...round(1), asked(2), answer(1)] })).toBe('unexpected-send a:4');
+    expect(await outcomeOf({ p: [ask(5), { step: 'timeout' }, ask(5), ask(7)] })).toBe('conforms');
+  });
+
+  it('does not multiply the states of a step that counts equal messages', async () => {
+    const changes: Changes = {
+      proposer: { steps: { retry: (tries) => ({ state: tries + 1, send: ask(1) }) } },
+    };
+    const p = upTo(100).map(() => ask(1));
+    expect(await outcomeOf({ p }, changes, { maxCandidates: 90 })).toBe('conforms');
+    expect(await outcomeOf({ p: [...p, { state: 1 }] }, changes)).toBe(
+      'inconclusive ambiguous-sends',
+    );
+    expect(await outcomeOf({ p: p.flatMap((line) => [line, { state: 1 }]) }, changes)).toBe(
+      'conforms',
+    );
+  });
+});
+
+describe('the advice on a mismatch', () => {
+  it('marks a bound with within', async () => {
+    const p = upTo(3).map(ask);
+    const unmarked: Group['steps'] = { timeout: (last) => (last < 2 ? open(last + 1) : []) };
+    const marked: Group['steps'] = {
+      timeout: (last, { within }) => (within(last + 1, 2) ? open(last + 1) : []),
+    };
+    expect(await reportOf({ p }, { proposer: { steps: unmarked } })).toContain('within(');
+    expect(await outcomeOf({ p }, { proposer: { steps: marked } })).toBe('conforms');
+  });
+
+  it.each([{}, { reordering: true }])(
+    'blames a second receive, not its answer, on %j',
+    async (network) => {
+      const logs = { p: [ask(1), answered(1), answered(1), ask(1)], a: [1, 1].flatMap(round) };
+      const changes = { ...ECHO, network, proposer: { steps: { ask: () => ({ send: ask(1) }) } } };
+      expect(await reportOf(logs, changes)).toMatch(
+        /^a receives a message more often.*\nCause: a:3/,
+      );
+      expect(
+        await outcomeOf(logs, { ...changes, network: { ...network, duplication: true } }),
+      ).toBe('conforms');
+    },
+  );
+});
+
 it('reads a new choice for an unchanged state', async () => {
   const changes: Changes = {
     proposer: {
@@ -150,7 +274,7 @@ it('reads a new choice for an unchanged state', async () => {
       },
     },
   };
-  const pause = (ballot: number): ModelLine[] => upTo(ballot === 50 ? 300 : 2).map(answered);
+  const pause = (ballot: number): ModelLine[] => upTo(ballot === 50 ? 1100 : 2).map(answered);
   const p = upTo(100).flatMap((ballot) => [ask(ballot), ...pause(ballot)]);
   expect(await outcomeOf({ p }, changes)).toBe('conforms');
 });
@@ -316,6 +440,34 @@ describe('the remedy of inconclusive', () => {
     const { gaps } = await check({ a: [1, 1, 1].map(asked) }, changes, { maxCandidates: 4 });
     expect(gaps[0]!.remedy).toContain('"state"');
     expect(await outcomeOf({ a: withStates }, changes, { maxCandidates: 4 })).toBe('conforms');
+  });
+
+  it('adds a choice beyond the look-ahead to the domain', async () => {
+    const picking = (...domain: number[]): Changes => ({
+      proposer: {
+        steps: {
+          pick: (last, { choose }) =>
+            last > 0
+              ? []
+              : choose(domain, ({ type, ballot }) => (type === 'promise' ? ballot : undefined)).map(
+                  (state) => ({ state }),
+                ),
+          tell: (last) =>
+            last > 0 ? [{ send: ask(1) }, { send: { to: 'p', message: promise(last) } }] : [],
+        },
+      },
+    });
+    const wait = upTo(20).map(() => ask(1));
+    const p = [...wait, answer(7)];
+    expect(await outcomeOf({ p }, picking(1))).toBe('inconclusive distant-choice');
+    expect(await outcomeOf({ p }, picking(1, 7))).toBe('conforms');
+    expect(await outcomeOf({ p: [...wait, answer(1), answer(7)] }, picking(1))).toBe(
+      'unexpected-send p:22',
+    );
+    // A step that sends its choice at once is not excused by a pause.
+    expect(await outcomeOf({ p: [ask(9), ...upTo(1100).map(answered), ask(8)] })).toBe(
+      'unexpected-send p:1102',
+    );
   });
 
   it('logs the restarts', async () => {

@@ -28,6 +28,7 @@ import type {
   ModelEvent,
   ModelGap,
   ModelMismatch,
+  ModelSend,
   ModelSource,
 } from './types.js';
 import { hashOf } from './values.js';
@@ -85,6 +86,7 @@ class MergedCheck {
   private readonly recentRun: RecentRun;
   private readonly gaps: ModelGap[] = [];
   private readonly unconfirmed: { count: number; first?: ModelEvent } = { count: 0 };
+  private readonly unsentPackets = new WeakMap<ModelSend, Packet>();
   private mismatch: ModelMismatch | undefined;
   private time = 0;
 
@@ -206,7 +208,8 @@ class MergedCheck {
     }
     if (stop?.gap !== undefined) this.gaps.push(stop.gap);
     if (kind === 'skip') this.loseTrackOf(cursor.follower, event);
-    if (kind !== 'queue') {
+    if (kind === 'send') this.sendLate(cursor, move);
+    else if (kind !== 'queue') {
       this.time++;
       cursor.channel?.deliver(this.time);
       if (move.sent.length > 0) this.send(cursor, move);
@@ -233,9 +236,20 @@ class MergedCheck {
       for (const receiver of to)
         this.post(sender, receiver, isShared ? packet : { ...packet }, hash);
     }
-    // The model's handlers are atomic, so the invariants see these messages, which never arrive.
-    for (const { to, message } of move.unsent)
-      this.invariants.addToInbox(to, this.packetOf(from, message));
+    // The model's handlers are atomic, so the invariants see these messages before they can arrive.
+    for (const send of move.unsent) {
+      const packet = this.packetOf(from, send.message);
+      this.unsentPackets.set(send, packet);
+      this.invariants.addToInbox(send.to, packet);
+    }
+  }
+
+  private sendLate(sender: MoveCursor, move: Move): void {
+    const send = move.origin!;
+    const channel = this.cursorByName.get(send.to)!.channelFrom(sender);
+    channel.send(this.unsentPackets.get(send)!, hashOf(send.message));
+    this.unsentPackets.delete(send);
+    this.tallies.get(sender.follower.node.group)!.add(move);
   }
 
   private packetOf(from: string, message: unknown): Packet {

@@ -3,13 +3,21 @@
  * all candidates agree are settled, and wait here for the merge.
  */
 import type { Cluster, ClusterNode } from '../../../model/nodes/cluster.js';
-import { isFifo } from '../../../model/nodes/network.js';
+import { isFifo, keepsOneCopy } from '../../../model/nodes/network.js';
 import { ModelError } from '../../engine/general/model-error.js';
 import { NONE, candidateAfter, commonMove } from './candidates.js';
 import type { Candidate, Move, Stop } from './candidates.js';
-import { endlessChoice, lateStart, tooManyCandidates, unknownInbox } from './gaps.js';
+import {
+  ambiguousSends,
+  distantChoice,
+  unsentMessages,
+  endlessChoice,
+  lateStart,
+  tooManyCandidates,
+  unknownInbox,
+} from './gaps.js';
 import { Handlers } from './handlers.js';
-import { LineSearch, afterSend } from './line-search.js';
+import { LineSearch } from './line-search.js';
 import type { NodeRules } from './line-search.js';
 import { explainMismatch } from './mismatch.js';
 import { HeapFullError } from './monitor.js';
@@ -17,15 +25,19 @@ import type { Monitor } from './monitor.js';
 import { LOOKAHEAD_LINES, PendingLines } from './pending-lines.js';
 import type { Line } from './pending-lines.js';
 import { Queue } from './queue.js';
+import { afterSend, findOwedSends } from './sends.js';
+import type { ModelDeclarations, ModelGap, ModelSend } from './types.js';
 import { SearchBudget } from './search-budget.js';
-import type { ModelDeclarations, ModelGap } from './types.js';
 import { isSameJson } from '../../base/objects.js';
 
 /** Few enough that most moves are merged before the garbage collector has to copy them. */
 const LINES_PER_TURN = 64;
 
+/** How many candidates are kept that assume more late or repeated sends than another one. */
+const MAX_UNLIKELY_CANDIDATES = 32;
+
 export class Follower {
-  readonly lines = new PendingLines();
+  readonly lines: PendingLines;
   readonly moves = new Queue<Move>();
   readonly handlers: Handlers;
   firstLine: Line | undefined;
@@ -40,6 +52,8 @@ export class Follower {
   /** Empty before the state of a late start, after a stop, and at the end. */
   private candidates: Candidate[] = [];
   private startState: unknown;
+  private hasSentLate = false;
+  private hasDroppedCandidates = false;
   private linesPerTurn = LINES_PER_TURN;
 
   constructor(
@@ -48,6 +62,7 @@ export class Follower {
     private readonly maxCandidates: number,
     monitor: Monitor,
   ) {
+    this.lines = new PendingLines(keepsOneCopy(cluster.network));
     this.handlers = new Handlers(cluster, node, this.lines, monitor);
     this.budget = new SearchBudget(maxCandidates);
   }
@@ -89,6 +104,7 @@ export class Follower {
     const { loggedSteps = [], unloggedRestarts = false } = this.declarations;
     this.rules = {
       handlers,
+      lines: this.lines,
       maxCandidates,
       isFifo: isFifo(this.cluster.network),
       unloggedSteps: handlers.stepNames.filter((name) => !loggedSteps.includes(name)),
@@ -107,6 +123,7 @@ export class Follower {
     }
     try {
       this.search(line, this.rules!);
+      if (line.data.to !== undefined) this.noteSend(line);
     } catch (cause) {
       if (cause instanceof HeapFullError) throw cause;
       // The merge throws it in its turn, because an earlier mismatch may have caused it.
@@ -121,14 +138,13 @@ export class Follower {
 
   private search(line: Line, rules: NodeRules): void {
     if (this.followOwedSend(line, rules)) return;
-    const isBeforeRestart = this.lines.at(1)?.data.restart === true;
-    const { before, after, width } = new LineSearch(rules, this.candidates, line, isBeforeRestart);
+    const { before, after, width } = new LineSearch(rules, this.candidates, line);
     this.peakCandidates = Math.max(this.peakCandidates, width);
     if (!this.budget.spend(width, before.list[0]!.move.local)) {
       const silentSteps = rules.unloggedSteps.filter((name) =>
-        before.list.some(({ move }) =>
+        before.list.some((candidate) =>
           this.handlers
-            .step(name, move.local)
+            .step(name, candidate)
             .some(({ sent }) => sent.every(({ to }) => to.length === 0)),
         ),
       );
@@ -148,20 +164,43 @@ export class Follower {
       // These are a last resort, because a step that counts gives endlessly many candidates.
       this.search(line, { ...rules, hasHiddenSteps: true });
     } else if (after.list.length === 0) {
-      const gap = this.doubtAbout(line);
       const { candidate, mismatch } = explainMismatch(rules, before.list, line);
+      const gap =
+        this.doubtAbout(line, mismatch.expected) ??
+        (mismatch.kind === 'missing-send'
+          ? this.doubtAboutQueue(line, candidate, rules)
+          : undefined);
       this.stop(line, candidate, gap === undefined ? { mismatch } : { gap });
     } else {
       const { to, state = this.startState } = line.data;
       this.isExercised ||= to !== undefined || !isSameJson(state, this.startState);
-      this.candidates = after.list;
+      this.candidates = this.likeliestOf(after.list);
     }
+  }
+
+  /** Equal sends can be explained in ever more ways, which must not crowd out the plain one. */
+  private likeliestOf(candidates: Candidate[]): Candidate[] {
+    if (candidates.length === 1) return candidates;
+    candidates.sort((left, right) => left.assumptions - right.assumptions);
+    const fewest = candidates[0]!.assumptions;
+    const firstUnlikely = candidates.findIndex(({ assumptions }) => assumptions > fewest);
+    const limit = firstUnlikely + MAX_UNLIKELY_CANDIDATES;
+    if (firstUnlikely < 0 || candidates.length <= limit) return candidates;
+    this.hasDroppedCandidates = true;
+    return candidates.slice(0, limit);
+  }
+
+  private noteSend({ data }: Line): void {
+    this.handlers.blindChoices.noteSend(data as ModelSend);
+    const likeliest = this.candidates[0];
+    // Until the node has caught up, an omitted send can look like a late one.
+    this.hasSentLate ||= likeliest?.move.kind === 'send' && likeliest.late.length === 0;
   }
 
   /** A single candidate in the middle of a handler needs no search. */
   private followOwedSend(line: Line, rules: NodeRules): boolean {
     if (this.candidates.length > 1 || rules.hasUnloggedRestarts) return false;
-    const next = afterSend(this.candidates[0]!, line, rules.isFifo);
+    const next = afterSend(this.candidates[0]!, line, rules);
     if (next === undefined) return false;
     this.candidates[0] = next;
     this.isExercised = true;
@@ -169,12 +208,37 @@ export class Follower {
   }
 
   /** Returns the reason why the candidates may lack the one that explains the line. */
-  private doubtAbout(line: Line): ModelGap | undefined {
+  private doubtAbout(line: Line, expected: readonly ModelSend[]): ModelGap | undefined {
     const { cutHandler, hasReadInbox, hasQueued } = this.handlers;
     if (cutHandler !== undefined) return endlessChoice(line, cutHandler);
+    if (this.hasDroppedCandidates) return ambiguousSends(line);
+    const missedValue = this.handlers.blindChoices.missedValue(this.lines, expected);
+    if (missedValue !== undefined) return distantChoice(line, missedValue);
     const receivesShowInbox =
       this.cluster.network === 'persistent' && this.declarations.lateStart !== true;
     return hasReadInbox && !hasQueued && !receivesShowInbox ? unknownInbox(line) : undefined;
+  }
+
+  /** A node that is known to queue its sends may have stopped before the queue was empty. */
+  private doubtAboutQueue(
+    line: Line,
+    candidate: Candidate,
+    rules: NodeRules,
+  ): ModelGap | undefined {
+    const { lines } = this;
+    const { found, missing } = findOwedSends(candidate, rules);
+    const late = [...candidate.late, ...found].sort(
+      (left, right) => left.position - right.position,
+    );
+    if (
+      !this.hasSentLate &&
+      late.every(({ send }) => missing.some((other) => isSameJson(send, other)))
+    )
+      return undefined;
+    const isAtEnd = lines.size <= LOOKAHEAD_LINES && !lines.hasRestartAhead;
+    if (isAtEnd && this.declarations.complete === true) return undefined;
+    const isOvertaken = lines.freeSends(late).next().done !== true;
+    return isOvertaken ? undefined : unsentMessages(line, missing[0]!);
   }
 
   private stop(line: Line, candidate: Candidate, stop: Stop): void {
@@ -215,8 +279,8 @@ export class Follower {
       next = next.move.previous
     )
       history.push(next);
-    for (const { move, owed } of history.reverse()) {
-      move.unsent = owed;
+    for (const { move, owed, postponed } of history.reverse()) {
+      if (move.kind !== 'send') move.unsent = owed.length > 0 ? owed : postponed;
       move.previous = undefined;
       this.moves.push(move);
     }

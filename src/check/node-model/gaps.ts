@@ -1,5 +1,6 @@
 /** The reasons for `inconclusive`. check.test.ts follows each remedy. */
-import type { ModelEvent, ModelGap } from './types.js';
+import { displayOf, typeNameOf } from '../../../model/nodes/text.js';
+import type { ModelEvent, ModelGap, ModelSend } from './types.js';
 
 export const NOTHING_EXERCISED: ModelGap = {
   kind: 'nothing-exercised',
@@ -41,6 +42,28 @@ export const endlessChoice = (event: ModelEvent, handler: string): ModelGap => (
   message: `Without the limit of within(), the ${handler} of ${event.node} has too many outcomes, and none of those tried explains this line.`,
   remedy:
     'Move the loop into choose(() => VALUES, (sent) => sent.FIELD), which reads the value from the trace.',
+});
+
+export const distantChoice = (event: ModelEvent, value: unknown): ModelGap => ({
+  kind: 'distant-choice',
+  event,
+  message: `${event.node} may have chosen ${displayOf(value)} long before it sent that value, beyond the look-ahead of choose().`,
+  remedy:
+    'Add the value to the domain of choose(), or model it as a message that the node receives.',
+});
+
+export const ambiguousSends = (event: ModelEvent): ModelGap => ({
+  kind: 'ambiguous-sends',
+  event,
+  message: `The equal messages of ${event.node} can be new, late or retransmitted in too many ways, and none of those tried explains this line.`,
+  remedy: 'Log {"state": STATE} after each handler, or number the messages.',
+});
+
+export const unsentMessages = (event: ModelEvent, { to, message }: ModelSend): ModelGap => ({
+  kind: 'unsent-messages',
+  event,
+  message: `${event.node} still has to send ${typeNameOf(message)} to ${to}. It logs its sends late, so the message may be omitted or still in its queue.`,
+  remedy: 'Log each send when it is queued, or let the queue drain before the node stops.',
 });
 
 export const unknownInbox = (event: ModelEvent): ModelGap => ({

@@ -10,6 +10,10 @@ import { SearchBounds } from '../../../model/nodes/search-bounds.js';
 import { typeNameOf } from '../../../model/nodes/text.js';
 import type { NodeContext, NodeEnvelope } from '../../../model/nodes/types.js';
 import { canonicalText } from '../../engine/general/plain-data.js';
+import { BlindChoices } from './blind-choices.js';
+import type { Choice } from './blind-choices.js';
+import { NONE } from './candidates.js';
+import type { Candidate, LateSend } from './candidates.js';
 import type { Monitor } from './monitor.js';
 import type { PendingLines } from './pending-lines.js';
 import type { ModelLine } from './types.js';
@@ -28,6 +32,7 @@ const MAX_RECENT_STEPS = 32;
 
 export class Handlers {
   readonly stepNames: readonly string[];
+  readonly blindChoices = new BlindChoices();
   hasReadInbox = false;
   hasQueued = false;
   /** A handler whose untried outcomes might have explained the trace. */
@@ -37,6 +42,9 @@ export class Handlers {
   private readonly searchBounds = new SearchBounds(0);
   private excessesLeft = 0;
   private callCount = 0;
+  /** The lines that the current call must not read, and the choices that it has made. */
+  private late: readonly LateSend[] = NONE;
+  private choices: readonly Choice[] = NONE;
   private arrivals: NodeEnvelope<unknown>[] = [];
   private inbox: Inbox = [];
   private recentSteps: { name: string; local: unknown; effects: Effect[] }[] = [];
@@ -61,7 +69,8 @@ export class Handlers {
     };
   }
 
-  step(name: string, local: unknown): Effect[] {
+  step(name: string, { move: { local }, late }: Candidate): Effect[] {
+    if (late.length > 0) return this.call('step', name, local, late);
     const { version } = this.lines;
     if (version !== this.recentVersion || this.recentSteps.length === MAX_RECENT_STEPS)
       this.recentSteps = [];
@@ -73,8 +82,8 @@ export class Handlers {
     return effects;
   }
 
-  receive(local: unknown, envelope: NodeEnvelope<unknown>): Effect[] {
-    return this.call('receive', envelope, local);
+  receive({ move, late }: Candidate, envelope: NodeEnvelope<unknown>): Effect[] {
+    return this.call('receive', envelope, move.local, late);
   }
 
   restart(local: unknown): Effect[] {
@@ -96,7 +105,8 @@ export class Handlers {
   /** True if what the node sends can depend on what other nodes have done. */
   canReact(): boolean {
     if (this.node.receive !== undefined) return true;
-    if (this.callCount === 0) for (const name of this.stepNames) this.step(name, this.node.initial);
+    if (this.callCount === 0)
+      for (const name of this.stepNames) this.call('step', name, this.node.initial);
     return this.hasReadInbox;
   }
 
@@ -122,15 +132,23 @@ export class Handlers {
     this.excessesLeft = 0;
     const values = this.searchBounds.choose(domain, read);
     this.excessesLeft = excessesLeft;
-    const logged = this.lines.readChoice(read);
-    return logged === undefined || values.includes(logged) ? values : [logged, ...values];
+    const logged = this.lines.readChoices(read, this.late);
+    this.choices = [...this.choices, { read, domain: values, isBlind: logged.length === 0 }];
+    return [...logged.filter((value) => !values.includes(value)), ...values];
   };
 
-  private call(kind: HandlerKind, input: HandlerInput, local: unknown): Effect[] {
+  private call(
+    kind: HandlerKind,
+    input: HandlerInput,
+    local: unknown,
+    late: readonly LateSend[] = NONE,
+  ): Effect[] {
+    this.late = late;
     this.monitor.noteHandlerCall();
     if (this.callCount++ < CHECKED_CALLS || this.callCount % SAMPLE_INTERVAL === 0)
       this.assertPure(kind, input, local);
     let effects = this.run(kind, input, local, FIRST_EXCESSES);
+    if (this.choices.length > 0) this.blindChoices.noteCall(nameOf(input), this.choices, effects);
     if (!this.wasCut()) return effects;
     for (const excesses of [2 * FIRST_EXCESSES, MAX_EXCESSES]) {
       const earlierCount = effects.length;
@@ -150,6 +168,7 @@ export class Handlers {
   private run(kind: HandlerKind, input: HandlerInput, local: unknown, excesses: number): Effect[] {
     const { cluster, node } = this;
     this.excessesLeft = excesses;
+    this.choices = NONE;
     if (kind === 'step') return stepEffects(cluster, node, input as string, local, this.context);
     if (kind === 'restart') return restartEffects(node, local);
     return receiveEffects(cluster, node, local, input as NodeEnvelope<unknown>);
@@ -168,7 +187,7 @@ export class Handlers {
   private mayLackOutcome(kind: HandlerKind, effects: readonly Effect[]): boolean {
     if (effects.some(({ sent }) => sent.length === 0)) return true;
     if (kind === 'step' && this.lines.at(0)?.data.from !== undefined) return false;
-    const next = this.lines.readChoice((message) => message);
+    const [next] = this.lines.readChoices((message) => message, this.late);
     const similar = effects
       .flatMap(({ sent }) => sent)
       .filter(({ message }) => typeNameOf(message) === typeNameOf(next));
@@ -179,3 +198,8 @@ export class Handlers {
 type HandlerKind = 'step' | 'receive' | 'restart';
 /** The name of a step, or the envelope of a receive. */
 type HandlerInput = string | NodeEnvelope<unknown> | null;
+
+function nameOf(input: HandlerInput): string {
+  if (typeof input === 'string') return input;
+  return input === null ? 'on restart' : `on ${typeNameOf(input.message)}`;
+}

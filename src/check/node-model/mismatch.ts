@@ -4,6 +4,7 @@ import { candidateAfter } from './candidates.js';
 import type { Candidate } from './candidates.js';
 import type { NodeRules } from './line-search.js';
 import type { Line } from './pending-lines.js';
+import { findOwedSends, isAtLateSend, postponeSends } from './sends.js';
 import type { FieldDifference, ModelLine, ModelMismatch, ModelSend } from './types.js';
 import { differencesOf } from './values.js';
 
@@ -55,12 +56,37 @@ function kindOf({ to, state, restart }: ModelLine, { owed }: Candidate): ModelMi
   return owed.length > 0 ? 'missing-send' : 'disabled-step';
 }
 
+/** A wrong send that is logged late first shows as a missing one. */
+function explainMissingSend(
+  candidate: Candidate,
+  rules: NodeRules,
+): Pick<ModelMismatch, 'kind' | 'expected' | 'difference' | 'similarSend'> {
+  const { missing } = findOwedSends(candidate, rules);
+  const closest = bestOf(
+    [...rules.lines.freeSends(candidate.late)].flatMap(({ line }) => {
+      const fit = closestSend(
+        missing.filter(({ to }) => to === line.data.to),
+        line.data as ModelSend,
+      );
+      return fit === undefined ? [] : { ...fit, line };
+    }),
+  );
+  return {
+    kind: 'missing-send',
+    expected: missing,
+    difference: closest?.difference,
+    similarSend: closest?.line,
+  };
+}
+
 export function explainMismatch(
-  { handlers, unloggedSteps }: NodeRules,
-  candidates: readonly Candidate[],
+  rules: NodeRules,
+  before: readonly Candidate[],
   event: Line,
 ): { candidate: Candidate; mismatch: Omit<ModelMismatch, 'lastInputs'> } {
+  const { handlers, unloggedSteps } = rules;
   const { data } = event;
+  const candidates = before.map((candidate) => postponeSends(candidate, rules) ?? candidate);
   const fits = candidates.map((candidate) => ({
     candidate,
     expected: candidate.owed,
@@ -70,7 +96,7 @@ export function explainMismatch(
   for (const candidate of candidates) {
     if (data.to === undefined || candidate.owed.length > 0) continue;
     for (const name of unloggedSteps)
-      for (const effect of handlers.step(name, candidate.move.local)) {
+      for (const effect of handlers.step(name, candidate)) {
         const { owed } = candidateAfter(candidate, 'step', event, effect);
         const fit = closestSend(owed, data as ModelSend);
         if (fit !== undefined) fits.push({ candidate, expected: owed, ...fit });
@@ -78,9 +104,9 @@ export function explainMismatch(
   }
   const { candidate, expected, difference } = bestOf(fits)!;
   const kind = kindOf(data, candidate);
-  const state = candidate.move.local;
-  return {
-    candidate,
-    mismatch: { kind, event, state, candidates: candidates.length, expected, difference },
-  };
+  const facts = { event, state: candidate.move.local, candidates: candidates.length };
+  if (kind === 'missing-send' || isAtLateSend(candidate, rules))
+    return { candidate, mismatch: { ...explainMissingSend(candidate, rules), ...facts } };
+  const hasUnloggedSteps = kind === 'unexpected-send' && unloggedSteps.length > 0;
+  return { candidate, mismatch: { kind, ...facts, expected, difference, hasUnloggedSteps } };
 }

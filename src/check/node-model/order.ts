@@ -143,6 +143,14 @@ function sendsFor({ sender, channel, follower }: MoveCursor): ModelSend[] {
 const isEverSent = (cursor: MoveCursor): boolean =>
   sendsFor(cursor).some(({ message }) => isSameJson(message, cursor.head!.event.data.message));
 
+/** True if the cursor waits for the answer to the very message that its sender waits for. */
+function awaitsAnswer({ head, sender }: MoveCursor): boolean {
+  const { node, data } = head!.event;
+  return sender!.head!.sent.some(
+    ({ to, message }) => to.includes(node) && isSameJson(message, data.message),
+  );
+}
+
 /** A node may wait only because its sender does. The fault lies where that chain ends or loops. */
 function culpritBehind(blocked: MoveCursor): MoveCursor {
   const chain: MoveCursor[] = [];
@@ -151,7 +159,15 @@ function culpritBehind(blocked: MoveCursor): MoveCursor {
     if (cursor.delivery === 'refused' || cursor.sender!.head === undefined) return cursor;
     chain.push(cursor);
   }
-  return chain.slice(chain.indexOf(cursor)).find((member) => !isEverSent(member)) ?? cursor;
+  const cycle = chain.slice(chain.indexOf(cursor));
+  // A message that is handled twice is answered twice, and the second answer is not the fault.
+  const repeats = cycle.filter(({ channel }) => channel!.isUsedUp);
+  return (
+    cycle.find((member) => !isEverSent(member)) ??
+    repeats.find((member) => !awaitsAnswer(member)) ??
+    repeats[0] ??
+    cursor
+  );
 }
 
 /** Explains why the merge cannot go on. Every follower must have settled all its moves. */
@@ -169,5 +185,6 @@ export function explainRefusedDelivery(blocked: MoveCursor): ModelMismatch {
     candidates: 1,
     expected: cursor.delivery === 'refused' ? sends : similar,
     difference: closest?.difference,
+    isRepeat: cursor.channel!.isUsedUp,
   };
 }

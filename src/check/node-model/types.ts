@@ -56,6 +56,8 @@ export interface FieldDifference {
   readonly path: string;
   readonly expected: unknown;
   readonly actual: unknown;
+  /** Present if the two are arrays that differ only in order. */
+  readonly isReordered?: true;
 }
 
 export interface ModelMismatch {
@@ -76,6 +78,12 @@ export interface ModelMismatch {
   /** What the model would send or, for a refused delivery, the closest message in the network. */
   readonly expected: readonly ModelSend[];
   readonly difference?: FieldDifference | undefined;
+  /** For a missing send, the most similar later one. `difference` then describes that line. */
+  readonly similarSend?: ModelEvent | undefined;
+  /** For an unexpected send, true if the node has steps that it need not log. */
+  readonly hasUnloggedSteps?: boolean;
+  /** For a refused delivery, true if the node has received this message before. */
+  readonly isRepeat?: boolean;
 }
 
 /** A reason for `inconclusive`. `message` and `remedy` are sentences. */
@@ -86,6 +94,9 @@ export interface ModelGap {
     | 'too-many-candidates'
     | 'memory-limit'
     | 'endless-choice'
+    | 'distant-choice'
+    | 'ambiguous-sends'
+    | 'unsent-messages'
     | 'unknown-inbox'
     | 'unlogged-sender';
   readonly event?: ModelEvent;

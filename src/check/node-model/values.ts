@@ -37,11 +37,19 @@ export function hashOf(value: unknown): number {
   return hash;
 }
 
+function haveSameItems(left: readonly unknown[], right: readonly unknown[]): boolean {
+  const sorted = (items: readonly unknown[]): string[] =>
+    items.map((item) => literalOf(item)).sort();
+  return left.length === right.length && isSameJson(sorted(left), sorted(right));
+}
+
 export function differencesOf(expected: unknown, actual: unknown, path: string): FieldDifference[] {
   if (isSameJson(expected, actual)) return [];
   const isList = Array.isArray(expected);
   if (!hasFields(expected) || !hasFields(actual) || isList !== Array.isArray(actual))
     return [{ path, expected, actual }];
+  if (isList && Array.isArray(actual) && haveSameItems(expected, actual))
+    return [{ path, expected, actual, isReordered: true }];
   return Object.keys({ ...expected, ...actual }).flatMap((key) =>
     differencesOf(expected[key], actual[key], isList ? `${path}[${key}]` : `${path}.${key}`),
   );

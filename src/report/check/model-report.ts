@@ -8,6 +8,7 @@ import type {
   ModelEvent,
   ModelMismatch,
 } from '../../check/node-model/types.js';
+import { LOOKAHEAD_LINES } from '../../check/node-model/pending-lines.js';
 import type { SourcePosition } from '../../trace/parse/errors.js';
 import { toPrintable } from '../../trace/parse/show.js';
 import type { TraceIdentity } from './check-report.js';
@@ -83,6 +84,8 @@ export function failureOf({
 
 export function statementOf({ mismatch, violation, gaps, events }: ModelCheckResult): string {
   if (violation !== undefined) return `the invariant ${violation.invariant} is violated`;
+  if (mismatch?.isRepeat === true)
+    return `${mismatch.event.node} receives a message more often than it has been sent`;
   if (mismatch !== undefined) return `${mismatch.event.node} ${MISMATCH_TEXTS[mismatch.kind]}`;
   if (gaps.length === 0) return `the model allows the run (${plural(events, 'event')})`;
   return gaps.every(({ kind }) => kind === 'nothing-exercised')
@@ -97,9 +100,13 @@ function mismatchRows({
   difference,
   state,
   candidates,
+  similarSend,
+  isRepeat,
 }: ModelMismatch): Row[] {
   const rows: Row[] = [];
-  if (difference !== undefined)
+  if (similarSend !== undefined)
+    rows.push(['Closest', `${placeOf(similarSend)}  ${describeEvent(similarSend)}`]);
+  if (difference !== undefined && isRepeat !== true)
     rows.push([
       'Field',
       `${difference.path} is ${showValue(difference.actual)}, but ${showValue(difference.expected)} in the model`,
@@ -193,6 +200,43 @@ function limitationRows({
   return rows;
 }
 
+/** Lists the ways in which a correct program can cause this mismatch. */
+function adviceFor(mismatch: ModelMismatch): string[] {
+  const { kind, event, difference, expected, lastInputs } = mismatch;
+  if (mismatch.isRepeat === true)
+    return ["If messages can arrive twice, set duplication: true in the model's network."];
+  if (difference?.isReordered === true)
+    return [
+      'The two arrays differ only in order. If they are sets, sort them in the model and in its convertEvent export.',
+    ];
+  const advice: string[] = [];
+  if (kind === 'missing-send')
+    advice.push(
+      `A send may be logged late, but within the node's next ${count(LOOKAHEAD_LINES)} events, before it restarts, and in order on a FIFO network.`,
+    );
+  if (difference !== undefined && difference.expected === undefined)
+    advice.push('To drop fields that the model lacks, export convertEvent from the model.');
+  const exceedsModel =
+    typeof difference?.actual === 'number' &&
+    typeof difference.expected === 'number' &&
+    difference.actual > difference.expected;
+  const isDisabled =
+    kind === 'disabled-step' || (kind === 'unexpected-send' && expected.length === 0);
+  if (isDisabled || exceedsModel)
+    advice.push(
+      'If the model has a limit that only keeps its search finite, mark it, as in "if (!within(ballot, 3)) return;", so that a trace may exceed it.',
+    );
+  if (mismatch.hasUnloggedSteps === true && lastInputs.length > 0)
+    advice.push(
+      'If a step queued this message before the last input, log {"step":NAME} when the step runs.',
+    );
+  if (lastInputs.length <= 1)
+    advice.push(
+      `If ${event.node} ran before its first line, log its state and declare "lateStart":true in the header.`,
+    );
+  return advice;
+}
+
 function scopeRows({ mismatch, invariants, steps, coverage }: ModelCheckResult): Row[] {
   if (mismatch !== undefined) {
     const rows: Row[] = [
@@ -201,12 +245,7 @@ function scopeRows({ mismatch, invariants, steps, coverage }: ModelCheckResult):
         'Unknown. The code, its logging or the model is wrong; the check stopped at this line.',
       ],
     ];
-    if (mismatch.lastInputs.length <= 1)
-      rows.push([
-        'Note',
-        `If ${mismatch.event.node} ran before its first line, log its state and declare "lateStart":true in the header.`,
-      ]);
-    return rows;
+    return [...rows, ...adviceFor(mismatch).map((text): Row => ['Note', text])];
   }
   const names = invariants.filter(({ evaluations }) => evaluations > 0).map(({ name }) => name);
   const rows = coverage.flatMap(coverageRows);
