@@ -61,7 +61,7 @@ interface InputFile {
  * Matches documents and source code, which may quote traces but are not logs. They are read only if
  * named directly.
  */
-const DOCUMENT_EXTENSION =
+export const DOCUMENT_EXTENSION =
   /\.(?:md|rst|adoc|html?|svg|png|jpe?g|gif|pdf|[cm]?[jt]sx?|py|go|rs|java|kt|scala|clj|rb|c|cc|cpp|h|hpp|cs|sh|tla|ya?ml|toml)$/i;
 const UNSUPPORTED_COMPRESSION = /\.(?:xz|bz2|lz4|lzma|br|zip|7z)$/i;
 

@@ -1,18 +1,9 @@
 /** Converts the lines of a log file to the lines of the trace embedded in it. Requires Node. */
 import { Buffer } from 'node:buffer';
-import { findDropNotice } from '../log-lines/dropped-records.js';
-import type { LogLine } from '../log-lines/log-line.js';
-import { Unwrapper } from '../log-lines/unwrapper.js';
-import { traceError } from '../parse/errors.js';
-import { LineSplitter, MAX_LINE_BYTES } from '../parse/lines.js';
+import { LineSplitter } from '../parse/lines.js';
 import type { Line } from '../parse/lines.js';
-import { TraceLineExtractor } from './trace-line-extractor.js';
-
-/**
- * The maximum length of a log file's line. It exceeds the limit for trace lines, because nested
- * escaping makes a log line longer than the trace line that it contains.
- */
-const MAX_WRAPPED_BYTES = 4 * MAX_LINE_BYTES;
+import { PaxosDialect } from './paxos-dialect.js';
+import { MAX_WRAPPED_BYTES, TraceLineFinder } from './trace-line-finder.js';
 
 /**
  * Replaces each log line with the trace line it contains, or with a blank line. Throws
@@ -20,13 +11,10 @@ const MAX_WRAPPED_BYTES = 4 * MAX_LINE_BYTES;
  * dropped records.
  */
 export class EmbeddedTraceFilter {
-  skippedLines = 0;
-  private readonly extractor = new TraceLineExtractor();
-  private readonly unwrapper = new Unwrapper(MAX_WRAPPED_BYTES);
+  private readonly dialect = new PaxosDialect();
+  private readonly finder: TraceLineFinder;
   private readonly splitter: LineSplitter;
   private output = '';
-  /** The number of the last line read. */
-  private lastLineNumber: number;
 
   /**
    * `line` is the line number at which the input starts. `header` is a trace header that was read
@@ -34,18 +22,19 @@ export class EmbeddedTraceFilter {
    * wraps them.
    */
   constructor(
-    private readonly file: string,
+    file: string,
     private line = 1,
     header = '',
     isPlain = true,
   ) {
-    this.lastLineNumber = line;
-    this.extractor.restoreHeader(header, isPlain);
+    this.finder = new TraceLineFinder(file, this.dialect);
+    this.finder.extractor.extract(header);
+    this.dialect.expectsUnwrappedEvents &&= isPlain;
     this.splitter = new LineSplitter(
       {
         tryFastPath: () => 0,
         line: (logLine) => this.addLine(logLine),
-        canSkipUndecodable: (bytes) => this.skipIfForeign(bytes),
+        canSkipUndecodable: (bytes) => this.finder.skipIfForeign(bytes),
       },
       file,
       MAX_WRAPPED_BYTES,
@@ -54,7 +43,11 @@ export class EmbeddedTraceFilter {
   }
 
   get hasHeader(): boolean {
-    return this.extractor.hasHeader;
+    return this.dialect.hasStarted;
+  }
+
+  get skippedLines(): number {
+    return this.finder.skippedLines;
   }
 
   push(chunk: Uint8Array): Uint8Array {
@@ -64,9 +57,7 @@ export class EmbeddedTraceFilter {
 
   end(): Uint8Array {
     this.splitter.end();
-    const unfinishedLines = this.unwrapper.end();
-    for (const [index, logLine] of unfinishedLines.entries())
-      this.write({ ...logLine, line: this.lastLineNumber }, index < unfinishedLines.length - 1);
+    for (const traceLine of this.finder.end()) this.write(traceLine);
     return this.flush();
   }
 
@@ -77,46 +68,13 @@ export class EmbeddedTraceFilter {
     return Buffer.from(output);
   }
 
-  private addLine({ number, text, isTerminated }: Line): void {
-    this.lastLineNumber = number;
-    const logLine = this.unwrapper.unwrap(number, text.endsWith('\r') ? text.slice(0, -1) : text);
-    if (logLine !== null) this.write(logLine, isTerminated);
+  private addLine(line: Line): void {
+    const traceLine = this.finder.find(line);
+    if (traceLine !== null) this.write(traceLine);
   }
 
-  /**
-   * Decides whether a line that is not valid UTF-8 can be skipped. If the line contains no trace
-   * event or header, counts it as skipped and returns true.
-   */
-  private skipIfForeign(bytes: Uint8Array): boolean {
-    if (this.extractor.extract(Buffer.from(bytes).toString('latin1')) !== null) return false;
-    this.skippedLines++;
-    return true;
-  }
-
-  private rejectDropNotice(text: string, line: number): void {
-    const notice = findDropNotice(text);
-    if (notice === undefined) return;
-    throw traceError(
-      'RECORD_DROPPED',
-      { file: this.file, line },
-      { expected: 'a log file without dropped records', got: notice.got, hint: notice.hint },
-    );
-  }
-
-  private write({ line, text, wrappedText, fields }: LogLine, isTerminated: boolean): void {
-    // An event can also stand in one of the wrapper's other fields.
-    const traceLine =
-      this.extractor.extract(text) ??
-      (fields !== undefined && wrappedText !== undefined
-        ? this.extractor.extract(wrappedText)
-        : null);
-    if (traceLine === null) {
-      if (this.hasHeader) this.rejectDropNotice(text, line);
-      this.skippedLines++;
-      return;
-    }
-    this.output +=
-      '\n'.repeat(Math.max(0, line - this.line)) + traceLine + (isTerminated ? '\n' : '');
-    this.line = isTerminated ? line + 1 : line;
+  private write({ number, text, isTerminated }: Line): void {
+    this.output += '\n'.repeat(Math.max(0, number - this.line)) + text + (isTerminated ? '\n' : '');
+    this.line = isTerminated ? number + 1 : number;
   }
 }

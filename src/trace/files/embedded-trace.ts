@@ -10,7 +10,7 @@ import { splitObjectAt, decodeJsonString } from '../parse/members.js';
 import { TRACE_FORMAT } from '../wire/validate.js';
 import { peekInput } from '../log-lines/peek.js';
 import { EmbeddedTraceFilter } from './embedded-trace-filter.js';
-import { isLoggerField } from './trace-line-extractor.js';
+import { isLoggerField } from './logger-fields.js';
 import { StrayLineDetector } from './stray-lines.js';
 
 /**

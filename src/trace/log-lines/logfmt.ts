@@ -33,6 +33,7 @@ const ESCAPED_CHARACTERS: Readonly<Record<string, string>> = {
   r: '\r',
   t: '\t',
   '"': '"',
+  "'": "'",
   '\\': '\\',
 };
 

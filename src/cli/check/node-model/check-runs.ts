@@ -1,4 +1,5 @@
 /** `paxcheck check --module`: checks recorded runs against the user's node model. */
+import { readFileSync } from 'node:fs';
 import { basename } from 'node:path';
 import { clusterBehind } from '../../../../model/nodes/node-protocol.js';
 import type { Protocol } from '../../../../model/protocol.js';
@@ -23,8 +24,10 @@ import { VERSION } from '../../terminal/version.js';
 import type { CheckTask } from '../check-file.js';
 import type { RunOutcome } from '../run.js';
 import { isInShard } from '../shard.js';
+import type { ModelVocabulary } from './dialect.js';
 import type { ModelLog, RecordedRun } from './find-runs.js';
 import { findRuns } from './find-runs.js';
+import { WideIntegers } from './wide-integers.js';
 
 export interface ModuleOptions {
   readonly module: string;
@@ -32,10 +35,10 @@ export interface ModuleOptions {
   readonly limit?: Limits | undefined;
 }
 
-interface UserNodeModel extends ModuleOptions {
+interface UserNodeModel extends ModuleOptions, ModelVocabulary {
   readonly protocol: Protocol<unknown, unknown>;
   readonly params: CheckedModelRun['params'];
-  readonly nodeNames: readonly string[];
+  readonly source: string;
 }
 
 export const withNodeModel = <T>(
@@ -49,7 +52,15 @@ export const withNodeModel = <T>(
         `Cannot check traces against ${showText(options.module)}, which is not a node model.`,
         NODE_MODEL_HINT,
       );
-    return use({ ...options, protocol, params, nodeNames: cluster.nodes.map(({ name }) => name) });
+    return use({
+      ...options,
+      protocol,
+      params,
+      source: readFileSync(options.module, 'utf8'),
+      nodeNames: cluster.nodes.map(({ name }) => name),
+      stepNames: cluster.nodes.flatMap(({ steps = {} }) => Object.keys(steps)),
+      mayHaveTextState: cluster.nodes.some(({ initial }) => typeof (initial ?? '') === 'string'),
+    });
   });
 
 const filesOf = (run: RecordedRun) => run.flatMap(({ files }) => files);
@@ -74,12 +85,14 @@ export async function checkRecordedRun(
   const name =
     id ??
     (files.length === 1 ? files[0]! : `${files[0]!} and ${plural(files.length - 1, 'more file')}`);
+  const wideIntegers = new WideIntegers(model.source);
   let eventCount = 0;
   async function* batchesOf(log: ModelLog): AsyncGenerator<ModelEvent[]> {
     for (const file of log.files)
       for await (const batch of file.events(file !== log.files.at(-1))) {
         eventCount += batch.length;
         progress.update(() => `${plural(eventCount, 'event')} read; checking ${showText(name)}`);
+        for (const event of batch) wideIntegers.adopt(event);
         yield batch;
       }
   }
@@ -93,7 +106,11 @@ export async function checkRecordedRun(
     const result = await checkModelTrace(protocol, sources, {
       maxCandidates: limitOf(limit, 'candidates'),
     });
+    wideIntegers.assertExact(result.mismatch);
     return { name, id, files, module, params, result };
+  } catch (error) {
+    wideIntegers.assertExact(undefined);
+    throw error;
   } finally {
     progress.clear();
   }
@@ -124,7 +141,7 @@ export async function* modelOutcomes(
   { shard, format, width }: CheckTask,
   progress: ProgressLine,
 ): AsyncGenerator<RunOutcome> {
-  const found = await findRuns(paths, model.nodeNames).catch(asInputFailure);
+  const found = await findRuns(paths, model).catch(asInputFailure);
   if ('kind' in found) {
     yield found;
     return;

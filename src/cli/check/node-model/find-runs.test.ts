@@ -2,11 +2,8 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join, relative } from 'node:path';
 import { gzipSync } from 'node:zlib';
-import fc from 'fast-check';
 import { afterAll, describe, expect, it } from 'vitest';
-import { parseLine } from '../../../trace/parse/parse.js';
 import { findRuns } from './find-runs.js';
-import { parseModelLine } from './lines.js';
 
 const root = mkdtempSync(join(tmpdir(), 'model-traces-'));
 afterAll(() => rmSync(root, { recursive: true }));
@@ -22,7 +19,11 @@ async function find(files: Record<string, string | Buffer>) {
     mkdirSync(dirname(join(folder, name)), { recursive: true });
     writeFileSync(join(folder, name), content);
   }
-  const found = await findRuns([folder], ['a', 'b']);
+  const found = await findRuns([folder], {
+    nodeNames: ['a', 'b'],
+    stepNames: [],
+    mayHaveTextState: false,
+  });
   const names = found.runs.map((run) =>
     run.flatMap((log) => log.files.map(({ file }) => relative(folder, file))).join(' '),
   );
@@ -93,31 +94,5 @@ describe('reading a file', () => {
     [header({ format: 'paxos-trace' }), 'UNKNOWN_FORMAT', 1],
   ])('refuses %j', async (content, code, line) => {
     await expect(eventsOf(content)).rejects.toMatchObject({ code, location: { line } });
-  });
-
-  it('parses like the strict scanner', () => {
-    const member = fc
-      .tuple(
-        fc.constantFrom('"a"', '"\\u0061"', '"b:"', '"\\":"', '"__proto__"'),
-        fc.constantFrom(':', ' :', '\t: '),
-        fc.oneof(
-          fc.json({ maxDepth: 2 }),
-          fc.constantFrom('1', '9007199254740993', '[{"a":1,"a":1}]'),
-        ),
-      )
-      .map((parts) => parts.join(''));
-    fc.assert(
-      fc.property(fc.array(member, { maxLength: 3 }), (members) => {
-        const line = { number: 1, text: `{"state":{${members.join()}}}`, isTerminated: true };
-        const [actual, expected] = [parseModelLine, parseLine].map((parse) => {
-          try {
-            return parse(line, 'a');
-          } catch (error) {
-            return error;
-          }
-        });
-        expect(actual).toEqual(expected);
-      }),
-    );
   });
 });

@@ -8,7 +8,8 @@ import type { InputFileKind } from '../../../trace/files/folder.js';
 import { groupRotatedLogs } from '../../../trace/files/rotation.js';
 import { traceError } from '../../../trace/parse/errors.js';
 import { toPrintable } from '../../../trace/parse/show.js';
-import { resemblesModelTrace } from '../../../trace/parse/unrecognised.js';
+import type { ModelVocabulary } from './dialect.js';
+import { findModelFiles } from './find-files.js';
 import { ModelTraceFile, nodeNamedBy } from './trace-file.js';
 
 /** One file, or the files that log rotation made of it, oldest first. */
@@ -20,9 +21,10 @@ export interface ModelLog {
 
 export type RecordedRun = readonly ModelLog[];
 
+/** Opens a file as it is, without looking for a trace of a built-in profile. */
 const MODEL_TRACE_FILES: InputFileKind = {
   description: 'a trace of a model',
-  matchesStart: resemblesModelTrace,
+  matchesStart: () => true,
 };
 
 async function joinRotatedFiles(files: readonly ModelTraceFile[]): Promise<ModelLog[]> {
@@ -48,6 +50,21 @@ async function joinRotatedFiles(files: readonly ModelTraceFile[]): Promise<Model
     }
   }
   return logs;
+}
+
+/** A log whose every line was skipped may hold a node's events in a form that is not recognized. */
+function refuseUnknownFormat({ files }: ModelLog): void {
+  const unread = files.find(({ skippedLineCount }) => skippedLineCount > 0);
+  if (unread === undefined || files.some(({ hasTraceLines }) => hasTraceLines)) return;
+  throw traceError(
+    'UNKNOWN_FORMAT',
+    { file: unread.file },
+    {
+      expected: 'at least one event or header',
+      got: 'only other lines',
+      hint: 'log events as in docs/guides/model-traces.md, or leave out this file',
+    },
+  );
 }
 
 /** Logs are one run if they share no node. Otherwise they are divided by folder, and then by file. */
@@ -85,17 +102,20 @@ const areDisjoint = (a: ModelLog, b: ModelLog): boolean =>
 /** Throws TraceError if a file cannot be assigned to a run, because any run might then lack a node. */
 export async function findRuns(
   paths: readonly string[],
-  nodeNames: readonly string[],
+  vocabulary: ModelVocabulary,
 ): Promise<{ runs: RecordedRun[]; skipped: SkippedFile[] }> {
   const files = new Map<string, ModelTraceFile>();
-  let skipped: Omit<SkippedFile, 'hasEvents'>[] = [];
-  for (const path of new Set(paths))
-    for await (const source of openTraces(path, {
-      fileKind: MODEL_TRACE_FILES,
-      onSkippedFiles: (more) => (skipped = skipped.concat(more)),
-    }))
-      files.set(resolve(source.file), await ModelTraceFile.open(source, nodeNames));
+  const { nodeNames } = vocabulary;
+  let skipped: SkippedFile[] = [];
+  for (const path of new Set(paths)) {
+    const found = await findModelFiles(path, vocabulary);
+    skipped = skipped.concat(found.skipped);
+    for (const file of found.files)
+      for await (const source of openTraces(file, { fileKind: MODEL_TRACE_FILES }))
+        files.set(resolve(file), await ModelTraceFile.open(source, vocabulary));
+  }
   const logs = await joinRotatedFiles([...files.values()]);
+  logs.forEach(refuseUnknownFormat);
   if (logs.length > 1)
     for (const log of logs)
       for (const file of log.files) for (const node of await file.listNodes()) log.nodes.add(node);
@@ -112,6 +132,9 @@ export async function findRuns(
     runs: [...groupBy(logs, (log) => log.files[0].header?.id).values()].flatMap((group) =>
       divideIntoRuns(group),
     ),
-    skipped: skipped.map((entry) => ({ ...entry, hasEvents: isOnlyFileOfNode(entry.file) })),
+    skipped: skipped.map((entry) => ({
+      ...entry,
+      hasEvents: entry.hasEvents || isOnlyFileOfNode(entry.file),
+    })),
   };
 }

@@ -3,18 +3,20 @@ import { isUtf8 } from 'node:buffer';
 import type { ErrorObject } from 'ajv/dist/2020.js';
 import { Ajv2020 } from 'ajv/dist/2020.js';
 import schema from '../../../../spec/schema/model-trace.schema.json' with { type: 'json' };
-import { isObject } from '../../../base/objects.js';
 import type { ModelDeclarations, ModelLine } from '../../../check/node-model/types.js';
-import type { SourcePosition, TraceError } from '../../../trace/parse/errors.js';
-import { traceError } from '../../../trace/parse/errors.js';
+import { MAX_WRAPPED_BYTES, TraceLineFinder } from '../../../trace/files/trace-line-finder.js';
+import type { SourcePosition } from '../../../trace/parse/errors.js';
+import { TraceError, traceError } from '../../../trace/parse/errors.js';
 import type { Line, LineSkipper } from '../../../trace/parse/lines.js';
-import { LineSplitter, MAX_LINE_BYTES } from '../../../trace/parse/lines.js';
+import { LineSplitter } from '../../../trace/parse/lines.js';
 import type { JsonObject } from '../../../trace/parse/parse.js';
 import { parseLine } from '../../../trace/parse/parse.js';
-import { isSafeJson } from '../../../trace/parse/scan.js';
 import { showJson } from '../../../trace/parse/show.js';
 import { didYouMean } from '../../../trace/parse/spelling.js';
 import { MODEL_TRACE_FORMAT } from '../../../trace/parse/unrecognised.js';
+import { fieldNameOf } from '../../../trace/wire/field-names.js';
+import type { ModelVocabulary } from './dialect.js';
+import { ModelDialect } from './dialect.js';
 
 export interface ModelHeader extends ModelDeclarations {
   readonly format: string;
@@ -28,9 +30,10 @@ type TraceLine = ModelHeader | (ModelLine & { readonly node?: string });
 const BATCH_BYTES = 2 ** 14;
 
 /** Yields the non-blank lines in batches. */
-export async function* splitLines(
+async function* splitLines(
   input: AsyncIterable<Uint8Array>,
   file: string,
+  canSkipUndecodable: (bytes: Uint8Array) => boolean,
 ): AsyncGenerator<Line[]> {
   const lines: Line[] = [];
   const decoder = new TextDecoder('utf-8', { ignoreBOM: true });
@@ -44,9 +47,14 @@ export async function* splitLines(
     return { lines: texts.length, next: bytes.length };
   };
   const splitter = new LineSplitter(
-    { skip: decodeTogether, tryFastPath: () => 0, line: (line) => lines.push(line) },
+    {
+      skip: decodeTogether,
+      tryFastPath: () => 0,
+      line: (line) => lines.push(line),
+      canSkipUndecodable,
+    },
     file,
-    MAX_LINE_BYTES,
+    MAX_WRAPPED_BYTES,
   );
   for await (const chunk of input)
     for (let start = 0; start < chunk.length; start += BATCH_BYTES) {
@@ -57,33 +65,51 @@ export async function* splitLines(
   yield lines;
 }
 
-function countKeys(value: unknown): number {
-  if (typeof value !== 'object' || value === null) return 0;
-  let keyCount = 0;
-  if (Array.isArray(value)) for (const item of value) keyCount += countKeys(item);
-  else for (const key in value) keyCount += 1 + countKeys((value as JsonObject)[key]);
-  return keyCount;
+export interface FoundLine extends Line {
+  /** Set if the line is already parsed and validated. */
+  readonly data?: TraceLine;
 }
 
-const QUOTE = 0x22;
-
-/** Returns an upper bound: the colon of a key follows a quote or white space, whose codes are lower. */
-function maxKeysIn(text: string): number {
-  let colonCount = 0;
-  for (let index = text.indexOf(':'); index >= 0; index = text.indexOf(':', index + 1))
-    if (text.charCodeAt(index - 1) <= QUOTE) colonCount++;
-  return colonCount;
+/** Yields the trace lines of a trace or log file in batches, and then reports the number of others. */
+export async function* findModelLines(
+  input: AsyncIterable<Uint8Array>,
+  file: string,
+  vocabulary: ModelVocabulary,
+  onSkippedLines?: (count: number) => void,
+): AsyncGenerator<FoundLine[]> {
+  const dialect = new ModelDialect(vocabulary);
+  const finder = new TraceLineFinder(file, dialect);
+  const find = (line: Line): FoundLine | null => {
+    const data = dialect.example?.isWholeLine === true ? parsePlainMessage(line, file) : undefined;
+    if (data === undefined) return finder.find(line);
+    finder.extractor.noteTraceLine();
+    return { number: line.number, text: line.text, isTerminated: line.isTerminated, data };
+  };
+  for await (const lines of splitLines(input, file, (bytes) => finder.skipIfForeign(bytes)))
+    yield lines.map(find).filter((line) => line !== null);
+  yield finder.end();
+  onSkippedLines?.(finder.skippedLines);
 }
 
-/** Equals `parseLine`, but runs its slow scanner only if the line may have a fault. */
-function parseQuickly(line: Line, file: string): JsonObject {
+/**
+ * Reads a send or receive that needs no extraction, as most lines of a plain trace are.
+ * dialect.test.ts compares this with the extraction.
+ */
+function parsePlainMessage(line: Line, file: string): TraceLine | undefined {
+  if (!line.text.startsWith('{')) return undefined;
   try {
-    const data: unknown = JSON.parse(line.text);
-    if (isObject(data) && isSafeJson(data) && countKeys(data) === maxKeysIn(line.text)) return data;
-  } catch {
-    // The scanner locates the error.
+    const data = parseLine(line, file);
+    const isPlain =
+      typeof data.message === 'object' &&
+      data.message !== null &&
+      Boolean(data.from ?? data.to) &&
+      data.node !== '';
+    for (const key in data) if (fieldNameOf(key) !== key) return undefined;
+    return isPlain && isTraceLine(data) ? data : undefined;
+  } catch (error) {
+    if (error instanceof TraceError) return undefined;
+    throw error;
   }
-  return parseLine(line, file);
 }
 
 const isTraceLine = new Ajv2020({
@@ -138,8 +164,9 @@ function schemaError(error: ErrorObject, data: JsonObject, position: SourcePosit
 }
 
 /** Throws TraceError for a line that is neither a header nor an event. */
-export function parseModelLine(line: Line, file: string): TraceLine {
-  const data = parseQuickly(line, file);
+export function parseModelLine(line: FoundLine, file: string): TraceLine {
+  if (line.data !== undefined) return line.data;
+  const data = parseLine(line, file);
   if (isTraceLine(data)) return data;
   const errors = isTraceLine.errors!.filter(({ keyword }) => keyword !== 'if');
   // A failed choice lists the errors of its branches before its own.

@@ -57,7 +57,7 @@ export const loadFailingRuns = (
 ): Promise<EmbeddedTrace[]> =>
   withNodeModel(options, async (model) => {
     const pageFiles: EmbeddedTrace[] = [];
-    for (const run of (await findRuns(paths, model.nodeNames)).runs) {
+    for (const run of (await findRuns(paths, model)).runs) {
       const checked = await checkRecordedRun(run, model, createProgressLine());
       if (failureOf(checked.result) !== undefined) pageFiles.push(toPageFile(checked));
     }

@@ -9,8 +9,9 @@ import type { TraceSourceFile } from '../../../trace/files/files.js';
 import { TraceError, traceError } from '../../../trace/parse/errors.js';
 import type { Line } from '../../../trace/parse/lines.js';
 import { showChoice, showJson } from '../../../trace/parse/show.js';
+import type { ModelVocabulary } from './dialect.js';
 import type { ModelHeader } from './lines.js';
-import { parseModelLine, splitLines } from './lines.js';
+import { findModelLines, parseModelLine } from './lines.js';
 
 /** Returns the node whose name is the file's, apart from extensions. */
 export const nodeNamedBy = (file: string, nodeNames: readonly string[]): string | undefined =>
@@ -25,22 +26,22 @@ export class ModelTraceFile {
   node: string | undefined;
   /** Set once reading has reached an unfinished last line. */
   cutNote: InputNote | undefined;
+  /** The number of lines that are not trace lines, once the file has been read. */
+  skippedLineCount = 0;
+  hasTraceLines = false;
   private headerLine = 0;
 
   private constructor(
     readonly file: string,
     private readonly reopen: TraceSourceFile['reopen'],
-    private readonly nodeNames: readonly string[],
+    private readonly vocabulary: ModelVocabulary,
   ) {}
 
-  static async open(
-    source: TraceSourceFile,
-    nodeNames: readonly string[],
-  ): Promise<ModelTraceFile> {
+  static async open(source: TraceSourceFile, vocabulary: ModelVocabulary): Promise<ModelTraceFile> {
     // A pipe can be reopened only as far as it has been read.
     if (source.isPipe === true) await finished(Readable.from(source.input).resume());
     source.keepCopy?.();
-    return new ModelTraceFile(source.file, source.reopen, nodeNames);
+    return new ModelTraceFile(source.file, source.reopen, vocabulary);
   }
 
   async hashContent(): Promise<string> {
@@ -58,6 +59,7 @@ export class ModelTraceFile {
     })))
       if (start.push(...batch) > 1) break;
     const [first] = start;
+    this.hasTraceLines = first !== undefined;
     this.header = olderHeader;
     if (first !== undefined && 'format' in first.data) {
       this.header = first.data;
@@ -66,9 +68,10 @@ export class ModelTraceFile {
     }
     const isNamedInEvents = start[0]?.data.node !== undefined;
     this.node =
-      this.header?.node ?? (isNamedInEvents ? undefined : nodeNamedBy(this.file, this.nodeNames));
-    if (this.node !== undefined && !this.nodeNames.includes(this.node))
-      throw this.nodeError(this.node, this.headerLine, this.nodeNames);
+      this.header?.node ??
+      (isNamedInEvents ? undefined : nodeNamedBy(this.file, this.vocabulary.nodeNames));
+    if (this.node !== undefined && !this.vocabulary.nodeNames.includes(this.node))
+      throw this.nodeError(this.node, this.headerLine, this.vocabulary.nodeNames);
   }
 
   async listNodes(): Promise<string[]> {
@@ -84,8 +87,11 @@ export class ModelTraceFile {
   }
 
   private async *read<T>(convert: (line: Line) => T, mayBeCut = true): AsyncGenerator<T[]> {
+    const batches = findModelLines(this.reopen(), this.file, this.vocabulary, (count) => {
+      this.skippedLineCount = count;
+    });
     try {
-      for await (const lines of splitLines(this.reopen(), this.file)) {
+      for await (const lines of batches) {
         if (lines[0]?.number === this.headerLine) lines.shift();
         if (lines.length > 0) yield lines.map(convert);
       }
@@ -113,7 +119,7 @@ export class ModelTraceFile {
         },
       );
     const node = data.node ?? this.node;
-    if (node === undefined) throw this.nodeError(node, line.number, this.nodeNames);
+    if (node === undefined) throw this.nodeError(node, line.number, this.vocabulary.nodeNames);
     if (this.node !== undefined && node !== this.node)
       throw this.nodeError(node, line.number, [this.node]);
     return { file, line: line.number, node, data };

@@ -1,0 +1,200 @@
+/**
+ * Recognizes the lines of a model trace among the records of a log file. Loggers and programs also
+ * use names such as `message`, `to` and `state`, so the values and the model decide.
+ */
+import schema from '../../../../spec/schema/model-trace.schema.json' with { type: 'json' };
+import type { LogRecord, TraceDialect } from '../../../trace/files/dialect.js';
+import {
+  isLoggerField,
+  keepTraceMembers,
+  serializeMembers,
+  withStrings,
+} from '../../../trace/files/logger-fields.js';
+import { isJson } from '../../../trace/log-lines/text-fields.js';
+import type { RawMember } from '../../../trace/parse/members.js';
+import { decodeJsonString } from '../../../trace/parse/members.js';
+import { findClosestWord } from '../../../trace/parse/spelling.js';
+import { MODEL_TRACE_FORMAT } from '../../../trace/parse/unrecognised.js';
+import { fieldNameOf } from '../../../trace/wire/field-names.js';
+import { TRACE_FORMAT } from '../../../trace/wire/validate.js';
+
+export interface ModelVocabulary {
+  readonly nodeNames: readonly string[];
+  readonly stepNames: readonly string[];
+  /** True if some node starts with a string or null as its state. */
+  readonly mayHaveTextState: boolean;
+}
+
+const HEADER_FIELDS = Object.keys(schema.$defs.header.properties);
+const DECLARATIONS = ['lateStart', 'complete', 'unloggedRestarts', 'loggedSteps'];
+const EVENT_FIELDS = Object.keys(schema.$defs.event.properties);
+const KIND_FIELDS = schema.$defs.event.oneOf.flatMap(({ required }) => required);
+const FIELDS = new Set([...HEADER_FIELDS, ...EVENT_FIELDS]);
+const STRING_FIELDS = ['version', 'id', 'node', 'from', 'to', 'step'];
+
+type Members = readonly RawMember[];
+
+const isStructured = ({ rawValue }: RawMember): boolean => /^[{[]/.test(rawValue);
+const isText = ({ rawValue }: RawMember): boolean => rawValue.startsWith('"');
+const isPeer = ({ name }: RawMember): boolean => name === 'from' || name === 'to';
+const isKind = ({ name }: RawMember): boolean => KIND_FIELDS.includes(name);
+const isMessage = ({ name }: RawMember): boolean => name === 'message';
+const isNear = (word: string | undefined, words: readonly string[]): boolean =>
+  word !== undefined && findClosestWord(word, words) !== undefined;
+
+/** True if the record comes from a logger, which also writes other things than events. */
+const isLogged = ({ members, isWholeLine }: LogRecord): boolean =>
+  !isWholeLine || members.some((member) => isLoggerField(member) && !isMessage(member));
+
+/** The text of the logging call, which the events of a program usually share. */
+const labelOf = ({ members }: LogRecord): string | undefined =>
+  members.find((member) => /^(?:msg|message|event|@mt)$/.test(member.name) && isText(member))
+    ?.rawValue;
+
+export class ModelDialect implements TraceDialect {
+  readonly fragment = new RegExp(
+    [
+      String.raw`\{\s*\\*"`,
+      String.raw`["'](?:node|from|to|message|restart|state|step)\\*["']\s*:`,
+      // The notations of Go, Rust and Java, which cannot be read.
+      String.raw`[{[(](?=[^\]})]{0,200}\bmessage[:=])(?=.{0,500}\b(?:from|to)[:=]) ?(?:node|from|to|message)[:=]`,
+    ].join('|'),
+    'i',
+  );
+  readonly pairName = /\b(?:format|from|to|restart|state|step|message)=/i;
+  hasStarted = false;
+  /** The first send or receive with a structured message shows how the program logs events. */
+  example: LogRecord | undefined;
+
+  constructor(private readonly vocabulary: ModelVocabulary) {}
+
+  read(record: LogRecord): string | undefined {
+    const members = fieldsOf(record);
+    const format = decodeJsonString(members.find(({ name }) => name === 'format')?.rawValue);
+    if (isNear(format, [MODEL_TRACE_FORMAT, TRACE_FORMAT])) {
+      this.hasStarted = true;
+      return serializeMembers(
+        isLogged(record)
+          ? keepTraceMembers(members, (name) => HEADER_FIELDS.includes(name), DECLARATIONS)
+          : members,
+      );
+    }
+    const hasPayload = members.some(
+      (member) => isMessage(member) && !isText(member) && member.rawValue !== 'null',
+    );
+    if (hasPayload && members.some(isPeer)) this.example ??= record;
+    // A state may contain messages, which must not be taken for nested events.
+    else if (!members.some((member) => member.name === 'state' && isStructured(member)))
+      return undefined;
+    return this.toEventLine(record, members);
+  }
+
+  readDoubtful(record: LogRecord): string | undefined {
+    const members = fieldsOf(record);
+    return this.isEvent(record, members) ? this.toEventLine(record, members) : undefined;
+  }
+
+  private isEvent(record: LogRecord, members: Members): boolean {
+    const namesNode = members.some((member) => this.namesNode(member));
+    if (!isLogged(record))
+      return namesNode || members.some((member) => isKind(member) || isMessage(member));
+    if (members.some((member) => this.isLocalEvent(member))) return true;
+    const hasPayload = members.some(
+      (member) => isStructured(member) && isNear(member.name, ['message', 'msg']),
+    );
+    if (hasPayload && namesNode) return true;
+    if (!members.some(isKind)) return false;
+    const { example } = this;
+    const label = example && labelOf(example);
+    if (label !== undefined && label === labelOf(record)) return true;
+    const hasOnlyEventFields = members.every(({ name }) => FIELDS.has(name));
+    if (hasOnlyEventFields && namesNode && record.json !== undefined) return true;
+    // A text in `message` is the logger's if events are nested in its records, or have two messages.
+    const isLoggerText =
+      example !== undefined &&
+      ((record.isWholeLine && !example.isWholeLine) ||
+        example.members.filter(isMessage).length > record.members.filter(isMessage).length);
+    return (
+      !isLoggerText &&
+      members.some(isMessage) &&
+      members.some((member) => isPeer(member) && this.namesNode(member))
+    );
+  }
+
+  private namesNode({ rawValue }: RawMember): boolean {
+    const strings = rawValue.startsWith('[') ? (rawValue.match(/"[^"]*"/g) ?? []) : [rawValue];
+    return strings.some((json) =>
+      this.vocabulary.nodeNames.includes(decodeJsonString(json) ?? json),
+    );
+  }
+
+  private isLocalEvent(member: RawMember): boolean {
+    const { name, rawValue } = member;
+    if (name === 'step') return isNear(decodeJsonString(rawValue), this.vocabulary.stepNames);
+    if (name === 'state') return !isText(member) || this.vocabulary.mayHaveTextState;
+    return name === 'restart' && /^"?(?:true|1)"?$/i.test(rawValue);
+  }
+
+  private toEventLine(record: LogRecord, members: Members): string {
+    this.hasStarted = true;
+    if (!isLogged(record)) return serializeMembers(members);
+    const isMeant = (member: RawMember): boolean => isPeer(member) || this.isLocalEvent(member);
+    // A logger's context may add a field such as `"state":"leader"` to every event.
+    const hasMeantKind = members.some(isMeant);
+    const fields = members.filter((member) =>
+      isKind(member) ? isMeant(member) || !hasMeantKind : EVENT_FIELDS.includes(member.name),
+    );
+    const others = members.filter(
+      ({ name, rawValue }) => !EVENT_FIELDS.includes(name) && name !== 'format' && isJson(rawValue),
+    );
+    // A logger may repeat a field. Only an event's field with two values remains, as an error.
+    const unique = new Map([
+      ...fields.map((member) => [`${member.name}:${member.rawValue}`, member] as const),
+      ...others.map((member) => [member.name, member] as const),
+    ]);
+    return serializeMembers([...unique.values()]);
+  }
+}
+
+/** Returns a record's members under the format's names, without unset fields and a logger's message. */
+function fieldsOf(record: LogRecord): Members {
+  const keys = new Set(record.members.map(({ name }) => name));
+  let members = record.members
+    .map((member) => {
+      const name = fieldNameOf(member.name);
+      return name === 'message' || (FIELDS.has(name) && !keys.has(name))
+        ? { ...member, name }
+        : member;
+    })
+    .filter((member) => !isUnset(member));
+  if (record.json === undefined) members = withStrings(members, STRING_FIELDS);
+  if (members.some(isKind)) members = members.map((member) => withDecodedData(member, record));
+  if (members.some((member) => isMessage(member) && !isText(member)))
+    members = members.filter((member) => !(isMessage(member) && isText(member)));
+  // A null state is a value unless the record is another kind of event.
+  const hasOtherKind = members.some((member) =>
+    isMessage(member) ? isStructured(member) : isKind(member) && member.name !== 'state',
+  );
+  return members.filter(
+    ({ name, rawValue }) => !(hasOtherKind && name === 'state' && rawValue === 'null'),
+  );
+}
+
+/** An unset field of a class is null, and that of a Go struct is empty or false. */
+function isUnset({ name, rawValue }: RawMember): boolean {
+  if (!FIELDS.has(name) || name === 'message' || name === 'state') return false;
+  return (
+    rawValue === 'null' || rawValue === (name === 'restart' || name === 'queued' ? 'false' : '""')
+  );
+}
+
+/** Some loggers turn every structure into a string: as JSON, or as a text that the reader rejects. */
+function withDecodedData(member: RawMember, { isWholeLine }: LogRecord): RawMember {
+  const text = ['message', 'state', 'to'].includes(member.name)
+    ? decodeJsonString(member.rawValue)
+    : undefined;
+  if (text === undefined) return member;
+  const isStructure =
+    text.endsWith('[object Object]') || (!isWholeLine && /^(?:\[[[{"]|(?:\w+ )?\{)/.test(text));
+  return isStructure ? { ...member, rawValue: text } : member;
+}
