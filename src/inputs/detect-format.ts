@@ -93,16 +93,16 @@ export const timestampOf = async (file: string): Promise<Timestamp | undefined> 
 
 /**
  * Builds a pattern for a JSON member at any level of escaping, as when a logger embeds an event in
- * a string.
+ * a string, or for the same field as Python, Go or a text logger prints it.
  */
 const jsonMemberPattern = (name: string, value: string): RegExp =>
-  new RegExp(String.raw`"${name}\\*"\s*:\s*\\*"${value}`);
+  new RegExp(String.raw`\b${name}(?:\\*["']\s*:\s*\\*["']|=\\*["']?|:(?=\w))${value}`, 'i');
 const KIND_PATTERN = jsonMemberPattern(
   'kind',
-  String.raw`(?:${[...EVENT_FIELDS.keys()].join('|')})\\*"`,
+  String.raw`(?:${[...EVENT_FIELDS.keys()].join('|')})(?![\w-])`,
 );
 const NODE_FIELD_PATTERN = jsonMemberPattern('at', '');
-const HEADER_PATTERN = jsonMemberPattern('format', String.raw`${TRACE_FORMAT}\\*"`);
+const HEADER_PATTERN = jsonMemberPattern('format', String.raw`${TRACE_FORMAT}(?![\w-])`);
 /**
  * Matches paxcheck's own verdicts, test vectors and machine files, which quote events but are not
  * logs.

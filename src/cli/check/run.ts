@@ -57,7 +57,7 @@ export const describeSkippedLines = (file: string, lines: number): string =>
 export const RUNS_NOT_CHECKED_WARNING =
   'paxcheck: The per-node traces were not checked, because an invalid file may belong to the same run.';
 
-const toReadFileEntry = (file: string, passedOver: number): ReadFile =>
+export const toReadFileEntry = (file: string, passedOver: number): ReadFile =>
   passedOver > 0 ? { file, as: 'wrapped-trace', passedOver } : { file, as: 'trace' };
 
 export type RunOutcome =

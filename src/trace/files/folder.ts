@@ -3,6 +3,7 @@ import { closeSync, openSync, readSync, statSync } from 'node:fs';
 import { readdir, realpath } from 'node:fs/promises';
 import { basename, join, sep } from 'node:path';
 import { detectEncoding } from './encoding.js';
+import { fieldOf } from '../wire/field-names.js';
 
 /** A kind of input file, with a test that recognizes it from its first characters. */
 export interface InputFileKind {
@@ -193,13 +194,13 @@ export const TRACE_FILES: InputFileKind = {
   description: 'a trace',
   canBeEmbedded: true,
   matchesStart: (text) =>
-    startsWithDocument(
-      text,
-      ['paxos-trace'],
-      ({ format, kind, at }) =>
+    startsWithDocument(text, ['paxos-trace'], (data) => {
+      const [format, kind, at] = ['format', 'kind', 'at'].map((name) => fieldOf(data, name));
+      return (
         format === 'paxos-trace' ||
-        (format === undefined && typeof kind === 'string' && typeof at === 'string'),
-    ),
+        (format === undefined && typeof kind === 'string' && typeof at === 'string')
+      );
+    }),
 };
 
 export const VERDICT_FORMATS = ['paxcheck-verdict', 'paxcheck-summary', 'paxcheck-drive'];

@@ -4,6 +4,7 @@
  */
 import { createHash } from 'node:crypto';
 import { MarkerFinder, countNewlines } from '../log-lines/markers.js';
+import { fieldOf } from '../wire/field-names.js';
 
 /**
  * The fingerprint of one trace. The first trace starts at the start of the input and each later one
@@ -41,7 +42,7 @@ const NEWLINE = 0x0a;
  * Strings used to find candidate header lines. Every header contains either the key `"format"` or,
  * if that key is written with escapes, `\u`.
  */
-const HEADER_MARKERS = ['"format"', '\\u'];
+const HEADER_MARKERS = ['"format"', '"Format"', '\\u'];
 
 type HeaderSummary = Pick<TraceFingerprint, 'isPart' | 'id' | 'repeats'>;
 
@@ -163,9 +164,15 @@ export class TraceHasher {
 function parseHeaderSummary(line: string): HeaderSummary | null {
   try {
     const data: unknown = JSON.parse(line);
-    if (typeof data !== 'object' || data === null || !('format' in data)) return null;
-    const { order, id } = data as { order?: unknown; id?: unknown };
-    return { isPart: order === 'per-node', id: typeof id === 'string' ? id : undefined };
+    if (typeof data !== 'object' || data === null) return null;
+    const [format, order, id] = ['format', 'order', 'id'].map((name) =>
+      fieldOf(data as Record<string, unknown>, name),
+    );
+    if (format === undefined) return null;
+    return {
+      isPart: order === 'per-node',
+      id: typeof id === 'string' && id !== '' ? id : undefined,
+    };
   } catch {
     return null;
   }

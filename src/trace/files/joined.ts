@@ -15,6 +15,7 @@ import { openTrace } from './files.js';
 import { countNewlines } from '../log-lines/markers.js';
 import type { RotatedFile } from './rotation.js';
 import { createLineSkipper } from './skip.js';
+import { fieldNameOf } from '../wire/field-names.js';
 
 /**
  * Several rotated files as one source, named after the oldest file. Line numbers run through all
@@ -189,7 +190,7 @@ const emptySection = (header: Header | undefined): Section => ({
 });
 
 function scanLine(text: string, line: number, sections: Section[]): void {
-  const fields = text.includes('"i"') || text.includes('"format"') ? parseFields(text) : {};
+  const fields = /"(?:i|format)"/i.test(text) ? parseFields(text) : {};
   if ('format' in fields) {
     sections.push(emptySection({ line, text, fields }));
     return;
@@ -207,7 +208,12 @@ function scanLine(text: string, line: number, sections: Section[]): void {
 function parseFields(text: string): Fields {
   try {
     const data: unknown = JSON.parse(text);
-    return typeof data === 'object' && data !== null ? (data as Fields) : {};
+    if (typeof data !== 'object' || data === null) return {};
+    return Object.fromEntries(
+      Object.entries(data as Fields)
+        .filter(([, value]) => value !== null)
+        .map(([key, value]) => [fieldNameOf(key), value]),
+    );
   } catch {
     return {};
   }

@@ -8,7 +8,7 @@ const NEWLINE = 0x0a;
  * Lines that contain these strings are never skipped. `format` indicates a trace header, and a
  * Unicode escape could disguise any of the strings being searched for.
  */
-const BUILT_IN_MARKERS = ['format', '\\u'];
+const BUILT_IN_MARKERS = ['format', 'Format', '\\u'];
 
 /**
  * Returns a function that skips consecutive lines up to the first line that contains one of

@@ -161,7 +161,7 @@ export class TraceLineExtractor {
     const text = json.startsWith('"')
       ? (decodeJsonString(json) ?? unescapeGoString(json.slice(1, -1)))
       : json;
-    return json.startsWith('[') ? [] : this.findInText(text, depth + 1);
+    return this.findInText(text, depth + 1);
   }
 }
 

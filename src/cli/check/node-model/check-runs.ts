@@ -23,6 +23,7 @@ import type { ProgressLine } from '../../terminal/progress.js';
 import { VERSION } from '../../terminal/version.js';
 import type { CheckTask } from '../check-file.js';
 import type { RunOutcome } from '../run.js';
+import { toReadFileEntry } from '../run.js';
 import { isInShard } from '../shard.js';
 import type { ModelVocabulary } from './dialect.js';
 import type { ModelLog, RecordedRun } from './find-runs.js';
@@ -178,7 +179,7 @@ export async function* modelOutcomes(
   const files = runs.flatMap(filesOf);
   yield {
     kind: 'inputs',
-    read: files.map(({ file }) => ({ file, as: 'trace' })),
+    read: files.map(({ file, skippedLineCount }) => toReadFileEntry(file, skippedLineCount)),
     skipped,
     notes: files.flatMap(({ cutNote }) => cutNote ?? []),
   };

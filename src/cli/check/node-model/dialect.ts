@@ -56,6 +56,8 @@ export class ModelDialect implements TraceDialect {
     [
       String.raw`\{\s*\\*"`,
       String.raw`["'](?:node|from|to|message|restart|state|step)\\*["']\s*:`,
+      // The end of an object, of which only nested ones are complete.
+      String.raw`^[^{]*(?:":\s*|")\}+$`,
       // The notations of Go, Rust and Java, which cannot be read.
       String.raw`[{[(](?=[^\]})]{0,200}\bmessage[:=])(?=.{0,500}\b(?:from|to)[:=]) ?(?:node|from|to|message)[:=]`,
     ].join('|'),
@@ -99,10 +101,11 @@ export class ModelDialect implements TraceDialect {
     if (!isLogged(record))
       return namesNode || members.some((member) => isKind(member) || isMessage(member));
     if (members.some((member) => this.isLocalEvent(member))) return true;
-    const hasPayload = members.some(
+    const payload = members.find(
       (member) => isStructured(member) && isNear(member.name, ['message', 'msg']),
-    );
-    if (hasPayload && namesNode) return true;
+    )?.rawValue;
+    const isCut = payload !== undefined && /\{["']/.test(payload) && !isJson(payload);
+    if (isCut || (payload !== undefined && namesNode && isJson(payload))) return true;
     if (!members.some(isKind)) return false;
     const { example } = this;
     const label = example && labelOf(example);
