@@ -63,6 +63,15 @@ export const parseWideJsonQuickly = (json: string): unknown =>
 
 export const exactNumber = (text: string): string => MARKER + text;
 
+function replaceBigInt(_key: string, value: unknown): unknown {
+  if (typeof value !== 'bigint') return value;
+  return Number.isSafeInteger(Number(value)) ? Number(value) : exactNumber(String(value));
+}
+
+/** Like `JSON.stringify`, but a bigint is parsed back as a number or, if wide, an exact number. */
+export const stringifyWithBigInts = (value: unknown): string =>
+  JSON.stringify(value, replaceBigInt);
+
 export const exactNumberText = (value: unknown): string => (value as string).slice(MARKER.length);
 
 export const isExactNumber = (value: unknown): boolean =>

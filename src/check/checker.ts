@@ -1,7 +1,7 @@
 /** The in-process checker, which lets a test check an implementation's events as they happen. */
 import type { SourcePosition } from '../trace/parse/errors.js';
 import type { JsonObject } from '../trace/parse/parse.js';
-import { parseLine } from '../trace/parse/parse.js';
+import { copyAsLine } from '../trace/parse/parse.js';
 import { isSafeJson } from '../trace/parse/scan.js';
 import type { TracedEvent } from '../trace/trace.js';
 import type { TraceContext } from '../trace/wire/validate.js';
@@ -87,7 +87,7 @@ function createTraceContext(header: CheckerHeader): TraceContext {
     ...header,
     order: 'total',
   };
-  return validateHeader(toJsonObject(fullHeader, 0), { file: TRACE_NAME, line: 0 });
+  return validateHeader(copyAsLine(fullHeader, 0, TRACE_NAME), { file: TRACE_NAME, line: 0 });
 }
 
 function buildChecker(context: TraceContext, options: CheckOptions, series?: object): BatchChecker {
@@ -120,7 +120,7 @@ function buildChecker(context: TraceContext, options: CheckOptions, series?: obj
     const event = validateEvent(
       series !== undefined && isSafeJson(rawEvent)
         ? (rawEvent as unknown as JsonObject)
-        : toJsonObject(rawEvent, eventPosition.line),
+        : copyAsLine(rawEvent, eventPosition.line, TRACE_NAME),
       context,
       eventPosition,
     );
@@ -143,17 +143,3 @@ function markReported(reportedKeys: Set<string>, { line, rule }: Finding): boole
   reportedKeys.add(key);
   return true;
 }
-
-/**
- * Copies a value through JSON, which drops functions and `undefined`. The copy is unaffected if the
- * caller later mutates the original.
- */
-const toJsonObject = (value: unknown, lineNumber: number): JsonObject =>
-  parseLine(
-    {
-      number: lineNumber,
-      text: typeof value === 'object' ? JSON.stringify(value) : 'nothing',
-      isTerminated: true,
-    },
-    TRACE_NAME,
-  );

@@ -28,7 +28,7 @@ import {
   createValidator,
   objectWithFields,
 } from './arguments.js';
-import { markValidated, traceValidator, assertValidTrace } from './validators.js';
+import { markValidated, traceValidator, toValidTrace } from './validators.js';
 import type { CheckOptions, CheckResult } from '../check/pipeline.js';
 import { checkNodeLogs, checkTrace, toNodeLogs } from '../check/pipeline.js';
 
@@ -75,8 +75,7 @@ export function check(trace: Trace, options: CheckOptions = {}): CheckResult {
     trace: [trace, traceValidator],
     options: [options, checkOptionsValidator],
   });
-  assertValidTrace(trace);
-  return markResultValidated(checkTrace(trace, 'log', omitUndefined(options)));
+  return markResultValidated(checkTrace(toValidTrace(trace), 'log', omitUndefined(options)));
 }
 
 /**
@@ -116,12 +115,12 @@ export async function checkAll(
     traces: [traces, listOf(traceValidator)],
     options: [options, checkOptionsValidator],
   });
-  traces.forEach(assertValidTrace);
+  const validTraces = traces.map(toValidTrace);
   const isPerNode = ({ header }: Trace): boolean => header.order === 'per-node';
-  const results = traces
+  const results = validTraces
     .filter((trace) => !isPerNode(trace))
     .map((trace) => checkTrace(trace, 'log', omitUndefined(options)));
-  for (const run of groupParts(traces.filter(isPerNode))) {
+  for (const run of groupParts(validTraces.filter(isPerNode))) {
     results.push(await checkNodeLogs(toNodeLogs(run), 'log', omitUndefined(options)));
   }
   return results.map(markResultValidated);
@@ -248,6 +247,6 @@ export async function shrink(run: Trace | readonly Trace[]): Promise<MinimizedTr
       `${traces.length} traces, including a totally ordered one`,
       'call shrink separately for each totally ordered trace',
     );
-  traces.forEach(assertValidTrace);
-  return shrinkTrace((await mergeIntoTotalOrder(traces as readonly [Trace, ...Trace[]])).trace);
+  const validTraces = traces.map(toValidTrace) as [Trace, ...Trace[]];
+  return shrinkTrace((await mergeIntoTotalOrder(validTraces)).trace);
 }

@@ -1,4 +1,5 @@
 /** The public API for reading and writing traces, and for deriving them from runs of the model. */
+import { stringifyWithBigInts } from '../base/exact-json.js';
 import type { Synod } from '../../model/synod.js';
 import { isObject, omitUndefined } from '../base/objects.js';
 import { describeEvent as eventText } from '../report/text/event.js';
@@ -89,6 +90,8 @@ export function readTraces(
   return markAllValidated(read(toByteChunks(input), file, omitUndefined(limits)));
 }
 
+const withoutBigInts = <Line>(line: Line): Line => JSON.parse(stringifyWithBigInts(line)) as Line;
+
 const eventValidator = objectWithFields({ at: stringValidator, kind: oneOf(EVENT_KINDS) });
 
 /**
@@ -118,7 +121,7 @@ export function writeTrace(header: TraceHeader, events: Iterable<TraceEvent>): s
   const eventList = [...events];
   for (const [index, event] of eventList.entries())
     validateArguments('writeTrace', { [`events[${index}]`]: [event, eventValidator] });
-  return write(header, eventList);
+  return write(withoutBigInts(header), eventList.map(withoutBigInts));
 }
 
 /**
@@ -162,5 +165,5 @@ export function traceOfRun(
  */
 export function describeEvent(event: TraceEvent): string {
   validateArguments('describeEvent', { event: [event, eventValidator] });
-  return eventText(event);
+  return eventText(withoutBigInts(event));
 }

@@ -1,5 +1,6 @@
 /** Validators shared by several library functions, for protocols, runs and traces. */
-import { isObject } from '../base/objects.js';
+import { stringifyWithBigInts } from '../base/exact-json.js';
+import { isObject, isSameJson } from '../base/objects.js';
 import type { JsonObject } from '../trace/parse/parse.js';
 import type { Trace } from '../trace/trace.js';
 import { EVENT_FIELDS, HEADER_FIELDS } from '../trace/wire/fields.js';
@@ -83,25 +84,46 @@ export function markValidated(trace: Trace): Trace {
   return trace;
 }
 
-/** Validates a trace that the caller built by hand, and throws TraceError if it is invalid. */
-export function assertValidTrace(trace: Trace): void {
-  if (validatedTraces.has(trace)) return;
+/**
+ * Returns a trace that the caller built by hand as the reader would have read it. Throws TraceError
+ * if it is invalid.
+ */
+export function toValidTrace(trace: Trace): Trace {
+  if (validatedTraces.has(trace)) return trace;
+  const { file } = trace;
   const context = validateHeader(toJsonObject(trace.header, HEADER_FIELDS), {
-    file: trace.file,
+    file,
     line: trace.headerLine,
   });
-  for (const { event, line } of trace.events)
-    validateEvent(toJsonObject(event, EVENT_FIELDS.get(event.kind)), context, {
-      file: trace.file,
-      line,
+  const header = originalIfSame(trace.header, context.header, HEADER_FIELDS);
+  const events = trace.events.map((traced) => {
+    const fields = EVENT_FIELDS.get(traced.event.kind);
+    const valid = validateEvent(toJsonObject(traced.event, fields), context, {
+      file,
+      line: traced.line,
     });
-  validatedTraces.add(trace);
+    const event = originalIfSame(traced.event, valid, EVENT_FIELDS.get(valid.kind)!);
+    return event === traced.event ? traced : { ...traced, event };
+  });
+  const isSame =
+    header === trace.header && events.every((traced, index) => traced === trace.events[index]);
+  return markValidated(isSame ? trace : { ...trace, header, events });
 }
+
+/** Results refer to the caller's own objects wherever possible. */
+const originalIfSame = <Line extends object>(
+  original: Line,
+  valid: Line,
+  fields: readonly string[],
+): Line =>
+  fields.every((name) => isSameJson(Reflect.get(original, name), Reflect.get(valid, name)))
+    ? original
+    : valid;
 
 /** Returns a JSON copy of `value` without the unrelated fields that callers may attach. */
 const toJsonObject = (value: object, fields?: readonly string[]): JsonObject =>
   JSON.parse(
-    JSON.stringify(fields === undefined ? value : pickKnownFields(value, fields)),
+    stringifyWithBigInts(fields === undefined ? value : pickKnownFields(value, fields)),
   ) as JsonObject;
 
 /** The fields that a property of a cluster and a property of a protocol have in common. */

@@ -1,4 +1,5 @@
 /** Turns the filled-in `ops` template of a mapped event into a list of request ids. */
+import { parseLogJson } from '../../trace/log-lines/json-lines.js';
 import type { SourcePosition } from '../../trace/parse/errors.js';
 import { traceError } from '../../trace/parse/errors.js';
 import { showJson } from '../../trace/parse/show.js';
@@ -48,7 +49,7 @@ export function requestIdsOf(ops: unknown, position: SourcePosition): string[] {
 /** Returns undefined if the text is not JSON. */
 export function parseJson(text: string): unknown {
   try {
-    return JSON.parse(text);
+    return parseLogJson(text);
   } catch {
     return undefined;
   }

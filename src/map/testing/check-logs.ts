@@ -2,7 +2,7 @@
 import { Buffer } from 'node:buffer';
 import { checkNodeLogs, checkTrace, toNodeLogs } from '../../check/pipeline.js';
 import type { CheckResult } from '../../check/types/result.js';
-import { assertValidTrace } from '../../library/validators.js';
+import { toValidTrace } from '../../library/validators.js';
 import type { Trace } from '../../trace/trace.js';
 import { readTraces } from '../../trace/trace.js';
 import type { LogMap } from '../map-file.js';
@@ -35,8 +35,7 @@ export async function checkLogs(
 ): Promise<Map<string, CheckResult>> {
   const traces = await tracesOf(map, logs);
   const results = new Map<string, CheckResult>();
-  for (const trace of traces) {
-    assertValidTrace(trace);
+  for (const trace of traces.map(toValidTrace)) {
     const { id = '', order } = trace.header;
     results.set(
       id,

@@ -77,10 +77,15 @@ function citeEvents(
   };
 }
 
+function omitsVotes(trace: Trace, line: number): boolean {
+  const event = eventAt(trace, line);
+  return event?.kind === 'promise' && event.votes === undefined;
+}
+
 function listFacts(
   { unexplained }: CheckResult,
   trace: Trace,
-  { line, rule, expected, got, blocked, unresolved }: Finding,
+  { line, rule, expected, got, blocked, because, unresolved }: Finding,
   verbose: boolean,
 ): ViolationSummary['facts'] {
   const facts: [string, string][] = [
@@ -103,6 +108,11 @@ function listFacts(
     facts.push([
       'Hint',
       'if this promise is sent in pages, end every page but the last with "upto": its last slot',
+    ]);
+  if (rule === 'accept-takes-highest-vote' && because.some((cited) => omitsVotes(trace, cited)))
+    facts.push([
+      'Hint',
+      'the reported votes are inferred, so the fault may be an acceptor\'s. To tell, log "votes" in every promise, with [] rather than null for no vote',
     ]);
   return facts;
 }

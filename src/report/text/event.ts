@@ -19,8 +19,10 @@ import type {
 /** The maximum number of acceptors or votes that a description lists individually. */
 const MAX_LISTED_ITEMS = 5;
 
+const QUOTED_COUNTER = /^\["(\d+)"/;
+
 export const formatBallot = (token: BallotToken | []): string =>
-  Array.isArray(token) ? JSON.stringify(token) : String(token);
+  Array.isArray(token) ? JSON.stringify(token).replace(QUOTED_COUNTER, '[$1') : String(token);
 
 export const formatValue = (value: unknown): string => shortenWithDigest(canonicalJson(value));
 

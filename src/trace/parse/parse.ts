@@ -1,5 +1,9 @@
 /** Parses one line of a trace into a JSON object. */
-import { parseWideJson, parseWideJsonQuickly } from '../../base/exact-json.js';
+import {
+  parseWideJson,
+  parseWideJsonQuickly,
+  stringifyWithBigInts,
+} from '../../base/exact-json.js';
 import { isObject } from '../../base/objects.js';
 import type { ErrorDetails } from './errors.js';
 import { traceError } from './errors.js';
@@ -19,7 +23,7 @@ const HINTS: Readonly<Record<ScanCode, string>> = {
   FORBIDDEN_KEY: 'rename the key, because it has a special meaning in JavaScript',
   DUPLICATE_KEY: 'remove the duplicate key, because JSON parsers disagree on which value to keep',
   NUMBER_TOO_LARGE:
-    'write the number as a string, or as an integer of up to 128 digits without a point or an exponent',
+    'write the number as a string, or as an integer of up to 128 plain digits (in JavaScript, a bigint)',
 };
 
 /** The hint for input that looks like a model checker's run. */
@@ -63,10 +67,19 @@ export function parseLine(line: Line, file: string): JsonObject {
   } catch {
     // The scanner locates the error, if there is one.
   }
-  return scanAndParseLine(line, file);
+  return scanAndParseLine(line, file, true);
 }
 
-function scanAndParseLine(line: Line, file: string): JsonObject {
+/**
+ * Copies a caller's object through JSON, which drops functions and `undefined`, and throws like
+ * `parseLine`. A wide integer must be a bigint, because a number has already been rounded.
+ */
+export function copyAsLine(value: unknown, number: number, file: string): JsonObject {
+  const text = typeof value === 'object' ? stringifyWithBigInts(value) : 'nothing';
+  return scanAndParseLine({ number, text, isTerminated: true }, file, false);
+}
+
+function scanAndParseLine(line: Line, file: string, allowsWideIntegers: boolean): JsonObject {
   const { number, text, isTerminated } = line;
   const isMultilineJson = number === 1 && MULTILINE_JSON_START.test(text);
   const createError: ScanErrorFactory = (code, offset, expected, end) => {
@@ -86,7 +99,7 @@ function scanAndParseLine(line: Line, file: string): JsonObject {
       details,
     );
   };
-  scanJson(text, createError, { allowsWideIntegers: true });
+  scanJson(text, createError, { allowsWideIntegers });
   const data = parseWideJson(text);
   if (isObject(data)) return data;
   throw traceError(

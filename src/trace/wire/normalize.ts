@@ -9,10 +9,11 @@ import type { SourcePosition } from '../parse/errors.js';
 import type { JsonObject } from '../parse/parse.js';
 import { fieldNameOf, fieldOf, isGoName } from './field-names.js';
 import type { SchemaDefinition } from './fields.js';
-import { definitionOf, EVENT_FIELDS, fieldsOf, kindOf, REQUIRED_FIELDS } from './fields.js';
-import type { TraceProfile } from './profiles.js';
+import { definitionOf, EVENT_FIELDS, fieldsOf, kindOf } from './fields.js';
+import { traceProfileOf } from './profiles.js';
+import type { TraceHeader } from './wire.js';
 import { quoteInteger, quoteWideInteger } from './wide-numbers.js';
-import { ambiguousZeroError, isZeroValue, meaningOfZero } from './zero-values.js';
+import { mayBeUnset, unsetFieldsOf } from './zero-values.js';
 
 /** Returns its argument itself if that is in normal form, and undefined for an absent field. */
 type Normalizer = (data: unknown) => unknown;
@@ -71,9 +72,6 @@ function fieldNormalizerOf(definition: SchemaDefinition, isRequired: boolean): F
     data === null || (data === zero && isGoName(key)) ? undefined : normalize(data);
 }
 
-const mayBeUnset = (data: unknown, key: string): boolean =>
-  data === null || (isGoName(key) && isZeroValue(data));
-
 /** One class or struct for all kinds also writes `fieldsOfAllKinds`, which are dropped if unset. */
 function objectOf(
   { properties = {}, required = [] }: SchemaDefinition,
@@ -119,43 +117,20 @@ export const normalizeHeader = (written: JsonObject): JsonObject =>
 /** Throws TraceSchemaError BAD_VALUE for a zero whose meaning would have to be guessed. */
 export function normalizeEvent(
   written: JsonObject,
-  profile: TraceProfile,
+  header: TraceHeader,
   position: SourcePosition,
 ): JsonObject {
   const event = normalizeEventFields(written) as JsonObject;
   if (event === written || !EVENT_FIELDS.has(event.kind as string)) return event;
   // Fast Paxos requires the votes, so there a null list can only be an empty one.
   const hasNoVotes =
-    profile.hasFastBallots && event.kind === 'promise' && fieldOf(written, 'votes') === null;
-  const unset = unsetFieldsOf(written, event, profile, position);
+    traceProfileOf(header).hasFastBallots &&
+    event.kind === 'promise' &&
+    fieldOf(written, 'votes') === null;
+  const unset = unsetFieldsOf(written, event, header, position);
   const stated =
     unset.length === 0
       ? event
       : Object.fromEntries(Object.entries(event).filter(([name]) => !unset.includes(name)));
   return hasNoVotes ? { ...stated, votes: [] } : stated;
-}
-
-/** Returns the remaining fields of `event` that the program has not set, judging by the profile. */
-function unsetFieldsOf(
-  written: JsonObject,
-  event: JsonObject,
-  profile: TraceProfile,
-  position: SourcePosition,
-): string[] {
-  const fields = EVENT_FIELDS.get(event.kind as string)!;
-  const required = REQUIRED_FIELDS.get(event.kind as string)!;
-  const isOfOtherKind = (key: string): boolean =>
-    isGoName(key) && !fields.includes(fieldNameOf(key));
-  const unset: string[] = [];
-  for (const key in written) {
-    if (!mayBeUnset(written[key], key)) continue;
-    const name = fieldNameOf(key);
-    if (!(name in event) || !fields.includes(name) || required.includes(name)) continue;
-    const meaning = meaningOfZero(name, event, profile);
-    if (meaning === 'unset') unset.push(name);
-    // A struct for this kind alone has only the fields that the program sets.
-    else if (meaning === 'ambiguous' && Object.keys(written).some(isOfOtherKind))
-      throw ambiguousZeroError(key, written[key], position);
-  }
-  return unset;
 }

@@ -120,6 +120,9 @@ function describeExpectedValue({
 }
 
 function hintFor(actualValue: unknown): string {
-  if (actualValue === null) return 'give a value, because only an optional field may be null';
+  if (actualValue === null)
+    return 'do not use null here. Give a value, or omit the field if it is optional';
+  if (typeof actualValue === 'number' && actualValue < 0)
+    return 'log a number that is not negative. If it stands for "none", omit the field or the vote';
   return 'correct the value; spec/trace-format.md lists the fields';
 }

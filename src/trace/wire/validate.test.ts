@@ -427,7 +427,7 @@ describe('error messages', () => {
     ['did you mean "a1"?', () => eventError({ ...PROMISE, at: 'A1' })],
     ['did you mean "prepare"?', () => eventError({ at: 'p1', kind: 'prepar' })],
     ['did you mean "synod"?', () => headerError({ profile: 'sinod' })],
-    ['only an optional field may be null', () => eventError({ ...PROMISE, ballot: null })],
+    ['do not use null', () => eventError({ ...PROMISE, ballot: null })],
     [
       '"ballots":{"kind":"pair"} in the header',
       () => eventError({ ...PREPARE, ballot: [1, 'p1'] }),

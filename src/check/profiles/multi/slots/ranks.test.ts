@@ -49,3 +49,11 @@ it.each<[string, TraceHeader['ballots'], fc.Arbitrary<BallotToken>]>([
     }),
   );
 });
+
+it('ranks the ballots of a leader whose clock is behind', () => {
+  const ranks = new BallotRanks({ ballots: { kind: 'integer' }, nodes });
+  const rankAt = (time: number): number => ranks.rankOf(String(2n ** 60n + BigInt(time)));
+  const highest = rankAt(1e9);
+  const rising = [...Array.from({ length: 10_000 }, (_, time) => rankAt(time)), highest];
+  expect(rising).toEqual([...new Set(rising)].sort((a, b) => a - b));
+});

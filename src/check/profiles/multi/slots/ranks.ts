@@ -15,6 +15,15 @@ import type { BallotToken, TraceHeader } from '../../../../trace/wire/wire.js';
 const RANK_SPACING = 2 ** 30;
 const FIRST_LARGE_RANK = 2 ** 52;
 
+interface LargeBallot {
+  readonly token: BallotToken;
+  readonly rank: Ballot;
+  /** The length of the rising series of ballots that ends with this one, below a known ballot. */
+  readonly seriesLength: number;
+  /** The number of large ballots that appeared earlier. */
+  readonly arrival: number;
+}
+
 /**
  * Maps ballots to numbers with the same order. Small integers and pairs with small counters map
  * directly; large ballots are inserted between the known ones. Throws LimitError if no rank is left
@@ -26,11 +35,7 @@ export class BallotRanks {
    * The ballots that are too large to map directly to a number, with their ranks, in ascending
    * order.
    */
-  private readonly largeBallots: {
-    readonly token: BallotToken;
-    readonly key: string;
-    readonly rank: Ballot;
-  }[] = [];
+  private readonly largeBallots: LargeBallot[] = [];
   private readonly rankByKey = new Map<string, Ballot>();
 
   constructor(header: Pick<TraceHeader, 'ballots' | 'nodes'>) {
@@ -49,27 +54,40 @@ export class BallotRanks {
       this.largeBallots,
       (entry) => this.order.compare(entry.token, token) >= 0,
     );
-    const [lowerRank, higherRank] = [
-      this.largeBallots[position - 1]?.rank,
-      this.largeBallots[position]?.rank,
-    ];
-    const rank = rankBetween(lowerRank, higherRank);
-    if (rank === lowerRank || rank > Number.MAX_SAFE_INTEGER || rank <= this.order.maxOrdinal)
+    const [lower, higher] = [this.largeBallots[position - 1], this.largeBallots[position]];
+    const continuesSeries =
+      lower !== undefined && higher !== undefined && lower.arrival > higher.arrival;
+    const seriesLength = continuesSeries ? lower.seriesLength + 1 : 1;
+    const rank = rankBetween(lower?.rank, higher?.rank, seriesLength);
+    if (rank === higher?.rank || rank > Number.MAX_SAFE_INTEGER || rank <= this.order.maxOrdinal)
       throw new LimitError(
         'TOO_MANY_BALLOTS',
         'too many ballots larger than 31 bits to order in one pass',
         'write large ballots as [counter, owner] pairs, or write one trace per slot',
       );
-    this.largeBallots.splice(position, 0, { token, key, rank });
+    this.largeBallots.splice(position, 0, {
+      token,
+      rank,
+      seriesLength,
+      arrival: this.rankByKey.size,
+    });
     this.rankByKey.set(key, rank);
     return rank;
   }
 }
 
-function rankBetween(lowerRank: Ballot | undefined, higherRank: Ballot | undefined): Ballot {
+/**
+ * A leader whose clock is behind uses many rising ballots below a known one. Halving the gap would
+ * leave room for only 30, so each takes a smaller share than the last.
+ */
+function rankBetween(
+  lowerRank: Ballot | undefined,
+  higherRank: Ballot | undefined,
+  seriesLength: number,
+): Ballot {
   if (lowerRank === undefined)
     return higherRank === undefined ? FIRST_LARGE_RANK : higherRank - RANK_SPACING;
   return higherRank === undefined
     ? lowerRank + RANK_SPACING
-    : Math.floor((lowerRank + higherRank) / 2);
+    : lowerRank + Math.ceil((higherRank - lowerRank) / (seriesLength + 1));
 }
