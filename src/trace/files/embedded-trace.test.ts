@@ -50,6 +50,14 @@ const LOGGERS: Readonly<Record<string, LineWrapper>> = {
     line.slice(1),
   'slog as text': (line) =>
     `time=2026-12-18T01:00:00Z level=INFO msg=paxos event=${JSON.stringify(line)}`,
+  'a logger with its own names and a source': (line) =>
+    `{"When":"2026-12-18T01:00:00Z","Template":"paxos","source":"a.cs:7",${line.slice(1)}`,
+  'a logger that repeats a field': (line) =>
+    `{"level":30,${line.slice(1, line.indexOf(','))},${line.slice(1)}`,
+  'a prefix and a context': (line) => `INFO\tpaxos\t${mergeFields({ region: 'eu' }, line)}`,
+  'a list of arguments': (line) => `{"level":30,"args":[${line}]}`,
+  'a Python dictionary': (line) =>
+    `INFO:root:${line.replaceAll('"', "'").replaceAll('true', 'True')}`,
   zap: jsonLogger((line) => ({
     level: 'info',
     ts: 1734500000.1,
@@ -223,6 +231,12 @@ it.each([
     '{"level":30,"at":"a1","kind":"accep{"level":30,"msg":"listening"}',
     'INVALID_JSON',
   ],
+  [
+    'a cut event before a whole one',
+    'INFO {"at":"a1","kiINFO {"at":"a2","kind":"crash"}',
+    'INVALID_JSON',
+  ],
+  ['a Go struct as text', 'INFO event="{At:a1 Kind:crash}"', 'INVALID_JSON'],
   ['the end of a line', ':"accepted","ballot":1,"value":"x"}', 'INVALID_JSON'],
   ['two events in a line', '{"at":"a1","kind":"crash"}{"at":"a2","kind":"crash"}', 'INVALID_JSON'],
   [
@@ -234,6 +248,19 @@ it.each([
   await expect(
     readEmbedded(['starting', HEADER, 'started', line, ...violatingLines.slice(1)].join('\n')),
   ).rejects.toMatchObject({ code, location: { line: 4 } });
+});
+
+it('reads name=value pairs, and a value alike in a pair and in a reported vote', async () => {
+  const lines = conformingLines.map((line) => line.replaceAll('"x"', '"7"'));
+  expect(lines.join()).toMatch(/"votes":\[[^\]]*"value":"7"/);
+  const toPairs = (line: string): string =>
+    Object.entries(JSON.parse(line) as object)
+      .map(
+        ([name, value]) => `${name}=${typeof value === 'string' ? value : JSON.stringify(value)}`,
+      )
+      .join(' ');
+  const { traces } = await readEmbedded(lines.map((line) => `INFO ${toPairs(line)}\n`).join(''));
+  expect(traces).toEqual((await readEmbedded(lines.join('\n').replaceAll('"7"', '7'))).traces);
 });
 
 it('explains that lines end with a lone carriage return', async () => {

@@ -80,6 +80,11 @@ export function withFieldNames(
 export const serializeMembers = (members: readonly Member[]): string =>
   `{${members.map(({ name, key = name, rawValue }) => `${JSON.stringify(key)}:${rawValue}`).join(',')}}`;
 
+/** A logger's context may repeat a field. One with two different values remains, as an error. */
+export const withoutRepeats = (members: readonly RawMember[]): RawMember[] => [
+  ...new Map(members.map((member) => [`${member.name}:${member.rawValue}`, member])).values(),
+];
+
 /** Restores the strings that a text logger printed without quotes, such as the version 1.0. */
 export const withStrings = (members: readonly RawMember[], names: readonly string[]): RawMember[] =>
   members.map((member) =>
@@ -100,7 +105,7 @@ export function keepTraceMembers(
   const absentFields = optionalFields.filter(
     (field) => !members.some(({ name }) => name === field),
   );
-  return members.filter(
+  return withoutRepeats(members).filter(
     (member) =>
       isTraceField(member.name) ||
       (!LOGGER_FIELDS.has(member.name) &&

@@ -9,6 +9,7 @@ import {
   keepTraceMembers,
   serializeMembers,
   withStrings,
+  withoutRepeats,
 } from '../../../trace/files/logger-fields.js';
 import { isJson } from '../../../trace/log-lines/text-fields.js';
 import type { RawMember } from '../../../trace/parse/members.js';
@@ -39,6 +40,7 @@ const isText = ({ rawValue }: RawMember): boolean => rawValue.startsWith('"');
 const isPeer = ({ name }: RawMember): boolean => name === 'from' || name === 'to';
 const isKind = ({ name }: RawMember): boolean => KIND_FIELDS.includes(name);
 const isMessage = ({ name }: RawMember): boolean => name === 'message';
+const mayBeLabel = ({ name }: RawMember): boolean => /^(?:msg|message|event|@mt)$/.test(name);
 const isNear = (word: string | undefined, words: readonly string[]): boolean =>
   word !== undefined && findClosestWord(word, words) !== undefined;
 
@@ -48,8 +50,7 @@ const isLogged = ({ members, isWholeLine }: LogRecord): boolean =>
 
 /** The text of the logging call, which the events of a program usually share. */
 const labelOf = ({ members }: LogRecord): string | undefined =>
-  members.find((member) => /^(?:msg|message|event|@mt)$/.test(member.name) && isText(member))
-    ?.rawValue;
+  members.find((member) => mayBeLabel(member) && isText(member))?.rawValue;
 
 export class ModelDialect implements TraceDialect {
   readonly fragment = new RegExp(
@@ -112,11 +113,11 @@ export class ModelDialect implements TraceDialect {
     if (label !== undefined && label === labelOf(record)) return true;
     const hasOnlyEventFields = members.every(({ name }) => FIELDS.has(name));
     if (hasOnlyEventFields && namesNode && record.json !== undefined) return true;
-    // A text in `message` is the logger's if events are nested in its records, or have two messages.
+    // A text in `message` is the logger's if events are nested in its records, or have a label too.
     const isLoggerText =
       example !== undefined &&
       ((record.isWholeLine && !example.isWholeLine) ||
-        example.members.filter(isMessage).length > record.members.filter(isMessage).length);
+        example.members.filter(mayBeLabel).length > record.members.filter(mayBeLabel).length);
     return (
       !isLoggerText &&
       members.some(isMessage) &&
@@ -150,12 +151,8 @@ export class ModelDialect implements TraceDialect {
     const others = members.filter(
       ({ name, rawValue }) => !EVENT_FIELDS.includes(name) && name !== 'format' && isJson(rawValue),
     );
-    // A logger may repeat a field. Only an event's field with two values remains, as an error.
-    const unique = new Map([
-      ...fields.map((member) => [`${member.name}:${member.rawValue}`, member] as const),
-      ...others.map((member) => [member.name, member] as const),
-    ]);
-    return serializeMembers([...unique.values()]);
+    const othersByName = new Map(others.map((member) => [member.name, member]));
+    return serializeMembers([...withoutRepeats(fields), ...othersByName.values()]);
   }
 }
 

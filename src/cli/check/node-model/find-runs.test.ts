@@ -53,10 +53,29 @@ describe('grouping into runs', () => {
   it.each<[Record<string, string>, string]>([
     [{ 'a.1.jsonl': SEND, 'a.2.jsonl': SEND, 'b.1.jsonl': SEND }, 'DUPLICATE_NODE'],
     [{ 'a.log': SEND, 'a.log.2': SEND }, 'INDEX_GAP'],
+    [{ 'a.log': SEND, 'b.ndjson': 'sent 1 to a\n' }, 'UNKNOWN_FORMAT'],
     [{ 'a.log': SEND, 'c.log': SEND }, 'MISSING_FIELD'],
   ])('refuses %j', async (files, code) => {
     await expect(find(files)).rejects.toMatchObject({ code });
   });
+
+  it('finds events after much other output, whatever the name of the file', async () => {
+    const { names, skipped } = await find({
+      'b.trace': `${'starting\n'.repeat(10_000)}INFO ${SEND}`,
+      'README.md': SEND,
+      'package.json': JSON.stringify({ engines: { node: '20' } }, null, 2),
+    });
+    expect(names).toEqual(['b.trace']);
+    expect(skipped.map(({ hasEvents }) => hasEvents)).toEqual([false, false]);
+  });
+
+  it.each(['INFO {"node":"b","to":"a","mess\n', 'INFO node=b to=a message="map[n:1]"\n'])(
+    'marks a skipped file with the unreadable event %j',
+    async (text) => {
+      const { skipped } = await find({ 'a.ndjson': SEND, 'node-b.log': text });
+      expect(skipped).toMatchObject([{ hasEvents: true }]);
+    },
+  );
 
   it("marks a node's only file if it is skipped", async () => {
     const { skipped } = await find({ 'a.ndjson': SEND, 'a.out': 'ready', 'b.ndjson.xz': '7zXZ' });
