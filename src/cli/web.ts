@@ -159,6 +159,6 @@ export const webCommand = () =>
         ? await loadPageFiles(files, inputOptions)
         : await (
             await import('./check/node-model/page-runs.js')
-          ).loadFailingRuns(files, { module, param, limit });
+          ).loadFailingRuns(files, { module, param, limit, strict: inputOptions.strict });
     await serveUntilInterrupted(loadPageHtml(), traces, { port, open: open === true, print });
   });

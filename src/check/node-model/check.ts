@@ -274,7 +274,7 @@ class MergedCheck {
       invariants: invariants.counts,
       invariantsStoppedAt: invariants.orderLostAt,
       unloggedNodes: followers
-        .filter(({ firstLine }) => firstLine === undefined)
+        .filter(({ firstLine, hasAllLines }) => hasAllLines && firstLine === undefined)
         .map(({ node }) => node.name),
       unconfirmed: this.unconfirmed,
     };

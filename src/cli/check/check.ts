@@ -166,7 +166,7 @@ async function checkFiles(
     if (module === undefined) await run.check(discoverSources(files, options.map), options.threads);
     else {
       const { modelOutcomes, withNodeModel } = await import('./node-model/check-runs.js');
-      await withNodeModel({ module, param, limit }, (model) =>
+      await withNodeModel({ module, param, limit, strict: task.strict }, (model) =>
         run.recordOutcomes(modelOutcomes(files, model, task, progress)),
       );
     }

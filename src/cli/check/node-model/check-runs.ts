@@ -10,6 +10,7 @@ import type { Limits } from '../../../check/evidence/limits.js';
 import { limitOf } from '../../../check/evidence/limits.js';
 import { checkModelTrace } from '../../../check/node-model/check.js';
 import type { ModelEvent } from '../../../check/node-model/types.js';
+import { isHeapFull } from '../../../engine/general/heap.nodejs.js';
 import { toInputFailure } from '../../../inputs/sources.js';
 import { isFile } from '../../../inputs/paths.js';
 import type { CheckedModelRun } from '../../../report/check/model-report.js';
@@ -34,6 +35,7 @@ export interface ModuleOptions {
   readonly module: string;
   readonly param?: readonly string[] | undefined;
   readonly limit?: Limits | undefined;
+  readonly strict?: boolean | undefined;
 }
 
 interface UserNodeModel extends ModuleOptions, ModelVocabulary {
@@ -87,12 +89,9 @@ export async function checkRecordedRun(
     id ??
     (files.length === 1 ? files[0]! : `${files[0]!} and ${plural(files.length - 1, 'more file')}`);
   const wideIntegers = new WideIntegers(model.source);
-  let eventCount = 0;
   async function* batchesOf(log: ModelLog): AsyncGenerator<ModelEvent[]> {
     for (const file of log.files)
       for await (const batch of file.events(file !== log.files.at(-1))) {
-        eventCount += batch.length;
-        progress.update(() => `${plural(eventCount, 'event')} read; checking ${showText(name)}`);
         for (const event of batch) wideIntegers.adopt(event);
         yield batch;
       }
@@ -106,6 +105,13 @@ export async function checkRecordedRun(
   try {
     const result = await checkModelTrace(protocol, sources, {
       maxCandidates: limitOf(limit, 'candidates'),
+      isStrict: model.strict,
+      isHeapFull,
+      onProgress: (events, calls) =>
+        progress.update(
+          () =>
+            `${plural(events, 'event')} read, ${plural(calls, 'handler call')}; checking ${showText(name)}`,
+        ),
     });
     wideIntegers.assertExact(result.mismatch);
     return { name, id, files, module, params, result };
@@ -119,12 +125,13 @@ export async function checkRecordedRun(
 
 function webCommandFor(
   paths: readonly string[],
-  { module, param = [], limit }: ModuleOptions,
+  { module, param = [], limit, strict }: ModuleOptions,
 ): string {
   const words = [
     ...['paxcheck', 'web', '--open', '--module', module],
     ...param.flatMap((assignment) => ['--param', assignment]),
     ...(limit?.candidates === undefined ? [] : ['--limit', `candidates=${limit.candidates}`]),
+    ...(strict === true ? ['--strict'] : []),
     ...paths,
   ];
   return words.map((word) => quoteArgument(word)).join(' ');
