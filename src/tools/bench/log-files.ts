@@ -5,6 +5,8 @@
 import { closeSync, openSync, writeFileSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 import type { TraceHeader } from '../../trace/wire/wire.js';
+import type { BenchEvent, LogStyle } from './log-styles.js';
+import { slog } from './log-styles.js';
 
 const ACCEPTORS = ['a1', 'a2', 'a3', 'a4', 'a5'];
 const LEADERS = ['p1', 'p2'];
@@ -101,22 +103,11 @@ const VERB_BY_KIND: Readonly<Record<string, string>> = {
   applied: 'applies',
 };
 
-interface EventFields {
-  readonly kind: string;
-  readonly ballot?: readonly [number, string];
-  readonly slot?: number;
-  readonly from?: number;
-}
-
-function formatPlainTextLines(
-  nodeId: string,
-  { kind, ballot, slot, from }: EventFields,
-  value: string | undefined,
-): string {
+function formatPlainTextLines({ at: nodeId, kind, ballot, slot, from }: BenchEvent): string {
   const details =
     slot === undefined
       ? `ballot ${ballot![0]} from slot ${from}`
-      : `slot ${slot}${ballot === undefined ? '' : `, ballot ${ballot[0]}`}: ${value}`;
+      : `slot ${slot}${ballot === undefined ? '' : `, ballot ${ballot[0]}`}: command ${slot}`;
   return (
     `2026-01-01T00:00:00.000Z ${nodeId} ${VERB_BY_KIND[kind]} ${details}\n` +
     `2026-01-01T00:00:00.001Z ${nodeId} sent 3 messages, 2 of them at once, and waits for the ` +
@@ -161,23 +152,15 @@ export function writeLogs(folder: string, events: number, termSlots = TERM_SLOTS
   );
   let eventCount = 0;
   let invalidLine = 0;
-  const addEvent = (nodeId: string, fieldsJson: string, value?: string): void => {
-    const line = `{"at":"${nodeId}",${fieldsJson}${value === undefined ? '' : `,"value":"${value}"`}`;
-    eventCount++;
-    validWriter.add(`${line}}`);
-    const isInvalid =
-      invalidLine === 0 && eventCount > events * 0.99 && fieldsJson.startsWith('"kind":"accepted"');
+  for (const event of generateEvents(events, termSlots)) {
+    const line = slog(event, ++eventCount);
+    validWriter.add(line);
+    const isInvalid = invalidLine === 0 && eventCount > events * 0.99 && event.kind === 'accepted';
     if (isInvalid) invalidLine = eventCount + 1;
-    invalidWriter.add(
-      isInvalid ? `{"at":"${nodeId}",${fieldsJson},"value":"not proposed"}` : `${line}}`,
-    );
-    const node = nodes.get(nodeId)!;
-    node.file.add(`${line},"i":${node.next++}}`);
-    node.log.add(formatPlainTextLines(nodeId, JSON.parse(`{${fieldsJson}}`) as EventFields, value));
-  };
-  for (let slot = 0, round = 0; eventCount < events; slot += WINDOW_SLOTS) {
-    if (slot % termSlots === 0) logElection(addEvent, ++round, slot);
-    logDecisions(addEvent, round, slot);
+    invalidWriter.add(isInvalid ? slog({ ...event, value: commandOf(-1) }, eventCount) : line);
+    const node = nodes.get(event.at)!;
+    node.file.add(slog({ ...event, i: node.next++ }, eventCount));
+    node.log.add(formatPlainTextLines(event));
   }
   for (const file of [
     validWriter,
@@ -194,38 +177,51 @@ export function writeLogs(folder: string, events: number, termSlots = TERM_SLOTS
   };
 }
 
-type AddEvent = (nodeId: string, fieldsJson: string, value?: string) => void;
-
-const leaderOf = (round: number): string => LEADERS[round % LEADERS.length]!;
-
-function logElection(addEvent: AddEvent, round: number, slot: number): void {
-  const ballot = `[${round},"${leaderOf(round)}"]`;
-  addEvent(leaderOf(round), `"kind":"prepare","ballot":${ballot},"from":${slot}`);
-  for (const nodeId of ACCEPTORS.slice(1))
-    addEvent(nodeId, `"kind":"promise","ballot":${ballot},"from":${slot},"votes":[]`);
+/** Writes the totally ordered trace of `writeLogs` in another style, and returns its path. */
+export function writeStyledTrace(folder: string, events: number, style: LogStyle): string {
+  const path = join(folder, 'log.ndjson');
+  const writer = new BufferedLineWriter(path, 'total');
+  let eventCount = 0;
+  for (const event of generateEvents(events, TERM_SLOTS)) writer.add(style(event, ++eventCount));
+  writer.close();
+  return path;
 }
 
-/**
- * Logs the events that decide a batch of consecutive slots in parallel. Some acceptors do not vote
- * in some slots.
- */
-function logDecisions(addEvent: AddEvent, round: number, firstSlot: number): void {
-  const ballot = `[${round},"${leaderOf(round)}"]`;
+function* generateEvents(minEvents: number, termSlots: number): Generator<BenchEvent> {
+  for (let slot = 0, eventCount = 0; eventCount < minEvents; slot += WINDOW_SLOTS) {
+    const round = Math.floor(slot / termSlots) + 1;
+    const ballot: Ballot = [round, LEADERS[round % LEADERS.length]!];
+    const events = [...(slot % termSlots === 0 ? elect(ballot, slot) : []), ...decide(ballot, slot)];
+    eventCount += events.length;
+    yield* events;
+  }
+}
+
+type Ballot = NonNullable<BenchEvent['ballot']>;
+
+const CITIES = ['Orléans', '東京', 'Oslo', 'the "Big Apple"'];
+
+const commandOf = (slot: number): object => ({
+  op: 'put',
+  key: `user/${slot}`,
+  city: CITIES.at(slot % CITIES.length),
+});
+
+function* elect(ballot: Ballot, from: number): Generator<BenchEvent> {
+  yield { at: ballot[1], kind: 'prepare', ballot, from };
+  for (const at of ACCEPTORS.slice(1)) yield { at, kind: 'promise', ballot, from, votes: [] };
+}
+
+/** Decides a batch of consecutive slots in parallel. Some acceptors do not vote in some slots. */
+function* decide(ballot: Ballot, firstSlot: number): Generator<BenchEvent> {
   const slots = Array.from({ length: WINDOW_SLOTS }, (_, index) => firstSlot + index);
   for (const slot of slots)
-    addEvent(
-      leaderOf(round),
-      `"kind":"accept","ballot":${ballot},"slot":${slot}`,
-      `command ${slot}`,
-    );
+    yield { at: ballot[1], kind: 'accept', ballot, slot, value: commandOf(slot) };
   for (const slot of slots)
-    ACCEPTORS.forEach(
-      (nodeId, index) =>
-        (slot + index) % 7 !== 0 &&
-        addEvent(nodeId, `"kind":"accepted","ballot":${ballot},"slot":${slot}`, `command ${slot}`),
-    );
+    for (const [index, at] of ACCEPTORS.entries())
+      if ((slot + index) % 7 !== 0)
+        yield { at, kind: 'accepted', ballot, slot, value: commandOf(slot) };
   for (const kind of ['decided', 'applied'])
     for (const slot of slots)
-      for (const nodeId of LEARNERS)
-        addEvent(nodeId, `"kind":"${kind}","slot":${slot}`, `command ${slot}`);
+      for (const at of LEARNERS) yield { at, kind, slot, value: commandOf(slot) };
 }
