@@ -6,7 +6,6 @@ import { limitOf } from './evidence/limits.js';
 import { LimitError } from '../base/base.js';
 import type { SourcePosition } from '../trace/parse/errors.js';
 import { TraceError, traceError } from '../trace/parse/errors.js';
-import type { LineSkipper } from '../trace/parse/lines.js';
 import type { TraceConsumerFactory, TraceOpener, TraceConsumer } from '../trace/trace.js';
 import { collectTrace, TraceReader } from '../trace/trace.js';
 import type { TraceInfo } from './types/profile.js';
@@ -42,20 +41,11 @@ export const createCheckingConsumer =
     const check = new TraceCheck(checkProfileOf(header), header, trust, options);
     let lastLine = headerPosition.line;
     const deferred = new DeferredFailure(headerPosition);
-    const skipLines: LineSkipper = (bytes, start, line) => {
-      const skipResult = deferred.attempt(() => check.skip!(bytes, start, line), line) ?? null;
-      if (skipResult !== null) lastLine = line + skipResult.lines - 1;
-      return skipResult;
-    };
     return {
       event: (event, line) => {
         lastLine = line;
         deferred.attempt(() => check.push(event, line), line);
       },
-      // The fast path consumes repetitive lines without parsing them. It is disabled if the header
-      // declares an event count, because the trace reader must see every event to verify that
-      // count.
-      ...(header.events === undefined && check.skip !== undefined && { skip: skipLines }),
       end: ({ warnings }) => {
         const traceInfo = {
           file: headerPosition.file,

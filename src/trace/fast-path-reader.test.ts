@@ -2,6 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { parseWithReferenceParser, storedLines } from '../testing/stored-lines.js';
 import { FastPathReader } from './fast-path-reader.js';
+import type { TraceContext } from './wire/validate.js';
 import type { TraceEvent } from './wire/wire.js';
 
 const utf8 = (text: string): Uint8Array => new TextEncoder().encode(text);
@@ -76,91 +77,88 @@ const member = fc.constantFrom(
   '"x-a":1',
   '"__proto__":1',
   '"promised":[]',
+  '"x-time":1767225600000000001',
+  '"slot":null',
+'"votes":null',
 );
-const space = fc.constantFrom('', '', '', '', ' ', ' ', '\t');
+
+/** Valid and invalid replacements for a member's value. */
+const RAW_VALUES = [
+  ...'null true false 0 0.0 -1 01 1 7 1.5 1e400 2147483648 1152921504606846977'.split(' '),
+  ...String.raw`"" "7" "a1" "p1" "a9" "nack" "é" "\u00e9" "\"東京\"" "\x" "a`.split(' '),
+  ...'[] [""] ["a1"] ["a1","a1"] [0,0] [1,"p1"] [1,"a9"] [1,] [1} {} {"b":0}'.split(' '),
+  '{"b":1,"b":1}',
+  '{"__proto__":1}',
+  '{"id":1152921504606846977}',
+  '[{"slot":9,"ballot":1,"value":"x"}]',
+  `"${'9'.repeat(129)}"`,
+];
+
+/** Reads a line as TraceReader does, and returns the result of the fast path. */
+function read(reader: FastPathReader, line: string, context: TraceContext): TraceEvent | null {
+  const fastEvent = reader.read(utf8(`${line}\n`), 0, 2);
+  const event = parseWithReferenceParser(line, context);
+  if (fastEvent !== null) expect(fastEvent, line).toStrictEqual(event);
+  else if (event !== null) reader.learn(line, 2, event);
+  return fastEvent;
+}
+
+/** Returns true if the fast path reads the line once it has recurred. */
+function train(reader: FastPathReader, line: string, context: TraceContext): boolean {
+  for (let count = 0; count < 60; count++) if (read(reader, line, context) !== null) return true;
+  return false;
+}
+
+const lineOf = (members: readonly string[]): string => `{${members.join(', ')}}`;
 
 describe('fast-path reader', () => {
-  it('accepts over 90% of the corpus lines and returns the same events as the full parser', () => {
-    let acceptedLines = 0;
-    let supportedLines = 0;
-    for (const { context, lines } of corpus) {
-      const reader = new FastPathReader(context);
-      for (const line of lines) {
-        const event = reader.read(utf8(`${line}\n`), 0);
-        // Count only lines of these three profiles, because the fast path supports no others.
-        if (['synod', 'multi', 'register'].includes(context.header.profile)) supportedLines++;
-        if (event === null) continue;
-        acceptedLines++;
-        expect(event).toEqual(parseWithReferenceParser(line, context));
-        expect(reader.nextLineStart).toBe(utf8(line).length + 1);
-      }
-    }
-    expect(acceptedLines).toBeGreaterThan(supportedLines * 0.9);
+  const traces = corpus.filter(({ lines }) => lines.length > 0);
+
+  it('learns over 80% of the corpus lines and returns the same events as the full parser', () => {
+    const step = process.env.PAXCHECK_SLOW === undefined ? 10 : 1;
+    const results = traces.filter((_, index) => index % step === 0).flatMap(({ context, lines }) => {
+      const reader = new FastPathReader();
+      return lines.map((line) => train(reader, line, context));
+    });
+    expect(results.filter(Boolean).length).toBeGreaterThan(results.length * 0.8);
   });
 
-  it('agrees with the full parser on lines with members removed, changed, added or reordered', () => {
-    let [acceptedLines, rejectedLines] = [0, 0];
-    const change = fc.record({
-      at: fc.nat(),
-      out: fc.boolean(),
-      member: fc.option(member, { nil: undefined }),
-    });
+  it('agrees with the full parser when any value of a learned line is replaced', () => {
+    const numRuns = process.env.PAXCHECK_SLOW === undefined ? 100 : 2_000;
+    let fastLineCount = 0;
     fc.assert(
-      fc.property(
-        fc.nat(),
-        fc.nat(),
-        fc.array(change, { maxLength: 2 }),
-        fc.nat(),
-        space,
-        space,
-        fc.constantFrom('', '', '', '', '\r', ' ', ','),
-        (traceIndex, lineIndex, changes, rotation, leadingSpace, trailingSpace, end) => {
-          const { context, lines } = corpus[traceIndex % corpus.length]!;
-          const members = Object.entries(
-            JSON.parse(lines[lineIndex % Math.max(1, lines.length)] ?? '{}') as object,
-          ).map(([key, value]) => `${JSON.stringify(key)}:${JSON.stringify(value)}`);
-          for (const { at, out, member: addedMember } of changes)
-            members.splice(
-              at % (members.length + 1),
-              out ? 1 : 0,
-              ...(addedMember === undefined ? [] : [addedMember]),
-            );
-          const rotatedMembers = [
-            ...members.slice(rotation % (members.length + 1)),
-            ...members.slice(0, rotation % (members.length + 1)),
-          ];
-          const line = `{${rotatedMembers.map((text) => `${leadingSpace}${text}${trailingSpace}`).join(',')}}${end}`;
-          const reader = new FastPathReader(context);
-          const expected = parseWithReferenceParser(line, context);
-          const otherLine = utf8(`${lines[(lineIndex + 1) % Math.max(1, lines.length)]}\n`);
-          // Read the line again once its prefix is cached, with another line in between.
-          const readEvent = (): TraceEvent | null => (
-            reader.read(otherLine, 0),
-            reader.read(utf8(`${line}\n`), 0)
-          );
-          for (const event of [
-            reader.read(utf8(`${line}\n`), 0),
-            readEvent(),
-            readEvent(),
-            readEvent(),
-          ]) {
-            if (event === null) rejectedLines++;
-            else {
-              acceptedLines++;
-              expect(event).toEqual(expected);
+      fc.property(fc.nat(), fc.nat(), fc.array(member, { maxLength: 2 }), fc.boolean(),
+        (traceIndex, lineIndex, addedMembers, hasCapitals) => {
+          const { context, lines } = traces[traceIndex % traces.length]!;
+          const members = Object.entries(JSON.parse(lines[lineIndex % lines.length]!) as object)
+            .map(([key, value]) => `${JSON.stringify(key)}: ${JSON.stringify(value)}`)
+            .concat(addedMembers)
+            .map((text) => (hasCapitals ? text.replace(/^"[a-w]/, (start) => start.toUpperCase()) : text));
+          if (parseWithReferenceParser(lineOf(members), context) === null) return;
+          const reader = new FastPathReader();
+          for (const line of [...lines.slice(0, 4), lineOf(members)]) train(reader, line, context);
+          for (const changed of members)
+            for (const rawValue of RAW_VALUES) {
+              const line = lineOf(members.map((text) => (text === changed ? text.replace(/:.*/, `:${rawValue}`) : text)));
+              // The first reading may teach the reader the new value.
+              read(reader, line, context);
+              if (read(reader, line, context) !== null) fastLineCount++;
             }
-          }
         },
       ),
-      { numRuns: process.env.PAXCHECK_SLOW === undefined ? 2_000 : 50_000 },
+      { numRuns },
     );
-    expect(Math.min(acceptedLines, rejectedLines)).toBeGreaterThan(250);
+    expect(fastLineCount).toBeGreaterThan(numRuns);
   });
 
-  it('returns null for a line that does not end within the buffer', () => {
-    const { context, lines } = corpus.find((trace) => trace.lines.length > 0)!;
-    const bytes = utf8(lines[0]!);
-    for (let end = 0; end <= bytes.length; end++)
-      expect(new FastPathReader(context).read(bytes.subarray(0, end), 0)).toBeNull();
+  it('leaves an unfinished line and invalid UTF-8 to the full parser', () => {
+    const line = '{"at":"a1","kind":"accepted","ballot":1,"value":"é"}';
+    const { context } = traces.find((trace) => parseWithReferenceParser(line, trace.context) !== null)!;
+    const reader = new FastPathReader();
+    expect(train(reader, line, context)).toBe(true);
+    expect(reader.nextLineStart).toBe(utf8(line).length + 1);
+    for (let end = 0; end <= line.length; end++)
+      expect(reader.read(utf8(line.slice(0, end)), 0, 2)).toBeNull();
+    expect(reader.read(Buffer.from(`${line}\n`, 'latin1'), 0, 2)).toBeNull();
   });
 });

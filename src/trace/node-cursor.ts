@@ -69,11 +69,6 @@ export class NodeCursor {
     return head;
   }
 
-  /** Returns true if a fast path may consume the line with this index in place of `add` and `take`. */
-  canBypass(index: number): boolean {
-    return index === this.lineCount && this.size === 0 && this.earlyLines.size === 0;
-  }
-
   /** Returns false if the line is early. Throws TraceSchemaError INDEX_TWICE or TOO_MANY_EVENTS. */
   add(index: Index, line: NodeLine): boolean {
     if (Number(index) !== this.lineCount) {

@@ -14,8 +14,6 @@ export interface Part {
 
 const NEWLINE = 0x0a;
 const MAX_BATCH_LINES = 64;
-/** A fast path can consume only the lines that are not yet parsed. */
-const MAX_BATCH_LINES_WITH_FAST_PATH = 8;
 
 export const skipLinesBefore =
   (firstLine: number): LineSkipper =>
@@ -34,7 +32,6 @@ export class PartStream {
   private linesBeforeHeader: number;
   private pauseCount = 0;
   private batchLines = 1;
-  private readonly maxBatchLines: number;
 
   /** `skipLines` may consume lines before they are parsed. */
   constructor(
@@ -42,7 +39,6 @@ export class PartStream {
     onLine: (node: string, index: Index, line: NodeLine) => void,
     skipLines?: LineSkipper,
   ) {
-    this.maxBatchLines = skipLines === undefined ? MAX_BATCH_LINES : MAX_BATCH_LINES_WITH_FAST_PATH;
     const { file, headerLine } = part.trace;
     const add = (node: string, index: Index, line: NodeLine): void => {
       this.lineCount += 1;
@@ -55,13 +51,7 @@ export class PartStream {
         this.warnings = warnings;
       },
       shouldPause: () => this.lineCount >= this.pauseCount,
-      ...(skipLines !== undefined && {
-        skip: (bytes, start, line) => {
-          const skipResult = skipLines(bytes, start, line);
-          if (skipResult !== null) this.batchLines = 1;
-          return skipResult;
-        },
-      }),
+      ...(skipLines !== undefined && { skip: skipLines }),
     };
     const laterTraceConsumer: TraceConsumer = {
       event: () => undefined,
@@ -83,7 +73,7 @@ export class PartStream {
     if (this.warnings !== undefined) return this.close();
     if (this.unparsedBytes.length === 0) return this.load();
     this.pauseCount = this.lineCount + maxLines;
-    this.batchLines = Math.min(2 * this.batchLines, this.maxBatchLines);
+    this.batchLines = Math.min(2 * this.batchLines, MAX_BATCH_LINES);
     this.unparsedBytes = this.unparsedBytes.subarray(this.reader.push(this.unparsedBytes));
     return undefined;
   }

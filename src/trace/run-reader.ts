@@ -25,8 +25,6 @@ export interface RunReaderOptions {
   readonly linesPerNode?: number;
   /** The number of each node's events to buffer when a merge is blocked. */
   readonly lookahead?: number;
-  /** Returns a fast path for a trace. It must ask `NodeCursor.canBypass` before it consumes a line. */
-  readonly fastPathOf?: (trace: Trace) => LineSkipper | undefined;
 }
 
 /** The lines of one node in one part. */
@@ -49,7 +47,6 @@ interface OpenPart {
   readonly sources: Map<string, Source>;
   /** Undefined for a part in memory. */
   sharedStream?: PartStream;
-  hasDroppedNode: boolean;
 }
 
 /** After this many early lines, the awaited line is sought in files that have not shown its node. */
@@ -156,7 +153,7 @@ export class RunReader {
   }
 
   private openPart(part: Part, earlierPart: OpenPart | undefined): OpenPart {
-    const openPart: OpenPart = { part, sources: new Map(), hasDroppedNode: false };
+    const openPart: OpenPart = { part, sources: new Map() };
     if (part.open === null) {
       const { file, events, ignored = [] } = part.trace;
       for (const { event, line } of events)
@@ -165,13 +162,7 @@ export class RunReader {
         this.addLine(this.sourceOf(openPart, at), i, { file, line });
       return openPart;
     }
-    const fastPath = this.options.fastPathOf?.(part.trace);
-    // A dropped node reads its lines again, so the fast path must not have consumed any of them.
-    openPart.sharedStream = this.openStream(
-      openPart,
-      fastPath &&
-        ((bytes, start, line) => (openPart.hasDroppedNode ? null : fastPath(bytes, start, line))),
-    );
+    openPart.sharedStream = this.openStream(openPart);
     for (const [node, { lineCount }] of earlierPart?.sources ?? [])
       this.sourceOf(openPart, node, lineCount);
     return openPart;
@@ -194,7 +185,7 @@ export class RunReader {
     return source;
   }
 
-  private openStream(part: OpenPart, skipLines: LineSkipper | undefined): PartStream {
+  private openStream(part: OpenPart, skipLines?: LineSkipper): PartStream {
     const onLine = (node: string, index: Index, line: NodeLine): void => {
       // A file that has grown since the first pass may have further lines and nodes.
       const source = this.sourceOf(part, node, this.firstPass === undefined ? Infinity : 0);
@@ -204,7 +195,6 @@ export class RunReader {
       if (cursor !== (this.urgentCursor ?? cursor) && this.isFull(cursor)) {
         source.stream = undefined;
         source.resumeLine = line.line;
-        part.hasDroppedNode = true;
         return;
       }
       this.addLine(source, index, line);

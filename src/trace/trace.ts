@@ -152,6 +152,8 @@ export type TraceEnd = Pick<Trace, 'warnings' | 'ignored'>;
 export interface TraceConsumer {
   readonly event: (event: TraceEvent, line: number) => void;
   readonly end: (end: TraceEnd) => void;
+  /** True if each event needs its own copy of its values, which rules out the fast path. */
+  readonly mayChangeEvents?: boolean;
   /** Skips lines without validating them. It must never skip a header. */
   readonly skip?: LineSkipper;
   /** Returns true to pause reading after the current event. */
@@ -187,7 +189,7 @@ export class TraceReader {
     const tryFastPath = (bytes: Uint8Array, start: number, lineNumber: number): number => {
       const { trace } = this;
       if (trace === undefined || trace.lineCount === trace.context.header.events) return 0;
-      const event = trace.fastPath.read(bytes, start);
+      const event = trace.fastPath.read(bytes, start, lineNumber);
       if (event === null || trace.fastPath.nextLineStart - 1 - start > lineBytes) return 0;
       trace.lineCount += 1;
       trace.lastLine = lineNumber;
@@ -253,7 +255,7 @@ export class TraceReader {
         hint: isModelCheckerRun ? CONVERT_HINT : HEADER_HINT,
       });
     } else {
-      addEventLine(this.trace, data, position);
+      addEventLine(this.trace, line.text, data, position);
     }
   }
 }
@@ -308,7 +310,7 @@ export const readTraces = (
     input,
     file,
     (context, position, onDone) =>
-      collectTrace(context, position, limits.events ?? MAX_EVENTS, onDone),
+      ({...collectTrace(context, position, limits.events ?? MAX_EVENTS, onDone), mayChangeEvents: true}),
     limits,
   );
 
@@ -403,7 +405,7 @@ function openTrace(
     context,
     headerPosition: position,
     consumer: openConsumer(context, position),
-    fastPath: new FastPathReader(context),
+    fastPath: new FastPathReader(),
     warnings,
     ignored: [],
     unknownKinds: new Map(),
@@ -414,6 +416,7 @@ function openTrace(
 
 function addEventLine(
   trace: OpenTrace,
+  text: string,
   data: JsonObject,
   position: Required<SourcePosition>,
 ): void {
@@ -436,7 +439,11 @@ function addEventLine(
     !(isUnknownKind(kind) || isCustomEvent(kind, data, trace, position))
   ) {
     if (isExtensionKind(kind)) recordIgnoredLine(trace, data, position);
-    else trace.consumer.event(validateEvent(data, trace.context, position), position.line);
+    else {
+const event = validateEvent(data, trace.context, position);
+if (trace.consumer.mayChangeEvents !== true) trace.fastPath.learn(text, position.line, event);
+trace.consumer.event(event, position.line);
+}
     return;
   }
   recordIgnoredLine(trace, data, position);

@@ -25,7 +25,7 @@ export interface Gap {
   nextLine: number;
 }
 
-export interface NodeSurvey {
+interface NodeSurvey {
   readonly start: LogStart;
   readonly gaps: Gap[];
   lastLine: number;

@@ -3,7 +3,6 @@
  * implementations.
  */
 import type { SourcePosition } from '../../trace/parse/errors.js';
-import type { LineSkipper } from '../../trace/parse/lines.js';
 import type { Trace } from '../../trace/trace.js';
 import type { TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
 import type { BlindSpots } from '../evidence/blind-spots.js';
@@ -39,8 +38,6 @@ export interface MonitorOptions {
 export interface Monitor {
   /** Returns true if the event may have introduced a violation. */
   push(event: TraceEvent, line: number): boolean;
-  /** A fast path that consumes lines directly from the bytes of a file. */
-  readonly skip?: LineSkipper;
   /**
    * Starts the diagnosis of the events so far. It may be called repeatedly while events arrive.
    * With `expectsMore`, it leaves out the commands that a `skipped` event may still follow.

@@ -9,7 +9,8 @@ import { writeCounterTraces } from './counter-traces.js';
 import { createBuiltCopy } from './peers/dist.js';
 import type { TempDirs } from './peers/files.js';
 import type { LogFiles } from './log-files.js';
-import { SHORT_TERM_SLOTS, writeLogs } from './log-files.js';
+import { SHORT_TERM_SLOTS, writeLogs, writeStyledTrace } from './log-files.js';
+import { OTHER_STYLES } from './log-styles.js';
 import { currentHostInfo, describeHost } from './machine.js';
 import { parsePositiveInteger } from './options.js';
 import { log, print, usageExitCode, withStopwatch } from './script.js';
@@ -27,7 +28,7 @@ for (const file of process.argv.slice(1)) {
     const text = rest + decoder.write(chunk);
     let start = 0;
     for (let end = text.indexOf('\\n'); end >= 0; end = text.indexOf('\\n', start)) {
-      JSON.parse(text.slice(start, end));
+      JSON.parse(text.slice(text.indexOf('{', start), end));
       start = end + 1;
     }
     rest = text.slice(start);
@@ -41,6 +42,9 @@ const SHORT_TRACES_SCRIPT = new URL(
 );
 
 const COUNTER_MODEL = fileURLToPath(new URL('../../../docs/examples/counter.ts', import.meta.url));
+
+/** Each case is compared with the last one before it whose name starts like this. */
+const BASELINE = 'JSON.parse';
 
 interface LogBenchCase {
   readonly name: string;
@@ -56,6 +60,7 @@ function benchCases(
   files: LogFiles,
   electionHeavyFiles: LogFiles,
   counterFolder: string,
+  tracesByStyle: ReadonlyMap<string, string>,
 ): LogBenchCase[] {
   const validCase = (name: string, args: readonly string[]): LogBenchCase => ({
     name,
@@ -69,13 +74,9 @@ function benchCases(
     exitCode: 1,
     expectedOutput: `${invalidLine} [vote-has-proposal]`,
   });
-  return [
-    {
-      name: 'JSON.parse',
-      args: ['--input-type=module', '-e', PARSE_SCRIPT, files.totalOrderTrace],
-      exitCode: 0,
-      expectedOutput: '',
-    },
+  const parseCase = (name: string, trace: string): LogBenchCase => ({
+name, args: ['--input-type=module', '-e', PARSE_SCRIPT, trace], exitCode: 0, expectedOutput: ''});
+return [parseCase(BASELINE, files.totalOrderTrace),
     validCase('check, one trace', [files.totalOrderTrace]),
     invalidCase('check, one violation', files),
     validCase('check, per-node traces', files.perNodeTraces),
@@ -84,6 +85,7 @@ function benchCases(
     invalidCase('  one violation', electionHeavyFiles),
     validCase('  per-node traces', electionHeavyFiles.perNodeTraces),
     validCase('check --module', ['--module', COUNTER_MODEL, counterFolder]),
+...[...tracesByStyle].flatMap(([style, trace]) => [parseCase(`${BASELINE}, ${style}`, trace), validCase(`check, ${style}`, [trace])]),
   ];
 }
 
@@ -115,6 +117,7 @@ async function runComparison(
     files,
     writeLogs(tempDirs.newFolder(), events, SHORT_TERM_SLOTS),
     counterFolder,
+new Map(Object.entries(OTHER_STYLES).map(([name, style]) => [name, writeStyledTrace(tempDirs.newFolder(), events, style)])),
   );
   const measurements = new Map(cases.map(({ name }): [string, ProcessRun[]] => [name, []]));
   // Interleave the cases, so that background load affects all of them equally.
@@ -125,12 +128,14 @@ async function runComparison(
     [...measurements].map(([name, times]) => [name, median(times.map((time) => time.seconds))]),
   );
   print(`${files.events.toLocaleString('en')} events, median of ${runs}`);
+  let baselineSeconds = NaN;
   for (const [name, times] of measurements) {
     const medianSeconds = seconds.get(name)!;
+if (name.startsWith(BASELINE)) baselineSeconds = medianSeconds;
     print(
-      `  ${name.padEnd(22)} ${medianSeconds.toFixed(2).padStart(7)} s  ` +
+      `  ${name.padEnd(24)} ${medianSeconds.toFixed(2).padStart(7)} s  ` +
         `${(files.events / medianSeconds / 1e6).toFixed(2)} M events/s  ` +
-        `${(seconds.get('JSON.parse')! / medianSeconds).toFixed(2)} of the speed of JSON.parse  ` +
+        `${(medianSeconds / baselineSeconds).toFixed(2)} times JSON.parse  ` +
         formatMegabytes(times[0]!.peakBytes),
     );
   }

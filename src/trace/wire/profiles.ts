@@ -40,8 +40,6 @@ export interface TraceProfile {
    * its ballot alone.
    */
   readonly comparesValues: boolean;
-  /** True if the fast parser in fast-path-reader.ts supports the events of this protocol family. */
-  readonly hasFastPathReader: boolean;
   /** True if `joinParts` can join the per-node trace files of this protocol family in memory. */
   readonly canJoinInMemory: boolean;
   /**
@@ -64,7 +62,6 @@ const SYNOD: TraceProfile = {
   hasMutableValue: false,
   adoptsWholeLogs: false,
   comparesValues: true,
-  hasFastPathReader: true,
   canJoinInMemory: true,
   canSplitMappedTrace: false,
 };
@@ -89,7 +86,6 @@ export const TRACE_PROFILES: Readonly<Record<ProfileId, TraceProfile>> = {
       checkSlotlessEvent,
     ],
     hasFastBallots: true,
-    hasFastPathReader: false,
     canSplitMappedTrace: true,
   },
   register: {

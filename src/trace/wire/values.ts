@@ -4,6 +4,13 @@
  */
 import { exactNumberText, isExactNumber } from '../../base/exact-json.js';
 
+const cachedJson = new WeakMap<object, string>();
+
+/** Speeds up `canonicalJson` for a value that many events share, and that will never change. */
+export function cacheCanonicalJson(value: unknown): void {
+  if (typeof value === 'object' && value !== null) cachedJson.set(value, canonicalJson(value));
+}
+
 /**
  * Serializes a parsed JSON value without white space and with keys sorted by UTF-16 code units, as
  * in RFC 8785, so that equal values give equal strings. -0 becomes 0.
@@ -11,6 +18,8 @@ import { exactNumberText, isExactNumber } from '../../base/exact-json.js';
 export function canonicalJson(value: unknown): string {
   if (isExactNumber(value)) return exactNumberText(value);
   if (typeof value !== 'object' || value === null) return JSON.stringify(value);
+  const json = cachedJson.get(value);
+  if (json !== undefined) return json;
   if (Array.isArray(value)) return `[${value.map(canonicalJson).join(',')}]`;
   const members = Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1));
   return `{${members.map(([key, member]) => `${JSON.stringify(key)}:${canonicalJson(member)}`).join(',')}}`;

@@ -1,10 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { FastPathReader } from '../fast-path-reader.js';
 import { extractEmbeddedTrace } from '../files/embedded-trace.js';
 import type { JsonObject } from '../parse/parse.js';
 import type { Trace } from '../trace.js';
 import { readTraces } from '../trace.js';
-import { validateHeader } from './validate.js';
 
 const HEADER = {
   format: 'paxos-trace',
@@ -48,10 +46,8 @@ describe('version 1.4', () => {
     { ...EXECUTED, kind: 'skipped', result: { stored: [7] } },
     { ...VOTE, slot: 1, ops: [] },
     { at: 'n1', kind: 'applied', slot: 1, value: 'x', ops: ['a', 'b', 'a'] },
-  ])('reads %j, also on the fast path', async (event) => {
+  ])('reads %j', async (event) => {
     expect(await read(event)).toMatchObject({ events: [{ event }], warnings: [] });
-    const reader = new FastPathReader(validateHeader(HEADER, { file: 'run.ndjson', line: 1 }));
-    expect(reader.read(Buffer.from(`${JSON.stringify(event)}\n`), 0)).toEqual(event);
   });
 
   it.each([{}, { ballot: 1 }])('reads a chosen report with %j', async (ballot) => {

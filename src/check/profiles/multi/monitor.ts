@@ -11,7 +11,6 @@ import { compileTrace } from '../../rules/compile.js';
 import type { Finding } from '../../rules/finding.js';
 import type { StreamingCheckerOptions } from './slots/limits.js';
 import { SlotProjector } from './slots/slot-traces.js';
-import { MIN_FAST_PATH_EVENTS, RepeatedLineFastPath } from './stream/fast-path.js';
 import { analyzeReplicatedLog, deduplicateFindings } from './stream/analysis.js';
 import { StreamingChecker } from './stream/streaming-checker.js';
 import type { FirstPass } from './stream/selection.js';
@@ -47,25 +46,19 @@ export function createMultiPaxosMonitor(
     ...logOptions,
   });
   let bufferedEvents: TracedEvent[] | null = [];
-  let fastPath: RepeatedLineFastPath | null = null;
   const bufferEvent = (event: TraceEvent, line: number): void => {
     if (bufferedEvents !== null && bufferedEvents.length < MAX_BUFFERED_EVENTS)
       bufferedEvents.push({ event, line });
     else bufferedEvents = null;
-    if (bufferedEvents === null && fastPath !== null) fastPath.onEvent = null;
   };
   return {
     push(event, line) {
       const { changeCount } = checker.clients;
       const mayHaveViolation =
         checker.feed(event, line) || checker.clients.changeCount > changeCount;
-      if (checker.eventCount === MIN_FAST_PATH_EVENTS && !isLive)
-        fastPath = new RepeatedLineFastPath(checker, bufferEvent);
-      fastPath?.registerTemplate(event, line);
       bufferEvent(event, line);
       return mayHaveViolation;
     },
-    skip: (bytes, start, line) => fastPath?.skip(bytes, start, line) ?? null,
     diagnose(traceInfo, expectsMore) {
       const firstPass = finishFirstPass(checker, blindSpots, expectsMore);
       const projector = createProjector(firstPass);

@@ -7,9 +7,7 @@ import { limitOf } from '../../../evidence/limits.js';
 import { LimitError } from '../../../../base/base.js';
 import type { SourcePosition } from '../../../../trace/parse/errors.js';
 import { traceError } from '../../../../trace/parse/errors.js';
-import type { LineSkipper } from '../../../../trace/parse/lines.js';
 import { RunReader } from '../../../../trace/run-reader.js';
-import type { Trace } from '../../../../trace/trace.js';
 import type { TraceEvent, TraceHeader } from '../../../../trace/wire/wire.js';
 import type { OrderConstraints } from './slot-orders.js';
 import type { NodeLog, OrderedEventConsumer } from '../../../types/profile.js';
@@ -17,7 +15,6 @@ import type { BlindSpots } from '../../../evidence/blind-spots.js';
 import type { WaitChain } from '../../../ordering/linearize.js';
 import { mergeNodes } from '../../../ordering/merge.js';
 import { LOOKAHEAD_EVENTS } from '../../../ordering/root-causes.js';
-import { MIN_FAST_PATH_EVENTS, RepeatedLineFastPath } from '../stream/fast-path.js';
 import { StreamingChecker } from '../stream/streaming-checker.js';
 import type { Deadlock } from './cycles.js';
 import { MultiPaxosMergePolicy } from './merge.js';
@@ -90,27 +87,10 @@ export async function mergeNodeLogs(
   // Without logged promises, the lowest ballot goes first, so that a leader can have seen all lower
   // votes.
   const ordersByBallot = !header.complete.includes('promise');
-  // The fast path consumes ready events without parsing them, so it cannot be used when the merge
-  // must choose among them, or when the caller needs them.
-  const fastPath =
-    !ordersByBallot && orderConsumer === undefined && constraints === undefined
-      ? new RepeatedLineFastPath(checker, null, {
-          isNext: (at, index) => reader.cursorOf(at).canBypass(index),
-          skipNext: (at) => (reader.cursorOf(at).lineCount += 1),
-        })
-      : null;
-  const fastPathOf = ({ file, header: { events } }: Trace): LineSkipper | undefined => {
-    // The reader must see every event to verify a declared event count.
-    if (fastPath === null || events !== undefined) return undefined;
-    const offset = globalLineOf({ file, line: 0 });
-    return (bytes, start, line) =>
-      checker.eventCount < MIN_FAST_PATH_EVENTS ? null : fastPath.skip(bytes, start, offset + line);
-  };
-  const reader: RunReader = new RunReader(nodeLogs, {
+  const reader = new RunReader(nodeLogs, {
     maxEarlyLines: limitOf(limits, 'events'),
     linesPerNode: limitOf(limits, 'waiting-events') / header.nodes.length,
     lookahead: LOOKAHEAD_EVENTS,
-    fastPathOf,
   });
   const policy = new MultiPaxosMergePolicy(reader, checker, {
     ordersByBallot,
@@ -130,7 +110,6 @@ export async function mergeNodeLogs(
       orderConsumer?.event(event, { file, line });
       blindSpots.survey.recordEvent(event, globalLine);
       checker.feed(event, globalLine);
-      fastPath?.registerTemplate(event, globalLine);
     }
   } catch (error) {
     if (!(error instanceof LimitError)) throw error;
