@@ -5,7 +5,15 @@
  */
 import { parseWideJson } from '../base/exact-json.js';
 import type { Layout } from './line-layouts.js';
-import { bytesOfByteText, byteTextOf, LineLayouts, linePattern, literalPattern, objectPattern, valuePattern } from './line-layouts.js';
+import {
+  bytesOfByteText,
+  byteTextOf,
+  LineLayouts,
+  linePattern,
+  literalPattern,
+  objectPattern,
+  valuePattern,
+} from './line-layouts.js';
 import type { RawMember } from './parse/members.js';
 import { splitObjectAt } from './parse/members.js';
 import { parseLine } from './parse/parse.js';
@@ -65,9 +73,16 @@ const MAX_CACHED_BYTES = 2 ** 16;
 class ValueCache {
   private values = new Map<string, unknown>();
   private byteCount = 0;
+  private lastRawValue = '';
+  private lastValue: unknown;
 
   get(rawValue: string): unknown {
-    return this.values.get(rawValue);
+    // Consecutive lines often have the same value, and comparing is faster than hashing.
+    if (rawValue !== this.lastRawValue) {
+      this.lastRawValue = rawValue;
+      this.lastValue = this.values.get(rawValue);
+    }
+    return this.lastValue;
   }
 
   set(rawValue: string, value: unknown): void {
@@ -75,6 +90,8 @@ class ValueCache {
       this.values = new Map();
       this.byteCount = 0;
     }
+    this.lastRawValue = rawValue;
+    this.lastValue = value;
     this.byteCount += rawValue.length;
     // Concatenation makes a copy. The substring itself would keep many lines in memory.
     this.values.set(` ${rawValue}`.slice(1), value);
@@ -86,7 +103,10 @@ const decoder = new TextDecoder('utf-8', { fatal: true });
 /** Returns undefined for an invalid value. */
 function parseValue(rawValue: string): unknown {
   try {
-    const json = /[\x80-\xff]/.test(rawValue) ? decoder.decode(bytesOfByteText(rawValue)) : rawValue;
+    const json = /[\x80-\xff]/.test(rawValue)
+      ? decoder.decode(bytesOfByteText(rawValue))
+      : rawValue;
+    if (json.startsWith('"')) return JSON.parse(json);
     return parseLine({ number: 0, text: `{"value":${json}}`, isTerminated: true }, '').value;
   } catch {
     return undefined;
@@ -140,7 +160,9 @@ export class FastPathReader {
 
   private variableOf({ name: key, rawValue }: RawMember, kind: string): Variable {
     const name = internedName(fieldNameOf(key));
-    const form = validFormsOf(name).find(({ pattern }) => new RegExp(`^(?:${pattern})$`).test(rawValue));
+    const form = validFormsOf(name).find(({ pattern }) =>
+      new RegExp(`^(?:${pattern})$`).test(rawValue),
+    );
     if (form !== undefined) return { name, pattern: form.pattern, read: form.read };
     const read =
       VALUE_FIELDS.has(name) || name.startsWith('x-')

@@ -18,7 +18,8 @@ const HAS_BUFFER = typeof Buffer !== 'undefined';
 
 export const bytesOfByteText = (text: string): Uint8Array => Buffer.from(text, 'latin1');
 
-export const byteTextOf = (text: string): string => Buffer.from(text).toString('latin1');
+export const byteTextOf = (text: string): string =>
+  /[\x80-\uffff]/.test(text) ? Buffer.from(text).toString('latin1') : text;
 
 export const literalPattern = (text: string): string => text.replace(/[$()*+.?[\\\]^{|}]/g, '\\$&');
 
@@ -30,7 +31,7 @@ const MAX_VALUE_DEPTH = 8;
 function nestedPattern(depth: number): string {
   const filler = String.raw`[-+.\w,: ]*`;
   const item = depth === 1 ? STRING_PATTERN : `${STRING_PATTERN}|${nestedPattern(depth - 1)}`;
-  return String.raw`[[{]${filler}(?:(?:${item})${filler})*[\]}]`;
+  return String.raw`(?:\[|\{(?= ?["}]))${filler}(?:(?:${item})${filler})*[\]}]`;
 }
 
 /** Returns a pattern that finds the end of a value like this one, but does not validate it. */
@@ -118,6 +119,8 @@ export class LineLayouts<Entry extends Layout> {
     const length = Math.min(end - start, MAX_WINDOW_BYTES);
     this.bytes = bytes;
     this.windowStart = start;
-    this.windowText = Buffer.from(bytes.buffer, bytes.byteOffset + start, length).toString('latin1');
+    this.windowText = Buffer.from(bytes.buffer, bytes.byteOffset + start, length).toString(
+      'latin1',
+    );
   }
 }

@@ -309,8 +309,10 @@ export const readTraces = (
   consumeTraces<Trace>(
     input,
     file,
-    (context, position, onDone) =>
-      ({...collectTrace(context, position, limits.events ?? MAX_EVENTS, onDone), mayChangeEvents: true}),
+    (context, position, onDone) => ({
+      ...collectTrace(context, position, limits.events ?? MAX_EVENTS, onDone),
+      mayChangeEvents: true,
+    }),
     limits,
   );
 
@@ -440,10 +442,10 @@ function addEventLine(
   ) {
     if (isExtensionKind(kind)) recordIgnoredLine(trace, data, position);
     else {
-const event = validateEvent(data, trace.context, position);
-if (trace.consumer.mayChangeEvents !== true) trace.fastPath.learn(text, position.line, event);
-trace.consumer.event(event, position.line);
-}
+      const event = validateEvent(data, trace.context, position);
+      if (trace.consumer.mayChangeEvents !== true) trace.fastPath.learn(text, position.line, event);
+      trace.consumer.event(event, position.line);
+    }
     return;
   }
   recordIgnoredLine(trace, data, position);

@@ -191,7 +191,10 @@ function* generateEvents(minEvents: number, termSlots: number): Generator<BenchE
   for (let slot = 0, eventCount = 0; eventCount < minEvents; slot += WINDOW_SLOTS) {
     const round = Math.floor(slot / termSlots) + 1;
     const ballot: Ballot = [round, LEADERS[round % LEADERS.length]!];
-    const events = [...(slot % termSlots === 0 ? elect(ballot, slot) : []), ...decide(ballot, slot)];
+    const events = [
+      ...(slot % termSlots === 0 ? elect(ballot, slot) : []),
+      ...decide(ballot, slot),
+    ];
     eventCount += events.length;
     yield* events;
   }

@@ -75,8 +75,13 @@ function benchCases(
     expectedOutput: `${invalidLine} [vote-has-proposal]`,
   });
   const parseCase = (name: string, trace: string): LogBenchCase => ({
-name, args: ['--input-type=module', '-e', PARSE_SCRIPT, trace], exitCode: 0, expectedOutput: ''});
-return [parseCase(BASELINE, files.totalOrderTrace),
+    name,
+    args: ['--input-type=module', '-e', PARSE_SCRIPT, trace],
+    exitCode: 0,
+    expectedOutput: '',
+  });
+  return [
+    parseCase(BASELINE, files.totalOrderTrace),
     validCase('check, one trace', [files.totalOrderTrace]),
     invalidCase('check, one violation', files),
     validCase('check, per-node traces', files.perNodeTraces),
@@ -85,7 +90,10 @@ return [parseCase(BASELINE, files.totalOrderTrace),
     invalidCase('  one violation', electionHeavyFiles),
     validCase('  per-node traces', electionHeavyFiles.perNodeTraces),
     validCase('check --module', ['--module', COUNTER_MODEL, counterFolder]),
-...[...tracesByStyle].flatMap(([style, trace]) => [parseCase(`${BASELINE}, ${style}`, trace), validCase(`check, ${style}`, [trace])]),
+    ...[...tracesByStyle].flatMap(([style, trace]) => [
+      parseCase(`${BASELINE}, ${style}`, trace),
+      validCase(`check, ${style}`, [trace]),
+    ]),
   ];
 }
 
@@ -117,7 +125,12 @@ async function runComparison(
     files,
     writeLogs(tempDirs.newFolder(), events, SHORT_TERM_SLOTS),
     counterFolder,
-new Map(Object.entries(OTHER_STYLES).map(([name, style]) => [name, writeStyledTrace(tempDirs.newFolder(), events, style)])),
+    new Map(
+      Object.entries(OTHER_STYLES).map(([name, style]) => [
+        name,
+        writeStyledTrace(tempDirs.newFolder(), events, style),
+      ]),
+    ),
   );
   const measurements = new Map(cases.map(({ name }): [string, ProcessRun[]] => [name, []]));
   // Interleave the cases, so that background load affects all of them equally.
@@ -131,7 +144,7 @@ new Map(Object.entries(OTHER_STYLES).map(([name, style]) => [name, writeStyledTr
   let baselineSeconds = NaN;
   for (const [name, times] of measurements) {
     const medianSeconds = seconds.get(name)!;
-if (name.startsWith(BASELINE)) baselineSeconds = medianSeconds;
+    if (name.startsWith(BASELINE)) baselineSeconds = medianSeconds;
     print(
       `  ${name.padEnd(24)} ${medianSeconds.toFixed(2).padStart(7)} s  ` +
         `${(files.events / medianSeconds / 1e6).toFixed(2)} M events/s  ` +

@@ -39,10 +39,10 @@ export interface TraceFingerprint {
 const NEWLINE = 0x0a;
 
 /**
- * Strings used to find candidate header lines. Every header contains either the key `"format"` or,
- * if that key is written with escapes, `\u`.
+ * Strings used to find candidate header lines. Every header contains the end of the key "format",
+ * or one of those letters as an escape. A search is slow if it starts with a quote or a backslash.
  */
-const HEADER_MARKERS = ['"format"', '"Format"', '\\u'];
+const HEADER_MARKERS = ['rmat"', 'u006', 'u007'];
 
 type HeaderSummary = Pick<TraceFingerprint, 'isPart' | 'id' | 'repeats'>;
 

@@ -54,7 +54,7 @@ export class PaxosDialect implements TraceDialect {
     ].join('|'),
   );
   readonly pairName = /\b(?:kind|format)=/i;
-  hasStarted = false;
+  headerCount = 0;
   private nodes: ReadonlySet<string> = new Set();
   private version = '';
   /**
@@ -62,6 +62,10 @@ export class PaxosDialect implements TraceDialect {
    * expected in the same form.
    */
   expectsUnwrappedEvents = false;
+
+  get hasStarted(): boolean {
+    return this.headerCount > 0;
+  }
 
   read(record: LogRecord): string | undefined {
     const { json, isWholeLine } = record;
@@ -75,7 +79,7 @@ export class PaxosDialect implements TraceDialect {
     if (format !== undefined && findClosestWord(format, [TRACE_FORMAT]) !== undefined) {
       if (json === undefined && !fields.has('nodes')) return undefined;
       if (!this.hasStarted) this.expectsUnwrappedEvents = isVerbatim && isWholeLine;
-      this.hasStarted = true;
+      this.headerCount += 1;
       this.nodes = parseNodeIds(fields.get('nodes'));
       this.version = decodeJsonString(fields.get('version')) ?? '';
       return isVerbatim ? json : serializeMembers(headerMembers(members));

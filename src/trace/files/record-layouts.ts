@@ -4,7 +4,14 @@
  * the same place. record-layouts.test.ts compares the results with theirs. All text is byte text.
  */
 import type { Layout } from '../line-layouts.js';
-import { linePattern, literalPattern, objectPattern, SCALAR_PATTERN, STRING_PATTERN, valuePattern } from '../line-layouts.js';
+import {
+  linePattern,
+  literalPattern,
+  objectPattern,
+  SCALAR_PATTERN,
+  STRING_PATTERN,
+  valuePattern,
+} from '../line-layouts.js';
 import { findDropNotice } from '../log-lines/dropped-records.js';
 import type { RawMember } from '../parse/members.js';
 import { decodeJsonString, splitObjectAt, stringEnd } from '../parse/members.js';
@@ -48,7 +55,11 @@ function applyToText(layout: RecordLayout, text: string): string | null {
 export function recordLayoutOf(text: string, traceLine: string): RecordLayout | null {
   if (text.length > MAX_EXAMPLE_BYTES) return null;
   const builder = new LayoutBuilder(traceLine);
-  const layout = { pattern: linePattern(builder.line(text)), groups: builder.groups, end: builder.end };
+  const layout = {
+    pattern: linePattern(builder.line(text)),
+    groups: builder.groups,
+    end: builder.end,
+  };
   return applyToText(layout, text) === traceLine ? layout : null;
 }
 
@@ -79,7 +90,9 @@ const stringField = (members: readonly RawMember[], field: string): string | und
 
 /** Matches the times that are written like this one. */
 const timePattern = (rawValue: string): string =>
-  literalPattern(rawValue).replace(/(?<=\.)\d+|(?<!^)\d/g, (digits) => (digits.length > 1 ? '\\d+' : '\\d'));
+  literalPattern(rawValue).replace(/(?<=\.)\d+|(?<!^)\d/g, (digits) =>
+    digits.length > 1 ? '\\d+' : '\\d',
+  );
 
 /** Each method returns the pattern for a part of the line, and records its groups. */
 class LayoutBuilder {
@@ -131,7 +144,8 @@ class LayoutBuilder {
     if (names.size < members.length || names.has('format')) return NO_MATCH;
     if (members.some(({ name }) => WRAPPER_KEY.test(name))) return NO_MATCH;
     const isEvent =
-      stringField(members, 'at') !== undefined && !isUnknownKind(stringField(members, 'kind') ?? '');
+      stringField(members, 'at') !== undefined &&
+      !isUnknownKind(stringField(members, 'kind') ?? '');
     if (isEvent) return this.event(json, members);
     // Without a logger's field, any value may turn the record into a malformed event.
     const isDoubtful = names.has('at') || (depth === 0 && this.traceLine === '');
@@ -154,7 +168,9 @@ class LayoutBuilder {
   private event(json: string, members: readonly RawMember[]): string {
     const isKnownByValue = !members.some(hasLoggerName);
     const patternOf = (member: RawMember): string =>
-      isKnownByValue && isLoggerField(member) ? timePattern(member.rawValue) : eventValuePattern(member);
+      isKnownByValue && isLoggerField(member)
+        ? timePattern(member.rawValue)
+        : eventValuePattern(member);
     if (json === this.traceLine) return this.capture(objectPattern(members, patternOf));
     const keptMembers = splitObjectAt(this.traceLine, 0)?.members ?? [];
     let separator = '{';

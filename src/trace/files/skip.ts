@@ -5,10 +5,10 @@ import { MarkerFinder, countNewlines } from '../log-lines/markers.js';
 const NEWLINE = 0x0a;
 
 /**
- * Lines that contain these strings are never skipped. `format` indicates a trace header, and a
- * Unicode escape could disguise any of the strings being searched for.
+ * Lines that contain these strings are never skipped. `format` indicates a trace header, and an
+ * escaped letter could disguise any of the strings being searched for.
  */
-const BUILT_IN_MARKERS = ['format', 'Format', '\\u'];
+const BUILT_IN_MARKERS = ['format', 'Format', 'u004', 'u005', 'u006', 'u007'];
 
 /**
  * Returns a function that skips consecutive lines up to the first line that contains one of

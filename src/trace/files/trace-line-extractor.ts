@@ -36,7 +36,7 @@ export class TraceLineExtractor {
    * The number of braces that the program's other output has left open since the last trace line,
    * as a dump of several lines does.
    */
-  private openBraces = 0;
+  openBraces = 0;
 
   constructor(private readonly dialect: TraceDialect = new PaxosDialect()) {}
 

@@ -33,6 +33,11 @@ export class TraceLineFinder {
     this.extractor = new TraceLineExtractor(dialect);
   }
 
+  /** True unless the next line may continue a split line or a dump of several lines. */
+  get isBetweenRecords(): boolean {
+    return !this.unwrapper.hasUnfinishedLine && this.extractor.openBraces === 0;
+  }
+
   /**
    * Returns the trace line that this line contains or completes. Throws TraceSyntaxError for a
    * notice of dropped records, and for an event in a notation that cannot be read.

@@ -25,6 +25,10 @@ export class Unwrapper {
   /** A split line that grows beyond `maxLength` characters is returned as damaged. */
   constructor(private readonly maxLength: number) {}
 
+  get hasUnfinishedLine(): boolean {
+    return this.unfinishedByStream.size > 0;
+  }
+
   /** Returns the line that the program wrote, or null if more fragments are expected. */
   unwrap(line: number, wrappedText: string): LogLine | null {
     let text = wrappedText;

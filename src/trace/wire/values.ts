@@ -17,10 +17,17 @@ export function cacheCanonicalJson(value: unknown): void {
  */
 export function canonicalJson(value: unknown): string {
   if (isExactNumber(value)) return exactNumberText(value);
+  if (typeof value === 'string') return quote(value);
   if (typeof value !== 'object' || value === null) return JSON.stringify(value);
   const json = cachedJson.get(value);
   if (json !== undefined) return json;
   if (Array.isArray(value)) return `[${value.map(canonicalJson).join(',')}]`;
-  const members = Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1));
-  return `{${members.map(([key, member]) => `${JSON.stringify(key)}:${canonicalJson(member)}`).join(',')}}`;
+  const members = Object.keys(value)
+    .sort()
+    .map((key) => `${quote(key)}:${canonicalJson((value as Record<string, unknown>)[key])}`);
+  return `{${members.join(',')}}`;
 }
+
+/** Most strings need no escapes, and testing for that is faster than JSON.stringify. */
+const quote = (text: string): string =>
+  /[^ !#-[\]-\ud7ff]/.test(text) ? JSON.stringify(text) : `"${text}"`;

@@ -24,7 +24,15 @@ const JSON_KEY_PREFIX = '\0';
 export const keyOfValue = (value: unknown): string =>
   typeof value === 'string' && !value.startsWith(JSON_KEY_PREFIX) && !isExactNumber(value)
     ? value
-    : JSON_KEY_PREFIX + canonicalJson(value);
+    : keyOfJson(canonicalJson(value));
+
+let lastKey = { json: '', key: JSON_KEY_PREFIX };
+
+/** Consecutive events often have the same value, and a new string would be copied to compare it. */
+function keyOfJson(json: string): string {
+  if (json !== lastKey.json) lastKey = { json, key: JSON_KEY_PREFIX + json };
+  return lastKey.key;
+}
 
 /** The inverse of `keyOfValue`. */
 export const valueOfKey = (key: string): unknown =>
