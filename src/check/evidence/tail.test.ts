@@ -104,7 +104,7 @@ describe.each(['multi', 'whole-log'] as const)(
 
     test.each<[string, Run]>([
       ['followers', { ends: [900, 890, 880] }],
-      // These last lines wait for no other node, so only the fast path sees them.
+      // These last lines wait for no other node.
       ['leader', { ends: [890, 900, 900], edit: withoutLastCommits }],
     ])('have the same tail when they are streamed (%s cut short)', async (_, run) => {
       const logs = tracesOf(run).map((trace) => ({

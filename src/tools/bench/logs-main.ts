@@ -50,6 +50,7 @@ interface LogBenchCase {
   readonly name: string;
   readonly args: readonly string[];
   readonly exitCode: number;
+  readonly isPublished?: false;
   /** Text that the output must contain. */
   readonly expectedOutput: string;
 }
@@ -72,6 +73,7 @@ function benchCases(
     name,
     args: [cliEntryPath, 'check', invalidTrace],
     exitCode: 1,
+    isPublished: false,
     expectedOutput: `${invalidLine} [vote-has-proposal]`,
   });
   const parseCase = (name: string, trace: string): LogBenchCase => ({
@@ -88,7 +90,7 @@ function benchCases(
     validCase('check, with a map', ['--map', files.map, ...files.plainTextLogs]),
     validCase('check, many elections', [electionHeavyFiles.totalOrderTrace]),
     invalidCase('  one violation', electionHeavyFiles),
-    validCase('  per-node traces', electionHeavyFiles.perNodeTraces),
+    { ...validCase('  per-node traces', electionHeavyFiles.perNodeTraces), isPublished: false },
     validCase('check --module', ['--module', COUNTER_MODEL, counterFolder]),
     ...[...tracesByStyle].flatMap(([style, trace]) => [
       parseCase(`${BASELINE}, ${style}`, trace),
@@ -113,7 +115,7 @@ const formatMegabytes = (bytes: number | undefined): string =>
 
 async function runComparison(
   events: number,
-  runs: number,
+  { runs, table = false }: { runs: number; table?: boolean },
   stopwatch: Stopwatch,
   tempDirs: TempDirs,
 ): Promise<Map<string, number>> {
@@ -131,7 +133,7 @@ async function runComparison(
         writeStyledTrace(tempDirs.newFolder(), events, style),
       ]),
     ),
-  );
+  ).filter(({ isPublished = true }) => isPublished || !table);
   const measurements = new Map(cases.map(({ name }): [string, ProcessRun[]] => [name, []]));
   // Interleave the cases, so that background load affects all of them equally.
   for (let run = 0; run < runs; run++)
@@ -152,6 +154,7 @@ async function runComparison(
         formatMegabytes(times[0]!.peakBytes),
     );
   }
+  if (table) return seconds;
   print(
     '  A trace with a violation takes ' +
       (seconds.get('check, one violation')! / seconds.get('check, one trace')!).toFixed(2) +
@@ -189,6 +192,7 @@ try {
       parsePositiveInteger,
       20,
     )
+    .option('--table', 'Measure only the published table: no violations, scaling or short traces')
     .option('--max-seconds <s>', 'Stop a run after this many seconds', parsePositiveInteger, 900)
     .exitOverride()
     .parse(process.argv)
@@ -196,26 +200,28 @@ try {
   for (const line of describeHost(currentHostInfo())) print(line);
   const compareOn = (events: number): Promise<Map<string, number>> =>
     withStopwatch(options.maxSeconds, (stopwatch, tempDirs) =>
-      runComparison(events, options.runs, stopwatch, tempDirs),
+      runComparison(events, options, stopwatch, tempDirs),
     );
-  const smallTraceSeconds = await compareOn(Math.ceil(options.events / 10));
   const largeTraceSeconds = await compareOn(options.events);
-  for (const name of [
-    'check, one trace',
-    'check, per-node traces',
-    'check, many elections',
-    'check --module',
-  ])
-    print(
-      'Ten times as many events take ' +
-        `${(largeTraceSeconds.get(name)! / smallTraceSeconds.get(name)!).toFixed(1)} ` +
-        `times as long (${name}).`,
+  if (options.table !== true) {
+    const smallTraceSeconds = await compareOn(Math.ceil(options.events / 10));
+    for (const name of [
+      'check, one trace',
+      'check, per-node traces',
+      'check, many elections',
+      'check --module',
+    ])
+      print(
+        'Ten times as many events take ' +
+          `${(largeTraceSeconds.get(name)! / smallTraceSeconds.get(name)!).toFixed(1)} ` +
+          `times as long (${name}).`,
+      );
+    execFileSync(
+      process.execPath,
+      [...process.execArgv, fileURLToPath(SHORT_TRACES_SCRIPT), String(options.shortRuns)],
+      { stdio: 'inherit' },
     );
-  execFileSync(
-    process.execPath,
-    [...process.execArgv, fileURLToPath(SHORT_TRACES_SCRIPT), String(options.shortRuns)],
-    { stdio: 'inherit' },
-  );
+  }
 } catch (error) {
   process.exitCode = usageExitCode(error);
 }

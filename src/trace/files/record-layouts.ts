@@ -75,6 +75,7 @@ const FREE_TEXT = String.raw`${WORDS}(?:(?:"${WORDS}"|\x1b\[[\d;]*m)${WORDS})*`;
 const SUSPECT_TEXT = /(?:kind|format)[=\x1b]|['"]\s*:|\[at:|std(?:out|err) P|^\s*$/i;
 /** A string in which the extractor would not search. */
 const INERT_STRING = String.raw`"[^"{=\\\0-\x1f]*"`;
+const INERT_LIST = String.raw`\[(?:${INERT_STRING}|[-.\w, ])*\]`;
 /** Such an escape would decode to a character instead of its bytes. */
 const NON_ASCII_ESCAPE = /(?<!\\)(?:\\\\)*\\u(?!00[3-7]|0026)/;
 
@@ -159,7 +160,8 @@ class LayoutBuilder {
     if (name === 'log' && rawValue.startsWith('"'))
       return rawValue.endsWith('\\n"') ? this.message(rawValue) : NO_MATCH;
     if (rawValue.startsWith('{')) return this.object(rawValue, depth + 1);
-    if (rawValue.startsWith('[')) return `(?=\\[)${valuePattern(rawValue)}`;
+    if (rawValue.startsWith('['))
+      return rawValue.includes('{') ? literalPattern(rawValue) : INERT_LIST;
     if (!rawValue.startsWith('"')) return SCALAR_PATTERN;
     if (rawValue.includes('{')) return this.message(rawValue);
     return /[=\\]/.test(rawValue) ? literalPattern(rawValue) : INERT_STRING;

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { createLineSkipper } from './skip.js';
 
 const utf8 = (text: string): Uint8Array => new TextEncoder().encode(text);
-const word = fc.constantFrom('a', 'lost', 'los', 'format', '\\u', '{}', '', 'é');
+const word = fc.constantFrom('a', 'lost', '\\u00e9', 'los', 'format', '\\u006c', '{}', '', 'é');
 
 describe('line skipper', () => {
   it('skips exactly the lines before the first marked or unterminated line, from any starting line', () => {
@@ -19,7 +19,7 @@ describe('line skipper', () => {
           for (let firstLine = 0; firstLine < lines.length; firstLine++) {
             const terminatedLines = endsWithNewline ? lines.length : lines.length - 1;
             const firstMarkedLine = lines.findIndex(
-              (line, index) => index >= firstLine && /lost|format|\\u/.test(line),
+              (line, index) => index >= firstLine && /lost|format|\\u006c/.test(line),
             );
             const expectedStopLine = Math.min(
               terminatedLines,
