@@ -15,7 +15,7 @@ import { SLOT_KINDS } from './slots.js';
 import { KINDS_WITH_LOG_LENGTH, KINDS_WITH_POSITION } from './whole-log-fields.js';
 import type { TraceHeader } from './wire.js';
 
-const isZeroValue = (data: unknown): boolean =>
+export const isZeroValue = (data: unknown): boolean =>
   hasFields(data) ? Object.values(data).every(isZeroValue) : !data;
 
 export const mayBeUnset = (data: unknown, key: string): boolean =>
