@@ -71,9 +71,18 @@ async function importModule(file: string): Promise<Fields> {
 
 const isObject = (value: unknown): value is Fields => typeof value === 'object' && value !== null;
 
-/** Returns the default export or the only export. */
+/** Returns the model file's `convertEvent` export. Node evaluates a file only once. */
+export async function loadConvertEvent(file: string): Promise<unknown> {
+  const moduleExports = await importModule(file);
+  return moduleExports.convertEvent ?? (moduleExports.default as Fields | undefined)?.convertEvent;
+}
+
+const modelNamesIn = (moduleExports: Fields): string[] =>
+  Object.keys(moduleExports).filter((name) => name !== '__esModule' && name !== 'convertEvent');
+
+/** Returns the default export or the only export, apart from `convertEvent`. */
 function selectExport(moduleExports: Fields): unknown {
-  const names = Object.keys(moduleExports).filter((name) => name !== '__esModule');
+  const names = modelNamesIn(moduleExports);
   if (!names.includes('default') && names.length !== 1)
     throw new ModelError(
       'MODULE_SHAPE',
@@ -86,8 +95,8 @@ function selectExport(moduleExports: Fields): unknown {
     isObject(value) &&
     !('initial' in value) &&
     !('next' in value) &&
-    ('default' in value || Object.keys(value).length === 1);
-  return holdsExports ? (value.default ?? Object.values(value)[0]) : value;
+    ('default' in value || modelNamesIn(value).length === 1);
+  return holdsExports ? (value.default ?? value[modelNamesIn(value)[0]!]) : value;
 }
 
 function expectShape(

@@ -67,6 +67,25 @@ it.each([
   expect(status).toBe(code);
 });
 
+it.each([
+  ['event', 1, 'differ only in order'],
+  ['(event.message.n?.sort(), event)', 0, 'CONFORMS'],
+  ['null', 5, 'convertEvent ignored 3 events'],
+])('with a convertEvent that returns %s, exits with %i', (result, code, text) => {
+  const model = MODEL.replace('n: n + 1', 'n: [1, 2]').replace('default', 'const model =');
+  writeFileSync(
+    join(cwd, 'sets.mjs'),
+    `${model}\nexport const convertEvent = (event) => ${result};`,
+  );
+  const input = traceWith(1).replace('"n":1', '"n":[2,1]');
+  const { status, stdout, stderr } = runPaxcheck(['check', '--module', 'sets.mjs', '-'], {
+    cwd,
+    input,
+  });
+  expect(stdout + stderr).toContain(text);
+  expect(status).toBe(code);
+});
+
 it('still fails when shards are merged', () => {
   const input = [1, 2].map((shard) => check(`--json --shard ${shard}/2 .`).stdout).join('');
   expect(runPaxcheck(['merge', '-'], { input })).toMatchObject({

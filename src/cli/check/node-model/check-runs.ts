@@ -19,13 +19,14 @@ import { addHash, hashOfParts, hashOfText } from '../../../trace/files/hashes.js
 import { TraceError } from '../../../trace/parse/errors.js';
 import { showText } from '../../../trace/parse/show.js';
 import { NODE_MODEL_HINT } from '../../../web/playback/model-file.js';
-import { withUserModel } from '../../explore/user-model.js';
+import { loadConvertEvent, withUserModel } from '../../explore/user-model.js';
 import type { ProgressLine } from '../../terminal/progress.js';
 import { VERSION } from '../../terminal/version.js';
 import type { CheckTask } from '../check-file.js';
 import type { RunOutcome } from '../run.js';
 import { toReadFileEntry } from '../run.js';
 import { isInShard } from '../shard.js';
+import { asConvertEvent } from './convert-event.js';
 import type { ModelVocabulary } from './dialect.js';
 import type { ModelLog, RecordedRun } from './find-runs.js';
 import { findRuns } from './find-runs.js';
@@ -48,7 +49,7 @@ export const withNodeModel = <T>(
   options: ModuleOptions,
   use: (model: UserNodeModel) => Promise<T>,
 ): Promise<T> =>
-  withUserModel(options.module, options.param ?? [], (protocol, params) => {
+  withUserModel(options.module, options.param ?? [], async (protocol, params) => {
     const cluster = clusterBehind(protocol);
     if (cluster === undefined)
       throw new UsageError(
@@ -60,6 +61,7 @@ export const withNodeModel = <T>(
       protocol,
       params,
       source: readFileSync(options.module, 'utf8'),
+      convertEvent: asConvertEvent(await loadConvertEvent(options.module)),
       nodeNames: cluster.nodes.map(({ name }) => name),
       stepNames: cluster.nodes.flatMap(({ steps = {} }) => Object.keys(steps)),
       mayHaveTextState: cluster.nodes.some(({ initial }) => typeof (initial ?? '') === 'string'),
@@ -188,6 +190,8 @@ export async function* modelOutcomes(
     kind: 'inputs',
     read: files.map(({ file, skippedLineCount }) => toReadFileEntry(file, skippedLineCount)),
     skipped,
-    notes: files.flatMap(({ cutNote }) => cutNote ?? []),
+    notes: files
+      .flatMap(({ cutNote, ignoredNote }) => [ignoredNote, cutNote])
+      .filter((note) => note !== undefined),
   };
 }

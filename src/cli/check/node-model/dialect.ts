@@ -18,12 +18,15 @@ import { findClosestWord } from '../../../trace/parse/spelling.js';
 import { MODEL_TRACE_FORMAT } from '../../../trace/parse/unrecognised.js';
 import { fieldNameOf } from '../../../trace/wire/field-names.js';
 import { TRACE_FORMAT } from '../../../trace/wire/validate.js';
+import type { ConvertEvent } from './convert-event.js';
 
 export interface ModelVocabulary {
   readonly nodeNames: readonly string[];
   readonly stepNames: readonly string[];
   /** True if some node starts with a string or null as its state. */
   readonly mayHaveTextState: boolean;
+  /** With this, the events may use any names, and it decides which of them count. */
+  readonly convertEvent?: ConvertEvent | undefined;
 }
 
 const HEADER_FIELDS = Object.keys(schema.$defs.header.properties);
@@ -125,7 +128,10 @@ export class ModelDialect implements TraceDialect {
     );
   }
 
-  private namesNode({ rawValue }: RawMember): boolean {
+  private namesNode(member: RawMember): boolean {
+    const { name, rawValue } = member;
+    if (this.vocabulary.convertEvent !== undefined && (isPeer(member) || name === 'node'))
+      return true;
     const strings = rawValue.startsWith('[') ? (rawValue.match(/"[^"]*"/g) ?? []) : [rawValue];
     return strings.some((json) =>
       this.vocabulary.nodeNames.includes(decodeJsonString(json) ?? json),
@@ -134,7 +140,11 @@ export class ModelDialect implements TraceDialect {
 
   private isLocalEvent(member: RawMember): boolean {
     const { name, rawValue } = member;
-    if (name === 'step') return isNear(decodeJsonString(rawValue), this.vocabulary.stepNames);
+    if (name === 'step')
+      return (
+        this.vocabulary.convertEvent !== undefined ||
+        isNear(decodeJsonString(rawValue), this.vocabulary.stepNames)
+      );
     if (name === 'state') return !isText(member) || this.vocabulary.mayHaveTextState;
     return name === 'restart' && /^"?(?:true|1)"?$/i.test(rawValue);
   }

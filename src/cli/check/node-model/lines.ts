@@ -164,9 +164,10 @@ function schemaError(error: ErrorObject, data: JsonObject, position: SourcePosit
 }
 
 /** Throws TraceError for a line that is neither a header nor an event. */
-export function parseModelLine(line: FoundLine, file: string): TraceLine {
-  if (line.data !== undefined) return line.data;
-  const data = parseLine(line, file);
+export const parseModelLine = (line: FoundLine, file: string): TraceLine =>
+  line.data ?? validateModelLine(parseLine(line, file), line, file);
+
+export function validateModelLine(data: JsonObject, line: Line, file: string): TraceLine {
   if (isTraceLine(data)) return data;
   const errors = isTraceLine.errors!.filter(({ keyword }) => keyword !== 'if');
   // A failed choice lists the errors of its branches before its own.

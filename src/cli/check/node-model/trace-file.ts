@@ -3,15 +3,19 @@ import { createHash } from 'node:crypto';
 import { basename } from 'node:path';
 import { Readable } from 'node:stream';
 import { finished } from 'node:stream/promises';
+import { plural } from '../../../base/base.js';
 import type { ModelEvent } from '../../../check/node-model/types.js';
 import type { InputNote } from '../../../report/formats/inputs.js';
 import type { TraceSourceFile } from '../../../trace/files/files.js';
 import { TraceError, traceError } from '../../../trace/parse/errors.js';
 import type { Line } from '../../../trace/parse/lines.js';
+import { parseLine } from '../../../trace/parse/parse.js';
 import { showChoice, showJson } from '../../../trace/parse/show.js';
+import { applyConvertEvent } from './convert-event.js';
+import type { ConvertEvent } from './convert-event.js';
 import type { ModelVocabulary } from './dialect.js';
-import type { ModelHeader } from './lines.js';
-import { findModelLines, parseModelLine } from './lines.js';
+import type { FoundLine, ModelHeader } from './lines.js';
+import { findModelLines, parseModelLine, validateModelLine } from './lines.js';
 
 /** Returns the node whose name is the file's, apart from extensions. */
 export const nodeNamedBy = (file: string, nodeNames: readonly string[]): string | undefined =>
@@ -22,7 +26,7 @@ export const nodeNamedBy = (file: string, nodeNames: readonly string[]): string 
 
 export class ModelTraceFile {
   header: ModelHeader | undefined;
-  /** The node of the whole file. It is undefined if each event names its own. */
+  /** The node of the whole file, before any conversion. It is undefined if each event names its own. */
   node: string | undefined;
   /** Set once reading has reached an unfinished last line. */
   cutNote: InputNote | undefined;
@@ -30,6 +34,7 @@ export class ModelTraceFile {
   skippedLineCount = 0;
   hasTraceLines = false;
   private headerLine = 0;
+  private ignored: { readonly firstLine: number; count: number } | undefined;
 
   private constructor(
     readonly file: string,
@@ -44,6 +49,17 @@ export class ModelTraceFile {
     return new ModelTraceFile(source.file, source.reopen, vocabulary);
   }
 
+  get ignoredNote(): InputNote | undefined {
+    const { file, ignored } = this;
+    return (
+      ignored && {
+        file,
+        line: ignored.firstLine,
+        message: `convertEvent ignored ${plural(ignored.count, 'event')}, first this one`,
+      }
+    );
+  }
+
   async hashContent(): Promise<string> {
     const hash = createHash('sha256');
     for await (const chunk of this.reopen()) hash.update(chunk);
@@ -55,14 +71,14 @@ export class ModelTraceFile {
     const start = [];
     for await (const batch of this.read((line) => ({
       line,
-      data: parseModelLine(line, this.file),
+      data: parseLine(line, this.file),
     })))
       if (start.push(...batch) > 1) break;
     const [first] = start;
     this.hasTraceLines = first !== undefined;
     this.header = olderHeader;
     if (first !== undefined && 'format' in first.data) {
-      this.header = first.data;
+      this.header = parseModelLine(first.line, this.file) as ModelHeader;
       this.headerLine = first.line.number;
       start.shift();
     }
@@ -70,30 +86,42 @@ export class ModelTraceFile {
     this.node =
       this.header?.node ??
       (isNamedInEvents ? undefined : nodeNamedBy(this.file, this.vocabulary.nodeNames));
+    if (this.vocabulary.convertEvent !== undefined) return;
     if (this.node !== undefined && !this.vocabulary.nodeNames.includes(this.node))
       throw this.nodeError(this.node, this.headerLine, this.vocabulary.nodeNames);
   }
 
   async listNodes(): Promise<string[]> {
-    if (this.node !== undefined) return [this.node];
+    const { convertEvent, nodeNames } = this.vocabulary;
+    if (this.node !== undefined && convertEvent === undefined) return [this.node];
     const nodes = new Set<string>();
     for await (const batch of this.events()) for (const { node } of batch) nodes.add(node);
-    return [...nodes];
+    // A file without events still declares things about its node.
+    return nodes.size > 0 ? [...nodes] : nodeNames.filter((name) => name === this.node);
   }
 
   /** `isContinued` means that the log goes on in another file, so that no line may be lost. */
   events(isContinued = false): AsyncGenerator<ModelEvent[]> {
-    return this.read((line) => this.toEvent(line), !isContinued && this.header?.complete !== true);
+    const { convertEvent } = this.vocabulary;
+    this.ignored = undefined;
+    return this.read(
+      (line) =>
+        convertEvent === undefined ? this.toEvent(line) : this.toConvertedEvent(line, convertEvent),
+      !isContinued && this.header?.complete !== true,
+    );
   }
 
-  private async *read<T>(convert: (line: Line) => T, mayBeCut = true): AsyncGenerator<T[]> {
+  private async *read<T>(
+    convert: (line: Line) => T | undefined,
+    mayBeCut = true,
+  ): AsyncGenerator<T[]> {
     const batches = findModelLines(this.reopen(), this.file, this.vocabulary, (count) => {
       this.skippedLineCount = count;
     });
     try {
       for await (const lines of batches) {
         if (lines[0]?.number === this.headerLine) lines.shift();
-        if (lines.length > 0) yield lines.map(convert);
+        if (lines.length > 0) yield lines.map(convert).filter((item) => item !== undefined);
       }
     } catch (error) {
       if (!(mayBeCut && error instanceof TraceError && error.code === 'TRACE_CUT')) throw error;
@@ -103,6 +131,26 @@ export class ModelTraceFile {
         message: 'the unfinished last line was ignored',
       };
     }
+  }
+
+  private toConvertedEvent(line: FoundLine, convertEvent: ConvertEvent): ModelEvent | undefined {
+    const {
+      file,
+      vocabulary: { nodeNames },
+    } = this;
+    const logged = line.data ?? parseLine(line, file);
+    if ('format' in logged) return this.toEvent(line);
+    const position = { file, line: line.number };
+    const node = logged.node ?? this.node ?? basename(file).split('.')[0];
+    const event = applyConvertEvent(convertEvent, { ...logged, node }, position, (converted) => {
+      const data = validateModelLine(converted, line, file);
+      if ('format' in data) throw new TypeError('The result is a header.');
+      if (data.node === undefined || !nodeNames.includes(data.node))
+        throw this.nodeError(data.node, line.number, nodeNames);
+      return { ...position, node: data.node, data };
+    });
+    if (event === undefined) (this.ignored ??= { firstLine: line.number, count: 0 }).count++;
+    return event;
   }
 
   private toEvent(line: Line): ModelEvent {
