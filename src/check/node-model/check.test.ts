@@ -170,6 +170,16 @@ describe('a late send', () => {
     ['has only the line of an equal one', 'missing-send a:3', [asked(1), ...round(1)], ECHO],
     ['follows a restart', 'missing-send a:2', [asked(1), asked(1), RESTART, answer(1)]],
     ['may still be queued', 'inconclusive unsent-messages', [...overlap, asked(3), asked(4)]],
+    [
+      'is overtaken just before the end, as others were',
+      'inconclusive unsent-messages',
+      [...swapped, asked(3), ...round(4)],
+    ],
+    [
+      'is overtaken long before the end',
+      'missing-send a:6',
+      [...swapped, asked(3), ...[4, 5, 6].flatMap(round)],
+    ],
     ['leaves the queue in the end', 'conforms', [...overlap, asked(3), asked(4), answer(3)]],
   ])('that %s: %s', async (_, expected, a, changes = {}) => {
     expect(await outcomeOf({ a }, changes)).toBe(expected);

@@ -25,7 +25,8 @@ import type { Monitor } from './monitor.js';
 import { LOOKAHEAD_LINES, PendingLines } from './pending-lines.js';
 import type { Line } from './pending-lines.js';
 import { Queue } from './queue.js';
-import { afterSend, findOwedSends } from './sends.js';
+import { SendDelays } from './send-delays.js';
+import { afterSend } from './sends.js';
 import type { ModelDeclarations, ModelGap, ModelSend } from './types.js';
 import { SearchBudget } from './search-budget.js';
 import { isSameJson } from '../../base/objects.js';
@@ -52,7 +53,7 @@ export class Follower {
   /** Empty before the state of a late start, after a stop, and at the end. */
   private candidates: Candidate[] = [];
   private startState: unknown;
-  private hasSentLate = false;
+  private readonly sendDelays = new SendDelays();
   private hasDroppedCandidates = false;
   private linesPerTurn = LINES_PER_TURN;
 
@@ -123,7 +124,7 @@ export class Follower {
     }
     try {
       this.search(line, this.rules!);
-      if (line.data.to !== undefined) this.noteSend(line);
+      this.learnFrom(line);
     } catch (cause) {
       if (cause instanceof HeapFullError) throw cause;
       // The merge throws it in its turn, because an earlier mismatch may have caused it.
@@ -167,9 +168,7 @@ export class Follower {
       const { candidate, mismatch } = explainMismatch(rules, before.list, line);
       const gap =
         this.doubtAbout(line, mismatch.expected) ??
-        (mismatch.kind === 'missing-send'
-          ? this.doubtAboutQueue(line, candidate, rules)
-          : undefined);
+        (mismatch.kind === 'missing-send' ? this.doubtAboutQueue(line, candidate) : undefined);
       this.stop(line, candidate, gap === undefined ? { mismatch } : { gap });
     } else {
       const { to, state = this.startState } = line.data;
@@ -190,11 +189,9 @@ export class Follower {
     return candidates.slice(0, limit);
   }
 
-  private noteSend({ data }: Line): void {
-    this.handlers.blindChoices.noteSend(data as ModelSend);
-    const likeliest = this.candidates[0];
-    // Until the node has caught up, an omitted send can look like a late one.
-    this.hasSentLate ||= likeliest?.move.kind === 'send' && likeliest.late.length === 0;
+  private learnFrom({ data }: Line): void {
+    if (data.to !== undefined) this.handlers.blindChoices.noteSend(data as ModelSend);
+    if (this.candidates.length > 0) this.sendDelays.note(this.candidates[0]!, this.lines.position);
   }
 
   /** A single candidate in the middle of a handler needs no search. */
@@ -219,26 +216,10 @@ export class Follower {
     return hasReadInbox && !hasQueued && !receivesShowInbox ? unknownInbox(line) : undefined;
   }
 
-  /** A node that is known to queue its sends may have stopped before the queue was empty. */
-  private doubtAboutQueue(
-    line: Line,
-    candidate: Candidate,
-    rules: NodeRules,
-  ): ModelGap | undefined {
-    const { lines } = this;
-    const { found, missing } = findOwedSends(candidate, rules);
-    const late = [...candidate.late, ...found].sort(
-      (left, right) => left.position - right.position,
-    );
-    if (
-      !this.hasSentLate &&
-      late.every(({ send }) => missing.some((other) => isSameJson(send, other)))
-    )
-      return undefined;
-    const isAtEnd = lines.size <= LOOKAHEAD_LINES && !lines.hasRestartAhead;
-    if (isAtEnd && this.declarations.complete === true) return undefined;
-    const isOvertaken = lines.freeSends(late).next().done !== true;
-    return isOvertaken ? undefined : unsentMessages(line, missing[0]!);
+  private doubtAboutQueue(line: Line, candidate: Candidate): ModelGap | undefined {
+    const isComplete = this.declarations.complete === true;
+    const send = this.sendDelays.possiblyQueued(candidate, this.rules!, isComplete);
+    return send && unsentMessages(line, send);
   }
 
   private stop(line: Line, candidate: Candidate, stop: Stop): void {

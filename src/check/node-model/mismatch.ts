@@ -61,9 +61,9 @@ function explainMissingSend(
   candidate: Candidate,
   rules: NodeRules,
 ): Pick<ModelMismatch, 'kind' | 'expected' | 'difference' | 'similarSend'> {
-  const { missing } = findOwedSends(candidate, rules);
+  const { late, missing } = findOwedSends(candidate, rules);
   const closest = bestOf(
-    [...rules.lines.freeSends(candidate.late)].flatMap(({ line }) => {
+    [...rules.lines.freeSends(late)].flatMap(({ line }) => {
       const fit = closestSend(
         missing.filter(({ to }) => to === line.data.to),
         line.data as ModelSend,

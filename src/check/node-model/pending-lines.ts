@@ -44,8 +44,10 @@ export class PendingLines {
     return this.repeatIndices.has(this.takenCount);
   }
 
-  get hasRestartAhead(): boolean {
-    return (this.restartIndices.at(0) ?? Infinity) - this.takenCount <= LOOKAHEAD_LINES;
+  /** The number of lines before the next restart or the end, or Infinity beyond the look-ahead. */
+  get countUntilStop(): number {
+    const count = Math.min((this.restartIndices.at(0) ?? Infinity) - this.takenCount, this.size);
+    return count <= LOOKAHEAD_LINES ? count : Infinity;
   }
 
   get size(): number {

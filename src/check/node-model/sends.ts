@@ -30,11 +30,11 @@ function without<T>(items: readonly T[], index: number): readonly T[] {
   return rest;
 }
 
-/** Gives each owed send the first free line that shows it. */
+/** Gives each owed send the first free line that shows it, and adds those to `late`. */
 export function findOwedSends(
   { owed, late }: Candidate,
   { lines, isFifo }: SendRules,
-): { found: LateSend[]; missing: readonly ModelSend[] } {
+): { late: LateSend[]; missing: readonly ModelSend[] } {
   const found: LateSend[] = [];
   const blockedReceivers = new Set<unknown>();
   let missing = owed;
@@ -47,22 +47,19 @@ export function findOwedSends(
     } else if (isFifo) blockedReceivers.add(line.data.to);
     if (missing.length === 0) break;
   }
-  return { found, missing };
+  return {
+    late: [...late, ...found].sort((left, right) => left.position - right.position),
+    missing,
+  };
 }
 
 /** Frees the candidate for its next handler, if all that it owes is logged later. */
 export function postponeSends(candidate: Candidate, rules: SendRules): Candidate | undefined {
-  const { move, owed, late, assumptions } = candidate;
+  const { move, owed, assumptions } = candidate;
   if (owed.length === 0) return candidate;
-  const { found, missing } = findOwedSends(candidate, rules);
+  const { late, missing } = findOwedSends(candidate, rules);
   if (missing.length > 0) return undefined;
-  return {
-    move,
-    owed: NONE,
-    postponed: owed,
-    late: [...late, ...found].sort((left, right) => left.position - right.position),
-    assumptions: assumptions + 1,
-  };
+  return { move, owed: NONE, postponed: owed, late, assumptions: assumptions + 1 };
 }
 
 export const isAtLateSend = ({ late }: Candidate, { lines }: SendRules): boolean =>
