@@ -267,7 +267,7 @@ const createFirstPassConsumer =
   };
 
 const SKIP_ALL_EVENTS = createLineSkipper([]);
-const SKIP_EVENTS_WITHOUT_UPTO = createLineSkipper(['upto']);
+const SKIP_EVENTS_WITHOUT_UPTO = createLineSkipper(['upto', 'Upto', 'UpTo']);
 
 const scanNodeLog =
   ({ strict }: CheckTask): TraceConsumerFactory<NodeLogPart> =>

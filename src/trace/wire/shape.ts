@@ -124,5 +124,7 @@ function hintFor(actualValue: unknown): string {
     return 'do not use null here. Give a value, or omit the field if it is optional';
   if (typeof actualValue === 'number' && actualValue < 0)
     return 'log a number that is not negative. If it stands for "none", omit the field or the vote';
+  if (typeof actualValue === 'string' && /^[[{]/.test(actualValue))
+    return 'the logger wrote this field as a string. Log the whole event as JSON in the message';
   return 'correct the value; spec/trace-format.md lists the fields';
 }

@@ -427,6 +427,8 @@ describe('error messages', () => {
     ['did you mean "a1"?', () => eventError({ ...PROMISE, at: 'A1' })],
     ['did you mean "prepare"?', () => eventError({ at: 'p1', kind: 'prepar' })],
     ['did you mean "synod"?', () => headerError({ profile: 'sinod' })],
+    ['as JSON in the message', () => eventError({ ...PROMISE, votes: '[]' })],
+    ['not negative', () => eventError({ ...PROMISE, ballot: -1 })],
     ['do not use null', () => eventError({ ...PROMISE, ballot: null })],
     [
       '"ballots":{"kind":"pair"} in the header',
