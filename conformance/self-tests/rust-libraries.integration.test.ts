@@ -8,6 +8,7 @@ import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
 import { checkAll, readTraces } from '../../src/index.js';
 import { conformsWhenRotated } from './erasure/rotated-runs.js';
+import { expectNoFalseVerdict } from './erasure/windows/expectations.js';
 import { RUST_SOURCES } from './erasure/windows/sources.js';
 import type { LogEvent } from './testing/whole-log-faults.js';
 import { FAULTS } from './testing/whole-log-faults.js';
@@ -128,6 +129,13 @@ describe.skipIf(process.env.PAXCHECK_SUBJECTS === undefined)(
             outcomes.push(await conformsWhenRotated(await source.healthyRun(seed), seed));
         expect(outcomes.filter(Boolean).length / outcomes.length).toBeGreaterThanOrEqual(0.85);
       });
+
+      it.each(RUST_SOURCES.filter(({ program }) => program === name))(
+        'blames no healthy window of $name, and passes no proven fault',
+        async (source) => {
+          await expectNoFalseVerdict(source);
+        },
+      );
 
       it('is deterministic for a given seed', () => {
         expect(run(name, 1)).toEqual(run(name, 1));
