@@ -156,6 +156,16 @@ describe.skipIf(process.env.PAXCHECK_SUBJECTS === undefined)(
       });
     });
 
+    describe.skipIf(!existsSync(programPath('tikv-raft')))('bugs of tikv-raft', () => {
+      test('a demoted leader answers a read for the only voter [read-is-fresh]', async () => {
+        const { header, events } = run('tikv-raft', 700_380_011);
+        expect(await check([header, ...events])).toMatchObject({
+          verdict: 'unsafe',
+          first: { rule: 'read-is-fresh' },
+        });
+      });
+    });
+
     describe.skipIf(!existsSync(programPath('omnipaxos')))('bugs of omnipaxos', () => {
       test('a delta snapshot corrupts the state [snapshots-agree]', async () => {
         const { header, events } = run('omnipaxos', 15, 'delta-snapshot');
