@@ -106,6 +106,21 @@ test.each(['total', 'per-node'] as const)(
   },
 );
 
+test('a promise is not blamed for a prepare that may have been sent before the trace', async () => {
+  const events: TraceEvent[] = [
+    ...emptyPromises(['a'], 1, 0),
+    { at: 'a', kind: 'prepare', ballot: 1, from: 0 },
+    ...emptyPromises(['b', 'c', 'd', 'e'], 1, 0),
+    ...rounds(0, 20, 1),
+  ];
+  const fields: Partial<TraceHeader> = {
+    order: 'per-node',
+    complete: ['prepare', 'promise', 'accept', 'accepted'],
+  };
+  expect(await outcomeOf(events, fields)).not.toMatch(/^violates/);
+  expect(await outcomeOf(events, { ...fields, since: 0 })).toContain('promise-has-prepare');
+});
+
 describe.each<Partial<TraceHeader>>([
   { order: 'total' },
   { order: 'total', since: 22 },

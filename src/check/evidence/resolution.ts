@@ -132,6 +132,12 @@ function resolveByUnseenCut(
   spots: BlindSpots,
 ): Resolution | undefined {
   const { start } = spots;
+  // Nothing shows that a logged election is the first, and a missing prepare harms nobody.
+  const needsPrepare = alternatives.every(({ kind }) => kind === 'prepare');
+  if (needsPrepare && spots.since === undefined && start.continuesAfter(HIGHEST_INITIAL_NUMBER))
+    return spots.withOpenStarts(() =>
+      resolveFirst(alternatives, (each) => placeInBlindSpots(each, spots, true)),
+    );
   if (spots.startsLate || !start.continuesAfter(HIGHEST_INITIAL_NUMBER)) return undefined;
   const seemsCut = spots.since !== undefined || start.lacksElection;
   const freshStarts = [...spots.survey.nodes.values()].filter((node) => node.start.isFresh);
