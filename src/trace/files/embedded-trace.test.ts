@@ -236,6 +236,13 @@ it.each([
     'INFO {"at":"a1","kiINFO {"at":"a2","kind":"crash"}',
     'INVALID_JSON',
   ],
+  ['a Rust struct as text', 'INFO Event { at: "a1", kind: Crash }', 'INVALID_JSON'],
+  ['a Java record as text', 'INFO Event[at=a1, kind=crash]', 'INVALID_JSON'],
+  ...['set x=5', '1.10', '[1]5'].map((value) => [
+    `the ambiguous value ${value}`,
+    `INFO at=a1 kind=accepted ballot=1 value=${value}`,
+    'INVALID_JSON',
+  ]),
   ['a Go struct as text', 'INFO event="{At:a1 Kind:crash}"', 'INVALID_JSON'],
   ['the end of a line', ':"accepted","ballot":1,"value":"x"}', 'INVALID_JSON'],
   ['two events in a line', '{"at":"a1","kind":"crash"}{"at":"a2","kind":"crash"}', 'INVALID_JSON'],

@@ -1,5 +1,5 @@
 /** Recognizes the headers and events of spec/trace-format.md among the records of a log file. */
-import { textAsJson } from '../log-lines/text-fields.js';
+import { textAsJson, withoutGuess } from '../log-lines/text-fields.js';
 import type { RawMember } from '../parse/members.js';
 import { decodeJsonString } from '../parse/members.js';
 import { findClosestWord } from '../parse/spelling.js';
@@ -40,6 +40,7 @@ const PAXOS_FIELDS = ['ballot', 'votes', 'promised', 'slot', 'upto', 'quorum', '
 const ANNOTATION_FIELDS = ['id', 'title', 'note', 'loc', 'i', 'op', 'result'];
 
 const ALL_FIELDS = new Set([...HEADER_FIELDS, ...ALL_EVENT_FIELDS]);
+const KIND_PATTERN = [...EVENT_FIELDS.keys()].map((kind) => `.${kind.slice(1)}`).join('|');
 const STRING_FIELDS = ['version', 'id', 'title', 'note', 'loc', 'at', 'op'];
 
 export class PaxosDialect implements TraceDialect {
@@ -48,9 +49,9 @@ export class PaxosDialect implements TraceDialect {
       String.raw`"(?:at|At|[bB]allot|votes|promised)\\*"\s*:`,
       String.raw`"[kK]ind\\*"\s*:\s*\\*"[a-z]`,
       String.raw`"format\\*"\s*:\s*\\*"${TRACE_FORMAT}`,
-      String.raw`'at': '`,
-      // Go's notation for a struct or map, which cannot be read because it quotes nothing.
-      String.raw`[{[][aA]t:\S{1,80} .{0,200}\b[kK]ind:`,
+      String.raw`'at': '(?![\d-]+[T :])`,
+      // The notations of Go, Rust, Java and Python for a structure, which cannot be read.
+      String.raw`[{[(] ?(?=\w{1,20}[:=])(?=[^\]})]{0,200}\b[aA]t[:=]).{0,200}\b[kK]ind[:=] ?\W{0,2}(?:${KIND_PATTERN})\b`,
     ].join('|'),
   );
   readonly pairName = /\b(?:kind|format)=/i;
@@ -71,7 +72,9 @@ export class PaxosDialect implements TraceDialect {
     const { json, isWholeLine } = record;
     const named = withFieldNames(record.members, ALL_FIELDS);
     const members =
-      json === undefined ? withStrings(named, STRING_FIELDS).map(withTextValues) : named;
+      json === undefined
+        ? withStrings(withoutGuess(named, 'value', ALL_FIELDS), STRING_FIELDS).map(withTextValues)
+        : named;
     const fields = new Map(members.map(({ name, rawValue }) => [name, rawValue]));
     const format = decodeJsonString(fields.get('format'));
     const isVerbatim =
@@ -85,9 +88,11 @@ export class PaxosDialect implements TraceDialect {
       return isVerbatim ? json : serializeMembers(headerMembers(members));
     }
     const kind = decodeJsonString(fields.get('kind'));
+    const isAtNode =
+      this.nodes.has(decodeJsonString(fields.get('at')) ?? '') ||
+      (fields.has('at') && fields.has('ballot'));
     // Ordinary text also mentions kinds and ballots, so pairs must resemble an event more closely.
-    if (json === undefined && !(fields.has('at') && resemblesEventKind(kind ?? '')))
-      return undefined;
+    if (json === undefined && !(isAtNode && resemblesEventKind(kind ?? ''))) return undefined;
     if (!this.isEvent(fields, members)) return undefined;
     return isVerbatim ? json : serializeMembers(eventMembers(members, this.version, kind));
   }

@@ -17,8 +17,8 @@ import { TraceLineExtractor } from './trace-line-extractor.js';
  */
 export const MAX_WRAPPED_BYTES = 4 * MAX_LINE_BYTES;
 
-/** The way in which Go, Rust, Java and JavaScript print a structure as text. */
-const NATIVE_NOTATION = /map\[|\{ ?\w+[:= ]|\[object Object\]/;
+/** The way in which Go, Rust, Java and JavaScript print a structure, or an ambiguous pair. */
+const NATIVE_NOTATION = /map\[|\{ ?\w+[:= ]|\[object Object\]|"\w+":<|[[(]\w+=/;
 
 export class TraceLineFinder {
   skippedLines = 0;

@@ -53,38 +53,68 @@ const NAME_OR_STRING = /(?<!\S)(?:[\w@-]+\.)*([\w@-]+)=|"[^"\\]*(?:\\.[^"\\]*)*"
 const BARE_VALUE_END = /\s[\w@.-]+=|$/g;
 
 /** Text loggers print the number 1 and the string "1" alike, so text that is JSON is read as JSON. */
-export const textAsJson = (text: string): string => (isJson(text) ? text : JSON.stringify(text));
+export const textAsJson = (text: string): string =>
+  /^(?:True|False|None)$/.test(text)
+    ? tokenAsJson(text)
+    : isJson(text)
+      ? text
+      : JSON.stringify(text);
 
 /** A structure in the notation of Go, Rust or Java is copied, so that the trace reader rejects it. */
 const valueAsJson = (text: string): string =>
   /^(?:map)?\[|\{/.test(text) ? text : textAsJson(text);
 
+export interface Pair extends RawMember {
+  /** Set if the value had neither quotes nor brackets. */
+  readonly isBare?: boolean;
+}
+
+/**
+ * Makes the pair `name` invalid JSON if its value has two readings: `1.10` may be a string, and
+ * `set x=5` may be one value unless `x` is one of `fields`.
+ */
+export const withoutGuess = (
+  pairs: readonly Pair[],
+  name: string,
+  fields: ReadonlySet<string>,
+): Pair[] =>
+  pairs.map((pair, index) => {
+    const { rawValue, isBare = false } = pair;
+    if (pair.name !== name) return pair;
+    const isAmbiguous = rawValue.startsWith('"')
+      ? isBare && !fields.has(pairs[index + 1]?.name ?? name)
+      : /^-?\d+[.eE]/.test(rawValue) && String(Number(rawValue)) !== rawValue;
+    return isAmbiguous ? { ...pair, rawValue: `<${rawValue}>` } : pair;
+  });
+
 /** Returns a line's `name=value` pairs. A value that does not end is the last, and is not JSON. */
-export function splitPairs(text: string): RawMember[] {
-  const members: RawMember[] = [];
+export function splitPairs(text: string): Pair[] {
+  const members: Pair[] = [];
   NAME_OR_STRING.lastIndex = 0;
   for (let match; (match = NAME_OR_STRING.exec(text)) !== null;) {
     const [, name] = match;
     if (name === undefined) continue;
-    const { json, end } = readValueAt(text, NAME_OR_STRING.lastIndex);
-    members.push({ name, rawValue: json });
+    const { json, end, isBare } = readValueAt(text, NAME_OR_STRING.lastIndex);
+    members.push({ name, rawValue: json, isBare });
     NAME_OR_STRING.lastIndex = end;
   }
   return members;
 }
 
-function readValueAt(text: string, start: number): { json: string; end: number } {
-  if (!/["'[{(]/.test(text.charAt(start))) {
-    BARE_VALUE_END.lastIndex = start;
-    const end = BARE_VALUE_END.exec(text)!.index;
-    const word = text.slice(start, end).trimEnd();
-    return {
-      json: word === '<nil>' ? 'null' : valueAsJson(JSON_BY_PYTHON_TOKEN.get(word) ?? word),
-      end,
-    };
-  }
-  const literal = readLiteralAt(text, start);
-  if (literal === null) return { json: `[${text.slice(start)}`, end: text.length };
-  const { json, end } = literal;
-  return { json: valueAsJson(json.startsWith('"') ? (JSON.parse(json) as string) : json), end };
+function readValueAt(text: string, start: number): { json: string; end: number; isBare: boolean } {
+  if (/["'[{(]/.test(text.charAt(start))) {
+    const literal = readLiteralAt(text, start);
+    if (literal === null) return { json: `[${text.slice(start)}`, end: text.length, isBare: false };
+    const { json, end } = literal;
+    if (!/[^\s,}]/.test(text.charAt(end)))
+      return {
+        json: valueAsJson(json.startsWith('"') ? (JSON.parse(json) as string) : json),
+        end,
+        isBare: false,
+      };
+    BARE_VALUE_END.lastIndex = end;
+  } else BARE_VALUE_END.lastIndex = start;
+  const end = BARE_VALUE_END.exec(text)!.index;
+  const word = text.slice(start, end).trimEnd();
+  return { json: word === '<nil>' ? 'null' : valueAsJson(word), end, isBare: true };
 }

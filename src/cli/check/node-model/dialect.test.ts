@@ -27,6 +27,8 @@ const FORMS = {
   "the logger's message": `{"level":"info","message":${LINE}}`,
   'a string beside a context': `{"level":"info","state":"leader","message":${JSON.stringify(LINE)}}`,
   'a message and a property': `{"@m":${JSON.stringify(`{ ${FIELDS} }`)},"Event":${LINE}}`,
+  'a field beside a state': `{"level":"info","state":{"term":1},"event":${LINE}}`,
+  'text before a state': `INFO ${LINE} node=a state={"term":1}`,
   'a Docker record': JSON.stringify({ log: `${LINE}\n`, stream: 'stdout' }),
   'a Go struct': `{"Node":"a","From":"","To":"b","Restart":false,"State":null,"Message":${MESSAGE}}`,
   'a class with nulls': `{"from":null,"step":null,"state":null,"queued":null,${FIELDS}}`,
@@ -81,6 +83,7 @@ it.each([
   'INFO trace node=a to=b message="map[n:1 type:put]"',
   'INFO trace event="{Node:a To:b Message:{N:1}}"',
   'INFO trace event="map[message:map[n:1] node:a to:b]"',
+  'INFO node=a to=b message=set x=5',
   'INFO app: node="a" to="b" message=Put { n: 1 }',
   '{"level":"info","message":"trace [object Object]","node":"a","to":"b"}',
 ])('asks for JSON instead of %s', async (line) => {

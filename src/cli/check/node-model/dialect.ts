@@ -11,7 +11,7 @@ import {
   withStrings,
   withoutRepeats,
 } from '../../../trace/files/logger-fields.js';
-import { isJson } from '../../../trace/log-lines/text-fields.js';
+import { isJson, withoutGuess } from '../../../trace/log-lines/text-fields.js';
 import type { RawMember } from '../../../trace/parse/members.js';
 import { decodeJsonString } from '../../../trace/parse/members.js';
 import { findClosestWord } from '../../../trace/parse/spelling.js';
@@ -86,11 +86,10 @@ export class ModelDialect implements TraceDialect {
       );
     }
     const hasPayload = members.some(
-      (member) => isMessage(member) && !isText(member) && member.rawValue !== 'null',
+      (member) => isMessage(member) && !isText(member) && !/^(?:null|<)/.test(member.rawValue),
     );
     if (hasPayload && members.some(isPeer)) this.example ??= record;
-    // A state may contain messages, which must not be taken for nested events.
-    else if (!members.some((member) => member.name === 'state' && isStructured(member)))
+    else if (isLogged(record) ? !isStateEvent(record, members) : !members.some(isKind))
       return undefined;
     return this.toEventLine(record, members);
   }
@@ -104,14 +103,20 @@ export class ModelDialect implements TraceDialect {
     const namesNode = members.some((member) => this.namesNode(member));
     if (!isLogged(record))
       return namesNode || members.some((member) => isKind(member) || isMessage(member));
-    if (members.some((member) => this.isLocalEvent(member))) return true;
+    const { example } = this;
+    const isOutsideEvents =
+      example !== undefined &&
+      ((record.isWholeLine && !example.isWholeLine) ||
+        (record.json === undefined && example.json !== undefined));
+    const isRemark = (member: RawMember): boolean =>
+      isOutsideEvents && member.name === 'state' && !isStructured(member);
+    if (members.some((member) => this.isLocalEvent(member) && !isRemark(member))) return true;
     const payload = members.find(
       (member) => isStructured(member) && isNear(member.name, ['message', 'msg']),
     )?.rawValue;
     const isCut = payload !== undefined && /\{["']/.test(payload) && !isJson(payload);
     if (isCut || (payload !== undefined && namesNode && isJson(payload))) return true;
     if (!members.some(isKind)) return false;
-    const { example } = this;
     const label = example && labelOf(example);
     if (label !== undefined && label === labelOf(record)) return true;
     const hasOnlyEventFields = members.every(({ name }) => FIELDS.has(name));
@@ -119,7 +124,7 @@ export class ModelDialect implements TraceDialect {
     // A text in `message` is the logger's if events are nested in its records, or have a label too.
     const isLoggerText =
       example !== undefined &&
-      ((record.isWholeLine && !example.isWholeLine) ||
+      (isOutsideEvents ||
         example.members.filter(mayBeLabel).length > record.members.filter(mayBeLabel).length);
     return (
       !isLoggerText &&
@@ -166,6 +171,18 @@ export class ModelDialect implements TraceDialect {
   }
 }
 
+const mayHoldEvent = ({ rawValue }: RawMember): boolean =>
+  /"(?:format|from|to|restart|state|step)\\*"\s*:/i.test(rawValue);
+
+/** The messages in a state are not nested events, but a state beside a nested event is only context. */
+function isStateEvent({ json }: LogRecord, members: Members): boolean {
+  const state = members.find((member) => member.name === 'state' && isStructured(member));
+  if (state === undefined) return false;
+  return json === undefined
+    ? mayHoldEvent(state)
+    : !members.some((member) => member !== state && mayHoldEvent(member));
+}
+
 /** Returns a record's members under the format's names, without unset fields and a logger's message. */
 function fieldsOf(record: LogRecord): Members {
   const keys = new Set(record.members.map(({ name }) => name));
@@ -177,7 +194,8 @@ function fieldsOf(record: LogRecord): Members {
         : member;
     })
     .filter((member) => !isUnset(member));
-  if (record.json === undefined) members = withStrings(members, STRING_FIELDS);
+  if (record.json === undefined)
+    members = withStrings(withoutGuess(members, 'message', FIELDS), STRING_FIELDS);
   if (members.some(isKind)) members = members.map((member) => withDecodedData(member, record));
   if (members.some((member) => isMessage(member) && !isText(member)))
     members = members.filter((member) => !(isMessage(member) && isText(member)));
