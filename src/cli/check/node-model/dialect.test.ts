@@ -98,6 +98,7 @@ it.each([
   ['INFO {"to":"b","message":"ping"}', { to: 'b', message: 'ping' }],
   [`INFO {"state":{"last":${LINE}}}`, { state: { last: EVENT } }],
   ['INFO node=1 restart=True', { node: '1', restart: true }],
+  ['{"time":1,"step":"unknown"}', { time: 1, step: 'unknown' }],
   ['INFO step=timeout', { step: 'timeout' }],
   [
     'name=x source=a.go:1 format=paxos-model-trace version=1.0',
@@ -113,22 +114,46 @@ it("does not take a logger's text for a message", async () => {
   expect(await read(FORMS["the logger's message"], line)).toHaveLength(1);
 });
 
+it.each(['INFO config node=a restart=true', `{"level":"warn","msg":"send failed",${FIELDS}}`])(
+  'does not guess whether %s belongs to the nested events',
+  async (line) => {
+    const nested = FORMS["the logger's message"];
+    await expect(read(nested, line)).rejects.toMatchObject({
+      code: 'BAD_VALUE',
+      location: { line: 2 },
+    });
+    expect(
+      await read(
+        nested,
+        line
+          .replace('restart=', 'resume=')
+          .replace('"to"', '"peer"')
+          .replace('"message"', '"body"'),
+      ),
+    ).toHaveLength(1);
+  },
+);
+
 it('does not trust the last pair of an unfinished line', async () => {
   await expect(readText('INFO to=b message=12')).rejects.toMatchObject({ code: 'TRACE_CUT' });
 });
 
-it('reads a line alike with and without the shortcut for plain messages', async () => {
+it('reads a line alike with and without the shortcut for plain events', async () => {
   const key = fc.constantFrom('node', 'from', 'to', 'To', 'state', 'step', 'message', 'level', 'x');
   const value = fc.constantFrom('"a"', '""', 'null', '{}', '["b"]');
   const outcomeOf = (...lines: string[]) =>
     read(...lines).then(
-      (found) => found.at(-1),
+      (found) => found[lines.length - 1],
       () => 'error',
     );
   await fc.assert(
-    fc.asyncProperty(fc.array(fc.tuple(key, value), { maxLength: 2 }), async (members) => {
-      const line = `{${members.map(([name, json]) => `"${name}":${json},`).join('')}"to":"b","message":{}}`;
-      expect(await outcomeOf(LINE, line)).toEqual(await outcomeOf(line));
-    }),
+    fc.asyncProperty(
+      fc.array(fc.tuple(key, value), { maxLength: 2 }),
+      fc.constantFrom('"to":"b","message":{}', '"step":"x"', '"state":"x"'),
+      async (members, event) => {
+        const line = `{${members.map(([name, json]) => `"${name}":${json},`).join('')}${event}}`;
+        expect(await outcomeOf(LINE, line)).toEqual(await outcomeOf(line));
+      },
+    ),
   );
 });

@@ -69,6 +69,8 @@ export class ModelDialect implements TraceDialect {
   );
   readonly pairName = /\b(?:format|from|to|restart|state|step|message)=/i;
   hasStarted = false;
+  /** Set once a record resembled an event, but was logged unlike the example. */
+  hasAmbiguousRecord = false;
   /** The first send or receive with a structured message shows how the program logs events. */
   example: LogRecord | undefined;
 
@@ -104,10 +106,7 @@ export class ModelDialect implements TraceDialect {
     if (!isLogged(record))
       return namesNode || members.some((member) => isKind(member) || isMessage(member));
     const { example } = this;
-    const isOutsideEvents =
-      example !== undefined &&
-      ((record.isWholeLine && !example.isWholeLine) ||
-        (record.json === undefined && example.json !== undefined));
+    const isOutsideEvents = this.isOutsideEvents(record);
     const isRemark = (member: RawMember): boolean =>
       isOutsideEvents && member.name === 'state' && !isStructured(member);
     if (members.some((member) => this.isLocalEvent(member) && !isRemark(member))) return true;
@@ -119,8 +118,11 @@ export class ModelDialect implements TraceDialect {
     if (!members.some(isKind)) return false;
     const label = example && labelOf(example);
     if (label !== undefined && label === labelOf(record)) return true;
-    const hasOnlyEventFields = members.every(({ name }) => FIELDS.has(name));
-    if (hasOnlyEventFields && namesNode && record.json !== undefined) return true;
+    // An ordinary record says what it is about.
+    const hasNoText =
+      (labelOf(record) === undefined || members.every(({ name }) => FIELDS.has(name))) &&
+      members.every((member) => FIELDS.has(member.name) || isLoggerField(member));
+    if (hasNoText && (record.isWholeLine || (namesNode && record.json !== undefined))) return true;
     // A text in `message` is the logger's if events are nested in its records, or have a label too.
     const isLoggerText =
       example !== undefined &&
@@ -130,6 +132,14 @@ export class ModelDialect implements TraceDialect {
       !isLoggerText &&
       members.some(isMessage) &&
       members.some((member) => isPeer(member) && this.namesNode(member))
+    );
+  }
+
+  /** True for a logger's own fields, in a file whose events are JSON objects within its records. */
+  private isOutsideEvents({ isWholeLine, json }: LogRecord): boolean {
+    const { example } = this;
+    return (
+      example?.json !== undefined && (json === undefined || (isWholeLine && !example.isWholeLine))
     );
   }
 
@@ -157,6 +167,7 @@ export class ModelDialect implements TraceDialect {
   private toEventLine(record: LogRecord, members: Members): string {
     this.hasStarted = true;
     if (!isLogged(record)) return serializeMembers(members);
+    this.hasAmbiguousRecord ||= this.isOutsideEvents(record);
     const isMeant = (member: RawMember): boolean => isPeer(member) || this.isLocalEvent(member);
     // A logger's context may add a field such as `"state":"leader"` to every event.
     const hasMeantKind = members.some(isMeant);

@@ -65,6 +65,8 @@ async function* splitLines(
   yield lines;
 }
 
+const LOCAL_FIELDS = new Set(['node', 'restart', 'state', 'step']);
+
 export interface FoundLine extends Line {
   /** Set if the line is already parsed and validated. */
   readonly data?: TraceLine;
@@ -80,8 +82,12 @@ export async function* findModelLines(
   const dialect = new ModelDialect(vocabulary);
   const finder = new TraceLineFinder(file, dialect);
   const find = (line: Line): FoundLine | null => {
-    const data = dialect.example?.isWholeLine === true ? parsePlainMessage(line, file) : undefined;
-    if (data === undefined) return finder.find(line);
+    const data = dialect.example?.isWholeLine === true ? parsePlainEvent(line, file) : undefined;
+    if (data === undefined) {
+      const found = finder.find(line);
+      if (dialect.hasAmbiguousRecord) throw ambiguousRecordError({ file, line: line.number });
+      return found;
+    }
     finder.extractor.noteTraceLine();
     return { number: line.number, text: line.text, isTerminated: line.isTerminated, data };
   };
@@ -91,19 +97,26 @@ export async function* findModelLines(
   onSkippedLines?.(finder.skippedLines);
 }
 
+const ambiguousRecordError = (position: SourcePosition): TraceError =>
+  traceError('BAD_VALUE', position, {
+    expected: 'all events of a file in the same form',
+    got: 'a record in another form that has the fields of an event',
+    hint: 'log it like the other events or, if it is no event, rename its fields "from", "to", "message", "restart", "state" and "step"',
+  });
+
 /**
- * Reads a send or receive that needs no extraction, as most lines of a plain trace are.
+ * Reads an event that needs no extraction, as most lines of a plain trace are.
  * dialect.test.ts compares this with the extraction.
  */
-function parsePlainMessage(line: Line, file: string): TraceLine | undefined {
+function parsePlainEvent(line: Line, file: string): TraceLine | undefined {
   if (!line.text.startsWith('{')) return undefined;
   try {
     const data = parseLine(line, file);
+    const hasPayload =
+      typeof data.message === 'object' && data.message !== null && Boolean(data.from ?? data.to);
     const isPlain =
-      typeof data.message === 'object' &&
-      data.message !== null &&
-      Boolean(data.from ?? data.to) &&
-      data.node !== '';
+      data.node !== '' &&
+      (hasPayload || (data.step !== '' && Object.keys(data).every((key) => LOCAL_FIELDS.has(key))));
     for (const key in data) if (fieldNameOf(key) !== key) return undefined;
     return isPlain && isTraceLine(data) ? data : undefined;
   } catch (error) {

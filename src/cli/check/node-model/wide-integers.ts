@@ -65,8 +65,7 @@ export class WideIntegers {
     if (Array.isArray(value))
       for (const index of value.keys()) this.adoptField(value, index, event);
     else if (hasFields(value)) for (const name in value) this.adoptField(value, name, event);
-    else if (isExactNumber(value))
-      fields[key] = this.tokenOf(exactNumberText(value as string), event);
+    else if (isExactNumber(value)) fields[key] = this.tokenOf(exactNumberText(value), event);
   }
 
   private tokenOf(integer: string, { file, line }: ModelEvent): Token {
