@@ -54,13 +54,17 @@ export function objectPattern(
   return String.raw`\{${patterns.join(', ?')}\}`;
 }
 
-export const linePattern = (source: string): RegExp => new RegExp(String.raw`${source}\r?\n`, 'y');
+export const NO_MATCH = '(?!)';
+/** The engine may refuse to compile a much longer pattern. */
+const MAX_PATTERN_LENGTH = 2 ** 13;
+
+export const linePattern = (source: string): RegExp =>
+  new RegExp(source.length > MAX_PATTERN_LENGTH ? NO_MATCH : String.raw`${source}\r?\n`, 'y');
 
 const NEWLINE = 0x0a;
 const WINDOW_BYTES = 2 ** 13;
 /** A longer line could exhaust the stack of a regular expression. */
 const MAX_WINDOW_BYTES = 2 ** 17;
-const MAX_PATTERN_LENGTH = 2 ** 13;
 const MAX_LAYOUTS = 48;
 const MISSES_BEFORE_FIRST_LAYOUT = 32;
 
@@ -108,7 +112,7 @@ export class LineLayouts<Entry extends Layout> {
     this.missCount = 0;
     this.missesPerLayout += 1;
     const layout = createLayout();
-    if (layout === null || layout.pattern.source.length > MAX_PATTERN_LENGTH) return;
+    if (layout === null) return;
     if (this.layouts.unshift(layout) > MAX_LAYOUTS) this.layouts.pop();
   }
 

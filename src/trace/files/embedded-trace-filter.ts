@@ -77,7 +77,7 @@ export class EmbeddedTraceFilter {
   private tryLayouts(bytes: Uint8Array, start: number, number: number): number {
     if (this.chunk?.bytes !== bytes)
       this.chunk = { bytes, suitsLayouts: suitsLayouts(bytes.subarray(start)) };
-    if (!this.chunk.suitsLayouts || !this.finder.isBetweenRecords) return 0;
+    if (!this.chunk.suitsLayouts || !this.finder.isBetweenRecords()) return 0;
     const traceLine = this.layouts.read(bytes, start, applyLayout);
     if (traceLine === null) return 0;
     if (traceLine === '') this.finder.skippedLines++;
@@ -87,12 +87,12 @@ export class EmbeddedTraceFilter {
 
   private addLine(line: Line): void {
     const { headerCount } = this.dialect;
-    const wasBetweenRecords = this.finder.isBetweenRecords;
+    const wasBetweenRecords = this.finder.isBetweenRecords();
     const traceLine = this.finder.find(line);
     if (traceLine !== null) this.write(traceLine);
     // The header decides which records are events.
     if (this.dialect.headerCount > headerCount) this.layouts = new LineLayouts();
-    else if (wasBetweenRecords && this.finder.isBetweenRecords)
+    else if (wasBetweenRecords && this.finder.isBetweenRecords())
       this.layouts.recordMiss(() =>
         recordLayoutOf(byteTextOf(line.text), byteTextOf(traceLine?.text ?? '')),
       );

@@ -33,6 +33,7 @@ const INSERTIONS = [
   EVENT,
   JSON.stringify(EVENT).slice(1, -1),
   ' at=a1 kind=crash ',
+  'Event(at: a1, kind: crash)',
   '"ballot":',
   'Suppressed 3 messages from ',
 ];
@@ -76,7 +77,7 @@ describe.each(Object.entries(LINES))('the layout of %s', (_, line) => {
           `${line}\n`.repeat(34) + changedLines.map((changed) => `${changed}\n${line}\n`).join('');
         expect(filter(text)).toEqual(filterWithoutLayouts(text));
       }),
-      { numRuns: process.env.PAXCHECK_SLOW === undefined ? 30 : 300, unbiased: true },
+      { numRuns: process.env.PAXCHECK_SLOW === undefined ? 30 : 300, plugins: [fc.unbiased()] },
     );
   });
 });

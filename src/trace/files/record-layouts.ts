@@ -7,6 +7,7 @@ import type { Layout } from '../line-layouts.js';
 import {
   linePattern,
   literalPattern,
+  NO_MATCH,
   objectPattern,
   SCALAR_PATTERN,
   STRING_PATTERN,
@@ -65,14 +66,13 @@ export function recordLayoutOf(text: string, traceLine: string): RecordLayout | 
 
 const MAX_EXAMPLE_BYTES = 2 ** 14;
 const MAX_DEPTH = 4;
-const NO_MATCH = '(?!)';
 
 const WORDS = String.raw`[^"{}\\\0-\x08\n-\x1f]*`;
 /** Text without braces, whose quotes are balanced and whose only terminal codes are colours. */
 const FREE_TEXT = String.raw`${WORDS}(?:(?:"${WORDS}"|\x1b\[[\d;]*m)${WORDS})*`;
 /** Matches text that may hold an event's pairs, the remains of an event, or a split line. */
 // eslint-disable-next-line no-control-regex -- A colour code may follow the name of a pair.
-const SUSPECT_TEXT = /(?:kind|format)[=\x1b]|['"]\s*:|\[at:|std(?:out|err) P|^\s*$/i;
+const SUSPECT_TEXT = /(?:kind|format)[:=\x1b]|['"]\s*:|\[at:|std(?:out|err) P|^\s*$/i;
 /** A string in which the extractor would not search. */
 const INERT_STRING = String.raw`"[^"{=\\\0-\x1f]*"`;
 const INERT_LIST = String.raw`\[(?:${INERT_STRING}|[-.\w, ])*\]`;

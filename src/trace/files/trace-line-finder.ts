@@ -34,7 +34,7 @@ export class TraceLineFinder {
   }
 
   /** True unless the next line may continue a split line or a dump of several lines. */
-  get isBetweenRecords(): boolean {
+  isBetweenRecords(): boolean {
     return !this.unwrapper.hasUnfinishedLine && this.extractor.openBraces === 0;
   }
 
