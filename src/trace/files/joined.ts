@@ -144,7 +144,7 @@ async function scanFile(
 ): Promise<FileScan> {
   const { input, countSkippedLines } = openTrace(rotatedFile.file, inheritedHeader?.text);
   const sections: Section[] = [];
-  const skipLinesWithoutIndex = createLineSkipper(['"i"']);
+  const skipLinesWithoutIndex = createLineSkipper(['"i"', '"I"']);
   const splitter = new LineSplitter(
     {
       tryFastPath: () => 0,
