@@ -137,7 +137,12 @@ export function allowsNaively(
           : matchSend(cluster, match, line);
       });
     if (restart === true && mayStop(outbox)) matches.push(...crash(local));
-    if (to !== undefined && keepsOneCopy(network) && past.some((other) => isSameSend(other, line)))
+    const sinceRestart = past.slice(past.map((other) => other.restart).lastIndexOf(true) + 1);
+    if (
+      to !== undefined &&
+      keepsOneCopy(network) &&
+      sinceRestart.some((other) => isSameSend(other, line))
+    )
       matches.push(runHandler(noStep, outbox, 1));
     if (from === undefined) return matches;
     matches.push(...matchReceive(cluster, node, { local, inbox, outbox }, lines));

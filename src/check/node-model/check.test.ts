@@ -229,6 +229,13 @@ describe('a retransmission', () => {
     expect(await outcomeOf({ a: [...a, { ...answer(1), to: 'b' }] })).toBe('unexpected-send a:6');
   });
 
+  it('does not hide what a node forgot in a restart', async () => {
+    const a = [...round(1), ...round(2), RESTART];
+    expect(await outcomeOf({ a: [...a, ...round(1)] })).toBe('unexpected-send a:7');
+    expect(await outcomeOf({ p: [ask(1), ask(2), RESTART, ask(1)] })).toBe('unexpected-send p:4');
+    expect(await outcomeOf({ a: [...a, ...round(3), answer(3)] })).toBe('conforms');
+  });
+
   it('neither replaces a reply nor hides a choice', async () => {
     expect(await outcomeOf({ a: [...round(1), asked(2), answer(1)] })).toBe('unexpected-send a:4');
     expect(await outcomeOf({ p: [ask(5), { step: 'timeout' }, ask(5), ask(7)] })).toBe('conforms');

@@ -29,7 +29,7 @@ export class PendingLines {
   private readonly sendIndices = new Queue<number>();
   private readonly restartIndices = new Queue<number>();
   private readonly repeatIndices = new Set<number>();
-  private readonly sentMessages: SentMessages | undefined;
+  private sentMessages: SentMessages | undefined;
 
   constructor(allowsRetransmission: boolean) {
     this.sentMessages = allowsRetransmission ? new SentMessages() : undefined;
@@ -67,7 +67,11 @@ export class PendingLines {
 
   push(line: Line): void {
     const index = this.takenCount + this.size;
-    if (line.data.restart === true) this.restartIndices.push(index);
+    if (line.data.restart === true) {
+      this.restartIndices.push(index);
+      // After a restart, an equal message may come from a forgotten promise or a reused ballot.
+      this.sentMessages &&= new SentMessages();
+    }
     if (line.data.to !== undefined) {
       this.sendIndices.push(index);
       if (this.sentMessages?.add(line.data as ModelSend) === false) this.repeatIndices.add(index);
