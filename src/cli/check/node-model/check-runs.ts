@@ -1,5 +1,4 @@
 /** `paxcheck check --module`: checks recorded runs against the user's node model. */
-import { readFileSync } from 'node:fs';
 import { basename } from 'node:path';
 import { clusterBehind } from '../../../../model/nodes/node-protocol.js';
 import type { Protocol } from '../../../../model/protocol.js';
@@ -30,6 +29,8 @@ import { asConvertEvent } from './convert-event.js';
 import type { ModelVocabulary } from './dialect.js';
 import type { ModelLog, RecordedRun } from './find-runs.js';
 import { findRuns } from './find-runs.js';
+import type { ModelText } from './model-source.js';
+import { readModelText } from './model-source.js';
 import { WideIntegers } from './wide-integers.js';
 
 export interface ModuleOptions {
@@ -42,7 +43,7 @@ export interface ModuleOptions {
 interface UserNodeModel extends ModuleOptions, ModelVocabulary {
   readonly protocol: Protocol<unknown, unknown>;
   readonly params: CheckedModelRun['params'];
-  readonly source: string;
+  readonly source: ModelText;
 }
 
 export const withNodeModel = <T>(
@@ -60,7 +61,7 @@ export const withNodeModel = <T>(
       ...options,
       protocol,
       params,
-      source: readFileSync(options.module, 'utf8'),
+      source: readModelText(options.module),
       convertEvent: asConvertEvent(await loadConvertEvent(options.module)),
       nodeNames: cluster.nodes.map(({ name }) => name),
       stepNames: cluster.nodes.flatMap(({ steps = {} }) => Object.keys(steps)),

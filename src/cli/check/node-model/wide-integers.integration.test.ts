@@ -11,10 +11,11 @@ afterAll(() => rmSync(cwd, { recursive: true }));
 const [LOW, HIGH] = ['4611686018427387905', '4611686018427387906'];
 
 /** The server answers a message `{ a, b }` with the value of `expression`. */
-function check(expression: string, a: string, b: string, answer: string) {
+function check(expression: string, a: string, b: string, answer: string, imports = '') {
   writeFileSync(
     join(cwd, 'model.mjs'),
     `import { nodeProtocol } from 'paxcheck/model';
+${imports}
 export default nodeProtocol({ nodes: {
   clients: { names: ['c'], initial: 0, receive: () => undefined },
   servers: { names: ['s'], initial: [], receive: (_, { a, b }) => ({ state: [a], send: { to: 'c', message: [${expression}] } }) },
@@ -42,4 +43,16 @@ it.each([
   const { status, stderr } = check(expression, LOW, HIGH, answer);
   expect(stderr).toMatch(/-:1.*NUMBER_TOO_LARGE/);
   expect(status).toBe(3);
+});
+
+it.each([
+  ["{ const type = typeof a; return type === 'number'; }", 3],
+  ['structuredClone(a) === a', 3],
+  ['[a].includes(a)', 0],
+])('inspects the imported helper %s', (body, status) => {
+  writeFileSync(join(cwd, 'helpers.mjs'), "export * from './helper.cjs';");
+  writeFileSync(join(cwd, 'helper.cjs'), `exports.test = (a) => ${body};`);
+  const result = check('test(a)', LOW, HIGH, 'true', "import { test } from './helpers.mjs';");
+  expect(result.status).toBe(status);
+  expect(result.stderr.includes('NUMBER_TOO_LARGE')).toBe(status === 3);
 });

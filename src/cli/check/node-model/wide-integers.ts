@@ -7,10 +7,18 @@ import { hasFields } from '../../../base/objects.js';
 import type { ModelEvent, ModelMismatch } from '../../../check/node-model/types.js';
 import type { SourcePosition, TraceError } from '../../../trace/parse/errors.js';
 import { traceError } from '../../../trace/parse/errors.js';
+import type { ModelText } from './model-source.js';
 
 /** These treat a token unlike a number, and give it no chance to notice. */
-const UNOBSERVABLE_USE =
-  /\b(?:typeof\b[^;\n]{1,80}?['"](?:number|object)['"]|Number\.is\w+|structuredClone|JSON\.parse|parseInt|parseFloat)/;
+const UNOBSERVABLE_USE = /\b(?:Number\.is\w+|structuredClone|JSON\.parse|parseInt|parseFloat)/;
+
+function unobservableUseIn({ text, unreadImport }: ModelText): string | undefined {
+  // The result of `typeof` may be compared far from it, as in a `switch`.
+  const testsType = /\btypeof\b/.test(text) && /['"`](?:number|object)['"`]/.test(text);
+  const operation = testsType ? 'typeof' : UNOBSERVABLE_USE.exec(text)?.[0];
+  if (operation !== undefined) return `or one of its imports may apply ${operation} to it`;
+  return unreadImport && `imports ${unreadImport}, whose use of it cannot be inspected`;
+}
 
 export class WideIntegers {
   private readonly tokens = new Map<string, Token>();
@@ -20,9 +28,9 @@ export class WideIntegers {
   private readonly unobservableUse: string | undefined;
   private readonly mayParseText: boolean;
 
-  constructor(modelSource: string) {
-    this.unobservableUse = UNOBSERVABLE_USE.exec(modelSource)?.[0];
-    this.mayParseText = /\bNumber[()]/.test(modelSource);
+  constructor(source: ModelText) {
+    this.unobservableUse = unobservableUseIn(source);
+    this.mayParseText = /\bNumber[()]/.test(source.text);
     const convert = (token: Token, hint: string): string =>
       // The digits are exact as a key, as in `seen[id]`.
       hint === 'string' && !this.mayParseText
@@ -74,8 +82,7 @@ export class WideIntegers {
     const token = Object.assign(Object.create(this.prototype) as object, { integer });
     this.tokens.set(integer, token);
     this.origins.set(token, { file, line });
-    if (this.unobservableUse !== undefined)
-      this.refuse(token, `may apply ${this.unobservableUse} to it`);
+    if (this.unobservableUse !== undefined) this.refuse(token, this.unobservableUse);
     return token;
   }
 
