@@ -216,7 +216,18 @@ describe('a late send', () => {
   it('needs a step event if an input overtakes all sends of a step', async () => {
     const changes: Changes = { proposer: { receive: (_, { ballot }) => ({ state: ballot }) } };
     const p = [answered(9), ask(5)];
-    expect(await reportOf({ p }, changes)).toContain('log {"step":NAME}');
+    for (const length of [0, 31, 32, 63, 200]) {
+      const earlier = upTo(length).map(() => answered(0));
+      expect(await outcomeOf({ p: [...earlier, ...p] }, changes)).toBe(
+        'inconclusive overtaken-step',
+      );
+    }
+    expect(await outcomeOf({ p: [ask(6), ...p] }, changes)).toBe('unexpected-send p:3');
+    expect(
+      await outcomeOf({ p: [answered(9), { step: 'timeout' }, ask(5)] }, changes, {
+        loggedSteps: ['timeout'],
+      }),
+    ).toBe('disabled-step p:2');
     expect(await outcomeOf({ p: [{ step: 'timeout' }, ...p] }, changes)).toBe('conforms');
   });
 });
@@ -532,7 +543,8 @@ describe('the remedy of inconclusive', () => {
     const queued = { ...answered(1), queued: true };
     expect(await between()).toBe('inconclusive unknown-inbox');
     expect(await between(queued)).toBe('conforms');
-    expect(await between(queued, answered(1))).toBe('unexpected-send p:4');
+    expect(await between(queued, answered(1))).toBe('inconclusive overtaken-step');
+    expect(await between(queued, answered(1), { state: 1 })).toBe('unexpected-send p:5');
   });
 
   it('logs the sender of the messages that an invariant reads', async () => {

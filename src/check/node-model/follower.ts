@@ -13,6 +13,7 @@ import {
   unsentMessages,
   endlessChoice,
   lateStart,
+  overtakenStep,
   tooManyCandidates,
   unknownInbox,
 } from './gaps.js';
@@ -22,6 +23,7 @@ import type { NodeRules } from './line-search.js';
 import { explainMismatch } from './mismatch.js';
 import { HeapFullError } from './monitor.js';
 import type { Monitor } from './monitor.js';
+import { OvertakenSteps } from './overtaken-steps.js';
 import { LOOKAHEAD_LINES, PendingLines } from './pending-lines.js';
 import type { Line } from './pending-lines.js';
 import { Queue } from './queue.js';
@@ -54,6 +56,7 @@ export class Follower {
   private candidates: Candidate[] = [];
   private startState: unknown;
   private readonly sendDelays = new SendDelays();
+  private readonly overtakenSteps = new OvertakenSteps();
   private hasDroppedCandidates = false;
   private linesPerTurn = LINES_PER_TURN;
 
@@ -122,6 +125,7 @@ export class Follower {
       this.skip(line);
       return;
     }
+    this.overtakenSteps.note(this.candidates, this.rules!);
     try {
       this.search(line, this.rules!);
       this.learnFrom(line);
@@ -168,7 +172,10 @@ export class Follower {
       const { candidate, mismatch } = explainMismatch(rules, before.list, line);
       const gap =
         this.doubtAbout(line, mismatch.expected) ??
-        (mismatch.kind === 'missing-send' ? this.doubtAboutQueue(line, candidate) : undefined);
+        (mismatch.kind === 'missing-send' ? this.doubtAboutQueue(line, candidate) : undefined) ??
+        (this.overtakenSteps.canExplainLine(rules)
+          ? overtakenStep(line, rules.unloggedSteps)
+          : undefined);
       this.stop(line, candidate, gap === undefined ? { mismatch } : { gap });
     } else {
       const { to, state = this.startState } = line.data;

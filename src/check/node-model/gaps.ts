@@ -66,6 +66,13 @@ export const unsentMessages = (event: ModelEvent, { to, message }: ModelSend): M
   remedy: 'Log each send when it is queued, or let the queue drain before the node stops.',
 });
 
+export const overtakenStep = (event: ModelEvent, steps: readonly string[]): ModelGap => ({
+  kind: 'overtaken-step',
+  event,
+  message: `The model allows this line only if ${event.node} took an unlogged step before an input, and logged its sends after that input. Without threads or a send queue, this is a deviation.`,
+  remedy: `Log {"step": NAME} when a step runs, and declare "loggedSteps": ${JSON.stringify(steps)}.`,
+});
+
 export const unknownInbox = (event: ModelEvent): ModelGap => ({
   kind: 'unknown-inbox',
   event,

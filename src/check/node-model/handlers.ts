@@ -102,6 +102,19 @@ export class Handlers {
     }
   }
 
+  /** Returns a function that creates handlers with the inbox as it is now. */
+  save(): (lines: PendingLines) => Handlers {
+    const { inbox, arrivals, hasQueued } = this;
+    const arrivalCount = arrivals.length;
+    return (lines) => {
+      const copy = new Handlers(this.cluster, this.node, lines, this.monitor);
+      copy.inbox = inbox;
+      copy.arrivals = arrivals.slice(0, arrivalCount);
+      copy.hasQueued = hasQueued;
+      return copy;
+    };
+  }
+
   /** True if what the node sends can depend on what other nodes have done. */
   canReact(): boolean {
     if (this.node.receive !== undefined) return true;

@@ -8,6 +8,9 @@ import { afterSend, isAtLateSend, postponeSends } from './sends.js';
 import type { SendRules } from './sends.js';
 import { isSameJson } from '../../base/objects.js';
 
+/** By how many lines an overtaken step may precede its first send. */
+export const MAX_STEP_DELAY = 32;
+
 export interface NodeRules extends SendRules {
   readonly handlers: Handlers;
   readonly maxCandidates: number;
@@ -15,6 +18,8 @@ export interface NodeRules extends SendRules {
   readonly hasUnloggedRestarts: boolean;
   /** Also tries the unlogged steps whose sends were all lost in an unlogged restart. */
   readonly hasHiddenSteps?: boolean;
+  /** Also tries the unlogged steps whose sends all follow an input. */
+  readonly hasOvertakenSteps?: boolean;
 }
 
 export class LineSearch {
@@ -60,9 +65,21 @@ export class LineSearch {
       for (const effect of rules.handlers.step(name, candidate)) {
         if (rules.hasHiddenSteps === true || effect.sent.every(({ to }) => to.length === 0))
           this.before.add(candidateAfter(candidate, 'step', line, effect, name));
+        else if (
+          rules.hasOvertakenSteps === true &&
+          (line.data.from ?? line.data.step) !== undefined
+        )
+          this.overtake(candidateAfter(candidate, 'step', line, effect, name));
         else if (line.data.from === undefined)
           this.match(candidateAfter(candidate, 'step', line, effect, name));
       }
+  }
+
+  private overtake(candidate: Candidate): void {
+    const free = postponeSends(candidate, this.rules);
+    if (free === undefined) return;
+    const first = free.late.find(({ send }) => candidate.owed.includes(send))!;
+    if (first.position - this.rules.lines.position <= MAX_STEP_DELAY) this.before.add(free);
   }
 
   /** Matches the lines that can interrupt a handler's sends. Returns true for one of those sends. */

@@ -11,6 +11,11 @@ const LOOKAHEAD_SENDS = 32;
 /** An event with at most one receiver. */
 export type Line = ModelEvent & { readonly data: { readonly to?: string } };
 
+export interface TakenLine {
+  readonly line: Line;
+  readonly isRepeat: boolean;
+}
+
 export type ChoiceReader<T = unknown> = (message: unknown, to: string) => T | undefined;
 
 export function choiceIn<T>({ message, to }: ModelSend, read: ChoiceReader<T>): T | undefined {
@@ -84,6 +89,21 @@ export class PendingLines {
     if (this.sendIndices.at(0) === index) this.repeatIndices.delete(this.sendIndices.take());
     if (this.restartIndices.at(0) === index) this.restartIndices.take();
     return this.lines.take();
+  }
+
+  /** Returns a copy of the look-ahead, with the lines that were taken last put back. */
+  rewound(taken: readonly TakenLine[]): PendingLines {
+    const copy = new PendingLines(false);
+    copy.takenCount = this.takenCount - taken.length;
+    const ahead = Array.from({ length: Math.min(this.size, LOOKAHEAD_LINES) }, (_, offset) => ({
+      line: this.at(offset)!,
+      isRepeat: this.repeatIndices.has(this.takenCount + offset),
+    }));
+    for (const { line, isRepeat } of [...taken, ...ahead]) {
+      if (isRepeat) copy.repeatIndices.add(copy.takenCount + copy.size);
+      copy.push(line);
+    }
+    return copy;
   }
 
   /** Yields the sends before the next restart, except those in `late`. */

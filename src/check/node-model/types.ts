@@ -96,6 +96,7 @@ export interface ModelGap {
     | 'endless-choice'
     | 'distant-choice'
     | 'ambiguous-sends'
+    | 'overtaken-step'
     | 'unsent-messages'
     | 'unknown-inbox'
     | 'unlogged-sender';
