@@ -498,6 +498,31 @@ describe('the remedy of inconclusive', () => {
     );
   });
 
+  it('adds a choice that takes effect before a send shows it', async () => {
+    const picking = (...domain: number[]): Changes => ({
+      proposer: {
+        steps: {
+          pick: (last, { choose }) =>
+            last > 0
+              ? []
+              : choose(domain, ({ type, ballot }) => (type === 'promise' ? ballot : undefined)).map(
+                  (state) => ({ state }),
+                ),
+          tell: (last) =>
+            last > 0
+              ? [{ send: ask(2 * last) }, { send: { to: 'p', message: promise(last) } }]
+              : [],
+        },
+      },
+    });
+    const wait = upTo(20).map(() => ask(14));
+    for (const p of [wait, [...wait, answer(7)]]) {
+      expect(await outcomeOf({ p }, picking(1, 2))).toBe('inconclusive distant-choice');
+      expect(await outcomeOf({ p }, picking(1, 7))).toBe('conforms');
+    }
+    expect(await outcomeOf({ p: [...wait, answer(2)] }, picking(1, 2))).toBe('unexpected-send p:1');
+  });
+
   it('logs the restarts', async () => {
     const changes: Changes = { proposer: { restart: (last) => last + 1 } };
     const { gaps } = await check({ p: [ask(2)] }, changes, { unloggedRestarts: true });

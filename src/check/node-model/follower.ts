@@ -144,6 +144,8 @@ export class Follower {
   private search(line: Line, rules: NodeRules): void {
     if (this.followOwedSend(line, rules)) return;
     const { before, after, width } = new LineSearch(rules, this.candidates, line);
+    this.handlers.blindChoices.noteCandidates(before.list);
+    this.handlers.blindChoices.noteCandidates(after.list);
     this.peakCandidates = Math.max(this.peakCandidates, width);
     if (!this.budget.spend(width, before.list[0]!.move.local)) {
       const silentSteps = rules.unloggedSteps.filter((name) =>
@@ -216,8 +218,8 @@ export class Follower {
     const { cutHandler, hasReadInbox, hasQueued } = this.handlers;
     if (cutHandler !== undefined) return endlessChoice(line, cutHandler);
     if (this.hasDroppedCandidates) return ambiguousSends(line);
-    const missedValue = this.handlers.blindChoices.missedValue(this.lines, expected);
-    if (missedValue !== undefined) return distantChoice(line, missedValue);
+    const missed = this.handlers.blindChoices.missedChoice(this.lines, expected);
+    if (missed !== undefined) return distantChoice(line, missed.value);
     const receivesShowInbox =
       this.cluster.network === 'persistent' && this.declarations.lateStart !== true;
     return hasReadInbox && !hasQueued && !receivesShowInbox ? unknownInbox(line) : undefined;

@@ -47,7 +47,10 @@ export const endlessChoice = (event: ModelEvent, handler: string): ModelGap => (
 export const distantChoice = (event: ModelEvent, value: unknown): ModelGap => ({
   kind: 'distant-choice',
   event,
-  message: `${event.node} may have chosen ${displayOf(value)} long before it sent that value, beyond the look-ahead of choose().`,
+  message:
+    value === undefined
+      ? `No value in the domain of choose() explains this line, but ${event.node} may have chosen another one that its next sends do not show.`
+      : `${event.node} may have chosen ${displayOf(value)} long before it sent that value, beyond the look-ahead of choose().`,
   remedy:
     'Add the value to the domain of choose(), or model it as a message that the node receives.',
 });

@@ -122,11 +122,15 @@ export class PendingLines {
    * Returns the first value that `read` finds in the next sends, except those in `late`. A
    * retransmission shows an old choice, so the first value in a new message is returned as well.
    */
-  readChoices<T>(read: ChoiceReader<T>, late: readonly LateSend[]): T[] {
+  readChoices<T>(
+    read: ChoiceReader<T>,
+    late: readonly LateSend[],
+    maxSends = LOOKAHEAD_SENDS,
+  ): T[] {
     const { sendIndices, takenCount } = this;
     const values: T[] = [];
     let lateCount = 0;
-    for (let index = 0; index < Math.min(LOOKAHEAD_SENDS + lateCount, sendIndices.size); index++) {
+    for (let index = 0; index < Math.min(maxSends + lateCount, sendIndices.size); index++) {
       const position = sendIndices.at(index)!;
       if (position - takenCount > LOOKAHEAD_LINES) break;
       if (position === late[lateCount]?.position) {
