@@ -18,7 +18,7 @@ import type { Monitor } from './monitor.js';
 import type { PendingLines } from './pending-lines.js';
 import type { ModelLine } from './types.js';
 import { isSameJson } from '../../base/objects.js';
-import { inboxOf } from './values.js';
+import { inboxOf, inboxWith } from './values.js';
 
 /** How often one call may exceed a limit, at first and at most. This ends a loop over `within`. */
 const FIRST_EXCESSES = 16;
@@ -125,7 +125,11 @@ export class Handlers {
 
   private currentInbox(): Inbox {
     if (this.arrivals.length > 0) {
-      this.inbox = inboxOf(this.cluster.network, [...this.inbox, ...this.arrivals]);
+      const { network } = this.cluster;
+      this.inbox =
+        this.arrivals.length === 1
+          ? inboxWith(network, this.inbox, this.arrivals[0]!)
+          : inboxOf(network, [...this.inbox, ...this.arrivals]);
       this.arrivals = [];
     }
     return this.inbox;

@@ -5,7 +5,7 @@ import type { Inbox } from '../../../model/nodes/network.js';
 import type { NodeNetwork } from '../../../model/nodes/types.js';
 import { canonicalText } from '../../engine/general/plain-data.js';
 import { isSameJson } from '../../base/objects.js';
-import { differencesOf, hashOf, inboxOf } from './values.js';
+import { differencesOf, hashOf, inboxOf, inboxWith } from './values.js';
 
 const VALUES: unknown[] = [
   0,
@@ -54,6 +54,9 @@ it.each<NodeNetwork>(['persistent', {}, { reordering: true }])(
         expect(inboxOf(network, sent)).toEqual(
           sent.reduce<Inbox>((inbox, envelope) => withEnvelope(network, inbox, envelope), []),
         );
+        expect(
+          sent.reduce<Inbox>((inbox, envelope) => inboxWith(network, inbox, envelope), []),
+        ).toEqual(inboxOf(network, sent));
       }),
       { seed: 1, numRuns: 30 },
     );

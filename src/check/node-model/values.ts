@@ -65,15 +65,37 @@ function textOf(envelope: NodeEnvelope<unknown>): string {
 const compareText = (left: string, right: string): number =>
   left === right ? 0 : left < right ? -1 : 1;
 
-/** Returns the inbox that `withEnvelope` would build from these envelopes in quadratic time. */
-export function inboxOf(network: NodeNetwork, envelopes: Inbox): Inbox {
-  const compare = (left: NodeEnvelope<unknown>, right: NodeEnvelope<unknown>): number =>
+const orderOn =
+  (network: NodeNetwork) =>
+  (left: NodeEnvelope<unknown>, right: NodeEnvelope<unknown>): number =>
     left.from !== right.from || isFifo(network)
       ? compareText(left.from, right.from)
       : compareText(textOf(left), textOf(right));
+
+/** Returns the inbox that `withEnvelope` would build from these envelopes in quadratic time. */
+export function inboxOf(network: NodeNetwork, envelopes: Inbox): Inbox {
+  const compare = orderOn(network);
   const sorted = [...envelopes].sort(compare);
   if (!keepsOneCopy(network)) return sorted;
   return sorted.filter(
     (envelope, index) => index === 0 || compare(sorted[index - 1]!, envelope) !== 0,
   );
+}
+
+/** Like `withEnvelope`, but finds the place by binary search. */
+export function inboxWith(
+  network: NodeNetwork,
+  inbox: Inbox,
+  envelope: NodeEnvelope<unknown>,
+): Inbox {
+  const compare = orderOn(network);
+  let [low, high] = [0, inbox.length];
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    const order = compare(inbox[middle]!, envelope);
+    if (order === 0 && keepsOneCopy(network)) return inbox;
+    if (order <= 0) low = middle + 1;
+    else high = middle;
+  }
+  return inbox.slice(0, low).concat([envelope], inbox.slice(low));
 }
