@@ -1,7 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import paxosRetry from '../../docs/examples/paxos-retry.js';
 import { nodeProtocol } from '../../model/nodes/node-protocol.js';
-import type { Protocol } from '../../model/protocol.js';
+import type { NodeState } from '../../model/nodes/types.js';
+import type { Protocol, RecoverableProperty } from '../../model/protocol.js';
 import { exploreProtocol } from '../../src/engine/general/protocol.js';
 import { exploreJson } from '../../src/report/explore/explore-json.js';
 import { describeExploration } from '../../src/report/explore/explore-text.js';
@@ -86,5 +87,104 @@ describe('a slip in a model with a recoverable property', () => {
 
   it('is refused if it misspells spare', () => {
     expect(() => reportOf('done', (state) => state, { spares: 0 })).toThrow('field spares');
+  });
+});
+
+describe('a recovery with nodes down', () => {
+  type Locals = { proposers: Readonly<Record<string, boolean>>; acceptors: boolean; logs: null };
+  type Goal = RecoverableProperty<NodeState<Locals, string>>['holds'];
+
+  /** The proposer asks all acceptors until it has their answers. */
+  function poll(size: number, down: unknown, holds: Goal) {
+    const names = Array.from({ length: size }, (_, index) => `a${index + 1}`);
+    return nodeProtocol<Locals, string>({
+      nodes: {
+        proposers: {
+          names: ['p'],
+          initial: Object.fromEntries(names.map((name) => [name, false])),
+          steps: { ask: () => ({ send: { to: names, message: 'prepare' } }) },
+          receive: (heard, _, { from }) => ({ state: { ...heard, [from]: true } }),
+        },
+        logs: { names: ['log'], initial: null },
+        acceptors: {
+          names,
+          symmetric: true,
+          initial: false,
+          receive: () => ({ state: true, send: { to: 'p', message: 'promise' } }),
+        },
+      },
+      properties: [{ name: 'Done', kind: 'recoverable', holds, down: down as never }],
+    });
+  }
+
+  const hears =
+    (quorum: number): Goal =>
+    ({ nodes }) =>
+      Object.values(nodes.proposers.p!).filter(Boolean).length >= quorum;
+
+  it.each([
+    [3, 3, 0],
+    [3, 2, 1],
+    [5, 3, 2],
+  ])('passes %i acceptors with a quorum of %i and %i down', (size, quorum, acceptors) => {
+    expect(reportsOf(poll(size, { acceptors }, hears(quorum))).text).toMatch(
+      new RegExp(`^CONFORMS.*Down: up to ${acceptors} of the acceptors, for Done`),
+    );
+  });
+
+  it.each([
+    [3, ['a1'], 'while a1 stays down'],
+    [2, ['a1', 'a2'], 'while a1 and a2 stay down'],
+    [4, [], 'the goal of Done.'],
+  ])('names the fewest nodes that block a quorum of %i among 3', (quorum, down, words) => {
+    const { text, json, page } = reportsOf(poll(3, { acceptors: 2 }, hears(quorum)));
+    expect(json).toMatchObject({ verdict: 'unsafe', violation: { length: 0, stuck: { down } } });
+    for (const report of [text, page]) expect(report).toContain(words);
+  });
+
+  it('passes once the goal exempts the down nodes, as the hint advises', () => {
+    const allPromise: Goal = ({ nodes }, ...down) =>
+      Object.entries(nodes.acceptors).every(([name, promised]) => promised || down.includes(name));
+    expect(reportsOf(poll(3, { acceptors: 2 }, (state) => allPromise(state))).text).toMatch(
+      /^UNSAFE.*\(state, \.\.\.down\)/,
+    );
+    expect(exploreProtocol(poll(3, { acceptors: 2 }, allPromise))).toMatchObject({
+      verdict: 'conforms',
+      symmetry: 'verified',
+    });
+  });
+
+  it('refuses a goal that exempts only one of the interchangeable nodes', () => {
+    const holds: Goal = (state, ...down) => down.includes('a3') || hears(2)(state);
+    expect(() => exploreProtocol(poll(3, { acceptors: 1 }, holds))).toThrow(/down = .*a3/);
+  });
+
+  it.each([
+    [3, 'conforms'],
+    [2, 'unsafe'],
+  ])('finds that Paxos with one of %i acceptors down is %s', (acceptors, verdict) => {
+    const paxos = paxosRetry({ acceptors, ballots: 1 });
+    const properties = [{ ...paxos.properties[1]!, down: { acceptors: 1 } }];
+    expect(exploreProtocol({ ...paxos, properties }).verdict).toBe(verdict);
+  });
+
+  it.each([
+    [1, 'such as { acceptors: 1 }, got 1'],
+    [null, 'a number of nodes by group'],
+    [['a1'], 'a number of nodes by group'],
+    [{ a1: 1 }, 'a group among proposers, logs, acceptors'],
+    [{ proposers: 2 }, 'from 0 to 1 for proposers, got 2'],
+    [{ proposers: -1 }, 'got -1'],
+    [{ proposers: 0.5 }, 'got 0.5'],
+    [{ proposers: undefined }, 'got undefined'],
+    [{ logs: 1 }, 'a group that has "receive" or "steps"'],
+    [{ acceptors: 20 }, 'at most 1000 sets'],
+  ])('refuses the declaration %j', (down, message) => {
+    expect(() => exploreProtocol(poll(40, down, hears(1)), { symmetry: 'none' })).toThrow(message);
+  });
+
+  it('refuses a goal that would take the first name for the list', () => {
+    const protocol = poll(3, { acceptors: 1 }, (_, down) => down.includes('a1'));
+    expect(() => exploreProtocol(protocol)).toThrow('(state, ...down)');
   });
 });

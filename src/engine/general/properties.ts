@@ -186,8 +186,14 @@ export class Findings<S, A> {
       transitions.push((lastStep = step));
     }
     const run: ProtocolRun<S, A> = { start: initial, transitions };
-    if (property.kind === 'recoverable') this.frontier.confirmStuckRun!(property, run);
-    else if (evaluate(property, source, lastStep) !== (property.kind === 'possibility'))
+    if (property.kind === 'recoverable') {
+      this.frontier.confirmStuckRun!(property, run);
+      const index = this.protocol.properties.indexOf(property);
+      const down = this.recoveries.downNodesAt(index, lastStep.next);
+      if (down === undefined) throw notReplayed();
+      return down.length === 0 ? run : { ...run, down };
+    }
+    if (evaluate(property, source, lastStep) !== (property.kind === 'possibility'))
       throw notReplayed();
     return run;
   }

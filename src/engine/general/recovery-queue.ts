@@ -61,6 +61,11 @@ export class RecoveryQueue {
     return this.waiting.length === 0;
   }
 
+  /** Interrupts an unfinished recovery, so the search must have ended. */
+  downNodesAt(propertyIndex: number, stuckState: unknown): readonly string[] | undefined {
+    return this.recoveries[propertyIndex]!.downNodesAt(stuckState);
+  }
+
   /** Drops the states of a property that has been decided. */
   cancel(propertyIndex: number): void {
     this.waiting = this.waiting.filter((state) => state.propertyIndex !== propertyIndex);

@@ -2,8 +2,10 @@
  * Searches for one run to the goal, and remembers the states of the runs that it finds. It first
  * tries the runs of a calm network, depth first: one order of deliveries, and a step such as a timeout
  * only when nothing is left to deliver. It gives up only after trying every move of every state.
+ * It searches once for each set of nodes that may stay down.
  * recovery.test.ts compares it with a naive search.
  */
+import type { ClusterState } from '../../../../../model/nodes/exchanges.js';
 import type { Recovery } from '../../frontier.js';
 import { ABSENT } from '../tables.js';
 import { RowTable } from './row-table.js';
@@ -13,7 +15,7 @@ import type { SpareModel } from './spare-model.js';
 /** The fields of a state. Its mark is `RECOVERS`, or the number of the last search that reached it. */
 const MARK = 0;
 const PARENT = 1;
-/** The next move to try. The lists are each node's deliveries, and then each node's steps. */
+/** The next move to try. The lists are the deliveries of each node that is up, then its steps. */
 const LIST = 2;
 const POSITION = 3;
 const FIELD_COUNT = 4;
@@ -28,6 +30,11 @@ const BREADTH_FIRST_TURNS = 32;
 export class GoalSearch implements Recovery {
   private readonly table: RowTable;
   private readonly source: Int32Array;
+  private readonly startRow: Int32Array;
+  /** The index of the set of down nodes that is being tried. */
+  private downSet = 0;
+  /** The start of the latest search that failed. */
+  private stuckRow: Int32Array | undefined;
   private searchNumber = 0;
   /** The states of this search in order of discovery. The first `spentCount` have no move left. */
   private reached: number[] = [];
@@ -39,6 +46,7 @@ export class GoalSearch implements Recovery {
     readonly candidate: Int32Array,
   ) {
     this.source = model.row.slice();
+    this.startRow = model.row.slice();
     this.table = new RowTable(FIELD_COUNT, model.row.length);
   }
 
@@ -51,8 +59,39 @@ export class GoalSearch implements Recovery {
   }
 
   start(mainRow: Int32Array): boolean | undefined {
-    const { model, table } = this;
-    model.startFrom(mainRow);
+    this.model.writeStart(this.startRow, mainRow);
+    return this.tryLaterSets(this.startWith(0));
+  }
+
+  resume(): boolean | undefined {
+    return this.tryLaterSets(this.search());
+  }
+
+  /** Needs no second search if the one that failed had this very start. */
+  downNodesAt(stuckState: ClusterState): readonly string[] | undefined {
+    // With one set, the answer to another thread's finding is not worth a second search.
+    if (this.stuckRow === undefined && this.model.downSets.length === 1) return [];
+    this.model.writeStartOfState(this.startRow, stuckState);
+    let recovers = this.tryLaterSets(this.startWith(0));
+    while (recovers === undefined) recovers = this.resume();
+    return recovers ? undefined : this.model.downSets[this.downSet];
+  }
+
+  /** Takes the answer for the current set, and goes on for as long as the state recovers. */
+  private tryLaterSets(answer: boolean | undefined): boolean | undefined {
+    let recovers = answer;
+    while (recovers === true && this.downSet + 1 < this.model.downSets.length)
+      recovers = this.startWith(this.downSet + 1);
+    return recovers;
+  }
+
+  private startWith(downSet: number): boolean | undefined {
+    const { model, table, startRow } = this;
+    const { row, nodeCount } = model;
+    for (let column = 0; column <= nodeCount; column++) row[column] = startRow[column]!;
+    row[nodeCount + 1] = downSet;
+    this.downSet = downSet;
+    if (this.stuckRow !== undefined && areEqual(row, this.stuckRow)) return false;
     if (model.isAtGoal()) return true;
     if (table.size > MAX_REMEMBERED_STATES) table.clear();
     const state = table.idOf(model.row);
@@ -62,13 +101,17 @@ export class GoalSearch implements Recovery {
     this.spentCount = 0;
     this.stack = [state];
     this.reach(state, ABSENT);
-    return this.resume();
+    return this.search();
   }
 
-  resume(): boolean | undefined {
+  private search(): boolean | undefined {
     const { model, table, stack, reached } = this;
     for (let turn = 0; turn < DEPTH_FIRST_TURNS + BREADTH_FIRST_TURNS; turn++) {
-      if (this.spentCount === reached.length) return false;
+      if (this.spentCount === reached.length) {
+        this.stuckRow = model.row.slice();
+        table.copyInto(this.stuckRow, reached[0]!);
+        return false;
+      }
       const isDiving = stack.length > 0 && turn < DEPTH_FIRST_TURNS;
       const state = isDiving ? stack.at(-1)! : reached[this.spentCount]!;
       const next = this.nextSuccessorOf(state);
@@ -82,7 +125,7 @@ export class GoalSearch implements Recovery {
         return true;
       }
       this.reach(next, state);
-      const wasDelivery = table.items[state + LIST]! < model.row.length - 1;
+      const wasDelivery = table.items[state + LIST]! < model.upNodes[this.downSet]!.length;
       if (isDiving && wasDelivery) stack.pop();
       if (isDiving || stack.length === 0) stack.push(next);
     }
@@ -108,15 +151,16 @@ export class GoalSearch implements Recovery {
   private nextSuccessorOf(state: number): number {
     const { model, table, source } = this;
     const { row, lists, views } = model;
-    const nodeCount = row.length - 1;
+    const upNodes = model.upNodes[this.downSet]!;
+    const nodeCount = upNodes.length;
     table.copyInto(source, state);
     table.copyInto(row, state);
     let position = table.items[state + POSITION]!;
     for (let list = table.items[state + LIST]!; list < 2 * nodeCount; list++) {
       const offset =
         list < nodeCount
-          ? model.listOf(source[list]!, DELIVERIES)
-          : model.listOf(source[list - nodeCount]!, STEPS);
+          ? model.listOf(source[upNodes[list]!]!, DELIVERIES)
+          : model.listOf(source[upNodes[list - nodeCount]!]!, STEPS);
       while (lists.items[offset + position] !== ABSENT) {
         views.applyMove(lists.items[offset + position++]!, row);
         if (areEqual(row, source)) continue;

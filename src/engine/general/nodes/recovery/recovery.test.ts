@@ -21,10 +21,34 @@ const SEED_COUNT = process.env.PAXCHECK_SLOW === undefined ? 24 : 300;
 const NETWORKS: readonly NodeNetwork[] = ['persistent', {}, { loss: true }, { reordering: true }];
 const networkOf = (seed: number): NodeNetwork => NETWORKS[seed % NETWORKS.length]!;
 const spareFor = (seed: number): number => seed % 3;
+
+interface Goal {
+  readonly down?: Record<string, number>;
+  readonly holds: (state: State, ...down: string[]) => boolean;
+}
+
 const isDone = ({ nodes }: State): boolean => nodes.clients.c!.phase === 2;
 
+/** Without the client, it is enough that the servers which are up agree. */
+function isSettled(state: State, ...down: string[]): boolean {
+  if (!down.includes('c')) return isDone(state);
+  const upServers = Object.entries(state.nodes.servers).filter(([name]) => !down.includes(name));
+  return new Set(upServers.map(([, stored]) => stored)).size === 1;
+}
+
+/** Each goal comes with its sets of down nodes, smallest first. */
+const GOALS: [string, Goal, string[][]][] = [
+  ['no node down', { holds: isDone }, [[]]],
+  ['a server down', { holds: isDone, down: { servers: 1 } }, [[], ['a'], ['b']]],
+  [
+    'a goal that exempts down nodes',
+    { holds: isSettled, down: { servers: 1, clients: 1 } },
+    [[], ['c'], ['a'], ['b'], ['c', 'a'], ['c', 'b']],
+  ],
+];
+
 /** A client that retries, and two interchangeable servers. Their handlers are random tables. */
-function randomModel(seed: number, maxTries: number) {
+function randomModel(seed: number, maxTries: number, goal: Goal) {
   const random = randomSequence(seed);
   const tableOf = (range: number): number[] =>
     Array.from({ length: 4 }, () => randomBelow(random, range));
@@ -57,20 +81,26 @@ function randomModel(seed: number, maxTries: number) {
     nodes: { clients, servers },
     network: networkOf(seed),
     crashes: randomBelow(random, 2),
-    properties: [{ name: 'Done', kind: 'recoverable', holds: isDone, spare: spareFor(seed) }],
+    properties: [{ name: 'Done', kind: 'recoverable', ...goal, spare: spareFor(seed) }],
   });
 }
 
 /** Searches whole states of a model that was built with a higher limit, and remembers nothing. */
-function recoversNaively(seed: number, maxTries: number, start: State): boolean {
-  const { initial, next } = randomModel(seed, maxTries + spareFor(seed));
+function recoversNaively(
+  seed: number,
+  maxTries: number,
+  goal: Goal,
+  down: string[],
+  start: State,
+): boolean {
+  const { initial, next } = randomModel(seed, maxTries + spareFor(seed), goal);
   const network = networkOf(seed);
   const isLossy = network === 'persistent' || network.loss === true;
   const states = new Map([['start', isLossy ? { ...start, inboxes: initial.inboxes } : start]]);
   for (const state of states.values()) {
-    if (isDone(state)) return true;
+    if (goal.holds(state, ...down)) return true;
     for (const step of next(state))
-      if (step.action.kind === 'step' || step.action.kind === 'receive')
+      if (['step', 'receive'].includes(step.action.kind) && !down.includes(step.action.node))
         states.set(JSON.stringify(step.next), step.next);
   }
   return false;
@@ -101,13 +131,16 @@ const counter = (goal: number, spare: number, changes: Partial<Counters> = {}) =
 };
 
 describe('a recoverable property', () => {
-  it('agrees with a naive search on random models, with symmetry and threads', () => {
+  it.each(GOALS)('agrees with a naive search, with symmetry and threads: %s', (_, goal, sets) => {
+    let outageCount = 0;
     const lengths = new Set<number | undefined>();
     let threadedCount = 0;
     for (let seed = 1; seed <= SEED_COUNT; seed++) {
       const maxTries = seed % 5 === 0 ? 2 : 1;
-      const protocol = randomModel(seed, maxTries);
-      const holds = (state: State): boolean => recoversNaively(seed, maxTries, state);
+      const protocol = randomModel(seed, maxTries, goal);
+      const stuckSetOf = (state: State): string[] | undefined =>
+        sets.find((down) => !recoversNaively(seed, maxTries, goal, down, state));
+      const holds = (state: State): boolean => stuckSetOf(state) === undefined;
       const naive = exploreNaively({
         ...protocol,
         properties: [{ name: 'Done', kind: 'state', holds }],
@@ -121,10 +154,12 @@ describe('a recoverable property', () => {
           expect(verdict, `seed ${seed}`).toBe(length === undefined ? 'conforms' : 'unsafe');
           expect(run?.transitions.length, `seed ${seed}`).toBe(length);
           if (run !== undefined)
-            expect(holds(run.transitions.at(-1)?.next ?? run.start)).toBe(false);
+            expect(run.down ?? []).toEqual(stuckSetOf(run.transitions.at(-1)?.next ?? run.start));
+          if (run?.down !== undefined) outageCount++;
           if (threads > 1) threadedCount++;
         }
     }
+    expect(outageCount > 0).toBe(sets.length > 1);
     expect(lengths).toContain(undefined);
     expect(lengths.size).toBeGreaterThan(3);
     expect(threadedCount).toBeGreaterThan(SEED_COUNT / 4);

@@ -3,25 +3,36 @@ import { withSpare } from '../../../../../model/nodes/cluster.js';
 import type { Cluster } from '../../../../../model/nodes/cluster.js';
 import type { ClusterState } from '../../../../../model/nodes/exchanges.js';
 import { keepsOneCopy } from '../../../../../model/nodes/network.js';
-import { losesInbox, spareOf } from '../../../../../model/nodes/recovery.js';
+import type { Inbox } from '../../../../../model/nodes/network.js';
+import {
+  downSetsOf,
+  goalWithDown,
+  losesInbox,
+  spareOf,
+} from '../../../../../model/nodes/recovery.js';
 import type { RecoverableProperty } from '../../../../../model/protocol.js';
 import { DUPLICATE, RECEIVE, STEP, tagOf } from '../causes.js';
 import { EMPTY_INBOX } from '../inboxes.js';
-import { MemoisedProperties } from '../properties.js';
-import { Images } from '../symmetry/images.js';
 import { MoveCheck } from '../symmetry/move-check.js';
 import { PropertyCheck } from '../symmetry/property-check.js';
 import { ViewColumns } from '../symmetry/view-columns.js';
 import { ABSENT, IntList } from '../tables.js';
 import { CAUSE, INBOX, LOCAL, MOVES, Views } from '../views.js';
 import { ViewFields } from '../view-fields.js';
+import { ImagesWithDown, MemoisedGoal } from './down-column.js';
+import type { DownSets } from './down-column.js';
 
 export const DELIVERIES = 0;
 export const STEPS = 1;
 
 export class SpareModel {
-  /** The current state: a view for each node, and then the number of crashes. */
+  /** The current state: a view for each node, the number of crashes, and an index in `downSets`. */
   readonly row: Int32Array;
+  readonly nodeCount: number;
+  readonly downSets: DownSets;
+  /** For each of those sets, the other nodes. */
+  readonly upNodes: readonly (readonly number[])[];
+  /** Never reduced: a message that is dead within the bounds may be needed beyond them. */
   readonly views: Views;
   readonly fields: ViewFields | undefined;
   /** Lists of moves, each followed by `ABSENT`. */
@@ -30,7 +41,7 @@ export class SpareModel {
   /** For each view of the main search, the view in which its recovery starts. */
   private readonly startViews = new ViewColumns(1);
   private readonly cluster: Cluster;
-  private readonly goal: MemoisedProperties;
+  private readonly goal: MemoisedGoal;
   private readonly symmetry:
     { readonly moves: MoveCheck; readonly goal: PropertyCheck } | undefined;
 
@@ -42,21 +53,20 @@ export class SpareModel {
     watchesFields = false,
   ) {
     this.cluster = withSpare(cluster, spareOf(cluster, property));
-    this.row = new Int32Array(cluster.nodes.length + 1);
-    this.views = new Views(this.cluster, false, false);
-    const { views, row: candidate } = this;
-    const source = candidate.slice();
-    this.fields = watchesFields ? new ViewFields(this.cluster, [property], views) : undefined;
-    this.goal = new MemoisedProperties(
-      this.cluster,
-      [property],
-      views,
-      source,
-      candidate,
-      this.fields,
+    this.nodeCount = cluster.nodes.length;
+    this.downSets = downSetsOf(cluster, property);
+    this.upNodes = this.downSets.map((down) =>
+      cluster.nodes.flatMap(({ name }, node) => (down.includes(name) ? [] : [node])),
     );
+    this.row = new Int32Array(this.nodeCount + 2);
+    this.views = new Views(this.cluster, false, false);
+    const { views, downSets, row: candidate } = this;
+    const goals = downSets.map((down) => goalWithDown(property, down));
+    this.fields = watchesFields ? new ViewFields(this.cluster, goals, views) : undefined;
+    this.goal = new MemoisedGoal(this.cluster, goals, downSets, views, candidate, this.fields);
     if (!verifiesSymmetry) return;
-    const images = new Images(this.cluster, views);
+    const source = candidate.slice();
+    const images = new ImagesWithDown(this.cluster, views, downSets);
     const moves = new MoveCheck(this.cluster, views, images, false);
     const goal = new PropertyCheck([property], this.goal, { source, candidate }, images, moves);
     this.symmetry = { moves, goal };
@@ -67,15 +77,21 @@ export class SpareModel {
     return parts.reduce((sum, { bytes }) => sum + bytes, this.lists.items.byteLength);
   }
 
-  /** Sets `row` to a state of the main search, without the messages that can be lost. */
-  startFrom(mainRow: Int32Array): void {
-    const { row, startViews } = this;
-    const nodeCount = row.length - 1;
+  /** Writes into `row` a state of the main search, without the messages that can be lost. */
+  writeStart(row: Int32Array, mainRow: Int32Array): void {
+    const { nodeCount, startViews } = this;
     for (let node = 0; node < nodeCount; node++) {
       const known = startViews.get(mainRow[node]!, 0);
       row[node] = known === ABSENT ? this.learnStartView(node, mainRow[node]!) : known;
     }
     row[nodeCount] = mainRow[nodeCount]!;
+  }
+
+  /** The same for a whole state, so the result depends on no table of the main search. */
+  writeStartOfState(row: Int32Array, { nodes, inboxes, crashes }: ClusterState): void {
+    for (const [node, { group, name }] of this.cluster.nodes.entries())
+      row[node] = this.startViewOf(node, nodes[group]![name], () => inboxes[name]!);
+    row[this.nodeCount] = crashes;
   }
 
   isAtGoal(): boolean {
@@ -106,14 +122,21 @@ export class SpareModel {
   }
 
   private learnStartView(node: number, mainView: number): number {
-    const { cluster, views, mainViews } = this;
+    const { mainViews } = this;
     const { items } = mainViews.table;
     const local = mainViews.locals[node]!.values[items[mainView + LOCAL]!];
+    const readInbox = (): Inbox => mainViews.inboxes.valueOf(items[mainView + INBOX]!);
+    const view = this.startViewOf(node, local, readInbox);
+    this.startViews.set(mainView, 0, view);
+    return view;
+  }
+
+  private startViewOf(node: number, local: unknown, readInbox: () => Inbox): number {
+    const { cluster, views } = this;
     let view = views.viewOf(node, views.locals[node]!.idOf(local), EMPTY_INBOX);
     if (!losesInbox(cluster, cluster.nodes[node]!))
-      for (const envelope of mainViews.inboxes.valueOf(items[mainView + INBOX]!))
+      for (const envelope of readInbox())
         view = views.viewAfterSending(node, view, views.inboxes.envelopes.idOf(envelope));
-    this.startViews.set(mainView, 0, view);
     return view;
   }
 }
