@@ -54,6 +54,12 @@ export class GeneralSearch<S, A> {
 
   /** Yields every few milliseconds, so that the caller can handle signals. */
   *run(): Generator<undefined, SearchOutcome<S, A>> {
+    yield* this.explore();
+    return yield* this.conclude();
+  }
+
+  /** The first half of `run`. Returns the limit that ended it. */
+  *explore(): Generator<undefined, StopReason | null> {
     const { share } = this;
     this.allocate();
     share.visitInitial();
@@ -65,6 +71,11 @@ export class GeneralSearch<S, A> {
       if (this.canContinue()) this.pollLimits();
       yield;
     }
+    return this.limit;
+  }
+
+  *conclude(): Generator<undefined, SearchOutcome<S, A>> {
+    const { share } = this;
     const isExhausted = this.queueLength === 0 && this.limit === null;
     const needsOrders = isExhausted && this.options.comparesOrders === true;
     const orders = needsOrders ? yield* this.compareOrders() : undefined;
@@ -78,7 +89,7 @@ export class GeneralSearch<S, A> {
       transitions: this.total('transitions'),
       complete: isComplete,
       limit,
-      exploredLength: this.level,
+      exploredLength: share.refutation?.level ?? this.level,
       bytes: this.bytes,
       coverage: sumCoverage(summaries.map(({ coverage }) => coverage)),
       ...(this.options.watchesFields === true && {

@@ -58,6 +58,11 @@ export class NodeTally {
     return areAllUsed;
   }
 
+  /** Gives a row to a message that may be in no inbox, because the search dropped it. */
+  noteDropped(node: number, message: unknown): void {
+    this.idOf(node, 'receive', typeNameOf(message));
+  }
+
   private idOf(node: number, kind: Kind, name?: string): number {
     const ids = this.idsByNode[node]![kind];
     const known = ids.get(name);

@@ -61,6 +61,7 @@ export class HandlerCalls implements CallLog {
     cluster: Cluster,
     private readonly locals: readonly ValueIds<unknown>[],
     private readonly inboxes: InboxIds,
+    private readonly onInboxRead?: (node: number) => void,
   ) {
     this.effects = new EffectLists(cluster, locals, inboxes.envelopes);
     const add = (
@@ -116,6 +117,28 @@ export class HandlerCalls implements CallLog {
   receive(node: number, local: number, envelope: number): readonly NumberedEffect[] {
     const handler = this.receivers[node]!;
     return this.lookUp(handler, local, envelope) ?? this.call(handler, local, envelope);
+  }
+
+  /**
+   * True if receiving the message would neither change the state nor send anything. No run may bring
+   * the two together, so a reaction is not numbered, and an exception only counts as a reaction.
+   */
+  ignores(node: number, local: number, envelope: number): boolean {
+    const handler = this.receivers[node]!;
+    const locals = this.locals[node]!;
+    const isIdle = ({ local: state, sent }: Effect): boolean =>
+      sent.length === 0 && locals.isVariantOf(local, state);
+    this.readArgument = () => this.inboxes.envelopes.values[envelope];
+    let isIgnored: boolean;
+    try {
+      isIgnored = handler.run(locals.values[local]).every(isIdle);
+    } catch {
+      isIgnored = false;
+    }
+    // The search relies on this call, so it gets the usual checks and the comparison of key orders.
+    if (isIgnored) this.receive(node, local, envelope);
+    else locals.assertIntact(local, handler.subject);
+    return isIgnored;
   }
 
   restart(node: number, local: number): readonly NumberedEffect[] {
@@ -176,6 +199,7 @@ export class HandlerCalls implements CallLog {
     let argument = NOT_READ;
     this.readArgument = () => {
       argument = offered;
+      if (takesInbox) this.onInboxRead?.(node);
       return takesInbox ? inboxes.lend(offered) : inboxes.envelopes.values[offered];
     };
     const result = handler.run(state);

@@ -118,6 +118,24 @@ export class InboxIds {
     return extended;
   }
 
+  idWithout(id: number, isDropped: (envelopeId: number) => boolean): number {
+    const { items } = this.table;
+    const kept: number[] = [];
+    let prefix = id;
+    let countAfterPrefix = 0;
+    for (let rest = id; rest !== EMPTY_INBOX; rest = items[rest * WIDTH + PREFIX]!) {
+      const last = items[rest * WIDTH + LAST_ENVELOPE]!;
+      if (isDropped(last)) {
+        prefix = items[rest * WIDTH + PREFIX]!;
+        countAfterPrefix = kept.length;
+      } else {
+        kept.push(last);
+      }
+    }
+    while (countAfterPrefix > 0) prefix = this.append(prefix, kept[--countAfterPrefix]!);
+    return prefix;
+  }
+
   everyEnvelope(id: number, predicate: (envelopeId: number) => boolean): boolean {
     const { items } = this.table;
     for (let rest = id; rest !== EMPTY_INBOX; rest = items[rest * WIDTH + PREFIX]!)

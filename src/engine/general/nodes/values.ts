@@ -100,6 +100,14 @@ export class ValueIds<T> {
     return this.variants[id] === this.variants[otherId];
   }
 
+  /** Compares without giving the value an id. */
+  isVariantOf(id: number, value: T): boolean {
+    if (value === this.values[id]) return true;
+    const known = this.idByText.get(identityOf(value));
+    if (known !== undefined) return this.areEqual(id, known);
+    return !this.keepsKeyOrder && canonicalText(value) === this.variants[id]!.text;
+  }
+
   partOf(id: number): Part {
     const value = this.values[id];
     const variants = this.variants[id]!;

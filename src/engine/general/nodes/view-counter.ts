@@ -59,5 +59,7 @@ export function coverageOfViews(views: Views): Coverage {
     if (tally.noteInbox(node, local, inboxes.valueOf(inbox)))
       for (const envelope of inboxes.envelopeIdsOf(inbox)) isUsed[envelope] = true;
   }
+  for (const [node, envelopes] of views.deadMessages?.dropped.entries() ?? [])
+    for (const id of envelopes) tally.noteDropped(node, inboxes.envelopes.values[id]!.message);
   return sumCoverage([tally.rows]);
 }

@@ -78,7 +78,10 @@ export class ViewFields {
     for (let view = 0; view < length; view += VIEW_WIDTH) {
       const node = items[view + OWNER]!;
       if (items[view + MOVES] !== ABSENT && lacksField[node]![items[view + LOCAL]!]!)
-        watch.watchHandlers(node, this.localOf(view), () => this.inboxOf(view));
+        watch.watchHandlers(node, this.localOf(view), () => [
+          ...this.inboxOf(view),
+          ...this.droppedFrom(view),
+        ]);
     }
   }
 
@@ -89,6 +92,13 @@ export class ViewFields {
 
   private inboxOf(view: number): Inbox {
     return this.views.inboxes.valueOf(this.views.table.items[view + INBOX]!);
+  }
+
+  /** A message may be dead just because its handler misses a field. */
+  private droppedFrom(view: number): Inbox {
+    const { table, inboxes, deadMessages } = this.views;
+    const ids = deadMessages?.droppedIn(table.items[view + OWNER]!, table.items[view + LOCAL]!);
+    return (ids ?? []).map((id) => inboxes.envelopes.values[id]!);
   }
 
   private stateOf(row: Int32Array): ClusterState {

@@ -66,7 +66,7 @@ export class Images {
     row[index + 1] = secondView;
   }
 
-  private ofLocal(node: number, local: number, exchange: number): number {
+  ofLocal(node: number, local: number, exchange: number): number {
     const known = this.localImages[node]!.get(local, exchange);
     if (known !== ABSENT) return known;
     const { locals } = this.views;

@@ -11,6 +11,7 @@ import type { IdentityOptions } from '../../state-identity.js';
 import type { ReductionFacts } from '../../symmetry.js';
 import { NodeFrontier } from '../node-frontier.js';
 import type { ClusterProperty } from '../properties.js';
+import type { DeadMessages } from '../reduction/dead-messages.js';
 import { CRASHES, MOVES } from '../views.js';
 import { CanonicalRow } from './canonical-row.js';
 import { Images } from './images.js';
@@ -71,9 +72,18 @@ export class SymmetricFrontier<S, A> extends NodeFrontier<S, A> implements Reduc
     return parts.reduce((sum, { bytes }) => sum + bytes, super.bufferBytes);
   }
 
+  override dropDeadMessages(keepsInbox: boolean[]): DeadMessages {
+    return super.dropDeadMessages(keepsInbox, this.images);
+  }
+
+  override startNextPass(): void {
+    super.startNextPass();
+    this.enqueuedCount = this.expandedCount = 0;
+  }
+
   override dequeue(): number {
     const stepCount = super.dequeue();
-    if (++this.expandedCount > this.verifiedClasses) return stepCount;
+    if (++this.expandedCount > this.verifiedClasses || this.isRefuted) return stepCount;
     const { source, nodeCount, moveCheck } = this;
     const canCrash = source[nodeCount]! < this.cluster.maxCrashes;
     for (let node = 0; node < nodeCount; node++) {

@@ -1,0 +1,182 @@
+/**
+ * Decides which messages a search may drop. It records each node's graph of local states from the
+ * moves that the search makes. A message is *dead* in a local state if every state that the graph
+ * reaches from there ignores it. A later edge can revive a dropped message, which *refutes* the
+ * pass. docs/internals/engine.md argues why an unrefuted pass misses nothing.
+ */
+import type { Cluster } from '../../../../../model/nodes/cluster.js';
+import type { HandlerCalls } from '../handler-calls.js';
+import type { ValueIds } from '../values.js';
+
+/** The fates of an envelope in a local state. `DROPPED` is `DEAD`, and the search relies on it. */
+const UNKNOWN = 0;
+const DEAD = 1;
+const DROPPED = 2;
+const LIVE = 3;
+
+/** A local state. Its variants share the vertex, because the search merges them. */
+interface Vertex {
+  readonly node: number;
+  readonly local: number;
+  readonly successors: Set<Vertex>;
+  readonly predecessors: Vertex[];
+  /** By the id of an envelope's first variant. */
+  readonly fates: number[];
+  /** The latest pass that revived a message which was dropped here. */
+  revivalPass: number;
+}
+
+type Delivery = readonly [vertex: Vertex, envelope: number];
+
+/** See symmetry/images.ts. */
+export interface Renamings {
+  readonly pairs: readonly unknown[];
+  ofNode(node: number, exchange: number): number;
+  ofLocal(node: number, local: number, exchange: number): number;
+  ofEnvelope(envelope: number, exchange: number): number;
+}
+
+interface Memo {
+  readonly locals: readonly ValueIds<unknown>[];
+  readonly inboxes: { readonly envelopes: Pick<ValueIds<unknown>, 'firstEqualIdOf'> };
+  readonly calls: HandlerCalls;
+}
+
+function fateOf({ fates }: Vertex, envelope: number): number {
+  while (fates.length <= envelope) fates.push(UNKNOWN);
+  return fates[envelope]!;
+}
+
+const isDead = (fate: number): boolean => fate === DEAD || fate === DROPPED;
+
+export class DeadMessages {
+  isRefuted = false;
+  /** True if the model read an inbox that may lack messages, and so may have left its real states. */
+  hasMisledModel = false;
+  /** For each node, the envelopes that it has dropped in any state. */
+  readonly dropped: readonly Set<number>[];
+  private pass = 1;
+  private readonly vertices: (Vertex | undefined)[][];
+
+  /** `keepsInbox` has an entry for each node, which is set once its inbox must stay whole. */
+  constructor(
+    private readonly cluster: Cluster,
+    private readonly memo: Memo,
+    private readonly keepsInbox: boolean[],
+    private readonly renamings: Renamings | undefined,
+  ) {
+    this.vertices = cluster.nodes.map(() => []);
+    this.dropped = cluster.nodes.map(() => new Set());
+  }
+
+  startNextPass(): void {
+    this.isRefuted = false;
+    this.pass++;
+  }
+
+  hasRevivedIn(node: number, local: number): boolean {
+    return this.vertexOf(node, local).revivalPass === this.pass;
+  }
+
+  droppedIn(node: number, local: number): number[] {
+    const { fates } = this.vertexOf(node, local);
+    return [...fates.keys()].filter((envelope) => fates[envelope] === DROPPED);
+  }
+
+  /** Returns true if the message is dead, and notes that the search now relies on that. */
+  drops(node: number, local: number, variant: number): boolean {
+    if (this.keepsInbox[node]!) return false;
+    const vertex = this.vertexOf(node, local);
+    const envelope = this.memo.inboxes.envelopes.firstEqualIdOf(variant);
+    if (this.isLive(vertex, envelope)) return false;
+    if (vertex.fates[envelope] === DEAD) this.dropped[node]!.add(envelope);
+    vertex.fates[envelope] = DROPPED;
+    return true;
+  }
+
+  noteMove(node: number, local: number, nextLocal: number): void {
+    if (this.keepsInbox[node]!) return;
+    const source = this.vertexOf(node, local);
+    const target = this.vertexOf(node, nextLocal);
+    if (source === target || source.successors.has(target)) return;
+    source.successors.add(target);
+    target.predecessors.push(source);
+    for (let envelope = 0; envelope < source.fates.length; envelope++)
+      if (isDead(source.fates[envelope]!) && this.isLive(target, envelope))
+        this.revive([source, envelope]);
+  }
+
+  noteInboxRead(reader: number): void {
+    if (this.keepsInbox[reader]!) return;
+    const { nodes } = this.cluster;
+    for (const [node, { group, symmetric = false }] of nodes.entries()) {
+      if (node !== reader && !(symmetric && group === nodes[reader]!.group)) continue;
+      this.keepsInbox[node] = true;
+      if (this.dropped[node]!.size > 0) this.hasMisledModel = this.isRefuted = true;
+    }
+  }
+
+  private vertexOf(node: number, variant: number): Vertex {
+    const local = this.memo.locals[node]!.firstEqualIdOf(variant);
+    return (this.vertices[node]![local] ??= {
+      node,
+      local,
+      successors: new Set(),
+      predecessors: [],
+      fates: [],
+      revivalPass: 0,
+    });
+  }
+
+  private isLive(vertex: Vertex, envelope: number): boolean {
+    if (fateOf(vertex, envelope) === UNKNOWN) this.decide([vertex, envelope]);
+    return vertex.fates[envelope] === LIVE;
+  }
+
+  /** Takes the message for dead in each later state, until one that reacts to it revives it. */
+  private decide(start: Delivery): void {
+    const pending = [start];
+    for (let delivery = pending.pop(); delivery !== undefined; delivery = pending.pop()) {
+      const [vertex, envelope] = delivery;
+      if (fateOf(vertex, envelope) !== UNKNOWN) continue;
+      vertex.fates[envelope] = DEAD;
+      const later = this.neighboursOf(delivery, vertex.successors);
+      const isLive =
+        later.some((other) => fateOf(...other) === LIVE) ||
+        !this.memo.calls.ignores(vertex.node, vertex.local, envelope);
+      if (isLive) this.revive(delivery);
+      else for (const other of later) pending.push(other);
+    }
+  }
+
+  private revive(start: Delivery): void {
+    const pending = [start];
+    for (let delivery = pending.pop(); delivery !== undefined; delivery = pending.pop()) {
+      const [vertex, envelope] = delivery;
+      const fate = fateOf(vertex, envelope);
+      if (!isDead(fate)) continue;
+      if (fate === DROPPED) {
+        this.isRefuted = true;
+        vertex.revivalPass = this.pass;
+      }
+      vertex.fates[envelope] = LIVE;
+      for (const other of this.neighboursOf(delivery, vertex.predecessors)) pending.push(other);
+    }
+  }
+
+  /** The search may continue from any renaming of a state, so an exchange is an edge both ways. */
+  private neighboursOf([vertex, envelope]: Delivery, adjacent: Iterable<Vertex>): Delivery[] {
+    const neighbours: Delivery[] = [];
+    for (const other of adjacent) neighbours.push([other, envelope]);
+    const { renamings } = this;
+    if (renamings === undefined) return neighbours;
+    for (const exchange of renamings.pairs.keys()) {
+      const node = renamings.ofNode(vertex.node, exchange);
+      neighbours.push([
+        this.vertexOf(node, renamings.ofLocal(vertex.node, vertex.local, exchange)),
+        this.memo.inboxes.envelopes.firstEqualIdOf(renamings.ofEnvelope(envelope, exchange)),
+      ]);
+    }
+    return neighbours;
+  }
+}
