@@ -3,6 +3,9 @@
 // does not add a second TypeScript to a project.
 import { Buffer } from 'node:buffer';
 import { createRequire } from 'node:module';
+import process from 'node:process';
+
+/** @import * as Swc from '@swc/wasm-typescript' */
 
 const COMPILER_OPTIONS = {
   target: 'ES2022',
@@ -41,7 +44,8 @@ const hasTsNode =
   versionOf('ts-node') !== undefined && /^[56]\./.test(versionOf('typescript') ?? '');
 
 /** @returns {Promise<(source: string, path: string) => string>} */
-export const createCompiler = () => (hasTsNode ? createTsNodeCompiler() : createSwcCompiler());
+export const createCompiler = async () =>
+  hasTsNode ? createTsNodeCompiler() : createSwcCompiler();
 
 /**
  * Creates a ts-node compiler that ignores the current folder's tsconfig.json and TypeScript, which
@@ -58,8 +62,27 @@ async function createTsNodeCompiler() {
   return service.compile.bind(service);
 }
 
-async function createSwcCompiler() {
-  const { transformSync } = (await import('@swc/wasm-typescript')).default;
+/** How much of a WebAssembly function's code Node 20 executes before it optimizes the function. */
+const WASM_TIERING_BUDGET = { nodeDefault: 1_800_000, raised: 1_000_000_000 };
+
+/**
+ * Node 20 would spend much longer optimizing swc than running it. An instance takes its budget when
+ * it is created, so the user's own WebAssembly keeps the default.
+ */
+function loadSwc() {
+  const v8 = process.versions.node.startsWith('20.')
+    ? process.getBuiltinModule('node:v8')
+    : undefined;
+  v8?.setFlagsFromString(`--wasm-tiering-budget=${WASM_TIERING_BUDGET.raised}`);
+  try {
+    return /** @type {(name: string) => typeof Swc} */ (require)('@swc/wasm-typescript');
+  } finally {
+    v8?.setFlagsFromString(`--wasm-tiering-budget=${WASM_TIERING_BUDGET.nodeDefault}`);
+  }
+}
+
+function createSwcCompiler() {
+  const { transformSync } = loadSwc();
   return (/** @type {string} */ source, /** @type {string} */ path) => {
     const { code, map } = transformSync(source, {
       mode: 'transform',
