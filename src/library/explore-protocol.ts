@@ -35,6 +35,7 @@ const optionsValidator = strictOptions({
   maxBytes: limitValidator,
   exhaust: booleanValidator,
   exact: booleanValidator,
+  reduce: booleanValidator,
   symmetry: oneOf(['verify', 'assume', 'none']),
   interrupted: functionValidator,
   progress: functionValidator,

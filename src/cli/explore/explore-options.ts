@@ -22,6 +22,7 @@ const HELP: HelpPage = {
     '--quorums',
     '--mutant',
     '--module',
+    '--reduce',
     '--max-seconds',
     '--save-trace',
     '--open',
@@ -31,7 +32,7 @@ const HELP: HelpPage = {
   examples: [
     ['Check single-decree Paxos with 3 acceptors, 3 ballots and 2 values', 'paxcheck explore'],
     ['Find the shortest counterexample for a known bug', 'paxcheck explore --mutant A1'],
-    ['Check your own model', 'paxcheck explore --module my-model.ts --param acceptors=3'],
+    ['Check your own model', 'paxcheck explore --module my-model.ts --param acceptors=3 --reduce'],
     ['Check flexible quorums', 'paxcheck explore --acceptors 4 --quorums 3,2'],
     ['Check Multi-Paxos with two slots', 'paxcheck explore --slots 2 --ballots 2'],
     ['Reproduce figure 8 of the Raft paper', 'paxcheck explore --mutant chosen-has-votes'],
@@ -55,7 +56,8 @@ const HELP: HelpPage = {
       'membership, snapshots and reads add those features to whole-log. ' +
       'deletion is a register whose key can be deleted.',
     'With --module, the default export of a JavaScript or TypeScript file is a Protocol, or a function ' +
-      'that takes the --param values and returns one. See docs/guides/custom-models.md.',
+      'that takes the --param values and returns one. --reduce applies to a node model with a persistent ' +
+      'network and no step property, and then uses one thread. See docs/guides/custom-models.md.',
     'With --stamp entry, a log has the ballot of its last entry, as in Raft. With --stamp history, ' +
       "a log takes a leader's ballot once it contains that leader's whole initial log, as in Viewstamped Replication.",
     'In built-in models, the safety properties are checked even with --invariant. The search stops at ' +
@@ -168,7 +170,7 @@ export const defineExploreCommand = () =>
         'Use n threads (default: all cores, or one for a small model)',
         integerParser(1, MAX_THREADS),
       )
-      .option('--reduce', 'Skip steps that cannot affect any invariant')
+      .option('--reduce', 'Search fewer states, by skipping steps or messages that cannot matter')
       .option(
         '--max-memory, --memory <size>',
         'Stop when states use this much memory, such as 512M or 4G (default: 75% of RAM)',

@@ -4,6 +4,7 @@ import { graphTooLarge, MAX_GRAPH_STATES } from '../../engine/general/explicit-g
 import { buildProtocolGraph } from '../../engine/general/graph.js';
 import { nodeHeap } from '../../engine/general/heap.nodejs.js';
 import type { FailureListener } from '../../engine/general/model-error.js';
+import { obstacleToReduction } from '../../engine/general/nodes/reduction/obstacle.js';
 import { walkProtocol } from '../../engine/general/random/random-walk.js';
 import type { IdentityOptions } from '../../engine/general/state-identity.js';
 import type { ProtocolRun } from '../../engine/general/protocol.js';
@@ -11,6 +12,7 @@ import { searchProtocol } from '../../engine/general/protocol.js';
 import type { ExploreReport } from '../../report/explore/explore-report.js';
 import { describeGeneralGraph } from '../../report/explore/general/general-graph.js';
 import type { GeneralModel } from '../../report/explore/general/general-model.js';
+import { LONG_SEARCH_SECONDS, REDUCTION_HINT } from '../../report/explore/reduction-text.js';
 import { toPrintable } from '../../trace/parse/show.js';
 import { UsageError } from '../../base/usage-error.js';
 import type { ExploreOptions } from './explore-options.js';
@@ -70,11 +72,23 @@ async function runModel<S, A>(
     exhaust: options.exhaust === true,
     symmetry: symmetryOf(options),
     exact: options.exact === true,
+    reduce: options.reduce === true,
     watchesFields,
     comparesOrders: options.module !== undefined,
   } as const;
-  const search = await withSearchLimits(options, (limits) =>
-    withHelpers(options, searchOptions, (helpers) =>
+  const isReducible =
+    options.module !== undefined &&
+    options.graph === undefined &&
+    obstacleToReduction(protocol) === undefined;
+  const couldReduce = isReducible && !searchOptions.reduce;
+  const isReduced = isReducible && searchOptions.reduce;
+  if (isReduced && (options.threads ?? 1) > 1)
+    console.error('paxcheck: --reduce uses one thread, so --threads has no effect.');
+  const hint = couldReduce
+    ? { text: REDUCTION_HINT, afterSeconds: LONG_SEARCH_SECONDS }
+    : undefined;
+  const search = await withSearchLimits({ ...options, hint }, (limits) =>
+    withHelpers(isReduced ? { ...options, threads: 1 } : options, searchOptions, (helpers) =>
       runInterruptibly(
         searchProtocol(protocol, {
           ...limits,
@@ -86,7 +100,7 @@ async function runModel<S, A>(
       ),
     ),
   );
-  return { model, skipped, ...search };
+  return { model, skipped, couldReduce, ...search };
 }
 
 /**

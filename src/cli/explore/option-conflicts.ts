@@ -203,12 +203,13 @@ export const exploreFlagOf = (name: string): string => RENAMED_FLAGS[name] ?? fl
 /** Options that a model does not support, and the reason. */
 type Refusal = readonly [names: readonly OptionName[], reason: string];
 
-const GENERAL_REFUSALS: readonly Refusal[] = [
-  [
-    ['checkpoint', 'checkpointSeconds', 'resume'],
-    'The general model checker cannot save a search.',
-  ],
-  [['reduce'], 'The reductions are sound only for the variants of single-decree Paxos.'],
+const NO_CHECKPOINT: Refusal = [
+  ['checkpoint', 'checkpointSeconds', 'resume'],
+  'The general model checker cannot save a search.',
+];
+const NO_REDUCTION: Refusal = [
+  ['reduce'],
+  'It applies only to the variants of single-decree Paxos, and to --module.',
 ];
 const NO_PAGE: Refusal = [
   ['open'],
@@ -281,8 +282,8 @@ export function rejectGeneralConflicts(
   };
   const refusals = [
     ...REFUSALS_BY_MODEL[model],
-    ...GENERAL_REFUSALS,
-    ...(model === 'module' ? [] : [NO_PAGE]),
+    NO_CHECKPOINT,
+    ...(model === 'module' ? [] : [NO_REDUCTION, NO_PAGE]),
     ...(model === 'membership' ? [] : [NO_MEMBERSHIP]),
   ];
   for (const [names, reason] of refusals) {
@@ -297,6 +298,11 @@ export function rejectGeneralConflicts(
     throw new UsageError(
       `${soloFlag} cannot be combined with --threads ${threads}.`,
       `Remove one of the options. ${soloFlag} uses one thread.`,
+    );
+  if (options.reduce === true && options.graph !== undefined)
+    throw new UsageError(
+      '--reduce cannot be combined with --graph.',
+      "Remove one of the options. A module's graph has every state, with all its messages.",
     );
   if (symmetry === 'values' || (symmetry === 'acceptors' && model === 'module'))
     refuse(
@@ -313,6 +319,7 @@ export function rejectGeneralConflicts(
     'maxStates',
     'memory',
     'exact',
+    'reduce',
     'symmetry',
     'assumeSymmetry',
   ]);

@@ -12,6 +12,8 @@ export interface SearchLimitOptions {
   maxStates?: number | undefined;
   maxSeconds?: number | undefined;
   json?: true | undefined;
+  /** Advice to show once, while a long search is still running. */
+  hint?: { text: string; afterSeconds: number } | undefined;
 }
 
 function formatProgress(
@@ -58,7 +60,7 @@ export async function runInterruptibly<T>(generator: Generator<unknown, T>): Pro
 
 /** Runs and times `search`, which must return to the event loop regularly for Ctrl-C to work. */
 export async function withSearchLimits<T>(
-  { memory, maxStates, maxSeconds = Infinity, json }: SearchLimitOptions,
+  { memory, maxStates, maxSeconds = Infinity, json, hint }: SearchLimitOptions,
   search: (
     limits: SearchLimits & Required<Pick<SearchLimits, 'interrupted'>>,
     progressLine: ProgressLine,
@@ -68,6 +70,15 @@ export async function withSearchLimits<T>(
   const elapsedMs = (): number => performance.now() - startMs;
   const progressLine = createProgressLine(json);
   const interruptWatcher = watchForInterrupt();
+  let pendingHint = json ? undefined : hint;
+  const showProgress = (progress: Progress): void => {
+    if (pendingHint !== undefined && elapsedMs() >= pendingHint.afterSeconds * 1000) {
+      progressLine.clear();
+      console.error(`paxcheck: Still searching. ${pendingHint.text}`);
+      pendingHint = undefined;
+    }
+    progressLine.update(() => formatProgress(progress, elapsedMs()));
+  };
   try {
     const result = await search(
       {
@@ -79,7 +90,7 @@ export async function withSearchLimits<T>(
             : elapsedMs() > maxSeconds * 1000
               ? 'time'
               : null,
-        progress: (progress) => progressLine.update(() => formatProgress(progress, elapsedMs())),
+        progress: showProgress,
       },
       progressLine,
     );

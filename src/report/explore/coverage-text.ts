@@ -19,6 +19,7 @@ import {
   untakenActionKinds,
 } from './explore-report.js';
 import { fieldLines } from './layout.js';
+import { messageReductionLines, reductionHintOf } from './reduction-text.js';
 
 export const isSkippedByReduction = (
   { name, holds }: PropertyOutcome<unknown>,
@@ -82,6 +83,7 @@ function searchLines<R>(report: SearchReport<R>): string[] {
   const hint = report.model.hintFor?.(verdict);
   if (hint !== undefined) add('Note', hint);
   if (reduced) add('Reduced', describeReductions(reduced));
+  if (result.reduction) lines.push(...messageReductionLines(result.reduction));
   for (const property of result.properties)
     if (isSkippedByReduction(property, result))
       add('Skipped', `${property.name} cannot be checked with --reduce.`);
@@ -115,8 +117,13 @@ function searchLines<R>(report: SearchReport<R>): string[] {
   const alternative = result.properties.some(({ kind }) => kind === 'recoverable')
     ? 'select only the safety properties with --invariant'
     : 'sample runs with --random 10000';
+  const reductionHint = reductionHintOf(report);
+  if (reductionHint !== undefined) add('Next', reductionHint);
   if (verdict === 'inconclusive' && advice !== undefined)
-    add('Next', `${advice}, use smaller bounds, or ${alternative}.`);
+    add(
+      reductionHint === undefined ? 'Next' : 'Or',
+      `${advice}, use smaller bounds, or ${alternative}.`,
+    );
   return lines;
 }
 

@@ -16,10 +16,12 @@ import {
   untakenActionKinds,
   witnessOf,
 } from './explore-report.js';
+import { reductionHintOf } from './reduction-text.js';
 
 const searchFields = <R>({ model, result, seconds }: SearchReport<R>): object => ({
   merged: result.merged ?? model.merged,
   reduced: result.reduced ?? undefined,
+  reduction: result.reduction,
   distinct: result.distinct,
   depth: result.depth,
   transitions: result.transitions,
@@ -74,7 +76,7 @@ export function exploreJson<R extends AnyRun>(report: ExploreReport<R>, verbose 
     verdict: result.verdict,
     statement: `${describeOutcome(report)}${bounds}. ${isSearch ? '' : 'Checked '}${describeCoverage(report)}`,
     ...model.identityJson,
-    hint: model.hintFor?.(result.verdict),
+    hint: model.hintFor?.(result.verdict) ?? (isSearch ? reductionHintOf(report) : undefined),
     ...(isSearch ? searchFields(report) : walkFields(report)),
     coverage: result.coverage,
     warnings: result.coverage && coverageWarnings(report),

@@ -90,7 +90,7 @@ export type SearchFacts = Pick<
     Pick<Exploration, 'merged' | 'reduced' | 'actions' | 'degrees' | 'frontier' | 'glimpsed'> &
       Pick<
         ProtocolSearchResult<unknown, unknown>,
-        'symmetry' | 'collisionProbability' | 'keyOrder' | 'inboxOrder'
+        'symmetry' | 'collisionProbability' | 'keyOrder' | 'inboxOrder' | 'reduction'
       >
   > & { readonly threads?: number };
 
@@ -112,6 +112,8 @@ interface ReportBase<R> {
 export interface SearchReport<R> extends ReportBase<R> {
   readonly random?: undefined;
   readonly result: Outcome<R> & SearchFacts;
+  /** True if `--reduce` was not given, but would apply to this search of a user's model. */
+  readonly couldReduce?: boolean;
 }
 
 export interface WalkReport<R> extends ReportBase<R> {
