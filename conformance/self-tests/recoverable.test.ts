@@ -41,6 +41,8 @@ describe('reports on recoverable properties', () => {
     for (const report of [text, page]) expect(report).toContain('reaches the goal of Decides');
     expect(text).not.toContain('No handler calls');
     expect(text).not.toContain('missing field');
+    const reduced = exploreProtocol(paxosRetry({ bug, ballots: 2 }), { reduce: true });
+    expect(reduced.properties[1]!.run!.transitions).toHaveLength(length);
   });
 
   it('suggests within if the model marks no bound', () => {
@@ -165,7 +167,8 @@ describe('a recovery with nodes down', () => {
   ])('finds that Paxos with one of %i acceptors down is %s', (acceptors, verdict) => {
     const paxos = paxosRetry({ acceptors, ballots: 1 });
     const properties = [{ ...paxos.properties[1]!, down: { acceptors: 1 } }];
-    expect(exploreProtocol({ ...paxos, properties }).verdict).toBe(verdict);
+    for (const reduce of [false, true])
+      expect(exploreProtocol({ ...paxos, properties }, { reduce }).verdict).toBe(verdict);
   });
 
   it.each([

@@ -131,7 +131,7 @@ const counter = (goal: number, spare: number, changes: Partial<Counters> = {}) =
 };
 
 describe('a recoverable property', () => {
-  it.each(GOALS)('agrees with a naive search, with symmetry and threads: %s', (_, goal, sets) => {
+  it.each(GOALS)('agrees with a naive search, in every mode of search: %s', (_, goal, sets) => {
     let outageCount = 0;
     const lengths = new Set<number | undefined>();
     let threadedCount = 0;
@@ -148,8 +148,12 @@ describe('a recoverable property', () => {
       const length = naive.shortestLengths.get('Done');
       lengths.add(length);
       for (const symmetry of ['none', 'verify'] as const)
-        for (const helpers of [undefined, interleavedHelpers(protocol, { symmetry }, seed)]) {
-          const { verdict, properties, threads } = exploreProtocol(protocol, { symmetry, helpers });
+        for (const mode of [
+          {},
+          { helpers: interleavedHelpers(protocol, { symmetry }, seed) },
+          ...(networkOf(seed) === 'persistent' ? [{ reduce: true }] : []),
+        ]) {
+          const { verdict, properties, threads } = exploreProtocol(protocol, { symmetry, ...mode });
           const { run } = properties[0]!;
           expect(verdict, `seed ${seed}`).toBe(length === undefined ? 'conforms' : 'unsafe');
           expect(run?.transitions.length, `seed ${seed}`).toBe(length);
@@ -250,5 +254,70 @@ describe('a recoverable property', () => {
 
   it('leaves the state graph within the bounds', () => {
     expect(runToCompletion(buildProtocolGraph(counter(3, 1))).states).toHaveLength(3);
+  });
+});
+
+describe('a recoverable property in a reduced search', () => {
+  type Locals = { senders: number; others: number };
+
+  /** The sender tells each of its counts once. */
+  function explore(
+    changes: Partial<Counters>,
+    holds: (state: NodeState<Locals, string>) => boolean,
+  ) {
+    const senders: Counters = {
+      names: ['n'],
+      initial: 0,
+      steps: {
+        tell: (count, { within }) =>
+          within(count + 1, 1) ? { state: count + 1, send: { to: 'm', message: `${count}` } } : [],
+      },
+    };
+    const protocol = nodeProtocol<Locals, string>({
+      nodes: { senders, others: { names: ['m'], initial: 0, ...changes } },
+      properties: [{ name: 'Goal', kind: 'recoverable', holds }],
+    });
+    const result = exploreProtocol(protocol, { reduce: true });
+    expect(result.reduction?.applied).toBe(true);
+    return result;
+  }
+
+  it('keeps an output that the goal reads only beyond the bounds', () => {
+    const { verdict } = explore({}, (s) => s.nodes.senders.n === 2 && s.inboxes.m!.length === 2);
+    expect(verdict).toBe('conforms');
+  });
+
+  it('is stuck because of an output that the goal reads only beyond the bounds', () => {
+    const senders: Counters = {
+      names: ['n'],
+      initial: 0,
+      steps: {
+        fail: () => ({ send: { to: 'log', message: 'error' } }),
+        finish: (_, { within }) => (within(1, 0) ? { state: 1 } : []),
+      },
+    };
+    const protocol = nodeProtocol({
+      nodes: { senders, logs: { names: ['log'], initial: null } },
+      properties: [
+        {
+          name: 'Clean',
+          kind: 'recoverable',
+          holds: (s) => s.nodes.senders.n === 1 && s.inboxes.log!.length === 0,
+        },
+      ],
+    });
+    expect(exploreProtocol(protocol, { reduce: true }).verdict).toBe('unsafe');
+  });
+
+  it('delivers a message that is dead within the bounds', () => {
+    const receive: Counters['receive'] = (_, __, { within }) => (within(1, 0) ? { state: 1 } : []);
+    expect(explore({ receive }, (s) => s.nodes.others.m === 1).verdict).toBe('conforms');
+  });
+
+  it('reports a run of the unreduced model, with its dead messages', () => {
+    const { properties } = explore({ receive: () => [] }, (s) => s.nodes.senders.n === 0);
+    expect(properties[0]!.run!.transitions).toMatchObject([
+      { next: { inboxes: { m: [{ from: 'n', message: '0' }] } } },
+    ]);
   });
 });
