@@ -77,11 +77,11 @@ export function moduleModel<S, A>(
       ...new Set(nodes.filter(({ receive }) => receive !== undefined).map(({ group }) => group)),
     ],
     observedGroups: () => observedGroups(protocol, nodes),
-    counterexampleJson: ({ start, transitions }, name) => ({
+    counterexampleJson: ({ start, transitions, down = [] }, name) => ({
       steps: transitions.map(({ action }) => formatAction(protocol, action)),
       actions: transitions.map(({ action }) => toJsonValue(action)),
       states: [start, ...transitions.map(({ next }) => next)].map(toJsonValue),
-      read: finalReads(protocol, { start, transitions }, name),
+      read: finalReads(protocol, { start, transitions, down }, name),
     }),
   };
 }

@@ -50,7 +50,7 @@ class WatchedValue {
 
 export function partsReadBy<S, A>(
   property: ProtocolProperty<S, A>,
-  { start, transitions }: ProtocolRun<S, A>,
+  { start, transitions, down = [] }: ProtocolRun<S, A>,
   isIndivisible: (part: StatePart) => boolean,
 ): StatePart[] {
   const states = [start, ...transitions.map(({ next }) => next)];
@@ -58,7 +58,8 @@ export function partsReadBy<S, A>(
   const watched = new WatchedValue(wholeState, isIndivisible);
   const next = watched.copy as S;
   try {
-    if (property.kind !== 'step') property.holds(next);
+    if (property.kind === 'recoverable') property.holds(next, ...down);
+    else if (property.kind !== 'step') property.holds(next);
     else property.holds(states.at(-2)!, { action: transitions.at(-1)!.action, next });
   } catch {
     // The copy is read-only, so it rejects even a harmless write, such as sorting a sorted list.
