@@ -2,7 +2,7 @@
  * Benchmarks the engine against other model checkers: finds the installed ones, runs all contenders
  * in turn on each task, then runs the microbenchmarks.
  *
- * - task.ts, model-tasks.ts and commands.ts define the tasks and their expected answers;
+ * - task.ts, model-tasks.ts, reduction-tasks.ts and commands.ts define the tasks and their answers;
  * - rounds.ts schedules the runs, and stopwatch.ts measures them;
  * - peers/ has the programs that are measured, and loops/ the microbenchmarks;
  * - results.ts is the file format, results-text.ts the report, and compare-results.ts the
@@ -23,6 +23,11 @@ import { runMicroBenchmarks } from './loops/loops.js';
 import { modelTask } from './model-tasks.js';
 import { MODEL_WORKLOADS, QUICK_MODEL_WORKLOADS } from './peers/models/workloads.js';
 import type { BenchOptions } from './options.js';
+import {
+  QUICK_REDUCTION_WORKLOADS,
+  REDUCTION_WORKLOADS,
+  reductionTask,
+} from './reduction-tasks.js';
 import type { BenchResults, TaskResults } from './results.js';
 import type { BenchHarness } from './rounds.js';
 import { measureInRounds } from './rounds.js';
@@ -100,9 +105,12 @@ function tasksFor(
   const models = (quick ? QUICK_MODEL_WORKLOADS : MODEL_WORKLOADS).map((workload) =>
     modelTask(workload, peers, builds),
   );
+  const reduction = (quick ? QUICK_REDUCTION_WORKLOADS : REDUCTION_WORKLOADS).map((workload) =>
+    reductionTask(workload, peers, builds),
+  );
   const commands = [...startupTasks(builds), ...(quick ? [] : driveTasks(builds))];
-  return Object.entries({ peers: explorations, models, commands }).flatMap(([part, tasks]) =>
-    only === undefined || only === part ? tasks : [],
+  return Object.entries({ peers: explorations, models, reduction, commands }).flatMap(
+    ([part, tasks]) => (only === undefined || only === part ? tasks : []),
   );
 }
 
@@ -110,7 +118,9 @@ function tasksFor(
 function peersFor({ only, tlc }: BenchOptions): Peer[] {
   if (only === 'micro' || only === 'commands') return [];
   const peers = [stateright, createTlcPeer(tlc)];
-  return only === 'models' ? peers.filter((peer) => peer.modelContenders !== undefined) : peers;
+  return only === 'models' || only === 'reduction'
+    ? peers.filter((peer) => peer.modelContenders !== undefined)
+    : peers;
 }
 
 async function runTasks(

@@ -2,8 +2,10 @@ import { describe, expect, it } from 'vitest';
 import { exitCodeOf } from './exit.js';
 import { modelTask } from './model-tasks.js';
 import { stateright } from './peers/stateright.js';
+import { REDUCTION_WORKLOADS, reductionTask } from './reduction-tasks.js';
 import { describeTask } from './results-text.js';
 import { measureInRounds } from './rounds.js';
+import type { BenchTask } from './task.js';
 
 const MB = 2 ** 20;
 
@@ -20,20 +22,26 @@ const RUNS: Readonly<Record<string, FakeRun>> = {
   'depth first': { cpuSeconds: 6, peakBytes: 20 * MB },
 };
 
-/** Measures a task whose programs are replaced by the given results, keyed by mode. */
-async function measure(states: number, runs = RUNS) {
-  const task = modelTask(
-    { model: 'commit', bounds: [8], states, depth: 26 },
-    [stateright],
-    [{ name: 'paxcheck', main: 'main.js', root: '.' }],
+const BUILDS = [{ name: 'paxcheck', main: 'main.js', root: '.' }];
+
+const measure = (states: number, runs = RUNS) =>
+  measureTask(
+    modelTask({ model: 'commit', bounds: [8], states, depth: 26 }, [stateright], BUILDS),
+    runs,
   );
+
+/** Measures a task whose programs are replaced by the given results, keyed by mode. */
+async function measureTask(task: BenchTask, runs: typeof RUNS) {
   const contenders = task.contenders.map(({ who, mode }) => ({
     who,
     mode,
     prepare: async () => ({
       command: mode,
       args: [],
-      parseOutput: () => ({ count: runs[mode]?.count ?? states }),
+      parseOutput: () => ({
+        count: runs[mode]?.count ?? task.right.count,
+        isReduced: mode === '--reduce',
+      }),
     }),
   }));
   const results = await measureInRounds(
@@ -100,5 +108,26 @@ describe('the report on a custom model', () => {
     const { lines, goals } = await measure(2_000_000, {});
     expect(lines).toContainEqual(expect.stringContaining('apt-get install time'));
     expect(goals).toEqual([]);
+  });
+});
+
+describe('the report on a reduced search', () => {
+  const task = reductionTask(REDUCTION_WORKLOADS[0]!, [stateright], BUILDS);
+
+  it('compares its time with the unreduced search, although it has fewer states', async () => {
+    const { lines, goals } = await measureTask(task, {
+      '--reduce': { cpuSeconds: 2, peakBytes: 300 * MB, count: 100_000 },
+      unreduced: { cpuSeconds: 50, peakBytes: 900 * MB },
+    });
+    expect(lines).toContain('paxcheck --reduce 100,000 2.00 one run 0.04 20.0 300 3146');
+    expect(goals).toEqual([
+      'goal: --reduce in at most 0.05 of paxcheck, unreduced; met with 0.040',
+      'goal: --reduce in at most 250 MB; missed with 300',
+    ]);
+  });
+
+  it('exits with 1 if it has more states', async () => {
+    const { exitCode } = await measureTask(task, { '--reduce': { count: task.right.count + 1 } });
+    expect(exitCode).toBe(1);
   });
 });

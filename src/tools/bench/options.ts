@@ -10,7 +10,7 @@ export interface BenchOptions {
   readonly runs: number;
   readonly maxSeconds: number;
   readonly text: 'packed' | 'faithful' | 'both';
-  readonly only?: 'peers' | 'models' | 'commands' | 'micro';
+  readonly only?: 'peers' | 'models' | 'reduction' | 'commands' | 'micro';
   readonly beside?: string;
   readonly tlc?: string;
   readonly json?: string;
@@ -24,6 +24,7 @@ Examples:
   npm run bench -- --against before.json   Compare with saved results
   npm run bench -- --beside ../before      Alternate with another checkout, to cancel out machine noise
   npm run bench -- --only models           Compare only the custom models with Stateright
+  npm run bench -- --only reduction        Compare custom models with and without --reduce
   npm run bench -- --only micro --runs 9   Time only the inner loops
   npm run bench -- --tlc ~/tla2tools.jar   Include TLC, which you must download separately
 
@@ -83,6 +84,7 @@ export function parseBenchOptions(args: readonly string[]): BenchOptions {
       new Option('--only <part>', 'Run only this part').choices([
         'peers',
         'models',
+        'reduction',
         'commands',
         'micro',
       ] as const),

@@ -127,17 +127,18 @@ function describeCpuTimes(task: TaskResults, { reference, goals }: CpuComparison
     const firstCells = [who, mode, answer === undefined ? '-' : count(answer.count)];
     const figures = cpuFiguresOf(result);
     if (figures === undefined) return [...firstCells, status === 'measured' ? '-' : status];
+    const states = (answer ?? right).count;
     return [
       ...firstCells,
       figures.seconds.toFixed(2),
       formatRange(figures.cpuTimes, 2),
       ratioOf(figures)?.toFixed(2) ?? '-',
-      ((figures.seconds * 1e6) / right.count).toFixed(1),
+      ((figures.seconds * 1e6) / states).toFixed(1),
       (figures.peakBytes / 2 ** 20).toFixed(0),
-      (figures.peakBytes / right.count).toFixed(0),
+      (figures.peakBytes / states).toFixed(0),
     ];
   });
-  const goalLines = goals.flatMap(({ mode, maxRatio, maxBytesPerState }) => {
+  const goalLines = goals.flatMap(({ mode, maxRatio, maxBytesPerState, maxMegabytes }) => {
     const figures = findFigures(PAXCHECK_NAME, mode);
     if (figures === undefined) return [];
     const ratio = ratioOf(figures);
@@ -145,10 +146,13 @@ function describeCpuTimes(task: TaskResults, { reference, goals }: CpuComparison
     return [
       ...(ratio === undefined
         ? []
-        : [describeLimit(mode, maxRatio, `of ${referenceName}`, ratio, 2)]),
+        : [describeLimit(mode, maxRatio, `of ${referenceName}`, ratio, ratio < 0.1 ? 3 : 2)]),
       ...(maxBytesPerState === undefined
         ? []
         : [describeLimit(mode, maxBytesPerState, 'bytes/state', bytesPerState, 0)]),
+      ...(maxMegabytes === undefined
+        ? []
+        : [describeLimit(mode, maxMegabytes, 'MB', figures.peakBytes / 2 ** 20, 0)]),
     ];
   });
   const lacksCpuTimes = results.some(

@@ -113,7 +113,7 @@ function recordRun(
       'failed',
       `exit code ${run.exitCode ?? 'none'}: ${run.stderrTail || run.output.trim().slice(-300)}`,
     );
-  else if (answer.count !== expected.count)
+  else if (answer.isReduced ? answer.count > expected.count : answer.count !== expected.count)
     fail(result, 'wrong', `${answer.count} ${unit}; expected ${expected.count}`);
   else if (answer.depth !== undefined && answer.depth !== expected.depth)
     fail(result, 'wrong', `depth ${answer.depth}; expected ${expected.depth}`);

@@ -29,6 +29,8 @@ export interface CpuGoal {
   readonly maxRatio: number;
   /** The allowed peak memory of the process, divided by the number of states. */
   readonly maxBytesPerState?: number;
+  /** The allowed peak memory of the process. */
+  readonly maxMegabytes?: number;
 }
 
 export interface CpuComparison {

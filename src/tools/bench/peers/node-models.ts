@@ -1,12 +1,12 @@
 /** Paxos and two-phase commit as node models, with the same states as their Stateright versions. */
-import { nodeProtocol } from '../../../../model/nodes/node-protocol.js';
-import type { NodeEnvelope, NodeGroup } from '../../../../model/nodes/types.js';
+import { nodeProtocol } from 'paxcheck/model';
+import type { NodeEnvelope, NodeGroup } from 'paxcheck/model';
 
 const namesOf = (prefix: string, count: number): string[] =>
   Array.from({ length: count }, (_, index) => `${prefix}${index + 1}`);
 
 /** Ballot 0 stands for no vote. */
-interface Vote {
+export interface Vote {
   readonly ballot: number;
   readonly value: number;
 }

@@ -1,5 +1,7 @@
 /** Runs paxcheck's built CLI and library as a user would. The timings include Node's start-up. */
+import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
+import { REPO_ROOT } from './dist.js';
 import { bundleModelProgram } from './models/bundle.js';
 import type { ModelRequest } from './models/main.js';
 import type { ModelSize } from './models/workloads.js';
@@ -112,6 +114,36 @@ export function paxcheckModelContenders(
         parseOutput: readStateCount,
       };
     },
+  }));
+}
+
+export interface ModuleRequest {
+  /** The model's path in this checkout. */
+  readonly file: string;
+  /** The values of `--param`. */
+  readonly params: readonly string[];
+}
+
+export const MODULE_MODES = { reduced: '--reduce', unreduced: 'unreduced' } as const;
+
+/** Returns benchmark entries for `explore --module` on one thread, with and without `--reduce`. */
+export function paxcheckModuleContenders(
+  { file, params }: ModuleRequest,
+  { name, main }: PaxcheckBuild,
+): Contender[] {
+  const args = [main, 'explore', '--module', join(REPO_ROOT, file), '--threads', '1', '--json'];
+  const paramArgs = params.flatMap((param) => ['--param', param]);
+  return [true, false].map((isReduced) => ({
+    who: name,
+    mode: isReduced ? MODULE_MODES.reduced : MODULE_MODES.unreduced,
+    prepare: async () => ({
+      command: process.execPath,
+      args: [...args, ...paramArgs, ...(isReduced ? ['--reduce'] : [])],
+      parseOutput(output) {
+        const answer = readStateCount(output);
+        return answer && { count: answer.count, isReduced };
+      },
+    }),
   }));
 }
 

@@ -17,6 +17,8 @@ import type { Workload } from './workloads.js';
 export interface BenchAnswer {
   readonly count: number;
   readonly depth?: number;
+  /** True if the search merges states, so that the task's count is only an upper bound. */
+  readonly isReduced?: boolean;
   /** The number of threads that paxcheck used. Other programs omit it. */
   readonly threads?: number;
 }

@@ -29,7 +29,7 @@ async function buildBinary(
 ): Promise<string> {
   // Put Cargo's target directory outside the task's folder, so that the builds for all bounds share
   // the dependencies, which take a minute to compile.
-  const targetDir = join(folder, '..', 'stateright');
+  const targetDir = process.env.CARGO_TARGET_DIR ?? join(folder, '..', 'stateright');
   await runTool(
     folder,
     'cargo',
