@@ -11,6 +11,11 @@ import {
   quoteText,
 } from '../plain-data.js';
 import type { Argument, Part } from './orders/recorded-call.js';
+import { isUnchanged, snapshotOf } from './snapshot.js';
+import type { Snapshot } from './snapshot.js';
+
+/** Bounds the memory for snapshots. The earliest values are checked most often. */
+const MAX_SNAPSHOTS = 1 << 14;
 
 interface Variants<T> {
   readonly firstId: number;
@@ -76,6 +81,7 @@ export class ValueIds<T> {
   /** The variants of a value share one entry. */
   private readonly variants: Variants<T>[] = [];
   private readonly texts: string[] = [];
+  private readonly snapshots = new Map<number, Snapshot>();
   private readonly idByText = new Map<string, number>();
   private readonly variantsByText = new Map<string, Variants<T>>();
 
@@ -123,6 +129,14 @@ export class ValueIds<T> {
   }
 
   assertIntact(id: number, culprit: string): void {
+    const snapshot = this.snapshots.get(id);
+    if (snapshot !== undefined && isUnchanged(snapshot)) return;
+    this.assertSameText(id, culprit);
+    if (id < MAX_SNAPSHOTS) this.snapshots.set(id, snapshotOf(this.values[id]));
+  }
+
+  /** Slower than `assertIntact`, but also finds hidden additions, such as a symbol key. */
+  assertSameText(id: number, culprit: string): void {
     const value = this.values[id];
     if (identityOf(value) !== this.texts[id])
       refuseMutation(culprit, this.variants[id]!.text, value);

@@ -31,10 +31,10 @@ export class NodeOrders implements OrderComparison {
 
   *compare(): Generator<undefined, OrderFindings> {
     if (this.inboxOrder === undefined) {
-      // During the search, only a sample of the calls that read an inbox had this check.
+      // During the search, most calls had a quicker check, and some that read an inbox had none.
       for (const table of this.tables)
         yield* visitPaced(table.values.keys(), (id) =>
-          table.assertIntact(id, 'A step or property'),
+          table.assertSameText(id, 'A step or property'),
         );
       this.inboxOrder = yield* compareInboxOrders(this.network, this.logs);
     }

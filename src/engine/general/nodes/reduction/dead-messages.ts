@@ -51,7 +51,7 @@ const isDead = (fate: number): boolean => fate === DEAD || fate === DROPPED;
 
 export class DeadMessages {
   isRefuted = false;
-  /** True if the model read an inbox that may lack messages, and so may have left its real states. */
+  /** True if reading an inbox threw. The model may have caught that, so the memo is unreliable. */
   hasMisledModel = false;
   /** For each node, the envelopes that it has dropped in any state. */
   readonly dropped: readonly Set<number>[];
@@ -106,8 +106,13 @@ export class DeadMessages {
         this.revive([source, envelope]);
   }
 
+  /** Throws rather than let the model see an inbox that no run produces. */
   noteInboxRead(reader: number): void {
-    if (this.keepsInbox[reader]!) return;
+    if (!this.keepsInbox[reader]!) this.keepInboxOf(reader);
+    if (this.hasMisledModel) throw new Error('The inbox lacks messages, so the search restarts.');
+  }
+
+  private keepInboxOf(reader: number): void {
     const { nodes } = this.cluster;
     for (const [node, { group, symmetric = false }] of nodes.entries()) {
       if (node !== reader && !(symmetric && group === nodes[reader]!.group)) continue;
