@@ -82,6 +82,16 @@ export class ViewFields {
           ...this.inboxOf(view),
           ...this.droppedFrom(view),
         ]);
+      if (views.deadMessages === undefined || items[view + CRASHES] === ABSENT) continue;
+      // The messages that were dropped before a crash would have survived it.
+      for (const move of views.movesOf(view, CRASHES)) {
+        const target = views.moves.items[move + TARGET]!;
+        if (
+          views.deadMessages.dropped[node]!.size > 0 &&
+          lacksField[node]![items[target + LOCAL]!]!
+        )
+          watch.watchHandlers(node, this.localOf(target), () => this.droppedFrom(view));
+      }
     }
   }
 

@@ -21,7 +21,7 @@ interface Vertex {
   readonly successors: Set<Vertex>;
   readonly predecessors: Vertex[];
   /** By the id of an envelope's first variant. */
-  readonly fates: number[];
+  readonly fates: Map<number, number>;
   /** The latest pass that revived a message which was dropped here. */
   revivalPass: number;
 }
@@ -42,10 +42,7 @@ interface Memo {
   readonly calls: HandlerCalls;
 }
 
-function fateOf({ fates }: Vertex, envelope: number): number {
-  while (fates.length <= envelope) fates.push(UNKNOWN);
-  return fates[envelope]!;
-}
+const fateOf = ({ fates }: Vertex, envelope: number): number => fates.get(envelope) ?? UNKNOWN;
 
 const isDead = (fate: number): boolean => fate === DEAD || fate === DROPPED;
 
@@ -80,7 +77,7 @@ export class DeadMessages {
 
   droppedIn(node: number, local: number): number[] {
     const { fates } = this.vertexOf(node, local);
-    return [...fates.keys()].filter((envelope) => fates[envelope] === DROPPED);
+    return [...fates.keys()].filter((envelope) => fates.get(envelope) === DROPPED);
   }
 
   /** Returns true if the message is dead, and notes that the search now relies on that. */
@@ -88,9 +85,10 @@ export class DeadMessages {
     if (this.keepsInbox[node]!) return false;
     const vertex = this.vertexOf(node, local);
     const envelope = this.memo.inboxes.envelopes.firstEqualIdOf(variant);
-    if (this.isLive(vertex, envelope)) return false;
-    if (vertex.fates[envelope] === DEAD) this.dropped[node]!.add(envelope);
-    vertex.fates[envelope] = DROPPED;
+    const fate = this.decidedFateOf(vertex, envelope);
+    if (fate !== DEAD) return fate === DROPPED;
+    this.dropped[node]!.add(envelope);
+    vertex.fates.set(envelope, DROPPED);
     return true;
   }
 
@@ -101,8 +99,8 @@ export class DeadMessages {
     if (source === target || source.successors.has(target)) return;
     source.successors.add(target);
     target.predecessors.push(source);
-    for (let envelope = 0; envelope < source.fates.length; envelope++)
-      if (isDead(source.fates[envelope]!) && this.isLive(target, envelope))
+    for (const [envelope, fate] of source.fates)
+      if (isDead(fate) && this.decidedFateOf(target, envelope) === LIVE)
         this.revive([source, envelope]);
   }
 
@@ -128,14 +126,16 @@ export class DeadMessages {
       local,
       successors: new Set(),
       predecessors: [],
-      fates: [],
+      fates: new Map(),
       revivalPass: 0,
     });
   }
 
-  private isLive(vertex: Vertex, envelope: number): boolean {
-    if (fateOf(vertex, envelope) === UNKNOWN) this.decide([vertex, envelope]);
-    return vertex.fates[envelope] === LIVE;
+  private decidedFateOf(vertex: Vertex, envelope: number): number {
+    const fate = fateOf(vertex, envelope);
+    if (fate !== UNKNOWN) return fate;
+    this.decide([vertex, envelope]);
+    return fateOf(vertex, envelope);
   }
 
   /** Takes the message for dead in each later state, until one that reacts to it revives it. */
@@ -144,7 +144,7 @@ export class DeadMessages {
     for (let delivery = pending.pop(); delivery !== undefined; delivery = pending.pop()) {
       const [vertex, envelope] = delivery;
       if (fateOf(vertex, envelope) !== UNKNOWN) continue;
-      vertex.fates[envelope] = DEAD;
+      vertex.fates.set(envelope, DEAD);
       const later = this.neighboursOf(delivery, vertex.successors);
       const isLive =
         later.some((other) => fateOf(...other) === LIVE) ||
@@ -164,7 +164,7 @@ export class DeadMessages {
         this.isRefuted = true;
         vertex.revivalPass = this.pass;
       }
-      vertex.fates[envelope] = LIVE;
+      vertex.fates.set(envelope, LIVE);
       for (const other of this.neighboursOf(delivery, vertex.predecessors)) pending.push(other);
     }
   }

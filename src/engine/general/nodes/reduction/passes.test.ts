@@ -63,3 +63,41 @@ it('reports the run to an exception in the steps of the unreduced model', () => 
   expect(() => exploreProtocol(sleeper(failAt(-1), true), options)).toThrow('broken clock');
   expect(runs).toEqual([[0, 0, 0, 2]]);
 });
+
+it('never shows a property an inbox that lacks a message', () => {
+  const lengths = new Set<number>();
+  const model = sleeper();
+  const holds = ({ nodes, inboxes }: typeof model.initial): boolean => {
+    if (nodes.sleepers['s'] !== 2) return true;
+    lengths.add(inboxes['s']!.length);
+    return false;
+  };
+  const properties = [{ name: 'Early', kind: 'state', holds }] as const;
+  const { reduction } = exploreProtocol({ ...model, properties }, { reduce: true });
+  expect(reduction).toMatchObject({ wholeInboxes: ['s'] });
+  expect([...lengths]).toEqual([2]);
+});
+
+it('warns of an ignored message, and of a field that it misses after a later restart', () => {
+  const model = nodeProtocol<{ servers: { hasSent: boolean; isOpen?: boolean } }, string>({
+    crashes: 1,
+    nodes: {
+      servers: {
+        names: ['s'],
+        initial: { hasSent: false, isOpen: false },
+        steps: {
+          knock: ({ hasSent }) =>
+            hasSent
+              ? []
+              : { state: { hasSent: true, isOpen: false }, send: { to: 's', message: 'knock' } },
+        },
+        receive: (state) => (state.isOpen === true ? { state } : []),
+        restart: () => ({ hasSent: true }),
+      },
+    },
+    properties: [],
+  });
+  const { coverage, missingFields } = exploreProtocol(model, { reduce: true, watchesFields: true });
+  expect(coverage.filter(({ effective }) => effective === 0)).toMatchObject([{ kind: 'receive' }]);
+  expect(missingFields).toMatchObject([{ kind: 'restart', field: 'isOpen' }]);
+});
