@@ -14,6 +14,10 @@ import type { Boundary } from './boundary.js';
 import { toComparableLogs } from './shared-log.js';
 import type { RunState } from './run-state.js';
 
+/** An unlogged configuration changes which votes suffice, but not which entries a node holds. */
+export const mayHideEntries = (spot: BlindSpot): boolean =>
+  spot.kind !== 'inferred-events' || spot.eventKinds.some((kind) => kind !== 'configure');
+
 export class Doubts {
   /** True once there was a doubt. The ballots of the entries from that time stay unreliable. */
   hasArisen = false;

@@ -31,6 +31,21 @@ const commits = (voters: string, from: number, to: number): string =>
 const election = (voters: string): string =>
   `n1 prepare ballot=4; ${atEach(voters, 'promise 4 to=n1 last=[0,0]')} n1 accept 4 0;`;
 
+it('finds conflicting commits even if membership changes may be unlogged', () => {
+  const header: TraceHeader = {
+    ...FIVE,
+    activation: 'commit',
+    complete: ['promise', 'accept', 'accepted', 'chosen'],
+  };
+  const term = (ballot: number, leader: string, voters: string): string =>
+    `${atEach(voters, `promise ${ballot} to=${leader}`)} ${leader} accept ${ballot} 0;
+    ${leader} accept ${ballot} 1; ${leader} accepted ${ballot} 1;`;
+  const script = `${term(1, 'n1', '123')} ${term(2, 'n2', '245')} n4 accepted 2 1; n2 chosen 2 1;
+    ${atEach('135', 'promise 3 to=n1')} n1 accept 3 1; n1 accept 3 2;
+    ${atEach('135', 'accepted 3 2')} n1 chosen 3 2`;
+  expect(checkInOrder(header, eventsOf(script)).verdict).toBe('unsafe');
+});
+
 describe.each([
   ['total', checkInOrder],
   ['per-node', checkPerNode],

@@ -3,6 +3,7 @@ import type { Source } from '../../../../model/rules/whole-log-attributes.js';
 import type { Resolution } from '../../evidence/resolution.js';
 import { resolveFinding } from '../../evidence/resolution.js';
 import type { BlindSpot } from '../../evidence/types.js';
+import { mayHideEntries } from './doubts.js';
 import type { Reconstruction, Suspicion } from './suspicion.js';
 
 /** What is known about the trace as a whole. It leaves out the logs, which later events change. */
@@ -90,7 +91,9 @@ export const byPrerequisite: Explanation = ({ missing, possible }, { blindSpots 
 };
 
 const byGuessedLogs: Explanation = (suspicion) =>
-  restsOnLogs(suspicion) ? resolutionBy(suspicion.doubtsAboutLogs) : undefined;
+  restsOnLogs(suspicion)
+    ? resolutionBy(suspicion.doubtsAboutLogs.filter(mayHideEntries))
+    : undefined;
 
 const byGuessedMembers: Explanation = ({ line, sources }, { doubts }) =>
   sources.length > 0 ? resolutionBy(doubts.aboutMembers(line), 'configure') : undefined;
