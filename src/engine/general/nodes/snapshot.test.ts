@@ -11,12 +11,12 @@ it.each<[string, (value: Sample) => unknown]>([
   ['writing the same number', (value) => (value.ballot = 1)],
   ['writing another number', (value) => (value.ballot = 2)],
   ['a deleted key', (value) => delete value.ballot],
-  ['a deleted last key', (value) => delete value.votes[0]!['a']],
+  ['a deleted last key', (value) => delete value.votes[0]!.a],
   ['a moved key', (value) => delete value.ballot && (value.ballot = 1)],
-  ['an added key', (value) => (value.votes[1]!['b'] = [])],
-  ['a longer array', (value) => value.votes[0]!['a']!.push(3)],
+  ['an added key', (value) => (value.votes[1]!.b = [])],
+  ['a longer array', (value) => value.votes[0]!.a!.push(3)],
   ['a shorter array', (value) => value.votes.pop()],
-  ['a reordered array', (value) => value.votes[0]!['a']!.reverse()],
+  ['a reordered array', (value) => value.votes[0]!.a!.reverse()],
 ])('agrees with a comparison of JSON after %s', (_, use) => {
   const value: Sample = { ballot: 1, votes: [{ a: [1, 2] }, {}] };
   const text = JSON.stringify(value);

@@ -34,7 +34,10 @@ export interface CallLog {
 }
 
 /** An exception counts as a different result, because the recorded call had none. */
-export function behavesAlike(call: RecordedCall, values: readonly unknown[]): boolean {
+export function behavesAlike(
+  call: Pick<RecordedCall, 'hasSameResult'>,
+  values: readonly unknown[],
+): boolean {
   try {
     return call.hasSameResult(values);
   } catch {

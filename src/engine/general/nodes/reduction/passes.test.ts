@@ -24,7 +24,7 @@ const sleeper = (onTick: (ticks: number) => void = () => undefined, canWake = fa
       },
     },
     properties: [
-      { name: 'Asleep', kind: 'state', holds: ({ nodes }) => canWake || nodes.sleepers['s']! >= 0 },
+      { name: 'Asleep', kind: 'state', holds: ({ nodes }) => canWake || nodes.sleepers.s! >= 0 },
     ],
   });
 
@@ -68,8 +68,8 @@ it('never shows a property an inbox that lacks a message', () => {
   const lengths = new Set<number>();
   const model = sleeper();
   const holds = ({ nodes, inboxes }: typeof model.initial): boolean => {
-    if (nodes.sleepers['s'] !== 2) return true;
-    lengths.add(inboxes['s']!.length);
+    if (nodes.sleepers.s !== 2) return true;
+    lengths.add(inboxes.s!.length);
     return false;
   };
   const properties = [{ name: 'Early', kind: 'state', holds }] as const;
