@@ -13,12 +13,13 @@ it.each<[string, (value: Sample) => unknown]>([
   ['a deleted key', (value) => delete value.ballot],
   ['a deleted last key', (value) => delete value.votes[0]!.a],
   ['a moved key', (value) => delete value.ballot && (value.ballot = 1)],
-  ['an added key', (value) => (value.votes[1]!.b = [])],
+  ['an added key', (value) => (value.votes[0]!.b = [])],
   ['a longer array', (value) => value.votes[0]!.a!.push(3)],
   ['a shorter array', (value) => value.votes.pop()],
+  ['an emptied array', (value) => value.votes[0]!.a!.splice(0)],
   ['a reordered array', (value) => value.votes[0]!.a!.reverse()],
 ])('agrees with a comparison of JSON after %s', (_, use) => {
-  const value: Sample = { ballot: 1, votes: [{ a: [1, 2] }, {}] };
+  const value: Sample = { ballot: 1, votes: [{ a: [1, 2] }] };
   const text = JSON.stringify(value);
   const snapshot = snapshotOf(value);
   use(value);

@@ -5,7 +5,7 @@ import type { Frontier } from '../../frontier.js';
 import { ModelError } from '../../model-error.js';
 import type { GeneralSearchOptions, SearchOutcome } from '../../search.js';
 import { GeneralSearch } from '../../search.js';
-import type { NodeFrontier } from '../node-frontier.js';
+import { NodeFrontier } from '../node-frontier.js';
 
 /** These damage the memo, or are found by sampling, so another pass might not raise them again. */
 const isFatal = (error: unknown): boolean =>
@@ -20,7 +20,12 @@ export function* searchInPasses<S, A>(
   const { nodes } = clusterBehind(protocol)!;
   // The inbox of a node that cannot receive exists to be read, perhaps only by a recovery.
   const keepsInbox = nodes.map(({ receive }) => receive === undefined);
-  let frontier = createFrontier() as NodeFrontier<S, A>;
+  const newFrontier = (): NodeFrontier<unknown, unknown> => {
+    const created = createFrontier();
+    if (created instanceof NodeFrontier) return created;
+    throw new Error('Only the frontier of a node model can drop messages.');
+  };
+  let frontier = newFrontier();
   let deadMessages = frontier.dropDeadMessages(keepsInbox);
   const passOptions: GeneralSearchOptions = {
     ...options,
@@ -33,7 +38,7 @@ export function* searchInPasses<S, A>(
   for (let passes = 1; ; passes++) {
     const outcome = yield* runPass(protocol, frontier, passOptions);
     if (deadMessages.hasMisledModel) {
-      frontier = createFrontier() as NodeFrontier<S, A>;
+      frontier = newFrontier();
       deadMessages = frontier.dropDeadMessages(keepsInbox);
     } else if (outcome === undefined) {
       frontier.startNextPass();
@@ -47,18 +52,18 @@ export function* searchInPasses<S, A>(
 /** Returns undefined if the pass must be repeated. */
 function* runPass<S, A>(
   protocol: Protocol<S, A>,
-  frontier: NodeFrontier<S, A>,
+  frontier: Frontier,
   options: GeneralSearchOptions,
 ): Generator<undefined, SearchOutcome<S, A> | undefined> {
   try {
     const search = new GeneralSearch(protocol, frontier, options);
     const limit = yield* search.explore();
     // Each pass may visit `maxStates`, but all share the time and the memory.
-    if (frontier.isRefuted && (limit === null || limit === 'states')) return undefined;
+    if (frontier.isRefuted === true && (limit === null || limit === 'states')) return undefined;
     return yield* search.conclude();
   } catch (error) {
     // A refuted pass checks no property, so the search may be meant to end before this error.
-    if (frontier.isRefuted && !isFatal(error)) return undefined;
+    if (frontier.isRefuted === true && !isFatal(error)) return undefined;
     throw error;
   }
 }
