@@ -1,7 +1,7 @@
 /** Models in which a message only seems dead, for reasons that random models rarely produce. */
 import { describe, expect, it } from 'vitest';
 import { nodeProtocol } from '../../../model/nodes/node-protocol.js';
-import type { NodeGroup } from '../../../model/nodes/types.js';
+import type { NodeContext, NodeGroup } from '../../../model/nodes/types.js';
 import { exploreProtocol } from '../../../src/engine/general/protocol.js';
 
 type Flags = Readonly<Record<string, boolean>>;
@@ -10,11 +10,13 @@ type Group = NodeGroup<Flags, string>;
 /** The receivers must never get the flag `failed`. The sender picks one, and then sends to it. */
 function modelWith(handlers: Partial<Group>) {
   const receivers: Group = { names: ['r'], initial: {}, ...handlers };
-  const senders: NodeGroup<string, string> = {
+  const senders: NodeGroup<string, string, NodeContext<string>> = {
     names: ['s'],
     initial: 'idle',
     steps: {
       pick: (state) => (state === 'idle' ? receivers.names.map((name) => ({ state: name })) : []),
+      // Only a recovery can take this step.
+      close: (state, { within }) => (state === 'done' && within(1, 0) ? { state: 'closed' } : []),
       send: (to) =>
         receivers.names.includes(to) ? { state: 'done', send: { to, message: 'm' } } : [],
     },
@@ -71,7 +73,8 @@ describe.each([false, true])('a reduced search (exact: %s)', (exact) => {
 
   it('keeps the outputs that only the goal of a recovery reads', () => {
     const model = modelWith({});
-    const holds = ({ inboxes }: typeof model.initial): boolean => inboxes.r!.length > 0;
+    const holds = ({ nodes, inboxes }: typeof model.initial): boolean =>
+      nodes.senders.s === 'closed' && inboxes.r!.length > 0;
     const properties = [{ name: 'Told', kind: 'recoverable', holds }] as const;
     expect(exploreProtocol({ ...model, properties }, { exact, reduce: true }).verdict).toBe(
       'conforms',
