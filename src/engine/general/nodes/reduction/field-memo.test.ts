@@ -1,3 +1,4 @@
+import { inspect } from 'node:util';
 import { expect, it } from 'vitest';
 import { nodeProtocol } from '../../../../../model/nodes/node-protocol.js';
 import { exploreProtocol } from '../../protocol.js';
@@ -22,6 +23,7 @@ it.each<[string, (a: Counter, b: Counter) => boolean]>([
   ['whether a key is present', (a) => 'done' in a],
   ['whether a key is its own', (a) => Object.hasOwn(a, 'done')],
   ['the keys, and catches exceptions', hasThirdKey],
+  ['a description', (a) => inspect(a).includes('y: 2')],
   ['a copy', (a) => structuredClone(a).y === 2],
 ])('finds the shortest violation of a property that reads %s', (_, isBad) => {
   const model = nodeProtocol<{ counters: Counter }, never>({

@@ -66,7 +66,7 @@ export class FieldMemo implements NumberedInputs {
     const fieldCount = this.fields.size;
     const watched = inputs
       .map(this.read)
-      .map((value) => (isRecord(value) ? new Proxy(value, this.watcher) : value));
+      .map((value) => (isRecord(value) ? this.watch(value) : value));
     this.isUsable = behavesAlike(call, watched) && this.isUsable;
     if (this.fields.size > fieldCount) {
       this.tree = new ReadTree(this.name, this);
@@ -88,6 +88,12 @@ export class FieldMemo implements NumberedInputs {
     this.idByText.set(text, id);
     this.idByLocal.set(local, id);
     return id;
+  }
+
+  /** Node's `inspect` bypasses the traps, but calls this hook on the proxy's target. */
+  private watch(local: Local): Local {
+    const hook = Symbol.for('nodejs.util.inspect.custom');
+    return new Proxy<Local>({ ...local, [hook]: () => this.giveUp() }, this.watcher);
   }
 
   /** Sets the flag too, because the property may catch the exception. */
