@@ -24,6 +24,7 @@ it.each<[string, (a: Counter, b: Counter) => boolean]>([
   ['whether a key is its own', (a) => Object.hasOwn(a, 'done')],
   ['the keys, and catches exceptions', hasThirdKey],
   ['a description', (a) => inspect(a).includes('y: 2')],
+  ['the sign of a zero', (a) => Object.is(a.x, -0)],
   ['a copy', (a) => structuredClone(a).y === 2],
 ])('finds the shortest violation of a property that reads %s', (_, isBad) => {
   const model = nodeProtocol<{ counters: Counter }, never>({
@@ -33,7 +34,7 @@ it.each<[string, (a: Counter, b: Counter) => boolean]>([
         initial: { x: 0, y: 0 },
         steps: {
           right: (state) => (state.x < 3 ? { state: { ...state, x: state.x + 1 } } : []),
-          up: ({ x, y }) => ({ state: y < 2 ? { x, y: y + 1 } : { x, y: 3, done: undefined } }),
+          up: ({ x, y }) => ({ state: y < 2 ? { x, y: y + 1 } : { x: -0, y: 3, done: undefined } }),
         },
       },
     },

@@ -25,6 +25,11 @@ const OTHER_TRAPS = [
 
 type Local = Readonly<Record<string, unknown>>;
 
+/** Also tells 0 from -0, as the property could if the local states differ in another field. */
+const textOf = (value: unknown): string =>
+  orderedText(value) +
+  JSON.stringify(value, (_, item: unknown) => (Object.is(item, -0) ? '-0' : item));
+
 export class FieldMemo implements NumberedInputs {
   isUsable = true;
   private extraMisses = 0;
@@ -79,7 +84,7 @@ export class FieldMemo implements NumberedInputs {
     const local = this.read(input);
     const known = this.idByLocal.get(local);
     if (known !== undefined) return known;
-    const text = orderedText(
+    const text = textOf(
       isRecord(local)
         ? Object.fromEntries([...this.fields].map((key) => [key, local[key]]))
         : local,
