@@ -80,7 +80,8 @@ async function runModel<S, A>(
     options.module !== undefined &&
     options.graph === undefined &&
     obstacleToReduction(protocol) === undefined;
-  const couldReduce = isReducible && !searchOptions.reduce;
+  // A node without a receive handler keeps all its messages.
+  const couldReduce = isReducible && !searchOptions.reduce && model.receivingGroups?.length !== 0;
   const isReduced = isReducible && searchOptions.reduce;
   if (isReduced && (options.threads ?? 1) > 1)
     console.error('paxcheck: --reduce uses one thread, so --threads has no effect.');

@@ -13,7 +13,7 @@ afterAll(() => rmSync(folder, { recursive: true }));
  */
 const MODEL = `import { nodeProtocol } from 'paxcheck/model';
 const realNow = performance.now.bind(performance);
-export default ({ rounds = 10, max = 99, network, hasStepProperty, isSlow }) => nodeProtocol({
+export default ({ rounds = 10, max = 99, network, hasStepProperty, isSlow, isDeaf }) => nodeProtocol({
   network,
   nodes: {
     senders: { names: ['s'], initial: 0, steps: { count(round) {
@@ -21,7 +21,7 @@ export default ({ rounds = 10, max = 99, network, hasStepProperty, isSlow }) => 
       const state = round + 1;
       if (state <= rounds) return [{ state }, { state, send: { to: 'r', message: state } }];
     } } },
-    receivers: { names: ['r'], initial: null, receive() {} },
+    receivers: { names: ['r'], initial: null, receive: isDeaf ? undefined : () => {} },
   },
   properties: [
     { name: 'Bounded', kind: 'state', holds: ({ nodes }) => nodes.senders.s <= max },
@@ -99,14 +99,14 @@ describe('the advice to add --reduce', () => {
     expect((await explore('--param rounds=1')).stdout).not.toContain('--reduce');
   });
 
-  it.each([...OBSTACLES.map(([flags]) => flags), '--graph states.dot', '--reduce'])(
-    'is absent if it cannot help (%s)',
-    async (flags) => {
-      const { status, stdout, stderr } = await explore(
-        `--param isSlow=true --max-states 5 ${flags}`,
-      );
-      expect(stdout + stderr).not.toContain('Add --reduce');
-      expect(status).toBe(2);
-    },
-  );
+  it.each([
+    ...OBSTACLES.map(([flags]) => flags),
+    '--param isDeaf=true',
+    '--graph states.dot',
+    '--reduce',
+  ])('is absent if it cannot help (%s)', async (flags) => {
+    const { status, stdout, stderr } = await explore(`--param isSlow=true --max-states 5 ${flags}`);
+    expect(stdout + stderr).not.toContain('Add --reduce');
+    expect(status).toBe(2);
+  });
 });
