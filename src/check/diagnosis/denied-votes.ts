@@ -54,6 +54,13 @@ function acceptorsThatDeny(
   const isDenial = ({ event, line }: TracedEvent): boolean => {
     if (event.kind === 'accepted') return isRecovery && rankOf(event.ballot) < ballot;
     if (event.kind !== 'promise' || (rankOf(event.ballot) <= ballot && !isRecovery)) return false;
+    // The first ballot's promises precede all votes, which need not be logged below `since`.
+    if (
+      spots.since !== undefined &&
+      spots.survey.isInitialBallot(event.ballot) &&
+      ballot === UNSEEN_BALLOT
+    )
+      return false;
     if (event.votes === undefined || event.floor !== undefined || hasInferredReport(event))
       return false;
     if (isEmptyPromise(event) && isPlausibleTrim(trace, line, { spots, slot })) return false;

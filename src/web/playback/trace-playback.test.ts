@@ -341,7 +341,7 @@ describe('per-node log files', () => {
       });
       // `lineAt` returns the event's complete JSON instead of the summary that the step list shows.
       expect(trace.playback!.lineAt(trace.firstViolationStep!)).toMatch(
-        /^n2\.ndjson, line 4:\n\{"at":"n2","kind":"promise","ballot":2,"votes":\[\]/,
+        /^n2\.ndjson, line 4:\n\{"at":"n2","i":2,"kind":"promise","ballot":2,"votes":\[\]\}$/,
       );
     },
   );
