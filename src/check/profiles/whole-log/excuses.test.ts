@@ -46,6 +46,18 @@ it('finds conflicting commits even if membership changes may be unlogged', () =>
   expect(checkInOrder(header, eventsOf(script)).verdict).toBe('unsafe');
 });
 
+it.each(['chosen 4', 'decided'])('lets promises deny a `%s` if no vote is logged', (commit) => {
+  const run = (lastAtN2: string): string =>
+    `${election('123')} n1 accept 4 1; n1 ${commit} 1;
+    n2 promise 5 to=n2 last=${lastAtN2}; n3 promise 5 to=n2 last=[0,0]`;
+  const headers: TraceHeader[] = [THREE, { ...THREE, complete: ['promise', 'accept'] }];
+  for (const header of headers)
+    for (const check of [checkInOrder, checkPerNode]) {
+      expect(check(header, eventsOf(run('[4,1]'))).verdict).toBe('conforms');
+      expect(check(header, eventsOf(run('[0,0]'))).verdict).toBe('inconclusive');
+    }
+});
+
 describe.each([
   ['total', checkInOrder],
   ['per-node', checkPerNode],

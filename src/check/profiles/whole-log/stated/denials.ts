@@ -78,12 +78,9 @@ export class Denials {
   }
 
   private recordCommit(event: ChosenEvent | DecidedEvent): void {
-    const { ballots, membership, symbols } = this.state;
+    const { ballots, membership } = this.state;
     const upto = Number(event.upto);
-    const ballot =
-      event.kind === 'chosen' && event.ballot !== undefined
-        ? symbols.rankOf(event.ballot)
-        : this.state.ballotDeciding(event.at, upto);
+    const ballot = this.ballotOf(event);
     if (upto > this.committedLength) {
       const quorums =
         ballot === undefined
@@ -102,6 +99,15 @@ export class Denials {
       if (upto > (this.namedVotes.get(key)?.upto ?? 0))
         this.namedVotes.set(key, { node, ballot, upto });
     }
+  }
+
+  private ballotOf(event: ChosenEvent | DecidedEvent): Ballot | undefined {
+    const { ballots, seenKinds, symbols } = this.state;
+    if (event.kind === 'chosen' && event.ballot !== undefined) return symbols.rankOf(event.ballot);
+    const ballot = this.state.ballotDeciding(event.at, Number(event.upto));
+    // Without votes, nothing shows that a deposed leader has followed its successor.
+    const mayBeDeposed = !seenKinds.has('accepted') && (ballot ?? 0) < ballots.highestLedBallot;
+    return mayBeDeposed ? undefined : ballot;
   }
 
   private recordTally(event: ChosenEvent | DecidedEvent, ballot: Ballot): void {
