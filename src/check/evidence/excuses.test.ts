@@ -259,3 +259,53 @@ describe.each<[string, TraceEvent[]]>([
     expect(await withVotesOf(['a'])).toContain(rule);
   });
 });
+
+describe.each<[string, string, TraceEvent[], Partial<TraceHeader>]>([
+  [
+    "only the leader's election and first proposals",
+    'vote-has-proposal',
+    [
+      ...emptyPromises(['b', 'c', 'd'], 1, 1),
+      ...['b', 'c', 'd'].map((node) => vote(node, 1, 1)),
+      decision('a', 1),
+      vote('a', 2, 1),
+      ...rounds(2, 12, 1),
+    ],
+    { order: 'per-node' },
+  ],
+  [
+    'many elections in the first slot',
+    'promise-has-prepare',
+    [{ at: 'a', kind: 'prepare', ballot: 42 }, ...emptyPromises(['b'], 40, 1), vote('c', 1, 36)],
+    { complete: ['prepare', 'promise'], events: 3 },
+  ],
+  [
+    "only the leader's initial configuration",
+    'leader-has-quorum',
+    [
+      { at: 'b', kind: 'configure', members: QUORUM },
+      { at: 'c', kind: 'configure', members: QUORUM },
+      { at: 'a', kind: 'promise', ballot: 1, to: 'a', last: [0, 0] },
+      { at: 'b', kind: 'promise', ballot: 1, to: 'a', last: [0, 0] },
+      { at: 'a', kind: 'accept', ballot: 1, upto: 1 },
+      { at: 'a', kind: 'accepted', ballot: 1, upto: 1 },
+      { at: 'b', kind: 'accepted', ballot: 1, upto: 1 },
+      { at: 'a', kind: 'chosen', ballot: 1, upto: 1 },
+    ],
+    {
+      profile: 'whole-log',
+      stamp: 'history',
+      activation: 'stop-sign',
+      complete: ['promise', 'accept', 'accepted', 'configure'],
+      events: 8,
+    },
+  ],
+])('a cut that removes %s', (_, rule, events, fields) => {
+  test('blames nobody, and does not pass', async () => {
+    expect(await outcomeOf(events, fields)).toMatch(/^may violate/);
+  });
+
+  test('is a violation if the trace declares that it begins with the run', async () => {
+    expect(await outcomeOf(events, { ...fields, since: 0 })).toContain(`violates ${rule}`);
+  });
+});

@@ -59,6 +59,8 @@ export class LogStart {
   firstKind: string | undefined;
   /** The ballot of the first prepare or proposal. */
   firstLedBallot: BallotToken | undefined;
+  /** True if a ballot that was reached from the start has a proposal before any prepare. */
+  beginsAsLeader = false;
   /** The ballot of the first promise or vote. */
   firstAcceptorBallot: BallotToken | undefined;
   /** The last slot in progress, as far as the first slot, vote and proposal show it. */
@@ -151,6 +153,8 @@ export class LogStart {
     if (ballot !== undefined) this.firstKind ??= kind;
     // A refused ballot is an old one, and says nothing about the node's own progress.
     if (kind !== 'nack') this.firstBallot ??= ballot;
+    if (kind === 'accept' && this.firstLedBallot === undefined)
+      this.beginsAsLeader = this.ballots.compareBallots(ballot!, this.firstBallot!) <= 0;
     if (kind === 'prepare' || kind === 'accept') this.firstLedBallot ??= ballot;
     if (kind === 'promise' || kind === 'accepted') this.firstAcceptorBallot ??= ballot;
 

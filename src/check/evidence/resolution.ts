@@ -126,7 +126,7 @@ const resolveFirst = (
 ): Resolution | undefined =>
   alternatives.reduce<Resolution | undefined>((found, each) => found ?? resolve(each), undefined);
 
-/** A trace that seems to begin with the run, and goes on, may be cut in its first slot or election. */
+/** A trace that seems to begin with the run may be cut in its first slot or election. */
 function resolveByUnseenCut(
   alternatives: readonly MissingEvents[],
   spots: BlindSpots,
@@ -134,11 +134,11 @@ function resolveByUnseenCut(
   const { start } = spots;
   // Nothing shows that a logged election is the first, and a missing prepare harms nobody.
   const needsPrepare = alternatives.every(({ kind }) => kind === 'prepare');
-  if (needsPrepare && spots.since === undefined && start.continuesAfter(HIGHEST_INITIAL_NUMBER))
+  if (needsPrepare && spots.since === undefined && start.mayBeWindow)
     return spots.withOpenStarts(() =>
       resolveFirst(alternatives, (each) => placeInBlindSpots(each, spots, true)),
     );
-  if (spots.startsLate || !start.continuesAfter(HIGHEST_INITIAL_NUMBER)) return undefined;
+  if (spots.startsLate || !start.mayBeWindow) return undefined;
   const seemsCut = spots.since !== undefined || start.lacksElection;
   const freshStarts = [...spots.survey.nodes.values()].filter((node) => node.start.isFresh);
   const precedesElection = ({ ballot }: MissingEvents): boolean =>

@@ -74,9 +74,17 @@ export class TraceStart {
   isUnclear(start: LogStart): boolean {
     const { opening, isFresh, initialKind } = start;
     if (!this.continuesAfter(HIGHEST_INITIAL_NUMBER) || this.joinsLoggedRun(start)) return false;
+    if (!this.isTotalOrder && this.lacksOwnElection(start)) return true;
     const joinsElection = this.isTotalOrder || isFresh || initialKind !== undefined;
     if (this.showsFirstElection) return !joinsElection && opening.skipsAhead;
     return opening.skipsAhead || this.header.complete.includes('promise');
+  }
+
+  /** Other nodes' files may show the election that a leader's file has lost. */
+  private lacksOwnElection({ beginsAsLeader, firstKind }: LogStart): boolean {
+    const { complete } = this.header;
+    const logsPhase1 = complete.includes('prepare') || complete.includes('promise');
+    return beginsAsLeader && logsPhase1 && !this.beginsElection(firstKind);
   }
 
   /** A new member's first entries say when it joined, not when its logging began. */
@@ -87,6 +95,14 @@ export class TraceStart {
       !isMultiPaxos(this.header) &&
       this.logStarts.some(({ firstProposedSlot }) => firstProposedSlot === 0)
     );
+  }
+
+  /** False for a trace that stays in its first slot, unless it begins among later elections. */
+  get mayBeWindow(): boolean {
+    if (this.continuesAfter(HIGHEST_INITIAL_NUMBER)) return true;
+    const { lowestBallot, isInitialBallot } = this.survey;
+    if (this.unit !== 'slot' || lowestBallot === undefined) return false;
+    return !isInitialBallot(lowestBallot) && !this.showsFirstElection;
   }
 
   continuesAfter(slot: number): boolean {

@@ -79,7 +79,7 @@ async function judge(checker: Checker, testCase: Case, isHealthy: boolean): Prom
   const blame = falseBlame(testCase, [result]);
   if (blame !== undefined) return { grade: 'wrong', text: `healthy, but ${verdict} and ${blame}` };
   if (blameOf(result) !== undefined)
-    return { grade: 'weak', text: 'healthy, blamed assuming run-start after an invisible cut' };
+    return { grade: 'wrong', text: `healthy, but ${verdict} and blamed assuming run-start` };
   return { grade: 'right', text: `healthy, ${verdict}` };
 }
 

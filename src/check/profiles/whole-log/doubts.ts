@@ -67,7 +67,7 @@ export class Doubts {
     if (!membership.mayChange || !blindSpots.mayLackEvents) return [];
     // Only a leader makes changes, so a silent node matters only if it may have led.
     const hasUnseenLeader = this.unproposedVoteLine < line;
-    return blindSpots.describe([]).filter((spot) => {
+    const spots = blindSpots.describe([]).filter((spot) => {
       switch (spot.kind) {
         case 'absent-member':
           return hasUnseenLeader;
@@ -85,6 +85,9 @@ export class Doubts {
           return spot.kind === 'lossy';
       }
     });
+    if (spots.length > 0 || blindSpots.since !== undefined) return spots;
+    // A cut before the first election shows only in the lack of an initial configuration.
+    return [...membership.unconfiguredLeaders].map((node) => blindSpots.describeOpenStart(node));
   }
 
   /** The open starts of the nodes that do not declare their initial logs. */

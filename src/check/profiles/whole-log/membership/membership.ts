@@ -65,6 +65,9 @@ export class Membership {
   hasUnplacedChange = false;
   /** The nodes that have been voters at some leader, or that a node has named as voters. */
   knownVoters: AcceptorSet = 0;
+  /** The nodes that led with the header's voters, although another node had started with others. */
+  readonly unconfiguredLeaders = new Set<string>();
+  private hasOtherInitialVoters = false;
   private hasLeaderUnderHeader = false;
   private readonly adoptions = new Map<string, Adoption>();
   private readonly initialAdoption: Adoption;
@@ -110,6 +113,10 @@ export class Membership {
   adopt(node: string, adoption: Adoption): void {
     this.adoptions.set(node, adoption);
     this.latestAdoption = adoption;
+    this.hasOtherInitialVoters ||=
+      !this.hasLeaderUnderHeader &&
+      adoption.appliedUpto === 0 &&
+      adoption.voters !== this.initialAdoption.voters;
   }
 
   /** Returns the configuration in force at a node, or the one that would be if it held `log`. */
@@ -168,6 +175,8 @@ export class Membership {
       const configuration = this.inForce(adoption, ballotState.log!);
       this.leaderships.set(ballotState, { adoption, configuration, countedLength: 0 });
       this.addVoters(configuration.voters);
+      if (configuration.line === 0 && this.hasOtherInitialVoters)
+        this.unconfiguredLeaders.add(node);
       this.hasLeaderUnderHeader ||= configuration.voters === this.votersTable.initial;
       return false;
     }
