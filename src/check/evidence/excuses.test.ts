@@ -274,6 +274,17 @@ describe.each<[string, string, TraceEvent[], Partial<TraceHeader>]>([
     { order: 'per-node' },
   ],
   [
+    'the prepare and a proposal, but no empty promise',
+    'vote-has-proposal',
+    [
+      ...emptyPromises(NODES, 1, 1),
+      vote('b', 1, 1),
+      ...rounds(1, 12, 1),
+      { at: 'b', kind: 'prepare', ballot: 2 },
+    ],
+    { complete: ['prepare', 'promise', 'accept', 'accepted'] },
+  ],
+  [
     'many elections in the first slot',
     'promise-has-prepare',
     [{ at: 'a', kind: 'prepare', ballot: 42 }, ...emptyPromises(['b'], 40, 1), vote('c', 1, 36)],

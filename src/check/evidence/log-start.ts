@@ -45,6 +45,9 @@ function highestDecidedSlotOf(event: TraceEvent): number | undefined {
 
 const KINDS_AFTER_DECISION = new Set(['chosen', 'decided', 'applied', 'snapshot', 'trim']);
 
+/** Bounds the memory for a trace that never completes a round. */
+const MAX_FIRST_ELECTIONS = 100;
+
 interface BallotRules {
   readonly compareBallots: (a: BallotToken, b: BallotToken) => number;
   readonly isInitialBallot: (ballot: BallotToken) => boolean;
@@ -76,6 +79,9 @@ export class LogStart {
   readonly newNodes = new Set<string>();
   /** True if the node begins outside the initial configuration, and then receives its entries. */
   joinsLater = false;
+  /** True if a promise before the first decision has no earlier prepare among these events. */
+  lacksPrepare = false;
+  private readonly preparedBallots = new Set<string>();
   private isOutsider = false;
   private knowsDecision = false;
   private hasVote = false;
@@ -100,6 +106,7 @@ export class LogStart {
       const highest = this.highestOpeningBallot;
       if (ballot !== undefined && this.ballots.compareBallots(ballot, highest ?? ballot) >= 0)
         this.highestOpeningBallot = ballot;
+      if (this.opening.lastSlotOfFirstRound < 0) this.recordPhase1(event);
       // An empty whole log has no slot.
       if (slot !== undefined && (slot > 0 || 'slot' in event))
         this.opening.recordEvent(event, slot);
@@ -109,6 +116,13 @@ export class LogStart {
     if (this.firstAcceptorBallot === undefined) this.recordFirstElection(event);
     if (this.firstSlot === undefined) this.recordJoining(event);
     this.updateStartingPoint(event);
+  }
+
+  private recordPhase1(event: TraceEvent): void {
+    if (this.preparedBallots.size > MAX_FIRST_ELECTIONS) return;
+    if (event.kind === 'prepare') this.preparedBallots.add(String(event.ballot));
+    else if (event.kind === 'promise')
+      this.lacksPrepare ||= !this.preparedBallots.has(String(event.ballot));
   }
 
   private recordJoining(event: TraceEvent): void {

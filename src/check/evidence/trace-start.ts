@@ -70,19 +70,20 @@ export class TraceStart {
     return !isInitialBallot(firstBallot) || compareBallots(lowestBallot, firstBallot) < 0;
   }
 
-  /** Returns true if the events begin in the first slot, but not as those of a run do, and go on. */
+  /** Returns true if the events begin in the first slot, but not as those of a run do. */
   isUnclear(start: LogStart): boolean {
     const { opening, isFresh, initialKind } = start;
-    if (!this.continuesAfter(HIGHEST_INITIAL_NUMBER) || this.joinsLoggedRun(start)) return false;
-    if (!this.isTotalOrder && this.lacksOwnElection(start)) return true;
+    if (!this.mayBeWindow || this.joinsLoggedRun(start)) return false;
+    if (this.lacksPartOfElection(start)) return true;
     const joinsElection = this.isTotalOrder || isFresh || initialKind !== undefined;
     if (this.showsFirstElection) return !joinsElection && opening.skipsAhead;
     return opening.skipsAhead || this.header.complete.includes('promise');
   }
 
-  /** Other nodes' files may show the election that a leader's file has lost. */
-  private lacksOwnElection({ beginsAsLeader, firstKind }: LogStart): boolean {
+  /** A cut may remove the leader's part of the first election and leave the empty promises. */
+  private lacksPartOfElection({ beginsAsLeader, firstKind, lacksPrepare }: LogStart): boolean {
     const { complete } = this.header;
+    if (this.isTotalOrder) return lacksPrepare && complete.includes('prepare');
     const logsPhase1 = complete.includes('prepare') || complete.includes('promise');
     return beginsAsLeader && logsPhase1 && !this.beginsElection(firstKind);
   }
