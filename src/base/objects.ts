@@ -7,6 +7,7 @@ export const omitUndefined = <T extends object>(fields: T): T =>
 
 type Fields = Readonly<Record<string, unknown>>;
 
+/** Returns true for an object or an array. */
 export const hasFields = (value: unknown): value is Fields =>
   typeof value === 'object' && value !== null;
 

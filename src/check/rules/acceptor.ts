@@ -36,7 +36,7 @@ import {
 } from './context.js';
 import { checkChosenAfterVote, checkChosenReport } from './learner.js';
 import { effectiveChosenReports, markIfConclusive } from './reports.js';
-import { narrowFoundationsByVote } from './hidden-promises.js';
+import { narrowJustificationsByVote } from './hidden-promises.js';
 import { hiddenVoteContext, mayBeUnloggedVote } from './hidden-votes.js';
 import { checkProposal } from './leader.js';
 import {
@@ -67,21 +67,20 @@ function onTrimmedPromise(checker: CheckerContext, event: PromiseEvent, line: nu
   if (!isComplete(checker, 'accepted')) return;
   const highestCastVote = highestVote(state.acceptors[acceptor]!.history);
   const context = { hasVoted: highestCastVote !== null, chosen: state.chosen };
-  checkRule(
-    checker,
-    'promise-covers-slots',
-    trimmedIsChosen,
+  checkRule(checker, {
+    rule: 'promise-covers-slots',
+    guard: trimmedIsChosen,
     context,
-    highestCastVote !== null,
+    isExercised: highestCastVote !== null,
     line,
-    () => ({
+    describeViolation: () => ({
       at: event.at,
       got: `a promise for ballot ${symbols.names.ballot(ballot)} that treats this slot as trimmed`,
       expected: `a report of ${showVote(highestCastVote, symbols.names)}`,
       because: [voteLine(checker, acceptor, highestCastVote)],
       needs: () => quorumOfVotes(checker, undefined),
     }),
-  );
+  });
   // A leader that uses this promise will assume that the acceptor never voted in the slot.
   if (highestCastVote !== null && state.chosen.length === 0)
     state.recordReply(acceptor, { kind: 'promise', ballot, vote: null }, line);
@@ -129,23 +128,18 @@ export function onPromise(checker: CheckerContext, event: PromiseEvent, line: nu
       `reports ${chosenValue === undefined ? showVote(promise.vote, names) : `${chosenValues.map(names.value).join(' and ')} as chosen`}`,
   };
   if (isComplete(checker, 'prepare')) {
-    checkRule(
-      checker,
-      'promise-has-prepare',
-      promiseHasPrepare,
-      {
-        ballot: promise.ballot,
-        prepares: state.prepares,
-      },
-      true,
+    checkRule(checker, {
+      rule: 'promise-has-prepare',
+      guard: promiseHasPrepare,
+      context: { ballot: promise.ballot, prepares: state.prepares },
       line,
-      () => ({
+      describeViolation: () => ({
         at,
         got: eventSite.got(),
         expected: 'an earlier prepare for this ballot',
         needs: () => [leaderMessage(checker, 'prepare', ballot)],
       }),
-    );
+    });
   }
   const substitute = chosenValue === undefined ? neededSubstitute(checker, event) : undefined;
   const isSubstitute = substitute !== undefined && allowsSubstitute(substitute);
@@ -161,17 +155,13 @@ export function onPromise(checker: CheckerContext, event: PromiseEvent, line: nu
     checkChosenReport(checker, 'promise-reports-highest-vote', value, eventSite);
   for (const proposal of substitutes) onSubstitute(checker, proposal, eventSite);
   if (!isSubstitute && chosenValue === undefined)
-    checkRule(
-      checker,
-      'promise-reports-highest-vote',
-      promiseReportsHighestVote,
-      {
-        history,
-        promise,
-      },
-      highestCastVote !== null || promise.vote !== null,
+    checkRule(checker, {
+      rule: 'promise-reports-highest-vote',
+      guard: promiseReportsHighestVote,
+      context: { history, promise },
+      isExercised: highestCastVote !== null || promise.vote !== null,
       line,
-      () => ({
+      describeViolation: () => ({
         at,
         got: eventSite.got(),
         expected: `a report of ${showVote(highestCastVote, names)}${floorAdvice(checker, event)}`,
@@ -187,22 +177,21 @@ export function onPromise(checker: CheckerContext, event: PromiseEvent, line: nu
           ...prerequisitesOfForgetting(checker, event),
         ],
       }),
-    );
-  checkRule(
-    checker,
-    'promise-monotone',
-    promiseMonotone,
-    { history, promise },
-    history.promises.length > 0,
+    });
+  checkRule(checker, {
+    rule: 'promise-monotone',
+    guard: promiseMonotone,
+    context: { history, promise },
+    isExercised: history.promises.length > 0,
     line,
-    () => ({
+    describeViolation: () => ({
       at,
       got: eventSite.got(),
       expected: `ballot ${names.ballot(highestPromise(history))} or higher`,
       needs: () => [ownEvent('promise', at, ballot, firstPromiseAbove(checker, acceptor, ballot))],
       because: [highestPromiseLine(checker, acceptor)],
     }),
-  );
+  });
   if (chosenValue === undefined && !isSubstitute) state.recordReply(acceptor, promise, line);
   else state.recordPromiseKeepingVote(acceptor, promise, line);
 }
@@ -282,20 +271,18 @@ function checkReportedVotes(
         history: checker.state.acceptors[acceptor]!.history,
         promise: { ...promise, vote },
       };
-      checkRule(
-        checker,
-        'promise-reports-highest-vote',
-        wasCastGuard,
+      checkRule(checker, {
+        rule: 'promise-reports-highest-vote',
+        guard: wasCastGuard,
         context,
-        true,
-        eventSite.line,
-        () => ({
+        line: eventSite.line,
+        describeViolation: () => ({
           at: eventSite.at,
           got: eventSite.got(),
           expected: 'a report of a vote that the acceptor cast',
           needs: () => earlierVotePrerequisite(checker, acceptor, vote),
         }),
-      );
+      });
     }
   }
 }
@@ -317,21 +304,20 @@ export function revealVote(
     ...eventSite,
     got: () => `${eventSite.got()}, which implies a vote for ${showVote(vote, symbols.names)}`,
   };
-  checkRule(
-    checker,
-    'promise-kept',
-    hiddenVoteWasPossible,
-    hiddenVoteContext(checker, acceptor, vote),
-    history.promises.length > 0,
-    eventSite.line,
-    () => ({
+  checkRule(checker, {
+    rule: 'promise-kept',
+    guard: hiddenVoteWasPossible,
+    context: hiddenVoteContext(checker, acceptor, vote),
+    isExercised: history.promises.length > 0,
+    line: eventSite.line,
+    describeViolation: () => ({
       at: eventSite.at,
       got: revealedSite.got(),
       expected: "a vote consistent with the acceptor's earlier promises",
       needs: () => earlierVotePrerequisite(checker, acceptor, vote),
       because: [highestPromiseLine(checker, acceptor)],
     }),
-  );
+  });
   checkVoteValue(checker, acceptor, vote, revealedSite);
   recordVote(checker, acceptor, vote, false, revealedSite);
 }
@@ -345,31 +331,29 @@ export function onAccepted(checker: CheckerContext, event: AcceptedEvent, line: 
   const vote = { ballot: symbols.rankOf(event.ballot), value: symbols.valueOf(event.value) };
   const eventSite: EventSite = { line, at, got: () => `a vote for ${showVote(vote, names)}` };
   const isCastNow = !mayBeUnloggedVote(checker, acceptor, vote);
-  checkRule(
-    checker,
-    'promise-kept',
-    isCastNow ? promiseKept : hiddenVoteWasPossible,
-    hiddenVoteContext(checker, acceptor, vote),
-    history.promises.length > 0,
+  checkRule(checker, {
+    rule: 'promise-kept',
+    guard: isCastNow ? promiseKept : hiddenVoteWasPossible,
+    context: hiddenVoteContext(checker, acceptor, vote),
+    isExercised: history.promises.length > 0,
     line,
-    () => ({
+    describeViolation: () => ({
       at,
       got: eventSite.got(),
       expected: `no new vote below ballot ${names.ballot(highestPromise(history))}`,
       needs: () => earlierVotePrerequisite(checker, acceptor, vote),
       because: [highestPromiseLine(checker, acceptor)],
     }),
-  );
+  });
   checkVoteValue(checker, acceptor, vote, eventSite);
   if (isCastNow)
-    checkRule(
-      checker,
-      'vote-monotone',
-      voteMonotone,
-      { history, vote },
-      history.votes.length > 0,
+    checkRule(checker, {
+      rule: 'vote-monotone',
+      guard: voteMonotone,
+      context: { history, vote },
+      isExercised: history.votes.length > 0,
       line,
-      () => {
+      describeViolation: () => {
         const highestCastVote = highestVote(history);
         return {
           at,
@@ -379,7 +363,7 @@ export function onAccepted(checker: CheckerContext, event: AcceptedEvent, line: 
           because: [voteLine(checker, acceptor, highestCastVote)],
         };
       },
-    );
+    });
   recordVote(checker, acceptor, vote, isCastNow, eventSite);
 }
 
@@ -393,7 +377,7 @@ function recordVote(
   const { chosen, acceptors } = checker.state;
   const isRepeat = hasVote(acceptors[acceptor]!.history, vote);
   checker.state.recordReply(acceptor, { kind: 'accepted', ...vote }, eventSite.line);
-  if (!isRepeat) narrowFoundationsByVote(checker, acceptor, vote, isCastNow, eventSite);
+  if (!isRepeat) narrowJustificationsByVote(checker, acceptor, vote, isCastNow, eventSite);
   checkChosenAfterVote(checker, chosen, eventSite);
 }
 
@@ -411,40 +395,33 @@ function checkVoteValue(
   const { names } = symbols;
   const { at, line, got: describeEvent } = eventSite;
   const { history } = state.acceptors[acceptor]!;
-  checkRule(
-    checker,
-    'one-vote-per-ballot',
-    oneVotePerBallot,
-    { history, vote },
-    !didNotVoteAt(history, vote.ballot),
+  checkRule(checker, {
+    rule: 'one-vote-per-ballot',
+    guard: oneVotePerBallot,
+    context: { history, vote },
+    isExercised: !didNotVoteAt(history, vote.ballot),
     line,
-    () => ({
+    describeViolation: () => ({
       at,
       got: describeEvent(),
       expected: "the same value as the acceptor's earlier vote in this ballot",
       because: [voteLine(checker, acceptor, vote)],
     }),
-  );
+  });
   if (isComplete(checker, 'accept')) {
-    checkRule(
-      checker,
-      'vote-has-proposal',
-      voteHasProposal,
-      {
-        accepts: state.accepts,
-        vote,
-        any: symbols.fast?.anyValue,
-      },
-      true,
+    checkRule(checker, {
+      rule: 'vote-has-proposal',
+      guard: voteHasProposal,
+      context: { accepts: state.accepts, vote, any: symbols.fast?.anyValue },
       line,
-      () => ({
+      describeViolation: () => ({
         at,
         got: describeEvent(),
         expected: 'an earlier accept with this ballot and value',
         because: acceptLines(checker, vote.ballot),
         needs: () => proposalFor(checker, vote),
       }),
-    );
+    });
   } else if (!valuesProposedIn(checker, vote.ballot).includes(vote.value)) {
     checkProposal(checker, vote, {
       ...eventSite,
@@ -466,9 +443,15 @@ export function onNack(checker: CheckerContext, event: NackEvent, line: number):
     ballot,
     isFastPaxos: symbols.fast !== undefined,
   };
-  checkRule(checker, 'needless-refusal', refusalIsNeeded, context, true, line, () => ({
-    at: event.at,
-    got: `a refusal of ${event.of}(${symbols.names.ballot(ballot)})`,
-    expected: `a ${event.of === 'prepare' ? 'promise' : 'vote'}, or no reply`,
-  }));
+  checkRule(checker, {
+    rule: 'needless-refusal',
+    guard: refusalIsNeeded,
+    context,
+    line,
+    describeViolation: () => ({
+      at: event.at,
+      got: `a refusal of ${event.of}(${symbols.names.ballot(ballot)})`,
+      expected: `a ${event.of === 'prepare' ? 'promise' : 'vote'}, or no reply`,
+    }),
+  });
 }

@@ -42,21 +42,19 @@ function checkNodeIsUp(checker: CheckerContext, event: TraceEvent, line: number)
   // Unless every restart is logged, the node may have restarted unnoticed, so an event after its
   // crash is no violation.
   if (isComplete(checker, 'restart'))
-    checkRule(
-      checker,
-      'down-is-silent',
-      downIsSilent,
-      { downSince: crashLine },
-      true,
+    checkRule(checker, {
+      rule: 'down-is-silent',
+      guard: downIsSilent,
+      context: { downSince: crashLine },
       line,
-      () => ({
+      describeViolation: () => ({
         at,
         got: `an event (${loggedEventOf(event).kind}) from a crashed node`,
         expected: 'a restart event first',
         because: [crashLine],
         needs: () => [{ ...ownEvent('restart', at), after: crashLine }],
       }),
-    );
+    });
   crashLineByNode.delete(at);
 }
 

@@ -76,25 +76,33 @@ export const createCheckerContext = <T extends SymbolTable>(symbols: T): Checker
 export const markExercised = ({ exercised }: CheckerContext, ruleId: RuleId): void =>
   void (exercised[ruleId]! += 1);
 
-/**
- * Evaluates a rule's condition and records a finding if it is false. Pass false for `isExercised`
- * if no earlier event could have made the rule fail; the check then does not count towards rule
- * coverage.
- */
-export function checkRule<C>(
-  checker: CheckerContext,
-  ruleId: RuleId,
-  guard: Guard<C>,
-  context: C,
-  isExercised: boolean,
-  line: number,
-  describeViolation: () => ViolationDetails,
-): void {
+/** One application of a rule to the event on `line`. */
+interface RuleCheck<C> {
+  readonly rule: RuleId;
+  readonly guard: Guard<C>;
+  /** The facts that the guard reads. */
+  readonly context: C;
+  /**
+   * False if no earlier event could have made the rule fail, so that a pass does not count towards
+   * rule coverage. The default is true.
+   */
+  readonly isExercised?: boolean;
+  readonly line: number;
+  readonly describeViolation: () => ViolationDetails;
+}
+
+/** Evaluates a rule's guard and records a finding if it does not hold. */
+export function checkRule<C>(checker: CheckerContext, check: RuleCheck<C>): void {
+  const { rule, guard, context, isExercised = true } = check;
   const isSatisfied = allows(guard, context);
-  if (isExercised || !isSatisfied) checker.exercised[ruleId] = (checker.exercised[ruleId] ?? 0) + 1;
-  if (isSatisfied) return;
+  if (isExercised || !isSatisfied) checker.exercised[rule] = (checker.exercised[rule] ?? 0) + 1;
+  if (!isSatisfied) recordViolation(checker, check);
+}
+
+function recordViolation<C>(checker: CheckerContext, check: RuleCheck<C>): void {
+  const { rule, guard, context, line, describeViolation } = check;
   if (checker.suspect !== undefined) {
-    checker.suspect(ruleId, line);
+    checker.suspect(rule, line);
     return;
   }
   const { at, got, expected, because = [], needs } = describeViolation();
@@ -107,8 +115,8 @@ export function checkRule<C>(
   ].sort((a, b) => a - b);
   const finding = {
     line,
-    rule: ruleId,
-    severity: ruleNamed(ruleId).severity,
+    rule,
+    severity: ruleNamed(rule).severity,
     at,
     blocked: blockedBy(guard, context, checker.symbols.names),
     expected,

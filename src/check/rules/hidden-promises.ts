@@ -23,7 +23,7 @@ import type { Ballot, Vote } from '../../../model/types.js';
 import { NO_BALLOT, sameVote } from '../../../model/types.js';
 import type { CheckerContext, EventSite } from './context.js';
 import { isComplete, checkRule } from './context.js';
-import type { TrackedFoundation } from './state.js';
+import type { TrackedJustification } from './state.js';
 import { anyPhase2Event } from './prerequisites.js';
 
 /**
@@ -144,7 +144,7 @@ function adoptionsWithHiddenVotes(
  * Uses a newly known vote to narrow down which unlogged promises can have justified the earlier
  * proposals. `isCastNow` is true if the vote was cast at this line and not earlier.
  */
-export function narrowFoundationsByVote(
+export function narrowJustificationsByVote(
   checker: CheckerContext,
   acceptor: number,
   vote: Vote,
@@ -168,7 +168,7 @@ export function narrowFoundationsByVote(
  * Narrows down which unlogged promises can have justified the earlier proposals, after an acceptor
  * logs its highest promised ballot.
  */
-export function narrowFoundationsByPromise(
+export function narrowJustificationsByPromise(
   checker: CheckerContext,
   acceptor: number,
   promisedBallot: Ballot,
@@ -184,7 +184,7 @@ export function narrowFoundationsByPromise(
 function narrowJustifications(
   checker: CheckerContext,
   site: EventSite,
-  narrowJustification: (justification: TrackedFoundation) => Justification,
+  narrowJustification: (justification: TrackedJustification) => Justification,
 ): void {
   const { state } = checker;
   if (state.justifications.length === 0 || !infersHiddenPromises(checker)) return;
@@ -218,15 +218,22 @@ function checkJustification(
   const { vote } = justification;
   const context = { justification, quorums: state.quorums };
   for (const [ruleId, guard] of JUSTIFICATION_RULES) {
-    checkRule(checker, ruleId, guard, context, isExercised, line, () => ({
-      at,
-      got: got(),
-      expected:
-        `a quorum that could have promised ballot ${symbols.names.ballot(vote.ballot)} ` +
-        `before ${symbols.names.value(vote.value)} was proposed in that ballot`,
-      because: [state.lineOf('accept', vote.ballot, vote.value)],
-      needs: () => anyPhase2Event(checker),
-    }));
+    checkRule(checker, {
+      rule: ruleId,
+      guard,
+      context,
+      isExercised,
+      line,
+      describeViolation: () => ({
+        at,
+        got: got(),
+        expected:
+          `a quorum that could have promised ballot ${symbols.names.ballot(vote.ballot)} ` +
+          `before ${symbols.names.value(vote.value)} was proposed in that ballot`,
+        because: [state.lineOf('accept', vote.ballot, vote.value)],
+        needs: () => anyPhase2Event(checker),
+      }),
+    });
   }
   return allows(hasJustification, context);
 }

@@ -80,15 +80,14 @@ function checkOwnership(
   const owner = keepsBallot
     ? node
     : (knownOwner?.node ?? (declaredOwner === at ? node : declaredOwner));
-  checkRule(
-    checker,
-    'ballot-owned',
-    ballotOwned,
-    { ballot, node, owner },
+  checkRule(checker, {
+    rule: 'ballot-owned',
+    guard: ballotOwned,
+    context: { ballot, node, owner },
     // A pair that names its sender tests no more than an integer would.
-    knownOwner !== undefined || (owner ?? node) !== node,
-    site.line,
-    () => ({
+    isExercised: knownOwner !== undefined || (owner ?? node) !== node,
+    line: site.line,
+    describeViolation: () => ({
       at,
       got: `${site.got()} from ${node}`,
       expected: hasRestarted
@@ -96,7 +95,7 @@ function checkOwnership(
         : `only ${owner ?? node} to send messages in this ballot`,
       because: [state.lineOf('owner', ballot)],
     }),
-  );
+  });
   if (
     hasRestarted &&
     !keepsBallot &&
@@ -165,32 +164,39 @@ export function checkProposal(
       state.acceptors.some((_, acceptor) => hasForgotten(acceptor)) &&
       !allows(leaderGuard(checker, id), context);
     const rule = isMisled ? 'promise-covers-slots' : id;
-    checkRule(checker, rule, leaderGuard(checker, id), context, isExercised, site.line, () => {
-      const promiseLines = state.acceptors.flatMap((_, acceptor) => [
-        state.lineOf('promise', acceptor, vote.ballot),
-        state.lineOf('floor', acceptor, vote.ballot),
-        state.lineOf('forgotten', acceptor, vote.ballot),
-      ]);
-      const usableAcceptors = isMisled
-        ? (usedAcceptors ?? [...state.acceptors.keys()]).filter(
-            (acceptor) => !hasForgotten(acceptor),
-          )
-        : usedAcceptors;
-      const citedLines =
-        id === 'one-value-per-ballot'
-          ? acceptLines(checker, vote.ballot)
-          : id === 'ballot-opened'
-            ? []
-            : promiseLines;
-      return {
-        at: site.at,
-        got: site.got(),
-        expected: isMisled
-          ? EXPECTED_IN_TRIMMED_SLOT
-          : describeExpectedProposal(checker, id, context),
-        because: citedLines,
-        needs: () => prerequisitesOfProposal(checker, id, context, site.at, usableAcceptors),
-      };
+    checkRule(checker, {
+      rule,
+      guard: leaderGuard(checker, id),
+      context,
+      isExercised,
+      line: site.line,
+      describeViolation: () => {
+        const promiseLines = state.acceptors.flatMap((_, acceptor) => [
+          state.lineOf('promise', acceptor, vote.ballot),
+          state.lineOf('floor', acceptor, vote.ballot),
+          state.lineOf('forgotten', acceptor, vote.ballot),
+        ]);
+        const usableAcceptors = isMisled
+          ? (usedAcceptors ?? [...state.acceptors.keys()]).filter(
+              (acceptor) => !hasForgotten(acceptor),
+            )
+          : usedAcceptors;
+        const citedLines =
+          id === 'one-value-per-ballot'
+            ? acceptLines(checker, vote.ballot)
+            : id === 'ballot-opened'
+              ? []
+              : promiseLines;
+        return {
+          at: site.at,
+          got: site.got(),
+          expected: isMisled
+            ? EXPECTED_IN_TRIMMED_SLOT
+            : describeExpectedProposal(checker, id, context),
+          because: citedLines,
+          needs: () => prerequisitesOfProposal(checker, id, context, site.at, usableAcceptors),
+        };
+      },
     });
   }
   if (

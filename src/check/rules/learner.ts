@@ -47,17 +47,12 @@ export function checkAgreement(checker: CheckerContext, site: EventSite): void {
   const { state } = checker;
   if (state.chosenOrDecided.length === 1) markExercised(checker, 'agreement');
   if (state.chosenOrDecided.length < 2) return;
-  checkRule(
-    checker,
-    'agreement',
-    agreement,
-    {
-      chosen: state.chosen,
-      decided: state.decided,
-    },
-    true,
-    site.line,
-    () => {
+  checkRule(checker, {
+    rule: 'agreement',
+    guard: agreement,
+    context: { chosen: state.chosen, decided: state.decided },
+    line: site.line,
+    describeViolation: () => {
       const quorumTallies = state.tallies.filter(({ vote, voters }) =>
         includesQuorum(quorumsIn(state.quorums, vote.ballot).phase2, voters),
       );
@@ -78,7 +73,7 @@ export function checkAgreement(checker: CheckerContext, site: EventSite): void {
         ],
       };
     },
-  );
+  });
 }
 
 /** Checks validity and agreement after a vote, which may have chosen a new value. */
@@ -155,16 +150,22 @@ export function onReplied(checker: CheckerContext, at: string, line: number): vo
   const chosen = areVotesComplete
     ? state.chosen
     : possibleQuorums(checker, state.accepts, undefined).possible.map(({ vote }) => vote.value);
-  checkRule(checker, 'decision-has-quorum', repliedSlotIsChosen, { chosen }, true, line, () => ({
-    at,
-    got: 'a reply that names the slot',
-    expected: 'earlier votes from a quorum in one ballot',
-    because: state.tallies.flatMap(({ vote, voters }) =>
-      membersOf(voters).map((acceptor) => state.lineOf('accepted', acceptor, vote.ballot)),
-    ),
-    needs: () =>
-      areVotesComplete ? quorumOfVotes(checker, undefined) : [leaderMessage(checker, 'accept')],
-  }));
+  checkRule(checker, {
+    rule: 'decision-has-quorum',
+    guard: repliedSlotIsChosen,
+    context: { chosen },
+    line,
+    describeViolation: () => ({
+      at,
+      got: 'a reply that names the slot',
+      expected: 'earlier votes from a quorum in one ballot',
+      because: state.tallies.flatMap(({ vote, voters }) =>
+        membersOf(voters).map((acceptor) => state.lineOf('accepted', acceptor, vote.ballot)),
+      ),
+      needs: () =>
+        areVotesComplete ? quorumOfVotes(checker, undefined) : [leaderMessage(checker, 'accept')],
+    }),
+  });
 }
 
 /** Returns true for a decision that its node reached by counting the votes itself. */
@@ -190,20 +191,12 @@ export function onDecided(
   };
   const { tallies, quorums } = state;
   if (isComplete(checker, 'accepted')) {
-    checkRule(
-      checker,
-      'decision-has-quorum',
-      decisionHasQuorum,
-      {
-        tallies,
-        quorums,
-        value,
-        ballot,
-        counted,
-      },
-      true,
+    checkRule(checker, {
+      rule: 'decision-has-quorum',
+      guard: decisionHasQuorum,
+      context: { tallies, quorums, value, ballot, counted },
       line,
-      () => {
+      describeViolation: () => {
         const voteLines = tallies
           .filter(({ vote }) => vote.value === value)
           .flatMap((tally) =>
@@ -219,41 +212,30 @@ export function onDecided(
           needs: () => quorumOfVotes(checker, value, ballot, counted),
         };
       },
-    );
+    });
   } else if (counted !== undefined)
-    checkRule(
-      checker,
-      'decision-has-quorum',
-      countedIsQuorum,
-      {
-        counted,
-        quorums,
-      },
-      true,
+    checkRule(checker, {
+      rule: 'decision-has-quorum',
+      guard: countedIsQuorum,
+      context: { counted, quorums },
       line,
-      () => ({ at, got: site.got(), expected: 'a phase 2 quorum' }),
-    );
+      describeViolation: () => ({ at, got: site.got(), expected: 'a phase 2 quorum' }),
+    });
   checkDecisionWasPossible(checker, { value, ballot, counted }, site);
   if (isComplete(checker, 'accept') && ballot !== undefined) {
-    checkRule(
-      checker,
-      'vote-has-proposal',
-      voteHasProposal,
-      {
-        accepts: state.accepts,
-        vote: { ballot, value },
-        any: symbols.fast?.anyValue,
-      },
-      true,
+    checkRule(checker, {
+      rule: 'vote-has-proposal',
+      guard: voteHasProposal,
+      context: { accepts: state.accepts, vote: { ballot, value }, any: symbols.fast?.anyValue },
       line,
-      () => ({
+      describeViolation: () => ({
         at,
         got: site.got(),
         expected: 'an earlier accept with this ballot and value',
         because: acceptLines(checker, ballot),
         needs: () => proposalFor(checker, { ballot, value }),
       }),
-    );
+    });
   } else if (
     ballot !== undefined &&
     symbols.isInOrder &&
@@ -292,17 +274,12 @@ function checkDecisionWasPossible(
   const proposals = state.accepts.filter(
     (accept) => accept.value === value && (ballot === undefined || accept.ballot === ballot),
   );
-  checkRule(
-    checker,
-    'decision-has-quorum',
-    decisionWasPossible,
-    {
-      value,
-      ...possibleQuorums(checker, proposals, counted),
-    },
-    true,
+  checkRule(checker, {
+    rule: 'decision-has-quorum',
+    guard: decisionWasPossible,
+    context: { value, ...possibleQuorums(checker, proposals, counted) },
     line,
-    () => {
+    describeViolation: () => {
       const promises = state.acceptors.flatMap(({ history }, acceptor) =>
         history.promises.map((promise) => state.lineOf('promise', acceptor, promise.ballot)),
       );
@@ -322,7 +299,7 @@ function checkDecisionWasPossible(
               : anyPhase2Event(checker),
       };
     },
-  );
+  });
 }
 
 /** Checks an event that reports a value as chosen. The report counts as the node's decision. */
@@ -334,14 +311,12 @@ export function checkChosenReport(
 ): void {
   const { state, symbols } = checker;
   if (isComplete(checker, 'accepted'))
-    checkRule(
-      checker,
+    checkRule(checker, {
       rule,
-      reportedValueIsChosen,
-      { value, chosen: state.chosen },
-      true,
-      site.line,
-      () => ({
+      guard: reportedValueIsChosen,
+      context: { value, chosen: state.chosen },
+      line: site.line,
+      describeViolation: () => ({
         at: site.at,
         got: site.got(),
         expected: `the acceptor's own vote, or earlier votes for ${symbols.names.value(value)} from a quorum`,
@@ -350,7 +325,7 @@ export function checkChosenReport(
         ),
         needs: () => quorumOfVotes(checker, value),
       }),
-    );
+    });
   checkDecisionWasPossible(checker, { value, ballot: undefined, counted: undefined }, site);
   recordDecision(checker, value, site);
 }
@@ -370,21 +345,19 @@ export function onApplied(checker: CheckerContext, event: AppliedEvent, line: nu
   ];
   if (areVotesComplete || areDecisionsComplete) {
     const applicableValues = areVotesComplete ? state.chosen : state.chosenOrDecided;
-    checkRule(
-      checker,
-      'applied-is-decided',
-      appliedIsDecided,
-      { value, decided: applicableValues },
-      true,
+    checkRule(checker, {
+      rule: 'applied-is-decided',
+      guard: appliedIsDecided,
+      context: { value, decided: applicableValues },
       line,
-      () => ({
+      describeViolation: () => ({
         at: event.at,
         got: site.got(),
         expected: 'the value chosen in this slot',
         needs: () => (areVotesComplete ? quorumOfVotes(checker, value) : [anyDecision(checker)]),
         because: state.decisionsByNode.map(({ node }) => state.lineOf('decided', node)),
       }),
-    );
+    });
   }
   recordDecision(checker, value, site);
 }
@@ -401,20 +374,19 @@ function recordDecision(
   const { at, line } = site;
   checkValidity(checker, value, site, ballot);
   const previousDecision = state.decisionOf(at);
-  checkRule(
-    checker,
-    'decision-stable',
-    decisionStable,
-    { value, before: previousDecision },
-    previousDecision !== undefined,
+  checkRule(checker, {
+    rule: 'decision-stable',
+    guard: decisionStable,
+    context: { value, before: previousDecision },
+    isExercised: previousDecision !== undefined,
     line,
-    () => ({
+    describeViolation: () => ({
       at,
       got: site.got(),
       expected: 'the value that this learner decided earlier',
       because: [state.lineOf('decided', at)],
     }),
-  );
+  });
   state.decide(at, value, line, hasSeenVotes);
   checkAgreement(checker, site);
 }
@@ -440,14 +412,12 @@ function checkValidity(
     checker.findings.some((finding) => finding.line === line && isSafetyFinding(finding))
   )
     return;
-  checkRule(
-    checker,
-    isNoop ? 'decision-has-quorum' : 'validity',
-    validity,
-    { value, proposed: validValues },
-    true,
+  checkRule(checker, {
+    rule: isNoop ? 'decision-has-quorum' : 'validity',
+    guard: validity,
+    context: { value, proposed: validValues },
     line,
-    () => ({
+    describeViolation: () => ({
       at,
       got: got(),
       expected:
@@ -460,7 +430,7 @@ function checkValidity(
           : proposalOfValue(checker, value, ballot),
       ],
     }),
-  );
+  });
 }
 
 /**

@@ -8,7 +8,7 @@ import { showVote } from '../../../model/types.js';
 import type { RestartEvent, StateEvent } from '../../trace/wire/wire.js';
 import type { CheckerContext } from './context.js';
 import { isComplete, checkRule, voteLine } from './context.js';
-import { narrowFoundationsByPromise } from './hidden-promises.js';
+import { narrowJustificationsByPromise } from './hidden-promises.js';
 import { mayBeUnloggedVote } from './hidden-votes.js';
 import { isNoBallot, translateVotes } from './symbol-table.js';
 import { ownEvent, proposalFor } from './prerequisites.js';
@@ -110,19 +110,13 @@ export function checkRecoveredState(
     )
       revealVote(checker, acceptor, recoveredVote, { line, at, got: describeEvent });
   const { history } = record;
-  checkRule(
-    checker,
-    'restart-remembers',
-    restartRemembers,
-    {
-      history,
-      promised: promisedBallot,
-      vote,
-      isPossible: wasPossible,
-    },
-    history.promises.length + history.votes.length > 0,
+  checkRule(checker, {
+    rule: 'restart-remembers',
+    guard: restartRemembers,
+    context: { history, promised: promisedBallot, vote, isPossible: wasPossible },
+    isExercised: history.promises.length + history.votes.length > 0,
     line,
-    () => ({
+    describeViolation: () => ({
       at,
       got: describeEvent(),
       expected: `promise ${names.ballot(highestPromise(history))} and ${showVote(highestVote(history), names)}`,
@@ -135,9 +129,13 @@ export function checkRecoveredState(
         voteLine(checker, acceptor, highestVote(history)),
       ],
     }),
-  );
+  });
   if (promisedBallot !== undefined)
-    narrowFoundationsByPromise(checker, acceptor, promisedBallot, { line, at, got: describeEvent });
+    narrowJustificationsByPromise(checker, acceptor, promisedBallot, {
+      line,
+      at,
+      got: describeEvent,
+    });
   return {
     acceptor,
     state: {

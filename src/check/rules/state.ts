@@ -42,7 +42,7 @@ export interface AcceptorRecord {
  * The unlogged promises that may justify a proposal, and the proposal's position among all
  * proposals.
  */
-export interface TrackedFoundation extends Justification {
+export interface TrackedJustification extends Justification {
   /**
    * The acceptors whose promises the leader may have used: the quorum that its proposal names, or
    * else all acceptors.
@@ -76,7 +76,7 @@ export class CheckState {
    */
   lateProposals: readonly Tally[] = [];
   /** One entry for each proposal that unlogged promises must justify. */
-  justifications: readonly TrackedFoundation[] = [];
+  justifications: readonly TrackedJustification[] = [];
   decisionsByNode: readonly (Decision & { readonly node: string })[] = [];
   /** True once a promise has left out this slot because its acceptor trimmed the slot. */
   isTrimmed = false;

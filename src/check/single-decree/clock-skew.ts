@@ -133,14 +133,14 @@ const isExplainedBySkew = (finding: Finding, { lines }: ClockSkew): boolean =>
 
 /** Returns true if the clock skew accounts for every finding and the reordered traces have none. */
 function isCleanAfterReordering(
-  { findings, log, untold }: Analysis,
+  { findings, log, untold: partialEvents }: Analysis,
   clockSkew: ClockSkew,
   reorderedTraces: readonly MergedTrace[],
 ): boolean {
   const isNodeLevelFinding = ({ severity, slot }: Finding): boolean =>
     severity !== 'warning' && log !== undefined && slot === undefined;
   if (
-    untold !== undefined ||
+    partialEvents !== undefined ||
     findings.some(
       (finding) => isNodeLevelFinding(finding) || !isExplainedBySkew(finding, clockSkew),
     )

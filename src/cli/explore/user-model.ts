@@ -13,6 +13,7 @@ import { formatValue } from '../../report/explore/general/state-text.js';
 import { showText } from '../../trace/parse/show.js';
 import { NODE_MODEL_HINT } from '../../web/playback/model-file.js';
 import { redirectModuleOutput } from '../terminal/print.js';
+import { hasFields } from '../../base/objects.js';
 import { UsageError } from '../../base/usage-error.js';
 import type { ExploreOptions } from './explore-options.js';
 import { exploreGeneralModel } from './general.js';
@@ -69,8 +70,6 @@ async function importModule(file: string): Promise<Fields> {
   return (await import(pathToFileURL(path).href)) as Fields;
 }
 
-const isObject = (value: unknown): value is Fields => typeof value === 'object' && value !== null;
-
 /** Returns the model file's `convertEvent` export. Node evaluates a file only once. */
 export async function loadConvertEvent(file: string): Promise<unknown> {
   const moduleExports = await importModule(file);
@@ -92,7 +91,7 @@ function selectExport(moduleExports: Fields): unknown {
   const value = moduleExports[names.includes('default') ? 'default' : names[0]!];
   // Node presents all exports of a CommonJS module as the fields of its default export.
   const holdsExports =
-    isObject(value) &&
+    hasFields(value) &&
     !('initial' in value) &&
     !('next' in value) &&
     ('default' in value || modelNamesIn(value).length === 1);
@@ -119,7 +118,7 @@ const expectFunction = (place: string, value: unknown): void =>
 const PROPERTY_KINDS: readonly unknown[] = ['state', 'step', 'possibility', 'recoverable'];
 
 function asProtocol(value: unknown): Protocol<unknown, unknown> {
-  expectShape(isObject(value), 'the model', 'an object', value);
+  expectShape(hasFields(value), 'the model', 'an object', value);
   if ('nodes' in value && !('next' in value))
     throw new ModelError(
       'MODULE_SHAPE',
@@ -132,7 +131,7 @@ function asProtocol(value: unknown): Protocol<unknown, unknown> {
   expectShape(Array.isArray(properties), '"properties"', 'an array', properties);
   for (const [index, property] of (properties as unknown[]).entries()) {
     const place = `properties[${index}]`;
-    expectShape(isObject(property), place, 'an object with name, kind and holds', property);
+    expectShape(hasFields(property), place, 'an object with name, kind and holds', property);
     expectShape(typeof property.name === 'string', `${place}.name`, 'a string', property.name);
     expectShape(
       PROPERTY_KINDS.includes(property.kind),

@@ -1,4 +1,5 @@
 /** Parses the output of `paxcheck drive --role cluster --json --shard i/n`. */
+import { hasFields } from '../../base/objects.js';
 import type { Shard } from '../../base/shard.js';
 import { parseShard } from '../../base/shard.js';
 import type { ClusterReport } from '../../drive/drive.js';
@@ -23,10 +24,8 @@ export interface FailedJob {
 type Test = (value: unknown) => boolean;
 
 const isString: Test = (value) => typeof value === 'string';
-const isObject = (value: unknown): value is JsonObject =>
-  typeof value === 'object' && value !== null;
-const isCounts: Test = (value) => isObject(value) && Object.values(value).every(isCount);
-const isFlags: Test = (value) => isObject(value) && Object.values(value).every(isBoolean);
+const isCounts: Test = (value) => hasFields(value) && Object.values(value).every(isCount);
+const isFlags: Test = (value) => hasFields(value) && Object.values(value).every(isBoolean);
 const listOf =
   (test: Test): Test =>
   (value) =>
@@ -34,13 +33,13 @@ const listOf =
 const objectWith =
   (tests: Readonly<Record<string, Test>>): Test =>
   (value) =>
-    isObject(value) && Object.entries(tests).every(([name, test]) => test(value[name]));
+    hasFields(value) && Object.entries(tests).every(([name, test]) => test(value[name]));
 
 const isCoverage: Test = (value) =>
-  isObject(value) &&
+  hasFields(value) &&
   (value.requiredKinds === undefined || isFlags(value.requiredKinds)) &&
   Object.entries(NO_COVERAGE).every(([name, zero]) =>
-    isObject(zero) ? isCounts(value[name]) : isCount(value[name]) || value[name] === zero,
+    hasFields(zero) ? isCounts(value[name]) : isCount(value[name]) || value[name] === zero,
   );
 
 /** The fields that merging reads, each with its test and its description for errors. */
@@ -63,7 +62,7 @@ export function parseDriveLine(
   sourcePosition: Required<SourcePosition>,
 ): ShardResult | FailedJob {
   const { file } = sourcePosition;
-  if (isObject(data.error)) return { file, message: String(data.error.message).split('\n')[0]! };
+  if (hasFields(data.error)) return { file, message: String(data.error.message).split('\n')[0]! };
   if (data.shard === undefined)
     throw traceError(
       'MISSING_FIELD',

@@ -74,7 +74,13 @@ export class CommandFindings {
         : this.doubts.size >= MAX_DOUBTFUL_FINDINGS
     )
       return isDefinite;
-    checkRule(this.context, rule, guard, guardContext, true, line, () => ({ at, ...details }));
+    checkRule(this.context, {
+      rule,
+      guard,
+      context: guardContext,
+      line,
+      describeViolation: () => ({ at, ...details }),
+    });
     // A wrong execution has already changed a replica's state, so its impact needs no search.
     findings.push({
       ...findings.pop()!,

@@ -286,14 +286,12 @@ export class Configurations {
       return;
     }
     const findingCount = checkerContext.findings.length;
-    checkRule(
-      checkerContext,
-      'configuration-of-slot',
-      configurationOfSlot,
+    checkRule(checkerContext, {
+      rule: 'configuration-of-slot',
+      guard: configurationOfSlot,
       context,
-      true,
       line,
-      () => ({
+      describeViolation: () => ({
         at,
         got: `configure: epoch ${configuration.epoch} from slot ${configuration.from}`,
         because,
@@ -304,7 +302,7 @@ export class Configurations {
               ? `this configuration to be adopted before slot ${earlyUse} is used`
               : 'epochs whose first slots are in ascending order',
       }),
-    );
+    });
     const isOnlyLate = allows(configurationOfSlot, { ...context, prematureSlot: undefined });
     for (const finding of checkerContext.findings.slice(findingCount))
       this.conflicts.push({
@@ -323,11 +321,17 @@ export class Configurations {
     if (this.checkedQuorums.has(quorums) || this.conflicts.length >= MAX_CONFLICTS) return;
     this.checkedQuorums.add(quorums);
     const findingCount = checkerContext.findings.length;
-    checkRule(checkerContext, 'quorums-intersect', quorumsIntersect, quorums, true, line, () => ({
-      at,
-      got: quorums.name,
-      expected: 'phase 1 and phase 2 quorums that intersect',
-    }));
+    checkRule(checkerContext, {
+      rule: 'quorums-intersect',
+      guard: quorumsIntersect,
+      context: quorums,
+      line,
+      describeViolation: () => ({
+        at,
+        got: quorums.name,
+        expected: 'phase 1 and phase 2 quorums that intersect',
+      }),
+    });
     for (const finding of checkerContext.findings.slice(findingCount))
       this.conflicts.push({ finding, quorumMixes: () => [quorums] });
   }

@@ -73,24 +73,19 @@ export class ApplyOrder {
       isComplete(checkerContext, 'applied') &&
       isComplete(checkerContext, 'snapshot');
     const findingIndex = checkerContext.findings.length;
-    checkRule(
-      checkerContext,
-      'applied-in-order',
-      appliedInOrder,
-      {
-        progress: applyProgress,
-        slot,
-        maySkipSlots,
-      },
+    checkRule(checkerContext, {
+      rule: 'applied-in-order',
+      guard: appliedInOrder,
+      context: { progress: applyProgress, slot, maySkipSlots },
       isExercised,
       line,
-      () => ({
+      describeViolation: () => ({
         at,
         got: `applied: slot ${slot}`,
         expected: `slot ${next ?? 0}`,
         because: [previousPosition.line],
       }),
-    );
+    });
     if (
       checkerContext.findings.length > findingIndex &&
       slot > next! &&

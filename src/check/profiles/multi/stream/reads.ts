@@ -55,20 +55,19 @@ export class ReadChecker {
     if (pendingRead === undefined) this.passedOver.add('no-start', { event, line });
     else {
       const { slot } = pendingRead.highestObservedSlots;
-      checkRule(
-        this.checkerContext,
-        'read-is-fresh',
-        readIsFresh,
-        { lastReadSlot: upto, acknowledgedSlot: slot },
-        slot >= 0,
+      checkRule(this.checkerContext, {
+        rule: 'read-is-fresh',
+        guard: readIsFresh,
+        context: { lastReadSlot: upto, acknowledgedSlot: slot },
+        isExercised: slot >= 0,
         line,
-        () => ({
+        describeViolation: () => ({
           at,
           got: `a read that includes only the slots up to ${upto}`,
           expected: `a read that includes slot ${slot}`,
           because: [pendingRead.highestObservedSlots.line, pendingRead.line],
         }),
-      );
+      });
     }
     // Record the slot that this read observed, because later reads must not return an older state.
     this.recordObserved(scope, { slot: upto, line });

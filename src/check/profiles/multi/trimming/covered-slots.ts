@@ -121,16 +121,17 @@ export class CoveredSlots {
     const findings: Finding[] = [];
     checkRule(
       { ...this.checkerContext, findings },
-      RULE,
-      snapshotIsChosen,
-      { lastCoveredSlot: upto, unchosenSlot: slot },
-      true,
-      line,
-      () => ({
-        at: event.at,
-        got: `a ${event.kind} up to slot ${upto}`,
-        expected: `earlier votes from a quorum in slot ${slot}`,
-      }),
+      {
+        rule: RULE,
+        guard: snapshotIsChosen,
+        context: { lastCoveredSlot: upto, unchosenSlot: slot },
+        line,
+        describeViolation: () => ({
+          at: event.at,
+          got: `a ${event.kind} up to slot ${upto}`,
+          expected: `earlier votes from a quorum in slot ${slot}`,
+        }),
+      },
     );
     return findings.map((finding) => ({ finding: { ...finding, slot }, resolution }));
   }

@@ -42,11 +42,17 @@ export class SnapshotStates {
       return;
     }
     const context = { state, earlierState: first.state };
-    checkRule(this.checkerContext, 'snapshots-agree', snapshotsAgree, context, true, line, () => ({
-      at,
-      got: `a snapshot up to slot ${upto} with the state ${state}`,
-      expected: `the state ${first.state}, as in the snapshot of ${first.at}`,
-      because: [first.line],
-    }));
+    checkRule(this.checkerContext, {
+      rule: 'snapshots-agree',
+      guard: snapshotsAgree,
+      context,
+      line,
+      describeViolation: () => ({
+        at,
+        got: `a snapshot up to slot ${upto} with the state ${state}`,
+        expected: `the state ${first.state}, as in the snapshot of ${first.at}`,
+        because: [first.line],
+      }),
+    });
   }
 }
