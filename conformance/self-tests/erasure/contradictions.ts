@@ -7,11 +7,11 @@ import { isDecision } from './run.js';
 type PairTest = (
   earlier: RunEvent,
   later: RunEvent,
-  profile: ErasureProfile & RunHeader,
+  profile: ErasureProfile & RunHeader & Pick<Run, 'events'>,
 ) => boolean;
 
 function somePair({ header, events }: Run, test: PairTest): boolean {
-  const profile = { ...header, ...profileOf(header) };
+  const profile = { ...header, ...profileOf(header), events };
   return events.some((earlier, index) =>
     events.some((later, laterIndex) => laterIndex > index && test(earlier, later, profile)),
   );
@@ -63,6 +63,18 @@ const voteViolatesPromise: PairTest = (promise, vote, { decides }) =>
   isVoteBelowPromise(vote, promise) &&
   (decides === 'prefixes' || reportedBallot(promise, vote.slot) < vote.ballot!);
 
+/** An acceptor may drop its vote once it and every leader have decided the slot (spec/multi.md). */
+const mayFollowSilentTrim: PairTest = ({ slot }, promise, { decides, nodes, events }) => {
+  const hasDecided = (node: string, lines: readonly RunEvent[]): boolean =>
+    lines.some((event) => event.at === node && event.slot === slot && showsDecision(event));
+  return (
+    decides === 'slots' &&
+    reportedBallot(promise, slot) === 0 &&
+    hasDecided(promise.at, events.slice(0, events.indexOf(promise))) &&
+    nodes.every(({ id, roles }) => !roles.includes('leader') || hasDecided(id, events))
+  );
+};
+
 /** Only in Raft does no leader ever make a follower's replicated log empty. */
 const promiseOmitsVote: PairTest = (vote, promise, { decides, stamp }) =>
   isVoteBelowPromise(vote, promise) &&
@@ -72,6 +84,9 @@ const promiseOmitsVote: PairTest = (vote, promise, { decides, stamp }) =>
       typeof promise.last === 'object' &&
       promise.last[1] === 0
     : reportedBallot(promise, vote.slot) < vote.ballot!);
+
+const promiseHidesVote: PairTest = (...pair) =>
+  promiseOmitsVote(...pair) && !mayFollowSilentTrim(...pair);
 
 const restartForgetsPromise: PairTest = (promise, { kind, at, promised = Infinity }) =>
   promise.kind === 'promise' &&
@@ -100,7 +115,7 @@ function overwritesChosenEntries({ header, events }: Run): boolean {
 const RULE_VIOLATIONS = [
   twoValuesInBallot,
   voteViolatesPromise,
-  promiseOmitsVote,
+  promiseHidesVote,
   restartForgetsPromise,
   losesChosenEntries,
 ];
