@@ -285,6 +285,18 @@ describe.each<[string, string, TraceEvent[], Partial<TraceHeader>]>([
     { complete: ['prepare', 'promise', 'accept', 'accepted'] },
   ],
   [
+    "a leader's own promise before it resends the prepare",
+    'accept-has-quorum',
+    [
+      { at: 'a', kind: 'prepare', ballot: 1 },
+      ...emptyPromises(['a', 'b', 'c', 'd'], 1, 1),
+      { at: 'e', kind: 'prepare', ballot: 5 },
+      ...emptyPromises(['b', 'c'], 5, 1),
+      ...rounds(1, 12, 5),
+    ],
+    { order: 'per-node', complete: ['prepare', 'promise', 'accept', 'accepted'] },
+  ],
+  [
     'many elections in the first slot',
     'promise-has-prepare',
     [{ at: 'a', kind: 'prepare', ballot: 42 }, ...emptyPromises(['b'], 40, 1), vote('c', 1, 36)],
@@ -308,6 +320,7 @@ describe.each<[string, string, TraceEvent[], Partial<TraceHeader>]>([
       stamp: 'history',
       activation: 'stop-sign',
       complete: ['promise', 'accept', 'accepted', 'configure'],
+      since: 1,
       events: 8,
     },
   ],

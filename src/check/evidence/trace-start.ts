@@ -76,8 +76,16 @@ export class TraceStart {
     if (!this.mayBeWindow || this.joinsLoggedRun(start)) return false;
     if (this.lacksPartOfElection(start)) return true;
     const joinsElection = this.isTotalOrder || isFresh || initialKind !== undefined;
-    if (this.showsFirstElection) return !joinsElection && opening.skipsAhead;
+    if (this.showsFirstElection)
+      return !joinsElection && (opening.skipsAhead || this.missesFirstBallot(start));
     return opening.skipsAhead || this.header.complete.includes('promise');
+  }
+
+  private missesFirstBallot({ firstAcceptorBallot }: LogStart): boolean {
+    const { lowestBallot, compareBallots } = this.survey;
+    if (lowestBallot === undefined || firstAcceptorBallot === undefined) return false;
+    const logsPromises = this.header.complete.includes('promise');
+    return logsPromises && compareBallots(lowestBallot, firstAcceptorBallot) < 0;
   }
 
   /** A cut may remove the leader's part of the first election and leave the empty promises. */

@@ -85,7 +85,7 @@ export class Doubts {
           return spot.kind === 'lossy';
       }
     });
-    if (spots.length > 0 || blindSpots.since !== undefined) return spots;
+    if (spots.length > 0 || blindSpots.since === 0) return spots;
     // A cut before the first election shows only in the lack of an initial configuration.
     return [...membership.unconfiguredLeaders].map((node) => blindSpots.describeOpenStart(node));
   }
