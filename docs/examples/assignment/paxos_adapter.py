@@ -3,8 +3,9 @@
 import json
 from typing import Any
 
-import paxos
 from paxos_runner import Json, Start
+
+import paxos
 
 ABILITIES = {"restart", "retry", "wide-ballots", "any-strings"}
 PROFILES = {"synod"}

@@ -5,8 +5,9 @@ The events come from the roles' messages, so a solution need not report any.
 
 from typing import Any
 
-import paxos
 from paxos_host import Host, Json, Request
+
+import paxos
 
 RETRY_RANGE_MS = (200, 500)
 
