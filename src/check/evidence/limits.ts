@@ -1,6 +1,6 @@
 /**
  * The limits that can leave a check without a verdict. `--limit NAME=N` and `CheckOptions.limits`
- * override the defaults. docs/reference/verdicts.md describes each limit.
+ * override the defaults. docs/reference/limits.md describes each limit.
  * src/cli/check/runs/limit-option.test.ts checks that.
  */
 export const DEFAULT_LIMITS = {

@@ -35,7 +35,7 @@ describe('--limit', () => {
   });
 
   it('has every limit and its default in the manual', () => {
-    const manual = readFileSync(new URL('../../../../docs/reference/verdicts.md', import.meta.url));
+    const manual = readFileSync(new URL('../../../../docs/reference/limits.md', import.meta.url));
     for (const [name, value] of Object.entries(DEFAULT_LIMITS))
       expect(String(manual)).toContain(`| \`${name}\` | ${count(value)} |`);
   });
