@@ -57,9 +57,9 @@ describe('built-in maps', () => {
     });
   });
 
-  test.each(builtInMapNames())('%s has a row in the guide, labelled if experimental', (name) => {
-    const guide = new URL('../../docs/guides/production-logs.md', import.meta.url);
-    const firstCells = readFileSync(guide, 'utf8').match(/^\|[^|]*/gm)!;
+  test.each(builtInMapNames())('%s has a row in the manual, labelled if experimental', (name) => {
+    const page = new URL('../../docs/reference/built-in-maps.md', import.meta.url);
+    const firstCells = readFileSync(page, 'utf8').match(/^\|[^|]*/gm)!;
     const cell = firstCells.find((text) => text.includes(`\`${name}\``));
     expect(cell?.includes('experimental')).toBe(builtInMap(name)!.source.experimental === true);
   });
