@@ -131,7 +131,7 @@ const isTraceLine = new Ajv2020({
   messages: false,
 }).compile<TraceLine>(schema);
 
-const HEADER_HINT = `write {"format":"${MODEL_TRACE_FORMAT}","version":"1.0"}; docs/guides/model-traces.md lists the other fields`;
+const HEADER_HINT = `write {"format":"${MODEL_TRACE_FORMAT}","version":"1.0"}; docs/reference/model-trace-format.md lists the other fields`;
 const EVENT_HINT =
   'log a receive as {"from":SENDER,"message":...} and a send as {"to":RECEIVER,"message":...}, and ' +
   'name the node that logs the line in "node"; see docs/guides/model-traces.md';
