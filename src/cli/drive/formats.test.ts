@@ -1,6 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { AcceptorReport } from '../../drive/drive.js';
 import { DriverError, describeReport, driveModule, loadModule } from '../../drive/drive.js';
@@ -30,7 +31,7 @@ beforeAll(async () => {
   const drive = async (name: string): Promise<AcceptorReport> =>
     driveModule(
       await loadModule(
-        new URL(`../../../conformance/subjects/${name}.ts`, import.meta.url).pathname,
+        fileURLToPath(new URL(`../../../conformance/subjects/${name}.ts`, import.meta.url)),
       ),
       `${name}.ts`,
       { length: 3 },

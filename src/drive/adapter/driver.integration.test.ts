@@ -150,12 +150,12 @@ describe('adapter failures are reported as adapter errors, not as violations', (
     [
       'a folder',
       resolvePath('../../../conformance/adapters'),
-      /"\S*adapters" is not an executable file/,
+      /".*adapters" is not an executable file/,
     ],
     [
       'a file that may not be executed',
       resolvePath('driver.ts'),
-      /"\S*driver.ts" is not an executable file/,
+      /".*driver.ts" is not an executable file/,
     ],
     ['no name at all', '', /cannot be starte[^]*empty/],
   ])('reports ADAPTER_NOT_FOUND if the command is %s', async (_, program, message) => {

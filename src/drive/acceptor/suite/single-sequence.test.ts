@@ -1,4 +1,5 @@
 import fc from 'fast-check';
+import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import { createModuleTarget, driveInputs, loadModule } from '../../drive.js';
 import { parseInputs } from './parse-inputs.js';
@@ -72,7 +73,7 @@ describe('parsing input sequences', () => {
 const runOnSeedAcceptor = async (text: string): ReturnType<typeof driveInputs> => {
   const parsedInputs = parseInputs(text);
   if ('errorOffset' in parsedInputs) throw new Error(text);
-  const path = new URL('../../../../conformance/subjects/seed.ts', import.meta.url).pathname;
+  const path = fileURLToPath(new URL('../../../../conformance/subjects/seed.ts', import.meta.url));
   return driveInputs(createModuleTarget(await loadModule(path), 'seed.ts', {}), parsedInputs);
 };
 
