@@ -6,6 +6,7 @@ import { createRequire } from 'node:module';
 import process from 'node:process';
 
 /** @import * as Swc from '@swc/wasm-typescript' */
+/** @import * as TsNode from 'ts-node' */
 
 const COMPILER_OPTIONS = {
   target: 'ES2022',
@@ -43,22 +44,26 @@ function versionOf(name) {
 const hasTsNode =
   versionOf('ts-node') !== undefined && /^[56]\./.test(versionOf('typescript') ?? '');
 
-/** @returns {Promise<(source: string, path: string) => string>} */
-export const createCompiler = async () =>
-  hasTsNode ? createTsNodeCompiler() : createSwcCompiler();
+/** @returns {(source: string, path: string) => string} */
+export const createCompiler = () => (hasTsNode ? createTsNodeCompiler() : createSwcCompiler());
 
 /**
  * Creates a ts-node compiler that ignores the current folder's tsconfig.json and TypeScript, which
  * belong to the user's project.
  */
-async function createTsNodeCompiler() {
-  const { create } = (await import('ts-node')).default;
+function createTsNodeCompiler() {
+  const { create } = /** @type {(name: string) => typeof TsNode} */ (require)('ts-node');
   const service = create({
     compiler: require.resolve('typescript'),
     skipProject: true,
     transpileOnly: true,
     compilerOptions: COMPILER_OPTIONS,
   });
+  // ts-node takes over this thread's stack traces, but has no source maps for cached files.
+  const requireFromTsNode = /** @type {(name: string) => { uninstall: () => void }} */ (
+    createRequire(require.resolve('ts-node'))
+  );
+  requireFromTsNode('@cspotcode/source-map-support').uninstall();
   return service.compile.bind(service);
 }
 

@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 
@@ -76,4 +76,45 @@ describe('the TypeScript loader without ts-node', () => {
     }
     expect(run()).toEqual(['42\n', '', 0]);
   });
+});
+
+describe('the TypeScript loader of a checkout', () => {
+  /** Writes the files into a new folder, so that none is cached, and runs main.ts. */
+  function runProject(files: Readonly<Record<string, string>>): unknown[] {
+    const cwd = mkdtempSync(join(folder, 'a project '));
+    for (const [name, text] of Object.entries(files)) {
+      mkdirSync(dirname(join(cwd, name)), { recursive: true });
+      writeFileSync(join(cwd, name), text);
+    }
+    const { stdout, stderr, status } = spawnSync(
+      process.execPath,
+      ['--import', new URL('register.mjs', import.meta.url).href, 'main.ts'],
+      { cwd, encoding: 'utf8' },
+    );
+    return [stdout, stderr, status];
+  }
+
+  it('substitutes TypeScript only for a missing file, and never in `require`', () =>
+    expect(
+      runProject({
+        'main.ts':
+          "import './a'; import './b'; import './c.mjs'; import './d.mjs'; import './e.cjs';",
+        'a.ts': "console.log('a.ts');",
+        'b/index.ts': "console.log('b/index.ts');",
+        'c.mts': "console.log('c.mts');",
+        'd.mjs': "console.log('d.mjs');",
+        'd.mts': "console.log('d.mts');",
+        'e.cjs': "require('./f');",
+        'f.js': "console.log('f.js');",
+        'f.ts': "console.log('f.ts');",
+      }),
+    ).toEqual(['a.ts\nb/index.ts\nc.mts\nd.mjs\nf.js\n', '', 0]));
+
+  it('leaves stack traces to Node, which shows the lines of the source', () =>
+    expect(
+      runProject({
+        'main.ts': `type Erased = never;
+          console.log(/main.ts:\\d+/.exec(new Error().stack)[0], process.emit.name);`,
+      }),
+    ).toEqual(['main.ts:2 emit\n', '', 0]));
 });

@@ -1,15 +1,13 @@
 /**
  * Module hooks that let Node import TypeScript, for paxcheck's sources and for user modules. They
- * resolve `x.js` to `x.ts`, compile it (compiler.mjs) and cache the result. Node runs them in a
- * separate thread, which register.mjs starts.
+ * resolve `x.js` to `x.ts`, compile it (compiler.mjs) and cache the result. They never inspect the
+ * next hook's result, which may be a promise, so register.mjs can give them to either of Node's APIs.
  */
 import { createHash } from 'node:crypto';
-// Synchronous file reads are faster, and blocking is harmless because the module hooks run in their
-// own thread.
-import { existsSync, readFileSync } from 'node:fs';
-import { mkdir, rename, writeFile } from 'node:fs/promises';
+import { existsSync, mkdirSync, readFileSync, renameSync, statSync, writeFileSync } from 'node:fs';
 import process from 'node:process';
 import { fileURLToPath, URL } from 'node:url';
+import { threadId } from 'node:worker_threads';
 import { compilerKey, createCompiler } from './compiler.mjs';
 
 /** @import { LoadHook, LoadHookContext, ResolveHook, ResolveHookContext } from 'node:module' */
@@ -31,6 +29,12 @@ const ENTRY_POINTS = new Map([
 ]);
 
 /**
+ * Only the synchronous API passes `require` through the hooks. Ignoring it makes both APIs agree.
+ * @param {{ conditions?: string[] }} context
+ */
+const isRequire = ({ conditions }) => conditions?.includes('require') === true;
+
+/**
  * Resolves `x.js` or `x` to `x.ts` if the requested file does not exist. Resolves `paxcheck` to the
  * running copy, even if the user's project has another copy or none, because the model checker
  * recognizes its own definitions by identity.
@@ -38,7 +42,8 @@ const ENTRY_POINTS = new Map([
  * @param {ResolveHookContext} context
  * @param {Parameters<ResolveHook>[2]} nextResolve
  */
-export async function resolve(specifier, context, nextResolve) {
+export function resolve(specifier, context, nextResolve) {
+  if (isRequire(context)) return nextResolve(specifier, context);
   const entryPoint = ENTRY_POINTS.get(specifier);
   if (entryPoint !== undefined) {
     const url = new URL(entryPoint, import.meta.url);
@@ -48,24 +53,27 @@ export async function resolve(specifier, context, nextResolve) {
   const siblingSource = resolveSiblingSource(specifier, context.parentURL);
   if (siblingSource !== undefined)
     return { url: siblingSource, format: 'module', shortCircuit: true };
+  const isFile = (/** @type {string} */ path) => namesFile(path, context.parentURL);
+  const source = typeScriptCandidates(specifier).find(isFile);
+  return nextResolve(source === undefined || isFile(specifier) ? specifier : source, context);
+}
+
+/**
+ * @param {string} specifier
+ * @param {string | undefined} parent
+ */
+function namesFile(specifier, parent) {
   try {
-    return await nextResolve(specifier, context);
-  } catch (error) {
-    for (const candidate of typeScriptCandidates(specifier)) {
-      try {
-        return await nextResolve(candidate, context);
-      } catch {
-        // Try the next candidate. If all fail, the original error is rethrown, because it names the
-        // specifier that the author wrote.
-      }
-    }
-    throw error;
+    return statSync(new URL(specifier, parent), { throwIfNoEntry: false })?.isFile() === true;
+  } catch {
+    // Node's own resolution explains what is wrong with the specifier.
+    return false;
   }
 }
 
 /**
  * A fast path for the common case of one TypeScript source importing another. Node's own resolution
- * would fail first, which is slower than everything else here.
+ * is slower than everything else here.
  * @param {string} specifier
  * @param {string | undefined} parent
  */
@@ -95,11 +103,11 @@ function typeScriptCandidates(specifier) {
  * @param {LoadHookContext} context
  * @param {Parameters<LoadHook>[2]} nextLoad
  */
-export async function load(url, context, nextLoad) {
-  if (!/^file:[^?#]*\.m?ts([?#]|$)/.test(url)) return nextLoad(url, context);
+export function load(url, context, nextLoad) {
+  if (isRequire(context) || !/^file:[^?#]*\.m?ts([?#]|$)/.test(url)) return nextLoad(url, context);
   const path = fileURLToPath(url);
   const text = readFileSync(path, 'utf8');
-  return { format: 'module', shortCircuit: true, source: await compileWithCache(text, path) };
+  return { format: 'module', shortCircuit: true, source: compileWithCache(text, path) };
 }
 
 /**
@@ -107,7 +115,7 @@ export async function load(url, context, nextLoad) {
  * @param {string} text
  * @param {string} path
  */
-async function compileWithCache(text, path) {
+function compileWithCache(text, path) {
   const key = createHash('sha256')
     .update(JSON.stringify([compilerKey, path, text]))
     .digest('hex');
@@ -116,8 +124,8 @@ async function compileWithCache(text, path) {
     return readFileSync(file, 'utf8');
   } catch {
     compiler ??= createCompiler();
-    const source = compile(await compiler, text, path);
-    await writeCacheEntry(file, source);
+    const source = compile(compiler, text, path);
+    writeCacheEntry(file, source);
     return source;
   }
 }
@@ -128,13 +136,13 @@ async function compileWithCache(text, path) {
  * @param {URL} file
  * @param {string} source
  */
-async function writeCacheEntry(file, source) {
+function writeCacheEntry(file, source) {
   try {
-    const tempFile = new URL(`${file.href}.${process.pid}`);
+    const tempFile = new URL(`${file.href}.${process.pid}-${threadId}`);
     if (!existsSync(new URL('../../../node_modules/.package-lock.json', import.meta.url))) return;
-    await mkdir(CACHE_FOLDER, { recursive: true });
-    await writeFile(tempFile, source);
-    await rename(tempFile, file);
+    mkdirSync(CACHE_FOLDER, { recursive: true });
+    writeFileSync(tempFile, source);
+    renameSync(tempFile, file);
   } catch {
     // The cache only saves time, so continue without it.
   }
