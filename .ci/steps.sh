@@ -59,6 +59,14 @@ step_with_skips() {
   done <"$output"
 }
 
+# copy_checkout FOLDER: copies the working tree, without what was installed or built in it.
+copy_checkout() {
+  mkdir "$1" &&
+    tar -cf - --exclude=node_modules --exclude=./dist --exclude='./dist-tests-*' \
+      --exclude='./conformance/adapters/*/build' --exclude='./conformance/vectors/*/target' . |
+    tar -xf - --no-same-owner -C "$1"
+}
+
 # install_node VERSION: installs that Node from npm, which has a plain binary for most machines.
 # Prints the folder of the binary, or nothing if it does not run here.
 install_node() {

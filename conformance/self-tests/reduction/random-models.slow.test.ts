@@ -9,10 +9,9 @@ import { moduleModel } from '../../../src/report/explore/general/module-report.j
 type Model = ReturnType<typeof phasedModel>;
 type State = Model['initial'];
 
-const isFullRun = process.env.PAXCHECK_SLOW !== undefined;
-const SEED_COUNT = isFullRun ? 400 : 50;
-const MAX_STATES = isFullRun ? 1500 : 600;
-const MAX_NODES = isFullRun ? 5 : 4;
+const SEED_COUNT = 400;
+const MAX_STATES = 1500;
+const MAX_NODES = 5;
 
 const isSmall = (model: Model): boolean =>
   Object.keys(model.initial.inboxes).length <= MAX_NODES &&
