@@ -1,0 +1,76 @@
+// Follows docs/guides/assignment.md, and grades solutions with the command in teaching.md.
+// Usage: node conformance/self-tests/package/assignment.mjs PACKED.tgz
+import assert from 'node:assert/strict';
+import { copyFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { basename, join } from 'node:path';
+import { newFolder, runIfInstalled, UserShell } from './user-shell.mjs';
+
+const [archive] = process.argv.slice(2);
+assert(
+  archive !== undefined,
+  'Usage: node conformance/self-tests/package/assignment.mjs PACKED.tgz',
+);
+
+const read = (path) => readFileSync(new URL(path, import.meta.url), 'utf8');
+const commandsOf = (guide) =>
+  [...read(`../../../docs/guides/${guide}`).matchAll(/^```bash\n([^]*?)^```$/gm)].map(
+    ([, commands]) => commands,
+  );
+
+const [setUp, ...studentCommands] = commandsOf('assignment.md');
+const [gradingCommand] = commandsOf('teaching.md');
+const solution = read('assignment/solution.py');
+
+function solutionWith(correct, faulty) {
+  const parts = solution.split(correct);
+  assert.equal(parts.length, 2, `The solution must contain exactly once: ${correct}`);
+  return parts.join(faulty);
+}
+
+const ALL_PARTS = ['acceptor', 'cluster', 'leader', 'learner'];
+const SUBMISSIONS = [
+  { name: 'an empty file', source: '', failedParts: ALL_PARTS },
+  {
+    name: 'the skeleton',
+    source: read('../../../docs/examples/assignment/paxos.py'),
+    failedParts: ALL_PARTS,
+    rule: 'progress',
+  },
+  {
+    name: 'an acceptor that does not sync',
+    source: solutionWith('votes)\n        self.disk.sync()', 'votes)'),
+    failedParts: ['acceptor', 'cluster'],
+    rule: 'promise-reports-highest-vote',
+  },
+  {
+    name: 'a leader that adopts the lowest vote',
+    source: solutionWith('max(reported', 'min(reported'),
+    failedParts: ['cluster', 'leader'],
+    rule: 'accept-takes-highest-vote',
+  },
+  { name: 'the solution', source: solution, failedParts: [] },
+];
+
+function checkGrade(shell, { name, source, failedParts, rule }) {
+  writeFileSync(join(shell.folder, '../submission/paxos.py'), source);
+  const output = shell.run(gradingCommand, failedParts.length > 0 ? 1 : 0);
+  const failures = [...output.matchAll(/^FAILED \S+::test_(?:vectors\[)?([a-z]+)/gm)];
+  const actualParts = new Set(failures.map(([, part]) => part));
+  assert.deepEqual(actualParts, new Set(failedParts), `${name}:\n${output}`);
+  if (rule !== undefined) assert(output.includes(`[${rule}]`), `${name}:\n${output}`);
+}
+
+const shell = new UserShell(newFolder());
+copyFileSync(archive, join(shell.folder, basename(archive)));
+mkdirSync(join(shell.folder, 'submission'));
+shell.run(setUp);
+
+runIfInstalled('the assignment', 'python3 -m pytest --version && timeout --version', () => {
+  for (const submission of SUBMISSIONS) checkGrade(shell, submission);
+  writeFileSync(join(shell.folder, 'paxos.py'), solution);
+  // Grading has just run the slow cluster test on the solution.
+  for (const command of studentCommands)
+    shell.run(
+      `PYTEST_ADDOPTS=--deselect=paxos-cluster/test_paxos_cluster.py::test_cluster ${command}`,
+    );
+});
