@@ -33,7 +33,7 @@ const MAX_DEPTH = 200;
  * Parses printed TLA+ values into their ITF representation, so that later code handles only one
  * form.
  */
-class TlaValueParser {
+export class TlaValueParser {
   private offset = 0;
   private depth = 0;
 

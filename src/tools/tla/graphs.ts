@@ -2,14 +2,14 @@
 import type { Cluster } from '../../../model/synod.js';
 import { synod } from '../../../model/synod.js';
 import type { Vote } from '../../../model/types.js';
+import { TlaValueParser } from '../../convert/from-tlc-console.js';
+import { tlaEntriesOf, tlaMembersOf, tlaNameOf, toTraceValue } from '../../convert/tla-value.js';
 import { buildStateGraph } from '../../engine/paxos/state-graph.js';
 import { buildStateSpace } from '../../engine/paxos/space/space.js';
 import { EMPTY_HISTORY, addReply } from '../../../model/history.js';
 import type { TlcBounds } from './query.js';
 import type { TlcSetup } from './tlc.js';
 import { dumpStateGraph } from './tlc.js';
-import type { TlaValue } from './values.js';
-import { parseTla } from './values.js';
 
 /** A graph whose states and edges are strings. Self-loops are omitted. */
 export interface TextGraph {
@@ -70,16 +70,23 @@ export function parseDotDump(dot: string): TextGraph {
 }
 
 /** Parses a node label, which has "/\ name = value" for each variable. */
-function parseVariables(label: string): Record<string, TlaValue> {
+export function parseVariables(label: string): unknown {
   const text = label.replaceAll('\\n', '\n').replaceAll('\\"', '"').replaceAll('\\\\', '\\');
+  const parser = new TlaValueParser(
+    text,
+    (token) => new SyntaxError(`Unexpected "${token}" in ${text}`),
+  );
+  return toPlainValue(parser.parseVariables());
+}
+
+/** Converts sets and tuples to arrays, and records and functions to objects. */
+function toPlainValue(value: unknown): unknown {
+  const members = tlaMembersOf(value);
+  if (members !== undefined) return members.map(toPlainValue);
+  const entries = tlaEntriesOf(value);
+  if (entries === undefined) return toTraceValue(value);
   return Object.fromEntries(
-    text
-      .split(/^\/\\ /m)
-      .filter((part) => part.trim() !== '')
-      .map((part) => [
-        part.slice(0, part.indexOf(' ')),
-        parseTla(part.slice(part.indexOf('=') + 1)),
-      ]),
+    entries.map(([key, member]) => [tlaNameOf(key)!, toPlainValue(member)]),
   );
 }
 
@@ -96,8 +103,8 @@ const voteOf = ({ ballot, value }: TlaVote): Vote | null =>
  * Converts TLA+ variables to a cluster state. An acceptor's `memory` variable becomes its local
  * state, and the messages that it sent become its history.
  */
-export function clusterOf(variables: Record<string, TlaValue>): Cluster {
-  const { memory, prepares, promises, accepts, votes } = variables as unknown as {
+function clusterOf(variables: unknown): Cluster {
+  const { memory, prepares, promises, accepts, votes } = variables as {
     memory: readonly { promised: number; vote: TlaVote }[];
     prepares: number[];
     promises: { from: number; ballot: number; vote: TlaVote }[];

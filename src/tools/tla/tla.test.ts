@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { LOG_MUTANTS } from '../../../model/mutants/log-mutants.js';
 import { MUTANTS } from '../../../model/mutants/mutants.js';
 import { compareOutcomes } from './comparison.js';
-import { diffGraphs, buildEngineGraph, parseDotDump } from './graphs.js';
+import { diffGraphs, buildEngineGraph, parseDotDump, parseVariables } from './graphs.js';
 import { formatTlcConfig } from './query.js';
 import {
   MODULE_FILES,
@@ -15,7 +15,6 @@ import {
 import { runEngineQuery } from './engine-query.js';
 import { allQueries } from './rows.js';
 import { parseTlcOutput } from './tlc.js';
-import { parseTla } from './values.js';
 
 const overridesByMutant = synodOverrides();
 
@@ -85,13 +84,13 @@ describe("TLC's output", () => {
     ['(a1 :> {<<1, v1>>} @@ a2 :> {})', { a1: [[1, 'v1']], a2: [] }],
     ['-7', -7],
   ])('parses as a value: %s', (text, value) => {
-    expect(parseTla(text)).toEqual(value);
+    expect(parseVariables(`x = ${text}`)).toEqual({ x: value });
   });
 
   it.each(['{1, 2', '[a |-> ]', '1 2', '', '{1 2}', '#'])(
     'is rejected if it is not a valid value: %s',
     (text) => {
-      expect(() => parseTla(text)).toThrow(SyntaxError);
+      expect(() => parseVariables(`x = ${text}`)).toThrow(SyntaxError);
     },
   );
 
