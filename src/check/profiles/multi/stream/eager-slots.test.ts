@@ -1,8 +1,9 @@
 import fc from 'fast-check';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { randomNumbers } from '../../../../base/random.js';
 import { LOG_BUGS, logHeader, logRun } from '../../../../testing/multi-paxos-simulator.js';
 import type { TraceEvent } from '../../../../trace/wire/wire.js';
+import { SlotPages } from '../slots/slot-pages.js';
 import { StreamingChecker } from './streaming-checker.js';
 
 const RUNS = process.env.PAXCHECK_SLOW === 'all' ? 2_000 : process.env.PAXCHECK_SLOW ? 60 : 20;
@@ -56,17 +57,19 @@ describe('eager checking of a growing trace', () => {
     },
   );
 
-  it(
-    'takes time linear in the number of elections (A=3, 20,000 elections)',
-    { timeout: 10_000 },
-    () => {
+  it('does work linear in the number of elections (A=3, 200 and 400 elections)', () => {
+    // Both selecting a slot and applying an event to it read the slot's state.
+    const stateOf = vi.spyOn(SlotPages.prototype, 'stateOf');
+    onTestFinished(() => stateOf.mockRestore());
+    const countStateReads = (elections: number): number => {
+      stateOf.mockClear();
       const checker = new StreamingChecker(
         logHeader('', ['prepare', 'promise', 'accept', 'accepted', 'decided']),
         { reportsImmediately: true },
       );
       let line = 1;
       const feed = (event: object): boolean => checker.feed(event as TraceEvent, ++line);
-      for (let slot = 0; slot < 20_000; slot++) {
+      for (let slot = 0; slot < elections; slot++) {
         const [ballot, value] = [slot + 1, `v${slot}`];
         feed({ at: 'p1', kind: 'prepare', ballot });
         for (const at of ['a1', 'a2', 'a3'])
@@ -74,8 +77,13 @@ describe('eager checking of a growing trace', () => {
         feed({ at: 'p1', kind: 'accept', ballot, slot, value });
         for (const at of ['a1', 'a2', 'a3']) feed({ at, kind: 'accepted', ballot, slot, value });
       }
-      feed({ at: 'a1', kind: 'accepted', ballot: 20_000, slot: 19_999, value: 'wrong' });
-      expect([...checker.candidateViolations.values()]).toMatchObject([{ slot: 19_999, line }]);
-    },
-  );
+      feed({ at: 'a1', kind: 'accepted', ballot: elections, slot: elections - 1, value: 'wrong' });
+      expect([...checker.candidateViolations.values()]).toMatchObject([
+        { slot: elections - 1, line },
+      ]);
+      return stateOf.mock.calls.length;
+    };
+    // Quadratic work would give a ratio near 4.
+    expect(countStateReads(400) / countStateReads(200)).toBeCloseTo(2, 1);
+  });
 });
