@@ -1,6 +1,23 @@
 /**
- * Derives the conditions on a colocated node's answers to rivals in one slot, and the conflicts
- * between those answers and the proposals and decisions that rely on its replies to itself.
+ * Derives what a colocated node may send in one slot (spec/vectors.md, "Colocated nodes"). Such a
+ * node promises and votes for itself without a message. A test cannot see those replies, so it
+ * forbids the pairs of outputs that are possible only if one of them was wrong.
+ *
+ * For example, the node is a3 of three acceptors, and `$1` is its first ballot, which is above 2:
+ *
+ *   1. A rival proposes y in ballot 2, and the node votes for it:     accepted(2y)
+ *   2. The node prepares $1, and a1 promises, reporting no vote:      a1$1=
+ *   3. The node proposes x:                                           accept($1x)
+ *
+ * a1 alone is no quorum, so the node counted its own promise. That promise had to report 2y, and
+ * the node had to propose y. If a2 had also promised without a vote, x would be allowed. So
+ * `conflictsOfOffer` puts this in the `notAfter` of accept($1x):
+ *
+ *   { rule: 'accept-takes-highest-vote', names: ['accepted(2y)'], unless: [['a1$1=', 'a2$1=']] }
+ *
+ * If the vote comes last instead, it breaks the node's promise for $1, so accepted(2y) gets the
+ * opposite entry under `promise-kept`. traces/vectors/colocated/node-3.json has both entries, with
+ * further exceptions from other cases. traces/vectors/README.md explains the names.
  */
 import { allows } from '../../../model/guard.js';
 import { EMPTY_HISTORY } from '../../../model/history.js';
@@ -20,12 +37,13 @@ import { toModelVote, valueIndex } from './role.js';
 import type { Input, Output, PromiseOutput, Slot, SlotVote } from './steps.js';
 import { LEADER_COUNT, OWN_ACCEPTOR, isOwnBallot } from './steps.js';
 
+/** Holds if all the names in one of its lists have been seen. */
 export type AnyOf = readonly (readonly string[])[];
 
 /** A proposal that the node may send. */
 export interface Proposal {
   readonly vote: SlotVote;
-  /** The justifications that need no promise from the node itself. */
+  /** The ways to justify the proposal without the node's own promise. */
   readonly byOthers: AnyOf;
 }
 
@@ -56,7 +74,7 @@ const votedFact = (ballot: Ballot, slot: Slot): string =>
   `voted(${notation.ballotName(ballot)}${slotSuffix(slot)})`;
 export const voteNameOf = (known: KnownVote): string => knownVoteName(RELATIVE_BALLOTS, known);
 
-/** Returns the name that shows that the node knows the proposal. */
+/** Returns the name that is seen once the node has sent this proposal, or has heard of it. */
 const knowledgeOf = (vote: SlotVote): string =>
   isOwnBallot(vote.ballot) ? acceptName(vote) : voteFact(vote);
 
@@ -66,16 +84,18 @@ export const ownVote = (vote: SlotVote): Input & KnownVote => ({
   vote,
 });
 
-/** A node votes for its own proposal without a message, so other votes for it imply that vote. */
+/** Returns true for the node's vote for its own proposal, which no message shows. */
 const isImplicit = ({ acceptor, vote }: KnownVote): boolean =>
   acceptor === OWN_ACCEPTOR && isOwnBallot(vote.ballot);
 
+/** Names the visible votes of a quorum. The node's implicit vote is assumed. */
 const namesOfProof = (proof: readonly KnownVote[]): string[] =>
   proof.filter((known) => !isImplicit(known)).map(voteNameOf);
 
 export const ownBallotsBelow = (ballot: Ballot): Ballot[] =>
   range(1, ballot - 1).filter(isOwnBallot);
 
+/** Returns true if the promise denies a vote in `voted`, by reporting a lower one or none. */
 function hidesBallot({ ballot, votes: [report], decided }: PromiseOutput, voted: Ballot): boolean {
   const promise = { kind: 'promise' as const, ballot, vote: report ? toModelVote(report) : null };
   return decided === undefined && hidesVote(promise, { ballot: voted, value: 0 });
@@ -89,7 +109,10 @@ const isAdopted = ({ ballot, value }: SlotVote, ...votes: SlotVote[]): boolean =
     ballot,
   );
 
-/** Describes a report by a node that knows this proposal. Its votes are checked by `hidesBallot`. */
+/**
+ * Builds the context in which the model judges a report by a node that knows `proposal`. The history
+ * is empty because `hidesBallot` compares the report with the node's votes separately.
+ */
 const reportContext = (
   ballot: Ballot,
   report: SlotVote,
@@ -99,7 +122,8 @@ const reportContext = (
   promise: { kind: 'promise', ballot, vote: toModelVote(report) },
   proposals: [toModelVote(proposal)],
   chosenIn: Infinity,
-  // The table shows what the node has heard, so its ballots need not.
+  // The model infers what a node may know from the ballots that it has led. Infinity turns that
+  // test off, because the vectors require the very messages from which the node learned it.
   ledBallot: Infinity,
   hasDecided: false,
 });
@@ -116,6 +140,7 @@ const mayKeepReport = (ballot: Ballot, report: SlotVote, choice: SlotVote): bool
 /** Two outputs that contradict each other. The later one violates its rule. */
 interface Conflict {
   readonly sides: readonly { readonly name: string; readonly rule: string }[];
+  /** The events that make the two outputs compatible. */
   readonly unless: AnyOf;
 }
 
@@ -142,7 +167,11 @@ const knownProposals = ({ rivalProposals, proposals }: SlotEvents): SlotVote[] =
   ...proposals.map(({ vote }) => vote),
 ];
 
-/** The node's own promise for a proposal must report its votes for rivals, and rule out later ones. */
+/**
+ * A vote for a rival conflicts with the node's proposal of another value in a higher ballot. It is
+ * allowed if that proposal needs no promise from the node, or if the node knows a proposal of the
+ * new value above the vote.
+ */
 function conflictsOfOffer(offer: SlotVote, events: SlotEvents): Conflict[] {
   return events.proposals
     .filter(({ vote }) => offer.ballot < vote.ballot && !isAdopted(vote, offer))
@@ -158,7 +187,10 @@ function conflictsOfOffer(offer: SlotVote, events: SlotEvents): Conflict[] {
     });
 }
 
-/** A decision may count the node's vote for its own proposal, which no promise may then hide. */
+/**
+ * A decision that counts the node's implicit vote conflicts with a promise that denies this vote,
+ * and with a higher proposal of another value. It is allowed if there is a quorum without the vote.
+ */
 function conflictsOfChoice({ output, proofs }: Choice, events: SlotEvents): Conflict[] {
   const conflictWith = (name: string, rule: string, hiddenBallots: Ballot[]): Conflict[] => {
     if (hiddenBallots.length === 0) return [];
@@ -185,6 +217,7 @@ function conflictsOfChoice({ output, proofs }: Choice, events: SlotEvents): Conf
   ];
 }
 
+/** Returns what each output requires (`needs`) and what it must not follow (`notAfter`). */
 export function slotConditions(events: SlotEvents): OutputConditions[] {
   const { slot, offers, proposals, choices, promises } = events;
   const conflicts = [
@@ -216,6 +249,7 @@ export function slotConditions(events: SlotEvents): OutputConditions[] {
 
   function promiseConditions(promise: PromiseOutput): OutputConditions {
     const choice = choices.find(({ output }) => output.value === promise.decided?.[0]?.value);
+    // A promise that reports a decided value is judged as that decision.
     if (choice !== undefined)
       return {
         output: promise,
@@ -231,7 +265,8 @@ export function slotConditions(events: SlotEvents): OutputConditions[] {
     );
     return {
       output: promise,
-      // A report of the node's own proposal shows its vote. A rival's may only be passed on.
+      // Reporting its own proposal shows that the node voted for it. Reporting a rival's does not,
+      // because a node may pass on a proposal that it has merely heard of.
       facts: promise.votes
         .filter(({ ballot }) => isOwnBallot(ballot))
         .map(({ ballot }) => votedFact(ballot, slot)),
@@ -252,7 +287,7 @@ export function slotConditions(events: SlotEvents): OutputConditions[] {
     };
   }
 
-  // The leader's table has the requirements of these outputs.
+  // leader-role.ts derives what these outputs need, so only their conflicts are added here.
   const leaderOutputs = [
     ...proposals.map(({ vote }): Output => ({ kind: 'accept', vote })),
     ...choices.map(({ output }) => output),
@@ -266,7 +301,7 @@ export function slotConditions(events: SlotEvents): OutputConditions[] {
   ];
 }
 
-/** Lists the promises for a ballot that the table judges. */
+/** Lists the possible answers to a rival's prepare: no vote, one vote, or a decided value. */
 export function promisesFor(
   ballot: Ballot,
   slot: Slot,
@@ -275,7 +310,8 @@ export function promisesFor(
 ): PromiseOutput[] {
   const inSlot = slot === undefined ? {} : { slot };
   const promise = { kind: 'promise' as const, ballot, ...inSlot, votes: [] };
-  // A rival's prepare arrives before the node gets promises for a ballot beyond its next one.
+  // When a rival's prepare arrives, the node has promises at most for its next ballot above the
+  // rivals', so it cannot yet report a proposal from a later one.
   const rivalBallots = reports.map((vote) => vote.ballot).filter((other) => !isOwnBallot(other));
   const isInTime = (vote: SlotVote): boolean =>
     vote.ballot < Math.max(ballot, ...rivalBallots) + LEADER_COUNT ||
