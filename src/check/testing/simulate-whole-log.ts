@@ -1,4 +1,9 @@
-/** Simulates the `whole-log` profile as Raft does it (`"stamp": "entry"`). */
+/**
+ * Simulates the `whole-log` profile as Raft does it (`"stamp": "entry"`), within the behaviour that
+ * oracle.ts can search: at most three ballots, each with one candidate, and no snapshots or
+ * membership changes. profiles/whole-log/testing/simulator.ts has richer runs, which the oracle
+ * cannot judge.
+ */
 import type { Entries } from './entries.js';
 import { ballotEnds, endOf, isAhead, isPrefix } from './entries.js';
 import type { LogEvent, NodeId } from './log.js';
