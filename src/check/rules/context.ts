@@ -4,6 +4,7 @@
  */
 import type { Guard } from '../../../model/guard.js';
 import { allows, blockedBy } from '../../../model/guard.js';
+import { highestPromise } from '../../../model/history.js';
 import type { RuleId } from '../../../model/rules/rules.js';
 import { CHECKED_RULE_IDS, ruleNamed } from '../../../model/rules/rules.js';
 import type { Vote } from '../../../model/types.js';
@@ -138,6 +139,12 @@ export const voteLine = (
   vote: Vote | null,
 ): number | undefined =>
   vote === null ? undefined : state.lineOf('accepted', acceptor, vote.ballot);
+
+export const highestPromiseLine = (
+  { state }: CheckerContext,
+  acceptor: number,
+): number | undefined =>
+  state.lineOf('promise', acceptor, highestPromise(state.acceptors[acceptor]!.history));
 
 /** Returns the lines of the proposals in this ballot. */
 export const acceptLines = (checker: CheckerContext, ballot: number): (number | undefined)[] =>

@@ -7,14 +7,14 @@ import type { Vote } from '../../../model/types.js';
 import { showVote } from '../../../model/types.js';
 import type { RestartEvent, StateEvent } from '../../trace/wire/wire.js';
 import type { CheckerContext } from './context.js';
-import { isComplete, checkRule, voteLine } from './context.js';
+import { isComplete, checkRule, highestPromiseLine, voteLine } from './context.js';
 import { narrowJustificationsByPromise } from './hidden-promises.js';
 import { mayBeUnloggedVote } from './hidden-votes.js';
 import { isNoBallot, translateVotes } from './symbol-table.js';
 import { ownEvent, proposalFor } from './prerequisites.js';
 import { checkChosenReport } from './learner.js';
 import { effectiveChosenReports } from './reports.js';
-import { highestPromiseLine, revealVote } from './acceptor.js';
+import { revealVote } from './revealed-votes.js';
 
 type LoggedState = Pick<StateEvent, 'promised' | 'votes'>;
 
