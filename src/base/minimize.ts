@@ -1,6 +1,23 @@
 /** List minimization by delta debugging. */
 
 /**
+ * Yields the list without each of its chunks in turn, starting with the last. It reads the list anew
+ * for every candidate, so the caller can adopt one and continue from there.
+ */
+export function* withoutEachChunk<T>(
+  currentItems: () => readonly T[],
+  chunkSize: number,
+): Generator<T[]> {
+  let end = currentItems().length;
+  while (end > 0) {
+    const items = currentItems();
+    const start = Math.max(0, end - chunkSize);
+    yield [...items.slice(0, start), ...items.slice(end)];
+    end = Math.min(start, currentItems().length);
+  }
+}
+
+/**
  * Minimizes a list by removing ever smaller chunks, working from the end, as long as the remaining
  * items still pass `reproduces`. Finishes when no single item can be removed.
  *
@@ -21,15 +38,8 @@ export function minimizeList<T>(
     chunkSize = Math.max(1, chunkSize >> 1)
   ) {
     let hasRemoved = false;
-    for (
-      let start = remainingItems.length - chunkSize;
-      start > -chunkSize && itemsTested < maxItemsTested;
-      start = Math.min(start, remainingItems.length) - chunkSize
-    ) {
-      const candidate = [
-        ...remainingItems.slice(0, Math.max(0, start)),
-        ...remainingItems.slice(start + chunkSize),
-      ];
+    for (const candidate of withoutEachChunk(() => remainingItems, chunkSize)) {
+      if (itemsTested >= maxItemsTested) break;
       itemsTested += candidate.length;
       const reducedItems = reproduces(candidate);
       if (reducedItems === null) continue;

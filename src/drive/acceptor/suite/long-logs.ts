@@ -11,6 +11,7 @@ import type { Synod } from '../../../../model/synod.js';
 import { initialCluster } from '../../../../model/synod.js';
 import type { Value } from '../../../../model/types.js';
 import { PLAIN_NAMES } from '../../../../model/types.js';
+import { withoutEachChunk } from '../../../base/minimize.js';
 import { randomNumbers } from '../../../base/random.js';
 import type { Run } from '../../../engine/paxos/counterexample/run.js';
 import { explore } from '../../../engine/paxos/engine.js';
@@ -170,8 +171,7 @@ async function minimizeSchedule(
 ): Promise<LogViolation> {
   let [moves, violation] = [originalMoves, originalViolation];
   for (let chunkSize = moves.length >> 1; chunkSize > 0; chunkSize >>= 1) {
-    for (let end = moves.length; end > 0; end -= chunkSize) {
-      const reducedMoves = [...moves.slice(0, Math.max(0, end - chunkSize)), ...moves.slice(end)];
+    for (const reducedMoves of withoutEachChunk(() => moves, chunkSize)) {
       const reducedViolation = await runLogSchedule(subject, reducedMoves);
       if (
         reducedViolation !== undefined &&
