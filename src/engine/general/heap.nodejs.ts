@@ -15,6 +15,15 @@ const MAX_HEAP_FRACTION = 0.75;
  */
 const MIN_YOUNG_GENERATION_BYTES = 48 * 2 ** 20;
 
+/** The last --max-old-space-size. In a small heap, the estimate of the young generation is too rough. */
+function requestedLimitBytes(): number {
+  const options = [process.env.NODE_OPTIONS ?? '', ...process.execArgv].join(' ');
+  const megabytes = [...options.matchAll(/--max[-_]old[-_]space[-_]size=([1-9]\d*)/g)].at(-1)?.[1];
+  return Number(megabytes ?? Infinity) * 2 ** 20;
+}
+
+const REQUESTED_LIMIT_BYTES = requestedLimitBytes();
+
 function measureHeap(): { readonly oldBytes: number; readonly youngGenerationBytes: number } {
   let oldBytes = 0;
   let youngGenerationBytes = MIN_YOUNG_GENERATION_BYTES;
@@ -31,7 +40,7 @@ export const nodeHeap: Heap = {
   isNearlyFull() {
     const { oldBytes, youngGenerationBytes } = measureHeap();
     const limitBytes = getHeapStatistics().heap_size_limit - youngGenerationBytes;
-    return oldBytes > MAX_HEAP_FRACTION * limitBytes;
+    return oldBytes > MAX_HEAP_FRACTION * Math.min(limitBytes, REQUESTED_LIMIT_BYTES);
   },
 };
 
