@@ -7,22 +7,26 @@ import { PLAIN_NAMES } from './types.js';
 
 /**
  * One condition of a guard. `formula` is its text as in the paper, `holds` evaluates it, and
- * `numbers` prints the formula with the actual values substituted.
+ * `numbers` describes the actual values, usually in a sentence.
  */
 export interface Conjunct<C> {
   readonly formula: string;
   readonly holds: (context: C) => boolean;
   readonly numbers: (context: C, names: Names) => string;
+  /** Set if a trace's report must not show `numbers` without the formula, as with `1 >= 2`. */
+  readonly isTerse?: true | ((context: C) => boolean);
 }
 
 /** Named conjuncts; the guard is their conjunction. The empty guard is true. */
 export type Guard<C> = Readonly<Record<string, Conjunct<C>>>;
 
-/** A false conjunct, with the actual values substituted into its formula. */
+/** A false conjunct, with a description of the actual values. */
 export interface FailedConjunct {
   readonly conjunct: string;
   readonly formula: string;
   readonly numbers: string;
+  /** Not enumerable, because the other fields are a JSON format. */
+  readonly isTerse?: boolean;
 }
 
 /** True if every conjunct holds. */
@@ -41,11 +45,13 @@ export function blockedBy<C>(
 ): FailedConjunct[] {
   return Object.entries(guard)
     .filter(([, conjunct]) => !conjunct.holds(context))
-    .map(([name, conjunct]) => ({
-      conjunct: name,
-      formula: conjunct.formula,
-      numbers: conjunct.numbers(context, names),
-    }));
+    .map(([name, conjunct]) => {
+      const { formula, isTerse } = conjunct;
+      const failed = { conjunct: name, formula, numbers: conjunct.numbers(context, names) };
+      return Object.defineProperty(failed, 'isTerse', {
+        value: isTerse === true || isTerse?.(context),
+      });
+    });
 }
 
 /** Returns a copy of the guard without the named conjunct. Mutants use it to drop a rule. */

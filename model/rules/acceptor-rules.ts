@@ -35,6 +35,7 @@ export const promiseKept: Guard<VoteContext> = {
     holds: ({ history, vote }) => vote.ballot >= highestPromise(history) || hasVote(history, vote),
     numbers: ({ history, vote }, names) =>
       `${names.ballot(vote.ballot)} >= ${names.ballot(highestPromise(history))}`,
+    isTerse: true,
   },
 };
 
@@ -160,6 +161,7 @@ export const promiseMonotone: Guard<PromiseContext> = {
       history.promises.some(({ ballot }) => ballot === promise.ballot),
     numbers: ({ history, promise }, names) =>
       `${names.ballot(promise.ballot)} >= ${names.ballot(highestPromise(history))}`,
+    isTerse: true,
   },
 };
 
@@ -174,6 +176,7 @@ export const voteMonotone: Guard<VoteContext> = {
       vote.ballot >= (highestVote(history)?.ballot ?? NO_BALLOT) || hasVote(history, vote),
     numbers: ({ history, vote }, names) =>
       `${names.ballot(vote.ballot)} >= ${names.ballot(highestVote(history)?.ballot ?? NO_BALLOT)}`,
+    isTerse: true,
   },
 };
 
@@ -243,6 +246,7 @@ export const restartRemembers: Guard<RestartContext> = {
     holds: ({ history, promised }) => promised === undefined || promised >= highestPromise(history),
     numbers: ({ history, promised }, names) =>
       `${promised === undefined ? 'unknown' : names.ballot(promised)} >= ${names.ballot(highestPromise(history))}`,
+    isTerse: true,
   },
   'vote-came-back': {
     formula:

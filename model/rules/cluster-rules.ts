@@ -150,6 +150,7 @@ export const agreement: Guard<{
     numbers: ({ chosen, decided }, names) =>
       `chosen: ${formatValues(distinct(chosen), names) || 'nothing'}; decided: ` +
       (formatValues(distinct(decided), names) || 'nothing'),
+    isTerse: true,
   },
 };
 

@@ -82,6 +82,7 @@ export const valueHasOneBatch: Guard<{
       batch.every((request, index) => request === declaredBatch[index]),
     numbers: ({ batch, declaredBatch }) =>
       `here: [${batch.join(', ')}]; before: [${declaredBatch.join(', ')}]`,
+    isTerse: true,
   },
 };
 
@@ -96,6 +97,7 @@ export const commandIsChosen: Guard<{
     holds: ({ request, chosenBatch }) => chosenBatch?.includes(request) === true,
     numbers: ({ request, chosenBatch }) =>
       `request ${request}; chosen: ${chosenBatch === undefined ? 'nothing' : `[${chosenBatch.join(', ')}]`}`,
+    isTerse: true,
   },
 };
 

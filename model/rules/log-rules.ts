@@ -143,6 +143,7 @@ export const snapshotKeepsLog: Guard<{
       keepsConflictingTail
         ? `the node keeps its entries up to ${length}, which follow a conflicting entry`
         : `${length} >= ${requiredLength}`,
+    isTerse: ({ keepsConflictingTail }) => !keepsConflictingTail,
   },
 };
 
@@ -157,6 +158,7 @@ export const snapshotsAgree: Guard<{
     formula: 'snapshots that end in the same slot have the same state',
     holds: ({ state, earlierState }) => earlierState === undefined || state === earlierState,
     numbers: ({ state, earlierState }) => `here: ${state}; before: ${earlierState ?? 'nothing'}`,
+    isTerse: true,
   },
 };
 

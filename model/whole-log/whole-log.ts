@@ -104,6 +104,7 @@ export const promiseIsHighest: Guard<{ readonly ballot: Ballot; readonly promise
     holds: ({ ballot, promised }) => ballot >= promised,
     numbers: ({ ballot, promised }, names) =>
       `${names.ballot(ballot)} >= ${names.ballot(promised)}`,
+    isTerse: true,
   },
 };
 
@@ -188,6 +189,7 @@ export const leaderOnlyAppends: Guard<{ readonly newLength: number; readonly len
     formula: 'the replicated log of ballot b only grows',
     holds: ({ newLength, length }) => newLength >= length,
     numbers: ({ newLength, length }) => `${newLength} >= ${length}`,
+    isTerse: true,
   },
 };
 
@@ -197,6 +199,7 @@ export const voteKeepsPromise: Guard<{ readonly ballot: Ballot; readonly promise
     holds: ({ ballot, promised }) => ballot >= promised,
     numbers: ({ ballot, promised }, names) =>
       `${names.ballot(ballot)} >= ${names.ballot(promised)}`,
+    isTerse: true,
   },
 };
 
@@ -223,6 +226,7 @@ export const voteKeepsLog: Guard<{ readonly length: number; readonly requiredLen
     formula: 'the acceptor keeps every entry that the leader of b also has',
     holds: ({ length, requiredLength }) => length >= requiredLength,
     numbers: ({ length, requiredLength }) => `${length} >= ${requiredLength}`,
+    isTerse: true,
   },
 };
 
@@ -235,6 +239,7 @@ export const voteCutsStaleTail: Guard<{ readonly length: number; readonly maxLen
     formula: 'the acceptor keeps no entry behind one that conflicts with the leader of b',
     holds: ({ length, maxLength }) => length <= maxLength,
     numbers: ({ length, maxLength }) => `${length} <= ${maxLength}`,
+    isTerse: true,
   },
 };
 
@@ -271,6 +276,7 @@ export const decidedOnlyGrows: Guard<{ readonly index: number; readonly previous
     formula: "the decided index is at least the node's previous one since its last restart",
     holds: ({ index, previous }) => index >= previous,
     numbers: ({ index, previous }) => `${index} >= ${previous}`,
+    isTerse: true,
   },
 };
 

@@ -2,7 +2,7 @@
 import type { TraceLocation, TraceError } from '../trace/parse/errors.js';
 import { traceError } from '../trace/parse/errors.js';
 import type { ScanCode } from '../trace/parse/scan.js';
-import { scanJson } from '../trace/parse/scan.js';
+import { END_OF_LINE, scanJson } from '../trace/parse/scan.js';
 import { showText } from '../trace/parse/show.js';
 import { decodeLine } from '../trace/parse/utf8.js';
 
@@ -71,7 +71,7 @@ function syntaxError(
       ? 'the end of the file'
       : showText(text.slice(offset, end ?? offset + 100));
   return traceError(code, locationOf(text, offset, file), {
-    expected: expectedText.replace('the end of the line', 'the end of the file'),
+    expected: expectedText === END_OF_LINE ? 'the end of the file' : expectedText,
     got: actualText,
     hint: HINTS[code],
   });

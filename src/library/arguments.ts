@@ -54,7 +54,7 @@ function describeValue(actualValue: unknown): string {
     : 'an object' +
         (Object.keys(actualValue).length === 0
           ? ''
-          : ` with ${showChoice(Object.keys(actualValue)).replace(/ or (?=[^ ]+$)/, ' and ')}`);
+          : ` with ${showChoice(Object.keys(actualValue), 'and')}`);
 }
 
 /** The problem that a value as a whole is not what was `expected`. */

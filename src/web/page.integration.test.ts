@@ -105,12 +105,14 @@ describe('next-step choices', () => {
       allChoices
         .find(({ label }) => label === 'prepare(1) → a1')!
         .falseConjuncts.map(formatFalseConjunct),
-    ).toEqual(['b > promised[a]: 1 > 2 is false']);
+    ).toEqual(['requires b > promised[a] (here: 1 > 2)']);
     expect(
       allChoices
         .find(({ label }) => label === 'accept(2, x)')!
         .falseConjuncts.map(formatFalseConjunct),
-    ).toEqual(['a phase 1 quorum promised b: 1 of 3 acceptors promised ballot 2; needed: 2']);
+    ).toEqual([
+      'requires a phase 1 quorum promised b (here: 1 of 3 acceptors promised ballot 2; needed: 2)',
+    ]);
     expect(stateChangingChoices(groups).map(({ key, label }) => `${key} ${label}`)).toEqual([
       '1 prepare(3)',
       '2 prepare(1) → a2',

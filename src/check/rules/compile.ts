@@ -22,8 +22,12 @@ import type {
   TraceEvent,
   TraceHeader,
 } from '../../trace/wire/wire.js';
-import type { SymbolTable } from './symbol-table.js';
+import type { Notation, SymbolTable } from './symbol-table.js';
 import { isNoBallot } from './symbol-table.js';
+
+export interface TraceWithNotation extends Trace {
+  readonly notation?: Notation;
+}
 
 /** A trace with its symbol table: everything that the rules need to know before the first event. */
 export interface CompiledTrace extends SymbolTable {
@@ -204,8 +208,8 @@ export const hasInferredReport = (event: TraceEvent): boolean => 'x-inferred-rep
  * Builds the symbol table of a trace. Throws TraceError if the trace has more ballots than
  * MAX_BALLOTS_PER_DECISION allows.
  */
-export function compileTrace(trace: Trace): CompiledTrace {
-  const { header, events } = trace;
+export function compileTrace(trace: TraceWithNotation): CompiledTrace {
+  const { header, events, notation } = trace;
   const acceptors = acceptorsOf(header);
   const order = ballotOrder(header);
   const { mentioned: mentionedBallots, values } = collectBallotsAndValues(events);
@@ -216,7 +220,11 @@ export function compileTrace(trace: Trace): CompiledTrace {
   );
   enforceBallotLimits(trace, ranks.size, votedBallots.size);
   const tokens = new Map(mentionedBallots.map((token) => [ranks.get(order.key(token))!, token]));
-  const ballotKeysByRank = new Map([...ranks].map(([key, rank]) => [rank, key]));
+  const nameOfBallot = (rank: Ballot): string => {
+    const token = tokens.get(rank);
+    if (token === undefined) return rank === 0 ? 'none' : 'a new, higher ballot';
+    return notation?.ballot(token) ?? order.key(token);
+  };
   const valueTexts = [...values.keys()];
   const rankOf = (token: BallotToken): Ballot => ranks.get(order.key(token))!;
   const anyValueId = header.fastQuorums === undefined ? undefined : values.size;
@@ -254,9 +262,9 @@ export function compileTrace(trace: Trace): CompiledTrace {
     ballots: ranks.size,
     values: values.size,
     ...(anyValueId !== undefined && { fast: { anyValue: anyValueId, leader: informedFastLeader } }),
+    notation,
     names: {
-      ballot: (rank) =>
-        rank === 0 ? 'none' : (ballotKeysByRank.get(rank) ?? 'a new, higher ballot'),
+      ballot: nameOfBallot,
       value: (value) =>
         value === anyValueId ? 'any' : shortenWithDigest(valueTexts[value] ?? 'another value'),
       acceptor: (index) => acceptors[index] ?? `acceptor ${index}`,

@@ -187,7 +187,9 @@ export function onDecided(
     at,
     got: () =>
       `${event.kind}: ${symbols.names.value(value)}` +
-      (ballot === undefined ? '' : ` in ballot ${symbols.names.ballot(ballot)}`),
+      (ballot === undefined || symbols.notation?.omitsDecisionBallots === true
+        ? ''
+        : ` in ballot ${symbols.names.ballot(ballot)}`),
   };
   const { tallies, quorums } = state;
   if (isComplete(checker, 'accepted')) {

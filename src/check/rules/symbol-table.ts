@@ -17,6 +17,7 @@ export interface SymbolTable {
   readonly acceptors: readonly string[];
   readonly quorums: Quorums;
   readonly names: Names;
+  readonly notation?: Notation | undefined;
   /** The number of distinct proposal values known so far. */
   readonly values: number;
   readonly rankOf: (token: BallotToken) => Ballot;
@@ -62,6 +63,14 @@ export interface SymbolTable {
   readonly fast?: FastPaxosSettings;
   /** Applies the model's `needsPhase1` to the lowest ballot of the trace. */
   readonly needsPhase1: (ballot: Ballot) => boolean;
+}
+
+/** How findings speak of a trace that a test wrote on behalf of an implementation. */
+export interface Notation {
+  /** Formats a ballot of the trace as the implementation knows it. */
+  readonly ballot: (token: BallotToken) => string;
+  /** True if the test inferred the ballot of each decision, so that findings must not quote it. */
+  readonly omitsDecisionBallots: boolean;
 }
 
 /** The Fast Paxos settings of a trace. The fast ballots themselves are listed in `quorums.fast`. */

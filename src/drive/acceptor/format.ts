@@ -3,7 +3,7 @@ import type { Action } from '../../../model/synod.js';
 import type { Names, Reply } from '../../../model/types.js';
 import { initialCluster, synod } from '../../../model/synod.js';
 import { PLAIN_NAMES, showVote } from '../../../model/types.js';
-import { describeStep } from '../../report/text/run.js';
+import { describeReplies, describeStep } from '../../report/text/run.js';
 import type { Input } from './alphabet.js';
 import type { AcceptorAnswer } from './acceptor.js';
 
@@ -35,7 +35,7 @@ export function formatAcceptorInput(input: Input, names: Names = PLAIN_NAMES): s
   if (input.kind === 'decided')
     return input.upto === undefined
       ? `decided(${names.value(input.value)})`
-      : `${input.upto}(up to ${/slot \d+$/.exec(names.value(input.value))?.[0] ?? 'slot 1'})`;
+      : `${input.upto}(up to slot ${(input.slot ?? 0) + 1})`;
   if (input.from !== undefined)
     return `prepare(${names.ballot(input.ballot)}, from slot ${input.from + 1})`;
   return input.kind === 'prepare'
@@ -53,17 +53,13 @@ export function formatAcceptorStep(
     return `${formatAcceptorInput(input, names)} -> a1: skipped by the adapter (${answer.skipped})`;
   if (input.kind === 'decided' && input.upto !== undefined)
     return `${formatAcceptorInput(input, names)} -> a1: ${formatAcceptorReplies(answer.replies, names)}`;
-  const step = describeStep(
-    {
-      action: actionOf(input),
-      replies: answer.reportedDecisions?.replies ?? answer.replies,
-      next: PLACEHOLDER_CLUSTER,
-    },
-    names,
-  );
+  const replies = answer.reportedDecisions?.replies ?? answer.replies;
+  const step =
+    'from' in input
+      ? `${formatAcceptorInput(input, names)} -> a1: ${describeReplies(replies, names) || 'no answer'}`
+      : describeStep({ action: actionOf(input), replies, next: PLACEHOLDER_CLUSTER }, names);
   return (
-    ('from' in input ? step.replace(/^\S+/, formatAcceptorInput(input, names)) : step) +
-    (answer.reportedDecisions === undefined ? '' : `; ${formatDecisions(answer, names)}`)
+    step + (answer.reportedDecisions === undefined ? '' : `; ${formatDecisions(answer, names)}`)
   );
 }
 

@@ -38,3 +38,11 @@ test('an assertion is identified by its words and place, and not by its data', (
   ].map((text) => signatureOf(exitWith(`panic: ${text}`)));
   expect(signatures.map((signature) => signatures.indexOf(signature))).toEqual([0, 0, 2]);
 });
+
+test("the signature of a failure does not depend on paxcheck's own wording", () => {
+  const [first, reworded] = ['The adapter exited', 'The process ended'].map((message) =>
+    signatureOf(new DriverError('ADAPTER_EXITED', message, { command: '{"command":"deliver"}' })),
+  );
+  expect(reworded).toBe(first);
+  expect(signatureOf(exitWith('panic: no leader'))).not.toBe(first);
+});

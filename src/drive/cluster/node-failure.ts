@@ -28,15 +28,19 @@ export const failureOutputOf = (error: DriverError): readonly string[] =>
 /** The line in which a runtime states why it gives up. Stack frames are indented, or calls. */
 const PANIC_LINE = /^(?!\s|\S+\(.*\)$).*(panic|assert|error|exception|fatal)/i;
 
-/** Returns the one line that best says why the node failed. */
-export function assertionMessageOf(error: DriverError): string {
+/** Returns the line in which the node itself says why it failed, if it does. */
+function statedReasonOf(error: DriverError): string | undefined {
   const lines = failureOutputOf(error);
   const index = lines.map((line) => PANIC_LINE.test(line)).lastIndexOf(true);
   const line = lines[index];
-  if (line === undefined) return (error.reported ?? error.message).split('\n')[0]!;
+  if (line === undefined) return error.reported?.split('\n')[0];
   // Rust ends the line after the location.
   return line.endsWith(':') ? `${line} ${lines[index + 1] ?? ''}`.trimEnd() : line;
 }
+
+/** Returns the one line that best says why the node failed. */
+export const assertionMessageOf = (error: DriverError): string =>
+  statedReasonOf(error) ?? error.message.split('\n')[0]!;
 
 /** A source location, which is captured, or a value that changes when actions are removed. */
 const VARYING_TEXT = /(\.[a-z]+:\d+)|"[^"]*"|'[^']*'|\[.*\]|\{.*\}|-?\b\w*\d\w*|\b[u-z]\b/g;
@@ -44,5 +48,9 @@ const VARYING_TEXT = /(\.[a-z]+:\d+)|"[^"]*"|'[^']*'|\[.*\]|\{.*\}|-?\b\w*\d\w*|
 export const withoutValues = (message: string): string => message.replace(VARYING_TEXT, '$1');
 
 /** Identifies a failure, so that one assertion is not taken for another. */
-export const signatureOf = (error: DriverError): string =>
-  withoutValues(isAssertion(error) ? assertionMessageOf(error) : error.message);
+export function signatureOf(error: DriverError): string {
+  const reason = isAssertion(error) ? statedReasonOf(error) : error.reported;
+  return reason === undefined
+    ? `${error.code} ${failedCommandOf(error).command ?? ''}`
+    : withoutValues(reason);
+}

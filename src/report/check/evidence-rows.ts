@@ -3,16 +3,16 @@
  * coverage, the assumptions and any missing data. The text, XML, Markdown and HTML formats share
  * these rows.
  */
-import { raiseLimitHint } from '../../check/evidence/limits.js';
 import { plural } from '../../base/base.js';
 import type { CheckResult } from '../../check/pipeline.js';
 import type { EvidenceNote } from './evidence.js';
 import {
-  blindSpotNotes,
+  describeBlindSpots,
   describeCoverage,
   describeAssumption,
   describeGap,
   formatList,
+  groupBlindSpots,
   describeUntestedRule,
 } from './evidence.js';
 import { unknownImpactReason, unknownImpactRemedy } from './impact.js';
@@ -20,7 +20,7 @@ import { commonFolder, inputFilesOf } from './places.js';
 import { findObservedFailure } from './safety-failure.js';
 import { describePassedOver } from './passed-over.js';
 import { describeUntestedRecovery } from './recovery.js';
-import { hasFixedLogging } from './remedies.js';
+import { hasFixedLogging, raiseLimit } from './remedies.js';
 
 /** The label that reports print before each kind of row. */
 export const ROW_LABELS = {
@@ -43,7 +43,28 @@ export interface EvidenceRow extends EvidenceNote {
    * does not change the verdict.
    */
   readonly label: keyof typeof ROW_LABELS;
+  /** Equal for rows that differ only in nodes, counts and positions. Defaults to the text. */
+  readonly topic?: string;
 }
+
+const TOPIC_FIELDS = [
+  'kind',
+  'cause',
+  'reason',
+  'rule',
+  'needs',
+  'blindSpots',
+  'eventKind',
+  'eventKinds',
+  'field',
+  'text',
+  'lacksPhase1',
+  'lacksRequests',
+  'hasUnknownValues',
+];
+
+const topicOf = (limitations: readonly object[]): string =>
+  [...new Set(limitations.map((limitation) => JSON.stringify(limitation, TOPIC_FIELDS)))].join();
 
 /**
  * The maximum number of files, evidence gaps or assumptions that a report lists. JSON output is not
@@ -76,22 +97,25 @@ export const formatFileList = (files: readonly string[]): string =>
  */
 function limitationRows(result: CheckResult): EvidenceRow[] {
   const { gaps = [], assumptions = [], blindSpots = [] } = result.evidence ?? {};
-  const gapNotes = gaps.map((gap) => describeGap(gap, result));
-  const unmentionedBlindSpotNotes = blindSpotNotes(blindSpots, result).filter(
-    ({ text }) => !gapNotes.some((gap) => gap.text.includes(text)),
-  );
+  const gapNotes = gaps.map((gap) => ({ ...describeGap(gap, result), topic: topicOf([gap]) }));
+  const unmentionedBlindSpotNotes = groupBlindSpots(blindSpots)
+    .map((group) => ({ ...describeBlindSpots(group, result), topic: topicOf(group) }))
+    .filter(({ text }) => !gapNotes.some((gap) => gap.text.includes(text)));
   const rows = [
     ...labelNotes('gap', gapNotes),
     ...labelNotes(
       'assumed',
-      assumptions.map((assumption) => describeAssumption(assumption, result)),
+      assumptions.map((assumption) => ({
+        ...describeAssumption(assumption, result),
+        topic: topicOf([assumption]),
+      })),
     ),
     ...labelNotes('unseen', unmentionedBlindSpotNotes),
   ];
   return rows.map((row, index) =>
     rows.findIndex(({ remedy }) => remedy?.includes(row.remedy ?? '')) === index
       ? row
-      : { label: row.label, text: row.text },
+      : { ...row, remedy: undefined },
   );
 }
 
@@ -114,14 +138,15 @@ function diagnosisRows(result: CheckResult): EvidenceRow[] {
 }
 
 /** Discloses the slots of a conforming trace that the search for unlogged events left out. */
-function unsearchedSlotRows({ verdict, log }: CheckResult): EvidenceRow[] {
+function unsearchedSlotRows(result: CheckResult): EvidenceRow[] {
+  const { verdict, log } = result;
   const slotCount = log?.unsearched ?? 0;
   if (verdict !== 'conforms' || slotCount === 0) return [];
   const text =
     `a crash may have left votes unlogged, and ${plural(slotCount, 'slot')} could not be ` +
     'searched for such votes: the trace trims slots, changes its configuration or is too long ' +
-    `(${raiseLimitHint('unlogged-slots')})`;
-  return [{ label: 'unseen', text }];
+    `(${raiseLimit(result, 'unlogged-slots')})`;
+  return [{ label: 'unseen', text, topic: 'unsearched-slots' }];
 }
 
 const REGISTER_ROW: EvidenceRow = {
@@ -141,16 +166,19 @@ export function recoveryRows(result: CheckResult): EvidenceRow[] {
 }
 
 const passedOverNotes = (result: CheckResult): EvidenceNote[] =>
-  (result.evidence?.passedOver ?? []).map((group) => describePassedOver(group, result));
+  (result.evidence?.passedOver ?? []).map((group) => ({
+    ...describePassedOver(group, result),
+    topic: topicOf([group]),
+  }));
 
 /** Lists the unjudged lines in one row. Lines of unknown kinds already have a warning each. */
 function briefPassedOverRows(result: CheckResult): EvidenceRow[] {
   const { trust, passedOver = [] } = result.evidence ?? {};
-  const text = passedOver
-    .filter(({ reason }) => reason !== 'unknown-kind')
-    .map((group) => describePassedOver(group, result).text)
-    .join('; ');
-  return text === '' || trust === 'harness' ? [] : [{ label: 'unjudged', text }];
+  const groups = passedOver.filter(({ reason }) => reason !== 'unknown-kind');
+  const text = groups.map((group) => describePassedOver(group, result).text).join('; ');
+  return text === '' || trust === 'harness'
+    ? []
+    : [{ label: 'unjudged', text, topic: topicOf(groups) }];
 }
 
 const mapSuffix = ({ evidence }: CheckResult): string =>

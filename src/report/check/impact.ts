@@ -2,7 +2,6 @@
  * Formats the safety impact of a rule violation (whether it can lead to a failure such as two
  * chosen values), as text and as JSON.
  */
-import { raiseLimitHint } from '../../check/evidence/limits.js';
 import type { CheckResult } from '../../check/pipeline.js';
 import type { Consequence } from '../../check/diagnosis/impact-search.js';
 import type { Finding } from '../../check/rules/finding.js';
@@ -12,6 +11,7 @@ import type { StepDescription } from '../text/run.js';
 import { describeRun, describeRunSteps, formatNumberedSteps } from '../text/run.js';
 import { describeWholeLogSteps } from '../text/whole-log-run.js';
 import { checkWordingOf } from './profiles.js';
+import { raiseLimit } from './remedies.js';
 
 export interface ConsequenceSummary {
   readonly heading: string;
@@ -40,7 +40,7 @@ export function unknownImpactReason(result: CheckResult): string | undefined {
 export function unknownImpactRemedy(result: CheckResult): { readonly remedy?: string } {
   const impact = searchOutcomeOf(result);
   return impact?.kind === 'unknown' && impact.limit !== undefined
-    ? { remedy: raiseLimitHint(impact.limit) }
+    ? { remedy: raiseLimit(result, impact.limit) }
     : {};
 }
 

@@ -1,13 +1,12 @@
 /** Describes the lines that the checker read but did not judge, as text and as JSON. */
 import { count } from '../../base/base.js';
-import { raiseLimitHint } from '../../check/evidence/limits.js';
 import type { PassedOver, PassOverReason } from '../../check/evidence/types.js';
 import type { CheckResult } from '../../check/pipeline.js';
 import type { SourcePosition } from '../../trace/parse/errors.js';
 import { positionInTrace } from '../../trace/trace.js';
 import type { EvidenceNote } from './evidence.js';
 import { isMapped } from './places.js';
-import { changeLogging } from './remedies.js';
+import { changeLogging, raiseLimit } from './remedies.js';
 
 const REASONS: Readonly<Record<PassOverReason, readonly [text: string, remedy?: string]>> = {
   'no-slot': ['no slot is named', 'add "slot"'],
@@ -23,7 +22,7 @@ const REASONS: Readonly<Record<PassOverReason, readonly [text: string, remedy?: 
   'same-value': ['the value took effect, but may have another source', 'make values distinct'],
   'not-executed': ['the request is chosen, but not yet executed or skipped'],
   'no-history': ['linearizability needs total order, and "propose" in "complete"'],
-  'too-old': ['the request or slot is no longer in memory', raiseLimitHint('client-window')],
+  'too-old': ['the request or slot is no longer in memory'],
   'no-rule': ['no rule of this profile applies'],
   'unknown-kind': ['the kind is unknown'],
 };
@@ -39,7 +38,10 @@ function placeOf(
 
 export function describePassedOver(group: PassedOver, result: CheckResult): EvidenceNote {
   const [reason, advice] = REASONS[group.reason];
-  const remedy = group.reason === 'too-old' ? advice : changeLogging(result, advice);
+  const remedy =
+    group.reason === 'too-old'
+      ? raiseLimit(result, 'client-window')
+      : changeLogging(result, advice);
   const { file, line } = placeOf(group, result);
   const isOnlyFile = result.evidence?.files.length === 1 && file === result.trace.file;
   const place = isOnlyFile ? `line ${line}` : `${file}:${line}`;

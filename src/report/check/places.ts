@@ -49,13 +49,13 @@ function findSharedPrefix(trace: Trace): string {
 }
 
 /** Like `formatLineReference`, but without the folder or file that all events of the trace share. */
-export function formatShortPlace(trace: Trace, line: number): string {
-  if (trace.places === undefined && !isMapped(trace)) return `line ${line}`;
+export function formatShortPlace(trace: Trace, line: number, linePrefix = 'line '): string {
+  if (trace.places === undefined && !isMapped(trace)) return `${linePrefix}${line}`;
   const place = formatPlace(trace, line);
   if (eventAt(trace, line) === undefined) return place;
   if (!sharedPrefixByTrace.has(trace)) sharedPrefixByTrace.set(trace, findSharedPrefix(trace));
   const prefix = sharedPrefixByTrace.get(trace)!;
-  return `${prefix.endsWith(':') ? 'line ' : ''}${place.slice(prefix.length)}`;
+  return `${prefix.endsWith(':') ? linePrefix : ''}${place.slice(prefix.length)}`;
 }
 
 export const inputFilesOf = ({ trace, evidence }: CheckResult): readonly string[] =>

@@ -3,6 +3,8 @@
  * undefined if the user could not follow it. conformance/self-tests/erasure/advice.ts follows the
  * printed remedies, and tests that they work.
  */
+import type { LimitName } from '../../check/evidence/limits.js';
+import { raiseLimitHint } from '../../check/evidence/limits.js';
 import type { BlindSpot } from '../../check/evidence/types.js';
 import type { CheckResult } from '../../check/pipeline.js';
 import { provenanceOf } from '../../trace/provenance.js';
@@ -19,6 +21,20 @@ export const anyOf = (...remedies: readonly Remedy[]): Remedy => join(remedies, 
 
 /** Joins remedies that are needed together. */
 export const allOf = (...remedies: readonly Remedy[]): Remedy => join(remedies, '. Also, ');
+
+export interface ResultWithAudience extends CheckResult {
+  /** Set if `drive` recorded the trace. Its user writes no header, and has no `--limit` option. */
+  readonly isFromAdapter?: true;
+}
+
+export const raiseLimit = ({ isFromAdapter }: ResultWithAudience, name: LimitName): string =>
+  isFromAdapter
+    ? `run "paxcheck check --limit ${name}=N" on the saved trace`
+    : raiseLimitHint(name);
+
+/** Names the field in which the user lists the kinds of event that are always logged. */
+export const completeField = ({ isFromAdapter }: ResultWithAudience): string =>
+  `"complete" in ${isFromAdapter ? 'the answer to hello' : 'the header'}`;
 
 const isMapped = ({ evidence }: CheckResult): boolean => evidence?.map !== undefined;
 

@@ -92,12 +92,11 @@ function listFacts(
     ['Expected', expected],
     ['Actual', got],
   ];
-  for (const { formula, numbers } of blocked) {
+  for (const { formula, numbers: details, isTerse } of blocked) {
     if (verbose) facts.push(['Requires', explainFormula(formula)]);
-    // A bare comparison such as "1 >= 2" makes sense only below its formula.
-    if (/[a-z] [a-z]/.test(numbers)) facts.push(['Details', numbers]);
-    else if (verbose && numbers !== '')
-      facts.push(['Details', `the condition fails for: ${numbers}`]);
+    if (details === '') continue;
+    if (isTerse !== true) facts.push(['Details', details]);
+    else if (verbose) facts.push(['Details', `the condition fails for: ${details}`]);
   }
   const waitChain = unexplained.get(line);
   if (waitChain !== undefined && (verbose || waitChain.length > 0))

@@ -40,10 +40,8 @@ const ROLE_DESCRIPTIONS: Readonly<Record<ChartRow['role'], string>> = {
  * Returns the chart's label for a trace line: the line number, preceded by the file name if the
  * trace spans several files.
  */
-const lineLabel = (trace: Trace, line: number): string => {
-  const place = formatShortPlace(trace, line);
-  return truncateStart(place.replace(/^line (?=\d+$)/, ''), MAX_PLACE_CHARS);
-};
+const lineLabel = (trace: Trace, line: number): string =>
+  truncateStart(formatShortPlace(trace, line, ''), MAX_PLACE_CHARS);
 
 interface Layout {
   readonly textWidth: number;

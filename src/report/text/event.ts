@@ -292,8 +292,11 @@ function narrateAction(event: TraceEvent, unit: Unit): string {
         ? `began ${read}`
         : `answered ${read} from its state after ${unit} ${event.upto}`;
     }
-    default:
-      return describeAction(event, 'slot').replace(/ in slot \d+$/, '');
+    default: {
+      // `narrateEvent` appends the slot.
+      const { slot: _, ...withoutSlot } = event as TraceEvent & { readonly slot?: Index };
+      return describeAction(withoutSlot as TraceEvent, unit);
+    }
   }
 }
 

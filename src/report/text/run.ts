@@ -13,7 +13,7 @@ import { wordingOf } from './profiles.js';
  * Describes an acceptor's replies. In a replicated log, the votes reported for several slots are
  * shown as one promise.
  */
-function describeReplies(replies: readonly Reply[], names: Names): string {
+export function describeReplies(replies: readonly Reply[], names: Names): string {
   const votes = replies.flatMap((reply) =>
     reply.kind === 'promise' && reply.vote !== null ? [showVote(reply.vote, names)] : [],
   );
@@ -97,12 +97,15 @@ export const describeRun = (
   names: Names = namesOf(protocol),
 ): string[] => formatNumberedSteps(describeRunSteps(protocol, run, names));
 
-export function formatNumberedSteps(steps: readonly StepDescription[]): string[] {
+export function formatNumberedSteps(
+  steps: readonly StepDescription[],
+  layOut = (prefix: string, text: string): readonly string[] => [prefix + text],
+): string[] {
   const width = String(steps.length).length;
   const indent = ' '.repeat(width + 2);
   return steps.flatMap(({ text, outcomes }, index) => [
-    `${String(index + 1).padStart(width)}. ${text}`,
-    ...outcomes.map((line) => `${indent}=> ${line}`),
+    ...layOut(`${String(index + 1).padStart(width)}. `, text),
+    ...outcomes.flatMap((outcome) => layOut(`${indent}=> `, outcome)),
   ]);
 }
 

@@ -71,7 +71,18 @@ export interface ErrorDetails {
   readonly got: string;
   /** Tells the user how to fix the error. */
   readonly hint: string;
+  /** Replaces `hint` for the author of an adapter, who writes no trace header. */
+  readonly adapterHint?: string | undefined;
 }
+
+/** Returns hints that continue `start` with the declaration of a profile. */
+export const profileHints = (
+  start: string,
+  profile: string,
+): Pick<ErrorDetails, 'hint' | 'adapterHint'> => ({
+  hint: `${start} "profile": "${profile}" in the header`,
+  adapterHint: `${start} "profiles": ["${profile}"] in the answer to hello`,
+});
 
 /** The base class of errors about trace files. `expected`, `got` and `hint` are safe to print. */
 export class TraceError extends Error {
@@ -79,11 +90,12 @@ export class TraceError extends Error {
   readonly expected: string;
   readonly got: string;
   readonly hint: string;
+  readonly adapterHint?: string | undefined;
 
   constructor(
     readonly code: TraceErrorCode,
     readonly location: TraceLocation,
-    { expected, got, hint }: ErrorDetails,
+    { expected, got, hint, adapterHint }: ErrorDetails,
   ) {
     super(
       `${location.field === undefined ? '' : `field "${location.field}": `}expected ${expected}, got ${got}`,
@@ -91,6 +103,7 @@ export class TraceError extends Error {
     this.expected = expected;
     this.got = got;
     this.hint = hint;
+    this.adapterHint = adapterHint;
   }
 }
 

@@ -9,6 +9,9 @@ import { isWideInteger } from '../../base/exact-json.js';
 export type ScanCode =
   'INVALID_JSON' | 'TOO_DEEP' | 'FORBIDDEN_KEY' | 'DUPLICATE_KEY' | 'NUMBER_TOO_LARGE';
 
+/** What the scanner expects after a complete value. */
+export const END_OF_LINE = 'the end of the line';
+
 /**
  * Creates the error for the text from `offset` up to `end`, or to the end of the line. `offset`
  * equals the text's length if the text ends too early.
@@ -46,7 +49,7 @@ export function scanJson(
   const cursor: Cursor = { text, createError, allowsWideIntegers, offset: 0 };
   scanValue(cursor, 0);
   if (skipSpace(cursor) !== undefined)
-    throw createError('INVALID_JSON', cursor.offset, 'the end of the line');
+    throw createError('INVALID_JSON', cursor.offset, END_OF_LINE);
 }
 
 /**

@@ -52,13 +52,13 @@ export const showJson = (value: unknown): string =>
  * Formats choices as `"a", "b" or "c"`. After eight choices, it gives only the number of the
  * remaining ones.
  */
-export function showChoice(choices: readonly unknown[]): string {
+export function showChoice(choices: readonly unknown[], conjunction: 'or' | 'and' = 'or'): string {
   const formattedChoices = choices.slice(0, 8).map(showJson);
   if (choices.length > formattedChoices.length)
-    return `${formattedChoices.join(', ')} or ${choices.length - formattedChoices.length} more`;
+    return `${formattedChoices.join(', ')} ${conjunction} ${choices.length - formattedChoices.length} more`;
   return formattedChoices.length < 2
     ? formattedChoices.join()
-    : `${formattedChoices.slice(0, -1).join(', ')} or ${formattedChoices.at(-1)!}`;
+    : `${formattedChoices.slice(0, -1).join(', ')} ${conjunction} ${formattedChoices.at(-1)!}`;
 }
 
 /** The keys and array indices that lead from a line's object to one of its fields. */

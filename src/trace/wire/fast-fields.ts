@@ -1,6 +1,6 @@
 /** Validates the fields that are specific to Fast Paxos traces (spec/fast-ballots.md). */
 import type { SourcePosition, TraceError } from '../parse/errors.js';
-import { traceError } from '../parse/errors.js';
+import { profileHints, traceError } from '../parse/errors.js';
 import { showJson } from '../parse/show.js';
 import type { TraceEvent, TraceHeader } from './wire.js';
 
@@ -32,7 +32,7 @@ const fastOnlyFieldError = (field: string, profile: string, position: SourcePosi
     {
       expected: `no such field in the profile ${showJson(profile)}`,
       got: 'one',
-      hint: 'this field is for Fast Paxos; remove it, or write "profile": "fast" in the header',
+      ...profileHints('this field is for Fast Paxos; remove it, or write', 'fast'),
     },
   );
 

@@ -1,6 +1,6 @@
 /** Validates the event fields that are specific to CASPaxos-style registers (spec/registers.md). */
 import type { SourcePosition } from '../parse/errors.js';
-import { traceError } from '../parse/errors.js';
+import { profileHints, traceError } from '../parse/errors.js';
 import { showJson } from '../parse/show.js';
 import type { TraceEvent } from './wire.js';
 
@@ -20,7 +20,7 @@ export function rejectRegisterFields(
     {
       expected: `no such field in the profile ${showJson(profile)}`,
       got: 'one',
-      hint: 'reads and compare-and-set operations need "profile": "register" in the header',
+      ...profileHints('reads and compare-and-set operations need', 'register'),
     },
   );
 }

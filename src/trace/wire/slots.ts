@@ -3,7 +3,7 @@
  * other profiles have no slots.
  */
 import type { SourcePosition, TraceError } from '../parse/errors.js';
-import { traceError } from '../parse/errors.js';
+import { profileHints, traceError } from '../parse/errors.js';
 import type { FieldPath } from '../parse/show.js';
 import { showJson, showPath } from '../parse/show.js';
 import type {
@@ -64,18 +64,19 @@ export function checkSlotlessEvent(
   hasMultiSlotForm = false,
 ): void {
   const profileName = `the profile ${showJson(profile)}`;
-  const hint =
-    `${profileName} has no slots. ` +
-    (hasMultiSlotForm
-      ? 'For Multi-Paxos, write "profile": "multi" in the header'
-      : event.kind === 'configure'
-        ? 'Its acceptors are fixed, so check each membership in a trace of its own'
-        : 'Remove this, or prefix its name with "x-" so that paxcheck ignores it');
+  const problem = `${profileName} has no slots.`;
+  const remedy =
+    event.kind === 'configure'
+      ? 'Its acceptors are fixed, so check each membership in a trace of its own'
+      : 'Remove this, or prefix its name with "x-" so that paxcheck ignores it';
+  const hints = hasMultiSlotForm
+    ? profileHints(`${problem} For Multi-Paxos, write`, 'multi')
+    : { hint: `${problem} ${remedy}` };
   if (SLOT_ONLY_KINDS.has(event.kind)) {
     throw traceError(
       'NOT_IN_PROFILE',
       { ...position, field: 'kind' },
-      { expected: `an event kind of ${profileName}`, got: showJson(event.kind), hint },
+      { expected: `an event kind of ${profileName}`, got: showJson(event.kind), ...hints },
     );
   }
   for (const [part, path] of slotBearingObjectsOf(event)) {
@@ -84,7 +85,7 @@ export function checkSlotlessEvent(
       throw traceError(
         'NOT_IN_PROFILE',
         { ...position, field: showPath([...path, field]) },
-        { expected: `no such field in ${profileName}`, got: 'one', hint },
+        { expected: `no such field in ${profileName}`, got: 'one', ...hints },
       );
   }
   checkDecisionValue(event, position);

@@ -3,7 +3,7 @@
  * the leader's entire log as in Raft (spec/whole-logs.md).
  */
 import type { SourcePosition } from '../parse/errors.js';
-import { traceError } from '../parse/errors.js';
+import { profileHints, traceError } from '../parse/errors.js';
 import { showJson } from '../parse/show.js';
 import { checkSafeInteger } from './slots.js';
 import type { ConfigureEvent, SnapshotEvent, TraceEvent, TraceHeader } from './wire.js';
@@ -42,13 +42,14 @@ export function rejectWholeLogFields(
 ): void {
   const wholeLogField = findWholeLogField(event);
   if (wholeLogField === undefined) return;
-  const hint =
-    'for a whole-log protocol (Raft, Viewstamped Replication or Sequence ' +
-    `Paxos), write "profile": "${WHOLE_LOG_PROFILE}" in the header`;
+  const hints = profileHints(
+    'for a whole-log protocol (Raft, Viewstamped Replication or Sequence Paxos), write',
+    WHOLE_LOG_PROFILE,
+  );
   throw traceError(
     'NOT_IN_PROFILE',
     { ...position, field: wholeLogField },
-    { expected: `no such field in the profile ${showJson(profile)}`, got: 'one', hint },
+    { expected: `no such field in the profile ${showJson(profile)}`, got: 'one', ...hints },
   );
 }
 
@@ -72,9 +73,10 @@ export function checkWholeLogHeader(
       {
         expected: `no such field in the profile ${showJson(profile)}`,
         got: 'one',
-        hint:
-          'this field is for whole-log protocols such as Raft. Remove it, ' +
-          `or write "profile": "${WHOLE_LOG_PROFILE}" in the header`,
+        ...profileHints(
+          'this field is for whole-log protocols such as Raft. Remove it, or write',
+          WHOLE_LOG_PROFILE,
+        ),
       },
     );
   if (!isWholeLog || stamp !== undefined) return;
@@ -157,9 +159,11 @@ export function checkWholeLogEvent(event: TraceEvent, position: SourcePosition):
       {
         expected: `no such field in the profile "${WHOLE_LOG_PROFILE}"`,
         got: 'one',
-        hint:
+        ...profileHints(
           'give the length of the replicated log with "upto", or in a promise with "last": ' +
-          '[ballot, length]. For Multi-Paxos, write "profile": "multi" in the header',
+            '[ballot, length]. For Multi-Paxos, write',
+          'multi',
+        ),
       },
     );
   if (KINDS_WITH_LOG_LENGTH.has(event.kind) && !Object.hasOwn(event, 'upto'))

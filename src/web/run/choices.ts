@@ -137,12 +137,9 @@ function refusalReasons(
   return protocol.machines[action.acceptor]!.refusal?.(state, request, names) ?? [];
 }
 
-/**
- * Formats a false guard condition with its actual values, as in `b >= promised[a]: 0 >= 1 is
- * false`. The suffix "is false" is added only if the values are written as a comparison.
- */
+/** Formats a false guard condition, as in `requires b >= promised[a] (here: 0 >= 1)`. */
 export const formatFalseConjunct = ({ formula, numbers }: FailedConjunct): string =>
-  `${formula}: ${numbers}${/ (<|<=|=|>=|>) /.test(numbers) ? ' is false' : ''}`;
+  `requires ${formula} (here: ${numbers})`;
 
 /** Returns true if an action is blocked because the message that it needs was never sent. */
 export const needsUnsentMessage = (falseConjuncts: readonly FailedConjunct[]): boolean =>

@@ -5,6 +5,7 @@
  */
 import type { AcceptorMachine } from '../../../../model/acceptor.js';
 import { referenceAcceptor } from '../../../../model/acceptor.js';
+import { highestPromise, highestVoteBelow } from '../../../../model/history.js';
 import { chosenValues } from '../../../../model/learner.js';
 import { namesIn, repliesIn, slotOf } from '../../../../model/slots.js';
 import type { Action, Cluster, Transition } from '../../../../model/synod.js';
@@ -45,6 +46,8 @@ const INITIAL_CLUSTER = initialCluster(SINGLE_SLOT_PROTOCOL);
 /** The first answer in a schedule that violates a safety rule. */
 export interface LogViolation {
   readonly ruleViolation: AcceptorViolation;
+  /** Equal for violations of one condition by the same ballots and values, in whichever slot. */
+  readonly kind: string;
   readonly slot: number;
   /** The value that the acceptor wrongly reported as decided, if that is the violation. */
   readonly reportedDecision?: Value;
@@ -65,6 +68,20 @@ export async function runLogSchedule(
   const runner = new ScheduleRunner(subject);
   for (const move of moves) if (runner.violation === undefined) await runner.execute(move);
   return runner.violation;
+}
+
+/** Returns the ballots and values that make a reply violate this condition. */
+function operandsOf(
+  { conjunct }: AcceptorViolation,
+  reply: Reply,
+  { acceptors, accepts }: Cluster,
+): unknown[] {
+  const { history } = acceptors[SUBJECT_INDEX]!;
+  if (reply.kind === 'promise')
+    return conjunct === 'reported-vote-was-cast'
+      ? [reply.vote, history.votes]
+      : [reply.vote, reply.ballot, highestVoteBelow(history, reply.ballot)];
+  return conjunct === 'promise-kept' ? [reply.ballot, highestPromise(history)] : [reply, accepts];
 }
 
 class ScheduleRunner {
@@ -149,7 +166,7 @@ class ScheduleRunner {
     await this.sendInput({
       kind: 'decided',
       value: slot * VALUES_PER_SLOT + this.chosenValuesAt(slot)[0]!,
-      ...(kind !== 'decided' && { upto: kind }),
+      ...(kind !== 'decided' && { upto: kind, slot }),
     });
   }
 
@@ -167,6 +184,7 @@ class ScheduleRunner {
           this.chosenValuesAt(slot),
           namesIn(tokens, tokens.names, slot),
         ),
+        [reportedDecision, this.chosenValuesAt(slot)],
         { reportedDecision },
       );
     }
@@ -223,18 +241,25 @@ class ScheduleRunner {
       findReplyViolations({ ...previousCluster, history }, reply, names).filter(({ rule }) =>
         isSafetyRule(rule),
       );
-    if (safetyViolations().length > 0)
-      this.recordViolation(slot, safetyViolations(namesIn(tokens, tokens.names, slot)));
+    const [violation] = safetyViolations();
+    if (violation !== undefined)
+      this.recordViolation(
+        slot,
+        safetyViolations(namesIn(tokens, tokens.names, slot)),
+        operandsOf(violation, reply, previousCluster),
+      );
   }
 
   private recordViolation(
     slot: number,
     [ruleViolation]: readonly AcceptorViolation[],
+    operands: readonly unknown[],
     details: Pick<LogViolation, 'reportedDecision'> = {},
   ): void {
     if (ruleViolation !== undefined)
       this.violation ??= {
         ruleViolation,
+        kind: JSON.stringify([ruleViolation.conjunct, operands]),
         slot,
         transitions: [...this.transitionsBySlot[slot]!],
         steps: this.steps,

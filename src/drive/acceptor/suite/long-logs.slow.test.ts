@@ -1,9 +1,10 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import {
   CORRECT_LOG_BEHAVIOURS,
   FAULTY_LOG_BEHAVIOURS,
   logAcceptorThat,
 } from '../../../../conformance/subjects/logs/acceptor.js';
+import { promiseReportsHighestVote } from '../../../../model/rules/acceptor-rules.js';
 import { check } from '../../../check/testing/harness.js';
 import { openAcceptorSubject } from '../acceptor.js';
 import type { AcceptorModule, NamedInputs } from '../../drive.js';
@@ -61,6 +62,20 @@ describe('long replicated logs', () => {
       expect(findings.map(({ rule }) => rule)).toContain('agreement');
     },
   );
+
+  it('shrinks to the same inputs however a violation is worded', async () => {
+    const findSymptom = async () =>
+      (await testLongLogs(logAcceptorThat('forgets a decided slot above a gap'))).failure!.symptom;
+    const { inputs } = await findSymptom();
+    let wordingCount = 0;
+    for (const conjunct of Object.values(promiseReportsHighestVote))
+      vi.spyOn(conjunct, 'numbers').mockImplementation(() => `wording ${wordingCount++}`);
+    onTestFinished(() => void vi.restoreAllMocks());
+    expect(await findSymptom()).toMatchObject({
+      inputs,
+      numbers: expect.stringContaining('wording'),
+    });
+  });
 
   it('sends decisions in order unless the adapter supports gaps, and reports that limit', async () => {
     const module = logAcceptorThat('forgets a decided slot above a gap');

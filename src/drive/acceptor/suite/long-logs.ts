@@ -97,11 +97,11 @@ export async function runLongLogs(
         [testedBounds.count, testedBounds.slots] = [testedBounds.count + 1, slots];
         if (
           violation === undefined ||
-          analyzedKinds.filter((kind) => kind === violationKind(violation)).length >=
+          analyzedKinds.filter((kind) => kind === violation.kind).length >=
             MAX_ANALYZED_VIOLATIONS.perKind
         )
           continue;
-        analyzedKinds.push(violationKind(violation));
+        analyzedKinds.push(violation.kind);
         const analysis = await analyzeViolation(subject, moves, violation);
         if (failure === undefined || analysis.consequence !== undefined)
           failure = { ...analysis, slots };
@@ -121,13 +121,6 @@ export async function runLongLogs(
   }
   return { testedBounds, failure, notChecked: describeMissingCapabilities(subject) };
 }
-
-/**
- * Returns a key for grouping similar violations. Violations with the same ballots and values get
- * the same key, even if they occur in different slots.
- */
-const violationKind = ({ ruleViolation }: LogViolation): string =>
-  ruleViolation.numbers.replace(/ in slot \d+/g, '');
 
 const CAPABILITY_DESCRIPTIONS = {
   decided: 'decision notifications',
@@ -173,10 +166,7 @@ async function minimizeSchedule(
   for (let chunkSize = moves.length >> 1; chunkSize > 0; chunkSize >>= 1) {
     for (const reducedMoves of withoutEachChunk(() => moves, chunkSize)) {
       const reducedViolation = await runLogSchedule(subject, reducedMoves);
-      if (
-        reducedViolation !== undefined &&
-        violationKind(reducedViolation) === violationKind(originalViolation)
-      )
+      if (reducedViolation !== undefined && reducedViolation.kind === originalViolation.kind)
         [moves, violation] = [reducedMoves, reducedViolation];
     }
   }

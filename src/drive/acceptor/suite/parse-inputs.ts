@@ -106,7 +106,7 @@ function toRankedInputs(steps: readonly ParsedInput[]): NamedInputs {
   const inputs = steps.map(({ kind, slot, ...step }): Input => {
     if (kind === 'restart' || kind === 'persist') return { kind };
     if (kind === 'trim' || kind === 'install')
-      return { kind: 'decided', value: slot * values.length, upto: kind };
+      return { kind: 'decided', value: slot * values.length, upto: kind, slot };
     const value =
       slot * values.length +
       (kind === 'prepare' ? 0 : indexOfToken(values, step.value, jsonValueKey));

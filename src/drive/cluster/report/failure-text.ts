@@ -136,7 +136,7 @@ const EVENT_WORDS: Readonly<Record<string, string>> = {
 };
 
 /** The checker cites the lines of a trace, but the reader of a schedule sees numbered events. */
-export const citingEvents = (text: string): string =>
+const citingEvents = (text: string): string =>
   text.replace(STRING_OR_LINE, (match) => EVENT_WORDS[match] ?? match);
 
 /** Says what went wrong, without the schedule. */

@@ -2,10 +2,10 @@
 import { FAILURE_KINDS } from '../../../../model/rules/finding-kinds.js';
 import type { Severity, Verdict } from '../../../../model/rules/rules.js';
 import { VERDICTS } from '../../../../model/rules/rules.js';
-import { referLimitHintsToCheck } from '../../../check/evidence/limits.js';
 import type { CheckResult } from '../../../check/pipeline.js';
 import type { Finding } from '../../../check/rules/finding.js';
 import { describeCheck } from '../../../report/check/check-report.js';
+import type { ResultWithAudience } from '../../../report/check/remedies.js';
 import { summarizeTrace } from '../../../report/check/summary.js';
 import type { TraceEvent } from '../../../trace/wire/wire.js';
 import { decideVerdict } from '../../verdict.js';
@@ -151,6 +151,7 @@ export function buildFinding(
     result.findings[0]!;
   const { rule, severity, line, at, expected, got, because } = primaryFinding;
   const first = result.findings.find((finding) => finding.rule === cause);
+  const adapterResult: ResultWithAudience = { ...result, isFromAdapter: true };
   return {
     ...commonFields,
     rule,
@@ -170,20 +171,13 @@ export function buildFinding(
         firstViolation: { rule: first.rule, line: first.line, because: first.because },
       }),
     citedEvents: [...new Set(eventsCitedBy(result))],
-    check: describeCheck(result).map(forAdapter),
+    check: describeCheck(adapterResult),
     // The detailed evidence gives advice on log files, which an adapter does not have.
-    verboseCheck: describeCheck(result, { verbose: true, verboseEvidence: false }).map(forAdapter),
+    verboseCheck: describeCheck(adapterResult, { verbose: true, verboseEvidence: false }),
   };
 }
 
 const eventsCitedBy = (result: CheckResult): number[] =>
   summarizeTrace(result, false).blocks.flatMap((block) =>
     'finding' in block ? block.events.map(({ line }) => line) : [],
-  );
-
-/** An adapter writes no trace header. */
-const forAdapter = (text: string): string =>
-  referLimitHintsToCheck(text).replaceAll(
-    '"complete" in the header',
-    '"complete" in the answer to hello',
   );

@@ -1,6 +1,6 @@
 /** Turns a finding into a schedule file that explains itself without the adapter. */
 import type { Schedule } from '../../../report/schedule/schedule.js';
-import { citingEvents, describeScheduleFailure, explainFinding, marksOf } from './failure-text.js';
+import { describeScheduleFailure, explainFinding, marksOf } from './failure-text.js';
 import type { ClusterFinding } from './finding.js';
 import type { ClusterReport } from './report.js';
 
@@ -37,9 +37,8 @@ export function recordedScheduleOf(
       verdict,
       title: describeScheduleFailure(finding),
       sentence,
-      expected: citingEvents(expected),
-      // An assertion's "line 5" is in the node's source.
-      got: finding.line === undefined ? got : citingEvents(got),
+      expected,
+      got,
       step,
       cited,
       explanation: explainFinding(finding, false),

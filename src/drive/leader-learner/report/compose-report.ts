@@ -1,4 +1,5 @@
 /** Builds the report on a leader or learner from the suite's findings. */
+import type { FailedConjunct } from '../../../../model/guard.js';
 import { registerLeader } from '../../../../model/register.js';
 import type { Verdict } from '../../../../model/rules/rules.js';
 import { plural } from '../../../base/base.js';
@@ -23,12 +24,7 @@ import { highestReportedValue } from '../scenario/lineages.js';
 import { toCaseTrace } from '../scenario/check-scenario.js';
 import type { RoleName } from '../scenario/subject.js';
 import { isColocatedLeader } from '../scenario/subject.js';
-import {
-  withWireBallots,
-  formatOutcomes,
-  formatRoleInput,
-  formatScenario,
-} from '../scenario/format.js';
+import { formatOutcomes, formatRoleInput, formatScenario } from '../scenario/format.js';
 
 /** For each role, the rules that its answers could violate. */
 const RULES_BY_ROLE: Readonly<Record<RoleName, readonly string[]>> = {
@@ -232,27 +228,17 @@ function buildRoleCase(
     steps: formatScenario(config, scenario),
     conjunct: falseConjunct?.conjunct ?? finding.rule,
     formula: falseConjunct?.formula ?? '',
-    numbers: withWireBallots(config, rewordPromiseCount(falseConjunct?.numbers ?? '')),
-    expected: withWireBallots(config, finding.expected),
-    got: withWireBallots(config, stripInferredBallot(finding.got)),
+    numbers: falseConjunct === undefined ? '' : describeDetails(falseConjunct),
+    expected: finding.expected,
+    got: finding.got,
     ...registerCaseDetails(config, scenario, finding),
     trace: [trace.header, ...trace.events.map(({ event }) => event)],
   };
 }
 
-/**
- * Rewords "n of m acceptors promised" to say that the leader was told so. More acceptors may have
- * promised than the leader has heard from.
- */
-const rewordPromiseCount = (numbers: string): string =>
-  numbers.replace(/^\d+ of \d+ acceptors promised/, 'the leader heard that $&');
-
-/**
- * Removes the ballot from the description of a `chosen` or `decided` event. That ballot was
- * inferred when the trace was built; the implementation did not report it.
- */
-const stripInferredBallot = (description: string): string =>
-  description.replace(/^((?:chosen|decided): .*) in ballot .*$/, '$1');
+/** More acceptors may have promised than the leader has heard from. */
+const describeDetails = ({ conjunct, numbers: details }: FailedConjunct): string =>
+  conjunct === 'accept-has-quorum' ? `the leader heard that ${details}` : details;
 
 /**
  * Describes how a register's leader failed to build on the highest reported vote. The description
@@ -312,7 +298,7 @@ function describeImpact({
     return (
       consensusFinding && {
         property,
-        because: withWireBallots(config, consensusFinding.got),
+        because: consensusFinding.got,
         cluster,
         actions: 0,
         run: [],
@@ -324,9 +310,7 @@ function describeImpact({
     because,
     cluster,
     actions: run.transitions.length,
-    run: describeRun(protocol, run, { ...names, acceptor: acceptorId }).map((line) =>
-      withWireBallots(config, line),
-    ),
+    run: describeRun(protocol, run, { ...names, acceptor: acceptorId }),
   };
 }
 

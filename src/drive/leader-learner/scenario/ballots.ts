@@ -149,8 +149,15 @@ export class BallotNumbering {
    * model's ballot number. The two differ if this numbering skips ballots after each leader's first
    * ballot.
    */
-  rankAtPosition(position: number): Ballot {
+  private rankAtPosition(position: number): Ballot {
     return position < this.secondRoundRank ? position : position - this.skippedBallotCount;
+  }
+
+  /** The inverse of `toPair`. */
+  rankOfPair([counter, owner]: readonly [number | string, string]): Ballot {
+    return this.rankAtPosition(
+      Number(counter) * LEADER_IDS.length + this.leaderIds.indexOf(owner) + 1,
+    );
   }
 
   /** Formats a ballot for reports as it appears on the wire. */

@@ -119,18 +119,3 @@ export const formatScenario = (config: ScenarioConfig, scenario: Scenario): stri
 
 export const formatOutcomes = (outcomes: readonly RoleOutcome[]): string[] =>
   outcomes.map(formatOutcome);
-
-/**
- * Replaces each (counter, owner) ballot in a message from the trace checker with the form that the
- * implementation uses on the wire. Inside a quoted value, the ballot's own quotes are escaped.
- */
-export const withWireBallots = ({ ballots }: ScenarioConfig, sentence: string): string =>
-  sentence.replace(
-    /\["?(\d+)"?,(?:\\?")?([ap]\d)(?:\\?")?\]/g,
-    (pair, counter: string, owner: string) => {
-      for (let ownerPosition = 1; ownerPosition <= 3; ownerPosition++)
-        if (ballots.ownerOf(ownerPosition) === owner)
-          return ballots.format(ballots.rankAtPosition(Number(counter) * 3 + ownerPosition));
-      return pair;
-    },
-  );

@@ -4,7 +4,7 @@
  */
 import type { Transition } from '../../../../model/synod.js';
 import type { Ballot, PromiseMessage, Reply, Vote } from '../../../../model/types.js';
-import type { Trace } from '../../../trace/trace.js';
+import type { TraceWithNotation } from '../../../check/rules/compile.js';
 import type { DriveAnnouncement, TraceEvent, TraceHeader } from '../../../trace/wire/wire.js';
 import { PLAIN_NAMES } from '../../../../model/types.js';
 import type { BallotNumbering } from './ballots.js';
@@ -36,7 +36,7 @@ export interface ScenarioConfig {
 
 /** A scenario's trace, with the number of events at the end of each scenario step. */
 export interface ScenarioTrace {
-  readonly trace: Trace;
+  readonly trace: TraceWithNotation;
   readonly eventCountAfterStep: readonly number[];
 }
 
@@ -124,6 +124,11 @@ export function scenarioToTrace(
       headerLine: 1,
       events: numberedEvents,
       warnings: [],
+      notation: {
+        ballot: (pair) =>
+          config.ballots.format(config.ballots.rankOfPair(pair as [number | string, string])),
+        omitsDecisionBallots: true,
+      },
     },
     eventCountAfterStep,
   };
