@@ -36,7 +36,11 @@ function describeReply(reply: Reply, names: Names): string {
 }
 
 /** Describes one action as an unnumbered sentence. */
-export function describeStep({ action, replies }: Transition, names: Names = PLAIN_NAMES): string {
+export function describeStep(
+  { action, replies }: Transition,
+  names: Names = PLAIN_NAMES,
+  arrow = '->',
+): string {
   const { acceptor, ballot, value } = names;
   const repliesText = describeReplies(replies, names);
   switch (action.kind) {
@@ -48,10 +52,10 @@ export function describeStep({ action, replies }: Transition, names: Names = PLA
         `accept(${ballot(action.ballot)}, ${showValueOf(action, names)})`
       );
     case 'promise':
-      return `prepare(${ballot(action.ballot)}) -> ${acceptor(action.acceptor)}: ${repliesText || 'no answer'}`;
+      return `prepare(${ballot(action.ballot)}) ${arrow} ${acceptor(action.acceptor)}: ${repliesText || 'no answer'}`;
     case 'vote':
       return (
-        `accept(${ballot(action.ballot)}, ${showValueOf(action, names)}) -> ` +
+        `accept(${ballot(action.ballot)}, ${showValueOf(action, names)}) ${arrow} ` +
         `${acceptor(action.acceptor)}: ${repliesText || 'no answer'}`
       );
     case 'crash':
@@ -84,9 +88,14 @@ export function describeRunSteps(
 ): StepDescription[] {
   let clusterBefore: Cluster = run.start;
   return run.transitions.map((transition): StepDescription => {
-    const outcomes = describeOutcomes(protocol, clusterBefore, transition.next, names);
+    const { choices, wrongDecisions } = describeOutcomes(
+      protocol,
+      clusterBefore,
+      transition.next,
+      names,
+    );
     clusterBefore = transition.next;
-    return { text: describeStep(transition, names), outcomes };
+    return { text: describeStep(transition, names), outcomes: [...choices, ...wrongDecisions] };
   });
 }
 
@@ -109,12 +118,12 @@ export function formatNumberedSteps(
   ]);
 }
 
-function describeOutcomes(
+export function describeOutcomes(
   protocol: Synod,
   clusterBefore: Cluster,
   clusterAfter: Cluster,
   names: Names,
-): string[] {
+): { readonly choices: string[]; readonly wrongDecisions: string[] } {
   const [historyBefore, historyAfter] = [
     messageHistoryOf(protocol, clusterBefore),
     messageHistoryOf(protocol, clusterAfter),
@@ -132,12 +141,12 @@ function describeOutcomes(
       (value) =>
         !protocol.learner(historyBefore).includes(value) && !validDecisions.includes(value),
     );
-  return [
-    ...newlyChosenVotes.map(
+  return {
+    choices: newlyChosenVotes.map(
       (vote) => `${showValueOf(vote, names)} is chosen in ballot ${names.ballot(vote.ballot)}`,
     ),
-    ...wrongDecisions.map(
+    wrongDecisions: wrongDecisions.map(
       (value) => `${wordingOf(protocol).describeDecision(value, names)}, which is not chosen`,
     ),
-  ];
+  };
 }

@@ -32,7 +32,11 @@ function acceptorFacts({ state, history }: Acceptor, names: Names, isTrace: bool
   const { promised = sentPromise, vote = highestVote(history), votes = [vote] } = stored;
   const voteTexts = votes
     .filter((cast) => cast !== null)
-    .map((cast) => `${shortValueName(cast, names)} in ballot ${names.ballot(cast.ballot)}`);
+    .map(
+      (cast, index, casts) =>
+        shortValueName(cast, names) +
+        (casts[index + 1]?.ballot === cast.ballot ? '' : ` in ballot ${names.ballot(cast.ballot)}`),
+    );
   return [
     {
       label: isTrace ? 'has promised' : 'promise',
@@ -40,7 +44,7 @@ function acceptorFacts({ state, history }: Acceptor, names: Names, isTrace: bool
     },
     {
       label: isTrace ? 'has voted' : stored.votes === undefined ? 'vote' : 'votes',
-      text: listOrNone(voteTexts).replace(/ in ballot (\d+)(?=, \S+ in ballot \1)/g, ''),
+      text: listOrNone(voteTexts),
     },
   ];
 }

@@ -52,6 +52,8 @@ export interface PlaybackRow {
   readonly sentence: string;
   /** Sentences that announce the values which become chosen or decided in this step. */
   readonly outcomes: readonly string[];
+  /** In a run of the Paxos model, those of the `outcomes` in which a value is chosen. */
+  readonly choices?: readonly string[];
   readonly shape: GlyphShape;
   readonly laneIndex: number;
   readonly ballot: Ballot | null;
@@ -138,15 +140,15 @@ export const violationsUpTo = (
  * violations it keeps are a second chosen value and a lost update.
  */
 export function withoutSpoilers(playback: Playback, seenStepCount: number): Playback {
-  const isChosenOutcome = (outcome: string): boolean => outcome.includes(' is chosen');
-  const rows = playback.rows.slice(0, seenStepCount).map((row) => ({
+  const rows = playback.rows.slice(0, seenStepCount).map(({ choices = [], ...row }) => ({
     ...row,
     isCause: false,
     fault: undefined,
-    outcomes: row.outcomes.filter(isChosenOutcome),
-    violations: row.outcomes.some(isChosenOutcome)
-      ? row.violations.filter((name) => name === safetyPropertyNames(playback.protocol).at(-1))
-      : [],
+    outcomes: choices,
+    violations:
+      choices.length > 0
+        ? row.violations.filter((name) => name === safetyPropertyNames(playback.protocol).at(-1))
+        : [],
   }));
   return { ...playback, initialViolations: [], rows };
 }

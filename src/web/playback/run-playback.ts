@@ -7,7 +7,7 @@ import type { Synod, Transition } from '../../../model/synod.js';
 import { proposalContext } from '../../../model/synod.js';
 import type { Names, Reply } from '../../../model/types.js';
 import { showValueOf } from '../../../model/types.js';
-import { describeRunSteps } from '../../report/text/run.js';
+import { describeOutcomes, describeStep } from '../../report/text/run.js';
 import type { RunAction } from '../run/run-action.js';
 import { formatRunAction } from '../run/run-action.js';
 import { leaderName, leaderOf, namesOfConfig, shortValueName } from '../run/config.js';
@@ -97,36 +97,32 @@ function buildPlaybackRow(
       outcomes: [],
     };
   }
-  const [description] = describeRunSteps(
-    protocol,
-    { start: before, transitions: [transition] },
-    names,
-  );
+  const { choices, wrongDecisions } = describeOutcomes(protocol, before, transition.next, names);
   const stateLossText = describeStateLoss(step, names);
   const resultText = stateLossText === '' ? describeResult(transition, names) : stateLossText;
-  // In a replicated log, the full sentence for a promise with several votes would not fit, so use
-  // the short form.
-  if (transition.replies.length > 1)
-    return {
-      ...commonFields,
-      actionText: formatRunAction(runAction, names),
-      resultText,
-      sentence: `${formatRunAction(runAction, names)}: ${resultText}`,
-      outcomes: description!.outcomes,
-    };
+  const actionText = formatRunAction(runAction, names);
   return {
     ...commonFields,
-    actionText: formatRunAction(runAction, names),
+    actionText,
     resultText,
-    sentence: `${description!.text
-      .replaceAll(' -> ', ' → ')
-      .replace(/^the /, 'The ')
-      .replace(
-        / and restarts$/,
-        '',
-      )}${stateLossText === '' ? '' : `${runAction.kind === 'crash' ? ' and' : ','} ${stateLossText}`}`,
-    outcomes: description!.outcomes,
+    // In a replicated log, the full sentence for a promise with several votes would not fit.
+    sentence:
+      transition.replies.length > 1
+        ? `${actionText}: ${resultText}`
+        : sentenceOf(transition, stateLossText, names),
+    outcomes: [...choices, ...wrongDecisions],
+    choices,
   };
+}
+
+function sentenceOf(transition: Transition, stateLossText: string, names: Names): string {
+  const { action } = transition;
+  if (action.kind === 'crash')
+    return `${names.acceptor(action.acceptor)} crashes and ${stateLossText}`;
+  const text = describeStep(transition, names, '→');
+  // An acceptor's step starts with a name or a message, which keeps its case.
+  if (!('acceptor' in action)) return text.charAt(0).toUpperCase() + text.slice(1);
+  return stateLossText === '' ? text : `${text}, ${stateLossText}`;
 }
 
 /**
@@ -146,9 +142,9 @@ function describeStateLoss(
     ({ acceptors }) => acceptors[runAction.acceptor]!.state,
   );
   if (runAction.kind === 'crash') return describeRestart(stateBefore, stateAfter, names);
-  const lossText = describeLostState(stateBefore, stateAfter, names);
-  if (!lossText) return '';
-  return lossText.replaceAll(/\bwithout /g, 'drops ').replaceAll(/\bwith /g, 'now has ');
+  return (
+    describeLostState(stateBefore, stateAfter, names, { lost: 'drops', changed: 'now has' }) ?? ''
+  );
 }
 
 /** Describes the result of a step in a few words. */
@@ -157,21 +153,17 @@ function describeResult(transition: Transition, names: Names): string {
   if (action.kind === 'prepare') return 'starts the ballot';
   if (action.kind === 'accept') return `proposes ${showValueOf(action, names)}`;
   if (action.kind === 'learn') return 'learns the chosen value';
-  // In a replicated log, one promise reports several votes, so only the text of the first vote
-  // keeps the "promises" prefix.
-  const texts = transition.replies.map((reply, index) =>
-    describeReply(reply, names).replace(index > 0 ? /^promises; voted/ : '', ''),
+  const { replies } = transition;
+  const votes = replies.flatMap((reply) => (reply.kind === 'promise' ? (reply.vote ?? []) : []));
+  if (votes.length < 2)
+    return replies.map((reply) => describeReply(reply, names)).join(',') || 'no reply';
+  // To save space, consecutive votes from the same ballot name that ballot only once.
+  const voteTexts = votes.map(
+    (vote, index) =>
+      shortValueName(vote, names) +
+      (votes[index + 1]?.ballot === vote.ballot ? '' : ` in ${names.ballot(vote.ballot)}`),
   );
-  // To save space, the text for consecutive votes from the same ballot names that ballot only once.
-  return (
-    texts
-      .map((text, index) =>
-        texts[index + 1]?.endsWith(/ in \S+$/.exec(text)?.[0] ?? '-') === true
-          ? text.replace(/ in \S+$/, '')
-          : text,
-      )
-      .join(',') || 'no reply'
-  );
+  return `promises; voted ${voteTexts.join(', ')}`;
 }
 
 /** Describes an acceptor's reply briefly enough for a row of the step list. */

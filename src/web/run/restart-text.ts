@@ -31,6 +31,7 @@ export function describeLostState(
   stateBefore: unknown,
   stateAfter: unknown,
   names: Names,
+  { lost, changed } = { lost: 'without', changed: 'with' },
 ): string | null {
   if (!hasReferenceVariables(stateBefore) || !hasReferenceVariables(stateAfter)) return null;
   return [
@@ -38,15 +39,15 @@ export function describeLostState(
       ? []
       : [
           stateAfter.promised === NO_BALLOT
-            ? 'without its promise'
-            : `with promise ${names.ballot(stateAfter.promised)} instead of ${names.ballot(stateBefore.promised)}`,
+            ? `${lost} its promise`
+            : `${changed} promise ${names.ballot(stateAfter.promised)} instead of ${names.ballot(stateBefore.promised)}`,
         ]),
     ...(showVote(stateBefore.vote) === showVote(stateAfter.vote)
       ? []
       : [
           stateAfter.vote === null
-            ? 'without its vote'
-            : `with ${showVote(stateAfter.vote, names)} instead of ${showVote(stateBefore.vote, names)}`,
+            ? `${lost} its vote`
+            : `${changed} ${showVote(stateAfter.vote, names)} instead of ${showVote(stateBefore.vote, names)}`,
         ]),
   ].join(' and ');
 }

@@ -182,14 +182,16 @@ function OutlookView({
   readonly table: BallotTable;
   readonly names: Names;
 }) {
-  const { value, kind } = outlook;
+  const { value, kind, obstacle } = outlook;
   const outlookText = describeOutlook(outlook, row, table, names);
   // If value names are long, an explanation that mentions another value does not fit in the table
   // cell, so it is shown in a tooltip instead.
   const isTooLong =
     [...row.proposedValues, value].some((candidate) => names.value(candidate).length > 2) &&
-    outlookText.startsWith('no: ') &&
-    outlookText !== TOO_LATE_TEXT;
+    kind !== 'chosen' &&
+    kind !== 'second' &&
+    !table.isLog &&
+    (obstacle === 'otherProposed' || obstacle === 'otherReported');
   return (
     <span class={`outlook ${kind}`}>
       <ValueChip
@@ -204,8 +206,6 @@ function OutlookView({
     </span>
   );
 }
-
-const TOO_LATE_TEXT = 'no: too late';
 
 function describeOutlook(
   { value, kind, obstacle, losesUpdateOf }: ValueOutlook,
@@ -232,7 +232,7 @@ function describeOutlook(
         : `no: ${names.value(otherChosenValue)} is chosen`;
     case 'tooFewVotes':
     case 'tooFewPromises':
-      return TOO_LATE_TEXT;
+      return 'no: too late';
   }
 }
 
