@@ -23,6 +23,7 @@ const VIEWPORTS: readonly (readonly [
   [390, 800, '', null],
   [390, 664, '', 'Table'],
   [360, 640, '', 'Timeline'],
+  [360, 640, '', 'Algorithm'],
   [1280, 720, '&present', null],
   [1920, 1080, '&present', null],
   [800, 450, '&present', null],
@@ -73,7 +74,7 @@ const checkAllLessonLayouts = (
         const view = document
           .querySelector('.views [aria-pressed=true]')!
           .textContent.toLowerCase();
-        const companion = { table: 'cluster', timeline: 'table' }[view];
+        const companion = { table: 'cluster', timeline: 'table', algorithm: 'cluster' }[view];
         return part === view || (part === companion && innerWidth >= 768);
       };
       const checkLayout = (runLabel: string): string => {
@@ -104,6 +105,12 @@ const checkAllLessonLayouts = (
           checkInside('the step', boundingBox('.step.now'), boundingBox('.timeline')!);
         if (isShown('table'))
           checkInside('the table', boundingBox('.ballots'), boundingBox('.scene')!, 4);
+        if (isShown('algorithm'))
+          checkInside(
+            'the current phase',
+            boundingBox('.algorithm [aria-current] summary'),
+            boundingBox('.algorithm')!,
+          );
         if (isShown('cluster')) checkInside('the cluster', boundingBox('.cluster'), viewportBox);
         // In a lower window, the cluster picture may scroll.
         if (isShown('cluster') && innerHeight >= 720 && hashSuffix === '')

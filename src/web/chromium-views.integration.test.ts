@@ -69,6 +69,16 @@ const VIEWS: readonly ViewCase[] = [
       await page.keyboard.press('End');
     },
   },
+  ...['lesson=13&at=14', 'lesson=16&at=9', MUTANT_RUN_HASH].map((hash, index): ViewCase => ({
+    name: `algorithm-${index + 1}`,
+    hash,
+    openView: (page) => page.getByRole('button', { name: 'Algorithm' }).click(),
+  })),
+  {
+    name: 'correct-answer',
+    hash: 'lesson=6&at=8',
+    openView: (page) => page.getByRole('button', { name: 'Reject it' }).click(),
+  },
   {
     name: 'challenge',
     hash: '',

@@ -605,10 +605,10 @@ describe('lesson flow', () => {
       state = reducePageState(state, nextAction.command);
     }
     expect(
-      ['See what happens', 'Show answer', 'Next lesson'].map(
+      ['See what happens', 'Show answer', 'Next question', 'Next lesson'].map(
         (label) => labels.filter((candidate) => candidate === label).length,
       ),
-    ).toEqual([17, 17, 16]);
+    ).toEqual([20, 20, 3, 16]);
     // After the last lesson, the page opens a challenge in which the user must exploit one mutant.
     expect([labels.at(-1), state.lesson, currentRun(state).config.mutants.length]).toEqual([
       'Try a challenge',
@@ -617,7 +617,7 @@ describe('lesson flow', () => {
     ]);
   });
 
-  it('plays the consequences of an answer and returns to the question', () => {
+  it('plays the consequences of the correct answer, and then offers the faulty run', () => {
     const questionState = stateFromHash('#lesson=9&at=10')!;
     const { lessonRun } = lessonFlowOf(questionState);
     const refusedState = reducePageState(
@@ -631,22 +631,22 @@ describe('lesson flow', () => {
     ]).toEqual([11, 'Reject it', true]);
     const endState = reducePageState(refusedState, { kind: 'go', to: Infinity });
     expect(lessonFlowOf(endState).next).toMatchObject({
-      label: 'Back to the question',
+      label: 'See the faulty run',
       isPausePoint: true,
     });
     const returnedState = reducePageState(endState, lessonFlowOf(endState).next!.command);
     expect([
       returnedState.cursor,
-      lessonFlowOf(returnedState).isAtQuestion,
+      lessonFlowOf(returnedState).hidesSpoilers,
       currentRun(returnedState),
-    ]).toEqual([10, true, currentRun(questionState)]);
+    ]).toEqual([10, false, currentRun(questionState)]);
     // The first answer option continues the lesson's scripted run.
     expect(
       lessonFlowOf(
         reducePageState(questionState, openAnswer(9, lessonRun!, lessonRun!.answerOptions[0]!)),
       ),
     ).toMatchObject({
-      triedAnswer: null,
+      triedAnswer: { label: 'Vote for x' },
       next: { label: 'Step' },
     });
     expect(hashOfState(refusedState, lessonFlowOf(refusedState))).toContain('lesson=9&cluster=');

@@ -143,6 +143,7 @@ padding: 0 1rem 2rem; display: flex; flex-direction: column; gap: .7rem; outline
   .ask .runs > * { min-height: 1.7rem; padding: 0 .35rem; font-size: .8125rem; }
   .ask select { max-width: 15rem; }
   .words { font-size: .9375rem; line-height: 1.35; min-height: 4.05em; }
+  .feedback { font-size: .875rem; line-height: 1.25; }
   .verdict { font-size: 1rem; min-height: 1.9rem; }
   .cause { font-size: .8125rem; line-height: 1.25; }
   .answers { flex-wrap: nowrap; gap: .3rem; }

@@ -4,6 +4,7 @@
  */
 import { PALETTE } from '../../report/html/palette.js';
 import { TRACE_SECTION_STYLE } from '../../report/html/html-style.js';
+import { ALGORITHM_STYLE } from './style-algorithm.js';
 import { CLUSTER_STYLE } from './style-cluster.js';
 import { DIAGRAM_COLOURS } from './style-figure.js';
 import { COMPONENT_STYLE } from './style-parts.js';
@@ -64,6 +65,7 @@ font-weight: normal; border-bottom: 1px solid var(--line); }
 }
 ${LAYOUT_STYLE}
 ${CLUSTER_STYLE}
+${ALGORITHM_STYLE}
 @media print {
   html, body, #page, .stage, .scene, .figure { display: block; height: auto; overflow: visible; contain: none; }
   button, header, .controls, .next-panel, .signs-line, .drawer, .notice { display: none; }

@@ -34,20 +34,28 @@ export const BASIC_LESSONS: readonly Lesson[] = [
         answerOptions: [
           {
             label: 'Now',
+            isCorrect: false,
             actions: 'prepare2 prepare2~a2 prepare2~a3 accept2y accept2y~a2 accept2y~a3',
             explanation:
-              'Proposing a value does not choose it. No acceptor had voted for x, so ballot 2 was ' +
-              'free to choose y.',
+              'Proposing a value does not choose it. No acceptor has voted for x, so ballot 2 ' +
+              'is still free to choose y.',
           },
           {
             label: 'After one vote',
+            isCorrect: false,
             actions:
               'accept1x~a1 prepare2 prepare2~a2 prepare2~a3 accept2y accept2y~a2 accept2y~a3',
             explanation:
-              'One vote is not enough. The two other acceptors chose y in ballot 2, so x can never ' +
-              'be chosen.',
+              'One vote is not a majority. The two other acceptors can still choose y in ballot ' +
+              '2, as they do in this run.',
           },
-          { label: 'After two' },
+          {
+            label: 'After two',
+            isCorrect: true,
+            explanation:
+              'Two of the three acceptors are a majority. Once both have voted in ballot 1, x ' +
+              'is chosen, even if nobody knows it yet.',
+          },
         ],
         answerCell: { step: 6, acceptor: 1, ballot: 1 },
       },
@@ -82,12 +90,19 @@ export const BASIC_LESSONS: readonly Lesson[] = [
         answerOptions: [
           {
             label: 'Yes',
+            isCorrect: false,
             actions: 'prepare2 prepare2~a1 accept2x accept2x~a2',
             explanation:
-              'Only a1 knows about x. In this run p2 asks a1 instead of a2, so p2 finds the vote ' +
-              'and proposes x.',
+              'Only a1 knows about x. To find that vote, p2 would have to ask a1 instead of a2, ' +
+              'as it does in this run.',
           },
-          { label: 'No' },
+          {
+            label: 'No',
+            isCorrect: true,
+            explanation:
+              'The two quorums share no acceptor, so nobody tells p2 about x. In this faulty ' +
+              'run, y is chosen too.',
+          },
         ],
         answerCell: { step: 6, acceptor: 1, ballot: 1 },
       },
@@ -119,13 +134,20 @@ export const BASIC_LESSONS: readonly Lesson[] = [
           'prepare1 prepare1~a1 prepare1~a2 accept1x accept1y accept1x~a1 accept1y~a2 accept1y~a1 accept1x~a2',
         questionStep: 4,
         answerOptions: [
-          { label: 'Yes' },
+          {
+            label: 'Yes',
+            isCorrect: false,
+            explanation:
+              'Acceptors check only the ballot number. They vote for both proposals, so ballot ' +
+              '1 chooses both x and y.',
+          },
           {
             label: 'No, it needs a new ballot',
+            isCorrect: true,
             actions: 'prepare2 prepare2~a1 prepare2~a2 accept2y accept2y~a1 accept2y~a2',
             explanation:
-              'Correct. In ballot 2, p1 first asks for promises. No promise reports a vote for x, ' +
-              'so p1 can safely propose y.',
+              'A ballot carries only one value. In ballot 2, p1 asks for promises again. None ' +
+              'reports a vote, so y is safe.',
           },
         ],
         answerCell: { step: 7, acceptor: 1, ballot: 1 },
@@ -162,12 +184,20 @@ export const BASIC_LESSONS: readonly Lesson[] = [
           'accept2y~a3 prepare4 accept3x accept3x~a1 accept3x~a2',
         questionStep: 12,
         answerOptions: [
-          { label: 'Retry at once' },
+          {
+            label: 'Retry at once',
+            isCorrect: false,
+            explanation:
+              'Ballot 3 blocks p2 just as ballot 2 blocked p1. If p2 also retries at once, this ' +
+              'can go on forever.',
+          },
           {
             label: 'Wait',
+            isCorrect: true,
             actions: 'accept2y accept2y~a1 accept2y~a2',
             explanation:
-              'Correct. While p1 waits, p2 has time to finish ballot 2, and y is chosen.',
+              'A new ballot would interrupt p2. While p1 waits, p2 has time to finish ballot 2, ' +
+              'and y is chosen.',
           },
         ],
         answerCell: { step: 8, acceptor: 0, ballot: 1 },
@@ -200,13 +230,20 @@ export const BASIC_LESSONS: readonly Lesson[] = [
           'prepare2~a1 prepare2~a2 accept2y accept2y~a1 accept2y~a2',
         questionStep: 9,
         answerOptions: [
-          { label: 'y' },
+          {
+            label: 'y',
+            isCorrect: false,
+            explanation:
+              'The reported votes have already chosen x. The acceptors vote for y all the same, ' +
+              'so two values are chosen.',
+          },
           {
             label: 'x',
+            isCorrect: true,
             actions: 'accept2x accept2x~a1 accept2x~a2',
             explanation:
-              'Correct. x is chosen again in ballot 2. Choosing the same value twice does not ' +
-              'violate agreement.',
+              'A reported value may already be chosen, so p2 must adopt it. Choosing x a second ' +
+              'time does not violate agreement.',
           },
         ],
         answerCell: { step: 10, acceptor: 0, ballot: 1 },
@@ -239,11 +276,20 @@ export const BASIC_LESSONS: readonly Lesson[] = [
           'accept2y accept1x~a1 accept1x~a2 accept2y~a1 accept2y~a2',
         questionStep: 8,
         answerOptions: [
-          { label: 'Vote for x' },
+          {
+            label: 'Vote for x',
+            isCorrect: false,
+            explanation:
+              'p2 relied on the promises when it proposed y. If a1 and a2 break them, both x ' +
+              'and y are chosen.',
+          },
           {
             label: 'Reject it',
+            isCorrect: true,
             actions: 'accept1x~a1 accept2y~a1 accept2y~a2',
-            explanation: 'Correct. a1 keeps its promise, so y is chosen and x can never be chosen.',
+            explanation:
+              'a1 has promised not to vote below ballot 2, and p2 relies on that. Only y can be ' +
+              'chosen.',
           },
         ],
         answerCell: { step: 9, acceptor: 0, ballot: 1 },
@@ -256,13 +302,20 @@ export const BASIC_LESSONS: readonly Lesson[] = [
           'prepare1~a1 accept1x accept1x~a1 accept1x~a3 accept2y~a1 accept2y~a2',
         questionStep: 7,
         answerOptions: [
-          { label: 'Promise ballot 1' },
+          {
+            label: 'Promise ballot 1',
+            isCorrect: true,
+            explanation:
+              'The crash erased the promise for ballot 2. In this faulty run, a1 goes on to ' +
+              'vote for both x and y.',
+          },
           {
             label: 'Reject it',
+            isCorrect: false,
             actions: 'prepare1~a1 accept2y~a1 accept2y~a2',
             explanation:
-              'a1 rejects prepare(1) only if it saved its promise to disk, as in this run. Then y ' +
-              'is the only value chosen.',
+              'a1 should, but it has forgotten ballot 2. Had it saved its promise, as in this ' +
+              'run, only y would be chosen.',
           },
         ],
         introduction:

@@ -29,13 +29,20 @@ export const ADVANCED_LESSONS: readonly Lesson[] = [
           'prepare2 prepare2~a3 prepare2~a1 accept2y accept2y~a2 accept2y~a1',
         questionStep: 9,
         answerOptions: [
-          { label: 'No vote' },
+          {
+            label: 'No vote',
+            isCorrect: true,
+            explanation:
+              'The crash erased the vote. In this faulty run, p2 never hears of x and gets y ' +
+              'chosen too.',
+          },
           {
             label: 'Its vote for x',
+            isCorrect: false,
             actions: 'prepare2~a1 accept2x accept2x~a2 accept2x~a1',
             explanation:
-              'a1 reports the vote only if it saved the vote to disk, as in this run. Then p2 must ' +
-              'propose x, and agreement holds.',
+              'a1 should, but the crash erased the vote. Had a1 saved it, as in this run, p2 ' +
+              'would have to propose x.',
           },
         ],
         answerCell: { step: 10, acceptor: 0, ballot: 1 },
@@ -70,11 +77,20 @@ export const ADVANCED_LESSONS: readonly Lesson[] = [
           'prepare3~a1 prepare3~a3 accept3x accept3x~a2 accept3x~a1',
         questionStep: 14,
         answerOptions: [
-          { label: 'x' },
+          {
+            label: 'x',
+            isCorrect: false,
+            explanation:
+              'The vote for x is the older one. Ballot 2 has since chosen y, so proposing x ' +
+              'gets a second value chosen.',
+          },
           {
             label: 'y',
+            isCorrect: true,
             actions: 'accept3y accept3y~a2 accept3y~a1',
-            explanation: 'Correct. y was already chosen in ballot 2, and ballot 3 chooses y again.',
+            explanation:
+              'The vote from the highest ballot counts. Ballot 2 has already chosen y, and ' +
+              'ballot 3 chooses y again.',
           },
         ],
         answerCell: { step: 15, acceptor: 0, ballot: 2 },
@@ -110,14 +126,21 @@ export const ADVANCED_LESSONS: readonly Lesson[] = [
           'prepare3~a2 prepare3~a3 accept3x accept3x~a1 accept3x~a3',
         questionStep: 10,
         answerOptions: [
-          { label: 'Vote for x' },
+          {
+            label: 'Vote for x',
+            isCorrect: false,
+            explanation:
+              "That overwrites a2's vote for y, which is chosen. Ballot 3 then hears only of x " +
+              'and chooses it too.',
+          },
           {
             label: 'Reject it',
+            isCorrect: true,
             actions:
               'accept1x~a2 prepare3 prepare3~a2 prepare3~a3 accept3y accept3y~a1 accept3y~a3',
             explanation:
-              'Correct. a2 keeps its vote for y and reports that vote in ballot 3, so y remains the ' +
-              'only chosen value.',
+              'A vote in ballot 2 also counts as a promise. a2 keeps its vote and reports it in ' +
+              'ballot 3, so only y is chosen.',
           },
         ],
         answerCell: { step: 11, acceptor: 1, ballot: 1 },
@@ -153,12 +176,20 @@ export const ADVANCED_LESSONS: readonly Lesson[] = [
           'prepare3~a2 accept3x accept3x~a2 prepare4~a1 accept4y accept4y~a2',
         questionStep: 17,
         answerOptions: [
-          { label: 'Yes' },
+          {
+            label: 'Yes',
+            isCorrect: false,
+            explanation:
+              'No single ballot has two votes, so ballot 4 can still propose y. A learner that ' +
+              'counts this way decides both values.',
+          },
           {
             label: 'No',
+            isCorrect: true,
             actions: 'accept3x~a1',
             explanation:
-              'Correct. x is chosen only now that a1 has also voted, because ballot 3 then has two votes.',
+              'A majority must vote in the same ballot. x is chosen only in step 18, when a1 ' +
+              'casts the second vote of ballot 3.',
           },
         ],
         answerCell: { step: 17, acceptor: 1, ballot: 3 },
@@ -194,13 +225,20 @@ export const ADVANCED_LESSONS: readonly Lesson[] = [
         answerOptions: [
           {
             label: 'Yes',
+            isCorrect: false,
             actions:
               'prepare2 prepare2~a3 prepare2~a4 prepare2~a1 accept2x accept2x~a3 accept2x~a4',
             explanation:
-              'The promises of a3 and a4 are not enough. The third promise, from a1, reports x, so ' +
-              'p2 must propose x.',
+              'The promises of a3 and a4 are not enough. The third promise, here from a1, ' +
+              'reports x, so p2 must propose x.',
           },
-          { label: 'No' },
+          {
+            label: 'No',
+            isCorrect: true,
+            explanation:
+              'p2 first needs three promises. At least one comes from a1 or a2 and reports x, ' +
+              'so p2 must propose x.',
+          },
         ],
         answerCell: { step: 9, acceptor: 1, ballot: 1 },
       },
@@ -211,9 +249,16 @@ export const ADVANCED_LESSONS: readonly Lesson[] = [
           'prepare1 prepare1~a1 prepare1~a2 accept1x accept1x~a2 prepare2 prepare2~a3 prepare2~a1 accept2y accept2y~a1',
         questionStep: 5,
         answerOptions: [
-          { label: 'a1 and a3' },
+          {
+            label: 'a1 and a3',
+            isCorrect: true,
+            explanation:
+              'Neither has voted, so p2 never hears of x. These quorums are too small: in this ' +
+              'faulty run, y is chosen too.',
+          },
           {
             label: 'a2 and a3',
+            isCorrect: false,
             actions: 'prepare2 prepare2~a2 prepare2~a3 accept2x accept2x~a3',
             explanation: 'a2 reports its vote for x, so p2 must propose x.',
           },
@@ -255,11 +300,19 @@ export const ADVANCED_LESSONS: readonly Lesson[] = [
         answerOptions: [
           {
             label: 'Vote for x',
+            isCorrect: false,
             actions: 'accept1x~a2 accept1x~a1',
             explanation:
-              'They vote only if the code uses >= instead of >, as in this run. Then x is chosen.',
+              'They should, but 1 > 1 is false. With >= instead of >, as in this run, they vote ' +
+              'and x is chosen.',
           },
-          { label: 'Reject it' },
+          {
+            label: 'Reject it',
+            isCorrect: true,
+            explanation:
+              '1 > 1 is false, so they reject the very ballot that they promised. In this ' +
+              'faulty run, nothing is chosen.',
+          },
         ],
         answerCell: { step: 5, acceptor: 0, ballot: 1 },
       },

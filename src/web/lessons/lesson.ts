@@ -22,14 +22,15 @@ export interface AnswerCell {
 export interface AnswerOption {
   /** The label of the answer's button. */
   readonly label: string;
+  readonly isCorrect: boolean;
   /**
    * The steps that run after the question if the user picks this answer, with all protocol rules
    * enabled. The field is omitted if the lesson's scripted run already shows the result of this
    * answer.
    */
   readonly actions?: string;
-  /** The explanation shown when the user has stepped to the end of this answer's run. */
-  readonly explanation?: string;
+  /** Why the answer is right or wrong. It is shown at every step of the answer's run. */
+  readonly explanation: string;
 }
 
 export interface LessonRun {
@@ -83,8 +84,8 @@ type TaughtInvariant =
   | 'ReadIsChosen'
   | 'SafeAt';
 
-/** The cluster alone, the ballot table beside the cluster, or the table beside the timeline. */
-export type ViewName = 'cluster' | 'table' | 'timeline';
+/** The cluster alone or beside the ballot table or the algorithm, or the timeline and the table. */
+export type ViewName = 'cluster' | 'table' | 'timeline' | 'algorithm';
 
 /** A client's request, which the leader of the ballot serves. */
 export interface ClientRequest {

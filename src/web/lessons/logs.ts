@@ -35,12 +35,20 @@ export const LOG_LESSONS: readonly Lesson[] = [
           'prepare2~a3 accept2w accept2w~a2 accept2w~a3',
         questionStep: 13,
         answerOptions: [
-          { label: 'A no-op' },
+          {
+            label: 'A no-op',
+            isCorrect: true,
+            explanation:
+              'No promise reports a vote in slot 2, so any value is safe there. A no-op fills ' +
+              'the gap and lets replicas execute x3.',
+          },
           {
             label: 'Nothing',
+            isCorrect: false,
             actions: 'accept2x accept2x~a2 accept2x~a3 accept2u accept2u~a2 accept2u~a3',
             explanation:
-              'x1 can be executed. x3 is chosen too, but it cannot be executed while slot 2 stays empty.',
+              'x1 can be executed. x3 is chosen too, but it cannot be executed while slot 2 ' +
+              'stays empty.',
           },
         ],
         answerCell: { step: 16, acceptor: 2, ballot: 2 },
@@ -53,11 +61,20 @@ export const LOG_LESSONS: readonly Lesson[] = [
           'accept1u~a2 prepare2 prepare2~a2 prepare2~a3 accept2w accept2w~a2 accept2w~a3',
         questionStep: 11,
         answerOptions: [
-          { label: 'A no-op' },
+          {
+            label: 'A no-op',
+            isCorrect: false,
+            explanation:
+              'Slot 2 is no gap, because a2 reports a vote in it. x2 is already chosen there, ' +
+              'and the no-op is chosen too.',
+          },
           {
             label: 'x2',
+            isCorrect: true,
             actions: 'accept2z accept2z~a2 accept2z~a3',
-            explanation: 'Correct. x2 was already chosen in slot 2, and ballot 2 chooses x2 again.',
+            explanation:
+              'A reported command may already be chosen, as x2 is here. p2 adopts it, and ' +
+              'ballot 2 chooses x2 again.',
           },
         ],
         introduction:
@@ -100,13 +117,20 @@ export const LOG_LESSONS: readonly Lesson[] = [
           'prepare2 prepare2~a2 prepare2~a3 accept2y accept2y~a2 accept2y~a3',
         questionStep: 8,
         answerOptions: [
-          { label: 'No vote' },
+          {
+            label: 'No vote',
+            isCorrect: false,
+            explanation:
+              'p2 then takes slot 1 for a gap and fills it with a no-op, although x1 is already ' +
+              'chosen there.',
+          },
           {
             label: 'Its vote for x1',
+            isCorrect: true,
             actions: 'prepare2~a2 prepare2~a3 accept2x accept2x~a2 accept2x~a3',
             explanation:
-              'Correct. Because a2 reports its vote, p2 must propose x1, and x1 remains the only ' +
-              'value chosen in slot 1.',
+              'Slot 1 must not look empty. a2 either says that it is trimmed or, as here, ' +
+              'reports the vote, so that p2 proposes x1.',
           },
         ],
         answerCell: { step: 9, acceptor: 1, ballot: 1 },
@@ -146,12 +170,20 @@ export const LOG_LESSONS: readonly Lesson[] = [
           'accept3z accept3z~a1 accept3z~a2',
         questionStep: 14,
         answerOptions: [
-          { label: 'x2 again' },
+          {
+            label: 'x2 again',
+            isCorrect: true,
+            explanation:
+              'For all p1 knows, a3 voted too and x2 is chosen. It is up to the replicas to ' +
+              'skip the duplicate, or c1 pays twice.',
+          },
           {
             label: 'Nothing',
+            isCorrect: false,
             actions: 'accept3x accept3x~a1 accept3x~a2',
             explanation:
-              'x1 pays once, but slot 2 stays undecided, so no later command can ever be executed.',
+              'x1 pays once, but slot 2 stays undecided, so no later command can ever be ' +
+              'executed.',
           },
         ],
         answerCell: { step: 17, acceptor: 1, ballot: 2 },

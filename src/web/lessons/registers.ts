@@ -38,20 +38,28 @@ export const REGISTER_LESSONS: readonly Lesson[] = [
           'prepare2~a2 prepare3 prepare3~a2 prepare3~a3 accept3x accept3x~a2 accept3x~a3',
         questionStep: 8,
         answerOptions: [
-          { label: 'v1 now' },
+          {
+            label: 'v1 now',
+            isCorrect: false,
+            explanation:
+              'With one vote, v1 is not chosen. p3 can miss it and build on v0, which loses an ' +
+              'update that c2 has read.',
+          },
           {
             label: 'v0',
+            isCorrect: false,
             actions: 'accept1x~a3',
             explanation:
-              'a3 votes for v1 too, so v1 is chosen. p2 cannot tell whether that happened before ' +
-              'the read, so returning v0 could be a stale read.',
+              'A vote by a3 chooses v1, as in this run. p2 cannot tell whether that happened ' +
+              'before the read, so v0 could be stale.',
           },
           {
             label: 'v1, after writing it',
+            isCorrect: true,
             actions: 'accept2y accept2y~a1 accept2y~a2',
             explanation:
-              'Correct. p2 writes v1 back unchanged, as v2. Once v2 is chosen, every later value ' +
-              'builds on it.',
+              'v1 may not be chosen yet, so p2 writes it back unchanged, as v2. Once v2 is ' +
+              'chosen, every later value builds on it.',
           },
         ],
         answerCell: { step: 14, acceptor: 0, ballot: 1 },
@@ -88,13 +96,20 @@ export const REGISTER_LESSONS: readonly Lesson[] = [
           'prepare2~a2 accept2x accept2x~a1 accept2x~a2 learn~a2 accept1x~a2',
         questionStep: 11,
         answerOptions: [
-          { label: 'Yes' },
+          {
+            label: 'Yes',
+            isCorrect: false,
+            explanation:
+              'The accept for v1 is still in flight. Without its promise, a2 votes for it, so ' +
+              'p1 reports an update that v2 lacks.',
+          },
           {
             label: 'No',
+            isCorrect: true,
             actions: 'accept1x~a2',
             explanation:
-              'Correct. a2 rejects the delayed accept from ballot 1. Only v2 is chosen, and p1 ' +
-              'knows that it must retry its update.',
+              'a2 still needs its promise to reject the delayed accept from ballot 1. Only v2 ' +
+              'is chosen, and no update is lost.',
           },
         ],
         answerCell: { step: 13, acceptor: 1, ballot: 1 },

@@ -4,6 +4,7 @@
  */
 import type { History } from '../../../model/history.js';
 import { highestPromise, maxBal } from '../../../model/history.js';
+import type { PaxosRuleId } from '../../../model/rules/rules.js';
 import { slotOf } from '../../../model/slots.js';
 import type { Action, Cluster, Synod } from '../../../model/synod.js';
 import { actionsOf, blockers, localStep, messageHistoryOf } from '../../../model/synod.js';
@@ -64,12 +65,17 @@ function findProposalFault(
   if (failure === undefined) return undefined;
   const leader = leaderOf(config, action.ballot);
   const text = PROPOSAL_FAULTS[failure.conjunct] ?? 'ignores the highest reported vote';
-  return { laneIndex: leader, text: `${leaderName(config, leader)} ${text}` };
+  return {
+    laneIndex: leader,
+    text: `${leaderName(config, leader)} ${text}`,
+    rule: failure.conjunct,
+  };
 }
 
 interface WrongReply {
   /** The part of the acceptor's state that the reply contradicts. */
   readonly contradicts: 'promise' | 'vote';
+  readonly rule: PaxosRuleId;
   readonly text: string;
 }
 
@@ -86,22 +92,36 @@ function findWrongReply(
   const ballot = `ballot ${names.ballot(reply.ballot)}`;
   if (reply.kind === 'nack')
     return reply.ballot > promised || (reply.ballot === promised && reply.of === 'accept')
-      ? { contradicts: 'promise', text: `rejects ${ballot} without having joined a higher one` }
+      ? {
+          contradicts: 'promise',
+          rule: 'needless-refusal',
+          text: `rejects ${ballot} without having joined a higher one`,
+        }
       : undefined;
+  const lateVoteRule = reply.ballot < highestPromise(history) ? 'promise-kept' : 'vote-monotone';
   if (reply.ballot < promised)
     return {
       contradicts: 'promise',
+      rule: reply.kind === 'promise' ? 'promise-monotone' : lateVoteRule,
       text:
         `${reply.kind === 'promise' ? 'promises' : 'votes in'} ${ballot} ` +
         `after ${highestPromise(history) === promised ? 'promising' : 'voting in'} ballot ${names.ballot(promised)}`,
     };
   if (reply.kind === 'accepted')
     return action.kind === 'vote' && !sameVote(action, reply)
-      ? { contradicts: 'vote', text: 'announces a vote that was not requested' }
+      ? {
+          contradicts: 'vote',
+          rule: 'vote-has-proposal',
+          text: 'announces a vote that was not requested',
+        }
       : undefined;
   return reportsHighestVotes(protocol, history, replies)
     ? undefined
-    : { contradicts: 'vote', text: 'misreports its highest vote' };
+    : {
+        contradicts: 'vote',
+        rule: 'promise-reports-highest-vote',
+        text: 'misreports its highest vote',
+      };
 }
 
 function reportsHighestVotes(
@@ -121,7 +141,13 @@ function reportsHighestVotes(
   );
 }
 
-const acceptorFault = ({ config, names }: FaultContext, acceptor: number, text: string): Fault => ({
+const acceptorFault = (
+  { config, names }: FaultContext,
+  acceptor: number,
+  text: string,
+  rule: PaxosRuleId | undefined,
+): Fault => ({
+  rule,
   laneIndex: config.leaders + acceptor,
   text: `${names.acceptor(acceptor)} ${text}`,
 });
@@ -133,7 +159,7 @@ function findReplyFault(
   if (!('acceptor' in action)) return undefined;
   const { history } = before.acceptors[action.acceptor]!;
   const wrongReply = findWrongReply(context, history, action, transition!.replies);
-  return wrongReply && acceptorFault(context, action.acceptor, wrongReply.text);
+  return wrongReply && acceptorFault(context, action.acceptor, wrongReply.text, wrongReply.rule);
 }
 
 /**
@@ -160,7 +186,8 @@ function findStateLoss(
   if (lostParts.length === 0) return undefined;
   const lost = [...new Set(lostParts)].sort().join(' and ');
   const verb = action.kind === 'crash' ? 'restarts without' : 'discards all record of';
-  return acceptorFault(context, action.acceptor, `${verb} its ${lost}`);
+  const rule = action.kind === 'crash' ? 'restart-remembers' : undefined;
+  return acceptorFault(context, action.acceptor, `${verb} its ${lost}`, rule);
 }
 
 /** The model has no step for a decision, so it belongs to the reply that makes it possible. */
@@ -175,11 +202,17 @@ function findDecisionFault(
   ];
   const decision = protocol.learner(history).find((value) => !allowed.includes(value));
   if (decision === undefined) return undefined;
+  const rule: PaxosRuleId = 'decision-has-quorum';
   if (!config.isRegister || !('ballot' in action))
-    return { laneIndex: null, text: `the learner decides ${names.value(decision)} too early` };
+    return {
+      laneIndex: null,
+      rule,
+      text: `the learner decides ${names.value(decision)} too early`,
+    };
   const leader = leaderOf(config, action.ballot);
   return {
     laneIndex: leader,
+    rule,
     text: `${leaderName(config, leader)} answers a read with v${decision} without writing it`,
   };
 }

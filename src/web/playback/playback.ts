@@ -41,6 +41,8 @@ export interface Fault {
   readonly laneIndex: number | null;
   /** A clause such as `a2 restarts without its vote`. */
   readonly text: string;
+  /** The id of the rule that the step violates, if one rule describes the fault. */
+  readonly rule?: string | undefined;
 }
 
 export interface PlaybackRow {

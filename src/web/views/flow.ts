@@ -34,10 +34,7 @@ export interface LessonFlow {
    * the scripted run.
    */
   readonly lessonRun: LessonRun | null;
-  /**
-   * The answer option that the user is stepping through instead of the lesson's scripted run, or
-   * null.
-   */
+  /** The answer whose run the user is stepping through, or null. */
   readonly triedAnswer: AnswerOption | null;
   /**
    * True if the run is at the step of an unanswered question. The ballot table then hides which
@@ -69,7 +66,8 @@ export function lessonFlowOf(state: PageState): LessonFlow {
   // After the lesson's answer is revealed, a run that matches an answer option is no longer treated
   // as the user's guess. It is treated as the lesson's own run, replayed with the disabled Paxos
   // rule switched back on.
-  const triedAnswer = answerCell === null ? position.triedAnswer : null;
+  const triedAnswer =
+    answerCell === null ? (position.triedAnswer ?? pickedScriptedAnswer(state, lessonRun)) : null;
   const isUnanswered = lessonRun !== null && answerCell === null;
   const isAtQuestion = isUnanswered && cursor === lessonRun.questionStep;
   const isRuleRestored =
@@ -86,6 +84,15 @@ export function lessonFlowOf(state: PageState): LessonFlow {
   };
   return { ...flow, next: nextActionOf(state, flow) };
 }
+
+/** The steps alone do not tell whether the user picked the scripted answer or skipped the question. */
+const pickedScriptedAnswer = (
+  { pickedAnswer }: PageState,
+  lessonRun: LessonRun | null,
+): AnswerOption | null =>
+  lessonRun?.answerOptions.find(
+    (option) => option === pickedAnswer && option.actions === undefined,
+  ) ?? null;
 
 type LessonPosition = Pick<LessonFlow, 'lessonRun' | 'triedAnswer'>;
 const NO_LESSON: LessonPosition = { lessonRun: null, triedAnswer: null };
@@ -132,27 +139,54 @@ function nextActionOf(
       hint: isAtQuestion ? 'Pick an answer, or see what happens.' : undefined,
     };
   if (lesson === null) return null;
-  if (lessonRun === null)
-    return { label: 'Back to the lesson', command: openLesson(lesson), isPausePoint: true };
-  if (triedAnswer !== null)
-    return {
-      label: 'Back to the question',
-      command: openLesson(lesson, lessonRun, lessonRun.questionStep),
-      isPausePoint: true,
-    };
-  if (answerCell === null)
-    return {
-      label: 'Show answer',
-      command: { kind: 'reveal', answerCell: lessonRun.answerCell },
-      isPausePoint: true,
-    };
-  return lesson < LESSONS.length
-    ? { label: 'Next lesson', command: openLesson(lesson + 1), isPausePoint: true }
-    : {
-        label: 'Try a challenge',
-        command: openRun(runOfChallenge(CHALLENGE_MUTANT_IDS[0])),
-        isPausePoint: true,
-      };
+  if (lessonRun === null) return pauseBefore('Back to the lesson', openLesson(lesson));
+  if (triedAnswer !== null) return actionsAfterAnswer(lesson, lessonRun, triedAnswer)[0];
+  return answerCell === null
+    ? pauseBefore('Show answer', revealAnswer(lessonRun))
+    : actionAfterQuestion(lesson, lessonRun);
+}
+
+const pauseBefore = (label: string, command: PageCommand): NextAction => ({
+  label,
+  command,
+  isPausePoint: true,
+});
+
+const revealAnswer = ({ answerCell }: LessonRun): PageCommand => ({ kind: 'reveal', answerCell });
+
+/** Lists the ways on from an answer. The main button offers the first at the end of its run. */
+export function actionsAfterAnswer(
+  lesson: number,
+  lessonRun: LessonRun,
+  { isCorrect, actions }: AnswerOption,
+): readonly [NextAction, ...NextAction[]] {
+  const { questionStep, answerCell, cycle } = lessonRun;
+  const openQuestion = openLesson(lesson, lessonRun, questionStep);
+  const isScripted = actions === undefined;
+  if (!isCorrect) {
+    const retry = pauseBefore('Back to the question', openQuestion);
+    return isScripted ? [pauseBefore('Show answer', revealAnswer(lessonRun)), retry] : [retry];
+  }
+  const faultyRunLabel = cycle === undefined ? 'See the faulty run' : 'See the livelock';
+  return [
+    isScripted
+      ? pauseBefore('Show summary', revealAnswer(lessonRun))
+      : pauseBefore(faultyRunLabel, { ...openQuestion, answerCell }),
+    actionAfterQuestion(lesson, lessonRun),
+  ];
+}
+
+export const LAST_LESSON_TEXT = 'That was the last lesson. Now break Paxos yourself.';
+
+function actionAfterQuestion(lesson: number, lessonRun: LessonRun): NextAction {
+  const { runs } = LESSONS[lesson - 1]!;
+  const nextRun = runs[runs.indexOf(lessonRun) + 1];
+  if (nextRun !== undefined) return pauseBefore('Next question', openLesson(lesson, nextRun));
+  if (lesson < LESSONS.length) return pauseBefore('Next lesson', openLesson(lesson + 1));
+  return {
+    ...pauseBefore('Try a challenge', openRun(runOfChallenge(CHALLENGE_MUTANT_IDS[0]))),
+    hint: LAST_LESSON_TEXT,
+  };
 }
 
 /**
@@ -167,6 +201,7 @@ export const openAnswer = (
   kind: 'open',
   run: runOfAnswer(lessonRun, answer),
   cursor: lessonRun.questionStep + 1,
+  pickedAnswer: answer,
   lesson,
   notice: null,
 });
@@ -176,7 +211,7 @@ export const openLesson = (
   lessonNumber: number,
   lessonRun: LessonRun = LESSONS[lessonNumber - 1]!.runs[0],
   cursor = 0,
-): PageCommand => ({
+): Extract<PageCommand, { kind: 'open' }> => ({
   kind: 'open',
   run: runOfLesson(lessonRun),
   cursor,

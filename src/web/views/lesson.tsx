@@ -3,9 +3,15 @@ import { propertyNamed } from '../../../model/properties/invariants.js';
 import type { LessonRun, AnswerOption } from '../lessons/lesson.js';
 import { LESSONS } from '../lessons/lessons.js';
 import type { LessonFlow } from './flow.js';
-import { isFaultyConfig, openLesson, openAnswer } from './flow.js';
+import {
+  LAST_LESSON_TEXT,
+  actionsAfterAnswer,
+  isFaultyConfig,
+  openLesson,
+  openAnswer,
+} from './flow.js';
 import type { PageCommand, PageState } from './page-state.js';
-import { stepCountOf, currentRun } from './page-state.js';
+import { currentRun } from './page-state.js';
 
 const PAXOS_INTRODUCTION =
   'Paxos lets a group of computers agree on a single value, even if messages are lost ' +
@@ -18,11 +24,17 @@ interface LessonProps {
   readonly dispatch: (command: PageCommand) => void;
 }
 
+/** Keeps the keyboard focus on the page when the pressed button is about to disappear. */
+const focusMainButton = (): void => document.querySelector<HTMLElement>('.controls .main')?.focus();
+
 export function LessonView({ state, lessonNumber, flow, dispatch }: LessonProps) {
   const { furthestStep, answerCell } = state;
   const { title, invariant, runs } = LESSONS[lessonNumber - 1]!;
   const { lessonRun, triedAnswer } = flow;
   const hasReachedQuestion = lessonRun !== null && furthestStep >= lessonRun.questionStep;
+  // A user who steps back to the question sees it again, and may pick another answer.
+  const judgedAnswer =
+    lessonRun !== null && state.cursor > lessonRun.questionStep ? triedAnswer : null;
   return (
     <section
       class={`ask${answerCell !== null ? ' answered' : hasReachedQuestion ? ' asked' : ''}`}
@@ -32,7 +44,11 @@ export function LessonView({ state, lessonNumber, flow, dispatch }: LessonProps)
         <span class="dim">{lessonNumber}</span> {title}
       </h1>
       <div class="words" aria-live="polite">
-        <LessonText state={state} lessonNumber={lessonNumber} flow={flow} />
+        {judgedAnswer === null ? (
+          <LessonText state={state} lessonNumber={lessonNumber} flow={flow} />
+        ) : (
+          <Feedback answer={judgedAnswer} isLastLesson={lessonNumber === LESSONS.length} />
+        )}
       </div>
       {answerCell !== null && (
         <p class="invariant">
@@ -41,6 +57,7 @@ export function LessonView({ state, lessonNumber, flow, dispatch }: LessonProps)
       )}
       <div class="runs">
         {runs.length > 1 &&
+          judgedAnswer === null &&
           runs.map((candidateRun) => (
             <button
               type="button"
@@ -51,13 +68,19 @@ export function LessonView({ state, lessonNumber, flow, dispatch }: LessonProps)
               {candidateRun.label}
             </button>
           ))}
-        {triedAnswer !== null ? (
-          <button
-            type="button"
-            onClick={() => dispatch(openLesson(lessonNumber, lessonRun!, lessonRun!.questionStep))}
-          >
-            Back to the question
-          </button>
+        {judgedAnswer !== null ? (
+          actionsAfterAnswer(lessonNumber, lessonRun!, judgedAnswer).map(({ label, command }) => (
+            <button
+              type="button"
+              key={label}
+              onClick={() => {
+                focusMainButton();
+                dispatch(command);
+              }}
+            >
+              {label}
+            </button>
+          ))
         ) : lessonRun === null || flow.isRuleRestored ? (
           <button
             type="button"
@@ -68,7 +91,8 @@ export function LessonView({ state, lessonNumber, flow, dispatch }: LessonProps)
         ) : answerCell !== null ? (
           <AnswerFollowUpButtons state={state} run={lessonRun} dispatch={dispatch} />
         ) : (
-          hasReachedQuestion && (
+          hasReachedQuestion &&
+          triedAnswer === null && (
             <button
               type="button"
               class="wide"
@@ -83,23 +107,31 @@ export function LessonView({ state, lessonNumber, flow, dispatch }: LessonProps)
   );
 }
 
+const Feedback = ({
+  answer: { isCorrect, explanation },
+  isLastLesson,
+}: {
+  readonly answer: AnswerOption;
+  readonly isLastLesson: boolean;
+}) => (
+  <p class="feedback">
+    <strong class={isCorrect ? 'good-text' : 'bad-text'}>
+      {isCorrect ? '✓ Correct.' : '✗ Not quite.'}
+    </strong>{' '}
+    {explanation}
+    {isCorrect && isLastLesson && <strong> {LAST_LESSON_TEXT}</strong>}
+  </p>
+);
+
 function LessonText({
   state,
   lessonNumber,
-  flow: { lessonRun, triedAnswer, isRuleRestored },
+  flow: { lessonRun, isRuleRestored },
 }: Pick<LessonProps, 'state' | 'lessonNumber' | 'flow'>) {
   const { cursor, furthestStep, answerCell, notice } = state;
   const lesson = LESSONS[lessonNumber - 1]!;
   if (lessonRun === null)
     return <p>You have left the lesson's run. Pick the next step, or go back to the lesson.</p>;
-  if (triedAnswer !== null)
-    return (
-      <p>
-        {cursor < stepCountOf(state)
-          ? `You answered "${triedAnswer.label}". Press Step to see what happens.`
-          : triedAnswer.explanation}
-      </p>
-    );
   if (isRuleRestored)
     return (
       <p>
@@ -186,8 +218,7 @@ interface AnswerButtonsProps {
  */
 export function AnswerButtons({ lessonNumber, run, dispatch }: AnswerButtonsProps) {
   const chooseAnswer = (answer: AnswerOption): void => {
-    // The answer buttons are about to disappear, so move the keyboard focus to the main button.
-    document.querySelector<HTMLElement>('.controls .main')?.focus();
+    focusMainButton();
     dispatch(openAnswer(lessonNumber, run, answer));
   };
   return (

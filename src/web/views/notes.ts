@@ -18,7 +18,7 @@ const REGISTER_NOTE =
   'means that v2 is computed from v1.';
 
 export function introductionOf(view: ViewName, { protocol }: Playback): string {
-  if (view !== 'table') return view === 'cluster' ? CLUSTER_NOTE : TIMELINE_NOTE;
+  if (view !== 'table') return view === 'timeline' ? TIMELINE_NOTE : CLUSTER_NOTE;
   if (modelProfileOf(protocol).allowsUpdates) return REGISTER_NOTE;
   return protocol.slots === undefined ? SINGLE_DECREE_NOTE : LOG_NOTE;
 }

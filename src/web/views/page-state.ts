@@ -6,7 +6,7 @@ import type { RunAction } from '../run/run-action.js';
 import { isSameRunAction } from '../run/run-action.js';
 import type { ClusterConfig } from '../run/config.js';
 import { DEFAULT_CONFIG, configFromOrigin, normalizeConfig } from '../run/config.js';
-import type { AnswerCell } from '../lessons/lesson.js';
+import type { AnswerCell, AnswerOption } from '../lessons/lesson.js';
 import type { ParsedLink } from '../run/link.js';
 import type { TraceOrigin } from '../run/origin.js';
 import type { Run } from '../run/run.js';
@@ -35,6 +35,8 @@ export interface PageState {
    * revealed.
    */
   readonly answerCell: AnswerCell | null;
+  /** The answer whose button opened the current run, or null. */
+  readonly pickedAnswer: AnswerOption | null;
   /**
    * The trace that the user has loaded, or null. While a trace is loaded, the page shows it instead
    * of the model run.
@@ -65,6 +67,7 @@ export type PageCommand =
       readonly lesson: number | null;
       readonly notice: string | null;
       readonly answerCell?: AnswerCell;
+      readonly pickedAnswer?: AnswerOption;
     }
   | { readonly kind: 'load'; readonly trace: LoadedTrace | null }
   | { readonly kind: 'loadModel'; readonly model: GeneralRuns }
@@ -88,6 +91,7 @@ export const INITIAL_PAGE_STATE: PageState = {
   furthestStep: 0,
   lesson: null,
   answerCell: null,
+  pickedAnswer: null,
   trace: null,
   sourceTrace: null,
   model: null,
@@ -207,7 +211,7 @@ function nextViolation(state: PageState): number | null {
  */
 function openRun(
   state: PageState,
-  { run, cursor, lesson, notice, answerCell }: Extract<PageCommand, { kind: 'open' }>,
+  { run, cursor, lesson, notice, answerCell, pickedAnswer }: Extract<PageCommand, { kind: 'open' }>,
 ): PageState {
   const isSameConfig = JSON.stringify(currentRun(state).config) === JSON.stringify(run.config);
   const retainedBranches = isSameConfig
@@ -232,6 +236,7 @@ function openRun(
     cursor,
     lesson,
     answerCell: answerCell ?? null,
+    pickedAnswer: pickedAnswer ?? null,
     sourceTrace: config.origin === undefined ? null : state.sourceTrace,
     notice,
   };
@@ -292,6 +297,7 @@ function switchBranch(state: PageState, offset: number): PageState {
   return {
     ...state,
     branch: nextBranch,
+    pickedAnswer: null,
     cursor:
       cursor <= sharedStepCount
         ? cursor

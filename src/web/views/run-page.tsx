@@ -11,6 +11,7 @@ import { paxosSceneAt } from '../cluster/paxos-scene.js';
 import type { Scene } from '../cluster/scene.js';
 import { withDoublePayment } from '../playback/replicas.js';
 import type { RunAction } from '../run/run-action.js';
+import { AlgorithmPanel } from './algorithm.js';
 import type { StepControls } from './controls.js';
 import { Controls } from './controls.js';
 import type { LessonFlow } from './flow.js';
@@ -135,6 +136,11 @@ export function RunPage({
         lessonNumber={lesson}
         table={visibleTable}
         focus={focus}
+        algorithm={
+          run.config.origin === undefined ? (
+            <AlgorithmPanel run={run} cursor={cursor} hidesFaults={isQuestionOpen} />
+          ) : null
+        }
         showsViolatedRule={!flow.hidesSpoilers}
         answers={
           flow.isAtQuestion ? (

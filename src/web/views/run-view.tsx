@@ -27,6 +27,8 @@ interface RunViewProps {
   readonly lessonNumber?: number | null;
   readonly table: BallotTable;
   readonly focus: TableFocus;
+  /** The algorithm panel. Traces have none, because they may follow another variant of Paxos. */
+  readonly algorithm?: ComponentChildren;
   /** True if the displayed verdict should name the violated rule. */
   readonly showsViolatedRule: boolean;
   /**
@@ -52,6 +54,7 @@ export function RunView({
   lessonNumber,
   table,
   focus,
+  algorithm = null,
   showsViolatedRule,
   answers = null,
   answeredLesson,
@@ -62,7 +65,7 @@ export function RunView({
   return (
     <div class={`scene view-${view}${answers === null ? '' : ' asking'}`}>
       <section class="figure" aria-label="The run">
-        <ViewSwitch view={view} setView={setView} />
+        <ViewSwitch view={view} setView={setView} hasAlgorithm={algorithm !== null} />
         {view === 'timeline' ? (
           <Timeline playback={playback} cursor={cursor} goToStep={goToStep} />
         ) : (
@@ -70,7 +73,10 @@ export function RunView({
         )}
       </section>
       <div class={children === false ? 'beside closed' : 'beside'}>
-        {view !== 'cluster' && <BallotTableView table={table} focus={focus} playback={playback} />}
+        {view === 'algorithm' && algorithm}
+        {(view === 'table' || view === 'timeline') && (
+          <BallotTableView table={table} focus={focus} playback={playback} />
+        )}
         {answers ?? (
           <VerdictBox
             table={table}

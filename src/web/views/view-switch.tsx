@@ -7,6 +7,7 @@ const LABELS: Readonly<Record<ViewName, string>> = {
   cluster: 'Cluster',
   table: 'Table',
   timeline: 'Timeline',
+  algorithm: 'Algorithm',
 };
 
 /**
@@ -29,15 +30,19 @@ export function useView(
 export const ViewSwitch = ({
   view,
   setView,
+  hasAlgorithm,
 }: {
   readonly view: ViewName;
   readonly setView: (view: ViewName) => void;
+  readonly hasAlgorithm: boolean;
 }) => (
   <div class="views" role="group" aria-label="View">
-    {(Object.keys(LABELS) as ViewName[]).map((name) => (
-      <button type="button" key={name} aria-pressed={name === view} onClick={() => setView(name)}>
-        {LABELS[name]}
-      </button>
-    ))}
+    {(Object.keys(LABELS) as ViewName[])
+      .filter((name) => hasAlgorithm || name !== 'algorithm')
+      .map((name) => (
+        <button type="button" key={name} aria-pressed={name === view} onClick={() => setView(name)}>
+          {LABELS[name]}
+        </button>
+      ))}
   </div>
 );

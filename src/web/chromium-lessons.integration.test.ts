@@ -1,0 +1,62 @@
+import type { Browser, Page } from 'playwright-core';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { LESSONS } from './lessons/lessons.js';
+import { ANSWER_KEY } from './lessons/testing/answers.js';
+import { PAGE_PATH, connectBrowser, openPage } from './testing/chromium.nodejs.js';
+
+const button = (page: Page, name: string) => page.getByRole('button', { name, exact: true });
+const textOf = (page: Page, selector: string): Promise<string> =>
+  page.locator(selector).innerText();
+
+describe.skipIf(PAGE_PATH === undefined)('lessons in Chromium (npm run test:page)', () => {
+  let browser: Browser;
+
+  beforeAll(async () => {
+    browser = await connectBrowser();
+  });
+  afterAll(async () => browser.close());
+
+  it('a student finishes every lesson through its correct answer, on a narrow screen', async () => {
+    const { page, errors } = await openPage(browser, '', { viewport: { width: 390, height: 664 } });
+    for (const [lesson, run, answer, review, onward] of ANSWER_KEY) {
+      const { title, runs } = LESSONS[lesson - 1]!;
+      expect(await textOf(page, 'h1')).toBe(`${lesson} ${title}`);
+      for (let step = 0; step < runs[run - 1]!.questionStep; step++)
+        await page.keyboard.press('ArrowRight');
+      await button(page, answer).click();
+      expect(await textOf(page, '.feedback')).toMatch(/^✓ Correct\. \w/);
+      expect(await page.locator('.ask button:visible').allInnerTexts()).toEqual([review, onward]);
+      await button(page, review).press('Enter');
+      await page.locator('.told-answer').waitFor();
+      await page.keyboard.press('End');
+      expect(await textOf(page, ':focus')).toBe(`${onward} ▶`);
+      expect((await textOf(page, '.now-line')).includes('last lesson')).toBe(
+        lesson === LESSONS.length,
+      );
+      await page.keyboard.press('Enter');
+    }
+    expect(await page.getByLabel('Bug to add').inputValue()).toBe('P12');
+    expect(errors).toEqual([]);
+  });
+
+  it('by keyboard, a wrong answer shows its broken rule and can be corrected', async () => {
+    const { page } = await openPage(browser, 'lesson=5&at=9');
+    const failures = page.locator('.algorithm [aria-current] .failed');
+    await button(page, 'Algorithm').press('Enter');
+    await page.locator('summary', { hasText: 'Storage' }).press('Space');
+    await page.getByText('restart-remembers').waitFor();
+    expect(await page.locator('.failed, .departure').count()).toBe(0);
+    await page.keyboard.press('1');
+    expect(await textOf(page, '.feedback')).toMatch(/^✗ Not quite\. \w/);
+    expect(await failures.locator('code').allInnerTexts()).toEqual([
+      'accept-takes-highest-vote',
+      'SafeAt',
+    ]);
+    await button(page, 'Back to the question').press('Enter');
+    await page.keyboard.press('2');
+    expect(await textOf(page, '.algorithm [aria-current]')).toMatch(/^Phase 2a/);
+    expect(await failures.count()).toBe(0);
+    await button(page, 'Next lesson').press('Enter');
+    expect(await textOf(page, 'h1')).toMatch(/^6 /);
+  });
+});
