@@ -9,6 +9,7 @@ const GENERATED_FOLDER = /^conformance\/.*\/(?:node_modules|build|target)$/;
 
 /** Names that stand for a user's own file in an example. */
 const EXAMPLE_NAMES = [
+  '../submission/paxos.py',
   'lib.rs',
   'my-model.ts',
   'my-test.ts',
@@ -16,6 +17,7 @@ const EXAMPLE_NAMES = [
   'peer.mjs',
   'raft.mjs',
   'test_failover.py',
+  'tests/paxos_vectors/paxos_example.py',
   'variant.ts',
   'x.ts',
 ];
