@@ -173,3 +173,43 @@ describe('paxcheck convert', () => {
     );
   });
 });
+
+describe('a whole-log trace with two candidates in one ballot', () => {
+  const header = {
+    format: 'paxos-trace',
+    version: '1.2',
+    profile: 'whole-log',
+    stamp: 'entry',
+    order: 'total',
+    nodes: ['n1', 'n2', 'n3'].map((id) => ({ id, roles: ['acceptor', 'leader'] })),
+    quorums: { kind: 'majority' },
+    ballots: { kind: 'integer' },
+  };
+  const events = [
+    { at: 'n1', kind: 'prepare', ballot: 1 },
+    { at: 'n2', kind: 'prepare', ballot: 1 },
+    { at: 'n3', kind: 'promise', ballot: 1, to: 'n2' },
+    { at: 'n2', kind: 'accept', ballot: 1, upto: 0 },
+    { at: 'n2', kind: 'accept', ballot: 1, upto: 1 },
+    { at: 'n3', kind: 'accepted', ballot: 1, upto: 1 },
+  ];
+  const input = [header, ...events].map((line) => `${JSON.stringify(line)}\n`).join('');
+  const convert = (...args: string[]) =>
+    runPaxcheck(['convert', ...args, '-'], { cwd: folder, input });
+
+  it('is refused for TLA+ before any file is written', () => {
+    const { status, stderr } = convert('--to', 'tla', '--spec', 'Raft.tla', '-o', 'raft.ndjson');
+    expect([status, stderr]).toEqual([64, expect.stringContaining('--to mermaid')]);
+    for (const file of ['Raft.tla', 'raft.ndjson'])
+      expect(existsSync(join(folder, file))).toBe(false);
+  });
+
+  it('is drawn with the request that each reply answers, and no invented field', () => {
+    expect(convert('--to', 'mermaid').stdout.match(/\S+>>.*/g)).toEqual([
+      'n2->>n3: prepare 1',
+      'n3-->>n2: promise 1',
+      'n2->>n3: accept 1 up to slot 1',
+      'n3-->>n2: accepted 1 up to slot 1',
+    ]);
+  });
+});

@@ -4,7 +4,7 @@
  */
 import { Command, Option } from '@commander-js/extra-typings';
 import { inferOmittedFields } from '../check/single-decree/infer-fields.js';
-import { isMultiPaxos } from '../trace/wire/profiles.js';
+import { isMultiPaxos, isWholeLog } from '../trace/wire/profiles.js';
 import type { CheckResult } from '../check/pipeline.js';
 import { checkTrace } from '../check/pipeline.js';
 import { parseJsonDocument, readDocumentText } from '../convert/document.js';
@@ -21,7 +21,6 @@ import { exportHeaderOf } from '../convert/convert.js';
 import { MODEL_CHECKER_RUN_FILES, peekText, TRACE_FILES } from '../trace/files/folder.js';
 import { toPrintable } from '../trace/parse/show.js';
 import type { Trace } from '../trace/trace.js';
-import { isFastPaxos } from '../trace/wire/profiles.js';
 import { numberedLines, traceLines } from '../trace/write.js';
 import { detectFormat, leadingText } from '../inputs/detect-format.js';
 import type { InputOptions } from './check/runs/input-options.js';
@@ -127,11 +126,11 @@ export const convertCommand = () =>
     if (output !== undefined) assertNotAnInput('--output', output, files);
     const run = await readRun(files, from, inputOptions, parseClusterOptions(acceptors, quorums));
     const trace = selectSlot(await toOrderedTrace(run), to, slot);
-    if (spec !== undefined) saveTraceSpec(spec, trace, output);
     const pieces =
       to === 'paxos-trace' && slot === undefined
         ? await linesWithSameVerdict(run, trace)
         : WRITERS[to](trace);
+    if (spec !== undefined) saveTraceSpec(spec, trace, output);
     if (output !== undefined) savePieces(output, pieces);
     else await printChunks(inChunks(pieces));
   });
@@ -160,31 +159,17 @@ async function hasSameVerdict(run: Run, orderedTrace: Trace): Promise<boolean> {
   return (await run.check()).verdict === checkTrace(exportedTrace, 'log').verdict;
 }
 
-/** The output formats that can show a whole replicated log. The others need a single slot. */
-const MULTI_SLOT_FORMATS: ReadonlySet<OutputFormat> = new Set(['paxos-trace', 'shiviz', 'mermaid']);
-
 /**
  * Returns the part of the trace for the slot selected by `--slot`, or the whole trace without that
- * option. Throws UsageError if the output format cannot represent the result.
+ * option. Throws UsageError if the trace has no slots.
  */
 function selectSlot(trace: Trace, outputFormat: OutputFormat, slot: number | undefined): Trace {
-  const isSingleDecree = !isMultiPaxos(trace.header);
-  if (isFastPaxos(trace.header) && !MULTI_SLOT_FORMATS.has(outputFormat))
-    throw new UsageError(
-      `--to ${outputFormat} cannot represent Fast Paxos, in which one ballot may have several values.`,
-      'use --to mermaid or --to shiviz',
-    );
-  if (isSingleDecree && slot !== undefined)
+  if (slot === undefined) return trace;
+  if (!isMultiPaxos(trace.header))
     throw new UsageError(
       '--slot applies only to Multi-Paxos traces.',
       'remove --slot; this trace has no slots',
     );
-  if (!isSingleDecree && slot === undefined && !MULTI_SLOT_FORMATS.has(outputFormat))
-    throw new UsageError(
-      `--to ${outputFormat} exports one slot, but this is a Multi-Paxos trace.`,
-      'select a slot, for example with --slot 7',
-    );
-  if (slot === undefined) return trace;
   return outputFormat === 'shiviz' || outputFormat === 'mermaid'
     ? projectSlot(trace, slot)
     : projectSlotForExport(trace, slot);
@@ -277,5 +262,6 @@ async function toOrderedTrace(run: Run): Promise<Trace> {
     console.error(
       'paxcheck: No interleaving of these traces makes every event valid. Run "paxcheck check" to see which events are affected.',
     );
-  return isMultiPaxos(trace.header) ? trace : inferOmittedFields(trace);
+  // The inference assumes that each ballot proposes one value, not a replicated log.
+  return isMultiPaxos(trace.header) || isWholeLog(trace.header) ? trace : inferOmittedFields(trace);
 }

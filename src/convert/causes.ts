@@ -85,7 +85,9 @@ function messageCauses(
   const { phase1, phase2 } = compiledTrace.quorums;
   switch (event.kind) {
     case 'promise':
-      return toIndexList(sentMessages.prepareIndexByBallot.get(ballotKey(event, compiledTrace)));
+      return toIndexList(
+        sentMessages.prepareIndexByBallot.get(candidacyKey(event, event.to, compiledTrace)),
+      );
     case 'accepted':
       return toIndexList(sentMessages.acceptIndexByProposal.get(voteKey(event, compiledTrace)));
     case 'nack':
@@ -97,7 +99,9 @@ function messageCauses(
       );
     case 'accept':
       return repliesUsed(
-        sentMessages.promises.get(ballotKey(event, compiledTrace)) ?? [],
+        sentMessages.promises.get(candidacyKey(event, event.at, compiledTrace)) ??
+          sentMessages.promises.get(ballotKey(event, compiledTrace)) ??
+          [],
         event.quorum,
         phase1,
         compiledTrace,
@@ -105,8 +109,8 @@ function messageCauses(
     case 'chosen':
     case 'decided':
     case 'returned': {
-      if (event.value === undefined) return [];
-      const { ballot, quorum } = event as ConvertedEventFields;
+      const { ballot, quorum, upto } = event as ConvertedEventFields;
+      if (event.value === undefined && (ballot === undefined || upto === undefined)) return [];
       const keys =
         ballot === undefined
           ? [...(sentMessages.voteKeysByValue.get(compiledTrace.valueOf(event.value)) ?? [])]
@@ -123,8 +127,15 @@ function messageCauses(
 
 const ballotKey = (event: ConvertedEventFields, { rankOf }: CompiledTrace): string =>
   String(rankOf(event.ballot!));
+/** In a whole-log protocol, a ballot may have several candidates, and a promise may name one. */
+const candidacyKey = (
+  event: ConvertedEventFields,
+  candidate: string | undefined,
+  compiledTrace: CompiledTrace,
+): string => ballotKey(event, compiledTrace) + (candidate === undefined ? '' : ` ${candidate}`);
+/** A whole-log vote is for a log length, whether or not it logs a value. */
 const voteKey = (event: ConvertedEventFields, compiledTrace: CompiledTrace): string =>
-  `${ballotKey(event, compiledTrace)} ${compiledTrace.valueOf(event.value)}`;
+  `${ballotKey(event, compiledTrace)} ${event.upto ?? compiledTrace.valueOf(event.value)}`;
 
 /**
  * Returns the acceptor replies that a leader or learner acted on. If `namedAcceptors` is given,
@@ -167,9 +178,14 @@ function recordMessage(
   switch (event.kind) {
     case 'prepare':
       recordFirst(sentMessages.prepareIndexByBallot, ballotKey(event, compiledTrace), eventIndex);
+      recordFirst(
+        sentMessages.prepareIndexByBallot,
+        candidacyKey(event, event.at, compiledTrace),
+        eventIndex,
+      );
       break;
     case 'promise':
-      recordReply(sentMessages.promises, ballotKey(event, compiledTrace), {
+      recordReply(sentMessages.promises, candidacyKey(event, event.to, compiledTrace), {
         acceptor: event.at,
         eventIndex,
       });

@@ -37,6 +37,7 @@ export interface ConvertedEventFields {
   readonly slot?: Index;
   readonly from?: Index;
   readonly upto?: Index;
+  readonly does?: string;
   readonly op?: string;
   readonly ops?: readonly string[];
 }
@@ -104,7 +105,7 @@ const formatRequests = (ops: readonly string[]): string =>
 
 /** Describes an event in one short line that is safe to print on a terminal. */
 export function formatEventLabel(event: TraceEvent, compiledTrace: CompiledTrace): string {
-  const { ballot, value, of, votes, promised, slot, from, upto, op, ops } =
+  const { ballot, value, of, votes, promised, slot, from, upto, does, op, ops } =
     event as ConvertedEventFields;
   const { names } = compiledTrace;
   const formatBallot = (token: BallotToken): string => names.ballot(compiledTrace.rankOf(token));
@@ -133,9 +134,12 @@ export function formatEventLabel(event: TraceEvent, compiledTrace: CompiledTrace
     [
       event.kind,
       of,
+      does,
       isCommandKind(event.kind) ? op : undefined,
       ballot === undefined ? undefined : formatBallot(ballot),
-      'value' in event || 'any' in event ? names.value(compiledTrace.valueOf(value)) : undefined,
+      ('value' in event && does !== 'read') || 'any' in event
+        ? names.value(compiledTrace.valueOf(value))
+        : undefined,
       ...slotTexts,
     ]
       .filter((part) => part !== undefined)

@@ -131,7 +131,10 @@ describe('every slot of every Multi-Paxos trace in the corpus', () => {
           outcomes.read++;
         } catch (error) {
           if (!(error instanceof TraceError)) throw error;
-          expect(error).toMatchObject({ code: 'NOT_IN_PROFILE', location: { field: 'floor' } });
+          expect(error.code).toBe('NOT_IN_PROFILE');
+          expect(
+            multiTrace.events.some(({ event }) => event.kind === 'trim' || 'floor' in event),
+          ).toBe(true);
           outcomes.trimmed++;
         }
       }
@@ -139,5 +142,30 @@ describe('every slot of every Multi-Paxos trace in the corpus', () => {
     expect(outcomes.read).toBeGreaterThan(50);
     expect(outcomes.trimmed).toBeGreaterThan(0);
     expect(outcomes.applied).toBeGreaterThan(0);
+  });
+});
+
+describe('a slot of a correct trace', () => {
+  const corpus = new Map(storedCorpus().map(([{ id }, trace]) => [id, trace]));
+
+  it('is refused if an acceptor forgot its vote without logging a floor', () => {
+    const trace = corpus.get('rule-promise-covers-slots-without-floor-kept')!;
+    expect(() => projectSlotForExport(trace, 0)).toThrow(
+      'would violate promise-reports-highest-vote',
+    );
+  });
+
+  it.each([0, 1, 70])('stays correct if it holds a batch (since: %i)', (since) => {
+    const trace = corpus.get('multi-reply-in-batch')!;
+    const { header, events } = projectSlotForExport(
+      { ...trace, header: { ...trace.header, since } },
+      1,
+    );
+    const text = writeTrace(
+      header,
+      events.map(({ event }) => event),
+    );
+    expect(check(traceIn(text)).findings).toEqual([]);
+    expect(header.complete.includes('accepted')).toBe(since <= 1);
   });
 });

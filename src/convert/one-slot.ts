@@ -1,11 +1,14 @@
 /** Projects a Multi-Paxos trace onto one slot, which yields a single-decree trace. */
 import { Configurations } from '../check/profiles/multi/configurations/configurations.js';
 import { SlotProjector } from '../check/profiles/multi/slots/slot-traces.js';
+import { checkTrace } from '../check/pipeline.js';
+import type { Finding } from '../check/rules/finding.js';
+import { isSafetyFinding } from '../check/rules/finding.js';
 import { traceError } from '../trace/parse/errors.js';
 import type { Trace } from '../trace/trace.js';
 import type { EpochConfigureEvent } from '../trace/wire/slots.js';
 import { isCommandKind } from '../trace/wire/versions.js';
-import type { TraceEvent } from '../trace/wire/wire.js';
+import type { TraceEvent, TraceHeader } from '../trace/wire/wire.js';
 
 /** Returns the single-decree trace of one slot, with the quorums in force in that slot. */
 export function projectSlot(
@@ -31,12 +34,11 @@ export function projectSlot(
 /**
  * Projects a trace onto one slot like `projectSlot`, but also drops the events that a single-decree
  * trace cannot contain, so that the exported trace can be parsed again. Throws TraceSchemaError
- * NOT_IN_PROFILE if an acceptor has discarded the slot by log compaction. That acceptor's later
- * promises omit the slot, which a single-decree trace cannot express.
+ * NOT_IN_PROFILE if the slot relies on something that only Multi-Paxos allows, such as compaction.
  */
 export function projectSlotForExport(trace: Trace, slot: number): Trace {
-  const { header, events, ...otherTraceFields } = projectSlot(trace, slot);
-  const slotEvents = events
+  const slotTrace = projectSlot(trace, slot);
+  const slotEvents = slotTrace.events
     .filter(({ event }) => event.kind !== 'applied' && !isCommandKind(event.kind))
     .map(({ event, line }) => ({ event: withoutRequests(event), line }));
   const trimmedPromise = slotEvents.find(
@@ -53,11 +55,37 @@ export function projectSlotForExport(trace: Trace, slot: number): Trace {
       },
     );
   }
-  return {
-    ...otherTraceFields,
-    header: { ...header, events: slotEvents.length },
-    events: slotEvents,
-  };
+  const header = { ...singleDecreeHeader(slotTrace, slot), events: slotEvents.length };
+  const exported = { ...slotTrace, header, events: slotEvents };
+  rejectInventedViolation(trace, exported, slot);
+  return exported;
+}
+
+/** Withdraws the header's claims of completeness that do not hold for the slot alone. */
+function singleDecreeHeader({ header, events }: Trace, slot: number): TraceHeader {
+  const { since = 0, ...headerWithoutSince } = header;
+  // The value of a batch is not one that a client proposed.
+  const hasBatches = events.some(({ event }) => 'ops' in event);
+  const complete = header.complete.filter((kind) => kind !== 'propose' || !hasBatches);
+  if (Number(since) === 0) return { ...header, complete };
+  return { ...headerWithoutSince, complete: slot < Number(since) ? [] : complete };
+}
+
+const safetyViolationIn = (trace: Trace): Finding | undefined =>
+  checkTrace(trace, 'log', { explorations: { left: 0 } }).findings.find(isSafetyFinding);
+
+function rejectInventedViolation(original: Trace, exported: Trace, slot: number): void {
+  const violation = safetyViolationIn(exported);
+  if (violation === undefined || safetyViolationIn(original) !== undefined) return;
+  throw traceError(
+    'NOT_IN_PROFILE',
+    { file: original.file, line: violation.line },
+    {
+      expected: `events that are valid in slot ${slot} without the rest of the trace`,
+      got: `an event that Multi-Paxos allows, but that would violate ${violation.rule} in single-decree Paxos`,
+      hint: 'select another slot with --slot, or use --to shiviz or --to mermaid',
+    },
+  );
 }
 
 /** Copying by name also drops the marks that the checker attaches to a slot's events. */

@@ -19,11 +19,17 @@ async function* stream(text: string): AsyncGenerator<Uint8Array> {
 const readCorpusTraces = (folder: string): Trace[] => {
   const url = new URL(`../../traces/${folder}/`, import.meta.url);
   // Skip traces without logged values, because the ITF exporter needs values. `paxcheck convert`
-  // infers omitted values before exporting, and traces of Raft-style protocols have no values at
-  // all.
+  // infers omitted values before exporting. classic-paxos.test.ts covers the traces that it refuses.
   return readdirSync(url)
-    .filter((file) => !/no-values|^whole-log-/.test(file))
-    .map((file) => traceIn(readFileSync(new URL(file, url), 'utf8')));
+    .filter((file) => !file.includes('no-values'))
+    .map((file) => traceIn(readFileSync(new URL(file, url), 'utf8')))
+    .filter(({ header }) => header.profile === 'synod')
+    .filter(
+      ({ events }) =>
+        !events.some(
+          ({ event }) => event.kind === 'promise' && event.votes?.some((vote) => vote.chosen),
+        ),
+    );
 };
 
 /**

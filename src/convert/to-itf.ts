@@ -15,6 +15,7 @@ import { traceError } from '../trace/parse/errors.js';
 import type { Trace, TracedEvent } from '../trace/trace.js';
 import type { ReplayedState } from './replay.js';
 import { replayTrace } from './replay.js';
+import { requireClassicPaxos } from './classic-paxos.js';
 import type { ConvertedEventFields } from './convert.js';
 import { exportHeaderOf, traceValuesOf, formatValues } from './convert.js';
 
@@ -107,7 +108,12 @@ const MAX_CHARACTERS = 2 ** 28;
  * Yields the ITF file in pieces, one state per line. Throws TraceSchemaError LIMIT if the states
  * exceed `maxCharacters`.
  */
-export function* formatItf(trace: Trace, maxCharacters = MAX_CHARACTERS): Generator<string> {
+export function formatItf(trace: Trace, maxCharacters = MAX_CHARACTERS): Generator<string> {
+  requireClassicPaxos(trace, 'itf');
+  return itfPiecesOf(trace, maxCharacters);
+}
+
+function* itfPiecesOf(trace: Trace, maxCharacters: number): Generator<string> {
   const compiledTrace = compileTrace(trace);
   const values = traceValuesOf(compiledTrace);
   const valueStrings = formatValues(values);

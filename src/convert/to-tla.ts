@@ -11,8 +11,7 @@ import { compileTrace } from '../check/rules/compile.js';
 import { isNoBallot, translateVotes } from '../check/rules/symbol-table.js';
 import type { Trace } from '../trace/trace.js';
 import type { TraceEvent } from '../trace/wire/wire.js';
-import { positionInTrace } from '../trace/trace.js';
-import { traceError } from '../trace/parse/errors.js';
+import { requireClassicPaxos } from './classic-paxos.js';
 import type { ConvertedEventFields } from './convert.js';
 import { assignSafeNames } from './convert.js';
 
@@ -110,7 +109,7 @@ function recordOf(
  * UNSUPPORTED if a promise reports a chosen value.
  */
 export function formatTlaRecords(trace: Trace): Generator<string> {
-  rejectChosenReports(trace);
+  requireClassicPaxos(trace, 'tla');
   return recordLinesOf(trace);
 }
 
@@ -119,21 +118,4 @@ function* recordLinesOf(trace: Trace): Generator<string> {
   const names = tlaNodeNames(trace);
   for (const { event } of trace.events)
     yield `${JSON.stringify(recordOf(event, compiledTrace, names))}\n`;
-}
-
-/** The TLA+ module would take a report of a chosen value for a missing or invented vote. */
-function rejectChosenReports(trace: Trace): void {
-  const report = trace.events.find(
-    ({ event }) => event.kind === 'promise' && event.votes?.some((vote) => vote.chosen),
-  );
-  if (report !== undefined)
-    throw traceError(
-      'UNSUPPORTED',
-      { ...positionInTrace(trace, report.line), field: 'votes' },
-      {
-        expected: 'promises that report only votes, as in the TLA+ specification of Paxos',
-        got: 'a value reported as chosen',
-        hint: 'use "paxcheck check", or convert to another format',
-      },
-    );
 }
