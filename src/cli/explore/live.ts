@@ -63,14 +63,12 @@ export const liveCommand = () =>
         symmetry: 'none',
       }),
     );
-    const unsupportedReason =
-      mutant?.role === 'learner'
-        ? 'the liveness model has no learners'
-        : whyUnsupportedForLiveness(protocol);
+    const unsupportedReason = whyUnsupportedForLiveness(protocol);
     if (unsupportedReason !== undefined)
       throw new UsageError(
         `Cannot check the liveness of ${mutant?.id ?? 'the reference model'}, because ${unsupportedReason}.`,
-        'Use "paxcheck explore" instead. Its FreshBallotDecides property checks progress with bounded ballots.',
+        `Use "paxcheck explore${id === undefined ? '' : ` --mutant ${id}`}" instead. ` +
+          'Its FreshBallotDecides property checks progress with bounded ballots.',
       );
     const duel: Duel = {
       leaders,

@@ -37,8 +37,8 @@ const MAX_STATES = 2_000_000;
 
 /**
  * Builds the state graph of competing leaders. If `mergesStates` is set, two states count as one if
- * they differ only in the order of the acceptors or in leader attempts that can no longer succeed.
- * Throws LimitError if there are too many states.
+ * they differ only in the order of interchangeable acceptors, or in leader attempts that can no
+ * longer succeed. Throws LimitError if there are too many states.
  */
 export function buildDuelGraph(
   duel: Duel,
@@ -47,14 +47,15 @@ export function buildDuelGraph(
 ): DuelGraph {
   const simplify = (state: DuelState): DuelState =>
     mergesStates ? dropDeadAttempts(duel, state) : state;
+  const sortsAcceptors = mergesStates && duel.quorums.symmetric;
   const states = [initialDuel(duel)];
-  const ids = new Map([[duelStateKey(states[0]!, mergesStates), 0]]);
+  const ids = new Map([[duelStateKey(states[0]!, sortsAcceptors), 0]]);
   const edges: DuelEdge[] = [];
   const parentEdge = [-1];
   for (let from = 0; from < states.length; from++) {
     for (const { action, next } of duelSteps(duel, states[from]!, environment)) {
       const state = simplify(next);
-      const key = duelStateKey(state, mergesStates);
+      const key = duelStateKey(state, sortsAcceptors);
       const existingId = ids.get(key);
       if (existingId === undefined) {
         if (states.length === MAX_STATES)
@@ -94,12 +95,12 @@ const voteKey = (vote: { readonly ballot: number; readonly value: number } | nul
   vote === null ? '-' : `${vote.ballot}.${vote.value}`;
 
 /**
- * Returns a key that identifies the state, up to the order of acceptors if `mergesStates` is set.
+ * Returns a key that identifies the state, up to the order of acceptors if `sortsAcceptors` is set.
  * All decided states share one key.
  */
 export function duelStateKey(
   { acceptors, attempts, decided }: DuelState,
-  mergesStates: boolean,
+  sortsAcceptors: boolean,
 ): string {
   if (decided) return 'decided';
   const columns = acceptors.map(
@@ -108,7 +109,7 @@ export function duelStateKey(
       attempts.map(({ answers }: LeaderAttempt) => replyKey(answers[index]!)).join(' '),
   );
   return (
-    `${(mergesStates ? columns.sort() : columns).join('; ')}; ` +
+    `${(sortsAcceptors ? columns.sort() : columns).join('; ')}; ` +
     attempts.map(({ ballot, value }) => `${ballot}.${value}`).join(' ')
   );
 }

@@ -1,13 +1,15 @@
 /**
- * Checks that a protocol only compares ballots. The liveness checker renumbers ballots, which is
- * unsound for rules that depend on their numeric values.
+ * Checks that a protocol's rules depend on nothing that the liveness model forgets. That model keeps
+ * each acceptor's promise and vote, each leader's latest attempt, and the order of their ballots.
  */
 import type { AcceptorMachine, AcceptorState } from '../../../../model/acceptor.js';
 import { EMPTY_HISTORY } from '../../../../model/history.js';
-import type { Leader } from '../../../../model/leader.js';
+import { proposable } from '../../../../model/leader.js';
 import type { Synod } from '../../../../model/synod.js';
-import { allows } from '../../../../model/guard.js';
-import type { Ballot, PromiseMessage, Vote } from '../../../../model/types.js';
+import type { Ballot, Value, Vote } from '../../../../model/types.js';
+import { hasReferenceLearner } from '../space/reduce.js';
+
+const USES_BALLOT_NUMBERS = 'its rules depend on ballot numbers, not only on their order';
 
 /** An order-preserving renumbering that changes every ballot except 0. */
 const shiftBallot = (ballot: Ballot): Ballot => (ballot === 0 ? 0 : 3 * ballot + 4);
@@ -25,14 +27,10 @@ const toJson = (value: unknown): string => JSON.stringify(value);
 
 /**
  * Returns the reason why the liveness checker cannot use this protocol, or undefined if it can.
- * Acceptors must be identical, store only a promise and a vote, and only compare ballots.
  */
-export function whyUnsupportedForLiveness({
-  machines,
-  leader,
-  quorums,
-  values,
-}: Synod): string | undefined {
+export function whyUnsupportedForLiveness(protocol: Synod): string | undefined {
+  const { machines, leader, values } = protocol;
+  if (!hasReferenceLearner(protocol)) return 'the liveness model has no learners';
   const machine = machines[0]!;
   if (machines.some((otherMachine) => otherMachine !== machine))
     return 'its acceptors are not identical';
@@ -44,12 +42,9 @@ export function whyUnsupportedForLiveness({
   )
     return 'its acceptors store more than a promise and a vote';
   if (leader.hearsNacks === true) return 'its leader counts refusals';
-  if (
-    !acceptorComparesOnly(machine as AcceptorMachine<AcceptorState>, values) ||
-    !leaderComparesOnly(leader, quorums, values)
-  )
-    return 'its rules depend on ballot numbers, not only on their order';
-  return undefined;
+  if (!acceptorComparesOnly(machine as AcceptorMachine<AcceptorState>, values))
+    return USES_BALLOT_NUMBERS;
+  return whyLeaderIsUnsupported(protocol);
 }
 
 /**
@@ -84,59 +79,57 @@ function acceptorComparesOnly(machine: AcceptorMachine<AcceptorState>, values: n
   });
 }
 
-/**
- * Returns whether the leader only compares ballots. Tests that renumbering the ballots does not
- * change which values it may propose, for any number of promises that report any two earlier votes.
- */
-function leaderComparesOnly(leader: Leader, quorums: Synod['quorums'], values: number): boolean {
-  const ballot = SAMPLE_BALLOTS.at(-1)! + 1;
-  const createPromise = (vote: Vote | null, promisedBallot: Ballot): PromiseMessage => ({
-    kind: 'promise',
-    ballot: promisedBallot,
-    vote,
-  });
-  const mayAccept = (
-    reports: readonly (Vote | null)[],
-    promisedBallot: Ballot,
-    value: number,
-  ): boolean => {
-    const promisesByAcceptor = Array.from({ length: quorums.acceptors }, (_, acceptor) =>
-      leader.hears(
-        {
-          ...EMPTY_HISTORY,
-          promises:
-            acceptor < reports.length ? [createPromise(reports[acceptor]!, promisedBallot)] : [],
-        },
-        promisedBallot,
-      ),
-    );
-    return allows(leader.mayAccept, {
-      ballot: promisedBallot,
-      value,
-      opened: true,
-      proposed: [],
-      heard: promisesByAcceptor,
-      quorums,
-    });
-  };
-  return sampleReports(quorums.acceptors, values).every((reports) =>
-    Array.from({ length: values }, (_, value) => value).every(
-      (value) =>
-        mayAccept(reports, ballot, value) ===
-        mayAccept(reports.map(shiftVote), shiftBallot(ballot), value),
-    ),
-  );
+/** What a leader knows when it selects a value. */
+interface LeaderView {
+  readonly ballot: Ballot;
+  /** The votes that the first acceptors reported in their promises. */
+  readonly reports: readonly (Vote | null)[];
+  /** The ballot of those promises. Default: the leader's. */
+  readonly promisedBallot?: Ballot;
+  readonly proposed?: readonly Value[];
 }
 
-/** Returns the votes that the first one, two or more acceptors report, for each pair of votes. */
-function sampleReports(acceptors: number, values: number): (Vote | null)[][] {
-  const votes = sampleVotes(values);
-  return votes.flatMap((firstVote) =>
-    votes.flatMap((secondVote) => {
-      const reports = Array.from({ length: acceptors }, (_, acceptor) =>
-        acceptor % 2 === 0 ? firstVote : secondVote,
-      );
-      return reports.map((_, last) => reports.slice(0, last + 1));
-    }),
+function proposableValues(
+  { leader, quorums, values }: Synod,
+  { ballot, reports, promisedBallot = ballot, proposed = [] }: LeaderView,
+): Value[] {
+  const promises = reports.map((vote) => ({
+    kind: 'promise' as const,
+    ballot: promisedBallot,
+    vote,
+  }));
+  const heard = Array.from({ length: quorums.acceptors }, (_, acceptor) =>
+    leader.hears({ ...EMPTY_HISTORY, promises: promises.slice(acceptor, acceptor + 1) }, ballot),
   );
+  return proposable(leader, { ballot, opened: true, proposed, heard, quorums }, values);
+}
+
+/** Compares the leader's choices in views that the liveness model cannot tell apart. */
+function whyLeaderIsUnsupported(protocol: Synod): string | undefined {
+  const differ = (a: LeaderView, b: LeaderView): boolean =>
+    toJson(proposableValues(protocol, a)) !== toJson(proposableValues(protocol, b));
+  for (const view of sampleViews(protocol)) {
+    const { ballot, reports } = view;
+    if (differ(view, { ballot: shiftBallot(ballot), reports: reports.map(shiftVote) }))
+      return USES_BALLOT_NUMBERS;
+    const retry = { ballot: ballot + 1, reports: [] };
+    if (differ(retry, { ...retry, reports, promisedBallot: ballot }))
+      return 'its leader counts the promises of abandoned ballots';
+    if (proposableValues(protocol, { ...view, proposed: [0] }).some((value) => value !== 0))
+      return 'its leader proposes several values in one ballot';
+  }
+  return undefined;
+}
+
+/** Yields each ballot with any number of promises, even none, that report any two earlier votes. */
+function* sampleViews({ quorums: { acceptors }, values }: Synod): Generator<LeaderView> {
+  for (const ballot of [...SAMPLE_BALLOTS, SAMPLE_BALLOTS.length + 1]) {
+    const votes = sampleVotes(values).filter((vote) => vote === null || vote.ballot < ballot);
+    for (const [first, second] of votes.flatMap((a) => votes.map((b) => [a, b] as const)))
+      for (let length = 0; length <= acceptors; length++)
+        yield {
+          ballot,
+          reports: Array.from({ length }, (_, index) => (index % 2 === 0 ? first : second)),
+        };
+  }
 }

@@ -293,9 +293,11 @@ describe('the check that rules only compare ballots', () => {
       'D4',
       'D6',
       'D7',
+      'P10',
       'P11',
       'P14',
       'P6',
+      'P8',
     ]);
   });
 });
