@@ -5,6 +5,7 @@
  * Node import TypeScript, and main.ts is the entry point.
  */
 import { Command } from '@commander-js/extra-typings';
+import { usageHintFor } from './terminal/usage-hints.js';
 import { VERSION } from './terminal/version.js';
 
 const GROUPS = {
@@ -138,7 +139,12 @@ export async function createProgram(commandName: string | undefined): Promise<Co
       name === commandName ||
       (name === 'map' && commandName === 'maps') ||
       (commandName === undefined && name === 'tour');
-    const command = isRequested ? ((await load()) as Command).exitOverride() : new Command(name);
+    const command = isRequested ? ((await load()) as Command) : new Command(name);
+    command.exitOverride((error) => {
+      const hint = usageHintFor(command, error.code);
+      if (hint !== undefined) console.error(`  hint: ${hint}`);
+      throw error;
+    });
     rootCommand.addCommand(command.summary(summary).helpGroup(group), {
       isDefault: name === 'tour' && commandName === undefined,
     });

@@ -82,3 +82,10 @@ test.each([
 ])('with the known failures %j, the other failures give exit code %i', (ids, status) => {
   expect(drive(['--strict', ...knownFailureOptions(ids)], LIES).status).toBe(status);
 });
+
+test('the command that continues an unfinished test keeps --strict', () => {
+  const { stdout } = drive(['--strict', '--crashes', '0', '--max-seconds', '0.001']);
+  const words = /^Continue: +paxcheck (.*)/m.exec(stdout)![1]!.split(' ');
+  expect(words).toContain('--strict');
+  expect(runPaxcheck(words, { cwd, env: LIES }).status).toBe(1);
+});

@@ -71,7 +71,7 @@ export const CLUSTER_OPTIONS = {
     '--nodes <n>',
     `Cluster: number of nodes, 1 to ${MAX_NODES} (default: 3 or 5, drawn for each simulated run)`,
   ).argParser(parseNodeCount),
-  nodeCount: new Option('--node-count <n>', 'Cluster, Maelstrom: same as --nodes, the cluster size')
+  nodeCount: new Option('--node-count <n>', 'Cluster, Maelstrom: number of nodes')
     .argParser(parseNodeCount)
     .conflicts('nodes'),
   actions: integerOption(
@@ -122,7 +122,7 @@ export const CLUSTER_OPTIONS = {
       `${USUAL_SECONDS.module} with --module, once ${MIN_RUNS} runs are made; ` +
       'no limit with --random-runs or --max-schedules)',
   ).argParser(parsePositive),
-  timeLimit: new Option('--time-limit <s>', 'Cluster, Maelstrom: same as --max-seconds')
+  timeLimit: new Option('--time-limit <s>', 'Cluster, Maelstrom: time limit in seconds')
     .argParser(parsePositive)
     .conflicts('maxSeconds'),
   run: integerOption('--run <k>', 'perform only simulated run k of --seed', [

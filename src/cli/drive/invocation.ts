@@ -2,8 +2,8 @@
 import type { CommandUnknownOpts } from '@commander-js/extra-typings';
 import type { DriveInvocation } from '../../report/text/drive-layout.js';
 
-/** The options that affect how the adapter runs, whichever tests are selected. */
-const ADAPTER_OPTIONS = ['seed', 'timeout', 'startTimeout', 'module'];
+/** The options that affect how the adapter runs or is judged, whichever tests are selected. */
+const ADAPTER_OPTIONS = ['strict', 'seed', 'timeout', 'startTimeout', 'module'];
 
 /** The options that affect only the output, or that a report adds itself. */
 const OMITTED_OPTIONS = [
@@ -13,7 +13,6 @@ const OMITTED_OPTIONS = [
   'format',
   'json',
   'verbose',
-  'strict',
   'open',
   'transcript',
   'knownFailures',
@@ -46,10 +45,11 @@ export function invocationOf(
   const givenOptions = listGivenOptions(parsedCommand).filter(
     (name) => !OMITTED_OPTIONS.includes(name),
   );
-  const toArguments = (name: string): string[] => [
-    displayedFlagOf(parsedCommand, name),
-    String(parsedCommand.getOptionValue(name)),
-  ];
+  const toArguments = (name: string): string[] => {
+    const flag = displayedFlagOf(parsedCommand, name);
+    const value = parsedCommand.getOptionValue(name);
+    return value === true ? [flag] : [flag, String(value)];
+  };
   return {
     boundArguments: givenOptions
       .filter((name) => !ADAPTER_OPTIONS.includes(name))

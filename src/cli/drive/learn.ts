@@ -36,7 +36,12 @@ import { toPrintable } from '../../trace/parse/show.js';
 import { invocationOf } from './invocation.js';
 import { shippedPath } from '../terminal/shipped.js';
 import type { CommonSuiteOptions } from './suite-options.js';
-import { FORMAT_NOTE, SUITE_EXIT_CODES, SUITE_OPTIONS, withSuiteOptions } from './suite-options.js';
+import {
+  FORMAT_NOTE,
+  VERDICT_EXIT_CODES,
+  SUITE_OPTIONS,
+  withSuiteOptions,
+} from './suite-options.js';
 import { UsageError } from '../../base/usage-error.js';
 import { createAcceptorTarget } from './subject-module.js';
 
@@ -67,7 +72,7 @@ const HELP: HelpPage = {
       `${shippedPath('spec/machine-format.md')} describes the file.`,
     FORMAT_NOTE,
   ],
-  exitCodes: SUITE_EXIT_CODES,
+  exitCodes: `${VERDICT_EXIT_CODES}, 3 invalid --load file, 4 adapter failed, 5 nothing tested, 64 usage error`,
 };
 
 const defineLearnCommand = () =>

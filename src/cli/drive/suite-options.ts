@@ -57,9 +57,8 @@ export const FORMAT_NOTE =
   'Formats: json prints one object. junit, sarif and github are for CI systems. html is a ' +
   'self-contained page. badge is an SVG image, and badge-json is input for a badge service.';
 
-export const SUITE_EXIT_CODES =
-  '0 conforms or deviates, 1 unsafe (with --strict, any violation), 2 inconclusive, 3 invalid input file, ' +
-  '4 adapter or assertion failed, 5 nothing tested, 64 usage error';
+export const VERDICT_EXIT_CODES =
+  '0 conforms or deviates, 1 unsafe (with --strict, any violation), 2 inconclusive';
 
 /** The settings that every suite takes. The timeouts are in milliseconds. */
 export interface CommonSuiteOptions {

@@ -2,6 +2,7 @@
 import { Command, Option } from '@commander-js/extra-typings';
 import type { HelpPage } from '../terminal/help.js';
 import { withHelp } from '../terminal/help.js';
+import { protocolOption } from '../terminal/usage-hints.js';
 import {
   MAX_THREADS,
   parseMemorySize,
@@ -74,9 +75,7 @@ export const defineExploreCommand = () =>
     new Command('explore')
       .description('Model-check the safety of a small Paxos cluster, or of your own model.')
       .addOption(
-        new Option('-p, --protocol <name>', 'Select the protocol')
-          .choices(ALL_PROTOCOL_NAMES)
-          .default('synod' as const),
+        protocolOption('Select the protocol', ALL_PROTOCOL_NAMES).default('synod' as const),
       )
       .option(
         '--slots <n>',

@@ -1,7 +1,7 @@
 /**
  * `paxcheck mutants`: lists the catalogue of known bugs, and optionally model-checks each of them.
  */
-import { Command, Option } from '@commander-js/extra-typings';
+import { Command } from '@commander-js/extra-typings';
 import { plural } from '../../base/base.js';
 import { exitCodeOf } from '../../base/exit-code.js';
 import type { CataloguedMutant, MutantOutcome } from './mutant-catalogue.js';
@@ -14,6 +14,7 @@ import {
 import { ALL_PROTOCOL_NAMES, PROTOCOLS_HELP } from './protocols.js';
 import type { HelpPage } from '../terminal/help.js';
 import { withHelp } from '../terminal/help.js';
+import { protocolOption } from '../terminal/usage-hints.js';
 import { createProgressLine } from '../terminal/progress.js';
 import { paintVerdict } from '../terminal/terminal.js';
 
@@ -91,11 +92,7 @@ export const mutantsCommand = () =>
     new Command('mutants')
       .description('List or model-check the mutants (known bugs and safe variants).')
       .argument('[ids...]', 'The mutants to include (default: all)')
-      .addOption(
-        new Option('-p, --protocol <name>', 'Select one protocol (default: all)').choices(
-          ALL_PROTOCOL_NAMES,
-        ),
-      )
+      .addOption(protocolOption('Select one protocol (default: all)', ALL_PROTOCOL_NAMES))
       .option('--run', 'Model-check each mutant in the smallest cluster that exposes it')
       .option('--json', 'Print the result as one JSON object'),
     HELP,

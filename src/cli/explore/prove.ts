@@ -32,6 +32,7 @@ import { createProgressLine } from '../terminal/progress.js';
 import { saveText } from '../terminal/save-text.js';
 import type { HelpPage } from '../terminal/help.js';
 import { withHelp } from '../terminal/help.js';
+import { protocolOption } from '../terminal/usage-hints.js';
 import { paint } from '../terminal/terminal.js';
 import { UsageError, fileGuard } from '../../base/usage-error.js';
 
@@ -68,9 +69,9 @@ export const proveCommand = () =>
     new Command('prove')
       .description('Prove agreement for any number of acceptors, ballots and values, with Z3.')
       .addOption(
-        new Option('-p, --protocol <name>', 'Select the protocol')
-          .choices(['synod', 'multi', 'register'] as const)
-          .default('synod' as const),
+        protocolOption('Select the protocol', ['synod', 'multi', 'register'] as const).default(
+          'synod' as const,
+        ),
       )
       .addOption(
         new Option('--quorums <rule>', 'Select the quorum assumption').choices([

@@ -8,6 +8,7 @@ import type {
 } from '../../trace/wire/wire.js';
 import type { CommandBody, Connection, NodeRequest } from '../adapter/connection.js';
 import { DriverError } from '../adapter/error.js';
+import { requireRole } from '../adapter/roles.js';
 import { driveProfileOf } from '../adapter/profiles.js';
 
 export type { NodeRequest };
@@ -85,15 +86,7 @@ export async function openHosts(
   try {
     const [firstNode = '', ...otherNodes] = nodes;
     const hello = await connections.get(firstNode)!.start();
-    if (!hello.roles.some((role) => role === 'node' || role === 'cluster')) {
-      throw new DriverError(
-        'ADAPTER_ERROR',
-        `The adapter declares the roles ${hello.roles.join(', ')}, ` +
-          'but --role cluster needs the role node',
-        {},
-        'Add "node" to "roles" in the answer to hello, or choose another --role.',
-      );
-    }
+    requireRole(hello.roles, 'node');
     if (hello.caps?.cluster === true)
       return new SingleProcessHosts(connections.get(firstNode)!, hello, close);
     for (const node of otherNodes) await connections.get(node)!.start();

@@ -25,6 +25,7 @@ import {
 } from '../impact.js';
 import { VERDICTS } from '../../../../model/rules/rules.js';
 import { DriverError } from '../../adapter/error.js';
+import { requireRole } from '../../adapter/roles.js';
 import { withRepeatedMessages, copiesNeeded, withImmediatePersist } from '../immediate-answers.js';
 import { findViolatingPrefix, runWalks, generateWalks } from '../learn/random-walks.js';
 import { acceptsLaterBallots } from '../later-ballots.js';
@@ -123,13 +124,7 @@ export async function collectFindings(
   baseOptions: SuiteOptions,
 ): Promise<SuiteFindings> {
   const suiteOptions = { ...baseOptions, values: subject.tokens.values };
-  if (!subject.roles.includes('acceptor'))
-    throw new DriverError(
-      'ADAPTER_ERROR',
-      `The adapter declares the roles ${subject.roles.join(', ')}, but not acceptor`,
-      {},
-      'Add "acceptor" to "roles" in the answer to hello, or choose another --role.',
-    );
+  requireRole(subject.roles, 'acceptor');
   await smokeTest(subject);
   const findings = await analyzeAcceptor(subject, suiteOptions);
   const immediateReplyFindings = await retestWithImmediateReplies(findings);

@@ -13,6 +13,7 @@ import { memoizeByKey } from '../../../base/memoize.js';
 import type { ValueKind } from '../../adapter/profiles.js';
 import type { CommandBody, Connection } from '../../adapter/connection.js';
 import { DriverError } from '../../adapter/error.js';
+import { requireRole } from '../../adapter/roles.js';
 import type { DriveProfile } from '../../adapter/profiles.js';
 import { singleRoleProfileOf } from '../../adapter/profiles.js';
 import type { ClientRequest } from '../../../trace/client-request.js';
@@ -101,13 +102,7 @@ export async function openRoleSubject(
 ): Promise<RoleSubject> {
   const hello = await connection.start();
   const { hasFastBallots, hasMutableValue, id } = singleRoleProfileOf(hello);
-  if (!hello.roles.includes(role))
-    throw new DriverError(
-      'ADAPTER_ERROR',
-      `The adapter declares the roles ${hello.roles.join(', ')}, but not ${role}`,
-      {},
-      `Add "${role}" to "roles" in the answer to hello, or choose another --role.`,
-    );
+  requireRole(hello.roles, role);
   if (isColocatedLeader({ role, caps: hello.caps ?? {} }) && (hasFastBallots || hasMutableValue))
     throw new DriverError(
       'ADAPTER_ERROR',
