@@ -16,6 +16,24 @@ export interface SearchLimits {
   readonly progress?: (progress: Progress) => void;
 }
 
+/** Thrown if a limit is reached before the search has visited its first state. */
+export class SetupStopped extends Error {
+  constructor(readonly limit: StopReason) {
+    super('The search was stopped before it began.');
+  }
+}
+
+export interface SetupLimits {
+  /**
+   * Runs work that precedes the search and does not poll `interrupted`, such as tabulation. Throws
+   * SetupStopped if it abandons that work.
+   */
+  readonly runSetup?: <T>(setup: () => T) => T;
+}
+
+export const setUpWithin = <T>({ runSetup }: SetupLimits, setup: () => T): T =>
+  runSetup === undefined ? setup() : runSetup(setup);
+
 export interface Progress {
   readonly states: number;
   readonly bytes: number;

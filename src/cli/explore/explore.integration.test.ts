@@ -70,3 +70,19 @@ describe('paxcheck explore reports partial results as inconclusive, with exit co
     });
   });
 });
+
+describe('--max-seconds during tabulation', () => {
+  it.each([
+    ['a search', '--slots 3 -b 3 --threads 1'],
+    ['a reduced search on two threads', '--slots 3 -b 3 --reduce --threads 2'],
+    ['random runs', '-b 7 --random 10'],
+  ])('ends %s before the first state', async (_, args) => {
+    const { status, stdout } = await explore(`${args} --max-seconds 0.001 --json`.split(' '));
+    expect(status).toBe(2);
+    expect(JSON.parse(stdout)).toMatchObject({
+      verdict: 'inconclusive',
+      limit: 'time',
+      distinct: 0,
+    });
+  });
+});

@@ -6,6 +6,8 @@ import { exitCodeOf } from '../../base/exit-code.js';
 import type { GraphLimits } from '../../engine/general/explicit-graph.js';
 import { graphUnfinished, MAX_GRAPH_STATES } from '../../engine/general/explicit-graph.js';
 import { nodeHeap } from '../../engine/general/heap.nodejs.js';
+import type { SetupLimits } from '../../engine/search-limits.js';
+import { SetupStopped } from '../../engine/search-limits.js';
 import type { ExploreReport } from '../../report/explore/explore-report.js';
 import type { DescribedGraph } from '../../report/explore/graph-export.js';
 import { graphDot, graphNdjson } from '../../report/explore/graph-export.js';
@@ -35,7 +37,9 @@ export async function saveGraph<R, S, A>(
   file: string,
   { result, seconds }: ExploreReport<R>,
   options: SearchLimitOptions,
-  buildGraph: (limits: GraphLimits) => Generator<undefined, DescribedGraph<S, A>>,
+  buildGraph: (
+    limits: GraphLimits & Required<SetupLimits>,
+  ) => Generator<undefined, DescribedGraph<S, A>>,
 ): Promise<void> {
   const maxSeconds = (options.maxSeconds ?? Infinity) - seconds;
   const maxStates = Math.min(options.maxStates ?? Infinity, MAX_GRAPH_STATES);
@@ -45,7 +49,8 @@ export async function saveGraph<R, S, A>(
       const graph = await runInterruptibly(buildGraph({ ...limits, heap: nodeHeap }));
       writeGraph(file, graph, limits);
     });
-  } catch (error) {
+  } catch (cause) {
+    const error = cause instanceof SetupStopped ? graphUnfinished(cause.limit) : cause;
     if (!(error instanceof LimitError)) throw error;
     console.error(`paxcheck: ${file} was not written. ${error.message}\n  hint: ${error.hint}`);
     if (process.exitCode === 0) process.exitCode = exitCodeOf({ verdict: 'inconclusive' });

@@ -81,7 +81,9 @@ export async function explorePaxos(options: PaxosOptions): Promise<void> {
   const { describeSynodGraph } = await import('../../report/explore/synod-graph.js');
   await saveGraph(options.graph, report, options, function* (limits) {
     const { recipe, mutant } = resolveModel(options);
-    const space = buildStateSpace(buildProtocol(recipe), options.symmetry ?? 'full', []);
+    const space = limits.runSetup(() =>
+      buildStateSpace(buildProtocol(recipe), options.symmetry ?? 'full', []),
+    );
     return describeSynodGraph(yield* searchStateGraph(space, limits), mutant?.id);
   });
 }

@@ -1,7 +1,9 @@
 /** Gives a search of `explore` its limits, its progress output and Ctrl-C handling. */
 import { setImmediate } from 'node:timers/promises';
+import { runInNewContext } from 'node:vm';
 import { count } from '../../base/base.js';
-import type { Progress, SearchLimits } from '../../engine/search-limits.js';
+import type { Progress, SearchLimits, SetupLimits } from '../../engine/search-limits.js';
+import { SetupStopped } from '../../engine/search-limits.js';
 import { defaultMemoryBytes } from '../../engine/general/heap.nodejs.js';
 import type { WalkOptions } from '../../engine/general/random/walk-loop.js';
 import type { ProgressLine } from '../terminal/progress.js';
@@ -58,11 +60,35 @@ export async function runInterruptibly<T>(generator: Generator<unknown, T>): Pro
   }
 }
 
+/** The longest timeout that `node:vm` accepts. */
+const MAX_TIMEOUT_MS = 2 ** 32 - 1;
+
+/**
+ * Runs synchronous work until the time is up or Ctrl-C is pressed. Tabulation has no partial result
+ * worth keeping, so V8 ends it from outside, and none of its many loops has to poll.
+ */
+function runSetup<T>(setup: () => T, timeLeftMs: number): T {
+  if (timeLeftMs <= 0) throw new SetupStopped('time');
+  const options = {
+    ...(timeLeftMs <= MAX_TIMEOUT_MS && { timeout: Math.ceil(timeLeftMs) }),
+    breakOnSigint: true,
+    displayErrors: false,
+  };
+  try {
+    return runInNewContext('setup()', { setup }, options) as T;
+  } catch (error) {
+    const { code } = error as NodeJS.ErrnoException;
+    if (code === 'ERR_SCRIPT_EXECUTION_TIMEOUT') throw new SetupStopped('time');
+    if (code === 'ERR_SCRIPT_EXECUTION_INTERRUPTED') throw new SetupStopped('interrupt');
+    throw error;
+  }
+}
+
 /** Runs and times `search`, which must return to the event loop regularly for Ctrl-C to work. */
 export async function withSearchLimits<T>(
   { memory, maxStates, maxSeconds = Infinity, json, hint }: SearchLimitOptions,
   search: (
-    limits: SearchLimits & Required<Pick<SearchLimits, 'interrupted'>>,
+    limits: SearchLimits & Required<Pick<SearchLimits, 'interrupted'> & SetupLimits>,
     progressLine: ProgressLine,
   ) => Promise<T>,
 ): Promise<{ readonly result: T; readonly seconds: number }> {
@@ -90,6 +116,7 @@ export async function withSearchLimits<T>(
             : elapsedMs() > maxSeconds * 1000
               ? 'time'
               : null,
+        runSetup: (setup) => runSetup(setup, maxSeconds * 1000 - elapsedMs()),
         progress: showProgress,
       },
       progressLine,
@@ -111,15 +138,16 @@ interface RandomOptions extends SearchLimitOptions {
 export async function runRandomWalks<T>(
   runs: number,
   options: RandomOptions,
-  walk: (options: WalkOptions) => Generator<unknown, T>,
+  walk: (options: WalkOptions & SetupLimits) => Generator<unknown, T>,
 ): Promise<{ random: Pick<WalkOptions, 'runs' | 'depth' | 'seed'>; result: T; seconds: number }> {
   const random = { runs, depth: options.depth ?? 100, seed: options.seed ?? 1 };
-  const timedResult = await withSearchLimits(options, ({ interrupted }, progressLine) =>
+  const timedResult = await withSearchLimits(options, (limits, progressLine) =>
     runInterruptibly(
       walk({
         ...random,
         exhaust: options.exhaust === true,
-        interrupted,
+        interrupted: limits.interrupted,
+        runSetup: limits.runSetup,
         progress: ({ walks, steps }) =>
           progressLine.update(() => `${count(walks)} runs, ${count(steps)} steps`),
       }),

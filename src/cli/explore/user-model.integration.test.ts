@@ -129,6 +129,17 @@ describe('explore --module', () => {
     );
     const { status, stdout } = await explore(['--module', file, '--verbose']);
     expect([status, stdout]).toEqual([5, expect.stringContaining('The model has no invariant')]);
+    expect(stdout).toMatch(/^INCONCLUSIVE .*no invariant was checked/);
+  });
+
+  it('still counts states and decides other properties if no invariant is selected', async () => {
+    expect(await exploreJson([...counters, '--invariant', 'CanReachThree'])).toMatchObject({
+      status: 5,
+      verdict: 'inconclusive',
+      complete: true,
+      distinct: 10,
+      invariants: [{ name: 'CanReachThree', holds: true }],
+    });
   });
 
   it("escapes the user's text in the report and in DOT labels", async () => {

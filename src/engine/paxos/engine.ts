@@ -34,9 +34,9 @@ import type {
   SearchOptions,
   SearchResult,
 } from './bfs/search.js';
-import type { StopReason, Progress, SearchLimits } from '../search-limits.js';
-import { Search, sumArrays, isOutOfMemory } from './bfs/search.js';
-import { runToCompletion } from '../search-limits.js';
+import type { StopReason, Progress, SearchLimits, SetupLimits } from '../search-limits.js';
+import { Search, noActions, sumArrays, isOutOfMemory } from './bfs/search.js';
+import { runToCompletion, setUpWithin } from '../search-limits.js';
 import { planSweepLayout } from './sweep/sweep-layout.js';
 import type { SweepLayout } from './sweep/sweep-layout.js';
 import { Sweep } from './sweep/sweep.js';
@@ -224,7 +224,10 @@ export function* runStrategies(
     ...checkpointHooks
   }: Strategies = {},
 ): Generator<undefined, StrategyOutcome> {
-  const search = new Search({ space: plan.space, goal: plan.goal, limits, ...checkpointHooks });
+  const search = setUpWithin(
+    limits,
+    () => new Search({ space: plan.space, goal: plan.goal, limits, ...checkpointHooks }),
+  );
   const rounds = search.run();
   let partialSweep: PartialSweep | null = null;
   let pendingCount = canSweep(limits) ? count : undefined;
@@ -273,7 +276,7 @@ function addPartialSweep(
   };
 }
 
-type StrategyLimits = SearchLimits & Pick<ExploreOptions, 'sweep'>;
+type StrategyLimits = SearchLimits & SetupLimits & Pick<ExploreOptions, 'sweep'>;
 
 /**
  * Returns whether the options allow combinatorial counting and bitset enumeration. Only
@@ -397,15 +400,31 @@ export function buildExploration(
   };
 }
 
+/** Returns the result of an exploration that a limit ended before its first state. */
+export const unstartedExploration = (
+  protocol: Synod,
+  { properties = propertiesOf(protocol) }: ExploreOptions,
+  limit: StopReason,
+): Exploration => ({
+  verdict: 'inconclusive',
+  distinct: 0,
+  depth: 0,
+  transitions: 0,
+  actions: noActions(),
+  degrees: new Float64Array(1),
+  complete: false,
+  limit,
+  exploredLength: 0,
+  frontier: 0,
+  glimpsed: 0,
+  merged: { acceptors: false, values: false },
+  reduced: null,
+  properties: properties.map(({ name, kind }) => ({ name, kind, holds: null })),
+  bytes: 0,
+});
+
 function countActionsByKind({ inputs }: StateSpace, counts: Float64Array): ActionCounts {
-  const actions: ActionCounts = {
-    prepare: counts.at(-2)!,
-    promise: 0,
-    accept: counts.at(-1)!,
-    vote: 0,
-    crash: 0,
-    act: 0,
-  };
+  const actions = { ...noActions(), prepare: counts.at(-2)!, accept: counts.at(-1)! };
   inputs.actions.forEach(
     ({ kind }, input) => (actions[kind] = (actions[kind] ?? 0) + counts[input]!),
   );

@@ -1,6 +1,7 @@
 /** Runs a breadth-first search across threads, one partition each, and writes its checkpoints. */
 import type { SearchSnapshot } from './search-snapshot.js';
 import { restoreFromSnapshot } from './search-snapshot.js';
+import { setUpWithin } from '../search-limits.js';
 import { CheckpointError } from './errors.js';
 import type { Checkpoint } from './checkpoint.nodejs.js';
 import {
@@ -129,13 +130,17 @@ export class SearchCoordinator {
     };
     for (let id = 1; id < threads; id++)
       this.workers.assign(id, { ...task, id }, (message) => this.handleMessage(id, message));
-    const { search, rounds, report } = createPartitionSearch(
-      this.plan,
-      { ...task, id: 0 },
-      MAIN_WAIT_MS,
-      (saveResult) => this.onSavedHere(search, saveResult),
-      this.searchHooks(checkpoint?.intervalMs),
-    );
+    const createSearch = (): PartitionSearch =>
+      createPartitionSearch(
+        this.plan,
+        { ...task, id: 0 },
+        MAIN_WAIT_MS,
+        (saveResult) => this.onSavedHere(search, saveResult),
+        this.searchHooks(checkpoint?.intervalMs),
+      );
+    // A search that continues from a snapshot already has results, which must not be abandoned.
+    const { search, rounds, report } =
+      snapshot === undefined ? setUpWithin(this.options, createSearch) : createSearch();
     const result = await this.finish(rounds, sharedMemory);
     this.reports.set(0, report());
     await this.workers.waitUntil(() => this.reports.size === threads);

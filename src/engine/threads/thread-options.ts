@@ -1,8 +1,8 @@
 /** The options and tuning constants of a multi-threaded exploration. */
 import type { ExploreOptions } from '../paxos/engine.js';
-import type { SearchLimits } from '../search-limits.js';
+import type { SearchLimits, SetupLimits } from '../search-limits.js';
 
-export interface ThreadOptions extends SearchLimits, Pick<ExploreOptions, 'sweep'> {
+export interface ThreadOptions extends SearchLimits, SetupLimits, Pick<ExploreOptions, 'sweep'> {
   readonly threads: number;
   /**
    * The number of states that the main thread searches alone before worker threads join, whether or

@@ -14,7 +14,9 @@ import {
   canSweep,
   nullIfOutOfMemory,
   planExploration,
+  unstartedExploration,
 } from '../paxos/engine.js';
+import { SetupStopped, setUpWithin } from '../search-limits.js';
 import type { ModelConfig } from '../paxos/model-config.js';
 import { exploreOptionsOf, buildProtocol } from '../paxos/model-config.js';
 import type { StrategyOutcome } from '../paxos/bfs/search.js';
@@ -33,12 +35,21 @@ export async function exploreConfig(
   config: ModelConfig,
   options: ThreadOptions,
 ): Promise<Exploration & { readonly threads: number }> {
+  const protocol = buildProtocol(config);
+  const exploreOptions = exploreOptionsOf(config);
   const workers = new WorkerPool(config);
   try {
-    if (isExpectedToBeSlow(config) && canSweep(options)) workers.start(options.threads - 1);
-    const plan = planExploration(buildProtocol(config), exploreOptionsOf(config));
+    if (options.checkpoint !== undefined || (isExpectedToBeSlow(config) && canSweep(options)))
+      workers.start(options.threads - 1);
+    const plan = setUpWithin(options, () => planExploration(protocol, exploreOptions));
     return {
       ...buildExploration(plan, await exploreWithWorkers(workers, config, plan, options)),
+      threads: workers.threads,
+    };
+  } catch (error) {
+    if (!(error instanceof SetupStopped)) throw error;
+    return {
+      ...unstartedExploration(protocol, exploreOptions, error.limit),
       threads: workers.threads,
     };
   } finally {
@@ -54,7 +65,16 @@ async function exploreWithWorkers(
 ): Promise<StrategyOutcome> {
   const { threads, checkpoint, interrupted, progress, soloStates = DEFAULT_SOLO_STATES } = options;
   const coordinator = new SearchCoordinator(workers, config, plan, options);
-  if (checkpoint !== undefined) return coordinator.run();
+  if (checkpoint !== undefined) {
+    // Once the search has begun, it would wait for the workers' tables without polling its limits.
+    await workers.waitUntil(() => {
+      if (threads === 1 || workers.areReady) return true;
+      const limit = interrupted?.();
+      if (limit) throw new SetupStopped(limit);
+      return false;
+    });
+    return coordinator.run();
+  }
   if (threads === 1)
     return runInTimeSlices(runStrategies(plan, options, { count: countStates }), workers);
   const isEager = options.soloStates !== undefined;

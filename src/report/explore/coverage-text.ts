@@ -37,7 +37,8 @@ function describeReductions({ prepares, steps }: AppliedReductions): string {
   ].join(' ');
 }
 
-function describeSymmetry({ merged, symmetry }: SearchFacts): string {
+function describeSymmetry({ distinct, merged, symmetry }: SearchFacts): string {
+  if (distinct === 0) return '';
   const kinds = [
     ...(merged?.acceptors ? ['acceptors'] : []),
     ...(merged?.values ? ['values'] : []),
@@ -94,7 +95,7 @@ function searchLines<R>(report: SearchReport<R>): string[] {
         'did not count them. Use --max-seconds to keep the search in breadth-first order.',
     );
   const untakenKinds = untakenActionKinds(result);
-  if (untakenKinds.length > 0)
+  if (untakenKinds.length > 0 && result.distinct > 0)
     add(
       'Warning',
       `These actions never occurred, so they were not tested: ${untakenKinds.join(', ')}.`,

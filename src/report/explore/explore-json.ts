@@ -14,6 +14,7 @@ import {
   outDegreeStatistics,
   reportedViolationOf,
   untakenActionKinds,
+  verdictOf,
   witnessOf,
 } from './explore-report.js';
 import { reductionHintOf } from './reduction-text.js';
@@ -73,7 +74,7 @@ export function exploreJson<R extends AnyRun>(report: ExploreReport<R>, verbose 
   return omitUndefined({
     format: isSearch ? 'paxcheck-exploration' : 'paxcheck-random',
     version: 1,
-    verdict: result.verdict,
+    verdict: verdictOf(report),
     statement: `${describeOutcome(report)}${bounds}. ${isSearch ? '' : 'Checked '}${describeCoverage(report)}`,
     ...model.identityJson,
     hint: model.hintFor?.(result.verdict) ?? (isSearch ? reductionHintOf(report) : undefined),

@@ -203,7 +203,8 @@ export function describeCoverage<R>(report: ExploreReport<R>): string {
       `${plural(report.result.walks, 'random run')} of up to ${plural(report.random.depth, 'step')}. ` +
       'Random runs are not exhaustive, so they cannot prove safety.'
     );
-  const { complete, limit, properties } = report.result;
+  const { complete, distinct, limit, properties } = report.result;
+  if (distinct === 0) return 'The search was still being prepared.';
   const goals = properties.filter(({ kind }) => kind === 'recoverable');
   if (complete)
     return `The search covered every reachable state. Larger bounds were not checked.${describeGoals(goals)}`;
@@ -222,6 +223,15 @@ export const formatExploredLength = ({ exploredLength, reduced }: SearchFacts): 
 export const hasInvariant = <R>({ model, result }: ExploreReport<R>): boolean =>
   model.alwaysChecksSafety === true ||
   result.properties.some(({ kind }) => kind === 'state' || kind === 'step');
+
+/**
+ * Returns the command's verdict. The engine says only that none of the given properties failed,
+ * which is no evidence of safety unless one of them is an invariant.
+ */
+export const verdictOf = <R>(report: ExploreReport<R>): Verdict =>
+  report.result.verdict === 'conforms' && !hasInvariant(report)
+    ? 'inconclusive'
+    : report.result.verdict;
 
 /**
  * Returns statistics on the number of outgoing transitions per state. The `least` and `most` fields

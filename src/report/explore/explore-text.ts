@@ -16,9 +16,9 @@ import type {
 import {
   describeOutcome,
   formatExploredLength,
-  hasInvariant,
   reportedViolationOf,
   selectViolation,
+  verdictOf,
   witnessOf,
 } from './explore-report.js';
 import { commandLine, fieldLines, headlineLines } from './layout.js';
@@ -73,6 +73,7 @@ function describeProperty<R extends AnyRun>(
   if (holds === null) {
     const undecided = kind === 'possibility' ? 'not reached' : 'not violated';
     if (report.random !== undefined) return `${undecided} in these runs`;
+    if (report.result.distinct === 0) return 'not checked';
     if (isSkippedByReduction(property, report.result)) return 'not checked with --reduce';
     return report.result.complete
       ? 'unknown'
@@ -153,16 +154,14 @@ export function describeExploration<R extends AnyRun>(
     ...(showsTable ? propertyTableLines(report) : []),
     ...(verbose ? witnessLines(report) : []),
   ];
+  const verdict = verdictOf(report);
   const isDoubtful =
-    model.isUserModel === true &&
-    result.verdict === 'conforms' &&
-    hasInvariant(report) &&
-    coverageWarnings(report).length > 0;
+    model.isUserModel === true && verdict === 'conforms' && coverageWarnings(report).length > 0;
   const caveat =
     missingFieldCaveat(report) ?? (isDoubtful ? ', but part of the model had no effect' : '');
   // Any line can quote the user's text. The headline is escaped before it gets its colour.
   const headline = toPrintable(`${model.name}: ${describeOutcome(report)}${caveat}`);
-  return [...headlineLines(result.verdict, headline, paint), ...body.map(toPrintable)].map(
+  return [...headlineLines(verdict, headline, paint), ...body.map(toPrintable)].map(
     escapeWorkflowCommands,
   );
 }

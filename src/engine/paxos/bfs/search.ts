@@ -42,6 +42,15 @@ export interface SearchGoal {
 
 export type ActionCounts = Record<Exclude<Action['kind'], 'learn'>, number> & { learn?: number };
 
+export const noActions = (): ActionCounts => ({
+  prepare: 0,
+  promise: 0,
+  accept: 0,
+  vote: 0,
+  crash: 0,
+  act: 0,
+});
+
 /**
  * The statistics of one search partition: the number of steps for each acceptor input, and a
  * histogram of states by out-degree.

@@ -8,6 +8,9 @@ import type { Property } from '../../../../model/properties/properties.js';
 import type { Action, Synod } from '../../../../model/synod.js';
 import { initialCluster } from '../../../../model/synod.js';
 import type { ActionCounts } from '../bfs/search.js';
+import { noActions } from '../bfs/search.js';
+import type { SetupLimits, StopReason } from '../../search-limits.js';
+import { SetupStopped, setUpWithin } from '../../search-limits.js';
 import { reorderForReading } from '../counterexample/reorder.js';
 import type { Run } from '../counterexample/run.js';
 import { replayActions } from '../counterexample/run.js';
@@ -16,12 +19,12 @@ import { describeViolation, withViolatingStep } from '../engine.js';
 import { toCheckedForm } from '../invariants/outgoing-steps.js';
 import { adaptToProtocol, propertiesToCheck } from '../invariants/selection.js';
 import { ModelStepper } from './model-stepper.js';
-import type { WalkFinding } from './synod-stepper.js';
+import type { SynodStepper, WalkFinding } from './synod-stepper.js';
 import { TabulatedStepper } from './tabulated-stepper.js';
 import type { WalkCounts, WalkOptions } from '../../general/random/walk-loop.js';
 import { runWalks } from '../../general/random/walk-loop.js';
 
-export interface SynodWalkOptions extends WalkOptions {
+export interface SynodWalkOptions extends WalkOptions, SetupLimits {
   /** The properties to check besides Agreement and Validity. Default: all. */
   readonly properties?: readonly Property[];
   /** The maximum number of distinct states to count. The default depends on the stepper. */
@@ -79,13 +82,21 @@ export function* walkSynod(
     adaptToProtocol(protocol, options.properties ?? propertiesOf(protocol)),
   );
   const checkedForms = checkedProperties.map((property) => toCheckedForm(protocol, property));
-  const stepper = isTooLargeToTabulate(protocol)
-    ? new ModelStepper(protocol, checkedForms, options.maxDistinct)
-    : new TabulatedStepper(protocol, checkedForms, options.maxDistinct);
+  let stepper: SynodStepper;
+  try {
+    stepper = setUpWithin(options, () =>
+      isTooLargeToTabulate(protocol)
+        ? new ModelStepper(protocol, checkedForms, options.maxDistinct)
+        : new TabulatedStepper(protocol, checkedForms, options.maxDistinct),
+    );
+  } catch (error) {
+    if (!(error instanceof SetupStopped)) throw error;
+    return unstartedWalks(checkedProperties, error.limit);
+  }
   const counts = yield* runWalks(stepper, options);
   const { firstFindings, visitedStates, maxDistinctStates } = stepper;
   const timesTaken = stepper.countActions();
-  const actions: ActionCounts = { prepare: 0, promise: 0, accept: 0, vote: 0, crash: 0, act: 0 };
+  const actions = noActions();
   for (const [{ kind }, times] of timesTaken) actions[kind] = (actions[kind] ?? 0) + times;
   const properties = checkedProperties.map((property, index) =>
     buildPropertyResult(protocol, firstFindings.get(checkedForms[index]!), property),
@@ -100,6 +111,19 @@ export function* walkSynod(
     properties,
   };
 }
+
+const unstartedWalks = (properties: readonly Property[], limit: StopReason): WalkResult => ({
+  verdict: 'inconclusive',
+  walks: 0,
+  steps: 0,
+  longest: 0,
+  limit,
+  distinct: { count: 0, exact: true },
+  actions: noActions(),
+  kinds: 0,
+  never: [],
+  properties: properties.map(({ name, kind }) => ({ name, kind, holds: null })),
+});
 
 /**
  * Returns whether a replicated log has so many acceptor states that tabulating them takes seconds.
