@@ -80,6 +80,10 @@ describe('TLA+ records', () => {
         // calls this exporter.
         if (file.includes('no-values')) continue;
         const trace = corpusTrace(`${folder}/${file.replace('.ndjson', '')}`);
+        if (trace.header.profile !== 'synod') {
+          expect(() => recordsOf(trace)).toThrow('describes classic single-decree Paxos');
+          continue;
+        }
         if (JSON.stringify(trace.events).includes('"chosen":true')) {
           expect(() => recordsOf(trace)).toThrow('a value reported as chosen');
           continue;
