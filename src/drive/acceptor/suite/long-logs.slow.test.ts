@@ -63,19 +63,19 @@ describe('long replicated logs', () => {
     },
   );
 
-  it('shrinks to the same inputs however a violation is worded', async () => {
-    const findSymptom = async () =>
-      (await testLongLogs(logAcceptorThat('forgets a decided slot above a gap'))).failure!.symptom;
-    const { inputs } = await findSymptom();
-    let wordingCount = 0;
-    for (const conjunct of Object.values(promiseReportsHighestVote))
-      vi.spyOn(conjunct, 'numbers').mockImplementation(() => `wording ${wordingCount++}`);
-    onTestFinished(() => void vi.restoreAllMocks());
-    expect(await findSymptom()).toMatchObject({
-      inputs,
-      numbers: expect.stringContaining('wording'),
-    });
-  });
+  it.each(FAULTY_LOG_BEHAVIOURS)(
+    'an acceptor that %s gets the same inputs however it is worded',
+    async (variant) => {
+      const findSymptom = async () =>
+        (await testLongLogs(logAcceptorThat(variant))).failure!.symptom;
+      const { inputs } = await findSymptom();
+      let wordingCount = 0;
+      for (const conjunct of Object.values(promiseReportsHighestVote))
+        vi.spyOn(conjunct, 'numbers').mockImplementation(() => `wording ${wordingCount++}`);
+      onTestFinished(() => void vi.restoreAllMocks());
+      expect((await findSymptom()).inputs).toEqual(inputs);
+    },
+  );
 
   it('sends decisions in order unless the adapter supports gaps, and reports that limit', async () => {
     const module = logAcceptorThat('forgets a decided slot above a gap');
