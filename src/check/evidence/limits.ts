@@ -43,7 +43,3 @@ export const scaledByLimit = (limits: Limits | undefined, name: LimitName, bound
 
 /** Returns the remedy that a report gives when a limit was reached. */
 export const raiseLimitHint = (name: LimitName): string => `raise --limit ${name}=N`;
-
-/** Rewrites each `raiseLimitHint` in a line for `drive`, which has no `--limit` option. */
-export const referLimitHintsToCheck = (line: string): string =>
-  line.replace(/raise (--limit [\w-]+=N)/g, 'run "paxcheck check $1" on the saved trace');
