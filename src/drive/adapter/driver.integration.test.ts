@@ -10,6 +10,7 @@ import { AdapterProcess } from './driver.js';
 import type { DriverOptions } from './driver.js';
 import { DriverError } from './error.js';
 import { openAcceptorSubject } from '../acceptor/acceptor.js';
+import { signatureOf } from '../cluster/node-failure.js';
 import { createNameOnlyDisks } from './temp-folder.js';
 
 const resolvePath = (relativePath: string): string =>
@@ -231,6 +232,15 @@ describe('adapter failures are reported as adapter errors, not as violations', (
       code: 'ADAPTER_EXITED',
       message: expect.stringContaining('closed its input'),
     });
+  });
+
+  test('tells silent failures apart by how the process ended', async () => {
+    const signatures: string[] = [];
+    for (const ending of ['exit 3', 'exit 3', 'kill -TERM $$', 'kill -KILL $$']) {
+      const script = `read hello; echo '${HELLO}'; read init; ${ending}`;
+      signatures.push(signatureOf((await runSession(['sh', '-c', script]))!));
+    }
+    expect(signatures.map((signature) => signatures.indexOf(signature))).toEqual([0, 0, 2, 3]);
   });
 
   test('reports an error answer, an unsupported protocol version and a non-object answer', async () => {

@@ -442,10 +442,12 @@ export class AdapterProcess implements Connection {
     if (pipes !== undefined) this.onStderr(pipes.readStderr());
     const stderr = this.stderr.lines();
     const hint = code === 'ADAPTER_TIMEOUT' ? this.adviseOnTimeout() : undefined;
+    const child = code === 'ADAPTER_EXITED' ? this.processGroup?.child : undefined;
+    const exitStatus = child?.signalCode ?? child?.exitCode ?? undefined;
     this.failure = new DriverError(
       code,
       `The adapter ${message}`,
-      { ...(this.lastCommand !== undefined && { command: this.lastCommand }), stderr },
+      { command: this.lastCommand, stderr, exitStatus },
       hint,
     );
     const { pendingCall } = this;

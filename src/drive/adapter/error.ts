@@ -37,6 +37,8 @@ export interface DriverErrorContext {
   readonly stderr?: readonly string[];
   /** The message of the adapter's `error` answer. */
   readonly reported?: string | undefined;
+  /** The signal or exit code with which the adapter's process ended. */
+  readonly exitStatus?: string | number | undefined;
 }
 
 /** The adapter failed. This says nothing about the correctness of the implementation behind it. */
@@ -45,6 +47,7 @@ export class DriverError extends Error {
   readonly hint: string;
   readonly command: string | undefined;
   readonly stderr: readonly string[];
+  readonly exitStatus?: string | number | undefined;
   reported: string | undefined;
 
   constructor(
@@ -57,6 +60,7 @@ export class DriverError extends Error {
     this.hint = hint ?? HINTS[code];
     this.command = context.command;
     this.stderr = context.stderr ?? [];
+    this.exitStatus = context.exitStatus;
     this.reported = context.reported;
   }
 }

@@ -51,6 +51,6 @@ export const withoutValues = (message: string): string => message.replace(VARYIN
 export function signatureOf(error: DriverError): string {
   const reason = isAssertion(error) ? statedReasonOf(error) : error.reported;
   return reason === undefined
-    ? `${error.code} ${failedCommandOf(error).command ?? ''}`
+    ? `${error.code} ${failedCommandOf(error).command ?? ''} ${error.exitStatus ?? ''}`
     : withoutValues(reason);
 }
