@@ -1,7 +1,8 @@
 /** Attaches the steps that the student can take to the nodes and messages of a scene. */
+import type { Names } from '../../../model/types.js';
 import type { ActionChoice, ActorChoices } from '../run/choices.js';
 import type { Delivery, RunAction } from '../run/run-action.js';
-import { isSameRunAction } from '../run/run-action.js';
+import { formatRequest, isSameRunAction } from '../run/run-action.js';
 import type { Request } from './paxos-messages.js';
 import type { Scene, SceneAction, SceneMessage } from './scene.js';
 
@@ -12,17 +13,18 @@ const deliveryOf = ({ acceptor, ballot, value }: Request): Delivery =>
     ? { kind: 'promise', acceptor, ballot }
     : { kind: 'vote', acceptor, ballot, value };
 
-function labelOf({ action, label }: ActionChoice): string {
+function labelOf({ action, label }: ActionChoice, names: Names): string {
   if (action.kind === 'crash') return 'Restart';
   if (action.kind === 'prepare' || action.kind === 'accept') return `Send ${label}`;
   return action.kind === 'promise' || action.kind === 'vote'
-    ? `Receive a copy of ${label.split(' → ')[0]!}`
+    ? `Receive a copy of ${formatRequest(action, names)}`
     : label;
 }
 
 export function withActions(
   { groups, messages }: Scene,
   choiceGroups: readonly ActorChoices[],
+  names: Names,
   takeStep: (action: RunAction) => void,
 ): Scene {
   const taking = (label: string, ...actions: RunAction[]): SceneAction => ({
@@ -46,7 +48,7 @@ export function withActions(
       .flatMap(({ choices }) => choices)
       .filter(({ kind }) => kind !== 'blocked')
       .filter(({ action }) => !shownDeliveries.some((shown) => isSameRunAction(shown, action)))
-      .map((choice) => taking(labelOf(choice), choice.action));
+      .map((choice) => taking(labelOf(choice, names), choice.action));
   return {
     groups: groups.map((group) => ({
       ...group,

@@ -130,10 +130,11 @@ describe('the actions of a scene', () => {
       playback.names,
     );
     const taken: string[] = [];
-    const scene = withActions(paxosSceneAt(playback, 3, {}), choices, (action) =>
+    const scene = withActions(paxosSceneAt(playback, 3, {}), choices, playback.names, (action) =>
       taken.push(serializeRunAction(action)),
     );
     expect(messagesOf(scene)).toEqual(['p1>a2 prepare(1) lost', 'p1>a3 prepare(1) in flight']);
+    expect(nodeOf(scene, 'a1').actions![0]!.label).toBe('Receive a copy of prepare(1)');
     for (const { perform } of [...scene.messages[1]!.actions!, ...nodeOf(scene, 'a1').actions!])
       perform();
     expect(taken).toEqual([

@@ -54,6 +54,8 @@ export interface PlaybackRow {
   readonly sentence: string;
   /** Sentences that announce the values which become chosen or decided in this step. */
   readonly outcomes: readonly string[];
+  /** What the status line adds to `sentence`. Default: the `outcomes`. */
+  readonly announcements?: readonly string[];
   /** In a run of the Paxos model, those of the `outcomes` in which a value is chosen. */
   readonly choices?: readonly string[];
   readonly shape: GlyphShape;
@@ -147,6 +149,7 @@ export function withoutSpoilers(playback: Playback, seenStepCount: number): Play
     isCause: false,
     fault: undefined,
     outcomes: choices,
+    announcements: choices,
     violations:
       choices.length > 0
         ? row.violations.filter((name) => name === safetyPropertyNames(playback.protocol).at(-1))

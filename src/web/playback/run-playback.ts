@@ -111,9 +111,13 @@ function buildPlaybackRow(
         ? `${actionText}: ${resultText}`
         : sentenceOf(transition, stateLossText, names),
     outcomes: [...choices, ...wrongDecisions],
+    // A choice starts with a value, which keeps its case.
+    announcements: [...choices, ...wrongDecisions.map(capitalize)],
     choices,
   };
 }
+
+const capitalize = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
 
 function sentenceOf(transition: Transition, stateLossText: string, names: Names): string {
   const { action } = transition;
@@ -121,7 +125,7 @@ function sentenceOf(transition: Transition, stateLossText: string, names: Names)
     return `${names.acceptor(action.acceptor)} crashes and ${stateLossText}`;
   const text = describeStep(transition, names, '→');
   // An acceptor's step starts with a name or a message, which keeps its case.
-  if (!('acceptor' in action)) return text.charAt(0).toUpperCase() + text.slice(1);
+  if (!('acceptor' in action)) return capitalize(text);
   return stateLossText === '' ? text : `${text}, ${stateLossText}`;
 }
 

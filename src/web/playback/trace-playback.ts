@@ -199,6 +199,8 @@ function buildPlaybackRow(
       event.kind === 'chosen' || event.kind === 'decided'
         ? [toPrintable(describeEvent(event))]
         : [],
+    // The sentence of a decision already names its value.
+    announcements: [],
     shape,
     ballot: rank,
     reply:

@@ -19,7 +19,7 @@ export type RunAction = Action | MessageLoss;
 
 const { ballot: ballotName, value: valueName, acceptor: acceptorName } = PLAIN_NAMES;
 
-const formatRequest = (action: Delivery, names: Names): string =>
+export const formatRequest = (action: Delivery, names: Names): string =>
   action.kind === 'promise'
     ? `prepare(${names.ballot(action.ballot)})`
     : `accept(${names.ballot(action.ballot)}, ${showValueOf(action, names)})`;

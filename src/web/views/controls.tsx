@@ -44,12 +44,7 @@ export function Controls({
         ? 'Pick the first step.'
         : 'Press Step or the → key.'
       : `${row.sentence}.`;
-  // The description of a decision event in a trace already names the decided value, so do not show
-  // the outcome a second time.
-  const outcomes =
-    nextAction?.hint === undefined
-      ? row?.outcomes.filter((outcome) => !sentence.includes(outcome))
-      : [];
+  const outcomes = nextAction?.hint === undefined ? (row?.announcements ?? row?.outcomes) : [];
   const lastClickTime = useRef(-Infinity);
   const onClick = ({ timeStamp, detail }: MouseEvent): void => {
     const isDoubleClick = detail > 1 && timeStamp - lastClickTime.current < DOUBLE_CLICK_MS;
@@ -67,7 +62,7 @@ export function Controls({
         </span>{' '}
         {nextAction?.hint ?? sentence}
         {outcomes?.map((outcome) => (
-          <strong key={outcome}> {outcome.replace(/^a /, 'A ')}.</strong>
+          <strong key={outcome}> {outcome}.</strong>
         ))}
       </p>
       <input
@@ -90,7 +85,7 @@ export function Controls({
       </button>
       <button type="button" class="main" disabled={nextAction === null} onClick={onClick}>
         {nextAction?.label ?? 'Step'}
-        {nextAction?.label.startsWith('Back') ? '' : ' ▶'}
+        {nextAction?.goesBack === true ? '' : ' ▶'}
       </button>
     </div>
   );

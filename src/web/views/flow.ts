@@ -24,6 +24,8 @@ export interface NextAction {
    * to think.
    */
   readonly isPausePoint: boolean;
+  /** True if the action returns to an earlier point of the lesson. */
+  readonly goesBack?: boolean;
   /** An instruction for the user, if the button label is not enough. */
   readonly hint?: string | undefined;
 }
@@ -139,7 +141,7 @@ function nextActionOf(
       hint: isAtQuestion ? 'Pick an answer, or see what happens.' : undefined,
     };
   if (lesson === null) return null;
-  if (lessonRun === null) return pauseBefore('Back to the lesson', openLesson(lesson));
+  if (lessonRun === null) return goBack('Back to the lesson', openLesson(lesson));
   if (triedAnswer !== null) return actionsAfterAnswer(lesson, lessonRun, triedAnswer)[0];
   return answerCell === null
     ? pauseBefore('Show answer', revealAnswer(lessonRun))
@@ -150,6 +152,11 @@ const pauseBefore = (label: string, command: PageCommand): NextAction => ({
   label,
   command,
   isPausePoint: true,
+});
+
+const goBack = (label: string, command: PageCommand): NextAction => ({
+  ...pauseBefore(label, command),
+  goesBack: true,
 });
 
 const revealAnswer = ({ answerCell }: LessonRun): PageCommand => ({ kind: 'reveal', answerCell });
@@ -164,7 +171,7 @@ export function actionsAfterAnswer(
   const openQuestion = openLesson(lesson, lessonRun, questionStep);
   const isScripted = actions === undefined;
   if (!isCorrect) {
-    const retry = pauseBefore('Back to the question', openQuestion);
+    const retry = goBack('Back to the question', openQuestion);
     return isScripted ? [pauseBefore('Show answer', revealAnswer(lessonRun)), retry] : [retry];
   }
   const faultyRunLabel = cycle === undefined ? 'See the faulty run' : 'See the livelock';

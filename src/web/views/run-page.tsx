@@ -109,7 +109,7 @@ export function RunPage({
       { playback: fullPlayback, config: run.config, requests, lastConcealedStep },
       cursor,
     );
-    return canPickStep ? withActions(scene, choiceGroups, takeStep) : scene;
+    return canPickStep ? withActions(scene, choiceGroups, playback.names, takeStep) : scene;
   };
   digitKeyHandler.current = (key) => {
     const choice = canPickStep
