@@ -260,6 +260,17 @@ describe.each<[string, TraceEvent[]]>([
   });
 });
 
+const commit = (
+  leader: string,
+  voters: readonly string[],
+  ballot: number,
+  upto: number,
+): TraceEvent[] => [
+  { at: leader, kind: 'accept', ballot, upto },
+  ...voters.map((at): TraceEvent => ({ at, kind: 'accepted', ballot, upto })),
+  { at: leader, kind: 'chosen', ballot, upto },
+];
+
 describe.each<[string, string, TraceEvent[], Partial<TraceHeader>]>([
   [
     "only the leader's election and first proposals",
@@ -322,6 +333,24 @@ describe.each<[string, string, TraceEvent[], Partial<TraceHeader>]>([
       complete: ['promise', 'accept', 'accepted', 'configure'],
       since: 1,
       events: 8,
+    },
+  ],
+  [
+    'every vote of the next leader, which then looks stale',
+    'adopts-most-up-to-date',
+    [
+      ...QUORUM.map((at): TraceEvent => ({ at, kind: 'promise', ballot: 1, to: 'a' })),
+      ...commit('a', QUORUM, 1, 1),
+      ...['c', 'd', 'e'].map((at): TraceEvent => ({ at, kind: 'promise', ballot: 2, to: 'e' })),
+      { at: 'e', kind: 'accept', ballot: 2, upto: 1 },
+      { at: 'e', kind: 'accepted', ballot: 2, upto: 1 },
+      ...[2, 3, 4, 5, 6, 7, 8, 9].flatMap((upto) => commit('e', NODES, 2, upto)),
+    ],
+    {
+      profile: 'whole-log',
+      stamp: 'entry',
+      order: 'per-node',
+      complete: ['promise', 'accept', 'accepted', 'chosen'],
     },
   ],
 ])('a cut that removes %s', (_, rule, events, fields) => {

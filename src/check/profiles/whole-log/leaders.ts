@@ -95,8 +95,16 @@ function checkFirstAccept(
 ): void {
   const { ballots, blindSpots, doubts, symbols } = checkerState;
   const { ballot } = ballotState;
-  if (node.log.length === 0 && !doubts.wereLogsDetermined && doubts.startsLate(event.at))
+  if (node.log.length === 0 && !doubts.wereLogsDetermined && doubts.startsLate(event.at)) {
     node.log = logPrefix(bestKnownLog(checkerState, ballotState), Number(event.upto));
+    // With other stamps, a leader may adopt a reported log, so its own does not matter.
+    if (
+      node.log.length > 0 &&
+      symbols.stamp === 'entry' &&
+      ballotState.statedAdoption === undefined
+    )
+      checkerState.classifier.recordGuessedLeaderLog(event.at);
+  }
   const ownPromise: ReceivedPromise = {
     node: event.at,
     to: event.at,
