@@ -41,7 +41,7 @@ class Adapter:
             return []
         messages = self.handle(step)
         if not isinstance(messages, list):
-            raise TypeError(f"A handler must return a list, not {messages!r}: {step}")
+            raise TypeError(f"paxos.py must return a list, not {messages!r}: {step}")
         return messages
 
     def start(self) -> None:
