@@ -115,7 +115,15 @@ describe('a recovery with nodes down', () => {
           receive: () => ({ state: true, send: { to: 'p', message: 'promise' } }),
         },
       },
-      properties: [{ name: 'Done', kind: 'recoverable', holds, down: down as never }],
+      properties: [
+        { name: 'Done', kind: 'recoverable', holds, down: down as never },
+        {
+          name: 'HearsOnlyPromises',
+          kind: 'state',
+          holds: ({ nodes }) =>
+            names.every((name) => !nodes.proposers.p![name] || nodes.acceptors[name]),
+        },
+      ],
     });
   }
 
