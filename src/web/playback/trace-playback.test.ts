@@ -225,7 +225,15 @@ describe("loading a user's trace", () => {
         if (loadResult.kind === 'error') throw new Error(loadResult.message);
         const { playback, eventSteps, result, firstViolationStep, stepOfLine } = loadResult.trace;
         if (eventSteps !== undefined) {
-          expect(eventSteps.rows, file).toHaveLength(result.events);
+          // Of incomplete per-node Fast Paxos traces, only the decisions are merged.
+          if (
+            file.includes('per-node') &&
+            result.evidence?.gaps.some(({ kind }) => kind === 'decisions-only')
+          )
+            expect(eventSteps.startText, file).toBe(
+              `Only ${eventSteps.rows.length} of ${result.events} events are shown`,
+            );
+          else expect(eventSteps.rows, file).toHaveLength(result.events);
           if (result.first !== undefined)
             expect(eventSteps.describeStep(firstViolationStep ?? 0).lists, file).toContainEqual({
               title: 'Actual',
