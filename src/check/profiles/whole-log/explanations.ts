@@ -90,7 +90,7 @@ export const byPrerequisite: Explanation = ({ missing, possible }, { blindSpots 
   return resolution && (resolveFinding(possible, blindSpots) ?? withoutExcuse(resolution));
 };
 
-const byGuessedLogs: Explanation = (suspicion) =>
+export const byGuessedLogs: Explanation = (suspicion) =>
   restsOnLogs(suspicion)
     ? resolutionBy(suspicion.doubtsAboutLogs.filter(mayHideEntries))
     : undefined;
@@ -116,6 +116,14 @@ export const byOmission: Explanation = (suspicion, { membership, seenKinds, symb
   return resolutionBy(
     eventKinds.length > 0 ? [{ kind: 'inferred-events', eventKinds }] : omissions,
   );
+};
+
+/** Names the place of the very events that a finding lacks. It grants no pass. */
+export const byDirectCause: Explanation = (suspicion, trace) => {
+  const isOmitted = suspicion.missing.some(({ kind }) => !trace.symbols.isComplete(kind));
+  const resolution =
+    byPrerequisite(suspicion, trace) ?? (isOmitted ? byOmission(suspicion, trace) : undefined);
+  return resolution && withoutExcuse(resolution);
 };
 
 /** Only events after the finding have shown that the trace starts late. */
