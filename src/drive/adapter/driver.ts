@@ -21,6 +21,7 @@ import { DirectPipes } from './direct-pipes.js';
 import type { DriverErrorCode } from './error.js';
 import { DriverError } from './error.js';
 import { withExactNumbers } from './exact-answer.js';
+import { adviseOnFatalLimit } from './host-limits.js';
 import { isNestedDeeperThan } from '../../base/objects.js';
 import { escapeLineSeparators } from './line-buffer.js';
 import { StderrTail, describeExit, describeInput, describeSpawnError } from './process-failure.js';
@@ -86,8 +87,8 @@ export class AdapterProcess implements Connection {
   private readonly groupMarker = randomUUID();
   private killStrayProcesses: (() => void) | undefined;
   private lastCommandId = 0;
-  /** The kinds of command whose answers the adapter is known to flush. */
-  private readonly answeredCommands = new Set<string>();
+  /** An adapter that has answered once is known to flush its output. */
+  private hasAnswered = false;
   /** Pipelined commands that have been written but not yet passed to `call`. */
   private pipelinedCommands: { readonly body: CommandBody; readonly line: string }[] = [];
 
@@ -303,11 +304,11 @@ export class AdapterProcess implements Connection {
   private adviseOnTimeout(): string | undefined {
     if (this.pipelinedCommands.length > 0) return PIPELINING_HINT;
     const { command } = this.pendingCall!;
-    if (this.output !== '' || !this.answeredCommands.has(command.command)) return undefined;
+    if (this.output !== '' || !this.hasAnswered) return undefined;
     const handler = 'node' in command ? `Node ${command.node}` : 'The implementation';
     return (
       `${handler} is probably blocked or looping on ${describeInput(command)}, because the adapter ` +
-      'has answered such commands before. A handler must not wait for a reply, a lock or real ' +
+      'has answered earlier commands. A handler must not wait for a reply, a lock or real ' +
       'time. If it is just slow, raise --timeout or --start-timeout.'
     );
   }
@@ -399,7 +400,7 @@ export class AdapterProcess implements Connection {
     if ((lineEnd < 0 ? output.length : lineEnd) >= this.maxBytes) throw this.failWithFlood();
     if (lineEnd < 0) return undefined;
     this.output = output.slice(lineEnd + 1);
-    this.answeredCommands.add(command.command);
+    this.hasAnswered = true;
     return validateAnswer(
       command,
       this.parse(output.slice(0, lineEnd), command),
@@ -450,6 +451,8 @@ export class AdapterProcess implements Connection {
       { command: this.lastCommand, stderr, exitStatus },
       hint,
     );
+    const limitAdvice = child && adviseOnFatalLimit(this.stderr.text);
+    if (limitAdvice !== undefined) this.failure.blameHost(limitAdvice);
     const { pendingCall } = this;
     this.pendingCall = undefined;
     this.deadline.clear();

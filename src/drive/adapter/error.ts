@@ -1,4 +1,6 @@
 /** Failures of an adapter, or of the implementation behind it. They give exit code 4. */
+import { HOST_LIMIT_HINT } from './host-limits.js';
+
 export type DriverErrorCode =
   | 'ADAPTER_NOT_FOUND'
   | 'ADAPTER_TIMEOUT'
@@ -39,16 +41,19 @@ export interface DriverErrorContext {
   readonly reported?: string | undefined;
   /** The signal or exit code with which the adapter's process ended. */
   readonly exitStatus?: string | number | undefined;
+  /** True if the node did something that its cluster host cannot simulate. */
+  readonly isHostLimit?: boolean | undefined;
 }
 
 /** The adapter failed. This says nothing about the correctness of the implementation behind it. */
 export class DriverError extends Error {
   override readonly name = 'DriverError';
-  readonly hint: string;
+  hint: string;
   readonly command: string | undefined;
   readonly stderr: readonly string[];
   readonly exitStatus?: string | number | undefined;
   reported: string | undefined;
+  isHostLimit?: boolean | undefined;
 
   constructor(
     readonly code: DriverErrorCode,
@@ -62,5 +67,11 @@ export class DriverError extends Error {
     this.stderr = context.stderr ?? [];
     this.exitStatus = context.exitStatus;
     this.reported = context.reported;
+    this.isHostLimit = context.isHostLimit;
+  }
+
+  blameHost(advice?: string): void {
+    this.isHostLimit = true;
+    this.hint = advice === undefined ? HOST_LIMIT_HINT : `${advice} ${HOST_LIMIT_HINT}`;
   }
 }

@@ -5,7 +5,9 @@ import { truncateText } from '../../report/text/lines.js';
 import type { DriveCommand } from '../../trace/wire/wire.js';
 
 const MAX_STDERR_LINES = 20;
-const MAX_STDERR_BYTES = 8192;
+const MAX_SHOWN_STDERR_CHARS = 8192;
+/** A runtime may print the stack of every thread after the reason for its exit. */
+const MAX_STDERR_BYTES = 65_536;
 
 /** Keeps the end of a process's stderr. */
 export class StderrTail {
@@ -15,10 +17,14 @@ export class StderrTail {
     this.bytes = Buffer.concat([this.bytes, chunk]).subarray(-MAX_STDERR_BYTES);
   }
 
+  get text(): string {
+    return this.bytes.toString('utf8');
+  }
+
   /** Returns the last lines that are not blank. */
   lines(): string[] {
-    return this.bytes
-      .toString('utf8')
+    return this.text
+      .slice(-MAX_SHOWN_STDERR_CHARS)
       .split('\n')
       .filter((line) => line.trim() !== '')
       .slice(-MAX_STDERR_LINES);

@@ -19,6 +19,7 @@ const NODE_INPUTS: readonly unknown[] = ['init', 'propose', 'deliver', 'fire'];
 /** Returns true if the node gave up on an input. Any other error is a mistake in the adapter. */
 export const isAssertion = (error: DriverError): boolean =>
   (error.code === 'ADAPTER_ERROR' || error.code === 'ADAPTER_EXITED') &&
+  error.isHostLimit !== true &&
   NODE_INPUTS.includes(failedCommandOf(error).command);
 
 /** Returns what the node said about its failure, which is usually a stack trace. */
