@@ -2,6 +2,7 @@
  * The cluster test harness. It runs each schedule on a new cluster and keeps statistics over all
  * runs.
  */
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import { increment } from '../../base/counts.js';
 import type { ClientDeed } from '../../trace/wire/wire.js';
 import type { ClientRequest } from '../../trace/client-request.js';
@@ -96,6 +97,8 @@ export class ClusterHarness {
 
   /** Starts a run. The hosts must have been opened for at least `nodeCount` nodes. */
   async createCluster(nodeCount = this.nodes.length): Promise<DrivenCluster> {
+    // Nodes that answer at once never wait, so Ctrl-C would otherwise not be handled.
+    await nextTurn();
     const nodes = nodeIds(nodeCount);
     const createRecorder =
       this.recorderFactories.get(nodeCount) ?? createRecorderFactory(this.hosts.hello, nodes);

@@ -18,8 +18,6 @@ export type NodeInit = Omit<InitCommand, 'id' | 'command'>;
 
 export interface NodeHosts {
   readonly hello: HelloAnswer;
-  /** Set if `hello` names the register profile, although the adapter did not. */
-  readonly isUndeclaredRegister?: true;
   readonly caps: DriveCaps;
   readonly canCrash: boolean;
   /**
@@ -45,17 +43,6 @@ export interface NodeHosts {
  */
 const initialOperationTypes = (hello: HelloAnswer): Set<ClientDeed> =>
   new Set(driveProfileOf(hello).operationTypes);
-
-/**
- * Returns the same hosts, marked so that their nodes are checked under the register rules although
- * the adapter did not declare a register. Clients still send plain proposals.
- */
-export const asRegisterHosts = (hosts: NodeHosts): NodeHosts => ({
-  ...delegateTo(hosts),
-  hello: { ...hosts.hello, profiles: ['register'] },
-  isUndeclaredRegister: true,
-  operationTypes: new Set(),
-});
 
 /** Returns a plain object, in which a caller can replace some members. */
 export const delegateTo = (hosts: NodeHosts): NodeHosts => ({

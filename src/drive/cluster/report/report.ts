@@ -8,7 +8,6 @@ import { MEMBERSHIP_RULES, WHOLE_LOG_RULES } from '../../../../model/rules/whole
 import type { UnknownImpact } from '../../../check/diagnosis/impact-search.js';
 import { isSafetyFinding } from '../../../check/rules/finding.js';
 import { LINEARIZABILITY_RULE, RULES } from '../../../../model/rules/rules.js';
-import { LOOKS_LIKE_REGISTER } from '../../../report/check/safety-failure.js';
 import type { CommonReport, RuleResult } from '../../common-report.js';
 import { composeCommonReport, ruleResultOf } from '../../common-report.js';
 import type { SuiteEvidence } from '../../verdict.js';
@@ -52,10 +51,7 @@ export interface ReplayFit {
 export interface ClusterReport extends CommonReport<'cluster'> {
   /** How two runs of one schedule differed, if the nodes were seen to be nondeterministic. */
   readonly nondeterminism?: string;
-  /**
-   * Set if the nodes changed a decided value without declaring the register profile, and were
-   * therefore retested under the register rules.
-   */
+  /** Set if the nodes change a decided value as a register does, but declare no profile. */
   readonly changes?: true;
   /** Set if `findings` has every distinct failure that was found, and not only the worst. */
   readonly keptGoing?: true;
@@ -250,7 +246,6 @@ function listGaps(results: ClusterSuiteResults): string[] {
           : 'passed when repeated, so the nodes are not deterministic'),
     harness.lostLineCount > 0 &&
       `the nodes report that ${harness.lostLineCount} of their events were lost`,
-    harness.hosts.isUndeclaredRegister === true && LOOKS_LIKE_REGISTER,
     results.hasStuckSuspects === true &&
       'time ran out before it was clear whether a busy cluster is stuck',
   ].filter((gap) => typeof gap === 'string');

@@ -20,7 +20,7 @@ import { LocalClusterConnection } from '../../adapter/module/node.js';
 import { ClusterHarness } from '../harness.js';
 import type { ClusterOptions, SimulationBounds } from '../options.js';
 import { CLUSTER_DEFAULTS, reportsEachFailure, simulationBoundsFor } from '../options.js';
-import { retestClusterIfRegister } from './undeclared-register.js';
+import { withRegisterAdvice } from './undeclared-register.js';
 import type { ClusterReport } from '../report/report.js';
 import type { Schedule } from '../../../report/schedule/schedule.js';
 import { MAX_NODES, nodeIds } from '../../../report/schedule/schedule.js';
@@ -34,10 +34,14 @@ import { USUAL_SECONDS, startBudget } from './budget.js';
 import type { ConnectPrinting } from './final-replay.js';
 import { withFinalReplays } from './final-replay.js';
 import { replaySchedule } from './replay.js';
+import type { FindingsListener } from './search.js';
 import { runClusterSuite } from './search.js';
 
 export interface DriveClusterOptions
-  extends Partial<ClusterOptions>, Pick<DriverOptions, 'timeout' | 'startTimeout' | 'maxBytes'> {
+  extends
+    Partial<ClusterOptions>,
+    FindingsListener,
+    Pick<DriverOptions, 'timeout' | 'startTimeout' | 'maxBytes'> {
   /**
    * Receives every command and answer as a line of NDJSON, tagged with the node whose process it
    * belongs to. The same implementation and options give the same transcript.
@@ -130,10 +134,13 @@ async function replayOrSearch(
   usualSeconds: number,
   subject: WorkerSubject | undefined,
 ): Promise<ClusterReport> {
-  const { replay } = options;
+  const { replay, shard, onFindings } = options;
+  const withShard = (report: ClusterReport): ClusterReport =>
+    shard === undefined ? report : asShardReport(report, shard, options);
   const searchOptions = {
     ...options,
     ...startBudget(options, usualSeconds),
+    onFindings: onFindings && ((report: ClusterReport) => onFindings(withShard(report))),
     // A transcript must contain every run, in order.
     subject: options.transcript === undefined ? subject : undefined,
   };
@@ -150,10 +157,10 @@ async function replayOrSearch(
     } catch (error) {
       if (!(error instanceof NodeFailure) || error.report === undefined) throw error;
       const recorded = await withFinalReplays(error.report, connectPrinting, disks);
-      throw new NodeFailure(error, error.schedule, error.shrinking, recorded);
+      throw new NodeFailure(error, error.schedule, error.shrinking, withShard(recorded));
     }
   });
-  return options.shard === undefined ? report : asShardReport(report, options.shard, options);
+  return withShard(report);
 }
 
 /** Starts hosts for `nodeCount` nodes, runs `action` on them and closes them. */
@@ -182,16 +189,30 @@ async function searchClusterSizes(
   options: DriveClusterOptions & TimeBudget & WorkSplit,
 ): Promise<ClusterReport> {
   const nodes = options.nodes ?? CLUSTER_DEFAULTS.nodes;
-  const runSuite = (
+  const { onFindings } = options;
+  let earlierReport: ClusterReport | undefined;
+  const withEarlierFindings = (report: ClusterReport): ClusterReport =>
+    earlierReport === undefined ? report : withFindingsOf(earlierReport, report, false);
+  const runSuite = async (
     hosts: NodeHosts,
     overrides?: Partial<ClusterOptions & TimeBudget>,
     sizes?: Pick<SimulationBounds, 'sizes' | 'evenSize'>,
   ): Promise<ClusterReport> => {
-    const suiteOptions = { ...options, ...overrides };
-    return runClusterSuite(hosts, disks, suiteOptions, options.progress, {
+    const suiteOptions = {
+      ...options,
+      onFindings:
+        onFindings && ((report: ClusterReport) => onFindings(withEarlierFindings(report))),
+      ...overrides,
+    };
+    const report = await runClusterSuite(hosts, disks, suiteOptions, options.progress, {
       ...simulationBoundsFor(suiteOptions),
       ...sizes,
     });
+    if (report.findings.length > 0) {
+      earlierReport = withEarlierFindings(report);
+      onFindings?.(earlierReport);
+    }
+    return report;
   };
   const runHalvesOnly = (hosts: NodeHosts, nodeCount: number): Promise<ClusterReport> =>
     runSuite(hosts, { ...HALVES_ONLY_OPTIONS, nodes: nodeCount });
@@ -231,18 +252,15 @@ async function searchClusterSizes(
       options.usualSeconds,
       hasSecondSuite ? maxSeconds * FIRST_SUITE_TIME_SHARE : Infinity,
     );
-    const runAllSizes = (suiteHosts: NodeHosts): Promise<ClusterReport> =>
-      runSuite(
-        suiteHosts,
+    const suiteReport = await withRegisterAdvice(
+      await runSuite(
+        hosts,
         { usualSeconds },
         { sizes, ...(hasEvenSize && { evenSize: nodes + 1 }) },
-      );
-    const suiteReport = await retestClusterIfRegister(
-      await runAllSizes(hosts),
+      ),
       hosts,
       disks,
       options,
-      runAllSizes,
     );
     return {
       report:
@@ -323,6 +341,7 @@ const HALVES_ONLY_OPTIONS = {
   run: undefined,
   keepGoing: false,
   knownFailures: [],
+  onFindings: undefined,
 };
 
 /**

@@ -12,6 +12,7 @@ import {
   isUnsafe,
   judgeFailure,
   quickLimits,
+  showingProgress,
   shrinkFailure,
   targetFor,
   violationTarget,
@@ -48,7 +49,7 @@ export class FailureShrinker {
   private async shrinkUnsafe(failure: JudgedFailure): Promise<JudgedFailure> {
     const { harness } = this;
     const budget = new UserShrinkBudget(harness.options, this.progress);
-    const limits = quickLimits(harness.options);
+    const limits = quickLimits(showingProgress(harness.options, this.progress));
     const { firstViolation, consensusViolation } = failure.run.cluster.recorder;
     let best = failure;
     let target = withinGroup(targetFor(failure), failure, this.groupOf);

@@ -230,6 +230,22 @@ export const quickLimits = ({
   maxStates: Math.min(maxStates, QUICK_IMPACT_STATES),
 });
 
+/** The model checker looks at the deadline as it works, which is the time to show progress. */
+export function showingProgress(
+  { isLate, maxStates }: ImpactSearchLimits,
+  progress: (text: string) => void,
+): ImpactSearchLimits {
+  const startMs = performance.now();
+  return {
+    maxStates,
+    isLate() {
+      const seconds = Math.round((performance.now() - startMs) / 1000);
+      progress(`checking whether a rule violation can break safety: ${seconds} s`);
+      return isLate?.() === true;
+    },
+  };
+}
+
 export const isUnsafe = ({ failureKind, result }: JudgedFailure): boolean =>
   failureKind !== 'error' && result.verdict === 'unsafe';
 

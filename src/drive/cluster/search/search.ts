@@ -40,18 +40,26 @@ import type { EdgeValueCoverage, SearchCoverage } from './failures.js';
 import { classifyFailure } from './failures.js';
 import { FailureTriage } from './triage.js';
 
+export interface FindingsListener {
+  /**
+   * Receives a report of all findings so far, whenever one is found or has been shrunk, so that an
+   * interrupted search loses none.
+   */
+  readonly onFindings?: ((report: ClusterReport) => void) | undefined;
+}
+
 /** Runs the suite. Throws NodeFailure if a node or its adapter ends it. Does not close the hosts. */
 export async function runClusterSuite(
   hosts: NodeHosts,
   disks: Disks,
-  options: Partial<ClusterOptions & TimeBudget> & WorkSplit = {},
+  options: Partial<ClusterOptions & TimeBudget> & WorkSplit & FindingsListener = {},
   progress: (text: string) => void = () => undefined,
   bounds = simulationBoundsFor(options),
 ): Promise<ClusterReport> {
   const harness = new ClusterHarness(hosts, disks, { ...CLUSTER_DEFAULTS, ...options });
   harness.postponesConfirmation = true;
   const budget = { ...startBudget(harness.options, Infinity), ...options };
-  return new ClusterSuite(harness, bounds, options, budget, progress).run();
+  return new ClusterSuite(harness, bounds, options, budget, progress, options.onFindings).run();
 }
 
 /** A run with this much added to its number is the same run without crashes. */
@@ -80,10 +88,11 @@ class ClusterSuite {
     private readonly split: WorkSplit,
     private readonly budget: TimeBudget,
     private readonly progress: (text: string) => void,
+    private readonly onFindings: FindingsListener['onFindings'],
   ) {
     this.simulatedRuns = new SimulatedRuns(harness, bounds, split);
     this.suspects = new StuckSuspects(harness, progress);
-    this.triage = new FailureTriage(harness, progress, bounds);
+    this.triage = new FailureTriage(harness, progress, bounds, () => this.reportFindings());
   }
 
   async run(): Promise<ClusterReport> {
@@ -94,7 +103,8 @@ class ClusterSuite {
       values = await this.runEdgeValues();
     } catch (error) {
       if (!(error instanceof DriverError)) throw error;
-      throw endingIn(error, harness.latestSchedule, this.composeReport({ endedBy: error }));
+      const report = this.composeReport({ endedBy: error }, triage.failuresSoFar);
+      throw endingIn(error, harness.latestSchedule, report);
     }
     const failure = triage.finalFailure;
     if (failure?.failureKind !== 'error') return this.composeReport({ values });
@@ -123,7 +133,16 @@ class ClusterSuite {
     await triage.reportMilderFailures();
   }
 
-  private composeReport(ending: Pick<SearchCoverage, 'values' | 'endedBy'>): ClusterReport {
+  private reportFindings(): void {
+    if (this.onFindings === undefined) return;
+    const report = this.composeReport({}, this.triage.failuresSoFar);
+    if (report.findings.length > 0) this.onFindings(report);
+  }
+
+  private composeReport(
+    ending: Pick<SearchCoverage, 'values' | 'endedBy'>,
+    failures = this.triage.reportedFailures,
+  ): ClusterReport {
     return composeClusterReport({
       harness: this.harness,
       coverage: {
@@ -136,7 +155,7 @@ class ClusterSuite {
       },
       requiredRuns: this.simulatedRuns.requiredCount,
       hasStuckSuspects: this.suspects.hasPending && !this.suspects.hasStuckRun,
-      failures: this.triage.reportedFailures,
+      failures,
       nondeterminism: this.triage.nondeterminism,
       unrepeatedRunNumber: this.simulatedRuns.unrepeatedRunNumber,
     });

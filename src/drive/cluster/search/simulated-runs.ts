@@ -4,7 +4,6 @@
  * parallel.integration.test.ts compares the reports.
  */
 import { availableParallelism } from 'node:os';
-import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { Shard } from '../../../base/shard.js';
 import type { ClusterHarness, ClusterRun } from '../harness.js';
 import type { ClusterOptions, SimulationBounds } from '../options.js';
@@ -74,8 +73,6 @@ export class SimulatedRuns {
     readonly isSample: boolean;
   } | null> {
     const { harness } = this;
-    // Nodes in this process never wait, so Ctrl-C would otherwise not be handled.
-    await nextTurn();
     if (!this.isClosed) this.pool ??= this.startPoolIfUseful();
     const position = this.performedCount++;
     if (this.sharesWork) this.pool?.claimRuns();

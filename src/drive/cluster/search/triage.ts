@@ -49,6 +49,7 @@ export class FailureTriage {
   private readonly worstByGroup = new Map<string, Candidate>();
   /** The failures of nodes in runs that were made for another failure, or that followed one. */
   private readonly incidentalErrors = new Map<string, Failure>();
+  private readonly provisionalReports = new WeakMap<Candidate, ReportedFailure>();
   private readonly groupOf: GroupOf;
   private readonly judge: ViolationJudge;
   private readonly shrinker: FailureShrinker;
@@ -59,6 +60,8 @@ export class FailureTriage {
     private readonly harness: ClusterHarness,
     progress: (text: string) => void,
     bounds = simulationBoundsFor({}),
+    /** Is called when `failuresSoFar` has a new or a shrunk failure. */
+    private readonly onChange: () => void = () => undefined,
   ) {
     this.groupOf = reportsEachFailure(harness.options) ? identityOf : groupByKind;
     this.judge = new ViolationJudge(harness, bounds, progress, this.groupOf);
@@ -78,12 +81,29 @@ export class FailureTriage {
 
   /** The failures for the report. Those that the search ended too early to shrink count as well. */
   get reportedFailures(): ReportedFailure[] {
-    return [...this.worstByGroup.values()].flatMap((failure) => {
-      if (isPrepared(failure)) return [failure];
-      if (!isSevere(failure) && !reportsEachFailure(this.harness.options)) return [];
-      const judged = 'result' in failure ? failure : judgeFailure(failure, this.harness.options);
-      return [{ ...judged, rerunDifference: null }];
-    });
+    const reportsEach = reportsEachFailure(this.harness.options);
+    return [...this.worstByGroup.values()]
+      .filter((failure) => reportsEach || isPrepared(failure) || isSevere(failure))
+      .map((failure) => this.asReported(failure));
+  }
+
+  /** What to report if the search is interrupted now. */
+  get failuresSoFar(): ReportedFailure[] {
+    const failures = new Map(this.worstByGroup);
+    for (const violation of this.judge.pendingViolations)
+      if (!failures.has(this.groupOf(violation)))
+        failures.set(this.groupOf(violation), { ...violation, isUnfinished: true });
+    return [...failures.values()].map((failure) => this.asReported(failure));
+  }
+
+  private asReported(failure: Candidate): ReportedFailure {
+    if (isPrepared(failure)) return failure;
+    const reported = this.provisionalReports.get(failure) ?? {
+      ...('result' in failure ? failure : judgeFailure(failure, this.harness.options)),
+      rerunDifference: null,
+    };
+    this.provisionalReports.set(failure, reported);
+    return reported;
   }
 
   /** How two runs of one schedule differed, or null if no difference was seen. */
@@ -155,8 +175,10 @@ export class FailureTriage {
     if (failure.failureKind === 'consensus')
       return this.keepIfWorst(judgeFailure(failure, this.harness.options));
     if (failure.failureKind !== 'safety') return this.keepIfWorst(failure);
+    const pendingCount = this.judge.pendingViolations.length;
     const unsafe = await this.judge.examine(failure);
-    return unsafe && this.keepIfWorst(unsafe);
+    if (unsafe !== undefined) return this.keepIfWorst(unsafe);
+    if (this.judge.pendingViolations.length > pendingCount) this.onChange();
   }
 
   private async keepIfWorst(failure: Candidate): Promise<void> {
@@ -166,10 +188,10 @@ export class FailureTriage {
     if (!this.isOpen(group) || !(isAdapterError || this.addsToReport(failure))) return;
     const earlier = this.worstByGroup.get(group);
     this.worstByGroup.set(group, { ...failure, foundAfter: (earlier ?? failure).foundAfter });
+    if (earlier === undefined || rankOf(failure) > rankOf(earlier)) this.onChange();
     if (isAdapterError || (isSevere(failure) && !keepGoing)) {
       // Shrinking may cut the run off at its cause, and so decides which rule is reported.
-      const prepared = await this.shrinker.prepare(failure);
-      this.worstByGroup.set(group, prepared);
+      const prepared = await this.prepare(group, failure);
       if (isAdapterError || !knownFailures.includes(findingIdOf(prepared)))
         this.finalFailure = prepared;
     } else if (earlier === undefined && (keepGoing || failure.failureKind === 'stuck'))
@@ -190,7 +212,14 @@ export class FailureTriage {
   private async prepareAll(isDue: (failure: Candidate) => boolean): Promise<void> {
     for (const [group, failure] of this.worstByGroup)
       if (!this.isOver && !isPrepared(failure) && isDue(failure))
-        this.worstByGroup.set(group, await this.shrinker.prepare(failure));
+        await this.prepare(group, failure);
+  }
+
+  private async prepare(group: string, failure: Candidate): Promise<ReportedFailure> {
+    const prepared = await this.shrinker.prepare(failure);
+    this.worstByGroup.set(group, prepared);
+    this.onChange();
+    return prepared;
   }
 }
 

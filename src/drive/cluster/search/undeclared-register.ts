@@ -1,16 +1,17 @@
 /**
- * Detects nodes that appear to violate agreement but in fact implement a register, whose value is
- * meant to change, without their adapter declaring so.
+ * Advises nodes that violate agreement as a register does, whose value is meant to change. A leader
+ * that ignores the reported votes looks the same, so the verdict stays.
  */
 import { looksLikeRegister } from '../../../check/profiles/register/register.js';
+import { DriverError } from '../../adapter/error.js';
 import type { Disks } from '../../adapter/temp-folder.js';
 import type { NodeHosts } from '../hosts.js';
-import { asRegisterHosts } from '../hosts.js';
+import { delegateTo } from '../hosts.js';
 import { ClusterHarness } from '../harness.js';
 import type { ClusterOptions } from '../options.js';
 import { CLUSTER_DEFAULTS, clientValueAt } from '../options.js';
 import { runLivenessPhase } from '../liveness-phase.js';
-import { explainUndeclaredRegister } from '../../undeclared-register.js';
+import { DECLARE_REGISTER_ADVICE } from '../../undeclared-register.js';
 import type { ClusterReport } from '../report/report.js';
 
 /**
@@ -24,7 +25,7 @@ async function behavesLikeRegister(harness: ClusterHarness): Promise<boolean> {
     if (
       (await runLivenessPhase(cluster, {
         ...harness.livenessPhaseAt(node!, cluster),
-        // Steps bound this probe, because the deadline would make a register look unsafe.
+        // Steps bound this probe, because the deadline would hide a register.
         isCutOff: (steps) => steps >= CLUSTER_DEFAULTS.quietSteps,
         requests: [{ value }],
       })) !== null
@@ -51,24 +52,25 @@ async function decidesAlone(harness: ClusterHarness): Promise<boolean> {
   return cluster.recorder.events.some(({ kind }) => kind === 'decided' || kind === 'chosen');
 }
 
-/**
- * Returns the report unchanged, unless it is unsafe and the nodes behave like a register without
- * declaring one. In that case, reruns the suite under the register rules through `runSuite` and
- * returns that report.
- */
-export async function retestClusterIfRegister(
+/** Returns the report unchanged, unless it is unsafe and the nodes behave like a register. */
+export async function withRegisterAdvice(
   report: ClusterReport,
   hosts: NodeHosts,
   disks: Disks,
   options: Partial<ClusterOptions>,
-  runSuite: (hosts: NodeHosts) => Promise<ClusterReport>,
 ): Promise<ClusterReport> {
   if (report.verdict !== 'unsafe' || hosts.hello.profiles !== undefined) return report;
-  const registerHosts = asRegisterHosts(hosts);
+  const registerHosts: NodeHosts = {
+    ...delegateTo(hosts),
+    hello: { ...hosts.hello, profiles: ['register'] },
+  };
   const harness = new ClusterHarness(registerHosts, disks, { ...CLUSTER_DEFAULTS, ...options });
-  if (!(await behavesLikeRegister(harness)) || (await decidesAlone(harness))) return report;
-  return explainUndeclaredRegister(
-    await runSuite(registerHosts),
-    ({ findings }) => findings.length === 0,
-  );
+  try {
+    if (!(await behavesLikeRegister(harness)) || (await decidesAlone(harness))) return report;
+  } catch (error) {
+    // A node that fails when its decision changes is no register.
+    if (error instanceof DriverError) return report;
+    throw error;
+  }
+  return { ...report, changes: true, next: [DECLARE_REGISTER_ADVICE, ...report.next] };
 }

@@ -2,6 +2,7 @@
  * Decides whether the nodes' violations of safety rules are unsafe. The verdict depends on this, so
  * every bound here counts work, and the user's limits on shrinking do not apply.
  */
+import type { ImpactSearchLimits } from '../../../check/diagnosis/impact-search.js';
 import type { Finding } from '../../../check/rules/finding.js';
 import type { ClusterHarness } from '../harness.js';
 import type { SimulationBounds } from '../options.js';
@@ -10,8 +11,10 @@ import { continueRun } from './continuations.js';
 import type { Failure, GroupOf, JudgedFailure } from './failures.js';
 import {
   firstFindingPerRule,
+  isUnsafe,
   judgeFailure,
   quickLimits,
+  showingProgress,
   shrinkFailure,
   violationSignature,
   violationTarget,
@@ -27,7 +30,7 @@ const CONTINUING_STEPS = 15_000;
 /** Two runs that end at a violation which is not known to be unsafe. */
 interface Sample {
   readonly original: Failure;
-  readonly simplified: Failure;
+  readonly simplified: JudgedFailure;
 }
 
 export class ViolationJudge {
@@ -42,6 +45,11 @@ export class ViolationJudge {
     private readonly groupOf: GroupOf,
   ) {}
 
+  /** The violations whose safety impact is still unknown. */
+  get pendingViolations(): JudgedFailure[] {
+    return this.samples.map(({ simplified }) => simplified);
+  }
+
   /** Takes a quick look at a run during the search. Returns an unsafe run, if it finds one. */
   async examine(failure: Failure): Promise<JudgedFailure | undefined> {
     const violations = firstFindingPerRule(failure.run).filter((violation) =>
@@ -49,7 +57,8 @@ export class ViolationJudge {
     );
     if (violations.length === 0) return undefined;
     const stepsBefore = this.harness.stepCount;
-    let unsafe = this.findQuickImpact(failure);
+    const judged = judgeFailure(failure, quickLimits(this.limits));
+    let unsafe = isUnsafe(judged) ? judged : undefined;
     for (const violation of violations) unsafe ??= await this.examineSimplified(failure, violation);
     this.spentSteps += this.harness.stepCount - stepsBefore;
     return unsafe;
@@ -57,13 +66,14 @@ export class ViolationJudge {
 
   /** Yields the most severe violation since the last call, for each group that is still open. */
   async *conclude(isOpen: (group: string) => boolean): AsyncGenerator<JudgedFailure> {
-    const samples = this.samples
-      .splice(0)
-      .sort((a, b) => a.simplified.run.actions.length - b.simplified.run.actions.length);
+    const samples = [...this.samples].sort(
+      (a, b) => a.simplified.run.actions.length - b.simplified.run.actions.length,
+    );
     const groups = samples.map(({ simplified }) => this.groupOf(simplified));
     for (const group of new Set(groups))
       if (isOpen(group))
         yield await this.findWorst(samples.filter((_, index) => groups[index] === group));
+    this.samples.length = 0;
   }
 
   /**
@@ -80,7 +90,7 @@ export class ViolationJudge {
     let shortest: JudgedFailure | undefined;
     // Most original runs have too many ballots for a complete search of the model.
     for (const { simplified } of samples) {
-      const judged = judgeFailure(simplified, options);
+      const judged = judgeFailure(simplified, this.limits);
       if (judged.result.verdict === 'unsafe') return judged;
       if (judged.result.verdict !== 'deviates') undetermined ??= judged;
       shortest ??= judged;
@@ -121,15 +131,15 @@ export class ViolationJudge {
         violationSignature(run, sameRule.findingOf(run)!) === signature,
     };
     const original = await this.simplify(failure, sameRule, 0);
-    let simplified = original;
+    let simplified: JudgedFailure | undefined;
     // The signature counts the proposed values, so keeping it would keep a simulated run long.
     const targets = failure.simulatedRun === undefined ? [sameSignature, sameRule] : [sameRule];
     for (const target of targets) {
-      simplified = await this.simplify(simplified, target, SIMPLIFYING_STEPS);
-      const unsafe = this.findQuickImpact(simplified);
-      if (unsafe !== undefined) return unsafe;
+      const shorter = await this.simplify(simplified ?? original, target, SIMPLIFYING_STEPS);
+      simplified = judgeFailure(shorter, quickLimits(this.limits));
+      if (isUnsafe(simplified)) return simplified;
     }
-    this.samples.push({ original, simplified });
+    this.samples.push({ original, simplified: simplified! });
     return undefined;
   }
 
@@ -146,9 +156,8 @@ export class ViolationJudge {
     return shrunk;
   }
 
-  private findQuickImpact(failure: Failure): JudgedFailure | undefined {
-    const judged = judgeFailure(failure, quickLimits(this.harness.options));
-    return judged.result.verdict === 'unsafe' ? judged : undefined;
+  private get limits(): ImpactSearchLimits {
+    return showingProgress(this.harness.options, this.progress);
   }
 
   /** Continues the runs in turn, until a run violates consensus. */
@@ -157,7 +166,7 @@ export class ViolationJudge {
     for (let index = 0, steps = 0; steps < CONTINUING_STEPS; index++)
       for (const { run: start, simulatedRun, foundAfter } of failures) {
         if (harness.options.isLate()) return undefined;
-        this.progress('searching onwards from a rule violation');
+        this.progress(`searching onwards from a rule violation: ${steps} steps`);
         const run = await harness.attempt(() => continueRun(harness, bounds, start, index));
         if (run.cluster.recorder.consensusViolation !== undefined)
           return judgeFailure(

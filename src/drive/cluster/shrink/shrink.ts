@@ -270,8 +270,10 @@ class Shrinker {
     this.failedTrials.add(key);
     this.isStopped ||= this.budget.isLate() || !this.budget.claimRun(this.spentWork);
     if (this.isStopped) return false;
-    this.budget.progress(`shrinking the schedule: ${this.run.actions.length} actions`);
     this.runCount++;
+    this.budget.progress(
+      `shrinking the schedule: ${this.run.actions.length} actions, trial ${this.runCount}`,
+    );
     return this.runSteps(steps, matching, nodeCount);
   }
 
