@@ -1,9 +1,9 @@
 /** Counts what the runs of a cluster search reached, and decides whether that can support a pass. */
 import { count, plural } from '../../base/base.js';
 import { canonicalJson } from '../../trace/wire/values.js';
-import type { TraceEvent } from '../../trace/wire/wire.js';
-import type { DecisionFields, DriveProfile } from '../adapter/profiles.js';
+import type { DecisionFields } from '../adapter/profiles.js';
 import type { DrivenCluster } from './cluster.js';
+import { OwnValues } from './own-values.js';
 import { RequestEntries } from './request-entries.js';
 import type { RequiredKinds } from './required-kinds.js';
 import { describeUnreportedKinds, mergeRequiredKinds, requiredKindsOf } from './required-kinds.js';
@@ -154,7 +154,7 @@ const keyOf = (token: unknown): unknown =>
   typeof token === 'object' ? canonicalJson(token) : token;
 
 /** Collects the distinct requests, ballots and decisions among the events of one run. */
-function tallyEvents(events: readonly TraceEvent[], profile: DriveProfile) {
+function tallyEvents({ recorder, profile }: DrivenCluster) {
   const tally = {
     requests: new Set(),
     ballots: new Set(),
@@ -167,9 +167,11 @@ function tallyEvents(events: readonly TraceEvent[], profile: DriveProfile) {
     hasReplyWithSlot: false,
   };
   const proposedValues = new Set();
-  for (const event of events)
+  const ownValues = new OwnValues(recorder);
+  for (const event of recorder.events)
     switch (event.kind) {
       case 'propose':
+        if (recorder.ownProposals.has(event)) break;
         tally.requests.add(event.op ?? keyOf(event.value));
         proposedValues.add(keyOf(event.value));
         break;
@@ -189,7 +191,11 @@ function tallyEvents(events: readonly TraceEvent[], profile: DriveProfile) {
         const position = keyOf(profile.positionOf(decision));
         tally.decisions.add(position);
         if (event.kind === 'executed') tally.operations.add(op);
-        else if (value === undefined || profile.hasMutableValue)
+        else if (
+          value === undefined ||
+          profile.hasMutableValue ||
+          ownValues.standsForRequest(value)
+        )
           tally.decidedRequests.add(position);
         else if (proposedValues.has(keyOf(value)) || (ops?.length ?? 0) > 0)
           tally.decidedRequests.add(keyOf(value));
@@ -215,7 +221,7 @@ function tallyEvents(events: readonly TraceEvent[], profile: DriveProfile) {
 export function coverageOfRun(cluster: DrivenCluster): ClusterCoverage {
   const { recorder, performedActions, profile, nodes, nowMs, proposalCount, completeKinds } =
     cluster;
-  const tally = tallyEvents(recorder.events, profile);
+  const tally = tallyEvents(cluster);
   const entries = new RequestEntries(completeKinds);
   if (profile.adoptsWholeLog) for (const event of recorder.events) entries.observe(event);
   const ifReported = (total: number, ...kinds: string[]): number | null =>

@@ -101,9 +101,17 @@ function passesWithHistoryStamp({ events, trace }: FailedRun): boolean {
   return violations.length === 0;
 }
 
-/** Names what a whole-log adapter may have left out, if that would explain the violated rule. */
+/** Names what an adapter may have left out, if that would explain the violated rule. */
 export function adviseDeclarations(hello: HelloAnswer, run: FailedRun): string[] {
   const { rule } = run;
+  if (rule === 'validity' && !driveProfileOf(hello).hasMutableValue)
+    return [
+      'If the node proposes a value of its own by design, such as its name in an election, first ' +
+        'report that value as {"kind":"propose","value":...}.' +
+        (driveProfileOf(hello).hasSlots && hello.noop === undefined
+          ? ' If the value fills a gap, declare it as "noop" in the answer to hello.'
+          : ''),
+    ];
   if (!driveProfileOf(hello).adoptsWholeLog) return [];
   if (hello.stamp === undefined && STAMP_RULES.includes(rule) && passesWithHistoryStamp(run))
     return [

@@ -49,7 +49,7 @@ export interface ClusterRun {
  */
 const OPERATION_CYCLE = ['write', 'read', 'compare-and-set', 'read', 'write'] as const;
 
-const runOf = (cluster: DrivenCluster): ClusterRun => ({
+export const runOf = (cluster: DrivenCluster): ClusterRun => ({
   cluster,
   actions: cluster.performedActions,
   stuckNode: null,
@@ -82,8 +82,14 @@ export class ClusterHarness {
   livenessTimeShare = 1;
   /** If false, every run goes to the checker from its first event. */
   usesPrecheck = true;
+  /**
+   * Set once the nodes have varied the order of their output (output-order.ts), which makes later
+   * runs repeatable. Sorting always would change the run that a seed gives other nodes.
+   */
+  sortsOutput = false;
   /** Is told of every run in which a node fails, including the trials for another failure. */
   onNodeFailure: ((run: ClusterRun) => void) | undefined;
+  onRunStart: ((cluster: DrivenCluster) => void) | undefined;
   private latestCluster: DrivenCluster | null = null;
   private readonly recorderFactories = new Map<number, ReturnType<typeof createRecorderFactory>>();
 
@@ -111,7 +117,9 @@ export class ClusterHarness {
       this.disks,
       this.options.seed,
       createRecorder(this.hosts.operationTypes.size > 0, this.usesPrecheck),
+      this.sortsOutput,
     );
+    this.onRunStart?.(this.latestCluster);
     return this.latestCluster;
   }
 

@@ -148,8 +148,8 @@ function withExactMessages(rounded: Schedule, text: string): Schedule {
       ? { ...action, message: (exact.actions[index] as Envelope).message }
       : action,
   );
-  const { format, version, nodes, seed } = rounded;
-  return { format, version, nodes, seed, actions };
+  const { format, version, nodes, seed, sortsOutput } = rounded;
+  return { format, version, nodes, seed, ...(sortsOutput === true && { sortsOutput }), actions };
 }
 
 /** Returns the text of a schedule file. */

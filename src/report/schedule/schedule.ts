@@ -76,6 +76,8 @@ export interface Schedule extends Recording {
   readonly version: 1;
   readonly nodes: number;
   readonly seed: number;
+  /** Set if each step's messages were queued by recipient, because the nodes vary their order. */
+  readonly sortsOutput?: true;
   readonly actions: readonly NodeAction[];
 }
 

@@ -62,7 +62,8 @@ export function reproduceCommands(
       ],
     ];
   // The adapter arguments contain the seed if the user gave one.
-  const runArguments = simulatedRun === undefined ? [] : ['--run', String(simulatedRun)];
+  const runArguments =
+    simulatedRun === undefined || finding.sortsOutput ? [] : ['--run', String(simulatedRun)];
   return [
     ...found,
     ['Reproduce', commandWith(...runArguments)],

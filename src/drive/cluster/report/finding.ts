@@ -9,6 +9,7 @@ import type { ResultWithAudience } from '../../../report/check/remedies.js';
 import { summarizeTrace } from '../../../report/check/summary.js';
 import type { TraceEvent } from '../../../trace/wire/wire.js';
 import { decideVerdict } from '../../verdict.js';
+import type { ClusterHarness } from '../harness.js';
 import {
   ASSERTION,
   assertionMessageOf,
@@ -62,6 +63,8 @@ export interface ClusterFinding extends Partial<RunSteps> {
   readonly differs?: string;
   /** The number of the simulated run that failed, as `--run` takes it. */
   readonly simulatedRun?: number;
+  /** Set if the nodes vary the order of their recipients. Only the schedule then repeats the run. */
+  readonly sortsOutput?: true;
   /** The number of simulated runs that the search had made. */
   readonly foundAfter?: number;
   /** For an assertion: the node's stack trace, or the end of its stderr. */
@@ -84,7 +87,7 @@ export const worstFirst = (a: ClusterFinding, b: ClusterFinding): number =>
 
 export function buildFinding(
   failure: ReportedFailure,
-  knownFailures: readonly string[] = [],
+  { options: { knownFailures = [] }, sortsOutput }: ClusterHarness,
 ): ClusterFinding {
   const { failureKind, run, result, rerunDifference, isUnfinished } = failure;
   const { simulatedRun, foundAfter, shrinking } = failure;
@@ -104,6 +107,7 @@ export function buildFinding(
     trace: recorder.serialize(),
     ...(rerunDifference !== null && { differs: rerunDifference }),
     ...(simulatedRun !== undefined && { simulatedRun }),
+    ...(sortsOutput && { sortsOutput }),
     ...(foundAfter !== undefined && { foundAfter }),
     ...(shrinking !== undefined && { shrinking }),
   };

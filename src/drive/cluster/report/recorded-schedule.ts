@@ -28,6 +28,7 @@ export function recordedScheduleOf(
     version: 1,
     nodes,
     seed,
+    ...(finding.sortsOutput && { sortsOutput: true }),
     actions,
     implementation: version === undefined ? name : `${name} ${version}`,
     failure: {

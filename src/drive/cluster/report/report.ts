@@ -25,6 +25,7 @@ import {
   listUncheckedValues,
 } from '../event-advice.js';
 import type { ClusterHarness, ClusterRun } from '../harness.js';
+import { adviseHostUpdate, listUntestedByHost } from '../host-version.js';
 import type { Schedule } from '../../../report/schedule/schedule.js';
 import { ASSERTION, isAssertion } from '../node-failure.js';
 import { describeStall } from '../search/distinct-failures.js';
@@ -138,7 +139,7 @@ export function composeClusterReport(results: ClusterSuiteResults): ClusterRepor
   const { harness, failures, replayed, nondeterminism = null, requiredRuns = 0 } = results;
   const findings = failures
     .filter(({ failureKind, run }) => failureKind !== 'error' || isAssertion(run.error!))
-    .map((failure) => buildFinding(failure, harness.options.knownFailures))
+    .map((failure) => buildFinding(failure, harness))
     .sort(worstFirst);
   const reached = replayed === undefined ? harness.reached : coverageOfRun(replayed.run.cluster);
   const isCutShort = wasCutShort(results);
@@ -223,6 +224,7 @@ export function composeClusterReport(results: ClusterSuiteResults): ClusterRepor
               'adapter passes them to the node, sets its timers and reports its decisions.',
           ]
         : []),
+      ...adviseHostUpdate(harness.hosts.hello),
     ],
   };
 }
@@ -456,6 +458,7 @@ function listUnchecked(results: ClusterSuiteResults, reached: ClusterCoverage): 
     ...(failure === undefined
       ? []
       : [`the value ${JSON.stringify(failure.value)}: ${failure.reason}`]),
+    ...listUntestedByHost(hello),
     ...listUncheckedValues(hello),
     ...listUncheckedReads(hello, reached),
     reached.livenessChecks === 0 && replayed === undefined

@@ -134,6 +134,7 @@ describe('nodes that stay busy', () => {
 });
 
 test.each([
+  [3, '3 of at least 600 simulated runs'],
   [100, '100 of at least 600 simulated runs, about 300 s more'],
   [1000, '1,000 of up to 5,000 simulated runs, about 30 s more'],
 ])('progress after %i runs in a minute estimates the rest', (performed, text) => {

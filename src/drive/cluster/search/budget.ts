@@ -55,6 +55,9 @@ export const missingRuns = (performed: number, required: number): string | null 
     ? null
     : `time ran out after ${count(performed)} of the ${plural(required, 'simulated run')} that a pass needs`;
 
+/** Runs differ widely in length, and the first ones also pay for the start. */
+const MIN_RUNS_FOR_ESTIMATE = 50;
+
 /** Estimates the remaining time from the speed so far. */
 export function describeProgress(
   { elapsedSeconds, usualSeconds }: TimeBudget,
@@ -67,5 +70,8 @@ export function describeProgress(
     performed < required
       ? [`at least ${count(required)}`, secondsUntil(required)]
       : [`up to ${count(planned)}`, Math.min(secondsUntil(planned), usualSeconds - elapsed)];
-  return `${count(performed)} of ${goal} simulated runs, about ${count(Math.max(0, Math.round(seconds)))} s more`;
+  const done = `${count(performed)} of ${goal} simulated runs`;
+  return performed < MIN_RUNS_FOR_ESTIMATE
+    ? done
+    : `${done}, about ${count(Math.max(0, Math.round(seconds)))} s more`;
 }

@@ -5,6 +5,7 @@ import { canonicalJson } from '../../../trace/wire/values.js';
 import { isSameJson } from '../../../base/objects.js';
 import type { ClusterHarness, ClusterRun } from '../harness.js';
 import { assertionMessageOf } from '../node-failure.js';
+import { withSortedOutput } from '../output-order.js';
 
 /** A stuck run has tens of thousands of steps, which mostly repeat themselves. */
 const MAX_RERUN_ACTIONS = 3000;
@@ -37,6 +38,7 @@ export async function findRerunDifference(
   const { isLate } = harness.options;
   if (isLate()) return null;
   const secondCluster = await harness.createCluster(cluster.nodes.length);
+  secondCluster.recorder.stopChecking();
   const failedRun = await harness.attempt(async () => {
     // An action is impossible only after a different answer, which is the better explanation.
     for (const action of cluster.performedActions.slice(0, maxActions))
@@ -46,8 +48,14 @@ export async function findRerunDifference(
   if (failedRun !== undefined && error === undefined)
     return `a node failed only in the second run: ${assertionMessageOf(failedRun.error!)}`;
   const [first, second] = [cluster.answers, secondCluster.answers];
-  const index = second.findIndex((answer, position) => !isSameJson(answer, first[position]));
-  return index < 0 ? null : describeAnswers(index, first[index] ?? null, second[index]);
+  for (const [index, answer] of second.entries()) {
+    const original = first[index] ?? null;
+    if (isSameJson(answer, original)) continue;
+    if (!isSameJson(withSortedOutput(answer), original && withSortedOutput(original)))
+      return describeAnswers(index, original, answer);
+    harness.sortsOutput = true;
+  }
+  return null;
 }
 
 /** One step in this many is spent on repeating runs. */

@@ -69,7 +69,7 @@ export function describeStall(actions: readonly NodeAction[]): string {
     : `the cluster completes no request while ${down.join(' and ')} ${down.length === 1 ? 'is' : 'are'} unreachable`;
 }
 
-function triggerOf(action: NodeAction | undefined): string {
+export function triggerOf(action: NodeAction | undefined): string {
   switch (action?.do) {
     case 'deliver':
       return kindOf(action.message) ?? 'message';

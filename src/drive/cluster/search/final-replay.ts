@@ -13,6 +13,7 @@ import type { NodeHosts } from '../hosts.js';
 import { delegateTo, openHosts } from '../hosts.js';
 import { ASSERTION, assertionMessageOf, failedCommandOf, isAssertion } from '../node-failure.js';
 import { CLUSTER_DEFAULTS } from '../options.js';
+import { withSortedOutput } from '../output-order.js';
 import type { ClusterFinding } from '../report/finding.js';
 import type { ClusterReport } from '../report/report.js';
 import { stepsOf } from '../report/steps.js';
@@ -117,7 +118,9 @@ class FinalReplay {
       await this.observe(action.do === 'crash' ? null : actingNode(action));
     }
     const repeated = stepsOf(cluster, cluster.performedActions);
-    if (!isSameJson(repeated, { start, steps: steps.slice(0, repeated.steps.length) }))
+    const repeatedSteps = [...repeated.start, ...repeated.steps];
+    const foundSteps = [...start, ...steps].slice(0, repeatedSteps.length);
+    if (!isSameJson(repeatedSteps.map(withSortedOutput), foundSteps.map(withSortedOutput)))
       return undefined;
     const observed = [...start, ...steps].map((step, index) => ({
       ...step,

@@ -75,6 +75,39 @@ const labelsOf = ({ findings }: { findings: readonly ClusterFinding[] }) =>
 describe('keepGoing', () => {
   const faulty = logWith('restart', 'commit', 'catch-up', 'throws');
 
+  test('hands over each failure before it is announced, and again when it is shrunk', async () => {
+    let latest: readonly ClusterFinding[] = [];
+    const countsAtNotice: number[] = [];
+    await drive(faulty, {
+      keepGoing: true,
+      onFindings: ({ findings }) => (latest = findings),
+      notify: () => countsAtNotice.push(latest.length),
+    });
+    expect(countsAtNotice).toEqual([1, 2, 3, 4]);
+    expect(latest.map(({ actions }) => actions.length).sort()).toEqual([2, 3, 3, 5]);
+  });
+
+  test('finds a rarer bug in the same handler and event as one that most runs have', async () => {
+    const module: NodeModule = {
+      profiles: ['multi'],
+      createNode: () => {
+        let hasDecided = false;
+        return {
+          propose(request) {
+            if (hasDecided) return undefined;
+            hasDecided = true;
+            const isEarly = ['x', 'y', 'z'].includes(request as string);
+            const decision = isEarly ? { slot: 1, value: request } : { slot: 2, value: 'made up' };
+            return { events: [{ kind: 'decided', ...decision }] };
+          },
+          deliver: () => undefined,
+        };
+      },
+    };
+    const report = await drive(module, { keepGoing: true, runs: 200, quietSteps: 0 });
+    expect(labelsOf(report)).toEqual(['agreement at request', 'validity at request']);
+  });
+
   test('reports each bug once, with a shortest schedule that replays', async () => {
     const notices: string[] = [];
     const report = await drive(faulty, { keepGoing: true, notify: (text) => notices.push(text) });

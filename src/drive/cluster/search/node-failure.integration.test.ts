@@ -94,3 +94,23 @@ test('names the node and the input on which a handler blocks', async () => {
   expect(code).toBe('ADAPTER_TIMEOUT');
   expect(hint).toMatch(/^Node n\d is probably blocked or looping on the message "\w+" from n\d/);
 }, 60_000);
+
+test('names a handler that blocks in the very first request', async () => {
+  const blocking = script(true).replace('const answers', "if (command === 'propose') return; $&");
+  const { hint } = await failureOf(
+    driveClusterCommand([process.execPath, '-e', blocking], OPTIONS),
+  );
+  expect(hint).toMatch(/^Node n\d is probably blocked or looping on the request "x"/);
+}, 60_000);
+
+test('a limit of the host is no failed assertion', async () => {
+  const limited = script(true).replace(
+    'deliver: { out: [] }',
+    "deliver: { error: { message: 'no threads', hostLimit: true } }",
+  );
+  const { hint, report } = await failureOf(
+    driveClusterCommand([process.execPath, '-e', limited], { ...OPTIONS, shrinkRuns: 0 }),
+  );
+  expect(hint).toContain('not a bug of the node');
+  expect(report).toBeUndefined();
+}, 60_000);

@@ -85,17 +85,9 @@ describe('register clusters', () => {
 });
 
 describe('registers that do not declare their profile', () => {
-  test('a correct undeclared register is inconclusive, with advice to declare the profile', async () => {
+  test('a correct undeclared register is unsafe, with advice to declare the profile', async () => {
     const report = await driveNodes(undeclaredRegister('right'));
-    expect(report).toMatchObject({
-      verdict: 'inconclusive',
-      tested: true,
-      changes: true,
-      findings: [],
-      summary: expect.stringContaining(
-        'this looks like a register: its value changed after a decision',
-      ),
-    });
+    expect(report).toMatchObject({ verdict: 'unsafe', tested: true, changes: true });
     expect(report.next.join()).toContain('"profiles": ["register"]');
   });
 
@@ -107,7 +99,7 @@ describe('registers that do not declare their profile', () => {
     };
     expect(await driveNodes(registerModule(), options)).toHaveProperty('tooLittleEvidence', true);
     const report = await driveNodes(undeclaredRegister('right'), options);
-    expect(report).toMatchObject({ verdict: 'inconclusive', changes: true });
+    expect(report).toMatchObject({ verdict: 'unsafe', changes: true });
     expect(report).not.toHaveProperty('tooLittleEvidence');
   });
 
@@ -118,7 +110,6 @@ describe('registers that do not declare their profile', () => {
       changes: true,
       next: [expect.stringContaining('"profiles": ["register"]'), expect.anything()],
     });
-    expect(report.rules.find(({ id }) => id === 'promise-kept')?.result).toBe('broken');
   });
 
   test('a node that decides alone is not mistaken for a register', async () => {

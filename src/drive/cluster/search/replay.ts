@@ -43,6 +43,7 @@ export async function replaySchedule(
     seed: schedule.seed,
   });
   harness.usesPrecheck = false;
+  harness.sortsOutput = schedule.sortsOutput === true;
   const requestMismatch = findRequestMismatch(schedule, hosts);
   const adaptedRun = new AdaptedRun(
     requestMismatch === undefined ? schedule.actions.map((action, id) => ({ id, action })) : [],

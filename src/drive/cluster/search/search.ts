@@ -10,12 +10,14 @@
 import { increment } from '../../../base/counts.js';
 import type { Disks } from '../../adapter/temp-folder.js';
 import { DriverError } from '../../adapter/error.js';
+import type { DrivenCluster } from '../cluster.js';
 import type { NodeHosts } from '../hosts.js';
 import type { ClusterRun } from '../harness.js';
 import { ClusterHarness } from '../harness.js';
 import type { ClusterOptions, SimulationBounds } from '../options.js';
 import { CLUSTER_DEFAULTS, simulationBoundsFor } from '../options.js';
 import { restartRuns } from './handovers.js';
+import { KnownViolations } from './known-violations.js';
 import { splitClusterRuns } from './split-cluster.js';
 import { edgeValuesFor, valueAdoptionRuns } from './edge-values.js';
 import { simulateRun } from '../simulation/simulator.js';
@@ -75,6 +77,7 @@ class ClusterSuite {
   private readonly simulatedRuns: SimulatedRuns;
   private readonly suspects: StuckSuspects;
   private readonly stoppedRunsByRule = new Map<string, number>();
+  private readonly knownViolations = new KnownViolations();
   private systematicSearch: DelayBoundedSearch | null = null;
   private schedules: AsyncGenerator<ClusterRun> | undefined;
   private handoverRuns: number | null = null;
@@ -259,14 +262,24 @@ class ClusterSuite {
     const { harness, stoppedRunsByRule } = this;
     // A frequent violation that is not known to be unsafe would end every run early and hide other
     // bugs, so later runs continue past it. A single run must get as far as it did in the search.
-    const stopsAt = ({ rule }: { readonly rule: string }): boolean =>
-      this.simulatedRuns.plannedCount > 1 &&
-      ((stoppedRunsByRule.get(rule) ?? 0) < MAX_STOPPED_RUNS_PER_RULE ||
-        (!harness.options.keepGoing && this.triage.hasUnsafeViolationOf(rule)));
+    const stopsAt = ({ rule }: { readonly rule: string }, cluster: DrivenCluster): boolean => {
+      // Only a failed assertion can still be news in such a run.
+      if (this.triage.knowsViolationOf(cluster)) cluster.recorder.stopChecking();
+      return (
+        this.simulatedRuns.plannedCount > 1 &&
+        ((stoppedRunsByRule.get(rule) ?? 0) < MAX_STOPPED_RUNS_PER_RULE ||
+          (!harness.options.keepGoing && this.triage.hasUnsafeViolationOf(rule)))
+      );
+    };
     const bounds = runNumber < CRASH_FREE_OFFSET ? this.bounds : { ...this.bounds, crashes: 0 };
+    // With tolerated failures, a second bug at the same site would change the exit code.
+    if ((harness.options.knownFailures ?? []).length === 0)
+      harness.onRunStart = (cluster) => this.knownViolations.watch(cluster);
     const run = await harness.attempt(() =>
       simulateRun(harness, bounds, runNumber % CRASH_FREE_OFFSET, stopsAt),
     );
+    harness.onRunStart = undefined;
+    this.knownViolations.learn(run.cluster, this.triage.knowsViolationOf(run.cluster));
     if (run.error !== undefined) harness.countFailedRun(run);
     const rule = run.cluster.recorder.firstViolation?.rule;
     if (rule !== undefined) increment(stoppedRunsByRule, rule);
@@ -291,6 +304,7 @@ class ClusterSuite {
   ): Promise<void> {
     const { harness } = this;
     if (this.isOver || harness.options.quietSteps === 0 || this.suspects.hasStuckRun) return;
+    if (this.triage.knowsViolationOf(original.cluster)) return;
     const run = await runWithMinorityDown(harness, original, variant);
     if (run === null) return;
     this.minorityDownCount++;

@@ -79,19 +79,23 @@ export class SimulatedRuns {
     const result = await this.pool?.resultAt(position, harness.options.isLate);
     const isUsable = result?.operationTypes === [...harness.hosts.operationTypes].join();
     const isSample = position % SAMPLE_INTERVAL === 0;
-    if (isUsable && !result.hasFailed && !isSample) {
+    if (isUsable && result.failingSchedule === null && !isSample) {
       addStatistics(harness, result.statistics);
       return null;
     }
     const runNumber = this.split.run ?? runNumberAt(this.shard, position);
-    const run = await simulate(runNumber);
-    const hasFailed = classifyFailure(run) !== null;
-    const isUnrepeated = isUsable && result.hasFailed && !hasFailed;
-    if (isUnrepeated) {
-      this.unrepeatedRunNumber = runNumber;
-      await this.close();
+    let run = await simulate(runNumber);
+    if (isUsable && result.failingSchedule !== null && classifyFailure(run) === null) {
+      // Nodes that vary the order of their recipients repeat a schedule, but not a run number.
+      const { actions, nodes } = result.failingSchedule;
+      run = await harness.run(actions, 'consensus', false, nodes);
+      const wasOnlySlow = run.actions.at(-1)?.do === 'quiet' && harness.sortsOutput;
+      if (classifyFailure(run) === null && !wasOnlySlow) {
+        this.unrepeatedRunNumber = runNumber;
+        await this.close();
+      }
     }
-    return hasFailed || isSample ? { run, runNumber, isSample } : null;
+    return classifyFailure(run) !== null || isSample ? { run, runNumber, isSample } : null;
   }
 
   /** Ends the workers. Any later runs are performed on the main thread. */

@@ -166,19 +166,16 @@ async function runBranch(
   const performedMoves: SchedulingMove[] = [];
   for (;;) {
     const isPastPrefix = performedMoves.length >= moves.length;
-    const { firstViolation, consensusViolation } = cluster.recorder;
+    const { firstViolation } = cluster.recorder;
+    const hasDisagreed = cluster.recorder.shouldStop('consensus');
     if (
       isPastPrefix &&
-      consensusViolation === undefined &&
+      !hasDisagreed &&
       (await visitedStates?.checkAndRecord(cluster, branch)) === true
     )
       return null;
     const move = moves[performedMoves.length] ?? DEFAULT_MOVE;
-    if (
-      consensusViolation !== undefined ||
-      cluster.performedActions.length >= harness.options.actions
-    )
-      break;
+    if (hasDisagreed || cluster.performedActions.length >= harness.options.actions) break;
     if (isPastPrefix && deviationCount < harness.options.departures)
       for (const deviation of possibleDeviations(cluster, harness, deliversSelfLast)) {
         enqueue({
@@ -305,6 +302,7 @@ async function performMove(
         });
       return performIdleMove(cluster, harness);
     case 'delay':
+      if (nextMessage === undefined) return false;
       cluster.postponeMessage(nextIndex);
       return true;
     case 'drop':

@@ -3,7 +3,9 @@
  * Failures are sorted into groups, of which each keeps its worst. With `keepGoing` or known failures
  * every distinct failure is a group, and otherwise every kind of failure.
  */
+import type { DrivenCluster } from '../cluster.js';
 import type { ClusterHarness, ClusterRun } from '../harness.js';
+import { runOf } from '../harness.js';
 import { isAssertion } from '../node-failure.js';
 import { reportsEachFailure, simulationBoundsFor } from '../options.js';
 import { DeterminismCheck } from './determinism.js';
@@ -119,6 +121,14 @@ export class FailureTriage {
   /** Returns true if the run fails in a way that is known to be unsafe, or fails an assertion. */
   failsSeverely(run: ClusterRun): boolean {
     return listFailures(run).some((failure) => !this.isOpen(this.groupOf(failure)));
+  }
+
+  /** Returns true if the first violation of a running cluster is known to be unsafe. */
+  knowsViolationOf(cluster: DrivenCluster): boolean {
+    return (
+      cluster.recorder.firstViolation !== undefined &&
+      !this.isOpen(this.groupOf({ failureKind: 'safety', run: runOf(cluster) }))
+    );
   }
 
   /** Returns true if a violation of this rule has turned out to be unsafe. */

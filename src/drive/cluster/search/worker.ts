@@ -41,7 +41,10 @@ async function performRun(harness: ClusterHarness, position: number): Promise<Wo
   );
   return {
     position,
-    hasFailed: classifyFailure(run) !== null,
+    failingSchedule:
+      classifyFailure(run) === null
+        ? null
+        : { nodes: run.cluster.nodes.length, actions: run.actions },
     statistics: statisticsOf(harness),
     operationTypes: typesBefore.length === hosts.operationTypes.size ? typesBefore.join() : null,
   };

@@ -94,17 +94,23 @@ export async function simulateRun(
   harness: ClusterHarness,
   bounds: SimulationBounds,
   runNumber: number,
-  stopsAt: (violation: Finding) => boolean = () => true,
+  stopsAt: (violation: Finding, cluster: DrivenCluster) => boolean = () => true,
 ): Promise<ClusterRun> {
   const random = new RandomChoices(harness.options.seed, runNumber);
   const profile = driveProfileOf(harness.hosts.hello);
   const { actions = Infinity, crashes = Infinity, values = Infinity } = bounds;
   const { proposals = profile.isSingleDecree ? MAX_SINGLE_DECREE_REQUESTS : Infinity } = bounds;
   const maxCrashes = Math.min(crashes, killAllowance(harness, runNumber));
-  const cannotContinue = ({ recorder }: DrivenCluster): boolean =>
-    recorder.events.length >= MAX_EVENTS ||
-    recorder.consensusViolation !== undefined ||
-    (recorder.firstViolation !== undefined && stopsAt(recorder.firstViolation));
+  let endsAtViolation: boolean | undefined;
+  const cannotContinue = (cluster: DrivenCluster): boolean => {
+    const { recorder } = cluster;
+    if (recorder.firstViolation !== undefined)
+      endsAtViolation ??= stopsAt(recorder.firstViolation, cluster);
+    return (
+      recorder.events.length >= MAX_EVENTS ||
+      recorder.shouldStop(endsAtViolation === true ? 'rule' : 'consensus')
+    );
+  };
 
   const performRun = PERFORMERS[kindOf(runNumber)];
   const { stepper, virtualMs, livenessRate } = await performRun({

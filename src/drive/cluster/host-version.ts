@@ -1,0 +1,33 @@
+/** Says what a project's copy of a cluster host leaves untested, if a newer one has been shipped. */
+import type { HelloAnswer } from '../../trace/wire/wire.js';
+
+/** What each version of the hosts made testable, in every language unless it names one. */
+const ADDITIONS: readonly { version: number; language?: string; tests: string }[] = [
+  { version: 2, language: 'Java', tests: 'assert statements, unless java runs with -ea' },
+];
+
+/** The first hosts sent no version, but named these capabilities. Modules also name `restart`. */
+function hostVersionOf({ hostVersion, caps = {} }: HelloAnswer): number | undefined {
+  const isFirstHost =
+    ['cluster', 'crash', 'display'].every((name) => name in caps) && !('restart' in caps);
+  return hostVersion ?? (isFirstHost ? 1 : undefined);
+}
+
+export function listUntestedByHost(hello: HelloAnswer): string[] {
+  const version = hostVersionOf(hello) ?? Infinity;
+  const own = hello.implementation.language;
+  return ADDITIONS.filter(
+    (addition) => addition.version > version && (addition.language ?? own) === own,
+  ).map((addition) => `${addition.tests} (needs version ${addition.version} of the host)`);
+}
+
+export function adviseHostUpdate(hello: HelloAnswer): string[] {
+  const version = hostVersionOf(hello) ?? Infinity;
+  const latest = ADDITIONS.at(-1)!.version;
+  return version < latest
+    ? [
+        `${hello.hostVersion === undefined ? 'If the nodes run in a copied host, it' : 'The host'} is version ${version}, and this paxcheck ships version ${latest}. ` +
+          'Run "paxcheck init --template cluster", which says how to replace it.',
+      ]
+    : [];
+}

@@ -1,0 +1,90 @@
+import { describe, expect, test } from 'vitest';
+import { readSchedule, serializeSchedule } from '../../../report/schedule/schedule-file.js';
+import type { Schedule } from '../../../report/schedule/schedule.js';
+import type { NodeModule } from '../../adapter/module/node.js';
+import { recordedScheduleOf } from '../report/recorded-schedule.js';
+import type { DriveClusterOptions } from './drive.js';
+import { driveClusterModule } from './drive.js';
+
+const drive = (module: NodeModule, options: DriveClusterOptions = {}) =>
+  driveClusterModule(module, 'node', { nodes: 2, schedules: 5, runs: 20, ...options });
+
+describe('a node that decides its own name', () => {
+  /** Each node has slots of its own. It serves so many clients, and then decides only its name. */
+  const election = (reportsName: boolean, servedCount = 0): NodeModule => ({
+    profiles: ['multi'],
+    createNode: ({ node, nodes }) => {
+      let count = 0;
+      return {
+        start: () => ({ events: reportsName ? [{ kind: 'propose', value: node }] : [] }),
+        propose(request) {
+          const value = count < servedCount ? request : node;
+          const slot = nodes.length * count++ + nodes.indexOf(node) + 1;
+          return { events: [{ kind: 'decided', slot, value }] };
+        },
+        deliver: () => undefined,
+      };
+    },
+  });
+
+  test('violates validity, and is told to report its proposal', async () => {
+    const { findings, next } = await drive(election(false));
+    expect(findings).toMatchObject([{ rule: 'validity', verdict: 'unsafe' }]);
+    expect(next[0]).toContain('{"kind":"propose","value":...}');
+  });
+
+  test('conforms once it does', async () => {
+    expect(await drive(election(true))).toMatchObject({ verdict: 'conforms' });
+  });
+
+  test("is stuck if it has stopped deciding its clients' values", async () => {
+    expect((await drive(election(true, 1))).findings).toMatchObject([{ rule: 'stuck' }]);
+  });
+});
+
+describe('a node whose order of messages varies between runs', () => {
+  /** Decides the first value that it hears, which is unsafe. */
+  function varying(
+    outOf: (nodes: string[], value: unknown) => { to: string; message: unknown }[],
+  ): NodeModule {
+    let runCount = 0;
+    return {
+      capabilities: { display: true },
+      createNode: ({ node, nodes }) => {
+        if (node === 'n1') runCount++;
+        let decision: unknown;
+        return {
+          state: () => decision ?? null,
+          propose(value) {
+            const out = outOf(nodes, value);
+            return { out: runCount % 2 === 0 ? out : out.reverse() };
+          },
+          deliver(message) {
+            decision ??= (message as { value: unknown }).value;
+            return { events: [{ kind: 'decided', value: decision }] };
+          },
+        };
+      },
+    };
+  }
+
+  test('is deterministic if only the order between links varies, and its schedule replays', async () => {
+    const module = varying((nodes, value) => nodes.map((to) => ({ to, message: { value } })));
+    const report = await drive(module);
+    expect(report.nondeterminism).toBeUndefined();
+    expect(report.findings[0]!.steps!.at(-1)).toHaveProperty('state');
+    const saved = serializeSchedule(recordedScheduleOf(report.findings[0]!, report));
+    for (let attempt = 0; attempt < 2; attempt++)
+      expect(await drive(module, { replay: readSchedule(saved) as Schedule })).toMatchObject({
+        verdict: 'unsafe',
+        replay: { changed: 0, skipped: 0 },
+      });
+  });
+
+  test('is not deterministic if the order within a link varies', async () => {
+    const module = varying((_, value) =>
+      [1, 2].map((part) => ({ to: 'n1', message: { value, part } })),
+    );
+    expect((await drive(module)).nondeterminism).toContain('"part"');
+  });
+});
