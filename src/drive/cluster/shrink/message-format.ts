@@ -18,11 +18,26 @@ const isName = (value: unknown): value is string =>
 const nameOfCode = (code: unknown): string | undefined =>
   typeof code === 'number' ? `type ${code}` : undefined;
 
+/** Matches `Prepare` and `phase1a`, but no node name or slot. */
+const VARIANT_NAME = /^(\D+|\D*\d[a-z]\D*|\D*(phase|round)_?\d\D*)$/i;
+/** A variant without fields may be written as its bare name. */
+const BARE_VARIANT = /^([A-Z][a-z]{2,})+$/;
+const ENCODED_FIELD = /^(body|msg|message|payload|data|bytes)$/i;
+
+/** Returns true if a message's only field is an enum's variant, and not a piece of data. */
+function isVariant(name: string, content: unknown): boolean {
+  if (!VARIANT_NAME.test(name)) return false;
+  if (isObject(content)) return true;
+  if (ENCODED_FIELD.test(name) || CODE_FIELD.test(name)) return false;
+  return Array.isArray(content) || /^[A-Z]/.test(name);
+}
+
 /**
- * Returns the kind that a message names, as in `{"type":"prepare"}`, `{"Prepare":{...}}`,
+ * Returns the kind that a message names, as in `{"type":"prepare"}`, `{"Prepare":[0,1]}`,
  * `["prepare",1]` or `{"type":3}`. An envelope such as `{"rpc":"1.2","body":{...}}` has its body's kind.
  */
 export function kindOf(message: unknown): string | undefined {
+  if (isName(message)) return BARE_VARIANT.test(message) ? message : undefined;
   if (Array.isArray(message)) return isName(message[0]) ? message[0] : undefined;
   if (!isObject(message)) return undefined;
   for (const pattern of KIND_FIELDS) {
@@ -30,10 +45,12 @@ export function kindOf(message: unknown): string | undefined {
     if (isName(kind)) return kind;
   }
   const [name = '', ...otherNames] = Object.keys(message);
-  const isWrapper = otherNames.length === 0 && isFieldName(name) && isObject(message[name]);
+  const isWrapper = otherNames.length === 0 && isVariant(name, message[name]);
   const body = fieldOf(message, BODY_FIELD) ?? (isWrapper && fieldOf(message[name], BODY_FIELD));
-  const bodyKind = isObject(body) ? kindOf(body) : undefined;
-  return bodyKind ?? (isWrapper ? name : nameOfCode(fieldOf(message, CODE_FIELD)));
+  const ownKind = isWrapper ? name : nameOfCode(fieldOf(message, CODE_FIELD));
+  if (isObject(body)) return kindOf(body) ?? ownKind;
+  // A list in a body may also be a batch of the clients' short values.
+  return ownKind ?? kindOf(body)?.match(/^[a-z]{3}.*/i)?.[0];
 }
 
 const SLOT_FIELD = /^(slot|instance)/i;
@@ -91,7 +108,7 @@ function fieldsByPath(messages: readonly unknown[]): Map<string, Set<string>> {
 function contentOf(message: unknown): unknown {
   const kind = kindOf(message);
   if (kind === undefined) return message;
-  if (!isObject(message)) return (message as readonly unknown[]).slice(1);
+  if (!isObject(message)) return Array.isArray(message) ? message.slice(1) : null;
   if (isSameJson(Object.keys(message), [kind])) return message[kind];
   return Object.fromEntries(
     Object.entries(message)
