@@ -63,7 +63,7 @@ export async function runHandover(
   const cluster = await harness.createCluster();
   const random = new RandomChoices(harness.options.seed, 0);
   const isOver = (): boolean =>
-    cluster.recorder.consensusViolation !== undefined || network.stepCount >= MAX_STEPS;
+    cluster.recorder.shouldStop('consensus') || network.stepCount >= MAX_STEPS;
   let unsentValues: unknown[] = [];
   let hasCompleted = false;
   const network: WaveNetwork = new WaveNetwork(cluster, NO_FAULTS, random, isOver, (step) => {

@@ -21,7 +21,7 @@ export async function* splitClusterRuns(harness: ClusterHarness): AsyncGenerator
       await cluster.apply({ do: 'propose', node: node!, ...harness.nextRequest(cluster) });
       for (
         let remainingSteps = options.actions;
-        remainingSteps > 0 && cluster.recorder.consensusViolation === undefined;
+        remainingSteps > 0 && !cluster.recorder.shouldStop('consensus');
         remainingSteps--
       ) {
         if (!(await cluster.deliverOldest(1))) break;
