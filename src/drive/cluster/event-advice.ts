@@ -1,6 +1,7 @@
 /** Says what the events of a cluster's nodes leave unchecked, and which events would help. */
 import { count } from '../../base/base.js';
 import { checkProfileOf } from '../../check/profiles/profiles.js';
+import { canonicalJson } from '../../trace/wire/values.js';
 import type { HelloAnswer, TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
 import { driveProfileOf } from '../adapter/profiles.js';
 import type { ClusterCoverage } from './coverage.js';
@@ -101,6 +102,12 @@ function passesWithHistoryStamp({ events, trace }: FailedRun): boolean {
   return violations.length === 0;
 }
 
+function hasSharedBallots({ events }: FailedRun): boolean {
+  const prepares = events.map(({ event }) => event).filter((event) => event.kind === 'prepare');
+  const ballots = new Set(prepares.map(({ ballot }) => canonicalJson(ballot)));
+  return new Set(prepares.map(({ at, ballot }) => canonicalJson([at, ballot]))).size > ballots.size;
+}
+
 /** Names what an adapter may have left out, if that would explain the violated rule. */
 export function adviseDeclarations(hello: HelloAnswer, run: FailedRun): string[] {
   const { rule } = run;
@@ -111,6 +118,12 @@ export function adviseDeclarations(hello: HelloAnswer, run: FailedRun): string[]
         (driveProfileOf(hello).hasSlots && hello.noop === undefined
           ? ' If the value fills a gap, declare it as "noop" in the answer to hello.'
           : ''),
+    ];
+  if (rule === 'ballot-owned' && hasSharedBallots(run))
+    return [
+      'If nodes draw the same ballots by design, and an acceptor promises each ballot only once, ' +
+        'report no prepare events and remove "prepare" from "complete". A ballot then belongs to ' +
+        'the node that wins it.',
     ];
   if (!driveProfileOf(hello).adoptsWholeLog) return [];
   if (hello.stamp === undefined && STAMP_RULES.includes(rule) && passesWithHistoryStamp(run))

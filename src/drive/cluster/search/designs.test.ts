@@ -88,3 +88,65 @@ describe('a node whose order of messages varies between runs', () => {
     expect((await drive(module)).nondeterminism).toContain('"part"');
   });
 });
+
+describe('single-decree nodes that draw the same ballots, and promise each only once', () => {
+  const paxos = ({ reportsPrepare = false, adopts = true }): NodeModule => ({
+    complete: ['promise', 'accept', 'accepted', 'decided'],
+    links: { once: true },
+    createNode: ({ nodes }) => {
+      type Vote = { ballot: number; value: unknown };
+      let [promised, led, voteCount] = [0, 0, 0];
+      let votes: Vote[] = [];
+      let promises: Vote[][] = [];
+      let request: unknown;
+      const announce = (
+        recipients: string[],
+        event: { kind: string } & Record<string, unknown>,
+      ) => ({
+        out: recipients.map((to) => ({ to, message: event })),
+        events: event.kind !== 'prepare' || reportsPrepare ? [event] : [],
+      });
+      return {
+        propose(value) {
+          [led, request, promises, voteCount] = [Math.max(led, promised) + 1, value, [], 0];
+          return announce(nodes, { kind: 'prepare', ballot: led });
+        },
+        deliver(message, from) {
+          const {
+            kind,
+            ballot,
+            value,
+            votes: reported,
+          } = message as Vote & { kind: string; votes: Vote[] };
+          if (kind === 'prepare' && ballot > promised) {
+            promised = ballot;
+            return announce([from], { kind: 'promise', ballot, votes });
+          }
+          if (kind === 'accept' && ballot >= promised) {
+            [promised, votes] = [ballot, [{ ballot, value }]];
+            return announce([from], { kind: 'accepted', ballot, value });
+          }
+          if (kind === 'promise' && ballot === led && promises.push(reported) === nodes.length) {
+            const [highest] = adopts ? promises.flat().sort((a, b) => b.ballot - a.ballot) : [];
+            return announce(nodes, { kind: 'accept', ballot, value: highest?.value ?? request });
+          }
+          const isChosen = kind === 'accepted' && ballot === led && ++voteCount === nodes.length;
+          return isChosen ? announce([], { kind: 'decided', value }) : undefined;
+        },
+      };
+    },
+  });
+
+  test('conform after following the advice on ballot-owned', async () => {
+    const { findings, next } = await drive(paxos({ reportsPrepare: true }), { runs: 5 });
+    expect(findings).toMatchObject([{ rule: 'ballot-owned' }]);
+    expect(next[0]).toContain('report no prepare events');
+    expect(await drive(paxos({}))).toMatchObject({ verdict: 'conforms' });
+  });
+
+  test('are unsafe if a leader ignores the reported votes, although a register would too', async () => {
+    const { verdict, next } = await drive(paxos({ adopts: false }));
+    expect(verdict).toBe('unsafe');
+    expect(next[0]).toContain('If the implementation is a register');
+  });
+});
