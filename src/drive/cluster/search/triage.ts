@@ -188,7 +188,11 @@ export class FailureTriage {
     const pendingCount = this.judge.pendingViolations.length;
     const unsafe = await this.judge.examine(failure);
     if (unsafe !== undefined) return this.keepIfWorst(unsafe);
-    if (this.judge.pendingViolations.length > pendingCount) this.onChange();
+    if (this.judge.pendingViolations.length === pendingCount) return;
+    this.onChange();
+    // Its impact may stay unknown until the search ends. With `keepGoing` it is announced then.
+    const { keepGoing, notify } = this.harness.options;
+    if (pendingCount === 0 && !keepGoing) notify?.(announce(failure));
   }
 
   private async keepIfWorst(failure: Candidate): Promise<void> {
