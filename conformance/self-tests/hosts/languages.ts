@@ -18,6 +18,8 @@ interface Description {
   requires: string;
   /** Whether handlers can sleep and wait for replies. */
   canWait: boolean;
+  /** Whether `caps.cluster: false` gives each start of a node new globals. */
+  resetsGlobals?: boolean;
   /** Runs in a temporary copy of the starter, with the probe's folder copied over it. */
   probe: { build?: string; start: string };
   /** Runs in such a copy too. Here `requires` may install the tools. `npm run lint` covers JavaScript. */

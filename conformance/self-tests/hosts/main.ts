@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { inspect, parseArgs } from 'node:util';
 import { findLanguages, type Language } from './languages.js';
 import { Probe } from './probe.js';
-import { SCENARIOS, WAITING_SCENARIOS } from './scenarios.js';
+import { ISOLATED_SCENARIOS, SCENARIOS, type Scenarios, WAITING_SCENARIOS } from './scenarios.js';
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
@@ -14,27 +14,24 @@ const { values, positionals } = parseArgs({
 });
 const print = (line: string) => process.stdout.write(`${line}\n`);
 
-async function runScenarios(language: Language, folder: string): Promise<void> {
-  const scenarios = Object.entries({
-    ...SCENARIOS,
-    ...(language.canWait && WAITING_SCENARIOS),
-  }).filter(([title]) => title.includes(values.only));
-  let probe = new Probe(language.probe.start, folder);
+async function runScenarios(name: string, command: string, folder: string, all: Scenarios): Promise<void> {
+  const scenarios = Object.entries(all).filter(([title]) => title.includes(values.only));
+  let probe = new Probe(command, folder);
   let passed = 0;
   for (const [title, scenario] of scenarios) {
     try {
-      await probe.newRun();
+      await probe.newRun(1, all === ISOLATED_SCENARIOS ? [probe.n1] : undefined);
       await scenario(probe);
       passed++;
     } catch (error) {
-      print(`FAIL ${language.name}: ${title}\n${inspect(error)}`);
+      print(`FAIL ${name}: ${title}\n${inspect(error)}`);
       process.exitCode = 1;
       probe.stop();
-      probe = new Probe(language.probe.start, folder);
+      probe = new Probe(command, folder);
     }
   }
   probe.stop();
-  print(`${language.name}: ${passed} of ${scenarios.length} scenarios passed`);
+  print(`${name}: ${passed} of ${scenarios.length} scenarios passed`);
 }
 
 for (const language of findLanguages(positionals)) {
@@ -47,7 +44,9 @@ for (const language of findLanguages(positionals)) {
     cpSync(language.starterFolder, folder, { recursive: true });
     cpSync(language.probeFolder, folder, { recursive: true });
     execFileSync('bash', ['-ec', language.probe.build ?? ''], { cwd: folder, stdio: 'inherit' });
-    await runScenarios(language, folder);
+    const { name, probe, canWait, resetsGlobals } = language;
+    await runScenarios(name, probe.start, folder, { ...SCENARIOS, ...(canWait && WAITING_SCENARIOS) });
+    if (resetsGlobals) await runScenarios(`${name}, isolated`, `${probe.start} isolated`, folder, ISOLATED_SCENARIOS);
   } finally {
     rmSync(folder, { recursive: true });
   }

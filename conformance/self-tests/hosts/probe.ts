@@ -15,7 +15,7 @@ export interface Answer {
   id: number;
   ok?: boolean;
   unsupported?: boolean;
-  error?: { message: string };
+  error?: { message: string; hostLimit?: boolean };
   out: { to: string; message: unknown }[];
   events: unknown[];
   timers: { id: string; after?: number }[];
@@ -70,13 +70,13 @@ export class Probe {
     return { out: [], events: [], timers: [], ...fields, messages };
   }
 
-  async newRun(seed = 1): Promise<void> {
+  async newRun(seed = 1, nodes = [this.n1, this.n2, this.n3]): Promise<void> {
     if (this.lastId === 0)
       this.hello = { ...(await this.ask({ command: 'hello', versions: [1] })) };
     this.seed = seed;
     this.runFolder = mkdtempSync(join(this.folder, 'disk-'));
     for (const name of NODES) mkdirSync(join(this.runFolder, name));
-    for (const node of [this.n1, this.n2, this.n3]) await node.init();
+    for (const node of nodes) await node.init();
   }
 
   stop(): void {
@@ -98,6 +98,7 @@ export class ProbeNode {
   /** Sends a command to this node, and throws if the answer is an error. */
   async ask(command: string, fields: object = {}): Promise<Answer> {
     const answer = await this.probe.ask({ command, node: this.name, ...fields });
+    if (answer.error?.hostLimit) throw new Error(`The host reached a limit: ${answer.error.message}`);
     if (answer.error) throw new Error(`The host answered with an error: ${answer.error.message}`);
     for (const { id, after = 0 } of answer.timers) this.timers.set(id, this.nowMs + after);
     return answer;

@@ -363,3 +363,32 @@ export const WAITING_SCENARIOS: Scenarios = {
     deepEqual([await readAfterRestart(n1, 'a'), await readAfterRestart(n2, 'a')], [[1], [2]]);
   },
 };
+
+const COUNT: Step = { do: 'count' };
+
+/** For a process that hosts only n1, and resets its globals. */
+export const ISOLATED_SCENARIOS: Scenarios = {
+  async 'hello asks for one process per node'({ hello }) {
+    deepEqual([hello.hostVersion, hello.caps], [2, { cluster: false, crash: true, display: true }]);
+  },
+  async 'a restart resets globals, and keeps the disk and the clock'({ n1 }) {
+    deepEqual(await n1.run(write('a', 1), SYNC, COUNT, COUNT, write('b', 2), SYNC), [1, 2]);
+    await n1.restart();
+    deepEqual(await n1.run(COUNT, read('a'), read('b'), timer('a', 50, NOW)), [1, [1], [null]]);
+    const time = await n1.fireAll();
+    const random = await n1.run(RANDOM);
+    await n1.restart();
+    deepEqual(await n1.run(NOW), time);
+    notDeepEqual(await n1.run(RANDOM), random);
+  },
+  async 'a new run resets globals and the disk, also after an error'(probe) {
+    await rejects(probe.n1.run(write('a', 1), SYNC, COUNT, FAIL), FAILURE);
+    await probe.newRun(1, [probe.n1]);
+    deepEqual(await probe.n1.run(COUNT, read('a')), [1, [null]]);
+  },
+  async 'a node can print, and propose a value of its own'(probe) {
+    const value = [{ do: 'print', text: 'printed by n1' }, { do: 'propose', value: 'x' }];
+    deepEqual((await probe.n1.ask('propose', { value })).events, [{ kind: 'propose', value: 'x' }]);
+    match(probe.stderr, /printed by n1/);
+  },
+};

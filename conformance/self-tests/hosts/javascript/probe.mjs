@@ -10,7 +10,10 @@ import { serve } from './paxos-cluster/host.mjs';
  * }} Step
  */
 
-await serve({ name: 'probe' }, (host) => {
+let count = 0;
+const caps = process.argv.includes('isolated') ? { cluster: false } : {};
+
+await serve({ name: 'probe', caps }, (host) => {
   /** @type {unknown[]} */
   let requestFields = [];
   /** @param {unknown} value */
@@ -21,6 +24,8 @@ await serve({ name: 'probe' }, (host) => {
     send: ({ to, body }) => host.send(to, body),
     identify: () => note({ id: host.id, nodes: host.nodes, dir: host.dir }),
     request: () => note(requestFields),
+    count: () => note(++count),
+    propose: ({ value }) => host.report.propose(value),
     now: () => note(new Date().getTime()),
     random: () => note(Math.random()),
     setTimer: ({ name, ms, steps }) => host.setTimer(name, ms, () => run(steps)),

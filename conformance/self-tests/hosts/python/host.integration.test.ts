@@ -1,4 +1,4 @@
-// What only the Python host has to handle: asyncio's timers and the garbage collector.
+// What only the Python host has to handle: asyncio's timers and tasks, blocking, and the garbage collector.
 import { spawnSync } from 'node:child_process';
 import { cpSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -8,6 +8,7 @@ import { findLanguages } from '../languages.js';
 import { Probe, type ProbeNode } from '../probe.js';
 
 const python = findLanguages(['python'])[0]!;
+const hasTaskGroups = spawnSync('python3', ['-c', 'from asyncio import TaskGroup']).status === 0;
 
 /** Starts a node that runs these lines on each request. */
 async function nodeThatRuns(...lines: string[]): Promise<ProbeNode> {
@@ -15,8 +16,16 @@ async function nodeThatRuns(...lines: string[]): Promise<ProbeNode> {
   cpSync(join(python.starterFolder, 'paxos-cluster'), folder, { recursive: true });
   writeFileSync(
     join(folder, 'main.py'),
-    `import asyncio, gc, os, time, weakref
+    `import asyncio, gc, os, threading, time, weakref
 from paxos_host import serve
+class Nack(Exception):
+    pass
+async def fail(error, seconds=1):
+    await asyncio.sleep(seconds)
+    raise error
+def calls():
+    errors = [ConnectionError, Nack, RuntimeError, ValueError, asyncio.TimeoutError]
+    return [asyncio.create_task(fail(e, 9 - i)) for i, e in enumerate(errors)]
 class Node:
     def __init__(self, host):
         self.host = host
@@ -54,6 +63,56 @@ describe.runIf(spawnSync('bash', ['-c', python.requires]).status === 0)('the Pyt
     );
     await node.run();
     expect(await node.fireAll()).toEqual(Array(20).fill(true));
+  });
+
+  async function expectToFinish(...lines: string[]): Promise<void> {
+    const node = await nodeThatRuns(...lines, 'self.note("done")');
+    await node.run();
+    expect(await node.fireAll()).toEqual(['done']);
+  }
+
+  test.each([
+    ['await asyncio.gather(*calls(), fail(KeyError), return_exceptions=True)'],
+    ['await asyncio.wait(calls())'],
+    ['await asyncio.wait(calls(), return_when=asyncio.FIRST_COMPLETED)'],
+    ['await asyncio.wait(map(asyncio.shield, calls()), timeout=6)'],
+    ['try: await next(asyncio.as_completed(calls()))', 'except Exception: pass'],
+    ['for call in calls():', '    try: await call', '    except Exception: pass'],
+    ['try: await asyncio.wait_for(asyncio.shield(fail(Nack, 2)), 1)', 'except Exception: pass'],
+    ['asyncio.create_task(fail(ConnectionError))', 'await asyncio.sleep(2)'],
+  ])('a node may collect or abandon calls that fail: %s', expectToFinish);
+
+  test.runIf(hasTaskGroups).each([1, 3])('a TaskGroup may fail or time out after %i s', (seconds) =>
+    expectToFinish(
+      'try:',
+      '    async with asyncio.timeout(2), asyncio.TaskGroup() as group:',
+      `        group.create_task(fail(ValueError, ${seconds}))`,
+      '        group.create_task(fail(Nack, 5))',
+      'except* (ValueError, TimeoutError): pass',
+    ),
+  );
+
+  test.each([
+    ['asyncio.create_task(fail(AssertionError))', /an error: AssertionError/],
+    ['asyncio.create_task(fail(RuntimeError))', /an error: RuntimeError/],
+    ['self.task = asyncio.create_task(fail(KeyError))', /an error: KeyError/],
+    ['asyncio.create_task(fail(TypeError)).add_done_callback(set().discard)', /an error: TypeError/],
+    ['await asyncio.wait([asyncio.create_task(fail(NameError, 2))], timeout=1)', /an error: NameError/],
+    ['await asyncio.gather(fail(AssertionError), return_exceptions=True)', /an error: AssertionError/],
+    ['await fail(Nack)', /an error: Nack/],
+    ['time.sleep(1)', /a limit: .*asyncio.sleep/],
+    ['threading.Thread().start()', /a limit: .*use tasks/],
+    ['lock = threading.Lock(); lock.acquire(); lock.acquire()', /a limit: .*asyncio's locks/],
+  ])('tells a bug from a limit of the host: %s', async (line, message) => {
+    const node = await nodeThatRuns(line);
+    await expect(node.run().then(() => node.fireAll())).rejects.toThrow(message);
+  });
+
+  test('a host that a global keeps across a restart names the option for globals', async () => {
+    const node = await nodeThatRuns('globals().setdefault("first", self).note(1)');
+    await node.run();
+    await node.restart();
+    await expect(node.run()).rejects.toThrow(/a limit: .*"cluster": False/);
   });
 
   test("a crashed node's finalizer does not write after its restart", async () => {

@@ -1,8 +1,12 @@
 """A node that runs the steps in its requests, as the README of these tests says."""
 
 import asyncio
+import itertools
+import sys
 
 from paxos_host import Host, Json, Request, serve
+
+counter = itertools.count(1)
 
 
 class Probe:
@@ -39,6 +43,10 @@ class Probe:
                 self.note({"id": host.id, "nodes": host.nodes, "dir": host.dir})
             case "request":
                 self.note([self.request.op, self.request.does, self.request.expected])
+            case "count":
+                self.note(next(counter))
+            case "propose":
+                host.report.propose(step["value"])
             case "now":
                 self.note(host.now())
             case "random":
@@ -97,4 +105,5 @@ class Probe:
         report.decided("x", slot)
 
 
-serve({"name": "probe"}, Probe)
+caps = {"cluster": False} if "isolated" in sys.argv else {}
+serve({"name": "probe", "caps": caps}, Probe)

@@ -14,11 +14,13 @@ import java.util.stream.Stream;
 
 /** Runs the steps that the README of the host tests lists. */
 final class Probe implements Host.Node {
+  private static int count;
   private final Host host;
   private Host.Request latest;
 
   public static void main(String[] args) throws IOException, InterruptedException {
-    Host.serve(Map.of("name", "probe"), Probe::new);
+    var caps = List.of(args).contains("isolated") ? Map.of("cluster", false) : Map.of();
+    Host.serve(Map.of("name", "probe", "caps", caps), Probe::new);
   }
 
   Probe(Host host) {
@@ -59,6 +61,8 @@ final class Probe implements Host.Node {
       case "identify" ->
           note(Host.object("id", host.id, "nodes", host.nodes, "dir", host.dir.toString()));
       case "request" -> note(Arrays.asList(latest.op(), latest.does(), latest.expected()));
+      case "count" -> note(++count);
+      case "propose" -> host.report.propose(step.get("value"));
       case "now" -> note(host.now());
       case "random" -> note(host.random.nextInt());
       case "setTimer" ->
@@ -68,7 +72,10 @@ final class Probe implements Host.Node {
       case "event" ->
           host.report.event(step.get("kind").asText(), namesAndValues(step.get("fields")));
       case "print" -> System.out.println(step.get("text").asText());
-      case "fail" -> throw new AssertionError(step.get("text").asText());
+      case "fail" -> {
+        // The probe starts without -ea, so the host must enable this.
+        assert false : step.get("text").asText();
+      }
       case "write" -> host.disk.write(key, step.get("value"));
       case "read" ->
           note(Collections.singletonList(host.disk.read(key, JsonNode.class).orElse(null)));

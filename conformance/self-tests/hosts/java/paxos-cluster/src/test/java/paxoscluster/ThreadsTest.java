@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 /** What only the Java host must handle: locks, and threads that it does not control. */
 class ThreadsTest {
   private static Process process;
+  private static Host firstHost;
   private static int runCount;
 
   record Subject(Host host, Host.Mutex mutex, ReentrantLock lock) implements Host.Node {
@@ -53,6 +54,12 @@ class ThreadsTest {
         }
         case "sleep" -> Thread.sleep(Long.MAX_VALUE);
         case "join" -> host.callAsync("n1", "hello", 10).join();
+        case "mistake" -> host.callAsync("n1", 1, 10).handle((reply, error) -> reply.asInt());
+        case "abandon" -> host.callAsync("n1", 1, 10).thenApply(JsonNode::asInt);
+        case "static" -> {
+          firstHost = firstHost == null ? host : firstHost;
+          firstHost.send("n1", "hello");
+        }
         case "catch" -> ignoreEverything();
         case "count" -> host.send("n1", Thread.activeCount());
         default -> throw new IllegalArgumentException(request.toString());
@@ -130,6 +137,25 @@ class ThreadsTest {
   }
 
   @Test
+  void reportsMistakesInCallbacksButNotAbandonedCalls() throws IOException {
+    request("abandon");
+    assertTrue(ask("fire", "timer", "call:n1#1").has("out"));
+    request("mistake");
+    JsonNode answer = ask("fire", "timer", "call:n1#1");
+    assertTrue(answer.at("/error/message").asText().contains("NullPointerException"));
+    assertTrue(answer.at("/error/hostLimit").isMissingNode());
+  }
+
+  @Test
+  void namesTheOptionForStaticFields() throws IOException {
+    request("static");
+    newRun();
+    JsonNode answer = request("static");
+    assertTrue(answer.at("/error/message").asText().contains("Map.of(\"cluster\", false)"));
+    assertTrue(answer.at("/error/hostLimit").asBoolean());
+  }
+
+  @Test
   void leaksNoThreads() throws IOException {
     for (int run = 0; run < 5000; run++) {
       request("mutex");
@@ -140,6 +166,7 @@ class ThreadsTest {
   }
 
   private static void assertAdvises(String advice, JsonNode answer) {
+    assertTrue(answer.at("/error/hostLimit").asBoolean(), answer::toString);
     String message = answer.at("/error/message").asText();
     assertTrue(message.contains(advice) && message.contains("ThreadsTest.java"), answer::toString);
   }

@@ -44,7 +44,7 @@ import java.util.stream.Stream;
  *
  * <p>Each handler runs as a task on its own thread. Only one task runs at a time, until it ends or
  * waits in this class, so runs are repeatable, and data races are not tested. The host cannot
- * control the following, and fails the test if it notices one of the first four:
+ * control the following, and stops the test if it notices one of the first four:
  *
  * <ul>
  *   <li>Your own threads and executors: use {@link #spawn}. {@code host::spawn} is an Executor.
@@ -54,11 +54,14 @@ import java.util.stream.Stream;
  *       stay.
  *   <li>Sockets, real clocks, unseeded random numbers, and the order of {@code Set.of}, {@code
  *       Map.of} and identity hashes.
- *   <li>Static fields, thread-locals and real files. They survive a crash, so a missing sync goes
- *       unnoticed, and a crashed task's finally blocks can still change them.
+ *   <li>Real files. They survive a crash, so a missing sync goes unnoticed, and a crashed task's
+ *       finally blocks can still change them.
+ *   <li>Static fields, unless you set the option that {@link #serve} describes.
  * </ul>
  */
 public final class Host {
+  private static final int HOST_VERSION = 2;
+
   /** A node's handlers. Each may wait, and an exception fails the test. */
   public interface Node {
     /** Handles a client's request. */
@@ -113,6 +116,15 @@ public final class Host {
     }
   }
 
+  /** The node did something that may be correct, but that cannot be simulated. */
+  private static final class Limit extends IllegalStateException {
+    private static final long serialVersionUID = 1;
+
+    Limit(String advice, Throwable cause) {
+      super(advice, cause);
+    }
+  }
+
   /** Converts messages, events and stored values, including their private fields. */
   public static final ObjectMapper JSON =
       new ObjectMapper().setVisibility(PropertyAccessor.FIELD, Visibility.ANY);
@@ -121,6 +133,9 @@ public final class Host {
   // About a second, which is half the time that paxcheck waits for an answer.
   private static final int MAX_BLOCKED_POLLS = 50;
   private static final int MAX_CRASHED_THROWS = 1000;
+  private static final String OUTSIDE_TASK_ADVICE =
+      "The host was used outside its node's tasks. Start threads with host.spawn. For state in"
+          + " static fields, add \"caps\", Map.of(\"cluster\", false) to the options.";
   private static final ExecutorService threads = Executors.newCachedThreadPool();
   private static final AtomicReference<Throwable> failure = new AtomicReference<>();
 
@@ -140,6 +155,7 @@ public final class Host {
   private final Map<String, Timer> timers = new HashMap<>();
   private final Map<String, Long> newTimerDelays = new LinkedHashMap<>();
   private final Map<String, Call> calls = new HashMap<>();
+  private final List<Stage<?>> stages = new ArrayList<>();
   private volatile Task running;
   private Node node;
   private ObjectNode answer;
@@ -166,13 +182,19 @@ public final class Host {
   /**
    * Hosts all nodes until paxcheck stops, then exits. The options are {@code name} and the fields
    * of the driver protocol's {@code hello}. For a node without a disk, include {@code "caps",
-   * Map.of("crash", false)}.
+   * Map.of("crash", false)}. For one with state in static fields, include {@code "caps",
+   * Map.of("cluster", false)}: each start then loads your classes anew, and runs main again.
    */
   public static void serve(Map<String, ?> options, NodeFactory createNode)
       throws IOException, InterruptedException {
+    if (createNode.getClass().getClassLoader() instanceof Reloader reloader) {
+      reloader.factory = createNode;
+      throw new Crashed(); // Ends the repeated main, since serve never returns.
+    }
     var input = new BufferedReader(new InputStreamReader(System.in, UTF_8));
     var output = new FileOutputStream(FileDescriptor.out);
     System.setOut(System.err);
+    NodeFactory factory = prepareFactory(createNode, hello(options).at("/caps/cluster").asBoolean());
     Map<String, Host> hosts = new HashMap<>();
     for (String line = input.readLine(); line != null; line = input.readLine()) {
       JsonNode command = JSON.readTree(line);
@@ -190,7 +212,7 @@ public final class Host {
               }
               Host host = new Host(command, previous);
               hosts.put(id, host);
-              yield host.step(() -> host.node = Objects.requireNonNull(createNode.create(host)))
+              yield host.step(() -> host.node = Objects.requireNonNull(factory.create(host)))
                   .put("ok", true);
             }
             case "crash" -> {
@@ -209,12 +231,34 @@ public final class Host {
         var trace = new StringWriter();
         error.printStackTrace(new PrintWriter(trace));
         answer = object("error", object("message", trace.toString()));
+        if (error instanceof Limit) {
+          answer.withObjectProperty("error").put("hostLimit", true);
+        }
       }
       answer.set("id", command.get("id"));
       System.err.flush();
       output.write((answer + "\n").getBytes(UTF_8));
     }
     System.exit(0);
+  }
+
+  /** Enables assertions, and gives each start its own static fields unless the JVM is shared. */
+  private static NodeFactory prepareFactory(NodeFactory createNode, boolean isShared) {
+    Class<?> main =
+        StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE)
+            .walk(frames -> frames.filter(f -> f.getMethodName().equals("main")).findFirst())
+            .<Class<?>>map(StackWalker.StackFrame::getDeclaringClass)
+            .orElse(createNode.getClass());
+    // It is too late to enable the assertions of a class that is already running.
+    boolean skipsAssertions =
+        !main.desiredAssertionStatus()
+            && Stream.of(main.getDeclaredFields())
+                .anyMatch(field -> field.getName().equals("$assertionsDisabled"));
+    main.getClassLoader().setDefaultAssertionStatus(true);
+    if (!isShared) {
+      return host -> new Reloader(main).runMain().create(host);
+    }
+    return skipsAssertions ? new Reloader(main).runMain() : createNode;
   }
 
   /**
@@ -257,12 +301,13 @@ public final class Host {
 
   /**
    * Starts a call without waiting. The future ends with the reply or a TimeoutException. An
-   * exception in one of its callbacks fails the test only if you await the result.
+   * assertion or a mistake such as a NullPointerException in one of its callbacks fails the test;
+   * other exceptions do so only if you await the result.
    */
   public CompletableFuture<JsonNode> callAsync(String to, Object body, long timeoutMillis) {
     String rpc = incarnation + "." + ++callCount;
     send(to, object("rpc", rpc, "body", body));
-    var call = new Call(freeTimerName("call:" + to), new CompletableFuture<>());
+    var call = new Call(freeTimerName("call:" + to), new Stage<>());
     calls.put(rpc, call);
     setTimer(
         call.timer(),
@@ -390,6 +435,11 @@ public final class Host {
 
   /** The events that paxcheck checks. Single-decree nodes use the methods without a slot. */
   public final class Report {
+    /** The node proposes a value of its own, which no client has requested. */
+    public void propose(Object value) {
+      event("propose", "value", value);
+    }
+
     /** The node starts phase 1. */
     public void prepare(Object ballot) {
       event("prepare", "ballot", ballot);
@@ -483,11 +533,13 @@ public final class Host {
 
   private static ObjectNode hello(Map<String, ?> options) {
     ObjectNode hello = object("version", 1, "roles", List.of("node"), "name", "node");
+    hello.put("hostVersion", HOST_VERSION);
     hello.set("complete", encode(List.of("prepare", "promise", "accept", "accepted", "decided")));
     options.forEach((name, value) -> hello.set(name, encode(value)));
     hello.putIfAbsent("implementation", object("name", hello.remove("name"), "language", "Java"));
-    hello.withObjectProperty("caps").put("cluster", true).putIfAbsent("crash", encode(true));
-    hello.withObjectProperty("caps").putIfAbsent("display", encode(true));
+    for (String capability : List.of("cluster", "crash", "display")) {
+      hello.withObjectProperty("caps").putIfAbsent(capability, encode(true));
+    }
     return hello;
   }
 
@@ -572,6 +624,8 @@ public final class Host {
     } catch (RuntimeException | AssertionError conditionError) {
       fail(conditionError);
     }
+    stages.forEach(Stage::reportHiddenBug);
+    stages.removeIf(Stage::isDone);
     newTimerDelays.forEach(
         (name, delay) ->
             answer.withArrayProperty("timers").addObject().put("id", name).put("after", delay));
@@ -600,16 +654,106 @@ public final class Host {
     } else if (hasCrashed) {
       throw new Crashed();
     } else {
-      var error =
-          new IllegalStateException(
-              "The host was used outside its node's tasks. Start threads with host.spawn.");
+      var error = new Limit(OUTSIDE_TASK_ADVICE, null);
       fail(error);
       throw error;
     }
   }
 
   private static void fail(Throwable error) {
-    failure.compareAndSet(null, error);
+    // A live task gets Crashed only from the host of an earlier start.
+    failure.compareAndSet(null, error instanceof Crashed ? new Limit(OUTSIDE_TASK_ADVICE, error) : error);
+  }
+
+  /** A call's future or one derived from it, which would swallow its callback's exception. */
+  private final class Stage<T> extends CompletableFuture<T> {
+    private boolean isObserved;
+
+    @Override
+    public <U> CompletableFuture<U> newIncompleteFuture() {
+      isObserved = true;
+      var next = new Stage<U>();
+      stages.add(next);
+      return next;
+    }
+
+    @Override
+    public T join() {
+      isObserved = true;
+      return super.join();
+    }
+
+    void reportHiddenBug() {
+      if (!isCompletedExceptionally() || isCancelled()) {
+        return;
+      }
+      try {
+        super.join();
+      } catch (CompletionException wrapper) {
+        Throwable error = wrapper.getCause();
+        boolean isMistake =
+            error instanceof NullPointerException
+                || error instanceof ClassCastException
+                || error instanceof IndexOutOfBoundsException
+                || error instanceof ArithmeticException;
+        if (error instanceof AssertionError || (isMistake && !isObserved)) {
+          fail(error);
+        }
+      }
+    }
+  }
+
+  /** Loads the program again, with assertions enabled and with new static fields. */
+  private static final class Reloader extends ClassLoader {
+    private final String mainName;
+    private NodeFactory factory;
+
+    Reloader(Class<?> main) {
+      super(main.getClassLoader());
+      mainName = main.getName();
+      setDefaultAssertionStatus(true);
+    }
+
+    /** Returns the factory that the new copy of main passes to serve. */
+    NodeFactory runMain() {
+      String[] words = System.getProperty("sun.java.command", "").split(" ");
+      Object arguments = Stream.of(words).skip(1).toArray(String[]::new);
+      Thread.currentThread().setContextClassLoader(this);
+      Throwable cause = null;
+      try {
+        var main = loadClass(mainName).getDeclaredMethod("main", String[].class);
+        main.setAccessible(true);
+        main.invoke(null, arguments);
+      } catch (ReflectiveOperationException | LinkageError error) {
+        cause = error;
+      }
+      if (factory == null) {
+        throw new Limit("Call Host.serve from a main(String[]) that can run repeatedly.", cause);
+      }
+      return factory;
+    }
+
+    @Override
+    protected synchronized Class<?> loadClass(String name, boolean resolve)
+        throws ClassNotFoundException {
+      Class<?> loaded = findLoadedClass(name);
+      if (loaded != null) {
+        return loaded;
+      }
+      Class<?> original = getParent().loadClass(name);
+      // The node and the host must agree on the types that they exchange.
+      if (original.getClassLoader() != getParent()
+          || original.getNestHost() == Host.class
+          || name.startsWith("com.fasterxml.jackson.")) {
+        return original;
+      }
+      try (var file = getResourceAsStream(name.replace('.', '/') + ".class")) {
+        byte[] code = file.readAllBytes();
+        return defineClass(name, code, 0, code.length, original.getProtectionDomain());
+      } catch (IOException error) {
+        throw new ClassNotFoundException(name, error);
+      }
+    }
   }
 
   /** A thread that runs only while the main thread waits for it in takeTurn. */
@@ -647,9 +791,9 @@ public final class Host {
     void unwind() {
       if (++crashedThrows > MAX_CRASHED_THROWS) {
         fail(
-            new IllegalStateException(
+            new Limit(
                 "A task keeps running after a crash. Rethrow Host.Crashed where you catch"
-                    + " Throwable."));
+                    + " Throwable.", null));
         // Java cannot kill a thread, so this one waits for a turn that never comes.
         turnEnded.release();
         turnStarted.acquireUninterruptibly();
@@ -659,6 +803,9 @@ public final class Host {
 
     private void run() {
       thread = Thread.currentThread();
+      if (node != null) {
+        thread.setContextClassLoader(node.getClass().getClassLoader());
+      }
       try {
         action.run();
       } catch (Throwable error) {
@@ -670,7 +817,7 @@ public final class Host {
       }
     }
 
-    /** Abandons the task, and fails the test, if it waits for something outside the host. */
+    /** Abandons the task, and stops the test, if it waits for something outside the host. */
     private void awaitEndOfTurn() throws InterruptedException {
       int blockedPolls = 0;
       while (!turnEnded.tryAcquire(POLL_MILLIS, TimeUnit.MILLISECONDS)) {
@@ -683,7 +830,7 @@ public final class Host {
         String problem = diagnose(info, ++blockedPolls);
         // The turn may have ended since the poll.
         if (problem != null && turnEnded.availablePermits() == 0) {
-          var error = new IllegalStateException(problem);
+          var error = new Limit(problem, null);
           error.setStackTrace(info.getStackTrace());
           fail(error);
           // Whatever the task does once it wakes up must not count.

@@ -42,6 +42,7 @@ class PaxosClusterTest {
     arguments.addAll(List.of(options));
     arguments.add("--");
     arguments.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    arguments.add("-ea");
     // In a test this short, the optimising compiler costs more time than it saves.
     arguments.add("-XX:TieredStopAtLevel=1");
     arguments.addAll(
