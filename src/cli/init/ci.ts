@@ -25,6 +25,8 @@ export interface CiJob extends Project {
   readonly name: string;
   /** The shell command that installs paxcheck. */
   readonly install: string;
+  /** True if a failing test saves a schedule, which the job must keep. */
+  readonly savesSchedule: boolean;
 }
 
 const yamlScalar = (text: string): string => stringify(text, { lineWidth: 0 }).trimEnd();
@@ -144,16 +146,34 @@ function gitlabJob(name: string, image: string, commands: readonly string[]): st
   return `${name}:\n  image: ${image}\n  script:\n${script.join('')}`;
 }
 
+/** Each language's test saves the schedule in its own working directory. */
+const SAVED_SCHEDULES = '**/paxos-failure*.json';
+
+/** A search that is cancelled or times out may have saved a failure too. */
+const GITHUB_UPLOAD = `      - uses: actions/upload-artifact@v4
+        if: failure() || cancelled()
+        with:
+          name: paxos-failure
+          path: '${SAVED_SCHEDULES}'
+          if-no-files-found: ignore
+`;
+
+const GITLAB_UPLOAD = `  artifacts:
+    when: on_failure
+    paths: ['${SAVED_SCHEDULES}']
+`;
+
 export const CI_JOB_GENERATORS: Readonly<Record<CiService, (job: CiJob) => string>> = {
   github: (job) =>
-    githubWorkflow(job.name, job, true, jobCommands(job, '--strict --format github')),
+    githubWorkflow(job.name, job, true, jobCommands(job, '--strict --format github')) +
+    (job.savesSchedule ? GITHUB_UPLOAD : ''),
   gitlab: (job) =>
     gitlabJob(job.name, NODE_IMAGE, [
       ...(GITLAB_TOOLS[job.language] ?? []),
       ...selectGoToolchain(job.starter),
       ...enterProject(job),
       ...jobCommands(job, '--strict'),
-    ]),
+    ]) + (job.savesSchedule ? GITLAB_UPLOAD : ''),
 };
 
 interface VectorJob extends Project {

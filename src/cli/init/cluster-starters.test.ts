@@ -20,9 +20,24 @@ it.each(['python', 'go', 'rust', 'java', 'typescript', 'javascript'])(
       expect(written).toContainEqual(expect.stringMatching(file));
     expect(next.at(-2)).toContain('PAXCHECK');
     const { jobs } = parse(workflowIn(options.dir));
-    expect(jobs['paxos-cluster'].steps.at(-1).run).toContain(`\n${next.at(-1)!}\n`);
+    expect(jobs['paxos-cluster'].steps.at(-2).run).toContain(`\n${next.at(-1)!}\n`);
   },
 );
+
+it('uploads the schedule of a failed job', async () => {
+  const options = { dir: createProject({}), language: 'go', what: 'cluster' } as const;
+  await initProject({ ...options, ci: 'github' });
+  expect(parse(workflowIn(options.dir)).jobs['paxos-cluster'].steps.at(-1)).toMatchObject({
+    uses: expect.stringContaining('actions/upload-artifact@'),
+    if: 'failure() || cancelled()',
+    with: { path: '**/paxos-failure*.json' },
+  });
+  const { gitlab } = await initProject({ ...options, ci: 'gitlab' });
+  expect(parse(gitlab!)['paxos-cluster'].artifacts).toEqual({
+    when: 'on_failure',
+    paths: ['**/paxos-failure*.json'],
+  });
+});
 
 it('gives CI a recent Go, whatever go.mod says', async () => {
   const dir = createProject({ 'go.mod': 'module m\ngo 1.21\n' });

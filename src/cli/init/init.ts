@@ -54,6 +54,8 @@ const HELP: HelpPage = {
       'acceptor with an adapter for "paxcheck drive". C has only the "acceptor" template.',
     'The "cluster" template is a host that connects nodes to the cluster simulator, a sample node ' +
       'and a test. Its CI job, .github/workflows/paxos-cluster.yml on GitHub, runs only that test.',
+    'If an existing host, runner or logger differs from the shipped one, init says so. To replace ' +
+      'it, delete that file and run init again.',
     '--ci github writes .github/workflows/paxcheck.yml, and --ci gitlab prints a job. With the "logs" ' +
       "template, the job runs all of the project's tests and checks their traces. The job fails if " +
       'no test other than the sample wrote a trace.',
@@ -174,6 +176,7 @@ export async function initProject(
           relativePath,
           starter,
           install,
+          savesSchedule: what === 'cluster',
         });
   const neededArchive = job === undefined ? undefined : archive;
   if (ciService === 'github' && job !== undefined)
@@ -240,8 +243,9 @@ const NEXT_STEP: Readonly<Record<StarterKind, string>> = {
     'To keep a failure as a regression test, move paxos-failure.json into paxos-schedules/.',
 };
 
-function printResult({ what, written, kept, setup = [], next, gitlab, archive }: InitResult): void {
-  printFiles({ written, kept });
+function printResult(result: InitResult): void {
+  const { what, written, setup = [], next, gitlab, archive } = result;
+  printFiles(result);
   if (gitlab !== undefined) print(`\nAdd this job to .gitlab-ci.yml:\n\n${gitlab.trimEnd()}`);
   for (const change of setup) print(`\n${change}`);
   print(`\nRun next:\n${next.map((line) => `  ${line}`).join('\n')}`);

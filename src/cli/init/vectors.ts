@@ -154,7 +154,7 @@ export function printVectorsResult(result: VectorResult): void {
   const hasKeptVectors = result.kept.some(isVectorFile);
   // Kept files may come from an earlier model, so the new coverage would not describe them.
   if (model !== undefined && !hasKeptVectors) print(`${model.coverage.join('\n')}\n`);
-  printFiles({ written: summarize(result.written), kept: summarize(result.kept) });
+  printFiles({ ...result, written: summarize(result.written), kept: summarize(result.kept) });
   if (gitlab !== undefined) print(`\nAdd this job to .gitlab-ci.yml:\n\n${gitlab.trimEnd()}`);
   for (const change of setup) print(`\n${change}`);
   print(`\nRun next:\n${next.map((line) => `  ${line}`).join('\n')}`);

@@ -4,17 +4,23 @@ import { dirname, join } from 'node:path';
 import { print } from '../terminal/print.js';
 import { packagePath } from '../terminal/shipped.js';
 import { UsageError } from '../../base/usage-error.js';
+import { describeDifference, differenceOf, isLibraryTemplate } from './library-files.js';
+import type { DifferingFile } from './library-files.js';
+import { readProjectFile } from './project.js';
 import type { Starter } from './starter.js';
 
 export interface NewFile {
   readonly path: string;
   readonly text: string;
+  readonly isLibrary?: boolean;
 }
 
 export interface WrittenFiles {
   readonly written: readonly string[];
   /** The files that already existed and were left unchanged. */
   readonly kept: readonly string[];
+  /** The kept hosts, runners and loggers that differ from the shipped ones. */
+  readonly differing: readonly DifferingFile[];
 }
 
 export function requireProjectFolder(dir: string): void {
@@ -30,6 +36,7 @@ export const filesOf = ({ files, adaptText = (text) => text }: Starter, dir: str
   files.map(([sourcePath, targetPath]) => ({
     path: join(dir, targetPath),
     text: adaptText(readFileSync(packagePath(`conformance/${sourcePath}`), 'utf8')),
+    isLibrary: isLibraryTemplate(sourcePath),
   }));
 
 /** Creates the file and returns true, or returns false if it already exists. */
@@ -48,14 +55,25 @@ function writeIfAbsent(path: string, text: string): boolean {
   }
 }
 
+function compareWithKept({ path, text }: NewFile): DifferingFile[] {
+  const reason = differenceOf(readProjectFile('', path) ?? '', text);
+  return reason === undefined ? [] : [{ path, reason }];
+}
+
 export function writeNewFiles(files: readonly NewFile[]): WrittenFiles {
   const written = files
     .filter(({ path, text }) => writeIfAbsent(path, text))
     .map(({ path }) => path);
-  return { written, kept: files.map(({ path }) => path).filter((path) => !written.includes(path)) };
+  const kept = files.filter(({ path }) => !written.includes(path));
+  return {
+    written,
+    kept: kept.map(({ path }) => path),
+    differing: kept.filter(({ isLibrary }) => isLibrary === true).flatMap(compareWithKept),
+  };
 }
 
-export function printFiles({ written, kept }: WrittenFiles): void {
+export function printFiles({ written, kept, differing }: WrittenFiles): void {
   for (const path of written) print(`Created  ${path}`);
   for (const path of kept) print(`Kept     ${path} (already exists)`);
+  for (const file of differing) print(`\n${describeDifference(file)}`);
 }
