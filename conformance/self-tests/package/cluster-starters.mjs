@@ -1,5 +1,6 @@
 // Lints each cluster starter, and runs the test that `paxcheck init` generates: it must pass, find
-// each planted bug, and replay a saved failure. Needs the TypeScript loader.
+// each planted bug, print a command that reproduces it, and replay a saved failure. Needs the
+// TypeScript loader.
 // Arguments: PAXCHECK [LANGUAGE...]
 import assert from 'node:assert/strict';
 import { cpSync, readFileSync, writeFileSync } from 'node:fs';
@@ -42,6 +43,14 @@ function withEdits(folder, [edit, ...others], action) {
   writeFileSync(path, original);
 }
 
+/** Runs the report's command once the test has ended, in the folder that holds the schedule. */
+function checkReproduceLine(shell, report, folder) {
+  const command = /Reproduce: (.*)/.exec(report)?.[1];
+  assert(command !== undefined, `The test must print a "Reproduce" line:\n${report}`);
+  const output = shell.run(`paxcheck() { "$PAXCHECK" "$@"; }\ncd '${folder}'\n${command}`, 1);
+  assert.match(output, /^UNSAFE/m, `${command} must reproduce the failure:\n${output}`);
+}
+
 function checkGeneratedTest(shell, { name, test, faults }) {
   function expectViolation(fault) {
     const output = shell.run(
@@ -54,13 +63,14 @@ function checkGeneratedTest(shell, { name, test, faults }) {
   for (const fault of FAULTS) {
     withEdits(shell.folder, faults[fault], () => {
       shell.run('find . -name paxos-failure.json -delete');
-      expectViolation(fault);
+      const report = expectViolation(fault);
       const failure = shell.run('find . -name paxos-failure.json').trim();
       assert(failure !== '', `The test must save a schedule for "${fault}".`);
       console.log(`${name}: found "${fault}"`);
       if (fault !== FAULTS.at(-1)) return;
 
       const path = join(shell.folder, failure);
+      checkReproduceLine(shell, report, dirname(path));
       cpSync(path, join(dirname(path), 'paxos-schedules', SAVED_SCHEDULE));
       const output = expectViolation(fault);
       assert(output.includes(SAVED_SCHEDULE), `The test must replay the schedule:\n${output}`);

@@ -67,7 +67,7 @@ impl Probe {
                 host.disk.write(text("key"), json!([1]));
                 host.disk.read(text("key"))[0] = json!(3);
             }
-            other => panic!("unknown step {other}"),
+            other => panic!("unknown step {}", other),
         }
     }
 }

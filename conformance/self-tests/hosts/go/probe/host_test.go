@@ -28,6 +28,7 @@ type outcome struct {
 	notes  []int64
 	timers []string
 	stderr string
+	limit  string
 }
 
 func play(commands ...Fields) (result outcome) {
@@ -43,7 +44,14 @@ func play(commands ...Fields) (result outcome) {
 		answer := Decode[struct {
 			Out    []struct{ Message int64 }
 			Timers []timerRequest
+			Error  struct {
+				Message   string
+				HostLimit bool
+			}
 		}](line)
+		if answer.Error.HostLimit {
+			result.limit = answer.Error.Message
+		}
 		for _, sent := range answer.Out {
 			result.notes = append(result.notes, sent.Message)
 		}
@@ -76,8 +84,15 @@ func TestPackageTimeFollowsTheVirtualClock(t *testing.T) {
 func TestMutexHeldAcrossAWaitIsExplained(t *testing.T) {
 	lock := step{Do: "lock"}
 	got := play(newRun, propose(lock, step{Do: "sleep", Ms: 100}), propose(lock))
-	if !strings.Contains(got.stderr, "n1 waits for a mutex at") || !strings.Contains(got.stderr, "main.go:") {
-		t.Errorf("expected the node and line, got %q", got.stderr)
+	if !strings.Contains(got.limit, "n1 waits for a mutex at") || !strings.Contains(got.limit, "main.go:") {
+		t.Errorf("expected the node and line, got %+v", got)
+	}
+}
+
+func TestWaitForAPackageChannelIsExplained(t *testing.T) {
+	got := play(newRun, propose(step{Do: "awaitPackageChannel"}))
+	if !strings.Contains(got.limit, "main.go:") || !strings.Contains(got.limit, `"cluster": false`) {
+		t.Errorf("expected the line and the option, got %+v", got)
 	}
 }
 

@@ -19,6 +19,8 @@ type step struct {
 	Branches                      [][]step
 }
 
+var packageChannel = make(chan bool)
+
 type probe struct {
 	*Host
 	request     Request
@@ -110,6 +112,8 @@ func (p *probe) perform(s step) {
 		p.channelLock <- true
 		p.run(s.Steps)
 		<-p.channelLock
+	case "awaitPackageChannel":
+		<-packageChannel
 	case "countGoroutines":
 		p.note(runtime.NumGoroutine())
 	default:

@@ -11,21 +11,29 @@ import (
 // TestCluster injects faults into a simulated cluster. To keep a failure as a regression test, move
 // paxos-failure.json into the folder paxos-schedules, beside this file.
 func TestCluster(t *testing.T) {
-	program := filepath.Join(t.TempDir(), "node.exe")
-	if output, err := exec.Command("go", "build", "-buildvcs=false", "-o", program).CombinedOutput(); err != nil {
-		t.Fatalf("cannot build the node, which needs Go 1.25 or later (%v)\n%s", err, output)
+	folder, err := os.Getwd()
+	if err != nil {
+		t.Fatal(err)
+	}
+	// A report repeats this command, so it must work after the test, and from any folder.
+	program := []string{"go", "run", "-C", folder, "."}
+	// Without input the node exits at once, and Go's cache keeps the build.
+	if output, err := exec.Command(program[0], program[1:]...).CombinedOutput(); err != nil {
+		t.Fatalf("cannot build and start the node, which needs Go 1.25 or later (%v)\n%s", err, output)
 	}
 	schedules, _ := filepath.Glob("paxos-schedules/*.json")
 	for _, schedule := range schedules {
-		t.Run(filepath.Base(schedule), func(t *testing.T) { drive(t, "--replay", schedule, "--", program) })
+		t.Run(filepath.Base(schedule), func(t *testing.T) { drive(t, program, "--replay", filepath.Join(folder, schedule)) })
 	}
 	t.Run("search", func(t *testing.T) {
-		drive(t, "--random-runs", "600", "--max-schedules", "120", "--save", "paxos-failure.json", "--", program)
+		failure := filepath.Join(folder, "paxos-failure.json")
+		drive(t, program, "--random-runs", "600", "--max-schedules", "120", "--save", failure)
 	})
 }
 
-func drive(t *testing.T, arguments ...string) {
+func drive(t *testing.T, program []string, options ...string) {
 	t.Helper()
+	arguments := append(append(options, "--"), program...)
 	command := os.Getenv("PAXCHECK")
 	if command == "" {
 		command = "npx --no paxcheck"

@@ -5,12 +5,17 @@
 // Each node lives in a testing/synctest bubble, so it may use goroutines, channels, time.Sleep,
 // tickers and contexts, all on a virtual clock. A crash freezes its goroutines for good.
 //
+// If your node keeps state in package variables, give each node a process of its own with
+// Caps: Fields{"cluster": false}. That process outlives crashes and runs, so assign the variables
+// afresh whenever the node is created.
+//
 // The host cannot control:
-//   - sockets, real files (which lose nothing in a crash) and package variables;
+//   - sockets and real files (which lose nothing in a crash);
 //   - the order of a map's keys, of ready select cases, of sleeps that end at the same instant, or
 //     of racing goroutines. If outputs depend on these, or on math/rand/v2, runs cannot be replayed;
-//   - a goroutine that waits for a sync.Mutex which is held across a call or sleep. The host then
-//     exits with advice;
+//   - a goroutine that waits for a sync.Mutex which is held across a call or sleep, or for a
+//     channel that was made before the node. The host then gives up with advice;
+//   - output from C code, or from an imported package while it is initialized. Send it to stderr;
 //   - a panic in a plain goroutine, which ends the process. Host.Go reports it as a failed assertion.
 package main
 
@@ -40,6 +45,9 @@ import (
 	"time"
 )
 
+// hostVersion tells paxcheck which release of this file you have copied.
+const hostVersion = 2
+
 // Fields is a JSON object.
 type Fields = map[string]any
 
@@ -48,7 +56,7 @@ type Options struct {
 	Name     string
 	Profiles []string // by default, single-decree Paxos
 	Complete []string // the events that are always reported; by default, the five of Paxos
-	Caps     Fields   // {"crash": false} for a node without durable state
+	Caps     Fields   // {"crash": false} without durable state; {"cluster": false} for a process per node
 	Hello    Fields   // further fields of the answer to hello, such as noop, ballots and links
 }
 
@@ -99,6 +107,7 @@ type Host struct {
 	node        Node
 	started     chan struct{} // closed once node is set
 	incarnation int
+	isFirst     bool // whether no node was created in this process before
 	crashedAt   time.Time
 	commands    chan *driverCommand
 	answers     chan []byte
@@ -354,6 +363,9 @@ func (r Reporter) Slot(slot int) Reporter { return Reporter{host: r.host, slot: 
 // From adds the first slot that a prepare or promise covers.
 func (r Reporter) From(slot int) Reporter { return Reporter{host: r.host, from: &slot} }
 
+// Propose reports that the node proposes a value of its own, which no client has requested.
+func (r Reporter) Propose(value any) { r.add(paxosEvent{Kind: "propose", Value: &value}) }
+
 // Prepare reports that the node starts phase 1.
 func (r Reporter) Prepare(ballot any) { r.add(paxosEvent{Kind: "prepare", Ballot: ballot}) }
 
@@ -466,6 +478,15 @@ type driverCommand struct {
 	Message                         json.RawMessage
 }
 
+const packageVariableAdvice = `If the node keeps state in package variables, set Caps: Fields{"cluster": false} ` +
+	"in the options of Serve, which gives each node its own process. " +
+	"That process outlives crashes and runs, so assign the variables afresh whenever the node is created."
+
+// limitAnswer says that the host cannot run this code, which may well be correct.
+func (c *driverCommand) limitAnswer(message string) []byte {
+	return encodeJSON(Fields{"id": c.ID, "error": Fields{"message": message, "hostLimit": true}})
+}
+
 // live answers commands until the node crashes. The bubble's clock stands still between commands,
 // because their channel belongs to the outside.
 func (h *Host) live(t *testing.T, createNode func(*Host) Node) {
@@ -515,6 +536,11 @@ func (h *Host) dispatch(command *driverCommand, createNode func(*Host) Node) {
 func (h *Host) takeAnswer(command *driverCommand) []byte {
 	defer func() { h.outbox, h.events, h.newTimers, h.failure = h.outbox[:0], h.events[:0], h.newTimers[:0], "" }()
 	if h.failure != "" {
+		// With an empty disk and no input, what sets this start apart is the state of the process.
+		if command.Command == "init" && h.incarnation == 0 && !h.isFirst {
+			return command.limitAnswer(fmt.Sprintf("%s cannot start in a process that has created a node before. "+
+				"Move any setup that works only once into main. %s\n%s", h.ID, packageVariableAdvice, h.failure))
+		}
 		return encodeJSON(Fields{"id": command.ID, "error": Fields{"message": h.failure}})
 	}
 	sortBroadcasts(h.outbox)
@@ -574,11 +600,12 @@ const (
 
 // Taking stdout this early also redirects the prints of main and of this package's init functions.
 var driverOutput = func() *os.File {
-	stdout := os.Stdout
+	stdout := *os.Stdout
 	if !testing.Testing() {
-		os.Stdout = os.Stderr
+		// A logger may hold the pointer already, so change the file that it points to.
+		*os.Stdout = *os.Stderr
 	}
-	return stdout
+	return &stdout
 }()
 
 type hostedCluster struct {
@@ -603,7 +630,7 @@ func Serve(options Options, createNode func(*Host) Node) {
 		hosts:      map[string]*Host{},
 		bubbles:    map[string]chan *Host{},
 	}
-	go cluster.watchForHeldMutex()
+	go cluster.watchForEndlessWait()
 
 	// Only a test may create bubbles. It must not take the program's arguments for its own flags.
 	panicOnError(flag.CommandLine.Parse(append([]string{"--"}, flag.Args()...)))
@@ -671,6 +698,7 @@ func (o Options) hello(id int64) Fields {
 	hello := Fields{
 		"id":             id,
 		"version":        1,
+		"hostVersion":    hostVersion,
 		"implementation": Fields{"name": cmp.Or(o.Name, "node"), "language": "Go"},
 		"roles":          []string{"node"},
 		"complete":       o.Complete,
@@ -689,6 +717,7 @@ func (c *hostedCluster) start(command *driverCommand) {
 		Nodes:    command.Nodes,
 		Dir:      command.Dir,
 		Disk:     &Disk{written: diskLayer{}, synced: diskLayer{}, kept: diskLayer{}},
+		isFirst:  len(c.hosts) == 0,
 		commands: make(chan *driverCommand),
 		answers:  make(chan []byte),
 		timers:   map[string]pendingTimer{},
@@ -704,12 +733,15 @@ func (c *hostedCluster) start(command *driverCommand) {
 			c.endRun(command)
 		}
 	}
-	if len(c.hosts) == 0 {
-		globalrand.Seed(command.Seed)
-	}
 	identity := fnv.New64a()
 	fmt.Fprint(identity, host.ID, "/", host.incarnation)
 	host.Random = rand.New(rand.NewPCG(uint64(command.Seed), identity.Sum64()))
+	if c.options.Caps["cluster"] == false {
+		// With the same seed, all processes would draw the same timeouts.
+		globalrand.Seed(command.Seed ^ int64(identity.Sum64()))
+	} else if len(c.hosts) == 0 {
+		globalrand.Seed(command.Seed)
+	}
 	c.hosts[host.ID] = host
 
 	// These goroutines never end, which would disturb the count of a node's own.
@@ -742,24 +774,45 @@ func (c *hostedCluster) endRun(next *driverCommand) {
 	}
 }
 
-// watchForHeldMutex explains a hang: synctest does not count waiting for a mutex as being idle.
-func (c *hostedCluster) watchForHeldMutex() {
-	busy := regexp.MustCompile(`\[(runnable|running|syscall|GC|IO wait).*synctest bubble`)
-	locking := regexp.MustCompile(`\[sync\.(?:RW)?Mutex.*synctest bubble.*\n(?:(?:internal/)?sync\..*\n.*\n)*.*\n\t(.*:\d+)`)
+// watchForEndlessWait answers in place of a node that synctest will never find idle.
+func (c *hostedCluster) watchForEndlessWait() {
 	var previous *driverCommand
 	for range time.Tick(400 * time.Millisecond) {
 		command := c.running.Load()
 		if command != nil && command == previous {
 			stacks := make([]byte, 16<<20)
 			stacks = stacks[:runtime.Stack(stacks, true)]
-			if place := locking.FindSubmatch(stacks); place != nil && !busy.Match(stacks) {
-				fmt.Fprintf(os.Stderr, "%s waits for a mutex at %s.\n"+
-					"Its holder is blocked, perhaps in a call or sleep, and the host cannot simulate that.\n"+
-					"Unlock it before waiting, or replace it with lock := make(chan bool, 1),\n"+
-					"where `lock <- true` locks and `<-lock` unlocks.\n", command.Node, place[1])
+			if wait := explainEndlessWait(string(stacks)); wait != "" {
+				fmt.Fprintf(driverOutput, "%s\n", command.limitAnswer(command.Node+" "+wait))
 				os.Exit(1)
 			}
 		}
 		previous = command
 	}
+}
+
+// explainEndlessWait looks for a goroutine that waits for a mutex, or for something outside its
+// bubble. It returns "" if there is none, or if another goroutine may still end the wait.
+func explainEndlessWait(stacks string) string {
+	busy := regexp.MustCompile(`\[(runnable|running|GC assist|(syscall|GC|IO wait).*synctest bubble)`)
+	waiting := regexp.MustCompile(`\[(sync\.[\w.]+|chan send|chan receive|select),.*synctest bubble.*\n` +
+		`(?:(?:internal/)?sync\..*\n.*\n)*(.*)\n\t(.*:\d+)`)
+	_, others, _ := strings.Cut(stacks, "\n\n") // The first goroutine is the caller.
+	if busy.MatchString(others) {
+		return ""
+	}
+	for _, match := range waiting.FindAllStringSubmatch(others, -1) {
+		reason, function, place := match[1], match[2], match[3]
+		if strings.Contains(reason, "Mutex") {
+			return "waits for a mutex at " + place + ". " +
+				"Unless an Unlock is missing, its holder is blocked in a call or sleep, and the host cannot simulate that. " +
+				"Unlock it before waiting, or replace it with lock := make(chan bool, 1), " +
+				"where `lock <- true` locks and `<-lock` unlocks. " + packageVariableAdvice
+		}
+		if !strings.Contains(function, "(*Host).live") {
+			return "waits at " + place + " for a channel or WaitGroup that it has not made itself, " +
+				"and the host cannot simulate that. Make it when the node is created. " + packageVariableAdvice
+		}
+	}
+	return ""
 }

@@ -59,5 +59,5 @@ fn drive(options: &str, schedule: &str, node: &str) {
     let output = output.expect("cannot start a shell to run paxcheck");
     let report = [output.stdout, output.stderr].concat();
     let report = String::from_utf8_lossy(&report);
-    assert!(output.status.success(), "{schedule}:\n{report}");
+    assert!(output.status.success(), "{}:\n{}", schedule, report);
 }

@@ -1,9 +1,13 @@
 //! Hosts your nodes for `paxcheck drive --role cluster`, with a simulated network, clock and disk.
 //!
-//! The host cannot control threads, async runtimes, sockets, `Instant`, statics or the iteration
+//! The host cannot control threads, async runtimes, sockets, `Instant` or the iteration
 //! order of a `HashMap`. They make failures unrepeatable, so use `Host` and `BTreeMap` instead.
 //! Real files in `host.dir` keep every write in a crash, so they are not tested for missing syncs.
 //! On Unix, `println!` goes to stderr; elsewhere, use `eprintln!`.
+//!
+//! If your node keeps state in statics, give each node a process of its own with the option
+//! `"caps": {"cluster": false}`. That process outlives crashes and runs, so reset the statics
+//! whenever the node is created.
 #![allow(dead_code)] // Few nodes need the whole host.
 
 use serde_json::{json, Value};
@@ -11,9 +15,14 @@ use std::backtrace::Backtrace;
 use std::cell::Cell;
 use std::collections::BTreeMap;
 use std::io::{self, Write};
+#[allow(unused_imports)] // The prelude of edition 2018 lacks it.
+use std::iter::FromIterator;
 use std::mem;
 use std::panic::{self, AssertUnwindSafe};
 use std::path::PathBuf;
+
+/// Tells paxcheck which release of this file you have copied.
+const HOST_VERSION: u32 = 2;
 
 /// A panic in a handler fails the test.
 pub trait Node {
@@ -217,6 +226,11 @@ impl Report<'_> {
         self
     }
 
+    /// Reports a value of the node's own, which no client has requested.
+    pub fn propose(self, value: &Value) {
+        self.event("propose", json!({"value": value}));
+    }
+
     pub fn prepare(self, ballot: impl Ballot) {
         self.event("prepare", json!({"ballot": ballot.to_json()}));
     }
@@ -307,6 +321,7 @@ pub fn serve<N: Node>(options: Value, create_node: impl FnMut(&mut Host) -> N) -
 fn hello(options: &Value) -> Value {
     let mut hello = json!({
         "version": 1,
+        "hostVersion": HOST_VERSION,
         "implementation": {"name": "node", "language": "rust"},
         "roles": ["node"],
         "complete": ["prepare", "promise", "accept", "accepted", "decided"],
@@ -317,12 +332,16 @@ fn hello(options: &Value) -> Value {
             _ => hello[field] = value.clone(),
         }
     }
-    hello["caps"]["cluster"] = true.into();
-    for cap in ["crash", "display"] {
+    for cap in ["cluster", "crash", "display"] {
         hello["caps"][cap] = (options["caps"][cap] != false).into();
     }
     hello
 }
+
+const SECOND_START_ADVICE: &str = "The node cannot start in a process that has created a node \
+    before. Move any setup that works only once into main. If the node keeps state in statics, add \
+    \"caps\": {\"cluster\": false} to the options of serve, which gives each node its own process. \
+    That process outlives crashes and runs, so reset the statics whenever the node is created.";
 
 struct Cluster<N, F> {
     create_node: F,
@@ -332,8 +351,19 @@ struct Cluster<N, F> {
 
 impl<N: Node, F: FnMut(&mut Host) -> N> Cluster<N, F> {
     fn answer(&mut self, command: Value) -> Value {
-        panic::catch_unwind(AssertUnwindSafe(|| self.step(command)))
-            .unwrap_or_else(|_| json!({"error": {"message": LAST_PANIC.take()}}))
+        let name = text(&command["node"]).to_owned();
+        let is_later_start = command["command"] == "init" && !self.members.is_empty();
+        if let Ok(answer) = panic::catch_unwind(AssertUnwindSafe(|| self.step(command))) {
+            return answer;
+        }
+        let failure = LAST_PANIC.take();
+        let (host, _) = &self.members[&name];
+        // With an empty disk and no input, what sets this start apart is the state of the process.
+        if is_later_start && host.incarnation == 0 {
+            let message = format!("{SECOND_START_ADVICE}\n{failure}");
+            return json!({"error": {"message": message, "hostLimit": true}});
+        }
+        json!({"error": {"message": failure}})
     }
 
     fn step(&mut self, command: Value) -> Value {

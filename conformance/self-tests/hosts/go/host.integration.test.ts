@@ -1,0 +1,80 @@
+// Go nodes that use package variables, run by paxcheck itself.
+import { spawnSync } from 'node:child_process';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { beforeAll, describe, expect, test } from 'vitest';
+import { driveEditedStarter } from '../edited-starter.js';
+import { type Edit, findLanguages } from '../languages.js';
+
+const go = findLanguages(['go'])[0]!;
+const isInstalled = spawnSync('bash', ['-c', go.requires]).status === 0;
+
+let folder: string;
+beforeAll(() => {
+  folder = mkdtempSync(join(tmpdir(), 'paxcheck-host-'));
+  return () => rmSync(folder, { recursive: true });
+});
+
+const drive = (...edits: Edit[]) =>
+  driveEditedStarter(go, folder, 'go build -buildvcs=false -o node.exe ./paxoscluster', [
+    { file: 'go.mod', from: '', to: 'module example\ngo 1.25\n' },
+    ...edits,
+  ]);
+
+const after = (from: string, code: string, file = 'node.go'): Edit => ({
+  file: `paxoscluster/${file}`,
+  from,
+  to: `${from}\n${code}`,
+});
+const imported = (path: string, file?: string) => after('package main', `import "${path}"`, file);
+const declared = (code: string) => after('100 * time.Millisecond', code);
+const onStart = (code: string) => after('n := &node{host: host}', code);
+const onCall = (code: string) => after('answer(request message) reply {', code);
+
+const PROCESS_PER_NODE = after('Options{', 'Caps: Fields{"cluster": false},', 'main.go');
+const SHARED_CHANNEL = [
+  declared('var turn chan bool'),
+  onStart('turn = make(chan bool, 1)'),
+  onCall('turn <- true; <-turn'),
+];
+const SHARED_WAIT_GROUP = [
+  declared('var group *sync.WaitGroup'),
+  onStart('group = new(sync.WaitGroup)'),
+  onCall('group.Add(1)'),
+];
+
+describe.skipIf(!isInstalled)('the Go host', { timeout: 180_000 }, () => {
+  test('redirects a logger that an imported package has made', () => {
+    const logs = 'package logs\nimport ("log"; "os")\nvar Log = log.New(os.Stdout, "", 0)\n';
+    const result = drive(
+      { file: 'logs/logs.go', from: '', to: logs },
+      imported('example/logs'),
+      declared('func init() { logs.Log.Print("loading") }'),
+      onCall('logs.Log.Print("called")'),
+    );
+    expect(result).toMatchObject({ status: 0 });
+  });
+
+  test.each([
+    ['a shared channel', SHARED_CHANNEL],
+    ['a shared WaitGroup', SHARED_WAIT_GROUP],
+    ['a channel from outside', [declared('var turn = make(chan bool)'), onCall('<-turn')]],
+    ['setup that works only once', [imported('flag'), onStart('flag.Int("port", 0, "")')]],
+  ])('names the option, and blames no node, for %s', (_, edits) => {
+    const { status, stdout, stderr } = drive(...edits);
+    expect(stdout + stderr).toMatch(/"cluster":\s+false/);
+    expect(stdout + stderr).not.toMatch(/Fix|assertion/);
+    expect(status).toBe(4);
+  });
+
+  test('runs package variables in one process per node', () => {
+    const result = drive(...SHARED_CHANNEL, ...SHARED_WAIT_GROUP, PROCESS_PER_NODE);
+    expect(result).toMatchObject({ status: 0 });
+  });
+
+  test('lets a node propose a value of its own', () => {
+    const own = after('propose(value any) {', 'value = n.host.ID; n.host.Report.Propose(value)');
+    expect(drive(own)).toMatchObject({ status: 0 });
+  });
+});

@@ -1,0 +1,67 @@
+// Rust nodes that use statics, run by paxcheck itself.
+import { spawnSync } from 'node:child_process';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { beforeAll, describe, expect, test } from 'vitest';
+import { driveEditedStarter } from '../edited-starter.js';
+import { type Edit, findLanguages } from '../languages.js';
+
+const rust = findLanguages(['rust'])[0]!;
+const isInstalled = spawnSync('bash', ['-c', rust.requires]).status === 0;
+
+let folder: string;
+beforeAll(() => {
+  folder = mkdtempSync(join(tmpdir(), 'paxcheck-host-'));
+  return () => rmSync(folder, { recursive: true });
+});
+
+const MANIFEST = `[package]
+name = "example"
+version = "0.0.0"
+edition = "2018"
+[dev-dependencies]
+serde_json = "1"
+`;
+const BUILD =
+  'cargo build --quiet --examples --target-dir target && cp target/debug/examples/paxos_node node.exe';
+
+const drive = (...edits: Edit[]) =>
+  driveEditedStarter(rust, folder, BUILD, [
+    { file: 'Cargo.toml', from: '', to: MANIFEST },
+    ...edits,
+  ]);
+
+const MAIN = 'examples/paxos_node/main.rs';
+const STATIC_ID: Edit = {
+  file: MAIN,
+  from: '|_host| node::PaxosNode::default()',
+  to: `|host| {
+    static ID: std::sync::OnceLock<String> = std::sync::OnceLock::new();
+    assert_eq!(ID.get_or_init(|| host.id.clone()), &host.id);
+    node::PaxosNode::default()
+  }`,
+};
+
+describe.skipIf(!isInstalled)('the Rust host', { timeout: 300_000 }, () => {
+  test('names the option, and blames no node, if a static keeps a node from starting', () => {
+    const { status, stdout, stderr } = drive(STATIC_ID);
+    expect(stdout + stderr).toMatch(/"cluster":\s+false/);
+    expect(stdout + stderr).not.toContain('Fix');
+    expect(status).toBe(4);
+  });
+
+  test('runs statics in one process per node', () => {
+    const option = { file: MAIN, from: '"name"', to: '"caps": {"cluster": false}, "name"' };
+    expect(drive(STATIC_ID, option)).toMatchObject({ status: 0 });
+  });
+
+  test('lets a node propose a value of its own', () => {
+    const result = drive({
+      file: 'examples/paxos_node/node.rs',
+      from: 'self.request = request.value;',
+      to: 'drop(request); self.request = json!(host.id); host.report().propose(&self.request);',
+    });
+    expect(result).toMatchObject({ status: 0 });
+  });
+});
