@@ -8,6 +8,7 @@ import { exitCodeOf } from '../base/exit-code.js';
 import { reportFailure } from './terminal/failure.js';
 import { goToUserFolder } from '../inputs/paths.js';
 import { ignoreBrokenPipes } from './terminal/print.js';
+import { reportFailedSaves } from './terminal/save-text.js';
 
 /**
  * V8 interrupt budgets: how many bytes of a function's bytecode Node 20 executes before it
@@ -49,4 +50,5 @@ export async function start(commandName: string | undefined): Promise<void> {
         ? exitCodeOf({ error: error.exitCode === 0 ? undefined : 'usage' })
         : reportFailure(error);
   }
+  reportFailedSaves();
 }

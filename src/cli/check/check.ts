@@ -21,6 +21,7 @@ import { withHelp } from '../terminal/help.js';
 import { toPrintableJson } from '../../report/text/terminal.js';
 import { LIMITS_HELP, parseLimitOption } from './runs/limit-option.js';
 import { checkModuleOptions, INPUT_OPTIONS } from './runs/input-options.js';
+import { keepFindings } from './keep-findings.js';
 import { OrderFile } from './order-file.js';
 import { print } from '../terminal/print.js';
 import { createProgressLine } from '../terminal/progress.js';
@@ -162,6 +163,7 @@ async function checkFiles(
   const progress = createProgressLine(format !== 'text');
   const run = new CheckRun(task, progress, orderOutput);
   const { module, param, limit } = options;
+  const stopKeepingFindings = keepFindings(run, task, orderOutput);
   try {
     if (module === undefined) await run.check(discoverSources(files, options.map), options.threads);
     else {
@@ -170,6 +172,7 @@ async function checkFiles(
         run.recordOutcomes(modelOutcomes(files, model, task, progress)),
       );
     }
+    stopKeepingFindings();
     finishReport(run.reporter);
     if (format === 'text') print(run.summary);
     else if (format === 'json') print(toPrintableJson(run.summaryJson));
@@ -182,6 +185,7 @@ async function checkFiles(
         `paxcheck: ${options.linearize} was not written, because some input could not be checked.`,
       );
   } finally {
+    stopKeepingFindings();
     orderOutput?.remove();
   }
 }

@@ -69,6 +69,8 @@ export class CheckRun {
   readonly tally = emptyTally();
   private readonly recovery = new RecoveryCoverage();
   readonly reporter: CheckReporter;
+  /** Called after each outcome has been counted. */
+  onOutcome: (() => void) | undefined;
   private readonly nodeLogs = new Map<
     Trace,
     Omit<NodeLogPart, 'trace'> & { readonly fingerprint: TraceFingerprint }
@@ -149,10 +151,18 @@ export class CheckRun {
     for await (const outcome of outcomes) {
       if (outcome.kind === 'part') await this.checkFinishedMappedRun(outcome.trace);
       this.recordOutcome(outcome);
+      this.onOutcome?.();
     }
     await this.checkRuns();
     this.progressLine.clear();
     this.tally.skippedWithEvents = this.inputs.skippedWithEvents;
+    this.reporter.inputs?.(this.inputs.summary);
+  }
+
+  /** Tells the reporter that the check ends before all inputs were read. */
+  recordInterruption(signal: NodeJS.Signals): void {
+    const reason = `the check was interrupted by ${signal}`;
+    this.inputs.add({ skipped: [{ file: 'the remaining input', reason, hasEvents: true }] });
     this.reporter.inputs?.(this.inputs.summary);
   }
 
@@ -461,6 +471,7 @@ export class CheckRun {
     const outcome = await outcomeOfCheck(runLogs[0], finish, identity, this.relocatingReporter);
     if (outcome.kind === 'judged') this.recordCheckedTrace(outcome);
     else this.recordOutcome(outcome);
+    this.onOutcome?.();
   }
 
   private toNodeLog(trace: Trace): NodeLog {

@@ -12,8 +12,8 @@ import { isRegister } from '../../trace/wire/profiles.js';
 import { writeTrace } from '../../trace/write.js';
 import type { HelpPage } from '../terminal/help.js';
 import { withHelp } from '../terminal/help.js';
-import { saveText } from '../terminal/save-text.js';
-import { assertNotAnInput } from '../terminal/target-file.js';
+import { saveResult } from '../terminal/save-text.js';
+import { assertNotAnInput, assertWritable } from '../terminal/target-file.js';
 import { UsageError } from '../../base/usage-error.js';
 import type { InputOptions } from './runs/input-options.js';
 import { INPUT_PATHS_DESCRIPTION, INPUTS_NOTE, INPUT_OPTIONS } from './runs/input-options.js';
@@ -51,10 +51,11 @@ export const shrinkCommand = () =>
     HELP,
   ).action(async (files, { output, ...inputOptions }) => {
     if (output !== undefined) assertNotAnInput('--output', output, files);
+    assertWritable('--output', output);
     const { original, minimized } = await shrinkFirstViolation(files, inputOptions);
     const text = writeTrace(minimized.header, minimized.events);
     if (output === undefined) process.stdout.write(text);
-    else saveText(output, text);
+    else saveResult(output, text);
     console.error(
       `Kept ${minimized.events.length} of ${plural(minimized.whole, 'event')}. ` +
         `${toPrintable(formatPlace(original, minimized.finding.line))} violates ` +

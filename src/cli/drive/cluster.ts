@@ -7,7 +7,6 @@ import { InvalidArgumentError, Option } from '@commander-js/extra-typings';
 import type {
   ClusterReport,
   DriveClusterOptions,
-  DriverError,
   Schedule,
 } from '../../drive/drive.js';
 import {
@@ -17,6 +16,7 @@ import {
   MAX_RUN_NUMBER,
   MAX_NODES,
   DEFAULT_MAX_SECONDS,
+  DriverError,
   MIN_RUNS,
   USUAL_SECONDS,
   NodeFailure,
@@ -37,14 +37,16 @@ import type { DriveTextOptions } from '../../report/text/drive-layout.js';
 import { indent } from '../../report/text/lines.js';
 import { readTextFile } from '../../trace/files/encoding.js';
 import { toPrintable } from '../../trace/parse/show.js';
+import { FindingFiles } from './finding-files.js';
 import type { DriveOutput } from './formats.js';
 import { toDriveOutput } from './formats.js';
 import { MAX_THREADS, parsePositive, integerParser } from '../terminal/options.js';
-import { saveText } from '../terminal/save-text.js';
+import { saveResult } from '../terminal/save-text.js';
 import type { EmbeddedTrace } from '../terminal/web-server.js';
 import { UsageError } from '../../base/usage-error.js';
 import { checkShardUsage, parseShardArgument, withShardOrigin } from './shard.js';
 import { prepareSubjectModule } from './subject-module.js';
+import { asUnfinished } from './unfinished.js';
 
 const { kills, departures, schedules, runs, quietSteps } = CLUSTER_DEFAULTS;
 
@@ -170,12 +172,14 @@ interface ClusterCommandOptions extends Omit<DriveClusterOptions, 'replay'> {
 }
 
 /**
- * Runs the cluster suite, and writes the files requested by `--save` and `--save-trace`. Throws
- * DriverError and UsageError.
+ * Runs the cluster suite, and writes the files requested by `--save` and `--save-trace`.
+ * After each finding, `keep` receives a function that completes those files and returns the report
+ * so far. Throws DriverError and UsageError.
  */
 export async function driveCluster(
   command: readonly string[],
   { module, save, saveTrace, replay: file, ...clusterOptions }: ClusterCommandOptions,
+  keep: (finishEarly: () => ClusterReport) => void,
 ): Promise<ClusterReport> {
   if ((clusterOptions.nodes ?? 0) > MAX_NODES)
     throw new UsageError(
@@ -184,30 +188,39 @@ export async function driveCluster(
     );
   checkShardUsage({ ...clusterOptions, replay: file });
   const replay = file === undefined ? undefined : readScheduleFile(file);
-  const options: DriveClusterOptions = { ...clusterOptions, ...(replay && { replay }) };
+  const files = new FindingFiles(save, saveTrace);
+  const finish = (report: ClusterReport): ClusterReport => {
+    files.save(report, 'final');
+    return withShardOrigin(report, module === undefined ? command : [module]);
+  };
+  const found: { report?: ClusterReport } = {};
+  const options: DriveClusterOptions = {
+    ...clusterOptions,
+    ...(replay && { replay }),
+    onFindings: (report) => {
+      found.report = report;
+      keep(() => finish(report));
+      files.save(report, 'interim');
+    },
+  };
   try {
-    const report =
+    return finish(
       module === undefined
         ? await driveClusterCommand(command, options)
-        : await driveNodeModule(module, options);
-    saveFindings(report, { save, saveTrace });
-    return withShardOrigin(report, module === undefined ? command : [module]);
+        : await driveNodeModule(module, options),
+    );
   } catch (error) {
-    if (error instanceof NodeFailure && error.report !== undefined)
-      saveFindings(error.report, { save, saveTrace });
-    throw error;
-  }
-}
-
-function saveFindings(
-  report: ClusterReport,
-  { save, saveTrace }: Pick<ClusterCommandOptions, 'save' | 'saveTrace'>,
-): void {
-  const saved = report.keptGoing ? report.findings : report.findings.slice(0, 1);
-  for (const [index, finding] of saved.entries()) {
-    const schedule = recordedScheduleOf(finding, report);
-    if (save !== undefined) saveText(numberedFile(save, index), serializeSchedule(schedule));
-    if (saveTrace !== undefined) saveText(numberedFile(saveTrace, index), finding.trace);
+    if (!(error instanceof DriverError)) throw error;
+    const failure = error instanceof NodeFailure ? error : undefined;
+    const report =
+      failure?.report ?? (found.report && asUnfinished(found.report, 'an error ended the search'));
+    if (report?.findings[0] === undefined) throw error;
+    // An error between two runs has no actions that led to it.
+    const schedule = failure?.schedule ?? {
+      ...recordedScheduleOf(report.findings[0], report),
+      actions: [],
+    };
+    throw new NodeFailure(error, schedule, failure?.shrinking, finish(report));
   }
 }
 
@@ -229,9 +242,9 @@ export function reportFailedSchedule(
 ): void {
   if (!(error instanceof NodeFailure) || error.schedule.actions.length === 0) return;
   const file = save && numberedFile(save, error.report?.findings.length ?? 0);
-  if (file !== undefined) saveText(file, serializeSchedule(error.schedule));
+  const isSaved = file !== undefined && saveResult(file, serializeSchedule(error.schedule));
   if (format !== 'text') return;
-  const lines = describeNodeFailure(error, file ?? replay, verbose === true);
+  const lines = describeNodeFailure(error, isSaved ? file : replay, verbose === true);
   console.error(indent(lines).map(toPrintable).join('\n'));
 }
 

@@ -28,7 +28,8 @@ import { readTextFile } from '../../trace/files/encoding.js';
 import { outcomeOfSubject } from '../../report/formats/subject-report.js';
 import { exitCodeOf } from '../../base/exit-code.js';
 import { parseFileName, integerParser } from '../terminal/options.js';
-import { saveText } from '../terminal/save-text.js';
+import { saveResult } from '../terminal/save-text.js';
+import { assertWritable } from '../terminal/target-file.js';
 import type { HelpPage } from '../terminal/help.js';
 import { withHelp } from '../terminal/help.js';
 import type { DriveTextOptions } from '../../report/text/drive-layout.js';
@@ -131,6 +132,8 @@ async function runLearn(
   parsedCommand: CommandUnknownOpts,
 ): Promise<void> {
   checkUsage(command, options);
+  assertWritable('--out', options.out);
+  assertWritable('--dot', options.dot);
   const format = options.json === true ? 'json' : options.format;
   const outputOptions = {
     format,
@@ -165,7 +168,7 @@ async function runLearn(
  * file unchanged.
  */
 function saveIfLearned(file: string, text: string | null): void {
-  if (text !== null) saveText(file, text);
+  if (text !== null) saveResult(file, text);
   else console.error(`paxcheck: ${file} was not written, because no state machine was learned.`);
 }
 

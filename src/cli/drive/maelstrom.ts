@@ -6,7 +6,7 @@ import type { CommandUnknownOpts } from '@commander-js/extra-typings';
 import { Option } from '@commander-js/extra-typings';
 import { count, plural } from '../../base/base.js';
 import { writingBelow } from '../../base/temp-error.js';
-import type { MaelstromOptions, MaelstromProgress } from '../../drive/drive.js';
+import type { MaelstromOptions, MaelstromProgress, MaelstromResult } from '../../drive/drive.js';
 import {
   MAELSTROM_DEFAULTS,
   composeMaelstromReport,
@@ -23,13 +23,16 @@ import {
   parseNonNegative,
   parsePositive,
 } from '../terminal/options.js';
-import { saveText } from '../terminal/save-text.js';
+import { hasFailedToSave, saveResult, tryWriting } from '../terminal/save-text.js';
+import { assertWritable } from '../terminal/target-file.js';
 import { paintVerdict } from '../terminal/terminal.js';
 import { UsageError, fileGuard } from '../../base/usage-error.js';
 import { VERSION } from '../terminal/version.js';
 import type { DriveOutput } from './formats.js';
 import { adapterFile } from './formats.js';
 import { displayedFlagOf, listGivenOptions } from './invocation.js';
+import type { KeepFindings } from './unfinished.js';
+import { asInterrupted } from './unfinished.js';
 import { isFile } from '../../inputs/paths.js';
 
 /** The options that apply only to `--maelstrom`. */
@@ -162,7 +165,7 @@ export function prepareMaelstromRun(
 function createOutputFolder(out: string | undefined): string {
   if (out === undefined) {
     const folder = writingBelow(tmpdir(), () => mkdtempSync(join(tmpdir(), 'paxcheck-maelstrom-')));
-    // An interrupted run prints no report that could name the folder.
+    // An interrupted run may print no report that could name the folder.
     console.error(`paxcheck: Saving this run in ${folder}`);
     return folder;
   }
@@ -170,6 +173,8 @@ function createOutputFolder(out: string | undefined): string {
     ({ code }) => `The folder ${out} cannot be created (${code})`,
     'Pass --out a writable folder.',
   )(() => mkdirSync(out, { recursive: true }));
+  for (const name of ['history.edn', 'messages.ndjson', 'report.html'])
+    assertWritable('--out', join(out, name), 'a writable folder');
   return out;
 }
 
@@ -185,20 +190,29 @@ export async function driveMaelstromNodes(
   run: MaelstromRun,
   textOptions: DriveTextOptions,
   showProgress: (text: string) => void,
+  keep: KeepFindings,
 ): Promise<DriveOutput> {
   const reportFile = join(run.out, 'report.html');
   // If a node fails, the report of an earlier run must not remain beside this run's files.
   if (isFile(reportFile)) rmSync(reportFile);
-  const result = await driveMaelstrom(command, {
+  const finish = (result: MaelstromResult, signal?: NodeJS.Signals): DriveOutput => {
+    const found = composeMaelstromReport(result, basename(adapterFile(command)), reportFile);
+    const report = signal === undefined ? found : asInterrupted(found, signal);
+    const subject = maelstromSubjectReport(report, textOptions);
+    saveResult(report.files.report, `${htmlFormat(VERSION).report(subject)}\n`);
+    return {
+      report,
+      subject,
+      text: () => describeMaelstromReport(report, { ...textOptions, paint: paintVerdict }),
+    };
+  };
+  return finish(await driveMaelstrom(command, {
     ...run,
     onProgress: (progress) => showProgress(formatProgress(progress)),
-  });
-  const report = composeMaelstromReport(result, basename(adapterFile(command)), reportFile);
-  const subject = maelstromSubjectReport(report, textOptions);
-  saveText(report.files.report, `${htmlFormat(VERSION).report(subject)}\n`);
-  return {
-    report,
-    subject,
-    text: () => describeMaelstromReport(report, { ...textOptions, paint: paintVerdict }),
-  };
+    onFindings: (result) => keep((signal) => finish(result, signal)),
+    guardWrite: (file, write) => {
+      // A history with a hole could look like a violation.
+      if (!hasFailedToSave(file)) tryWriting(file, write);
+    },
+  }));
 }

@@ -1,7 +1,8 @@
 /** Connects to the implementation that the command line names: a `--module` file or a command. */
 import { basename, resolve } from 'node:path';
 import type { DriveOptions, DriveTarget } from '../../drive/drive.js';
-import { createCommandTarget, createModuleTarget, loadModule } from '../../drive/drive.js';
+import { createCommandTarget, createModuleTarget, loadModule, runAllCleanups } from '../../drive/drive.js';
+import { handleInterrupts } from '../terminal/interrupt.js';
 import { redirectModuleOutput } from '../terminal/print.js';
 
 /**
@@ -13,6 +14,8 @@ export async function prepareSubjectModule(
 ): Promise<{ readonly path: string; readonly name: string; readonly loader?: string }> {
   const path = resolve(file);
   redirectModuleOutput();
+  // The module runs on the main thread, and may never return.
+  handleInterrupts({ cleanUp: runAllCleanups });
   const name = basename(path);
   if (!/\.m?ts$/.test(path)) return { path, name };
   await import('../loader/register.mjs');

@@ -1,9 +1,11 @@
 /** The options shared by `drive` and `learn`: test bounds, timeouts and output settings. */
-import { closeSync, openSync, writeSync } from 'node:fs';
+import { closeSync, openSync, writeFileSync } from 'node:fs';
 import { Option } from '@commander-js/extra-typings';
 import { SUITE_DEFAULTS } from '../../drive/drive.js';
 import type { DriveFormat } from '../terminal/options.js';
 import { DRIVE_FORMATS, parsePositive, integerParser } from '../terminal/options.js';
+import { stopHandlingInterrupts } from '../terminal/interrupt.js';
+import { hasFailedToSave, tryWriting } from '../terminal/save-text.js';
 import { createProgressLine } from '../terminal/progress.js';
 import { toPrintable } from '../../trace/parse/show.js';
 import { fileGuard } from '../../base/usage-error.js';
@@ -78,7 +80,7 @@ export async function withSuiteOptions<T>(
   runSuite: (commonOptions: CommonSuiteOptions) => Promise<T>,
 ): Promise<T> {
   const progressLine = createProgressLine(format !== 'text');
-  const descriptor = options.transcript === undefined ? null : openTranscript(options.transcript);
+  const transcript = options.transcript === undefined ? null : openTranscript(options.transcript);
   try {
     return await runSuite({
       seed: options.seed,
@@ -89,16 +91,24 @@ export async function withSuiteOptions<T>(
         progressLine.clear();
         if (format === 'text') console.error(`paxcheck: ${toPrintable(text)}`);
       },
-      ...(descriptor !== null && { transcript: (line) => void writeSync(descriptor, `${line}\n`) }),
+      ...(transcript !== null && { transcript: transcript.writeLine }),
     });
   } finally {
     progressLine.clear();
-    if (descriptor !== null) closeSync(descriptor);
+    transcript?.close();
+    stopHandlingInterrupts();
   }
 }
 
-const openTranscript = (file: string): number =>
-  fileGuard(
+function openTranscript(file: string): { writeLine: (line: string) => void; close: () => void } {
+  const descriptor = fileGuard(
     ({ message }) => `Cannot write the transcript to ${file}: ${message}`,
     'Pass --transcript a file in an existing, writable folder.',
   )(() => openSync(file, 'w'));
+  return {
+    writeLine: (line) => {
+      if (!hasFailedToSave(file)) tryWriting(file, () => writeFileSync(descriptor, `${line}\n`));
+    },
+    close: () => closeSync(descriptor),
+  };
+}

@@ -9,7 +9,7 @@ import type { ExploreOptions } from './explore-options.js';
 import { defineExploreCommand } from './explore-options.js';
 import { rejectGeneralConflicts } from './option-conflicts.js';
 import { explorePaxos } from './paxos.js';
-import { assertWritable } from './print-report.js';
+import { assertWritable } from '../terminal/target-file.js';
 import type { AnyProtocolName } from './protocols.js';
 import { GENERAL_PROTOCOL_NAMES, isGeneralProtocol } from './protocols.js';
 
@@ -23,8 +23,8 @@ function selectProtocol({ protocol, mutant = '' }: ExploreOptions): AnyProtocolN
 
 export const exploreCommand = () =>
   defineExploreCommand().action(async (options) => {
-    if (options.trace !== undefined) assertWritable(options.trace, 'trace');
-    if (options.graph !== undefined) assertWritable(options.graph, 'graph');
+    assertWritable('--save-trace', options.trace);
+    assertWritable('--graph', options.graph);
     if (options.module !== undefined) {
       rejectGeneralConflicts('module', options);
       await (await import('./user-model.js')).exploreUserModel(options.module, options);

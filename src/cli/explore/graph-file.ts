@@ -1,5 +1,4 @@
 /** Writes the file of `explore --graph` atomically. */
-import { closeSync, openSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { extname } from 'node:path';
 import { LimitError } from '../../base/base.js';
 import { exitCodeOf } from '../../base/exit-code.js';
@@ -11,9 +10,7 @@ import { SetupStopped } from '../../engine/search-limits.js';
 import type { ExploreReport } from '../../report/explore/explore-report.js';
 import type { DescribedGraph } from '../../report/explore/graph-export.js';
 import { graphDot, graphNdjson } from '../../report/explore/graph-export.js';
-import { inChunks } from '../terminal/save-text.js';
-import { closeQuietly, resolveOutputPaths } from '../terminal/target-file.js';
-import { fileGuard } from '../../base/usage-error.js';
+import { inChunks, savePieces } from '../terminal/save-text.js';
 import type { SearchLimitOptions } from './search-limits.js';
 import { runInterruptibly, withSearchLimits } from './search-limits.js';
 
@@ -66,37 +63,14 @@ export function writeGraph<S, A>(
   graph: DescribedGraph<S, A>,
   { interrupted }: GraphLimits = {},
 ): SavedGraph {
-  return writeAtomically(file, (write) => {
-    const format = graphFormatOf(file);
-    const lines = format === 'dot' ? graphDot(graph) : graphNdjson(graph);
-    for (const chunk of inChunks(lines)) {
+  const format = graphFormatOf(file);
+  function* chunksWithinLimits(): Generator<string> {
+    for (const chunk of inChunks(format === 'dot' ? graphDot(graph) : graphNdjson(graph))) {
       const limit = interrupted?.();
       if (limit) throw graphUnfinished(limit);
-      write(chunk);
+      yield chunk;
     }
-    return { format, states: graph.states.length, edges: graph.edges.length };
-  });
-}
-
-/**
- * Calls `writeContents` with a function that writes text. The file is replaced with that text only
- * when `writeContents` returns.
- */
-function writeAtomically<T>(file: string, writeContents: (write: (text: string) => void) => T): T {
-  const guard = fileGuard(
-    ({ code }) => `Cannot write the graph to ${file} (${code}).`,
-    'Pass --graph a file in an existing, writable folder.',
-  );
-  const { target, writePath } = guard(() => resolveOutputPaths(file));
-  const descriptor = guard(() => openSync(writePath, writePath === target ? 'w' : 'wx'));
-  try {
-    const result = writeContents((text) => guard(() => writeFileSync(descriptor, text)));
-    closeSync(descriptor);
-    if (writePath !== target) guard(() => renameSync(writePath, target));
-    return result;
-  } catch (error) {
-    closeQuietly(descriptor);
-    if (writePath !== target) rmSync(writePath, { force: true });
-    throw error;
   }
+  savePieces(file, chunksWithinLimits());
+  return { format, states: graph.states.length, edges: graph.edges.length };
 }

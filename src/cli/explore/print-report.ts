@@ -1,6 +1,4 @@
 /** Gives the result of `paxcheck explore` to the user, for either model checker. */
-import { accessSync, constants, existsSync, writeFileSync } from 'node:fs';
-import { dirname, resolve } from 'node:path';
 import { exitCodeOf } from '../../base/exit-code.js';
 import { exploreJson } from '../../report/explore/explore-json.js';
 import type { AnyRun, ExploreReport } from '../../report/explore/explore-report.js';
@@ -15,7 +13,7 @@ import type { TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
 import { writeTrace } from '../../trace/write.js';
 import { print } from '../terminal/print.js';
 import { paintVerdict } from '../terminal/terminal.js';
-import { UsageError } from '../../base/usage-error.js';
+import { saveResult } from '../terminal/save-text.js';
 import type { ExploreOptions } from './explore-options.js';
 import { formatExploreCommand } from './repeat-command.js';
 
@@ -40,22 +38,7 @@ function modelRunsJson<R extends AnyRun>(report: ExploreReport<R>): string | und
 function saveCounterexample(text: string | undefined, file: string): void {
   if (text === undefined)
     console.error(`paxcheck: No counterexample was found, so ${file} was not written.`);
-  else writeFileSync(file, text);
-}
-
-/**
- * Throws UsageError if an output file cannot be written. Checking up front makes a bad path
- * fail before a long search instead of after it.
- */
-export function assertWritable(file: string, content: 'trace' | 'graph'): void {
-  try {
-    accessSync(existsSync(file) ? file : dirname(resolve(file)), constants.W_OK);
-  } catch {
-    throw new UsageError(
-      `Cannot write the ${content} to ${file}.`,
-      `Pass ${content === 'trace' ? '--save-trace' : '--graph'} a file in an existing, writable folder.`,
-    );
-  }
+  else saveResult(file, text);
 }
 
 /** Prints the report, sets the exit code, and saves or opens the counterexample on request. */

@@ -13,9 +13,12 @@ export interface ShardResult {
   readonly file: string;
   readonly shard: Shard;
   readonly report: ClusterReport & Required<Pick<ClusterReport, 'shard'>>;
+  /** The adapter's error, if one ended the job after it had found something. */
+  readonly message?: string;
+  readonly isInterrupted: boolean;
 }
 
-/** A job whose adapter failed, so that the job has no verdict. */
+/** A job whose adapter failed. */
 export interface FailedJob {
   readonly file: string;
   readonly message: string;
@@ -62,7 +65,10 @@ export function parseDriveLine(
   sourcePosition: Required<SourcePosition>,
 ): ShardResult | FailedJob {
   const { file } = sourcePosition;
-  if (hasFields(data.error)) return { file, message: String(data.error.message).split('\n')[0]! };
+  const failedJob = hasFields(data.error)
+    ? { file, message: String(data.error.message).split('\n')[0]! }
+    : undefined;
+  if (failedJob !== undefined && data.shard === undefined) return failedJob;
   if (data.shard === undefined)
     throw traceError(
       'MISSING_FIELD',
@@ -77,5 +83,5 @@ export function parseDriveLine(
   for (const [name, [test, expected]] of Object.entries(FIELDS))
     field(name, (value): value is unknown => test(value), expected);
   const report = data as unknown as ShardResult['report'];
-  return { file, shard: parseShard(report.shard.name)!, report };
+  return { ...failedJob, file, shard: parseShard(report.shard.name)!, report, isInterrupted: data.interrupted !== undefined };
 }

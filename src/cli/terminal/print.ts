@@ -1,15 +1,44 @@
 /** Reserves standard output for the report, and keeps a closed pipe from changing the exit code. */
 import { once } from 'node:events';
+import { writeSync } from 'node:fs';
 import { exitCodeOf } from '../../base/exit-code.js';
 
 type Write = typeof process.stdout.write;
 
 let originalWrite: Write | undefined;
+let isSynchronous = false;
 
 /** Prints a line of the report to the real standard output. */
 export function print(text: string): void {
-  if (originalWrite === undefined) console.log(text);
+  if (isSynchronous) writeWhole(process.stdout.fd, `${text}\n`);
+  else if (originalWrite === undefined) console.log(text);
   else originalWrite(`${text}\n`);
+}
+
+/** Makes `print` wait for a slow reader, for a process that will not return to its event loop. */
+export function printSynchronously(): void {
+  isSynchronous = true;
+}
+
+export function sleepSync(durationMs: number): void {
+  const cell = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT));
+  Atomics.wait(cell, 0, 0, durationMs);
+}
+
+const FULL_PIPE_RETRY_MS = 5;
+
+/** Writes all of `text`, even to a non-blocking pipe, unless the reader closes it. */
+export function writeWhole(descriptor: number, text: string): void {
+  const bytes = Buffer.from(text);
+  for (let offset = 0; offset < bytes.length; ) {
+    try {
+      offset += writeSync(descriptor, bytes, offset);
+    } catch (error) {
+      if (isBrokenPipe(error)) return;
+      if ((error as NodeJS.ErrnoException).code !== 'EAGAIN') throw error;
+      sleepSync(FULL_PIPE_RETRY_MS);
+    }
+  }
 }
 
 /**

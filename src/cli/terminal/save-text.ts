@@ -1,8 +1,11 @@
 /** Writes the output files named on the command line. */
-import { appendFileSync, closeSync, openSync, statSync, writeFileSync } from 'node:fs';
+import { appendFileSync, closeSync, copyFileSync, openSync, renameSync, rmSync, statSync } from 'node:fs';
 import { MAX_SUMMARY_BYTES } from '../../report/formats/github-actions.js';
 import type { FileGuard } from '../../base/usage-error.js';
-import { fileGuard } from '../../base/usage-error.js';
+import { UsageError, fileGuard } from '../../base/usage-error.js';
+import { reportFailure } from './failure.js';
+import { writeWhole } from './print.js';
+import { resolveOutputPaths, standardDescriptorOf } from './target-file.js';
 
 const guardFor = (file: string): FileGuard =>
   fileGuard(
@@ -16,9 +19,43 @@ export const outFolderGuard = (folder: string): FileGuard =>
     'Pass a writable folder to --out.',
   );
 
-/** Writes a file. Throws UsageError if that fails. */
-export const saveText = (file: string, text: string): void =>
-  guardFor(file)(() => writeFileSync(file, text));
+/** Writes a file atomically. Throws UsageError if that fails. */
+export const saveText = (file: string, text: string): void => savePieces(file, [text]);
+
+const failedSaves = new Map<string, UsageError>();
+
+/**
+ * Changes an output file, and returns true if that worked. A failure must not cost the user the
+ * report, so it waits for `reportFailedSaves`, unless a later attempt succeeds.
+ */
+export function tryWriting(file: string, write: () => void): boolean {
+  try {
+    guardFor(file)(write);
+    failedSaves.delete(file);
+    return true;
+  } catch (error) {
+    if (!(error instanceof UsageError)) throw error;
+    failedSaves.set(file, error);
+    return false;
+  }
+}
+
+/** Saves a file that accompanies a report, as `tryWriting` describes. */
+export const saveResult = (file: string, text: string): boolean =>
+  tryWriting(file, () => saveText(file, text));
+
+/** Removes a file that `saveResult` wrote. A link to it stays. */
+export function discardResult(file: string): void {
+  tryWriting(file, () => rmSync(resolveOutputPaths(file).target, { force: true }));
+}
+
+export const hasFailedToSave = (file: string): boolean => failedSaves.has(file);
+
+/** Names the files that could not be written, and sets the exit code if there are any. */
+export function reportFailedSaves(): void {
+  for (const error of failedSaves.values()) process.exitCode = reportFailure(error);
+  failedSaves.clear();
+}
 
 /**
  * Appends to the step summary file when running in GitHub Actions. The text is limited to the bytes
@@ -33,16 +70,42 @@ export function appendSummary(formatSummary: (maxBytes: number) => string): void
 }
 
 /**
- * Streams text to a file. Throws UsageError if it cannot be written, and propagates errors from
- * `pieces`.
+ * Streams text to a file, which is replaced only when all of it is written. Throws UsageError if
+ * it cannot be written, and propagates errors from `pieces`.
  */
 export function savePieces(file: string, pieces: Iterable<string>): void {
   const guard = guardFor(file);
-  const descriptor = guard(() => openSync(file, 'w'));
+  const writeTo = (descriptor: number): void => {
+    for (const chunk of inChunks(pieces)) guard(() => writeWhole(descriptor, chunk));
+  };
+  // If it were opened again, this text and the report would overwrite each other.
+  const standardDescriptor = standardDescriptorOf(file);
+  if (standardDescriptor !== undefined) {
+    writeTo(standardDescriptor);
+    return;
+  }
+  const { target, writePath } = guard(() => resolveOutputPaths(file));
+  const isInPlace = writePath === target;
+  const mode = statSync(target, { throwIfNoEntry: false })?.mode;
+  const descriptor = guard(() => openSync(writePath, isInPlace ? 'w' : 'wx', mode));
   try {
-    for (const chunk of inChunks(pieces)) guard(() => writeFileSync(descriptor, chunk));
+    try {
+      writeTo(descriptor);
+    } finally {
+      guard(() => closeSync(descriptor));
+    }
+    if (!isInPlace) guard(() => replaceFile(target, writePath));
   } finally {
-    closeSync(descriptor);
+    if (!isInPlace) rmSync(writePath, { force: true });
+  }
+}
+
+function replaceFile(target: string, replacement: string): void {
+  try {
+    renameSync(replacement, target);
+  } catch {
+    // A file that is mounted into a container can be written, but not replaced.
+    copyFileSync(replacement, target);
   }
 }
 

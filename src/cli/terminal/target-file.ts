@@ -1,36 +1,66 @@
 /** Helpers for output files that are written incrementally but appear only when complete. */
 import { randomBytes } from 'node:crypto';
-import { accessSync, closeSync, constants, existsSync, realpathSync, statSync } from 'node:fs';
-import { dirname, join, sep } from 'node:path';
+import { accessSync, constants, existsSync, fstatSync, lstatSync, readlinkSync, realpathSync, statSync } from 'node:fs';
+import { dirname, join, resolve, sep } from 'node:path';
 import { mayBeTrace } from '../../trace/files/folder.js';
-import { UsageError } from '../../base/usage-error.js';
+import { UsageError, fileGuard } from '../../base/usage-error.js';
+
+/** Returns the descriptor of standard output or standard error, if `file` is a name for it. */
+export function standardDescriptorOf(file: string): number | undefined {
+  if (!existsSync(file)) return undefined;
+  const { dev, ino } = statSync(file, { bigint: true });
+  return [1, 2].find((descriptor) => {
+    const stats = fstatSync(descriptor, { bigint: true });
+    return ino !== 0n && stats.dev === dev && stats.ino === ino;
+  });
+}
+
+/** Returns true for an output that cannot be replaced: a device, a pipe or an open descriptor. */
+export const isStream = (file: string): boolean =>
+  existsSync(file) &&
+  (!statSync(file).isFile() || file.startsWith('/dev/fd/') || standardDescriptorOf(file) !== undefined);
+
+/** Unlike `realpathSync`, this also follows a link to a file that does not exist yet. */
+function followLinks(file: string): string {
+  // For a cycle of links, `statSync` throws.
+  if (statSync(file, { throwIfNoEntry: false }) !== undefined) return realpathSync(file);
+  if (lstatSync(file, { throwIfNoEntry: false }) === undefined) return file;
+  return followLinks(resolve(realpathSync(dirname(file)), readlinkSync(file)));
+}
 
 /**
  * Returns two paths for an output file. `target` is the final path, with links resolved.
  * `writePath` is where to write: a temporary file beside the target, or the target itself if it is
- * a device or pipe.
+ * a stream or its folder is read-only.
  */
 export function resolveOutputPaths(file: string): { target: string; writePath: string } {
   const fileExists = existsSync(file);
-  const isDeviceOrPipe = fileExists && !statSync(file).isFile();
-  // A pipe has no real path to resolve.
-  const target = fileExists && !isDeviceOrPipe ? realpathSync(file) : file;
   // Check permissions, because renaming would replace even a read-only file.
-  if (fileExists) accessSync(target, constants.W_OK);
-  return {
-    target,
-    writePath: isDeviceOrPipe
-      ? target
-      : join(dirname(target), `.paxcheck-${process.pid}-${randomBytes(4).toString('hex')}.tmp`),
-  };
+  if (fileExists) accessSync(file, constants.W_OK);
+  if (isStream(file)) return { target: file, writePath: file };
+  const target = followLinks(file);
+  try {
+    accessSync(dirname(target) + sep, constants.W_OK);
+  } catch (error) {
+    if (!fileExists) throw error;
+    return { target, writePath: target };
+  }
+  const name = `.paxcheck-${process.pid}-${randomBytes(4).toString('hex')}.tmp`;
+  return { target, writePath: join(dirname(target), name) };
 }
 
-export function closeQuietly(descriptor: number): void {
-  try {
-    closeSync(descriptor);
-  } catch {
-    // The descriptor was already closed. The caller's original error is the one to report.
-  }
+/**
+ * Throws UsageError if the file that `option` names cannot be written, so that a bad path fails
+ * before a long search instead of after it.
+ */
+export function assertWritable(option: string, file: string | undefined, expected = 'a file in an existing, writable folder'): void {
+  if (file === undefined) return;
+  const describe = (reason?: string): string => `Cannot write to ${file} (${reason}).`;
+  const hint = `Pass ${option} ${expected}.`;
+  if (file === '') throw new UsageError(`The file name of ${option} is empty.`, hint);
+  if (file.endsWith(sep) || (existsSync(file) && statSync(file).isDirectory()))
+    throw new UsageError(describe('it names a folder'), hint);
+  fileGuard(({ code }) => describe(code), hint)(() => resolveOutputPaths(file));
 }
 
 /**

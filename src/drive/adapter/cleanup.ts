@@ -6,7 +6,7 @@ const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 
 const pendingCleanups = new Set<() => void>();
 
-function runAllCleanups(): void {
+export function runAllCleanups(): void {
   for (const cleanup of [...pendingCleanups].reverse()) {
     pendingCleanups.delete(cleanup);
     cleanup();

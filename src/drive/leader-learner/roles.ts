@@ -9,6 +9,7 @@
  */
 import { DriverError } from '../adapter/error.js';
 import { driveProfileNamed } from '../adapter/profiles.js';
+import { decideVerdict } from '../verdict.js';
 import type { RoleSubject } from './scenario/subject.js';
 import { ValueTable } from './scenario/values.js';
 import { composeRoleReport } from './report/compose-report.js';
@@ -49,10 +50,23 @@ async function runAllSituations(
   options: RoleOptions,
   requests: LeaderSetting['requests'],
 ): Promise<RoleReport> {
-  const suiteRun = new SuiteRun(subject, options);
   // Only a leader differs in a register, so its learner is tested as a single-decree one.
   const profileId = requests === undefined ? subject.profile.scenarioTraceProfile : 'register';
   const values = new ValueTable(driveProfileNamed(profileId));
+  let publishedCount = 0;
+  const publishFindings = (): void => {
+    const { shortestViolations, unsafeViolation } = suiteRun.findings;
+    const findingCount = shortestViolations.size + Number(unsafeViolation !== undefined);
+    if (findingCount > publishedCount) options.onFindings?.(unconfirmedReportOf(suiteRun, values));
+    publishedCount = findingCount;
+  };
+  const suiteRun = new SuiteRun(subject, {
+    ...options,
+    progress: (phase) => {
+      publishFindings();
+      options.progress?.(phase);
+    },
+  });
   try {
     await (subject.role === 'leader'
       ? new LeaderSuite(suiteRun, values, requests).test()
@@ -62,9 +76,26 @@ async function runAllSituations(
     const message = `${error.message} (in the first test scenario)`;
     throw new DriverError(error.code, message, error, error.hint);
   }
-  const { findings, situationResults, runners } = suiteRun;
-  findings.searchDeferredImpacts();
+  publishFindings();
+  suiteRun.findings.searchDeferredImpacts();
   await suiteRun.confirmCases();
+  return reportOf(suiteRun, values);
+}
+
+/** The role may still turn out to be nondeterministic or a register, so the impact is unknown. */
+function unconfirmedReportOf(suiteRun: SuiteRun, values: ValueTable): RoleReport {
+  const report = reportOf(suiteRun, values);
+  const rules = [...suiteRun.findings.shortestViolations.keys()].join(', ');
+  return {
+    ...report,
+    verdict: decideVerdict({ impacts: ['unknown'], gaps: [], tested: report.tested }),
+    summary: `the ${report.role} violates ${rules}, and the safety impact is unconfirmed`,
+    next: ['Let the test finish to get a verdict.'],
+  };
+}
+
+function reportOf(suiteRun: SuiteRun, values: ValueTable): RoleReport {
+  const { subject, options, findings, situationResults, runners } = suiteRun;
   return composeRoleReport({
     subject,
     profile: values.profile,

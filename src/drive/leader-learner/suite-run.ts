@@ -7,6 +7,7 @@ import type { ScenarioConfig } from './scenario/trace.js';
 import type { RoleStateSpace } from './explore.js';
 import { RoleFindings, exploreAll } from './explore.js';
 import { placementOf } from './leader/state.js';
+import type { RoleReport } from './report/report.js';
 import type { SituationResult } from './session.js';
 
 export interface RoleOptions {
@@ -16,6 +17,8 @@ export interface RoleOptions {
   readonly maxStates: number;
   readonly seed: number;
   readonly progress?: (phase: string) => void;
+  /** Receives the report so far, between two scenarios, if it has a new violation. */
+  readonly onFindings?: (report: RoleReport) => void;
 }
 
 type MutableResult = { -readonly [Field in keyof SituationResult]: SituationResult[Field] };

@@ -42,6 +42,7 @@ export class History {
   constructor(
     private readonly file: string,
     private readonly limits?: Limits,
+    private readonly guardWrite = (_file: string, write: () => void): void => write(),
   ) {
     writeFileSync(file, '');
   }
@@ -115,7 +116,7 @@ export class History {
   }
 
   flush(): void {
-    appendFileSync(this.file, this.unwrittenText);
+    this.guardWrite(this.file, () => appendFileSync(this.file, this.unwrittenText));
     this.unwrittenText = '';
   }
 

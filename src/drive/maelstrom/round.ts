@@ -11,6 +11,7 @@ import type { RoundEnding } from './nemesis.js';
 import { Nemesis } from './nemesis.js';
 import { createNetwork } from './network/network.js';
 import type { Network } from './network/types.js';
+import { composeResult } from './result.js';
 import type { Run } from './run.js';
 import { StderrTraces } from './stderr-trace.js';
 import { StoredDataProbe } from './stored-data.js';
@@ -132,7 +133,10 @@ export class Round {
         run.messageLog,
         run.settings.latencyMs,
       );
+    // Checking the nodes' traces can take long.
+    this.publishFindings();
     run.traces = await this.traces.check(run.traces);
+    this.publishFindings();
     if (network.failure !== undefined && !run.isUnsafe) throw network.failure;
     run.nodeFailure = network.failure?.message;
     return ending;
@@ -155,6 +159,13 @@ export class Round {
       clearTimeout(timer);
     }
     connect();
+  }
+
+  private publishFindings(): void {
+    const { run } = this;
+    if (run.violation === undefined && run.traces?.violation === undefined) return;
+    run.history.flush();
+    run.options.onFindings?.(composeResult(run));
   }
 
   private isStopped(): boolean {

@@ -54,7 +54,7 @@ export class Run {
       history: join(folder, 'history.edn'),
       messages: join(folder, 'messages.ndjson'),
     };
-    this.history = new History(this.files.history, options.limits);
+    this.history = new History(this.files.history, options.limits, options.guardWrite);
     this.messageLog = new MessageLog(this.files.messages);
   }
 

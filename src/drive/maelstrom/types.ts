@@ -48,6 +48,10 @@ export interface MaelstromOptions {
   readonly limits?: Limits | undefined;
   /** Called about once a second. */
   readonly onProgress?: ((progress: MaelstromProgress) => void) | undefined;
+  /** Receives the result so far after each round, once there is a violation. */
+  readonly onFindings?: (result: MaelstromResult) => void;
+  /** Wraps each write to the history's file. By default, a write that fails ends the run. */
+  readonly guardWrite?: (file: string, write: () => void) => void;
 }
 
 export interface MaelstromProgress {

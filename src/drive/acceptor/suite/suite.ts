@@ -44,13 +44,18 @@ import type { AcceptorStudy } from './study.js';
 import { OBSERVATIONS_ONLY, TOO_MANY_STATES, studyAcceptor } from './study.js';
 import type { AcceptorAnswer, AcceptorSubject } from '../acceptor.js';
 
+export interface AcceptorListener {
+  /** Receives the report so far, if it has a violation and more tests follow. */
+  readonly onFindings?: (report: AcceptorReport) => void;
+}
+
 /**
  * Runs the acceptor test suite, without closing the connection to the implementation. Throws
  * DriverError if the adapter, rather than the acceptor, fails.
  */
 export async function runAcceptorSuite(
   subject: AcceptorSubject,
-  options: Partial<SuiteOptions> = {},
+  options: Partial<SuiteOptions> & AcceptorListener = {},
 ): Promise<AcceptorReport> {
   const suiteOptions = { ...SUITE_DEFAULTS, ...options };
   return buildAcceptorReport(subject, await collectFindings(subject, suiteOptions), suiteOptions);
@@ -62,7 +67,7 @@ export async function runAcceptorSuite(
 export async function buildAcceptorReport(
   subject: AcceptorSubject,
   findings: SuiteFindings,
-  options: SuiteOptions,
+  options: SuiteOptions & AcceptorListener,
 ): Promise<AcceptorReport> {
   if (
     !subject.profile.hasSlots ||
@@ -70,7 +75,9 @@ export async function buildAcceptorReport(
     acceptorVerdict(findings) === 'unsafe'
   )
     return composeAcceptorReport(findings);
+  if (findings.cases.length > 0) options.onFindings?.(composeAcceptorReport(findings));
   const longLogs = await runLongLogs(subject, options);
+  if (longLogs.failure) options.onFindings?.(composeAcceptorReport(findings, { longLogs }));
   // If the acceptor is already known to be unsafe, learning its machine would give the shortest
   // counterexample but can take minutes, so limit the machine's size.
   const isUnsafe = longLogs.failure?.consequence !== undefined;
@@ -121,12 +128,13 @@ async function testTwoSlots(
 /** Runs the single-slot tests and returns the findings without computing a verdict. */
 export async function collectFindings(
   subject: AcceptorSubject,
-  baseOptions: SuiteOptions,
+  baseOptions: SuiteOptions & AcceptorListener,
 ): Promise<SuiteFindings> {
   const suiteOptions = { ...baseOptions, values: subject.tokens.values };
   requireRole(subject.roles, 'acceptor');
   await smokeTest(subject);
   const findings = await analyzeAcceptor(subject, suiteOptions);
+  if (findings.cases.length > 0) baseOptions.onFindings?.(composeAcceptorReport(findings));
   const immediateReplyFindings = await retestWithImmediateReplies(findings);
   return immediateReplyFindings === null
     ? extendFindings(findings)

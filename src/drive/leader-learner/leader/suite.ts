@@ -323,6 +323,7 @@ export class LeaderSuite {
   /** Leaves out each input that the counterexample does not need. */
   private async shorten(violation: RoleViolation): Promise<void> {
     const { findings } = this.run;
+    this.run.options.progress?.('shrinking the counterexample');
     const testCase = caseOfViolation(violation);
     const contested = { ...testCase, contestedSlot: violation.finding.slot ?? 1 };
     const variants = [testCase, contested];

@@ -1,0 +1,47 @@
+/** Keeps the files of `--save` and `--save-trace` up to date while a cluster is tested. */
+import type { ClusterReport } from '../../drive/drive.js';
+import { numberedFile, recordedScheduleOf, serializeSchedule } from '../../drive/drive.js';
+import { discardResult, saveResult } from '../terminal/save-text.js';
+import { assertWritable, isStream } from '../terminal/target-file.js';
+
+export class FindingFiles {
+  private readonly savedTexts = new Map<string, string>();
+
+  /** Throws UsageError if a file cannot be written. */
+  constructor(
+    private readonly scheduleFile: string | undefined,
+    private readonly traceFile: string | undefined,
+  ) {
+    assertWritable('--save', scheduleFile);
+    assertWritable('--save-trace', traceFile);
+  }
+
+  /** A pipe or device cannot take back what it has received, so it gets only the final findings. */
+  save(report: ClusterReport, stage: 'interim' | 'final'): void {
+    const entries = this.entriesFor(report);
+    for (const [file, text] of entries) {
+      if (this.savedTexts.get(file) === text || (stage === 'interim' && isStream(file))) continue;
+      if (saveResult(file, text)) this.savedTexts.set(file, text);
+    }
+    // Two failures may turn out to be the same once they are shrunk.
+    for (const file of this.savedTexts.keys()) {
+      if (entries.some(([current]) => current === file)) continue;
+      discardResult(file);
+      this.savedTexts.delete(file);
+    }
+  }
+
+  private entriesFor(report: ClusterReport): [file: string, text: string][] {
+    const { scheduleFile, traceFile } = this;
+    const findings = report.keptGoing ? report.findings : report.findings.slice(0, 1);
+    const entries: [string, string][] = [];
+    for (const [index, finding] of findings.entries()) {
+      if (scheduleFile !== undefined) {
+        const schedule = recordedScheduleOf(finding, report);
+        entries.push([numberedFile(scheduleFile, index), serializeSchedule(schedule)]);
+      }
+      if (traceFile !== undefined) entries.push([numberedFile(traceFile, index), finding.trace]);
+    }
+    return entries;
+  }
+}

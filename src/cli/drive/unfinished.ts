@@ -1,0 +1,38 @@
+/** Reports the findings of a test that ends early, so that nobody takes them for a pass. */
+import type { AnyReport } from '../../drive/drive.js';
+import { decideVerdict, impactsBehind, runAllCleanups } from '../../drive/drive.js';
+import { handleInterrupts } from '../terminal/interrupt.js';
+import type { DriveOutput, DriveOutputOptions } from './formats.js';
+import { printDriveOutput } from './formats.js';
+
+/** Receives a function that prepares the findings so far for output, should a signal arrive. */
+export type KeepFindings = (outputAfter: (signal: NodeJS.Signals) => DriveOutput) => void;
+
+/** Known failures are not applied, because with its failures excused the test would seem to pass. */
+export const keepingFindings =
+  (outputOptions: DriveOutputOptions): KeepFindings =>
+  (outputAfter) =>
+    handleInterrupts({
+      cleanUp: runAllCleanups,
+      report: (signal) => printDriveOutput(outputAfter(signal), outputOptions),
+    });
+
+export function asUnfinished<Report extends Pick<AnyReport, 'verdict' | 'tested' | 'summary'>>(
+  report: Report,
+  reason: string,
+): Report {
+  const { verdict, tested, summary } = report;
+  return {
+    ...report,
+    verdict: decideVerdict({ impacts: impactsBehind(verdict), gaps: [reason], tested }),
+    summary: `${summary}; ${reason}`,
+  };
+}
+
+export const asInterrupted = <Report extends Pick<AnyReport, 'verdict' | 'tested' | 'summary'>>(
+  report: Report,
+  signal: NodeJS.Signals,
+): Report => ({
+  ...asUnfinished(report, `the test was interrupted by ${signal}`),
+  interrupted: signal,
+});
