@@ -14,7 +14,12 @@ const { values, positionals } = parseArgs({
 });
 const print = (line: string) => process.stdout.write(`${line}\n`);
 
-async function runScenarios(name: string, command: string, folder: string, all: Scenarios): Promise<void> {
+async function runScenarios(
+  name: string,
+  command: string,
+  folder: string,
+  all: Scenarios,
+): Promise<void> {
   const scenarios = Object.entries(all).filter(([title]) => title.includes(values.only));
   let probe = new Probe(command, folder);
   let passed = 0;
@@ -45,8 +50,17 @@ for (const language of findLanguages(positionals)) {
     cpSync(language.probeFolder, folder, { recursive: true });
     execFileSync('bash', ['-ec', language.probe.build ?? ''], { cwd: folder, stdio: 'inherit' });
     const { name, probe, canWait, resetsGlobals } = language;
-    await runScenarios(name, probe.start, folder, { ...SCENARIOS, ...(canWait && WAITING_SCENARIOS) });
-    if (resetsGlobals) await runScenarios(`${name}, isolated`, `${probe.start} isolated`, folder, ISOLATED_SCENARIOS);
+    await runScenarios(name, probe.start, folder, {
+      ...SCENARIOS,
+      ...(canWait && WAITING_SCENARIOS),
+    });
+    if (resetsGlobals)
+      await runScenarios(
+        `${name}, isolated`,
+        `${probe.start} isolated`,
+        folder,
+        ISOLATED_SCENARIOS,
+      );
   } finally {
     rmSync(folder, { recursive: true });
   }

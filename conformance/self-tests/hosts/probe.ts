@@ -98,7 +98,8 @@ export class ProbeNode {
   /** Sends a command to this node, and throws if the answer is an error. */
   async ask(command: string, fields: object = {}): Promise<Answer> {
     const answer = await this.probe.ask({ command, node: this.name, ...fields });
-    if (answer.error?.hostLimit) throw new Error(`The host reached a limit: ${answer.error.message}`);
+    if (answer.error?.hostLimit)
+      throw new Error(`The host reached a limit: ${answer.error.message}`);
     if (answer.error) throw new Error(`The host answered with an error: ${answer.error.message}`);
     for (const { id, after = 0 } of answer.timers) this.timers.set(id, this.nowMs + after);
     return answer;

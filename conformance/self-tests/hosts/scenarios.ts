@@ -387,7 +387,10 @@ export const ISOLATED_SCENARIOS: Scenarios = {
     deepEqual(await probe.n1.run(COUNT, read('a')), [1, [null]]);
   },
   async 'a node can print, and propose a value of its own'(probe) {
-    const value = [{ do: 'print', text: 'printed by n1' }, { do: 'propose', value: 'x' }];
+    const value = [
+      { do: 'print', text: 'printed by n1' },
+      { do: 'propose', value: 'x' },
+    ];
     deepEqual((await probe.n1.ask('propose', { value })).events, [{ kind: 'propose', value: 'x' }]);
     match(probe.stderr, /printed by n1/);
   },

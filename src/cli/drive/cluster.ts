@@ -4,11 +4,7 @@
  */
 import { plural } from '../../base/base.js';
 import { InvalidArgumentError, Option } from '@commander-js/extra-typings';
-import type {
-  ClusterReport,
-  DriveClusterOptions,
-  Schedule,
-} from '../../drive/drive.js';
+import type { ClusterReport, DriveClusterOptions, Schedule } from '../../drive/drive.js';
 import {
   ASSERTION,
   CLUSTER_DEFAULTS,

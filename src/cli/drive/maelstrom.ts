@@ -206,13 +206,15 @@ export async function driveMaelstromNodes(
       text: () => describeMaelstromReport(report, { ...textOptions, paint: paintVerdict }),
     };
   };
-  return finish(await driveMaelstrom(command, {
-    ...run,
-    onProgress: (progress) => showProgress(formatProgress(progress)),
-    onFindings: (result) => keep((signal) => finish(result, signal)),
-    guardWrite: (file, write) => {
-      // A history with a hole could look like a violation.
-      if (!hasFailedToSave(file)) tryWriting(file, write);
-    },
-  }));
+  return finish(
+    await driveMaelstrom(command, {
+      ...run,
+      onProgress: (progress) => showProgress(formatProgress(progress)),
+      onFindings: (result) => keep((signal) => finish(result, signal)),
+      guardWrite: (file, write) => {
+        // A history with a hole could look like a violation.
+        if (!hasFailedToSave(file)) tryWriting(file, write);
+      },
+    }),
+  );
 }

@@ -1,7 +1,12 @@
 /** Connects to the implementation that the command line names: a `--module` file or a command. */
 import { basename, resolve } from 'node:path';
 import type { DriveOptions, DriveTarget } from '../../drive/drive.js';
-import { createCommandTarget, createModuleTarget, loadModule, runAllCleanups } from '../../drive/drive.js';
+import {
+  createCommandTarget,
+  createModuleTarget,
+  loadModule,
+  runAllCleanups,
+} from '../../drive/drive.js';
 import { handleInterrupts } from '../terminal/interrupt.js';
 import { redirectModuleOutput } from '../terminal/print.js';
 

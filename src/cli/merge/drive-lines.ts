@@ -83,5 +83,11 @@ export function parseDriveLine(
   for (const [name, [test, expected]] of Object.entries(FIELDS))
     field(name, (value): value is unknown => test(value), expected);
   const report = data as unknown as ShardResult['report'];
-  return { ...failedJob, file, shard: parseShard(report.shard.name)!, report, isInterrupted: data.interrupted !== undefined };
+  return {
+    ...failedJob,
+    file,
+    shard: parseShard(report.shard.name)!,
+    report,
+    isInterrupted: data.interrupted !== undefined,
+  };
 }

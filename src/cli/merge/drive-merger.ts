@@ -122,14 +122,18 @@ export function mergeDriveJobs(
   fileProblems: readonly string[],
 ): MergedDrive {
   const allResults = jobs.filter((job) => 'report' in job);
-  const failedJobs = jobs.flatMap(({ file, message }) => message === undefined ? [] : [{ file, message }]);
+  const failedJobs = jobs.flatMap(({ file, message }) =>
+    message === undefined ? [] : [{ file, message }],
+  );
   const results = withoutDuplicates(allResults);
   const reports = results.map(({ report }) => report);
   const missing = findMissingShards(results);
   const incomplete = [
     ...fileProblems,
     ...failedJobs.map(({ file, message }) => `the adapter failed in ${file}: ${message}`),
-    ...allResults.filter(({ isInterrupted }) => isInterrupted).map(({ file }) => `the job of ${file} was interrupted; run it again`),
+    ...allResults
+      .filter(({ isInterrupted }) => isInterrupted)
+      .map(({ file }) => `the job of ${file} was interrupted; run it again`),
     ...missing.reasons,
     ...allResults.flatMap((result) => describeMismatch(results[0]!, result)),
   ];

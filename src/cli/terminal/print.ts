@@ -30,7 +30,7 @@ const FULL_PIPE_RETRY_MS = 5;
 /** Writes all of `text`, even to a non-blocking pipe, unless the reader closes it. */
 export function writeWhole(descriptor: number, text: string): void {
   const bytes = Buffer.from(text);
-  for (let offset = 0; offset < bytes.length; ) {
+  for (let offset = 0; offset < bytes.length;) {
     try {
       offset += writeSync(descriptor, bytes, offset);
     } catch (error) {

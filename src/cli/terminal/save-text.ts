@@ -1,5 +1,13 @@
 /** Writes the output files named on the command line. */
-import { appendFileSync, closeSync, copyFileSync, openSync, renameSync, rmSync, statSync } from 'node:fs';
+import {
+  appendFileSync,
+  closeSync,
+  copyFileSync,
+  openSync,
+  renameSync,
+  rmSync,
+  statSync,
+} from 'node:fs';
 import { MAX_SUMMARY_BYTES } from '../../report/formats/github-actions.js';
 import type { FileGuard } from '../../base/usage-error.js';
 import { UsageError, fileGuard } from '../../base/usage-error.js';

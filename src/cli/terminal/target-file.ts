@@ -1,6 +1,15 @@
 /** Helpers for output files that are written incrementally but appear only when complete. */
 import { randomBytes } from 'node:crypto';
-import { accessSync, constants, existsSync, fstatSync, lstatSync, readlinkSync, realpathSync, statSync } from 'node:fs';
+import {
+  accessSync,
+  constants,
+  existsSync,
+  fstatSync,
+  lstatSync,
+  readlinkSync,
+  realpathSync,
+  statSync,
+} from 'node:fs';
 import { dirname, join, resolve, sep } from 'node:path';
 import { mayBeTrace } from '../../trace/files/folder.js';
 import { UsageError, fileGuard } from '../../base/usage-error.js';
@@ -18,7 +27,9 @@ export function standardDescriptorOf(file: string): number | undefined {
 /** Returns true for an output that cannot be replaced: a device, a pipe or an open descriptor. */
 export const isStream = (file: string): boolean =>
   existsSync(file) &&
-  (!statSync(file).isFile() || file.startsWith('/dev/fd/') || standardDescriptorOf(file) !== undefined);
+  (!statSync(file).isFile() ||
+    file.startsWith('/dev/fd/') ||
+    standardDescriptorOf(file) !== undefined);
 
 /** Unlike `realpathSync`, this also follows a link to a file that does not exist yet. */
 function followLinks(file: string): string {
@@ -53,7 +64,11 @@ export function resolveOutputPaths(file: string): { target: string; writePath: s
  * Throws UsageError if the file that `option` names cannot be written, so that a bad path fails
  * before a long search instead of after it.
  */
-export function assertWritable(option: string, file: string | undefined, expected = 'a file in an existing, writable folder'): void {
+export function assertWritable(
+  option: string,
+  file: string | undefined,
+  expected = 'a file in an existing, writable folder',
+): void {
   if (file === undefined) return;
   const describe = (reason?: string): string => `Cannot write to ${file} (${reason}).`;
   const hint = `Pass ${option} ${expected}.`;

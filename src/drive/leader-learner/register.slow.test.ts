@@ -97,16 +97,9 @@ describe('register leaders', () => {
     },
   );
 
-  test('an undeclared register is inconclusive, not unsafe, and the report says that it looks like a register', async () => {
+  test('an undeclared register is unsafe, with advice to declare the profile', async () => {
     const report = await driveRegisterLeader('plain', 1);
-    expect(report).toMatchObject({
-      verdict: 'inconclusive',
-      changes: true,
-      summary: expect.stringContaining(
-        'this looks like a register: its value changed after a decision',
-      ),
-    });
+    expect(report).toMatchObject({ verdict: 'unsafe', changes: true });
     expect(report.next.join()).toContain('"profiles": ["register"]');
-    expect(report.symptom).toBeUndefined();
   });
 });

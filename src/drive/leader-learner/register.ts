@@ -2,7 +2,7 @@
  * Defines the client requests for testing leaders of a CASPaxos-style register. Also detects
  * leaders that behave like a register although their adapter does not declare one.
  */
-import { DECLARE_REGISTER_ADVICE, explainUndeclaredRegister } from '../undeclared-register.js';
+import { DECLARE_REGISTER_ADVICE } from '../undeclared-register.js';
 import type { ClientRequest } from '../../trace/client-request.js';
 import { driveProfileNamed } from '../adapter/profiles.js';
 import { ScenarioRunner } from './scenario/runner.js';
@@ -102,15 +102,12 @@ async function probeValueChange(subject: RoleSubject): Promise<'knowing' | 'unkn
 }
 
 /**
- * Handles an unsafe report for a leader that may be a register, although its adapter does not
- * declare one. If the leader changes a value that it has announced as chosen, reruns the suite
- * under the register rules and returns the new report. If it changes a chosen value without that
- * announcement, only adds advice. Otherwise returns the report unchanged.
+ * Adds advice to an unsafe report if the leader changes a chosen value, as an undeclared register
+ * would. A leader that ignores the reported votes looks the same, so the verdict stays.
  */
-export async function retestIfUndeclaredRegister(
+export async function withRegisterAdvice(
   report: RoleReport,
   subject: RoleSubject,
-  runSuite: (requests: RequestPair) => Promise<RoleReport>,
 ): Promise<RoleReport> {
   if (
     report.verdict !== 'unsafe' ||
@@ -120,12 +117,10 @@ export async function retestIfUndeclaredRegister(
   )
     return report;
   const change = await probeValueChange(subject);
-  if (change !== 'knowing')
-    return change === 'none'
-      ? report
-      : { ...report, next: [...report.next, DECLARE_REGISTER_ADVICE] };
-  return explainUndeclaredRegister(
-    await runSuite(PLAIN_PROPOSALS),
-    (registerReport) => registerReport.symptom === undefined,
-  );
+  if (change === 'none') return report;
+  return {
+    ...report,
+    ...(change === 'knowing' && { changes: true }),
+    next: [...report.next, DECLARE_REGISTER_ADVICE],
+  };
 }

@@ -24,7 +24,7 @@ import {
   initialLearnerState,
   slotSettings,
 } from './learner-space.js';
-import { findSupportedRequests, retestIfUndeclaredRegister } from './register.js';
+import { findSupportedRequests, withRegisterAdvice } from './register.js';
 import type { RoleReport } from './report/report.js';
 import type { RoleOptions } from './suite-run.js';
 import { SuiteRun } from './suite-run.js';
@@ -34,15 +34,8 @@ export async function runRoleSuite(
   subject: RoleSubject,
   options: RoleOptions,
 ): Promise<RoleReport> {
-  const runWithRequests = (requests?: LeaderSetting['requests']): Promise<RoleReport> =>
-    runAllSituations(subject, options, requests);
-  return retestIfUndeclaredRegister(
-    await runWithRequests(
-      subject.role === 'leader' ? await findSupportedRequests(subject) : undefined,
-    ),
-    subject,
-    runWithRequests,
-  );
+  const requests = subject.role === 'leader' ? await findSupportedRequests(subject) : undefined;
+  return withRegisterAdvice(await runAllSituations(subject, options, requests), subject);
 }
 
 async function runAllSituations(
@@ -82,7 +75,7 @@ async function runAllSituations(
   return reportOf(suiteRun, values);
 }
 
-/** The role may still turn out to be nondeterministic or a register, so the impact is unknown. */
+/** The role may still turn out to be nondeterministic, so the impact is unknown. */
 function unconfirmedReportOf(suiteRun: SuiteRun, values: ValueTable): RoleReport {
   const report = reportOf(suiteRun, values);
   const rules = [...suiteRun.findings.shortestViolations.keys()].join(', ');

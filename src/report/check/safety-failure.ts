@@ -10,7 +10,6 @@ import { checkWordingOf } from './profiles.js';
  * The hint shown when a trace fails as single-decree Paxos but would be valid for a replicated
  * register, whose value may change.
  */
-export const LOOKS_LIKE_REGISTER = 'this looks like a register: its value changed after a decision';
 
 /** Returns the safety failure that the trace itself contains, preferring an agreement violation. */
 export function findObservedFailure({ findings }: CheckResult): Finding | undefined {

@@ -62,8 +62,14 @@ test('long fractions and strings of digits are not read as wide integers', async
 test.each([
   ["void host.call('n2', 1, 5);", /TimeoutError: n2 did not reply within 5 ms/],
   ["createServer().listen(0, '127.0.0.1');", /reached a limit.*waits for real I\/O/],
-  ["const late = host.call('n2', 1, 5); await timers.setTimeout(9); await late.catch(() => {});", /promise\.catch/],
-  ["process.on('unhandledRejection', () => {}); void (async () => null.x)();", /an error: TypeError/],
+  [
+    "const late = host.call('n2', 1, 5); await timers.setTimeout(9); await late.catch(() => {});",
+    /promise\.catch/,
+  ],
+  [
+    "process.on('unhandledRejection', () => {}); void (async () => null.x)();",
+    /an error: TypeError/,
+  ],
   ["process.on('unhandledRejection', () => {}); throw new Error('own');", /an error: Error: own/],
 ])('answers with an error: %s', async (code, message) => {
   const node = await nodeThatRuns(code);
@@ -74,7 +80,9 @@ test('a host that a global keeps across a restart cannot send', async () => {
   const node = await nodeThatRuns('(globalThis.firstNote ??= note)();');
   await node.run();
   await node.restart();
-  await expect(node.run()).rejects.toThrow(/reached a limit.*n1 acted while it was not running.*cluster: false/);
+  await expect(node.run()).rejects.toThrow(
+    /reached a limit.*n1 acted while it was not running.*cluster: false/,
+  );
 });
 
 test.each([
@@ -84,7 +92,9 @@ test.each([
   'calls[1].catch(() => {}); for (const call of calls) await call.catch(() => {});',
   "process.on('unhandledRejection', () => {}); for (const call of calls) await call.catch(() => {});",
 ])('a node may collect calls that fail: %s', async (code) => {
-  const node = await nodeThatRuns(`const calls = [9, 5].map((ms) => host.call('n2', 1, ms)); ${code} note('done');`);
+  const node = await nodeThatRuns(
+    `const calls = [9, 5].map((ms) => host.call('n2', 1, ms)); ${code} note('done');`,
+  );
   await node.run();
   expect(await node.fireAll()).toEqual(['done']);
 });

@@ -96,9 +96,18 @@ describe.runIf(spawnSync('bash', ['-c', python.requires]).status === 0)('the Pyt
     ['asyncio.create_task(fail(AssertionError))', /an error: AssertionError/],
     ['asyncio.create_task(fail(RuntimeError))', /an error: RuntimeError/],
     ['self.task = asyncio.create_task(fail(KeyError))', /an error: KeyError/],
-    ['asyncio.create_task(fail(TypeError)).add_done_callback(set().discard)', /an error: TypeError/],
-    ['await asyncio.wait([asyncio.create_task(fail(NameError, 2))], timeout=1)', /an error: NameError/],
-    ['await asyncio.gather(fail(AssertionError), return_exceptions=True)', /an error: AssertionError/],
+    [
+      'asyncio.create_task(fail(TypeError)).add_done_callback(set().discard)',
+      /an error: TypeError/,
+    ],
+    [
+      'await asyncio.wait([asyncio.create_task(fail(NameError, 2))], timeout=1)',
+      /an error: NameError/,
+    ],
+    [
+      'await asyncio.gather(fail(AssertionError), return_exceptions=True)',
+      /an error: AssertionError/,
+    ],
     ['await fail(Nack)', /an error: Nack/],
     ['time.sleep(1)', /a limit: .*asyncio.sleep/],
     ['threading.Thread().start()', /a limit: .*use tasks/],

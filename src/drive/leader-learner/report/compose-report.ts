@@ -4,7 +4,6 @@ import { registerLeader } from '../../../../model/register.js';
 import type { Verdict } from '../../../../model/rules/rules.js';
 import { plural } from '../../../base/base.js';
 import type { Finding } from '../../../check/rules/finding.js';
-import { LOOKS_LIKE_REGISTER } from '../../../report/check/safety-failure.js';
 import { describeRun } from '../../../report/text/run.js';
 import type { CountedRuleResult } from '../../common-report.js';
 import { composeCommonReport, ruleResultOf } from '../../common-report.js';
@@ -171,13 +170,12 @@ function listImpacts({ findings }: RoleSession): Impact[] {
 }
 
 function roleEvidence(session: RoleSession): SuiteEvidence {
-  const { subject, findings, profile } = session;
+  const { subject, findings } = session;
   return {
     impacts: listImpacts(session),
     gaps: [
       isNondeterministic(session) &&
         `the ${subject.role} is nondeterministic: it answered the same inputs in two different ways`,
-      profile.hasMutableValue && !subject.declaresProfile && LOOKS_LIKE_REGISTER,
       decidesOnUncastVotes(findings) &&
         'the node reports proposals that it has not voted for, and also decides on reported ' +
           'votes; a cluster of such nodes may decide a value that is not chosen',

@@ -30,10 +30,7 @@ export interface RoleCase {
 }
 
 export interface RoleReport extends SingleRoleReport<RoleName, RoleCase> {
-  /**
-   * Set if the implementation changed a decided value without declaring the register profile, and
-   * was therefore retested under the register rules.
-   */
+  /** Set if the leader changes a decided value as a register does, but declares no profile. */
   readonly changes?: true;
   readonly bounds: {
     readonly situations: readonly {
