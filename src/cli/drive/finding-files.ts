@@ -1,4 +1,5 @@
 /** Keeps the files of `--save` and `--save-trace` up to date while a cluster is tested. */
+import { existsSync } from 'node:fs';
 import type { ClusterReport } from '../../drive/drive.js';
 import { numberedFile, recordedScheduleOf, serializeSchedule } from '../../drive/drive.js';
 import { discardResult, saveResult } from '../terminal/save-text.js';
@@ -20,7 +21,8 @@ export class FindingFiles {
   save(report: ClusterReport, stage: 'interim' | 'final'): void {
     const entries = this.entriesFor(report);
     for (const [file, text] of entries) {
-      if (this.savedTexts.get(file) === text || (stage === 'interim' && isStream(file))) continue;
+      const isCurrent = this.savedTexts.get(file) === text && existsSync(file);
+      if (isCurrent || (stage === 'interim' && isStream(file))) continue;
       if (saveResult(file, text)) this.savedTexts.set(file, text);
     }
     // Two failures may turn out to be the same once they are shrunk.

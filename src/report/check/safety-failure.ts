@@ -6,11 +6,6 @@ import { findConflictingValues } from './agreement.js';
 import { findingWithImpact } from './impact.js';
 import { checkWordingOf } from './profiles.js';
 
-/**
- * The hint shown when a trace fails as single-decree Paxos but would be valid for a replicated
- * register, whose value may change.
- */
-
 /** Returns the safety failure that the trace itself contains, preferring an agreement violation. */
 export function findObservedFailure({ findings }: CheckResult): Finding | undefined {
   const failures = findings.filter(({ severity }) => severity === 'consensus');
