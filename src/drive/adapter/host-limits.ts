@@ -10,7 +10,8 @@ const FATAL_LIMITS: readonly { readonly output: RegExp; readonly advice: string 
     output: /synctest|outside bubble/,
     advice:
       'The nodes share a channel or timer, probably through a package variable. To give each ' +
-      'node its own process, set caps.cluster to false in the options of the host.',
+      'node its own process, set Caps: Fields{"cluster": false} in the options of Serve, and ' +
+      'assign the variable afresh whenever the node is created.',
   },
 ];
 

@@ -194,7 +194,8 @@ public final class Host {
     var input = new BufferedReader(new InputStreamReader(System.in, UTF_8));
     var output = new FileOutputStream(FileDescriptor.out);
     System.setOut(System.err);
-    NodeFactory factory = prepareFactory(createNode, hello(options).at("/caps/cluster").asBoolean());
+    NodeFactory factory =
+        prepareFactory(createNode, hello(options).at("/caps/cluster").asBoolean());
     Map<String, Host> hosts = new HashMap<>();
     for (String line = input.readLine(); line != null; line = input.readLine()) {
       JsonNode command = JSON.readTree(line);
@@ -662,7 +663,8 @@ public final class Host {
 
   private static void fail(Throwable error) {
     // A live task gets Crashed only from the host of an earlier start.
-    failure.compareAndSet(null, error instanceof Crashed ? new Limit(OUTSIDE_TASK_ADVICE, error) : error);
+    failure.compareAndSet(
+        null, error instanceof Crashed ? new Limit(OUTSIDE_TASK_ADVICE, error) : error);
   }
 
   /** A call's future or one derived from it, which would swallow its callback's exception. */
@@ -793,7 +795,8 @@ public final class Host {
         fail(
             new Limit(
                 "A task keeps running after a crash. Rethrow Host.Crashed where you catch"
-                    + " Throwable.", null));
+                    + " Throwable.",
+                null));
         // Java cannot kill a thread, so this one waits for a turn that never comes.
         turnEnded.release();
         turnStarted.acquireUninterruptibly();
