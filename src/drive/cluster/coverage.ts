@@ -3,7 +3,6 @@ import { count, plural } from '../../base/base.js';
 import { canonicalJson } from '../../trace/wire/values.js';
 import type { DecisionFields } from '../adapter/profiles.js';
 import type { DrivenCluster } from './cluster.js';
-import { OwnValues } from './own-values.js';
 import { RequestEntries } from './request-entries.js';
 import type { RequiredKinds } from './required-kinds.js';
 import { describeUnreportedKinds, mergeRequiredKinds, requiredKindsOf } from './required-kinds.js';
@@ -167,11 +166,16 @@ function tallyEvents({ recorder, profile }: DrivenCluster) {
     hasReplyWithSlot: false,
   };
   const proposedValues = new Set();
-  const ownValues = new OwnValues(recorder);
+  const { ownValues } = recorder;
+  // Single-decree Paxos has done its job with any decision.
+  const standsForRequest = (value: unknown): boolean =>
+    ownValues
+      .requestsBehind(value)
+      .some((request) => profile.isSingleDecree || proposedValues.has(keyOf(request)));
   for (const event of recorder.events)
     switch (event.kind) {
       case 'propose':
-        if (recorder.ownProposals.has(event)) break;
+        if (ownValues.proposals.has(event)) break;
         tally.requests.add(event.op ?? keyOf(event.value));
         proposedValues.add(keyOf(event.value));
         break;
@@ -191,11 +195,7 @@ function tallyEvents({ recorder, profile }: DrivenCluster) {
         const position = keyOf(profile.positionOf(decision));
         tally.decisions.add(position);
         if (event.kind === 'executed') tally.operations.add(op);
-        else if (
-          value === undefined ||
-          profile.hasMutableValue ||
-          ownValues.standsForRequest(value)
-        )
+        else if (value === undefined || profile.hasMutableValue || standsForRequest(value))
           tally.decidedRequests.add(position);
         else if (proposedValues.has(keyOf(value)) || (ops?.length ?? 0) > 0)
           tally.decidedRequests.add(keyOf(value));

@@ -113,8 +113,8 @@ export function adviseDeclarations(hello: HelloAnswer, run: FailedRun): string[]
   const { rule } = run;
   if (rule === 'validity' && !driveProfileOf(hello).hasMutableValue)
     return [
-      'If the node proposes a value of its own by design, such as its name in an election, first ' +
-        'report that value as {"kind":"propose","value":...}.' +
+      'If the node proposes a value of its own by design, such as its name in an election, report ' +
+        'it as {"kind":"propose","value":...} when the node gets the request or makes the value up.' +
         (driveProfileOf(hello).hasSlots && hello.noop === undefined
           ? ' If the value fills a gap, declare it as "noop" in the answer to hello.'
           : ''),

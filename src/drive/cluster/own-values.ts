@@ -1,30 +1,32 @@
 /**
- * A node may propose values of its own, such as its name in an election. If it does so in place of
- * the clients' values, deciding one completes a request. Beside them, it is no more than a no-op.
+ * The values that nodes make up themselves. One stands for the request that the node was handling,
+ * as its name does in an election, and for those that it contains, as a batch does. Any other, such
+ * as a new leader's marker, is no more progress than a no-op.
  */
 import { canonicalJson } from '../../trace/wire/values.js';
 import type { TraceEvent } from '../../trace/wire/wire.js';
-import type { TraceRecorder } from './trace-recorder.js';
+
+/** Clients' values are scalars, except in a few scripted runs. */
+const scalarsIn = (value: unknown): unknown[] =>
+  typeof value === 'object' && value !== null ? Object.values(value).flatMap(scalarsIn) : [value];
 
 export class OwnValues {
-  private readonly ownValues = new Set<string>();
-  private readonly clientValues = new Set<string>();
-  private usesClientValues = false;
-  private readEventCount = 0;
+  /** The `propose` events that nodes have reported. */
+  readonly proposals = new Set<TraceEvent>();
+  private readonly requestsByValue = new Map<string, Set<unknown>>();
 
-  constructor(private readonly recorder: TraceRecorder) {}
-
-  standsForRequest(value: unknown): boolean {
-    const { events, ownProposals } = this.recorder;
-    if (ownProposals.size === 0) return false;
-    while (this.readEventCount < events.length) this.observe(events[this.readEventCount++]!);
-    return !this.usesClientValues && this.ownValues.has(canonicalJson(value));
+  /** `handledRequests` holds the value of the step's request, if it has one. */
+  add(proposal: TraceEvent, value: unknown, handledRequests: readonly unknown[]): void {
+    this.proposals.add(proposal);
+    const key = canonicalJson(value);
+    const requests = this.requestsByValue.get(key) ?? new Set(scalarsIn(value));
+    for (const request of handledRequests) requests.add(request);
+    this.requestsByValue.set(key, requests);
   }
 
-  private observe(event: TraceEvent): void {
-    if (!('value' in event)) return;
-    const value = canonicalJson(event.value);
-    if (event.kind !== 'propose') this.usesClientValues ||= this.clientValues.has(value);
-    else (this.recorder.ownProposals.has(event) ? this.ownValues : this.clientValues).add(value);
+  /** Lists the client values that `value` would stand for. None if it is no node's own. */
+  requestsBehind(value: unknown): unknown[] {
+    if (this.proposals.size === 0) return [];
+    return [...(this.requestsByValue.get(canonicalJson(value)) ?? [])];
   }
 }

@@ -5,7 +5,6 @@ import type { ClientRequest } from '../../trace/client-request.js';
 import type { DecisionFields } from '../adapter/profiles.js';
 import type { DrivenCluster } from './cluster.js';
 import { clientValueAt } from './options.js';
-import { OwnValues } from './own-values.js';
 import { RequestEntries } from './request-entries.js';
 
 /** The fields by which a decision or an answer names its request. */
@@ -39,11 +38,9 @@ export class RequestProgress {
   private readonly stagesOfNewRequests = new Set<Stage>();
   private reportsServing: boolean;
   private nextValueIndex = 0;
-  private readonly ownValues: OwnValues;
   private readonly entries: RequestEntries | undefined;
 
   constructor(private readonly cluster: DrivenCluster) {
-    this.ownValues = new OwnValues(cluster.recorder);
     // A missing event proves nothing unless its kind is complete.
     const servingKinds = cluster.profile.hasSlots
       ? ['applied', 'executed', 'returned']
@@ -82,7 +79,7 @@ export class RequestProgress {
       const stage = STAGE_BY_KIND[event.kind];
       this.entries?.observe(event);
       if (stage === 'decided' && profile.adoptsWholeLog) continue;
-      if (event.kind === 'propose' && !recorder.ownProposals.has(event)) {
+      if (event.kind === 'propose' && !recorder.ownValues.proposals.has(event)) {
         (areNew ? this.newValues : this.oldValues).add(canonicalJson(event.value ?? null));
         if (areNew && event.op !== undefined) this.newOperations.add(event.op);
       } else if (stage !== undefined) {
@@ -109,7 +106,7 @@ export class RequestProgress {
       return operations.some((operation) => this.newOperations.has(operation));
     // A read of a register decides an old value again, and an event may omit the value.
     if (value === undefined || this.cluster.profile.hasMutableValue) return isFirstReport;
-    if (this.ownValues.standsForRequest(value)) return isFirstReport;
-    return this.newValues.has(canonicalJson(value));
+    const requests = isFirstReport ? this.cluster.recorder.ownValues.requestsBehind(value) : [];
+    return [value, ...requests].some((request) => this.newValues.has(canonicalJson(request)));
   }
 }

@@ -9,36 +9,49 @@ import { driveClusterModule } from './drive.js';
 const drive = (module: NodeModule, options: DriveClusterOptions = {}) =>
   driveClusterModule(module, 'node', { nodes: 2, schedules: 5, runs: 20, ...options });
 
-describe('a node that decides its own name', () => {
-  /** Each node has slots of its own. It serves so many clients, and then decides only its name. */
-  const election = (reportsName: boolean, servedCount = 0): NodeModule => ({
+describe('a replicated log that decides values of its own', () => {
+  /** Each node has slots of its own, and decides in the step after a request. */
+  const log = (
+    reportsAt: 'request' | 'decision' | 'never',
+    valueOf = (node: string, _request: unknown): unknown => node,
+  ): NodeModule => ({
     profiles: ['multi'],
     createNode: ({ node, nodes }) => {
       let count = 0;
+      const report = (moment: string, request: unknown) =>
+        moment === reportsAt ? [{ kind: 'propose', value: valueOf(node, request) }] : [];
       return {
-        start: () => ({ events: reportsName ? [{ kind: 'propose', value: node }] : [] }),
-        propose(request) {
-          const value = count < servedCount ? request : node;
+        propose: (message) => ({
+          events: report('request', message),
+          out: [{ to: node, message }],
+        }),
+        deliver(request) {
           const slot = nodes.length * count++ + nodes.indexOf(node) + 1;
-          return { events: [{ kind: 'decided', slot, value }] };
+          const decision = { kind: 'decided', slot, value: valueOf(node, request) };
+          return { events: [...report('decision', request), decision] };
         },
-        deliver: () => undefined,
       };
     },
   });
 
   test('violates validity, and is told to report its proposal', async () => {
-    const { findings, next } = await drive(election(false));
+    const { findings, next } = await drive(log('never'));
     expect(findings).toMatchObject([{ rule: 'validity', verdict: 'unsafe' }]);
     expect(next[0]).toContain('{"kind":"propose","value":...}');
   });
 
-  test('conforms once it does', async () => {
-    expect(await drive(election(true))).toMatchObject({ verdict: 'conforms' });
+  test('conforms if a request makes it propose its name', async () => {
+    expect(await drive(log('request'))).toMatchObject({ verdict: 'conforms' });
   });
 
-  test("is stuck if it has stopped deciding its clients' values", async () => {
-    expect((await drive(election(true, 1))).findings).toMatchObject([{ rule: 'stuck' }]);
+  test('conforms if it wraps some requests in a batch', async () => {
+    const batching = log('decision', (_, request) => (request === 'x' ? request : [request]));
+    expect(await drive(batching)).toMatchObject({ verdict: 'conforms' });
+  });
+
+  test('is stuck if it decides only markers that belong to no request', async () => {
+    const { findings } = await drive(log('decision'), { quietSteps: 10, shrinkRuns: 0 });
+    expect(findings).toMatchObject([{ rule: 'stuck' }]);
   });
 });
 
