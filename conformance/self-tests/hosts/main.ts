@@ -4,7 +4,7 @@ import { cpSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { inspect, parseArgs } from 'node:util';
-import { findLanguages, type Language } from './languages.js';
+import { findLanguages } from './languages.js';
 import { Probe } from './probe.js';
 import { ISOLATED_SCENARIOS, SCENARIOS, type Scenarios, WAITING_SCENARIOS } from './scenarios.js';
 

@@ -660,8 +660,14 @@ describe('cluster suite: configuration, adapter errors and reports', () => {
       /belongs to n7/,
     ],
     [
+      'a proposal without a value',
+      { propose: () => ({ events: [{ kind: 'propose' }] }) },
+      'ADAPTER_INVALID_ANSWER',
+      /the event has no value/,
+    ],
+    [
       'an event that the kit logs',
-      { propose: () => ({ events: [{ kind: 'propose', value: 1 }] }) },
+      { propose: () => ({ events: [{ kind: 'crash' }] }) },
       'ADAPTER_INVALID_ANSWER',
       /paxcheck logs \w+ events itself/,
     ],
