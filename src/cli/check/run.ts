@@ -162,7 +162,10 @@ export class CheckRun {
   /** Tells the reporter that the check ends before all inputs were read. */
   recordInterruption(signal: NodeJS.Signals): void {
     const reason = `the check was interrupted by ${signal}`;
-    this.inputs.add({ skipped: [{ file: 'the remaining input', reason, hasEvents: true }] });
+    const remedy = 'run the check again, and let it finish';
+    this.inputs.add({
+      skipped: [{ file: 'the remaining input', reason, hasEvents: true, remedy }],
+    });
     this.reporter.inputs?.(this.inputs.summary);
   }
 

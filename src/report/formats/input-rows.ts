@@ -34,11 +34,11 @@ export function readRows({ read }: InputSummary): EvidenceRow[] {
   );
 }
 
-export const skippedNote = ({ file, reason, hasEvents }: SkippedFile): EvidenceNote =>
+export const skippedNote = ({ file, reason, hasEvents, remedy }: SkippedFile): EvidenceNote =>
   hasEvents
     ? {
         text: `${file}: ${reason}; it contains events, so the check cannot pass`,
-        remedy: 'supply its header or a map that reads it, or move it out of the folder',
+        remedy: remedy ?? 'supply its header or a map that reads it, or move it out of the folder',
       }
     : { text: `${file}: ${reason}` };
 

@@ -30,6 +30,8 @@ export interface SkippedFile {
    * `conforms` verdict.
    */
   readonly hasEvents: boolean;
+  /** Replaces the usual advice on a skipped file with events. */
+  readonly remedy?: string;
 }
 
 /**

@@ -342,6 +342,7 @@ const HALVES_ONLY_OPTIONS = {
   keepGoing: false,
   knownFailures: [],
   onFindings: undefined,
+  notify: undefined,
 };
 
 /**

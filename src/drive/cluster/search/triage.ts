@@ -192,7 +192,8 @@ export class FailureTriage {
     this.onChange();
     // Its impact may stay unknown until the search ends. With `keepGoing` it is announced then.
     const { keepGoing, notify } = this.harness.options;
-    if (pendingCount === 0 && !keepGoing) notify?.(announce(failure));
+    const isFirst = pendingCount === 0 && !this.worstByGroup.has(this.groupOf(failure));
+    if (isFirst && !keepGoing) notify?.(announce(failure));
   }
 
   private async keepIfWorst(failure: Candidate): Promise<void> {
