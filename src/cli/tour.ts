@@ -17,6 +17,8 @@ import { PLAIN_NAMES } from '../../model/types.js';
 import type { Run } from '../engine/paxos/counterexample/run.js';
 import { formatBounds } from '../report/explore/synod-model.js';
 import { describeRun } from '../report/text/run.js';
+import { createChecker } from '../check/checker.js';
+import { traceOfRun } from '../trace/from-run.js';
 import { count } from '../base/base.js';
 import { exitCodeOf } from '../base/exit-code.js';
 import { requireMutant } from './explore/exploration.js';
@@ -71,7 +73,19 @@ function exploreBlogPostMutant(): Exploration {
       .join('\n'),
   );
   console.log(`\n${explainLostVote(agreement.run!)}`);
+  checkAsTrace(protocolWithBallots(3), agreement.run!);
   return threeBallotResult;
+}
+
+function checkAsTrace(protocol: Synod, run: Run): void {
+  const [header, ...events] = traceOfRun(protocol, run);
+  const checker = createChecker(header);
+  for (const event of events) checker.append(event);
+  const { verdict, first } = checker.result();
+  console.log(
+    `\nAs a JSON trace, this run has ${events.length} events. The trace checker finds its cause:\n` +
+      `  ${paintVerdict(verdict)}: ${first!.at!} violates ${first!.rule} in event ${first!.line}`,
+  );
 }
 
 /**
@@ -110,6 +124,9 @@ function explainLostVote({ transitions }: Run): string {
   ].join('\n');
 }
 
+/** The blog post's bug shows within three inputs. */
+const SEQUENCE_LENGTH = 3;
+
 interface TourAcceptor {
   readonly name: string;
   readonly command: readonly string[];
@@ -135,9 +152,9 @@ function subjectCommand(path: string): readonly string[] {
   ];
 }
 
-function hasPackage(name: string): boolean {
+function hasPackage(name: string, importer: string): boolean {
   try {
-    createRequire(import.meta.url).resolve(`${name}/package.json`);
+    createRequire(importer).resolve(`${name}/package.json`);
     return true;
   } catch {
     return false;
@@ -158,7 +175,7 @@ function tourAcceptors(): TourAcceptor[] {
       name: 'the acceptor of npm paxos 15',
       command: [process.execPath, adapter],
       expectedVerdict: 'conforms',
-      ...(!hasPackage('paxos') && { installCommand: 'npm install paxos@15.0.5' }),
+      ...(!hasPackage('paxos', adapter) && { installCommand: 'npm install paxos@15.0.5' }),
     },
     {
       name: "the blog post's acceptor",
@@ -183,7 +200,7 @@ async function testTourAcceptors(): Promise<boolean> {
     const startMs = performance.now();
     const progressLine = createProgressLine();
     progressLine.update(() => `testing ${name}`);
-    const report = await driveCommandLine(command);
+    const report = await driveCommandLine(command, { length: SEQUENCE_LENGTH });
     progressLine.clear();
     console.log(
       `  ${name.padEnd(28)}  ${paintVerdict(report.verdict)}: ${report.summary} (${formatElapsed(startMs)})`,
@@ -204,7 +221,7 @@ const NEXT_STEPS: readonly (readonly [purpose: string, commandArguments: string]
     'Check the counterexample above as a trace',
     `check ${shippedPath('traces/rejected/mutant-A1.ndjson')}`,
   ],
-  ['Add trace checking to your own project', 'init --dir ../my-service'],
+  ['Add a cluster test to your own project', 'init --template cluster --dir ../my-service'],
   ['Learn the Paxos invariants in your browser', 'web --open'],
   ['List all commands', '--help'],
 ];

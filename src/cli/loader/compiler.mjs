@@ -1,9 +1,10 @@
-// Compiles TypeScript with ts-node if a working one is installed, as in a checkout. Otherwise it
-// uses swc, which does not check types and is small enough to ship, so that installing paxcheck
-// does not add a second TypeScript to a project.
+// Compiles users' TypeScript with ts-node if a working one is installed. Otherwise it uses swc,
+// which is small enough to ship, so that installing paxcheck does not add a second TypeScript to a
+// project. paxcheck's own sources always get swc, because it is several times as fast.
 import { Buffer } from 'node:buffer';
 import { createRequire } from 'node:module';
 import process from 'node:process';
+import { fileURLToPath, URL } from 'node:url';
 
 /** @import * as Swc from '@swc/wasm-typescript' */
 /** @import * as TsNode from 'ts-node' */
@@ -15,7 +16,7 @@ const COMPILER_OPTIONS = {
   sourceMap: true,
 };
 
-/** @typedef {{ readonly name: string, readonly compile: (source: string, path: string) => string }} Compiler */
+/** @typedef {(source: string, path: string) => string} Compiler */
 
 const require = createRequire(import.meta.url);
 
@@ -44,8 +45,18 @@ function versionOf(name) {
 const hasTsNode =
   versionOf('ts-node') !== undefined && /^[56]\./.test(versionOf('typescript') ?? '');
 
-/** @returns {(source: string, path: string) => string} */
-export const createCompiler = () => (hasTsNode ? createTsNodeCompiler() : createSwcCompiler());
+const OWN_FOLDERS = ['model', 'src', 'conformance'].map((name) =>
+  fileURLToPath(new URL(`../../../${name}/`, import.meta.url)),
+);
+
+/** @type {{ tsNode?: Compiler, swc?: Compiler }} */
+const compilers = {};
+
+/** @type {(path: string) => Compiler} */
+export const compilerFor = (path) =>
+  hasTsNode && !OWN_FOLDERS.some((folder) => path.startsWith(folder))
+    ? (compilers.tsNode ??= createTsNodeCompiler())
+    : (compilers.swc ??= createSwcCompiler());
 
 /**
  * Creates a ts-node compiler that ignores the current folder's tsconfig.json and TypeScript, which

@@ -110,6 +110,13 @@ describe('the TypeScript loader of a checkout', () => {
       }),
     ).toEqual(['a.ts\nb/index.ts\nc.mts\nd.mjs\nf.js\n', '', 0]));
 
+  it("compiles a user's module with ts-node, whose errors carry TypeScript's codes", () =>
+    expect(runProject({ 'main.ts': 'const answer: = 42;' })).toEqual([
+      '',
+      expect.stringContaining('TS1110'),
+      1,
+    ]));
+
   it('leaves stack traces to Node, which shows the lines of the source', () =>
     expect(
       runProject({

@@ -8,16 +8,12 @@ import { existsSync, mkdirSync, readFileSync, renameSync, statSync, writeFileSyn
 import process from 'node:process';
 import { fileURLToPath, URL } from 'node:url';
 import { threadId } from 'node:worker_threads';
-import { compilerKey, createCompiler } from './compiler.mjs';
+import { compilerFor, compilerKey } from './compiler.mjs';
 
 /** @import { LoadHook, LoadHookContext, ResolveHook, ResolveHookContext } from 'node:module' */
 
-/** @type {ReturnType<typeof createCompiler> | undefined} */
-let compiler;
-
 /**
- * The folder that caches compiled TypeScript. It exists only in a checkout. Without the cache,
- * start-up takes about a second longer.
+ * The folder that caches compiled TypeScript. It exists only in a checkout.
  */
 const CACHE_FOLDER = new URL('../../../node_modules/.cache/paxcheck/', import.meta.url);
 
@@ -123,8 +119,7 @@ function compileWithCache(text, path) {
   try {
     return readFileSync(file, 'utf8');
   } catch {
-    compiler ??= createCompiler();
-    const source = compile(compiler, text, path);
+    const source = compile(compilerFor(path), text, path);
     writeCacheEntry(file, source);
     return source;
   }

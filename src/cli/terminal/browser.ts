@@ -26,17 +26,20 @@ export function loadPageHtml(): string {
   return readFileSync(file, 'utf8');
 }
 
-/**
- * Builds the page in a checkout, where `npm start` has installed the build tools. Returns undefined
- * if it cannot be built.
- */
+/** Builds the page in a checkout. Returns undefined if it cannot be built. */
 function buildPage(): URL | undefined {
   const buildScript = new URL('../../tools/build/page.mjs', import.meta.url);
   if (!existsSync(buildScript)) return undefined;
   console.error('paxcheck: Building the teaching page (first run only)...');
-  spawnSync(process.execPath, [fileURLToPath(buildScript), fileURLToPath(PAGE_LOCATIONS.at(-1)!)], {
-    stdio: ['ignore', 'ignore', 'inherit'],
-  });
+  const run = (...files: readonly URL[]): boolean =>
+    spawnSync(
+      process.execPath,
+      files.map((file) => fileURLToPath(file)),
+      {
+        stdio: ['ignore', 'ignore', 'inherit'],
+      },
+    ).status === 0;
+  if (run(new URL('setup.mjs', buildScript))) run(buildScript, PAGE_LOCATIONS.at(-1)!);
   return findBuiltPage();
 }
 
