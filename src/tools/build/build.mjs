@@ -1,9 +1,17 @@
 // Builds dist/: type declarations, the bundled code (bundle.mjs), the adapters and the teaching
 // page.
 import { execFileSync } from 'node:child_process';
-import { chmodSync, cpSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import {
+  chmodSync,
+  cpSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
 import { createRequire } from 'node:module';
-import { basename, join } from 'node:path';
+import { basename, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { bundle } from './bundle.mjs';
 import { buildPage } from './page.mjs';
@@ -45,6 +53,21 @@ function keepReleasedTypes() {
   writeFileSync(file, patched);
 }
 
+/** Deletes the declarations that no entry point imports, directly or indirectly. */
+function removeUnreachableTypes() {
+  const { exports } = JSON.parse(readFileSync('package.json', 'utf8'));
+  const entryPoints = Object.values(exports).flatMap(({ types }) => types ?? []);
+  const options = ['--ignoreConfig', '--listFilesOnly', '--module', 'nodenext'];
+  const listing = execFileSync(process.execPath, [tsc, ...options, ...entryPoints], {
+    encoding: 'utf8',
+  });
+  const reachable = new Set(listing.split(/\r?\n/).map((file) => resolve(file)));
+  for (const name of readdirSync('dist', { recursive: true })) {
+    const file = resolve('dist', name);
+    if (statSync(file).isFile() && !reachable.has(file)) rmSync(file);
+  }
+}
+
 rmSync('dist', { recursive: true, force: true });
 try {
   execFileSync(process.execPath, [tsc, '--project', 'src/tools/build/tsconfig.build.json'], {
@@ -53,6 +76,7 @@ try {
 } catch (error) {
   process.exit(error.status ?? 1);
 }
+removeUnreachableTypes();
 keepReleasedTypes();
 await bundle('dist');
 copyAdapters();

@@ -76,15 +76,12 @@ const lazyBuiltinsPlugin = {
  * Chunk groups for the small modules that most commands need. Rolldown groups the other modules by
  * the commands that import them.
  */
-const CHUNK_GROUPS = [
-  {
-    name: 'start',
-    test: /node:|src.(base|inputs.paths|cli.terminal.(failure|print|version))/,
-  },
-  { name: 'model', test: /\/model.(?!lease|mutants|refinement)/ },
-  { name: 'trace-writing', test: /src.trace.(from-|write)/ },
-  { name: 'trace', test: /src.trace(?!-generator)/ },
-];
+const CHUNK_GROUPS = Object.entries({
+  start: /node:|^src.(base|inputs.paths|cli.terminal.(failure|print|version))/,
+  model: /^model.(?!lease|mutants|refinement)/,
+  'trace-writing': /^src.trace.(from-|write)/,
+  trace: /^src.trace(?!-generator)/,
+}).map(([name, pattern]) => ({ name, test: (id) => pattern.test(id.replace(root, '')) }));
 
 const isExternal = (id) => /^[^./\0]/.test(id) && !(id in LAZY_BUILTINS);
 
