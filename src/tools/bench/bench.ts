@@ -35,7 +35,6 @@ import { stateright } from './peers/stateright.js';
 import type { Stopwatch } from './stopwatch.js';
 import type { BenchTask } from './task.js';
 import { a1ViolationTask, explorationTask } from './task.js';
-import { createTlcPeer } from './peers/tlc.js';
 import {
   LARGE_WORKLOADS,
   THREADING_WORKLOAD,
@@ -115,13 +114,8 @@ function tasksFor(
 }
 
 /** Returns the other model checkers that the selected parts of the benchmark need. */
-function peersFor({ only, tlc }: BenchOptions): Peer[] {
-  if (only === 'micro' || only === 'commands') return [];
-  const peers = [stateright, createTlcPeer(tlc)];
-  return only === 'models' || only === 'reduction'
-    ? peers.filter((peer) => peer.modelContenders !== undefined)
-    : peers;
-}
+const peersFor = ({ only }: BenchOptions): Peer[] =>
+  only === 'micro' || only === 'commands' ? [] : [stateright];
 
 async function runTasks(
   tasks: readonly BenchTask[],

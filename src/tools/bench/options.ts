@@ -12,7 +12,6 @@ export interface BenchOptions {
   readonly text: 'packed' | 'faithful' | 'both';
   readonly only?: 'peers' | 'models' | 'reduction' | 'commands' | 'micro';
   readonly beside?: string;
-  readonly tlc?: string;
   readonly json?: string;
   readonly against?: string;
 }
@@ -26,7 +25,6 @@ Examples:
   npm run bench -- --only models           Compare only the custom models with Stateright
   npm run bench -- --only reduction        Compare custom models with and without --reduce
   npm run bench -- --only micro --runs 9   Time only the inner loops
-  npm run bench -- --tlc ~/tla2tools.jar   Include TLC, which you must download separately
 
 A tool that reports a wrong state count is marked as wrong, and its time is not compared.
 Exit codes: 0 done, 1 wrong count or failure, 2 timeout, 3 bad input, 64 usage error.`;
@@ -72,7 +70,7 @@ const DEFAULT_RUNS = 3;
 export function parseBenchOptions(args: readonly string[]): BenchOptions {
   const command = new Command('npm run bench --')
     .description(
-      'Benchmark the model checker against Stateright and TLC on the same model, and time its inner loops.',
+      'Benchmark the model checker against Stateright on the same model, and time its inner loops.',
     )
     .option('--quick', 'Use small bounds and one run per program')
     .option(
@@ -92,17 +90,12 @@ export function parseBenchOptions(args: readonly string[]): BenchOptions {
     .addOption(
       new Option(
         '--text <kind>',
-        'Give the other tools a hand-packed model, or one with every variable of Paxos.tla',
+        'Give Stateright a bit-packed model, or one with every variable of Paxos.tla',
       )
         .choices(['packed', 'faithful', 'both'] as const)
         .default('packed' as const),
     )
     .option('--max-seconds <s>', 'Stop a run after this many seconds', parsePositiveInteger, 900)
-    .option(
-      '--tlc <file>',
-      'Use this tla2tools.jar (default: TLA2TOOLS_JAR, or tla2tools.jar in the current folder)',
-      existingFile,
-    )
     .option(
       '--json <file>',
       'Save the results in the format "paxcheck-bench" version 1',

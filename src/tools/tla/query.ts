@@ -5,8 +5,10 @@
 import { majorities, sizeOf } from '../../../model/quorum.js';
 import { mutantNamed } from '../../../model/mutants/mutants.js';
 import { range } from '../../../model/util/lists.js';
-import { numberedNames } from '../bench/peers/tlc.js';
 import type { OperatorOverrides } from './mutants.js';
+
+const numberedNames = (prefix: string, count: number): string =>
+  Array.from({ length: count }, (_, index) => `${prefix}${index + 1}`).join(', ');
 
 export interface TlcBounds {
   readonly acceptors: number;

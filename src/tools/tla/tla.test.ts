@@ -229,7 +229,7 @@ describe('the recorded comparisons (spec/tla/results.json)', () => {
             ((tlc.distinct ?? 0) < 5_000 && (tlc.length ?? 0) < 10)),
       )
       .map((row) => [row.name, row] as const),
-  )('match the current engine: %s', (name, { tlc }) => {
+  )('match the current engine: %s', { tags: 'long' }, (name, { tlc }) => {
     expect(tlc).toMatchObject(runEngineQuery(queriesByName.get(name)!.query));
   });
 });

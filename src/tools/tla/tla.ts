@@ -10,7 +10,7 @@ import { EXIT_CODES } from '../bench/exit.js';
 import { TempDirs } from '../bench/peers/files.js';
 import { parsePositiveInteger } from '../bench/options.js';
 import { currentTimingOrigin } from '../bench/machine.js';
-import { resolveJarPath, findMissingTlcTools, tlcVersion } from '../bench/peers/tlc.js';
+import { resolveJarPath, findMissingTlcTools, tlcVersion } from './jar.js';
 import { log, print, usageExitCode } from '../bench/script.js';
 import { runEngineQuery } from './engine-query.js';
 import type { Comparison, RecordedComparisons } from './comparison.js';

@@ -2,7 +2,7 @@
 import { copyFile, readFile, writeFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { Stopwatch } from '../bench/stopwatch.js';
-import { tlcArguments } from '../bench/peers/tlc.js';
+import { tlcArguments } from './jar.js';
 import { matchNumber } from '../bench/peers/tools.js';
 import type { TlcQuery } from './query.js';
 import { formatTlcConfig } from './query.js';

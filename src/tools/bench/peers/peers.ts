@@ -2,7 +2,7 @@
  * The types of the programs that the benchmark measures. A peer is another model checker that
  * paxcheck is compared with.
  *
- * Each program has its own file in this folder: stateright, tlc and paxcheck. workloads.ts has the
+ * Each program has its own file in this folder: stateright and paxcheck. workloads.ts has the
  * bounds that the programs explore, and tools.ts and files.ts help to build the programs. A peer's
  * model either packs its state into bits by hand or keeps every variable of Paxos.tla. models/ and
  * node-models.ts have the custom models, which measure paxcheck's general engine.

@@ -69,7 +69,7 @@ describe.each([
   });
 });
 
-it("Paxos Commit and EPaxos have Stateright's state counts", () => {
+it("Paxos Commit and EPaxos have Stateright's state counts", { tags: 'long' }, () => {
   expect(explore(paxosCommit({ managers: 1, ballots: 2 }))).toMatchObject({
     verdict: 'conforms',
     distinct: 1_461,
