@@ -1,3 +1,4 @@
+import { readdirSync, readFileSync } from 'node:fs';
 import { afterEach, expect, test, vi } from 'vitest';
 import { PROPERTIES } from '../../../model/properties/invariants.js';
 import { EVERY_RULE } from '../../../model/rules/rules.js';
@@ -13,7 +14,34 @@ afterEach(() => vi.restoreAllMocks());
 
 const normalize = (name: string): string => name.toLowerCase().replaceAll('-', '');
 
+const root = new URL('../../../', import.meta.url);
+const read = (path: string): string => readFileSync(new URL(path, root), 'utf8');
+const readFiles = (folder: string, name: RegExp): string[] =>
+  readdirSync(new URL(folder, root), { recursive: true, encoding: 'utf8' })
+    .filter((path) => name.test(path))
+    .map((path) => read(folder + path));
+const captures = (text: string, pattern: RegExp): string[] =>
+  [...text.matchAll(pattern)].map((match) => match[1]!);
+
+const PRINTED_IDS = {
+  // A runner prints only the rules that its vector file lists.
+  vectors: readFiles('traces/vectors/', /^(?!fixtures).*\.json$/).flatMap((text) =>
+    Object.keys((JSON.parse(text) as { rules?: object }).rules ?? {}),
+  ),
+  sources: ['src/check/', 'src/drive/', 'src/history/', 'src/report/', 'src/vectors/']
+    .flatMap((folder) => readFiles(folder, /(?<!\.test)\.ts$/))
+    .flatMap((text) => captures(text, /(?:\brule(?:Id)?:|RULE =) '([\w-]+)'/g)),
+  models: captures(read('src/check/node-model/types.ts'), /^ +\| '([\w-]+)'/gm),
+};
+
+test('finds the printed ids in the code', () => {
+  expect(PRINTED_IDS.vectors).toContain('message-format');
+  expect(PRINTED_IDS.sources).toContain('model-allows');
+  expect(PRINTED_IDS.models).toContain('unexpected-send');
+});
+
 test.each([
+  ...new Set(Object.values(PRINTED_IDS).flat()),
   ...EVERY_RULE.map(({ id }) => id),
   ...PROPERTIES.map(({ name }) => name),
   'stuck',

@@ -15,6 +15,7 @@ import type { TraceIdentity } from './check-report.js';
 import type { Level } from './levels.js';
 import type { TraceOutcome } from './problems.js';
 import { formatLabel, joinParagraphs, wrapAfter } from './summary-text.js';
+import { MISMATCH_TEXTS } from '../text/runner-findings.js';
 
 export interface CheckedModelRun {
   readonly name: string;
@@ -42,16 +43,6 @@ export interface ModelReport extends TraceOutcome {
 }
 
 type Row = readonly [label: string, text: string];
-
-const MISMATCH_TEXTS: Readonly<Record<ModelMismatch['kind'], string>> = {
-  'unexpected-send': 'sends a message that the model does not allow',
-  'missing-send': 'continues without sending a message that the model requires',
-  'wrong-state': 'logs a state that it cannot have in the model',
-  'disabled-step': 'takes a step that the model does not enable',
-  'unexpected-restart': 'restarts, but has no restart handler in the model',
-  'never-sent': 'receives a message that is not in the network',
-  'out-of-order': "receives a message in an order that the model's network does not allow",
-};
 
 const MAX_VALUE_LENGTH = 600;
 const MAX_LISTED_ITEMS = 8;

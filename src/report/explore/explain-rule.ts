@@ -2,8 +2,13 @@
 import { RULES_BEHIND } from '../../../model/properties/derivation.js';
 import type { FindingKind } from '../../../model/rules/finding-kinds.js';
 import { EVIDENCE_KINDS, FAILURE_KINDS } from '../../../model/rules/finding-kinds.js';
+import { RUNNER_FINDINGS } from '../text/runner-findings.js';
 
-export const RULE_TOPICS: readonly FindingKind[] = [...FAILURE_KINDS, ...EVIDENCE_KINDS];
+export const RULE_TOPICS: readonly FindingKind[] = [
+  ...FAILURE_KINDS,
+  ...EVIDENCE_KINDS,
+  ...RUNNER_FINDINGS,
+];
 
 const invariantsNeeding = (id: string): string[] =>
   Object.entries(RULES_BEHIND)
