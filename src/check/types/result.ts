@@ -178,6 +178,8 @@ export interface SlotCounts {
    * a run that explains them.
    */
   readonly unsearched: number;
+  /** Absent if there are no such slots, or if a violation made the search needless. */
+  readonly unsearchedCauses?: readonly UnsearchedCause[];
   /**
    * The number of events that were not checked because every node had already trimmed their slot.
    */
@@ -237,3 +239,5 @@ export const isTested = (exercised: CheckResult['exercised']): boolean =>
 
 export const findUntestedRules = (exercised: CheckResult['exercised']): string[] =>
   RULES.map(({ id }) => id).filter((id) => exercised[id] === 0);
+
+export type UnsearchedCause = 'trimmed' | 'reconfigured' | 'too-long';

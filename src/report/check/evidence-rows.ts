@@ -20,7 +20,8 @@ import { commonFolder, inputFilesOf } from './places.js';
 import { findObservedFailure } from './safety-failure.js';
 import { describePassedOver } from './passed-over.js';
 import { describeUntestedRecovery } from './recovery.js';
-import { hasFixedLogging, raiseLimit } from './remedies.js';
+import { hasFixedLogging } from './remedies.js';
+import { unsearchedReason, unsearchedRemedy } from './unsearched.js';
 
 /** The label that reports print before each kind of row. */
 export const ROW_LABELS = {
@@ -144,9 +145,8 @@ function unsearchedSlotRows(result: CheckResult): EvidenceRow[] {
   if (verdict !== 'conforms' || slotCount === 0) return [];
   const text =
     `a crash may have left votes unlogged, and ${plural(slotCount, 'slot')} could not be ` +
-    'searched for such votes: the trace trims slots, changes its configuration or is too long ' +
-    `(${raiseLimit(result, 'unlogged-slots')})`;
-  return [{ label: 'unseen', text, topic: 'unsearched-slots' }];
+    `searched for such votes${unsearchedReason(result)}`;
+  return [{ label: 'unseen', text, remedy: unsearchedRemedy(result), topic: 'unsearched-slots' }];
 }
 
 const REGISTER_ROW: EvidenceRow = {

@@ -153,8 +153,9 @@ function renderAllFormats(result: CheckResult, inputs = INPUTS, width = Infinity
 
 describe('evidence wording', () => {
   it('describes every kind of evidence, and suggests a fix for each kind of missing evidence', () => {
+    const log = { ...passingResult.log!, unsearchedCauses: ['too-long' as const] };
     const notes = [
-      ...GAPS.map((gap) => describeGap(gap, passingResult)),
+      ...GAPS.map((gap) => describeGap(gap, { ...passingResult, log })),
       ...BLIND_SPOTS.map((blindSpot) => describeBlindSpots([blindSpot], passingResult)),
     ];
     expect(notes.filter(({ remedy }) => remedy === undefined)).toEqual([]);

@@ -12,6 +12,7 @@
  */
 import type { Limits } from '../../../evidence/limits.js';
 import { scaledByLimit } from '../../../evidence/limits.js';
+import type { UnsearchedCause } from '../../../types/result.js';
 import type { TraceEvent, TraceHeader } from '../../../../trace/wire/wire.js';
 
 /**
@@ -94,6 +95,22 @@ export class HiddenEventSlots {
     return this.mayHaveUnloggedEvents ? slotCount - searchedCount : 0;
   }
 
+  /** Says why slots that need a search get none. */
+  causesOfUnsearched(eventCount: number, slotCount: number): UnsearchedCause[] {
+    if (this.firstSearchableSlot === Infinity) return ['reconfigured'];
+    let searchableCount = 0;
+    for (const slot of this.usedSlots())
+      if (slot >= this.since && this.isSearchable(slot)) searchableCount++;
+    const causes: UnsearchedCause[] = searchableCount < slotCount ? ['trimmed'] : [];
+    if (searchableCount > 0 && this.selectSlots(eventCount).length === 0) causes.push('too-long');
+    return causes;
+  }
+
+  /** Below `since`, a missing event of a complete kind already leads to a search for contradictions. */
+  private isSearchable(slot: number): boolean {
+    return slot >= this.firstSearchableSlot && (slot >= this.since || this.omitsEvents);
+  }
+
   /**
    * Returns the slots to search for unlogged events, or an empty list if the trace exceeds
    * `SEARCH_LIMITS`.
@@ -102,11 +119,8 @@ export class HiddenEventSlots {
     if (!this.mayHaveUnloggedEvents || eventCount > this.limits.events) return [];
     const maxSlots = this.limits.slots;
     const selectedSlots: number[] = [];
-    for (const slot of this.usedSlots()) {
-      // Below `since`, a missing event of a complete kind already leads to a search for contradictions.
-      if (slot < this.firstSearchableSlot || (slot < this.since && !this.omitsEvents)) continue;
-      if (selectedSlots.push(slot) > maxSlots) return [];
-    }
+    for (const slot of this.usedSlots())
+      if (this.isSearchable(slot) && selectedSlots.push(slot) > maxSlots) return [];
     return selectedSlots;
   }
 }
