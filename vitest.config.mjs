@@ -14,8 +14,16 @@ const INTEGRATION_TESTS = [
   'conformance/vectors/typescript/vectors.test.ts',
 ];
 
+// Long tests and projects run only on request: by file name, with --project, or from an editor's list.
+const selectsTests =
+  process.env.VITEST_VSCODE !== undefined ||
+  process.argv.slice(2).some((argument) => /^--project|\.(test|slow|integration)\b/.test(argument));
+
 const sharedSettings = {
   root,
+  tags: [
+    { name: 'long', description: 'A search that is too long for npm test', skip: !selectsTests },
+  ],
   setupFiles: ['src/testing/fast-check.mjs'],
   // The timeouts only catch hangs: on a busy machine a test can take ten times as long.
   testTimeout: 600_000,
@@ -51,11 +59,6 @@ const longProject = (name, include) => ({
   },
 });
 
-// The long projects run only on request: by file name, with --project, or from an editor's list.
-const selectsTests =
-  process.env.VITEST_VSCODE !== undefined ||
-  process.argv.slice(2).some((argument) => /^--project|\.(test|slow|integration)\b/.test(argument));
-
 const projects = selectsTests
   ? [unitProject, longProject('integration', INTEGRATION_TESTS), longProject('slow', SLOW_TESTS)]
   : [unitProject];
@@ -63,6 +66,7 @@ const projects = selectsTests
 export default defineConfig({
   test: {
     root,
+    reporters: ['dot'],
     projects: projects.map((project) => ({ test: { ...sharedSettings, ...project } })),
     coverage: {
       provider: 'v8',

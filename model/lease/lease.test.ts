@@ -14,6 +14,7 @@ describe('reads under a lease', () => {
   it(
     'are fresh under bounded drift, across two leases with decisions ' +
       'between them (term 3, drift 1, time 7, 2 slots)',
+    { tags: 'long' },
     () => {
       expect(exploreProtocol(leaseProtocol(leases(7, 2)))).toMatchObject({
         verdict: 'conforms',

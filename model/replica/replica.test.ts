@@ -27,6 +27,7 @@ it.each([
 
 it.each([{ id: 'the reference', parts: {} }, ...REPLICA_MUTANTS])(
   'the nodes of $id are interchangeable in every state (3 nodes, 1 slot; 2 nodes, 2 slots)',
+  { tags: 'long' },
   ({ parts }) => {
     for (const [nodes, slots] of [
       [3, 1],

@@ -7,9 +7,13 @@ import { service } from './service.js';
 
 const BOUNDS = { nodes: 2, slots: 2, requests: 2 };
 
-it('requests take effect once and replies are true (2 nodes, 2 slots, 2 requests)', () => {
-  expect(exploreProtocol(service(BOUNDS))).toMatchObject({ verdict: 'conforms', complete: true });
-});
+it(
+  'requests take effect once and replies are true (2 nodes, 2 slots, 2 requests)',
+  { tags: 'long' },
+  () => {
+    expect(exploreProtocol(service(BOUNDS))).toMatchObject({ verdict: 'conforms', complete: true });
+  },
+);
 
 it('one node, slot and request have 17 states', () => {
   // The slot is empty, or holds the no-op or the request in one of four stages: proposed, chosen,

@@ -61,14 +61,19 @@ describe("a register's leader that keeps its promises for a later ballot", () =>
     [2, 3, false],
   ])(
     'loses an observed update exactly if the rule says so: ballots %i and %i, abandoned: %s',
+    { tags: 'long' },
     (earlier, later, isAbandoned) => {
       const isSafe = keepsObservedUpdates({ isAbandoned, hasBallotBetween: later > earlier + 1 });
       expect(losesObservedUpdate(earlier, [later], isAbandoned ? [earlier] : [])).toBe(!isSafe);
     },
   );
 
-  it('may abandon several ballots in a row, but must abandon each of them', () => {
-    expect(losesObservedUpdate(1, [2, 3], [1, 2])).toBe(false);
-    expect(losesObservedUpdate(1, [2, 3], [1])).toBe(true);
-  });
+  it(
+    'may abandon several ballots in a row, but must abandon each of them',
+    { tags: 'long' },
+    () => {
+      expect(losesObservedUpdate(1, [2, 3], [1, 2])).toBe(false);
+      expect(losesObservedUpdate(1, [2, 3], [1])).toBe(true);
+    },
+  );
 });

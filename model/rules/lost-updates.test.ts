@@ -79,6 +79,7 @@ describe('findLosableUpdate', () => {
   ];
   it.each(clusters.slice(0, process.env.PAXCHECK_SLOW ? 2 : 1))(
     'returns an update exactly if some correct continuation chooses the value and loses an update (%s)',
+    { tags: 'long' },
     (_, protocol) => {
       const mismatches: string[] = [];
       let losableCount = 0;

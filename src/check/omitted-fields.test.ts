@@ -75,6 +75,7 @@ describe.each<readonly [Profile, Order]>([
   test(
     'never gets a worse verdict than the full trace, and passes ' +
       'an unsafe one only with the rule untested',
+    { tags: 'long' },
     async () => {
       for (let run = 0; run < RUNS / 4; run++) {
         const nextRandom = randomNumbers(SEED, run);
@@ -165,25 +166,29 @@ describe.each<readonly [Profile, Order]>([
     });
   });
 
-  test("infers a vote's value from its ballot's proposal, and a promise's report from earlier votes", async () => {
-    for (const votes of [reportedVotes, {}]) {
-      expect(await checkEvents(header, run(votes, [{ value: 'x' }, { value: 'x' }]))).toMatchObject(
-        {
+  test(
+    "infers a vote's value from its ballot's proposal, and a promise's report from earlier votes",
+    { tags: 'long' },
+    async () => {
+      for (const votes of [reportedVotes, {}]) {
+        expect(
+          await checkEvents(header, run(votes, [{ value: 'x' }, { value: 'x' }])),
+        ).toMatchObject({
           verdict: 'conforms',
           untold: { supposes: false },
-        },
-      );
-      expect(await checkEvents(header, run(votes, [{ value: 'x' }, { value: 'y' }]))).toMatchObject(
-        {
+        });
+        expect(
+          await checkEvents(header, run(votes, [{ value: 'x' }, { value: 'y' }])),
+        ).toMatchObject({
           verdict: 'unsafe',
           first: { rule: 'accept-takes-highest-vote' },
-        },
-      );
-      expect((await checkEvents(header, run(votes, [{}, { value: 'y' }]))).verdict).toBe(
-        'inconclusive',
-      );
-    }
-  });
+        });
+        expect((await checkEvents(header, run(votes, [{}, { value: 'y' }]))).verdict).toBe(
+          'inconclusive',
+        );
+      }
+    },
+  );
 
   test('prefers a guessed value that keeps agreement', async () => {
     // Ballot 2's value is not logged. Its leader had to adopt "x", but guessing "x" would

@@ -216,7 +216,7 @@ describe('cumulative votes (`upto`)', () => {
     ]);
 
   // At this size, rescanning the earlier slots for each vote would exceed the suite's timeout.
-  it('handles gaps between slots in time linear in the number of slots', () => {
+  it('handles gaps between slots in time linear in the number of slots', { tags: 'long' }, () => {
     const slotCount = 1_000_000;
     const cumulativeVotes = new CumulativeVotes();
     let coveredCount = 0;

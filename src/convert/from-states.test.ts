@@ -474,68 +474,76 @@ describe('invalid runs', () => {
     expect(await importErrorOf(importer, document)).toMatchObject(expectedError);
   });
 
-  it('arbitrary input either throws a TraceError or can be exported in every format', async () => {
-    const message = fc.record(
-      {
-        type: fc.oneof(fc.constantFrom('1a', '1b', '2a', '2b'), fc.jsonValue()),
-        acc: fc.oneof(fc.constantFrom('a1', 'a2'), fc.jsonValue()),
-        bal: fc.oneof(fc.nat(3), fc.jsonValue()),
-        mbal: fc.oneof(fc.integer({ min: -1, max: 2 }), fc.jsonValue()),
-        mval: fc.jsonValue(),
+  it(
+    'arbitrary input either throws a TraceError or can be exported in every format',
+    { tags: 'long' },
+    async () => {
+      const message = fc.record(
+        {
+          type: fc.oneof(fc.constantFrom('1a', '1b', '2a', '2b'), fc.jsonValue()),
+          acc: fc.oneof(fc.constantFrom('a1', 'a2'), fc.jsonValue()),
+          bal: fc.oneof(fc.nat(3), fc.jsonValue()),
+          mbal: fc.oneof(fc.integer({ min: -1, max: 2 }), fc.jsonValue()),
+          mval: fc.jsonValue(),
+          val: fc.jsonValue(),
+        },
+        { requiredKeys: ['type'] },
+      );
+      const state = fc.record(
+        {
+          msgs: fc.oneof(
+            fc.array(message),
+            fc.record({ '#set': fc.array(message) }),
+            fc.jsonValue(),
+          ),
+          maxBal: fc.oneof(fc.constant({ a1: 0, a2: 0 }), fc.jsonValue()),
+          Quorum: fc.jsonValue(),
+        },
+        { requiredKeys: [] },
+      );
+      const validMessage = fc.record({
+        type: fc.constantFrom('1a', '1b', '2a', '2b'),
+        acc: fc.constantFrom('a1', 'a2'),
+        bal: fc.nat(3),
+        mbal: fc.integer({ min: -1, max: 2 }),
+        mval: fc.string(),
         val: fc.jsonValue(),
-      },
-      { requiredKeys: ['type'] },
-    );
-    const state = fc.record(
-      {
-        msgs: fc.oneof(fc.array(message), fc.record({ '#set': fc.array(message) }), fc.jsonValue()),
-        maxBal: fc.oneof(fc.constant({ a1: 0, a2: 0 }), fc.jsonValue()),
-        Quorum: fc.jsonValue(),
-      },
-      { requiredKeys: [] },
-    );
-    const validMessage = fc.record({
-      type: fc.constantFrom('1a', '1b', '2a', '2b'),
-      acc: fc.constantFrom('a1', 'a2'),
-      bal: fc.nat(3),
-      mbal: fc.integer({ min: -1, max: 2 }),
-      mval: fc.string(),
-      val: fc.jsonValue(),
-    });
-    const validState = fc.record({
-      msgs: fc.array(validMessage),
-      maxBal: fc.constant({ a1: 0, a2: 0 }),
-    });
-    const document = fc.oneof(
-      fc.tuple(validState),
-      fc.record({ states: fc.tuple(validState) }),
-      fc.jsonValue(),
-      fc.record({ states: fc.array(state) }),
-      fc.record({ state: fc.array(fc.tuple(fc.nat(), state)) }),
-      fc.record({
-        '#meta': fc.record({ 'paxos-trace': fc.jsonValue() }),
-        states: fc.array(fc.jsonValue()),
-      }),
-    );
-    let convertedCount = 0;
-    await fc.assert(
-      fc.asyncProperty(document, async (data) => {
-        for (const importer of [fromItf, fromTlc]) {
-          try {
-            const trace = await convert(importer, data);
-            for (const exporter of [formatItf, formatMermaid, formatShiviz, formatTlaRecords])
-              expect([...exporter(trace)].length).toBeGreaterThanOrEqual(trace.events.length);
-            convertedCount++;
-          } catch (error) {
-            if (!(error instanceof TraceError)) throw error;
+      });
+      const validState = fc.record({
+        msgs: fc.array(validMessage),
+        maxBal: fc.constant({ a1: 0, a2: 0 }),
+      });
+      const document = fc.oneof(
+        fc.tuple(validState),
+        fc.record({ states: fc.tuple(validState) }),
+        fc.jsonValue(),
+        fc.record({ states: fc.array(state) }),
+        fc.record({ state: fc.array(fc.tuple(fc.nat(), state)) }),
+        fc.record({
+          '#meta': fc.record({ 'paxos-trace': fc.jsonValue() }),
+          states: fc.array(fc.jsonValue()),
+        }),
+      );
+      let convertedCount = 0;
+      await fc.assert(
+        fc.asyncProperty(document, async (data) => {
+          for (const importer of [fromItf, fromTlc]) {
+            try {
+              const trace = await convert(importer, data);
+              for (const exporter of [formatItf, formatMermaid, formatShiviz, formatTlaRecords])
+                expect([...exporter(trace)].length).toBeGreaterThanOrEqual(trace.events.length);
+              convertedCount++;
+            } catch (error) {
+              if (!(error instanceof TraceError)) throw error;
+            }
           }
-        }
-      }),
-      { numRuns: 500 },
-    );
-    // About a fifth of the generated documents are valid.
-    expect(convertedCount).toBeGreaterThan(20);
-  });
+        }),
+        { numRuns: 500 },
+      );
+      // About a fifth of the generated documents are valid.
+      expect(convertedCount).toBeGreaterThan(20);
+    },
+  );
 });
 
 describe('reading a JSON document', () => {

@@ -109,40 +109,44 @@ describe('every slot of every Multi-Paxos trace in the corpus', () => {
     ),
   ];
 
-  it('round-trips through NDJSON and ITF, unless an acceptor trimmed the slot', () => {
-    const outcomes = { read: 0, trimmed: 0, applied: 0 };
-    for (const multiTrace of multiTraces) {
-      for (const slot of slotsIn(multiTrace)) {
-        outcomes.applied += projectSlot(multiTrace, slot).events.filter(
-          ({ event }) => event.kind === 'applied',
-        ).length;
-        try {
-          const { header, events } = projectSlotForExport(multiTrace, slot);
-          const plainEvents = events.map(({ event }) => event);
-          expect(traceIn(writeTrace(header, plainEvents)).events.map(({ event }) => event)).toEqual(
-            plainEvents,
-          );
-          expect(
-            fromItf(
-              JSON.parse([...formatItf({ ...multiTrace, header, events })].join('')),
-              'x.itf.json',
-            ).events.map(({ event }) => event),
-          ).toEqual(plainEvents);
-          outcomes.read++;
-        } catch (error) {
-          if (!(error instanceof TraceError)) throw error;
-          expect(error.code).toBe('NOT_IN_PROFILE');
-          expect(
-            multiTrace.events.some(({ event }) => event.kind === 'trim' || 'floor' in event),
-          ).toBe(true);
-          outcomes.trimmed++;
+  it(
+    'round-trips through NDJSON and ITF, unless an acceptor trimmed the slot',
+    { tags: 'long' },
+    () => {
+      const outcomes = { read: 0, trimmed: 0, applied: 0 };
+      for (const multiTrace of multiTraces) {
+        for (const slot of slotsIn(multiTrace)) {
+          outcomes.applied += projectSlot(multiTrace, slot).events.filter(
+            ({ event }) => event.kind === 'applied',
+          ).length;
+          try {
+            const { header, events } = projectSlotForExport(multiTrace, slot);
+            const plainEvents = events.map(({ event }) => event);
+            expect(
+              traceIn(writeTrace(header, plainEvents)).events.map(({ event }) => event),
+            ).toEqual(plainEvents);
+            expect(
+              fromItf(
+                JSON.parse([...formatItf({ ...multiTrace, header, events })].join('')),
+                'x.itf.json',
+              ).events.map(({ event }) => event),
+            ).toEqual(plainEvents);
+            outcomes.read++;
+          } catch (error) {
+            if (!(error instanceof TraceError)) throw error;
+            expect(error.code).toBe('NOT_IN_PROFILE');
+            expect(
+              multiTrace.events.some(({ event }) => event.kind === 'trim' || 'floor' in event),
+            ).toBe(true);
+            outcomes.trimmed++;
+          }
         }
       }
-    }
-    expect(outcomes.read).toBeGreaterThan(50);
-    expect(outcomes.trimmed).toBeGreaterThan(0);
-    expect(outcomes.applied).toBeGreaterThan(0);
-  });
+      expect(outcomes.read).toBeGreaterThan(50);
+      expect(outcomes.trimmed).toBeGreaterThan(0);
+      expect(outcomes.applied).toBeGreaterThan(0);
+    },
+  );
 });
 
 describe('a slot of a correct trace', () => {

@@ -182,21 +182,25 @@ describe('ShiViz export', () => {
     ]);
   });
 
-  it("exports every corpus trace with all its events, and each host's clock counts from 1", () => {
-    for (const folder of ['accepted', 'rejected']) {
-      const url = new URL(`../../traces/${folder}/`, import.meta.url);
-      for (const file of readdirSync(url)) {
-        const trace = traceIn(readFileSync(new URL(file, url), 'utf8'));
-        const lines = exportAndParse(trace);
-        expect(lines).toHaveLength(trace.events.length);
-        const countsByHost = new Map<string, number>();
-        for (const { host, clock } of lines) {
-          countsByHost.set(host, (countsByHost.get(host) ?? 0) + 1);
-          expect(clock[host]).toBe(countsByHost.get(host));
+  it(
+    "exports every corpus trace with all its events, and each host's clock counts from 1",
+    { tags: 'long' },
+    () => {
+      for (const folder of ['accepted', 'rejected']) {
+        const url = new URL(`../../traces/${folder}/`, import.meta.url);
+        for (const file of readdirSync(url)) {
+          const trace = traceIn(readFileSync(new URL(file, url), 'utf8'));
+          const lines = exportAndParse(trace);
+          expect(lines).toHaveLength(trace.events.length);
+          const countsByHost = new Map<string, number>();
+          for (const { host, clock } of lines) {
+            countsByHost.set(host, (countsByHost.get(host) ?? 0) + 1);
+            expect(clock[host]).toBe(countsByHost.get(host));
+          }
         }
       }
-    }
-  });
+    },
+  );
 
   it('does not mistake an object value for a clock', () => {
     const value = { a: 1 };

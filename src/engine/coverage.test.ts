@@ -69,6 +69,7 @@ const idleNamesOf = (coverage: Coverage) =>
 
 it.each<NodeNetwork>(['persistent', {}, { loss: true, duplication: true, reordering: true }])(
   'coverage equals a naive count on network %j',
+  { tags: 'long' },
   (network) => {
     for (const symmetry of ['none', 'verify', 'assume'] as const) {
       const expected = naiveCounts(pings(network), symmetry !== 'none');

@@ -329,12 +329,16 @@ describe('cut and damaged histories', () => {
   const text = sequential('write 1', 'write 12', 'read nil -> 12').replaceAll(' ', '\t');
   const edn = text.replace(/(.*)\t(.*)\t(.*)\t(.*)/g, '{:process $1 :type $2 :f $3 :value $4}');
 
-  test.each([text, edn])('never calls a prefix of a healthy history unsafe', async (history) => {
-    for (let length = history.indexOf('\n'); length < history.length; length++)
-      expect((await checkHistory(history.slice(0, length)))[0]).toMatch(
-        /^(conforms|inconclusive)$/,
-      );
-  });
+  test.each([text, edn])(
+    'never calls a prefix of a healthy history unsafe',
+    { tags: 'long' },
+    async (history) => {
+      for (let length = history.indexOf('\n'); length < history.length; length++)
+        expect((await checkHistory(history.slice(0, length)))[0]).toMatch(
+          /^(conforms|inconclusive)$/,
+        );
+    },
+  );
 
   test.each([
     ['a cut value', text.slice(0, -2), 6],
@@ -357,7 +361,7 @@ describe('cut and damaged histories', () => {
   });
 });
 
-it('refuses more than 2,000,000 operations without parsing them', async () => {
+it('refuses more than 2,000,000 operations without parsing them', { tags: 'long' }, async () => {
   await expect(
     assertHistorySize('history.txt', bytesOf(':invoke\t'.repeat(2_000_001))),
   ).rejects.toMatchObject({ code: 'TOO_MANY_EVENTS' });
@@ -439,7 +443,7 @@ it('parses equal EDN values to equal JSON', () => {
     expect(JSON.stringify(parseEdn(a!))).toBe(JSON.stringify(parseEdn(b!)));
 });
 
-it('reads maps identically wherever the text is split', () => {
+it('reads maps identically wherever the text is split', { tags: 'long' }, () => {
   const text = `; é\n[${STALE_READ_EDN.replace('{', '#jepsen.history.Op{:error "a\\"}" #_ 1 ')}]`;
   const stepsOf = (...pieces: readonly string[]): ParsedHistory => {
     const history: ParsedHistory = { steps: [] };

@@ -24,42 +24,46 @@ const KEY_COUNT = 150;
 const folder = mkdtempSync(join(tmpdir(), 'mapped-keys-test-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-it("checks each key's per-node logs together, without waiting for all other keys", async () => {
-  const lines = Array.from({ length: KEY_COUNT }, (_, key) => `learned k${key}=x\n`).join('');
-  writeFileSync(join(folder, 'a.log'), lines);
-  writeFileSync(join(folder, 'b.log'), lines.replace('k77=x', 'k77=y'));
-  const unsafeKeys: (string | undefined)[] = [];
-  const run = new CheckRun(
-    {
-      format: 'json',
-      strict: false,
-      quiet: false,
-      verbose: false,
-      colour: false,
-      width: 100,
-      shard: null,
-    },
-    createProgressLine(true),
-    undefined,
-    {
-      result: () => undefined,
-      fragments: {
-        render: ({ verdict, trace }) => verdict === 'unsafe' && unsafeKeys.push(trace.header.id),
-        add: () => undefined,
+it(
+  "checks each key's per-node logs together, without waiting for all other keys",
+  { tags: 'long' },
+  async () => {
+    const lines = Array.from({ length: KEY_COUNT }, (_, key) => `learned k${key}=x\n`).join('');
+    writeFileSync(join(folder, 'a.log'), lines);
+    writeFileSync(join(folder, 'b.log'), lines.replace('k77=x', 'k77=y'));
+    const unsafeKeys: (string | undefined)[] = [];
+    const run = new CheckRun(
+      {
+        format: 'json',
+        strict: false,
+        quiet: false,
+        verbose: false,
+        colour: false,
+        width: 100,
+        shard: null,
       },
-      error: (error) => expect.unreachable(error.message),
-      modelRun: () => undefined,
-      strictError: () => undefined,
-      end: () => '',
-    },
-  );
-  let checkedBeforeEnd: unknown;
-  async function* sources(): AsyncGenerator<CheckSource> {
-    yield* sourcesByMap([folder], MAP);
-    checkedBeforeEnd = run.summaryJson.traces;
-  }
-  await run.check(sources(), undefined);
-  expect(checkedBeforeEnd).toBe(KEY_COUNT - 1);
-  expect(run.summaryJson).toMatchObject({ traces: KEY_COUNT, of: KEY_COUNT });
-  expect(unsafeKeys).toEqual(['k77']);
-});
+      createProgressLine(true),
+      undefined,
+      {
+        result: () => undefined,
+        fragments: {
+          render: ({ verdict, trace }) => verdict === 'unsafe' && unsafeKeys.push(trace.header.id),
+          add: () => undefined,
+        },
+        error: (error) => expect.unreachable(error.message),
+        modelRun: () => undefined,
+        strictError: () => undefined,
+        end: () => '',
+      },
+    );
+    let checkedBeforeEnd: unknown;
+    async function* sources(): AsyncGenerator<CheckSource> {
+      yield* sourcesByMap([folder], MAP);
+      checkedBeforeEnd = run.summaryJson.traces;
+    }
+    await run.check(sources(), undefined);
+    expect(checkedBeforeEnd).toBe(KEY_COUNT - 1);
+    expect(run.summaryJson).toMatchObject({ traces: KEY_COUNT, of: KEY_COUNT });
+    expect(unsafeKeys).toEqual(['k77']);
+  },
+);

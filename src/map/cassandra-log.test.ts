@@ -47,6 +47,7 @@ const distinctOutcomesOf = async (logs: LogTexts): Promise<string[]> => [
 describe('healthy recordings', () => {
   it.each(['4.0-v1-plain', '4.1-v1-two-tables', '5.0-v2-contended'])(
     '%s is detected and conforms',
+    { tags: 'long' },
     async (name) => {
       const logs = recording(name);
       for (const [file, text] of Object.entries(logs))
@@ -55,13 +56,17 @@ describe('healthy recordings', () => {
     },
   );
 
-  it.each([3, 7])('have no violation if one line in %i is dropped', async (period) => {
-    for (const name of ['4.1-v1-two-tables', '5.0-v2-contended']) {
-      const logs = edit(recording(name), (records) => records.filter((_, at) => at % period > 0));
-      for (const outcome of await distinctOutcomesOf(logs))
-        expect(['conforms', 'inconclusive']).toContain(outcome);
-    }
-  });
+  it.each([3, 7])(
+    'have no violation if one line in %i is dropped',
+    { tags: 'long' },
+    async (period) => {
+      for (const name of ['4.1-v1-two-tables', '5.0-v2-contended']) {
+        const logs = edit(recording(name), (records) => records.filter((_, at) => at % period > 0));
+        for (const outcome of await distinctOutcomesOf(logs))
+          expect(['conforms', 'inconclusive']).toContain(outcome);
+      }
+    },
+  );
 
   it('are inconclusive if a vote is cut off', async () => {
     const logs = edit(recording('4.0-v1-plain'), (records, file) =>
@@ -76,17 +81,21 @@ describe('healthy recordings', () => {
 describe('two keyspaces with the same table and key', () => {
   const renameTable = (record: string): string => record.replaceAll(/\blimits\b/g, 'accounts');
 
-  it('are not a violation if only the reported ballots tell them apart', async () => {
-    const logs = edit(recording('4.1-v1-two-tables'), (records) =>
-      records.filter((record) => !/Parsing |current values/.test(record)).map(renameTable),
-    );
-    expect(await distinctOutcomesOf(logs)).toEqual(['inconclusive']);
-  });
+  it(
+    'are not a violation if only the reported ballots tell them apart',
+    { tags: 'long' },
+    async () => {
+      const logs = edit(recording('4.1-v1-two-tables'), (records) =>
+        records.filter((record) => !/Parsing |current values/.test(record)).map(renameTable),
+      );
+      expect(await distinctOutcomesOf(logs)).toEqual(['inconclusive']);
+    },
+  );
 
   it.each([
     ['5.0-v1-rollback', 'Initializing east.reg', 'Initializing west.reg'],
     ['4.1-v2-rollback', 'Adding <Parsing UPDATE other.accounts SET v = 1 IF v = 0>'],
-  ])('make a low report in %s inconclusive', async (name, ...messages) => {
+  ])('make a low report in %s inconclusive', { tags: 'long' }, async (name, ...messages) => {
     const lines = messages.map((message) => `INFO  [main] 2026-03-02 A.java:1 - ${message}\n`);
     const logs = edit(recording(name), (records) => [...records, ...lines]);
     const outcomes = await distinctOutcomesOf(logs);
@@ -95,14 +104,18 @@ describe('two keyspaces with the same table and key', () => {
 });
 
 describe('a node that was rolled back', () => {
-  it('is named for every key that was written or read afterwards (v1)', async () => {
-    expect(await outcomesOf(recording('5.0-v1-rollback'))).toEqual({
-      'reg lost': 'unsafe at n2',
-      'reg shell': 'unsafe at n2',
-      'reg stale': 'unsafe at n2',
-      'reg twice': 'unsafe at n2',
-    });
-  });
+  it(
+    'is named for every key that was written or read afterwards (v1)',
+    { tags: 'long' },
+    async () => {
+      expect(await outcomesOf(recording('5.0-v1-rollback'))).toEqual({
+        'reg lost': 'unsafe at n2',
+        'reg shell': 'unsafe at n2',
+        'reg stale': 'unsafe at n2',
+        'reg twice': 'unsafe at n2',
+      });
+    },
+  );
 
   it('is described as reporting its older vote', async () => {
     const results = await checkLogs(MAP, recording('4.1-v2-rollback'));
@@ -111,7 +124,7 @@ describe('a node that was rolled back', () => {
     for (const { got } of causes) expect(got).toMatch(/ reports .* in ballot /);
   });
 
-  it('is not blamed for an intact table with the same key (v2)', async () => {
+  it('is not blamed for an intact table with the same key (v2)', { tags: 'long' }, async () => {
     const outcomes = Object.entries(await outcomesOf(recording('4.1-v2-rollback')));
     const byTable = new Set(outcomes.map(([id, outcome]) => `${id.split(' ')[0]}: ${outcome}`));
     expect([...byTable]).toEqual(['accounts: unsafe at n2', 'limits: conforms']);

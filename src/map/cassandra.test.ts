@@ -69,12 +69,12 @@ describe.each([
     expect(await verdictsOf(withoutRows(text, /Parsing /))).toEqual(allConform(keys));
   });
 
-  it('is inconclusive if only one node has vote rows', async () => {
+  it('is inconclusive if only one node has vote rows', { tags: 'long' }, async () => {
     const verdicts = await verdictsOf(withoutRows(text, /Accepting .*127\.0\.0\.1[23]/));
     expect(new Set(Object.values(verdicts))).toEqual(new Set(['inconclusive']));
   });
 
-  it('is unsafe if a node votes for a second value in a ballot', async () => {
+  it('is unsafe if a node votes for a second value in a ballot', { tags: 'long' }, async () => {
     const changed = editRows(text, /Accepting .*127\.0\.0\.12/, (row) => row.replace('v=0', 'v=9'));
     expect(Object.values(await verdictsOf(changed))).toContain('unsafe');
   });

@@ -21,13 +21,17 @@ it('tells apart systems that share a message', async () => {
   expect(await mapNameFor(CASSANDRA_LINE)).toBe('cassandra-log');
 });
 
-it.each([2 ** 20 - 60, 3 * 2 ** 20])('finds a first event at byte %i', async (offset) => {
-  const padding = `${OTHER_LINE.repeat(offset / OTHER_LINE.length)}\n`;
-  const vote = 'New phase 1 rank=Rank(rank=1, clientId=7d2b3f10-0000-4000-8000-000000000001)\n';
-  expect(await mapNameFor(padding + vote)).toBe('corfu');
-});
+it.each([2 ** 20 - 60, 3 * 2 ** 20])(
+  'finds a first event at byte %i',
+  { tags: 'long' },
+  async (offset) => {
+    const padding = `${OTHER_LINE.repeat(offset / OTHER_LINE.length)}\n`;
+    const vote = 'New phase 1 rank=Rank(rank=1, clientId=7d2b3f10-0000-4000-8000-000000000001)\n';
+    expect(await mapNameFor(padding + vote)).toBe('corfu');
+  },
+);
 
-it('recognizes a table whose sample ends within a quoted cell', async () => {
+it('recognizes a table whose sample ends within a quoted cell', { tags: 'long' }, async () => {
   const row = (activity: string): string => `${BALLOT},${BALLOT},"${activity}",192.0.2.1\n`;
   const table =
     'session_id,event_id,activity,source\n' +

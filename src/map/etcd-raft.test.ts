@@ -149,30 +149,38 @@ describe('a response that a restart undoes', () => {
     expect(await cluster.check()).toBe('conforms');
   });
 
-  it.each(['before', 'after'])('is a violation if received %s the restart', async (time) => {
-    const cluster = clusterWithLeader();
-    const response = cluster.acknowledge(2, 1, 2, 2);
-    cluster.write(2, 'Ready');
-    if (time === 'before') cluster.receive(response);
-    cluster.start(2, { term: 2, vote: 1, log: 1 });
-    if (time === 'after') cluster.receive(response);
-    expect(await cluster.check()).toBe('restart-remembers');
-  });
+  it.each(['before', 'after'])(
+    'is a violation if received %s the restart',
+    { tags: 'long' },
+    async (time) => {
+      const cluster = clusterWithLeader();
+      const response = cluster.acknowledge(2, 1, 2, 2);
+      cluster.write(2, 'Ready');
+      if (time === 'before') cluster.receive(response);
+      cluster.start(2, { term: 2, vote: 1, log: 1 });
+      if (time === 'after') cluster.receive(response);
+      expect(await cluster.check()).toBe('restart-remembers');
+    },
+  );
 
   it.each([
     [false, 'conforms'],
     [true, 'one-promise-per-ballot'],
-  ])('binds a voter only if it was received (%s)', async (isReceived, expected) => {
-    const cluster = new Cluster();
-    cluster.campaign(1, 2);
-    cluster.campaign(3, 2);
-    const response = cluster.vote(2, 1, 2);
-    if (isReceived) cluster.receive(response);
-    cluster.start(2, { term: 2, vote: 0 });
-    cluster.vote(2, 3, 2);
-    cluster.elect(3, 3, [2]);
-    expect(await cluster.check()).toBe(expected);
-  });
+  ])(
+    'binds a voter only if it was received (%s)',
+    { tags: 'long' },
+    async (isReceived, expected) => {
+      const cluster = new Cluster();
+      cluster.campaign(1, 2);
+      cluster.campaign(3, 2);
+      const response = cluster.vote(2, 1, 2);
+      if (isReceived) cluster.receive(response);
+      cluster.start(2, { term: 2, vote: 0 });
+      cluster.vote(2, 3, 2);
+      cluster.elect(3, 3, [2]);
+      expect(await cluster.check()).toBe(expected);
+    },
+  );
 });
 
 describe('a restarted node', () => {

@@ -52,7 +52,7 @@ async function check(logs: LogTexts): Promise<{ verdict: string; rules: string[]
 describe.each(HEALTHY_RUNS)('the healthy run %s', (run) => {
   const logs = logsOf(run);
 
-  it('is detected, and conforms', async () => {
+  it('is detected, and conforms', { tags: 'long' }, async () => {
     expect((await detectMap('m1.log', Buffer.from(logs['m1.log']!)))?.name).toBe('etcd');
     expect(await check(logs)).toEqual({ verdict: 'conforms', rules: [] });
   });
@@ -71,7 +71,7 @@ describe.each(HEALTHY_RUNS)('the healthy run %s', (run) => {
   it('conforms if all members write to one file', async () =>
     expect((await check({ 'all.log': Object.values(logs).join('') })).verdict).toBe('conforms'));
 
-  it('has no blamed line if its files are cut or one is missing', async () => {
+  it('has no blamed line if its files are cut or one is missing', { tags: 'long' }, async () => {
     for (let fifths = 1; fifths < 5; fifths++) {
       const cutOf = (lines: string[], fileIndex: number): number =>
         Math.floor((lines.length * ((fifths + fileIndex) % 5)) / 5);
@@ -88,6 +88,7 @@ describe.each(HEALTHY_RUNS)('the healthy run %s', (run) => {
 describe('a member that is restored from old data', () => {
   it.each(['restored-member', 'restored-member-json', 'restored-two-leaders'])(
     'is unsafe if the cluster loses a write (%s)',
+    { tags: 'long' },
     async (run) => expect((await check(logsOf(run))).verdict).toBe('unsafe'),
   );
 
@@ -159,7 +160,7 @@ describe('hand-written runs', () => {
       receipt(A, B),
       ['restart-remembers', 'one-promise-per-ballot'],
     ],
-  ])('a vote that a restart undoes %s', async (_, received, rules) => {
+  ])('a vote that a restart undoes %s', { tags: 'long' }, async (_, received, rules) => {
     const logs = {
       a: start(A) + campaign(A, B, C) + received,
       b: start(B) + vote(B, A) + start(B) + vote(B, C),

@@ -53,7 +53,7 @@ describe('recordings of sanlock 3.8.5', () => {
     expect(await verdictOf(logs)).toBe('inconclusive');
   });
 
-  it('raises no alarm if a host is absent or its log file is cut', async () => {
+  it('raises no alarm if a host is absent or its log file is cut', { tags: 'long' }, async () => {
     const logs = recording('healthy');
     for (const [index, text] of logs.entries()) {
       const lines = text.split('\n');

@@ -71,7 +71,7 @@ describe('one log file', () => {
       /a second time/,
     ));
 
-  it('loses its copy even if the marks do not fit in memory', async () => {
+  it('loses its copy even if the marks do not fit in memory', { tags: 'long' }, async () => {
     const slots = Array.from({ length: 2100 }, (_, slot) => slot);
     const log = logOf(slots.map((slot) => `${slot}@${slot}`).join(' '));
     expect(await read({ log: log + log })).toBe(slots.join(' '));

@@ -114,54 +114,63 @@ const lineOf = (members: readonly string[]): string => `{${members.join(', ')}}`
 describe('fast-path reader', () => {
   const traces = corpus.filter(({ lines }) => lines.length > 0);
 
-  it('learns over 80% of the corpus lines and returns the same events as the full parser', () => {
-    const step = process.env.PAXCHECK_SLOW === undefined ? 10 : 1;
-    const results = traces
-      .filter((_, index) => index % step === 0)
-      .flatMap(({ context, lines }) => {
-        const reader = new FastPathReader();
-        return lines.map((line) => train(reader, line, context));
-      });
-    expect(results.filter(Boolean).length).toBeGreaterThan(results.length * 0.8);
-  });
-
-  it('agrees with the full parser when any value of a learned line is replaced', () => {
-    const numRuns = process.env.PAXCHECK_SLOW === undefined ? 100 : 2_000;
-    let fastLineCount = 0;
-    fc.assert(
-      fc.property(
-        fc.nat(),
-        fc.nat(),
-        fc.array(member, { maxLength: 2 }),
-        fc.boolean(),
-        (traceIndex, lineIndex, addedMembers, hasCapitals) => {
-          const { context, lines } = traces[traceIndex % traces.length]!;
-          const members = Object.entries(JSON.parse(lines[lineIndex % lines.length]!) as object)
-            .map(([key, value]) => `${JSON.stringify(key)}: ${JSON.stringify(value)}`)
-            .concat(addedMembers)
-            .map((text) =>
-              hasCapitals ? text.replace(/^"[a-w]/, (start) => start.toUpperCase()) : text,
-            );
-          if (parseWithReferenceParser(lineOf(members), context) === null) return;
+  it(
+    'learns over 80% of the corpus lines and returns the same events as the full parser',
+    { tags: 'long' },
+    () => {
+      const step = process.env.PAXCHECK_SLOW === undefined ? 10 : 1;
+      const results = traces
+        .filter((_, index) => index % step === 0)
+        .flatMap(({ context, lines }) => {
           const reader = new FastPathReader();
-          for (const line of [...lines.slice(0, 4), lineOf(members)]) train(reader, line, context);
-          for (const changed of members)
-            for (const rawValue of RAW_VALUES) {
-              const line = lineOf(
-                members.map((text) =>
-                  text === changed ? text.replace(/:.*/, `:${rawValue}`) : text,
-                ),
+          return lines.map((line) => train(reader, line, context));
+        });
+      expect(results.filter(Boolean).length).toBeGreaterThan(results.length * 0.8);
+    },
+  );
+
+  it(
+    'agrees with the full parser when any value of a learned line is replaced',
+    { tags: 'long' },
+    () => {
+      const numRuns = process.env.PAXCHECK_SLOW === undefined ? 100 : 2_000;
+      let fastLineCount = 0;
+      fc.assert(
+        fc.property(
+          fc.nat(),
+          fc.nat(),
+          fc.array(member, { maxLength: 2 }),
+          fc.boolean(),
+          (traceIndex, lineIndex, addedMembers, hasCapitals) => {
+            const { context, lines } = traces[traceIndex % traces.length]!;
+            const members = Object.entries(JSON.parse(lines[lineIndex % lines.length]!) as object)
+              .map(([key, value]) => `${JSON.stringify(key)}: ${JSON.stringify(value)}`)
+              .concat(addedMembers)
+              .map((text) =>
+                hasCapitals ? text.replace(/^"[a-w]/, (start) => start.toUpperCase()) : text,
               );
-              // The first reading may teach the reader the new value.
-              read(reader, line, context);
-              if (read(reader, line, context) !== null) fastLineCount++;
-            }
-        },
-      ),
-      { numRuns },
-    );
-    expect(fastLineCount).toBeGreaterThan(numRuns);
-  });
+            if (parseWithReferenceParser(lineOf(members), context) === null) return;
+            const reader = new FastPathReader();
+            for (const line of [...lines.slice(0, 4), lineOf(members)])
+              train(reader, line, context);
+            for (const changed of members)
+              for (const rawValue of RAW_VALUES) {
+                const line = lineOf(
+                  members.map((text) =>
+                    text === changed ? text.replace(/:.*/, `:${rawValue}`) : text,
+                  ),
+                );
+                // The first reading may teach the reader the new value.
+                read(reader, line, context);
+                if (read(reader, line, context) !== null) fastLineCount++;
+              }
+          },
+        ),
+        { numRuns },
+      );
+      expect(fastLineCount).toBeGreaterThan(numRuns);
+    },
+  );
 
   it('leaves an unfinished line and invalid UTF-8 to the full parser', () => {
     const line = '{"at":"a1","kind":"accepted","ballot":1,"value":"é"}';

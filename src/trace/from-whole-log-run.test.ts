@@ -27,6 +27,7 @@ const RUN_COUNT = IS_SLOW ? 100 : 30;
 describe('traces of whole-log model runs', () => {
   it.each(['entry', 'history'] as const)(
     `runs of the reference model conform (A=3 B=3, two entries, %s, ${RUN_COUNT} random runs)`,
+    { tags: 'long', timeout: 60_000 },
     async (stamp) => {
       const { initial, next } = wholeCluster({ stamp, acceptors: 3, ballots: 3, length: 2 });
       const random = randomSequence(3);
@@ -47,7 +48,6 @@ describe('traces of whole-log model runs', () => {
       }
       expect(runsWithChosen).toBeGreaterThan(RUN_COUNT / 5);
     },
-    60_000,
   );
 
   it.each(WHOLE_LOG_MUTANTS.filter(({ id }) => IS_SLOW || id === 'adopts-most-up-to-date'))(

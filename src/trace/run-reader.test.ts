@@ -87,35 +87,39 @@ const byNode = (events: readonly PartEvent[]): PartEvent[][] =>
   NODES.map((node) => events.filter(({ event }) => event.at === node));
 
 describe('the reader of per-node traces', () => {
-  it('gives each node its events in index order, however the lines lie in files (100 layouts)', async () => {
-    const counts = [40, 25, 3];
-    const lines = NODES.flatMap((node, index) => linesOf(node, counts[index]!));
-    const orders = fc.oneof(
-      fc.constantFrom(
-        lines,
-        [...lines].sort((a, b) => a.i - b.i),
-      ),
-      fc.shuffledSubarray(lines, { minLength: lines.length }),
-    );
-    const fileNumbers = fc.array(fc.nat(2), { minLength: 1, maxLength: 7 });
-    await fc.assert(
-      fc.asyncProperty(orders, fileNumbers, async (order, numbers) => {
-        const files = [0, 1, 2].map((file) =>
-          order.filter((_, position) => numbers[position % numbers.length] === file),
-        );
-        const { eventsByNode } = joinParts(await tracesOf(files));
-        const expected = NODES.map((node) => eventsByNode.get(node)!);
-        expect(expected.map((events) => events.map(({ event }) => event.i))).toEqual(
-          counts.map(eventIndicesOf),
-        );
-        const firstPass = await readerOf(files, { linesPerNode: 4 });
-        expect(byNode(await readAll(firstPass))).toEqual(expected);
-        for (const reader of [firstPass.readAgain(), await readerOf(files, { linesPerNode: 4 })])
-          expect(byNode((await takeNodeByNode(reader)).events)).toEqual(expected);
-      }),
-      { seed: 1, numRuns: 100 },
-    );
-  });
+  it(
+    'gives each node its events in index order, however the lines lie in files (100 layouts)',
+    { tags: 'long' },
+    async () => {
+      const counts = [40, 25, 3];
+      const lines = NODES.flatMap((node, index) => linesOf(node, counts[index]!));
+      const orders = fc.oneof(
+        fc.constantFrom(
+          lines,
+          [...lines].sort((a, b) => a.i - b.i),
+        ),
+        fc.shuffledSubarray(lines, { minLength: lines.length }),
+      );
+      const fileNumbers = fc.array(fc.nat(2), { minLength: 1, maxLength: 7 });
+      await fc.assert(
+        fc.asyncProperty(orders, fileNumbers, async (order, numbers) => {
+          const files = [0, 1, 2].map((file) =>
+            order.filter((_, position) => numbers[position % numbers.length] === file),
+          );
+          const { eventsByNode } = joinParts(await tracesOf(files));
+          const expected = NODES.map((node) => eventsByNode.get(node)!);
+          expect(expected.map((events) => events.map(({ event }) => event.i))).toEqual(
+            counts.map(eventIndicesOf),
+          );
+          const firstPass = await readerOf(files, { linesPerNode: 4 });
+          expect(byNode(await readAll(firstPass))).toEqual(expected);
+          for (const reader of [firstPass.readAgain(), await readerOf(files, { linesPerNode: 4 })])
+            expect(byNode((await takeNodeByNode(reader)).events)).toEqual(expected);
+        }),
+        { seed: 1, numRuns: 100 },
+      );
+    },
+  );
 
   it('reads a shared file again instead of buffering the nodes that fall behind', async () => {
     const lines = NODES.flatMap((node) => linesOf(node, 1000)).sort((a, b) => a.i - b.i);

@@ -15,7 +15,7 @@ test.each([
   ['Multi-Paxos', logModule()],
   ['Raft', raftModule('right')],
   ['register', registerModule()],
-])('the baseline simulator passes a correct %s node', (_, module) => {
+])('the baseline simulator passes a correct %s node', { tags: 'long' }, (_, module) => {
   expect(failsWithin(20, module)).toBe(false);
 });
 

@@ -31,6 +31,7 @@ describe.each(SOURCES)('runs of $name', (source) => {
 
   it.each(ORDERS)(
     `get no false verdict or advice in %s order (${caseCount} cases)`,
+    { tags: 'long' },
     async (order) => {
       const { failures, contradictionCount } = await survey(checker, source, {
         order,

@@ -47,20 +47,24 @@ async function outcomeOf(
 }
 
 describe.each(SOURCES)('shuffled lines of $name', (source) => {
-  it.each(SEEDS)('keep the result, from memory and from files (seed %i)', async (seed) => {
-    const run = await (source.faultyRun?.(2 * seed - 1) ?? source.healthyRun(seed));
-    for (const hasFilePerNode of [true, false]) {
-      const order = 'per-node';
-      const files = filesOf({ run, order, erasures: [], hasFilePerNode, isCounted: false });
-      const expected = await outcomeOf(files, false);
-      const shuffledFiles = files.map((file) => shuffled(file, seed));
-      for (const streams of [false, true]) {
-        const { verdict, blame } = await outcomeOf(shuffledFiles, streams);
-        expect(verdict).toBe(expected.verdict);
-        // The violating slots of different nodes in one file are listed in the order of their lines.
-        if (hasFilePerNode || !run.events.some(({ slot }) => slot !== undefined))
-          expect(blame).toEqual(expected.blame);
+  it.each(SEEDS)(
+    'keep the result, from memory and from files (seed %i)',
+    { tags: 'long' },
+    async (seed) => {
+      const run = await (source.faultyRun?.(2 * seed - 1) ?? source.healthyRun(seed));
+      for (const hasFilePerNode of [true, false]) {
+        const order = 'per-node';
+        const files = filesOf({ run, order, erasures: [], hasFilePerNode, isCounted: false });
+        const expected = await outcomeOf(files, false);
+        const shuffledFiles = files.map((file) => shuffled(file, seed));
+        for (const streams of [false, true]) {
+          const { verdict, blame } = await outcomeOf(shuffledFiles, streams);
+          expect(verdict).toBe(expected.verdict);
+          // The violating slots of different nodes in one file are listed in the order of their lines.
+          if (hasFilePerNode || !run.events.some(({ slot }) => slot !== undefined))
+            expect(blame).toEqual(expected.blame);
+        }
       }
-    }
-  });
+    },
+  );
 });

@@ -35,17 +35,21 @@ function logFilesOf({ events }: Run): Record<string, string> {
   return files;
 }
 
-it('blames no healthy run whose log is split into one file per node', async () => {
-  const source = SOURCES.find(({ name }) => name === 'synod')!;
-  const verdicts: string[] = [];
-  for (const seed of runSeedsOf(1, RUN_COUNT)) {
-    const run = await source.healthyRun(seed);
-    if (!run.events.some(({ kind }) => kind === 'accepted')) continue;
-    const { verdict, findings } = (await checkLogs(mapFor(run), logFilesOf(run))).get('')!;
-    expect(findings, `seed ${seed}`).toEqual([]);
-    verdicts.push(verdict);
-  }
-  expect(verdicts.filter((verdict) => verdict === 'conforms').length).toBeGreaterThan(
-    RUN_COUNT / 2,
-  );
-});
+it(
+  'blames no healthy run whose log is split into one file per node',
+  { tags: 'long' },
+  async () => {
+    const source = SOURCES.find(({ name }) => name === 'synod')!;
+    const verdicts: string[] = [];
+    for (const seed of runSeedsOf(1, RUN_COUNT)) {
+      const run = await source.healthyRun(seed);
+      if (!run.events.some(({ kind }) => kind === 'accepted')) continue;
+      const { verdict, findings } = (await checkLogs(mapFor(run), logFilesOf(run))).get('')!;
+      expect(findings, `seed ${seed}`).toEqual([]);
+      verdicts.push(verdict);
+    }
+    expect(verdicts.filter((verdict) => verdict === 'conforms').length).toBeGreaterThan(
+      RUN_COUNT / 2,
+    );
+  },
+);

@@ -135,7 +135,7 @@ const check = (protocol: ClusterProtocol, logs: Logs, complete: boolean) =>
   );
 
 describe.each(MODELS)('traces of %s', (_, create) => {
-  it('accepts random runs, also with each file cut at its end', async () => {
+  it('accepts random runs, also with each file cut at its end', { tags: 'long' }, async () => {
     for (let seed = 0; seed < 2 * SCALE; seed++) {
       const random = randomSequence(seed);
       const protocol = create(random);
@@ -150,7 +150,7 @@ describe.each(MODELS)('traces of %s', (_, create) => {
     }
   });
 
-  it('agrees with a global search on altered runs and late sends', async () => {
+  it('agrees with a global search on altered runs and late sends', { tags: 'long' }, async () => {
     const answers = new Set<boolean>();
     for (let seed = 0; seed < 12 * SCALE || answers.size < 2; seed++) {
       expect(seed, 'both answers occur').toBeLessThan(100 * SCALE);

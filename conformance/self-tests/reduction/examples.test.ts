@@ -16,7 +16,7 @@ function outcomeOf<S, A>(protocol: Protocol<S, A>, reduce: boolean) {
 }
 
 function itKeeps<S, A>(verdict: string, title: string, protocol: Protocol<S, A>): void {
-  it(`a reduced search keeps the verdict ${verdict} of ${title}`, () => {
+  it(`a reduced search keeps the verdict ${verdict} of ${title}`, { tags: 'long' }, () => {
     const reduced = outcomeOf(protocol, true);
     expect(reduced.verdict).toBe(verdict);
     expect(reduced).toEqual(outcomeOf(protocol, false));

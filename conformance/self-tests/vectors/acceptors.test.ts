@@ -103,11 +103,15 @@ describe('every acceptor case is a history of a correct cluster', () => {
   });
 });
 
-test("the blog post's acceptor fails [promise-reports-highest-vote]", async () => {
-  const groups = singleDecree.groups.filter(({ id }) => id === 'transitions');
-  const { failures } = await runModule({ ...singleDecree, groups }, blogPostAcceptor);
-  expect(failures[0]?.rule).toBe('promise-reports-highest-vote');
-});
+test(
+  "the blog post's acceptor fails [promise-reports-highest-vote]",
+  { tags: 'long' },
+  async () => {
+    const groups = singleDecree.groups.filter(({ id }) => id === 'transitions');
+    const { failures } = await runModule({ ...singleDecree, groups }, blogPostAcceptor);
+    expect(failures[0]?.rule).toBe('promise-reports-highest-vote');
+  },
+);
 
 describe.each(['acceptor', 'multi-acceptor'])('%s, with an acceptor that keeps all votes', (id) => {
   type Report = (votes: Message[]) => Message[];
@@ -135,7 +139,7 @@ describe.each(['acceptor', 'multi-acceptor'])('%s, with an acceptor that keeps a
       false,
       (votes) => votes.flatMap((vote) => [vote, { ...vote, ballot: Number(vote.ballot) + 1 }]),
     ],
-  ])('a promise that %s passes: %s', async (_, passes, report) => {
+  ])('a promise that %s passes: %s', { tags: 'long' }, async (_, passes, report) => {
     const { completed, failures } = await run(file, () => start(report));
     expect(completed).toBeGreaterThan(0);
     expect(failures.length === 0).toBe(passes);

@@ -55,6 +55,7 @@ const ROLES = [
 describe.each(ROLES)('a table built for one random $name case', ({ role, cases, rules }) => {
   it.each([{ acceptors: 3 }, { acceptors: 4 }, { acceptors: 3, slots: 2 }])(
     'agrees with the checker: %j',
+    { tags: 'long' },
     async (shape) => {
       const outcomes = new Set<string>();
       await fc.assert(
@@ -85,6 +86,7 @@ const isColocated = (id: string): boolean => id.startsWith('colocated/');
 
 it.each(VECTOR_FILE_IDS.filter((id) => !isColocated(id)))(
   'the shipped table of %s agrees with the checker',
+  { tags: 'long' },
   async (id) => {
     const file = loadShipped(id);
     await fc.assert(

@@ -80,12 +80,13 @@ it('the runs have retries, batches, snapshots, crashes and leader changes', () =
 });
 
 describe.each(ORDERS)('in %s order', (order) => {
-  it.each(SEEDS)('the correct store conforms (seed %i)', async (seed) => {
+  it.each(SEEDS)('the correct store conforms (seed %i)', { tags: 'long' }, async (seed) => {
     expect(await checkRun(runStore(seed), order)).toEqual({ verdict: 'conforms' });
   });
 
   it.each(PLANTED_BUGS)(
     '$bug is reported at a faulty event, in exactly the runs that have one [$rule]',
+    { tags: 'long' },
     async ({ bug, rule, faultyEvents }) => {
       const verdicts = [];
       for (const seed of BUG_SEEDS) {

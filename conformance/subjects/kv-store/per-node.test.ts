@@ -48,21 +48,25 @@ function checkFiles(
 }
 
 describe('the per-node traces of a busy store', () => {
-  it.each(SEEDS)('conform if they are complete (seed %i)', async (seed) => {
+  it.each(SEEDS)('conform if they are complete (seed %i)', { tags: 'long' }, async (seed) => {
     const settings = settingsOf(seed);
     const { verdict } = await checkFiles(runStore(seed, undefined, settings), settings, 'log');
     expect(verdict).toBe('conforms');
   });
 
-  it.each(SEEDS)('have a valid order if they lack their start (seed %i)', async (seed) => {
-    const settings = settingsOf(seed);
-    const run = runStore(seed, undefined, settings);
-    const cut = randomBelow(randomSequence(seed), run.length >> 1);
-    const { evidence } = await checkFiles(run.slice(cut), settings, 'log');
-    expect(evidence!.gaps.map(({ kind }) => kind)).not.toContain('no-valid-order');
-  });
+  it.each(SEEDS)(
+    'have a valid order if they lack their start (seed %i)',
+    { tags: 'long' },
+    async (seed) => {
+      const settings = settingsOf(seed);
+      const run = runStore(seed, undefined, settings);
+      const cut = randomBelow(randomSequence(seed), run.length >> 1);
+      const { evidence } = await checkFiles(run.slice(cut), settings, 'log');
+      expect(evidence!.gaps.map(({ kind }) => kind)).not.toContain('no-valid-order');
+    },
+  );
 
-  it('blame only the server that has the bug', async () => {
+  it('blame only the server that has the bug', { tags: 'long', timeout: 120_000 }, async () => {
     const bugs: readonly Bug[] = ['minority-decides', 'no-duplicate-table', 'loses-disk'];
     let blameCount = 0;
     for (const seed of SEEDS)
@@ -74,5 +78,5 @@ describe('the per-node traces of a busy store', () => {
         blameCount += 1;
       }
     expect(blameCount).toBeGreaterThanOrEqual(SEEDS.length);
-  }, 120_000);
+  });
 });

@@ -89,6 +89,7 @@ test('a search for contradictions that reaches its limit grants no excuse', asyn
 
 test.each(['total', 'per-node'] as const)(
   'a denied decision below `since` does not pass if votes are never logged (%s)',
+  { tags: 'long' },
   async (order) => {
     const check = (from: number): Promise<string> =>
       outcomeOf(

@@ -106,22 +106,26 @@ describe.each(['multi', 'whole-log'] as const)(
       ['followers', { ends: [900, 890, 880] }],
       // These last lines wait for no other node.
       ['leader', { ends: [890, 900, 900], edit: withoutLastCommits }],
-    ])('have the same tail when they are streamed (%s cut short)', async (_, run) => {
-      const logs = tracesOf(run).map((trace) => ({
-        trace: { ...trace, events: [] },
-        async *open() {
-          yield Buffer.from(
-            writeTrace(
-              trace.header,
-              trace.events.map(({ event }) => event),
-            ),
-          );
-        },
-      }));
-      const result = await checkNodeLogs(logs, 'log');
-      expect(result.verdict).toBe('conforms');
-      expect(tailOf(result)).toEqual({ kind: 'excused-end', upto: '890', slots: 10 });
-    });
+    ])(
+      'have the same tail when they are streamed (%s cut short)',
+      { tags: 'long' },
+      async (_, run) => {
+        const logs = tracesOf(run).map((trace) => ({
+          trace: { ...trace, events: [] },
+          async *open() {
+            yield Buffer.from(
+              writeTrace(
+                trace.header,
+                trace.events.map(({ event }) => event),
+              ),
+            );
+          },
+        }));
+        const result = await checkNodeLogs(logs, 'log');
+        expect(result.verdict).toBe('conforms');
+        expect(tailOf(result)).toEqual({ kind: 'excused-end', upto: '890', slots: 10 });
+      },
+    );
 
     test('have no tail if no event lacks a prerequisite', async () => {
       const result = await check({ ends: [40, 40, 20] });
@@ -131,10 +135,14 @@ describe.each(['multi', 'whole-log'] as const)(
     test.each([
       [7, 30],
       [65, 400],
-    ])('do not pass if the leader commits %i slots alone after %i', async (alone, end) => {
-      const result = await check({ ends: [end + alone, end, end] });
-      expect([result.verdict, tailOf(result)]).toEqual(['inconclusive', undefined]);
-    });
+    ])(
+      'do not pass if the leader commits %i slots alone after %i',
+      { tags: 'long' },
+      async (alone, end) => {
+        const result = await check({ ends: [end + alone, end, end] });
+        expect([result.verdict, tailOf(result)]).toEqual(['inconclusive', undefined]);
+      },
+    );
 
     test.each([
       ['both followers have promised a higher ballot', 39, ['b', 'c']],

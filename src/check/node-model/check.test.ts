@@ -78,23 +78,27 @@ const invariant = (
 ): Changes => ({ properties: [{ name: 'Invariant', kind: 'state', holds }] });
 
 describe('a mismatch', () => {
-  it('gives the line, inputs, state, expected send, field and run, and ends the reading', async () => {
-    const a = upTo(2000).flatMap(round);
-    a[599] = answer(7);
-    const { verdict, mismatch, run, events } = await check({ p: upTo(2000).map(ask), a });
-    expect(verdict).toBe('deviates');
-    expect(mismatch).toMatchObject({
-      event: { file: 'a', line: 600 },
-      lastInputs: [591, 593, 595, 597, 599].map((line) => ({ line })),
-      state: 300,
-      expected: [answer(300)],
-      difference: { path: 'message.ballot', expected: 300, actual: 7 },
-    });
-    expect(run!.transitions).toHaveLength(200);
-    expect(run!.start.nodes.acceptors!.a).toBeGreaterThan(99);
-    expect(run!.transitions.at(-1)!.next.nodes.acceptors).toEqual({ a: 300, b: 0 });
-    expect(events).toBeLessThan(4000);
-  });
+  it(
+    'gives the line, inputs, state, expected send, field and run, and ends the reading',
+    { tags: 'long' },
+    async () => {
+      const a = upTo(2000).flatMap(round);
+      a[599] = answer(7);
+      const { verdict, mismatch, run, events } = await check({ p: upTo(2000).map(ask), a });
+      expect(verdict).toBe('deviates');
+      expect(mismatch).toMatchObject({
+        event: { file: 'a', line: 600 },
+        lastInputs: [591, 593, 595, 597, 599].map((line) => ({ line })),
+        state: 300,
+        expected: [answer(300)],
+        difference: { path: 'message.ballot', expected: 300, actual: 7 },
+      });
+      expect(run!.transitions).toHaveLength(200);
+      expect(run!.start.nodes.acceptors!.a).toBeGreaterThan(99);
+      expect(run!.transitions.at(-1)!.next.nodes.acceptors).toEqual({ a: 300, b: 0 });
+      expect(events).toBeLessThan(4000);
+    },
+  );
 
   it.each<[string, Logs, Changes?]>([
     ['missing-send a:2', { p: [ask(1)], a: [asked(1), asked(1)] }],
@@ -213,7 +217,7 @@ describe('a late send', () => {
     expect(await outcomeOf({ p: [timeout, timeout, ask(5), ask(7)] })).toBe('conforms');
   });
 
-  it('needs a step event if an input overtakes all sends of a step', async () => {
+  it('needs a step event if an input overtakes all sends of a step', { tags: 'long' }, async () => {
     const changes: Changes = { proposer: { receive: (_, { ballot }) => ({ state: ballot }) } };
     const p = [answered(9), ask(5)];
     for (const length of [0, 31, 32, 63, 200]) {
@@ -413,7 +417,7 @@ describe('invariants', () => {
     expect(lengths).toEqual(['0 to 1', '1 to 2', '1 to 0']);
   });
 
-  it('reads a long inbox at intervals and at the end', async () => {
+  it('reads a long inbox at intervals and at the end', { tags: 'long' }, async () => {
     const result = await check(
       { p: upTo(900).map(ask) },
       invariant(({ inboxes }) => inboxes.a!.length < 900),

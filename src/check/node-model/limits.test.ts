@@ -28,16 +28,20 @@ const pings = (length: number): ModelLine[] =>
   Array.from({ length }, () => ({ to: 's', message: 'ping' }));
 
 describe('an unlogged counter below the limit on candidates', () => {
-  it('stops at the same line however long the trace is, with remedies that work', async () => {
-    const { verdict, gaps } = await check(pings(400), 20, { maxCandidates: 20 });
-    expect(verdict).toBe('inconclusive');
-    expect(gaps[0]!.remedy).toContain('"loggedSteps": ["tick"]');
-    expect((await check(pings(4000), 20, { maxCandidates: 20 })).gaps).toEqual(gaps);
-    const logged = pings(400).flatMap((ping) => [{ step: 'tick' }, ping]);
-    const options = { maxCandidates: 20, loggedSteps: ['tick'] };
-    expect((await check(logged, 20, options)).verdict).toBe('conforms');
-    expect((await check(pings(400), 20, { maxCandidates: 40 })).verdict).toBe('conforms');
-  });
+  it(
+    'stops at the same line however long the trace is, with remedies that work',
+    { tags: 'long' },
+    async () => {
+      const { verdict, gaps } = await check(pings(400), 20, { maxCandidates: 20 });
+      expect(verdict).toBe('inconclusive');
+      expect(gaps[0]!.remedy).toContain('"loggedSteps": ["tick"]');
+      expect((await check(pings(4000), 20, { maxCandidates: 20 })).gaps).toEqual(gaps);
+      const logged = pings(400).flatMap((ping) => [{ step: 'tick' }, ping]);
+      const options = { maxCandidates: 20, loggedSteps: ['tick'] };
+      expect((await check(logged, 20, options)).verdict).toBe('conforms');
+      expect((await check(pings(400), 20, { maxCandidates: 40 })).verdict).toBe('conforms');
+    },
+  );
 
   it('stops sooner if the states are large', async () => {
     expect((await check(pings(50), 20, { maxCandidates: 20 })).verdict).toBe('conforms');

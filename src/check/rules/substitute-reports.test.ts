@@ -47,7 +47,7 @@ describe(`a report of a proposal without a vote [${RULE}]`, () => {
         'n1 promise 6 1:x',
       ],
     }),
-  )('conforms if the node %s', async (_, run) => {
+  )('conforms if the node %s', { tags: 'long' }, async (_, run) => {
     const ending = run.includes('n3 accepted 1 x') ? ADOPTS_X.slice(1) : ADOPTS_X;
     // After a higher promise, only logged votes tell this report from a broken promise.
     const followsHigherPromise = run.includes('n2 promise 2') || run.includes('n2 promise 3');
@@ -122,12 +122,12 @@ describe(`a report of an earlier vote for the same value [${RULE}]`, () => {
   ];
   const REPORTS_FIRST_VOTE = ['n3 prepare 6', 'n1 promise 6 1:x', ...ADOPTS_X];
 
-  it('conforms if that vote chose the value', async () => {
+  it('conforms if that vote chose the value', { tags: 'long' }, async () => {
     const run = [...CHOSEN_X, 'n1 decided x', ...votesAgain(' 1:x'), ...REPORTS_FIRST_VOTE];
     expect(await outcomesOf(run, OMISSIONS)).toEqual(['conforms']);
   });
 
-  it('conforms if the later vote is counted after the report', async () => {
+  it('conforms if the later vote is counted after the report', { tags: 'long' }, async () => {
     const again = votesAgain(' 1:x').slice(0, -1);
     const run = [...CHOSEN_X, 'n1 decided x', ...again, ...REPORTS_FIRST_VOTE, 'n2 decided 2 x'];
     expect(await outcomesOf(run, OMISSIONS)).toEqual(['conforms']);

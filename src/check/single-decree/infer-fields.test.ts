@@ -65,7 +65,7 @@ describe('a run with too many ballots of unknown value to try every guess', () =
   ];
   const requests = VALUES.map((value): TraceEvent => ({ at: 'a', kind: 'propose', value }));
 
-  it('is not blamed for a wrong guess', () => {
+  it('is not blamed for a wrong guess', { tags: 'long' }, () => {
     // Ballots 1 to 4 had "y", which ballot 5 adopts. Ballot 6 misses those votes and chooses "x".
     const events: TraceEvent[] = [
       ...requests,
@@ -77,7 +77,7 @@ describe('a run with too many ballots of unknown value to try every guess', () =
     expect(blamedRules(events)).toEqual([]);
   });
 
-  it('is still unsafe if two logged decisions differ [agreement]', () => {
+  it('is still unsafe if two logged decisions differ [agreement]', { tags: 'long' }, () => {
     const events: TraceEvent[] = [
       ...requests,
       ...[1, 2, 3, 4, 5].flatMap((ballot) => ballotOf(ballot, ['b', 'c'])),

@@ -52,31 +52,35 @@ function appendTrace(file: OrderFile, trace: Trace): void {
 }
 
 describe('the output file of --linearize', () => {
-  it('contains consecutive traces, each with its event count and all event fields', () => {
-    const file = new OrderFile(tempFilePath('order'));
-    appendTrace(file, buildTrace(prepare(1), prepare(2)));
-    file.begin(header);
-    file.event(prepare(3));
-    // Calling `begin` again discards the events of the unfinished trace.
-    file.begin(header);
-    for (let ballot = 4; ballot < 30_000; ballot++) file.event(prepare(ballot));
-    file.end();
-    appendTrace(file, buildTrace());
-    file.save();
-    const traces = tracesIn(readFileSync(tempFilePath('order')));
-    expect(
-      traces.map((trace) => [trace.header.events, trace.events.length, trace.header.title]),
-    ).toEqual([
-      [2, 2, 'ä'],
-      [29_996, 29_996, 'ä'],
-      [0, 0, 'ä'],
-    ]);
-    expect([traces[0]!.events[1]!.event, traces[1]!.events[0]!.event]).toEqual([
-      prepare(2),
-      prepare(4),
-    ]);
-    expect(readdirSync(folder)).toEqual(['order']);
-  });
+  it(
+    'contains consecutive traces, each with its event count and all event fields',
+    { tags: 'long' },
+    () => {
+      const file = new OrderFile(tempFilePath('order'));
+      appendTrace(file, buildTrace(prepare(1), prepare(2)));
+      file.begin(header);
+      file.event(prepare(3));
+      // Calling `begin` again discards the events of the unfinished trace.
+      file.begin(header);
+      for (let ballot = 4; ballot < 30_000; ballot++) file.event(prepare(ballot));
+      file.end();
+      appendTrace(file, buildTrace());
+      file.save();
+      const traces = tracesIn(readFileSync(tempFilePath('order')));
+      expect(
+        traces.map((trace) => [trace.header.events, trace.events.length, trace.header.title]),
+      ).toEqual([
+        [2, 2, 'ä'],
+        [29_996, 29_996, 'ä'],
+        [0, 0, 'ä'],
+      ]);
+      expect([traces[0]!.events[1]!.event, traces[1]!.events[0]!.event]).toEqual([
+        prepare(2),
+        prepare(4),
+      ]);
+      expect(readdirSync(folder)).toEqual(['order']);
+    },
+  );
 
   it('contains the events as logged, without fields that the checker inferred', () => {
     const [accept, vote] = [

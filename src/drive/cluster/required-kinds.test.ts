@@ -18,6 +18,7 @@ function searchDeclaring(kinds: readonly string[], options: DriveClusterOptions 
 
 test.each(['applied', 'executed', 'returned'])(
   'a search without liveness checks is inconclusive if it never sees %s',
+  { tags: 'long' },
   async (kind) => {
     const { verdict, summary } = await searchDeclaring([kind]);
     expect(verdict).toBe('inconclusive');
@@ -25,11 +26,15 @@ test.each(['applied', 'executed', 'returned'])(
   },
 );
 
-test.each(['applied', 'returned'])('a liveness check waits for %s', async (kind) => {
-  const report = await searchDeclaring([kind], { schedules: 1, runs: 3, quietSteps: 100 });
-  expect(report).toMatchObject({ verdict: 'deviates', findings: [{ rule: 'stuck' }] });
-  expect(report.next.join()).toContain(`no ${kind} event was reported`);
-});
+test.each(['applied', 'returned'])(
+  'a liveness check waits for %s',
+  { tags: 'long' },
+  async (kind) => {
+    const report = await searchDeclaring([kind], { schedules: 1, runs: 3, quietSteps: 100 });
+    expect(report).toMatchObject({ verdict: 'deviates', findings: [{ rule: 'stuck' }] });
+    expect(report.next.join()).toContain(`no ${kind} event was reported`);
+  },
+);
 
 test('answers do not stand in for executions', async () => {
   // Declaring `executed` gets the node request ids, and so it reports `returned`.

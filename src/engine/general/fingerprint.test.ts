@@ -69,34 +69,38 @@ describe.each([
 ])('%s', (_, FingerprinterClass, keepsKeyOrder) => {
   const textOf = keepsKeyOrder ? orderedText : canonicalText;
 
-  it('gives two values the same words exactly if they are equal, whatever the base', () => {
-    const fingerprinter: Fingerprinter = new FingerprinterClass(keepsKeyOrder);
-    const wordsByText = new Map<string, string>();
-    const observe = (value: unknown) => {
-      const [text, words] = [textOf(value), fingerprinter.words.join()];
-      if ((wordsByText.get(text) ?? words) !== words)
-        throw new Error(`two fingerprints for ${text}`);
-      wordsByText.set(text, words);
-    };
-    fc.assert(
-      fc.property(data, data, (base, part) => {
-        const edits = editsOf(base, part);
-        fingerprinter.setBase(base);
-        observe(base);
-        for (const edit of edits) {
-          fingerprinter.fingerprint(edit);
-          observe(edit);
-        }
-        for (const edit of edits) {
-          fingerprinter.setBase(edit);
-          observe(edit);
-        }
-      }),
-      { numRuns: 500 },
-    );
-    expect(wordsByText.size).toBeGreaterThan(1000);
-    expect(new Set(wordsByText.values()).size).toBe(wordsByText.size);
-  });
+  it(
+    'gives two values the same words exactly if they are equal, whatever the base',
+    { tags: 'long' },
+    () => {
+      const fingerprinter: Fingerprinter = new FingerprinterClass(keepsKeyOrder);
+      const wordsByText = new Map<string, string>();
+      const observe = (value: unknown) => {
+        const [text, words] = [textOf(value), fingerprinter.words.join()];
+        if ((wordsByText.get(text) ?? words) !== words)
+          throw new Error(`two fingerprints for ${text}`);
+        wordsByText.set(text, words);
+      };
+      fc.assert(
+        fc.property(data, data, (base, part) => {
+          const edits = editsOf(base, part);
+          fingerprinter.setBase(base);
+          observe(base);
+          for (const edit of edits) {
+            fingerprinter.fingerprint(edit);
+            observe(edit);
+          }
+          for (const edit of edits) {
+            fingerprinter.setBase(edit);
+            observe(edit);
+          }
+        }),
+        { numRuns: 500 },
+      );
+      expect(wordsByText.size).toBeGreaterThan(1000);
+      expect(new Set(wordsByText.values()).size).toBe(wordsByText.size);
+    },
+  );
 
   it.each([
     [{ votes: [new Set()] }, 'not Set in votes[0]'],

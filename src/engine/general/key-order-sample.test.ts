@@ -126,11 +126,11 @@ describe('a model of more than 100,000 states', () => {
     properties: [],
   });
 
-  it.each(SLIPS)('is found to read %s, long after the orders arose', (slip) => {
+  it.each(SLIPS)('is found to read %s, long after the orders arose', { tags: 'long' }, (slip) => {
     expect(compare(lateReader(slip), SEARCHED_STATES)).toBe('matters');
   });
 
-  it('is sampled within the budget, with pauses, and alike each time', () => {
+  it('is sampled within the budget, with pauses, and alike each time', { tags: 'long' }, () => {
     const protocol = lateReader(SAFE_READER);
     const countExpansions = () => {
       let expansions = 0;
@@ -149,18 +149,22 @@ describe('a model of more than 100,000 states', () => {
   });
 });
 
-it('compares a model of 4,000 states completely, with up to six orders of each', () => {
-  const protocol: Protocol<{ time: number; votes: Votes }, string> = {
-    initial: { time: 0, votes: {} },
-    next: ({ time, votes }) =>
-      ['a', 'b', 'c'].flatMap((key) => [
-        { action: 'vote', next: { time, votes: { ...votes, [key]: 1 } } },
-        { action: 'tick', next: { time: (time + 1) % 500, votes } },
-      ]),
-    properties: [],
-  };
-  expect(exploreProtocol(protocol)).toMatchObject({ distinct: 4000, keyOrder: 'compared' });
-});
+it(
+  'compares a model of 4,000 states completely, with up to six orders of each',
+  { tags: 'long' },
+  () => {
+    const protocol: Protocol<{ time: number; votes: Votes }, string> = {
+      initial: { time: 0, votes: {} },
+      next: ({ time, votes }) =>
+        ['a', 'b', 'c'].flatMap((key) => [
+          { action: 'vote', next: { time, votes: { ...votes, [key]: 1 } } },
+          { action: 'tick', next: { time: (time + 1) % 500, votes } },
+        ]),
+      properties: [],
+    };
+    expect(exploreProtocol(protocol)).toMatchObject({ distinct: 4000, keyOrder: 'compared' });
+  },
+);
 
 describe('on random protocols, compared with a search that keeps the key order', () => {
   interface Tally {
@@ -245,7 +249,7 @@ describe('on random protocols, compared with a search that keeps the key order',
     return behaviours.size > states.size;
   }
 
-  it('says that key order matters exactly if it does', () => {
+  it('says that key order matters exactly if it does', { tags: 'long' }, () => {
     const results = new Set<string>();
     fc.assert(
       fc.property(randomProtocol(SLIPS), (protocol) => {
@@ -265,6 +269,7 @@ describe('on random protocols, compared with a search that keeps the key order',
     { exact: true, exchanges: [swap('a', 'b'), swap('b', 'c')] },
   ])(
     'finds the same shortest runs (exact: $exact, exchanges: $exchanges.length)',
+    { tags: 'long' },
     ({ exact, exchanges }) => {
       // Comparing with the sorted keys treats the voters differently, so it is not symmetric.
       const slips = SLIPS.filter((slip) => exchanges.length === 0 || slip !== 'JSON equality');

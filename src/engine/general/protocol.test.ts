@@ -150,7 +150,7 @@ describe('the abstract specifications', () => {
     });
   });
 
-  it('Voting has the number of states that TLC reports (A=3 B=2 V=2)', () => {
+  it('Voting has the number of states that TLC reports (A=3 B=2 V=2)', { tags: 'long' }, () => {
     expect(
       exploreProtocol(votingProtocol({ ballots: 2, values: 2, quorums: majorities(3) })),
     ).toMatchObject({ distinct: 599, depth: 11, verdict: 'conforms' });

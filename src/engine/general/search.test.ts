@@ -79,17 +79,21 @@ const lengthsOf = <S, A>({ properties }: ProtocolSearchResult<S, A>) =>
   new Map(properties.flatMap(({ name, run }) => (run ? [[name, run.transitions.length]] : [])));
 
 describe('on random protocols, compared with the reference explorer', () => {
-  it.each([false, true])('has the same counts and shortest runs (exact: %s)', (exact) => {
-    fc.assert(
-      fc.property(randomProtocol, ({ protocol }) => {
-        const { shortestLengths, ...counts } = exploreNaively(protocol);
-        const result = exploreProtocol(protocol, { exhaust: true, symmetry: 'none', exact });
-        expect(result).toMatchObject({ ...counts, complete: true });
-        expect(lengthsOf(result)).toEqual(shortestLengths);
-      }),
-      { numRuns: 40 },
-    );
-  });
+  it.each([false, true])(
+    'has the same counts and shortest runs (exact: %s)',
+    { tags: 'long' },
+    (exact) => {
+      fc.assert(
+        fc.property(randomProtocol, ({ protocol }) => {
+          const { shortestLengths, ...counts } = exploreNaively(protocol);
+          const result = exploreProtocol(protocol, { exhaust: true, symmetry: 'none', exact });
+          expect(result).toMatchObject({ ...counts, complete: true });
+          expect(lengthsOf(result)).toEqual(shortestLengths);
+        }),
+        { numRuns: 40 },
+      );
+    },
+  );
 
   it('has the same counts and shortest runs on several threads', () => {
     const options = { exhaust: true, symmetry: 'none' } as const;
@@ -121,6 +125,7 @@ describe('on random protocols, compared with the reference explorer', () => {
 
   it.each([false, true])(
     'merges symmetric states, or refuses a false symmetry (exact: %s)',
+    { tags: 'long' },
     (exact) => {
       const outcomes = new Set<string>();
       fc.assert(

@@ -193,10 +193,14 @@ describe('a declared symmetry', () => {
     });
   });
 
-  it.each([0b01, 0b10])('of quorums is not trusted for phase 2 quorum %i (A=2 B=2 V=2)', (set) => {
-    const quorums = { ...majorities(2), phase1: [0b01, 0b10], phase2: [set] };
-    expectReferenceResult(synod(2, 2, 2, { quorums }), agreement, 'is violated');
-  });
+  it.each([0b01, 0b10])(
+    'of quorums is not trusted for phase 2 quorum %i (A=2 B=2 V=2)',
+    { tags: 'long' },
+    (set) => {
+      const quorums = { ...majorities(2), phase1: [0b01, 0b10], phase2: [set] };
+      expectReferenceResult(synod(2, 2, 2, { quorums }), agreement, 'is violated');
+    },
+  );
 });
 
 describe('a learner', () => {

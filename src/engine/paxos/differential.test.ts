@@ -167,7 +167,7 @@ const FIXED_PROPERTIES = (['no state', 'one acceptor voted'] as const).map(
 );
 
 describe('every strategy agrees with a naive search on verdicts, counts and counterexamples', () => {
-  it('for variants of acceptors, leaders and quorums', () => {
+  it('for variants of acceptors, leaders and quorums', { tags: 'long' }, () => {
     const comparisons = new Comparisons();
     fc.assert(
       fc.property(anyBounds.chain(variantsWithin), symmetries, (variant, anySymmetry) => {
@@ -198,7 +198,7 @@ describe('every strategy agrees with a naive search on verdicts, counts and coun
     ]).toEqual([]);
   });
 
-  it('for custom properties', () => {
+  it('for custom properties', { tags: 'long' }, () => {
     const comparisons = new Comparisons();
     const cases = smallBounds.chain((bounds) =>
       fc.record({ variant: variantsWithin(bounds), custom: customPropertiesWithin(bounds) }),
@@ -245,7 +245,7 @@ describe('every strategy agrees with a naive search on verdicts, counts and coun
         })),
     );
 
-  it('for the mutants of each protocol family', () => {
+  it('for the mutants of each protocol family', { tags: 'long' }, () => {
     const comparisons = new Comparisons();
     const configs = mutantConfigs(smallBounds, undefined, 'register', 'multi', 'fast');
     fc.assert(

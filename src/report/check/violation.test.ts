@@ -59,21 +59,25 @@ describe('the condition that a violation requires', () => {
     expect(JSON.stringify(checkJson(result))).toContain('"accept(b, v) was sent"');
   });
 
-  it('has no unexplained variable in the example of any single-decree rule', () => {
-    const conditions = ruleEntries()
-      .filter(({ lines: [header] }) => header.profile === 'synod')
-      .flatMap(({ id, lines: [header, ...events] }) => {
-        const result = check(traceOf(id, header, events));
-        return result.findings.flatMap(
-          (finding) => summarizeViolation(result, finding, true).facts,
-        );
-      })
-      .flatMap(([label, text]) => (label === 'Requires' ? text : []));
-    expect(conditions.length).toBeGreaterThan(15);
-    for (const condition of conditions)
-      for (const variable of condition.match(/(?<!')\b[b-z]\b/g) ?? [])
-        expect(condition).toMatch(new RegExp(`(\\(|, )${variable} is th`));
-  });
+  it(
+    'has no unexplained variable in the example of any single-decree rule',
+    { tags: 'long' },
+    () => {
+      const conditions = ruleEntries()
+        .filter(({ lines: [header] }) => header.profile === 'synod')
+        .flatMap(({ id, lines: [header, ...events] }) => {
+          const result = check(traceOf(id, header, events));
+          return result.findings.flatMap(
+            (finding) => summarizeViolation(result, finding, true).facts,
+          );
+        })
+        .flatMap(([label, text]) => (label === 'Requires' ? text : []));
+      expect(conditions.length).toBeGreaterThan(15);
+      for (const condition of conditions)
+        for (const variable of condition.match(/(?<!')\b[b-z]\b/g) ?? [])
+          expect(condition).toMatch(new RegExp(`(\\(|, )${variable} is th`));
+    },
+  );
 });
 
 describe('an event that is valid in no interleaving', () => {

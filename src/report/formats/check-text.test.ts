@@ -85,7 +85,7 @@ describe('the text report', () => {
     ]);
   });
 
-  it('does not grow with the number of traces', () => {
+  it('does not grow with the number of traces', { tags: 'long' }, () => {
     const countLines = (copies: number): number =>
       renderText(Array.from({ length: copies }, () => [pass, observedFailure]).flat()).split('\n')
         .length;

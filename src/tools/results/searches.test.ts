@@ -41,6 +41,7 @@ describe('the recorded searches (spec/results.json)', () => {
   // "npm run results -- --record".
   it.each(searches.filter((search) => isInSlowSuite(search) || isInFastSuite(search)))(
     'match the current engine: $protocol $id $bounds',
+    { tags: 'long' },
     (search) => {
       const { protocol, id, bounds } = search;
       expect(runSearch({ protocol, ...(id !== undefined && { id }), bounds })).toEqual(search);

@@ -309,38 +309,42 @@ it('reassembles split lines per stream and numbers each by its last fragment', a
   }
 });
 
-it('switches from plain trace to log file at the first stray line, at any position and chunk size', async () => {
-  const events = violatingLines.slice(1);
-  for (const unrelatedLine of [
-    'panic: oops',
-    '{"level":30,"msg":"listening"}',
-    '{"component":"db","free":7}',
-    'x',
-  ]) {
-    for (let position = 0; position <= events.length; position++) {
-      const text = [
-        HEADER,
-        ...events.slice(0, position),
-        unrelatedLine,
-        '',
-        ...events.slice(position),
-        'end',
-      ].join('\n');
-      for (const readOptions of [
-        { size: 1 },
-        { size: 64 },
-        { size: 1e6 },
-        { size: 41, isLive: true },
-      ]) {
-        const { traces, skippedLines } = await readEmbedded(text, readOptions);
-        expect(traces[0]!.events.map(({ line }) => line)).toEqual(
-          events.map((_, index) => index + (index < position ? 2 : 4)),
-        );
-        expect(skippedLines).toBe(2);
+it(
+  'switches from plain trace to log file at the first stray line, at any position and chunk size',
+  { tags: 'long' },
+  async () => {
+    const events = violatingLines.slice(1);
+    for (const unrelatedLine of [
+      'panic: oops',
+      '{"level":30,"msg":"listening"}',
+      '{"component":"db","free":7}',
+      'x',
+    ]) {
+      for (let position = 0; position <= events.length; position++) {
+        const text = [
+          HEADER,
+          ...events.slice(0, position),
+          unrelatedLine,
+          '',
+          ...events.slice(position),
+          'end',
+        ].join('\n');
+        for (const readOptions of [
+          { size: 1 },
+          { size: 64 },
+          { size: 1e6 },
+          { size: 41, isLive: true },
+        ]) {
+          const { traces, skippedLines } = await readEmbedded(text, readOptions);
+          expect(traces[0]!.events.map(({ line }) => line)).toEqual(
+            events.map((_, index) => index + (index < position ? 2 : 4)),
+          );
+          expect(skippedLines).toBe(2);
+        }
       }
     }
-  }
-});
+  },
+);
 
 it('requires UTF-8 in trace lines but not in other lines', async () => {
   const bytes = [

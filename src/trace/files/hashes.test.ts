@@ -105,14 +105,18 @@ describe('trace fingerprints', () => {
     );
   });
 
-  test('hashes 100,000 lines with markers in one chunk in under ten seconds', async () => {
-    const events = '{"at":"a1","value":"\\u0066"}\n'.repeat(100_000);
-    const startTime = performance.now();
-    expect(await fingerprintsOf(`${HEADER}${events}`)).toHaveLength(1);
-    // The time limit catches quadratic behaviour: searching the whole chunk for an absent marker
-    // once per line would take minutes.
-    expect(performance.now() - startTime).toBeLessThan(10_000);
-  });
+  test(
+    'hashes 100,000 lines with markers in one chunk in under ten seconds',
+    { tags: 'long' },
+    async () => {
+      const events = '{"at":"a1","value":"\\u0066"}\n'.repeat(100_000);
+      const startTime = performance.now();
+      expect(await fingerprintsOf(`${HEADER}${events}`)).toHaveLength(1);
+      // The time limit catches quadratic behaviour: searching the whole chunk for an absent marker
+      // once per line would take minutes.
+      expect(performance.now() - startTime).toBeLessThan(10_000);
+    },
+  );
 });
 
 test('hashes several parts regardless of their order, and keeps the hash of a single part', () => {

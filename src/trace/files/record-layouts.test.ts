@@ -64,7 +64,7 @@ describe.each(Object.entries(LINES))('the layout of %s', (_, line) => {
     expect(callCount).toBeLessThan(34);
   });
 
-  it('agrees with the extractor on changed lines', () => {
+  it('agrees with the extractor on changed lines', { tags: 'long' }, () => {
     const tokens = line.match(/\\.|\w+|./g)!;
     const changedLine = fc
       .tuple(fc.nat(tokens.length), fc.nat(1), fc.constantFrom(...INSERTIONS))

@@ -50,34 +50,40 @@ const safeJsonObject = fc
   .filter((text) => !/__proto__|constructor|prototype/.test(text));
 
 describe('parseLine', () => {
-  test('accepts exactly what JSON.parse accepts, except for deliberate rejections (400 texts, 2000 mutations)', () => {
-    const alphabet = fc.constantFrom(
-      ...Array.from('{}[]:,"\\/ \t\n-+.0123456789eEtrufalsnd\u0000\u001f\u00e9\ufeff\u2028'),
-    );
-    const expectAccepted = (text: string): void => {
-      expect(parse(text)).toEqual(parseWideJson(text));
-    };
-    fc.assert(fc.property(safeJsonObject, expectAccepted), { numRuns: 400 });
-    fc.assert(
-      fc.property(
-        safeJsonObject,
-        fc.nat(),
-        fc.option(alphabet),
-        fc.boolean(),
-        (text, rawOffset, character, isReplacement) => {
-          const offset = rawOffset % (text.length + 1);
-          const mutatedText =
-            text.slice(0, offset) + (character ?? '') + text.slice(offset + Number(isReplacement));
-          const code = scanErrorCodeOf(mutatedText);
-          // A mutation can make two keys equal or append digits to a number.
-          if (code !== 'DUPLICATE_KEY' && code !== 'NUMBER_TOO_LARGE')
-            expect(code === undefined).toBe(isJson(mutatedText));
-          if (code === undefined) expectAccepted(mutatedText);
-        },
-      ),
-      { numRuns: 2000 },
-    );
-  });
+  test(
+    'accepts exactly what JSON.parse accepts, except for deliberate rejections (400 texts, 2000 mutations)',
+    { tags: 'long' },
+    () => {
+      const alphabet = fc.constantFrom(
+        ...Array.from('{}[]:,"\\/ \t\n-+.0123456789eEtrufalsnd\u0000\u001f\u00e9\ufeff\u2028'),
+      );
+      const expectAccepted = (text: string): void => {
+        expect(parse(text)).toEqual(parseWideJson(text));
+      };
+      fc.assert(fc.property(safeJsonObject, expectAccepted), { numRuns: 400 });
+      fc.assert(
+        fc.property(
+          safeJsonObject,
+          fc.nat(),
+          fc.option(alphabet),
+          fc.boolean(),
+          (text, rawOffset, character, isReplacement) => {
+            const offset = rawOffset % (text.length + 1);
+            const mutatedText =
+              text.slice(0, offset) +
+              (character ?? '') +
+              text.slice(offset + Number(isReplacement));
+            const code = scanErrorCodeOf(mutatedText);
+            // A mutation can make two keys equal or append digits to a number.
+            if (code !== 'DUPLICATE_KEY' && code !== 'NUMBER_TOO_LARGE')
+              expect(code === undefined).toBe(isJson(mutatedText));
+            if (code === undefined) expectAccepted(mutatedText);
+          },
+        ),
+        { numRuns: 2000 },
+      );
+    },
+  );
 
   test.each([
     ['{"a":1}\r{"b":2}', 'carriage return'],

@@ -55,16 +55,20 @@ describe('the generated validators', () => {
   it.each([
     ['header', isHeader],
     ['event', isEvent],
-  ])('report the same errors as ajv at run time for every mutated %s', (name, isValid) => {
-    const reference = ajv.getSchema(`${schema.$id}#/$defs/${name}`)!;
-    const lines = sampleLines.filter((line) => reference(line) === true).flatMap(mutationsOf);
-    const disagreements = lines.filter(
-      (line) =>
-        isValid(line) !== reference(line) || !isDeepStrictEqual(isValid.errors, reference.errors),
-    );
-    expect(disagreements).toEqual([]);
-    expect(lines.filter((line) => !isValid(line)).length).toBeGreaterThan(1000);
-  });
+  ])(
+    'report the same errors as ajv at run time for every mutated %s',
+    { tags: 'long' },
+    (name, isValid) => {
+      const reference = ajv.getSchema(`${schema.$id}#/$defs/${name}`)!;
+      const lines = sampleLines.filter((line) => reference(line) === true).flatMap(mutationsOf);
+      const disagreements = lines.filter(
+        (line) =>
+          isValid(line) !== reference(line) || !isDeepStrictEqual(isValid.errors, reference.errors),
+      );
+      expect(disagreements).toEqual([]);
+      expect(lines.filter((line) => !isValid(line)).length).toBeGreaterThan(1000);
+    },
+  );
 });
 
 describe('schema errors', () => {

@@ -103,7 +103,7 @@ describe('the scene of a lesson', () => {
     expect(rows.flatMap(({ isCause }, index) => (isCause ? index + 1 : []))).toEqual([17]);
   });
 
-  it('has distinct messages between drawn nodes, at every step', () => {
+  it('has distinct messages between drawn nodes, at every step', { tags: 'long' }, () => {
     for (const [lesson, { runs }] of LESSONS.entries())
       for (const [runIndex, { actions }] of runs.entries())
         for (let step = 0; step <= actions.split(' ').length; step++) {

@@ -166,34 +166,38 @@ describe('lessons', () => {
     expect(highestBallots).toEqual([2, 0, 2]);
   });
 
-  it('each unsafe run is as short as the shortest counterexample (exhaustive search)', () => {
-    for (const [lesson, run, steps, , , unsafeStep] of LESSON_OUTCOMES) {
-      if (unsafeStep === null) continue;
-      const { config } = runOfLesson(lessonRunAt(lesson, run));
-      // Model-checking a replicated log is too slow for this test, so compare with the
-      // counterexample lengths recorded in docs/reference/bugs.md.
-      if (config.slots !== undefined) {
-        expect([config.mutants, steps]).toEqual(
-          config.mutants[0] === 'M7' ? [['M7'], 14] : [['M8'], 13],
+  it(
+    'each unsafe run is as short as the shortest counterexample (exhaustive search)',
+    { tags: 'long' },
+    () => {
+      for (const [lesson, run, steps, , , unsafeStep] of LESSON_OUTCOMES) {
+        if (unsafeStep === null) continue;
+        const { config } = runOfLesson(lessonRunAt(lesson, run));
+        // Model-checking a replicated log is too slow for this test, so compare with the
+        // counterexample lengths recorded in docs/reference/bugs.md.
+        if (config.slots !== undefined) {
+          expect([config.mutants, steps]).toEqual(
+            config.mutants[0] === 'M7' ? [['M7'], 14] : [['M8'], 13],
+          );
+          continue;
+        }
+        const protocol = protocolOf(config);
+        const knownCounterexample = KNOWN_LENGTHS.find(
+          (row) =>
+            config.mutants.includes(row.id) &&
+            row.acceptors === config.acceptors &&
+            row.property === undefined,
         );
-        continue;
+        const shortestLength =
+          knownCounterexample?.length ??
+          explore(lesson === 13 ? restrictBallot2ToReads(protocol) : protocol, {
+            properties: [],
+          }).properties.find(({ name }) => name === mainSafetyProperty(protocol))!.run!.transitions
+            .length;
+        expect([lesson, shortestLength]).toEqual([lesson, steps]);
       }
-      const protocol = protocolOf(config);
-      const knownCounterexample = KNOWN_LENGTHS.find(
-        (row) =>
-          config.mutants.includes(row.id) &&
-          row.acceptors === config.acceptors &&
-          row.property === undefined,
-      );
-      const shortestLength =
-        knownCounterexample?.length ??
-        explore(lesson === 13 ? restrictBallot2ToReads(protocol) : protocol, {
-          properties: [],
-        }).properties.find(({ name }) => name === mainSafetyProperty(protocol))!.run!.transitions
-          .length;
-      expect([lesson, shortestLength]).toEqual([lesson, steps]);
-    }
-  });
+    },
+  );
 
   it('the lessons that claim agreement satisfy it (exhaustive search)', () => {
     for (const [lesson, run] of [

@@ -97,7 +97,7 @@ describe('a saved report that the page cannot show', () => {
     expect(JSON.stringify(load(content))).toContain(expected);
   });
 
-  it('never crashes, whichever value is replaced', () => {
+  it('never crashes, whichever value is replaced', { tags: 'long' }, () => {
     const damage = (position: number, replacement: unknown): string | undefined => {
       let count = 0;
       const damaged = JSON.stringify(report, (_, value: unknown) =>

@@ -40,7 +40,7 @@ describe('the playback of a schedule', () => {
     expect(runs[0]!.describeStep(10).changes![1]!.before).toBe(wide);
   });
 
-  it('never crashes, whichever value is replaced', async () => {
+  it('never crashes, whichever value is replaced', { tags: 'long' }, async () => {
     let valueCount = 0;
     const damage = (position: number, replacement: unknown): string => {
       valueCount = 0;

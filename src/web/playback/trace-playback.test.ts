@@ -215,59 +215,63 @@ describe("loading a user's trace", () => {
     expect(buildBallotTable(playback!.protocol, [statesForward.at(-1)!]).chosen).toHaveLength(2);
   });
 
-  it('opens corpus traces at the violation that `check` reports, with causes before their effects', async () => {
-    let [drawnCount, violatingCount] = [0, 0];
-    for (const folder of ['accepted', 'rejected']) {
-      for (const file of readdirSync(new URL(folder, corpusUrl)).filter(
-        (_, index) => index % CORPUS_STRIDE === 0,
-      )) {
-        const loadResult = await loadLogs([{ bytes: bytesOf(`${folder}/${file}`), name: file }]);
-        if (loadResult.kind === 'error') throw new Error(loadResult.message);
-        const { playback, eventSteps, result, firstViolationStep, stepOfLine } = loadResult.trace;
-        if (eventSteps !== undefined) {
-          // Of incomplete per-node Fast Paxos traces, only the decisions are merged.
-          if (
-            file.includes('per-node') &&
-            result.evidence?.gaps.some(({ kind }) => kind === 'decisions-only')
-          )
-            expect(eventSteps.startText, file).toBe(
-              `Only ${eventSteps.rows.length} of ${result.events} events are shown`,
+  it(
+    'opens corpus traces at the violation that `check` reports, with causes before their effects',
+    { tags: 'long' },
+    async () => {
+      let [drawnCount, violatingCount] = [0, 0];
+      for (const folder of ['accepted', 'rejected']) {
+        for (const file of readdirSync(new URL(folder, corpusUrl)).filter(
+          (_, index) => index % CORPUS_STRIDE === 0,
+        )) {
+          const loadResult = await loadLogs([{ bytes: bytesOf(`${folder}/${file}`), name: file }]);
+          if (loadResult.kind === 'error') throw new Error(loadResult.message);
+          const { playback, eventSteps, result, firstViolationStep, stepOfLine } = loadResult.trace;
+          if (eventSteps !== undefined) {
+            // Of incomplete per-node Fast Paxos traces, only the decisions are merged.
+            if (
+              file.includes('per-node') &&
+              result.evidence?.gaps.some(({ kind }) => kind === 'decisions-only')
+            )
+              expect(eventSteps.startText, file).toBe(
+                `Only ${eventSteps.rows.length} of ${result.events} events are shown`,
+              );
+            else expect(eventSteps.rows, file).toHaveLength(result.events);
+            if (result.first !== undefined)
+              expect(eventSteps.describeStep(firstViolationStep ?? 0).lists, file).toContainEqual({
+                title: 'Actual',
+                items: [result.first.got],
+              });
+          }
+          if (playback === null) continue;
+          drawnCount++;
+          if (firstViolationStep !== null) violatingCount++;
+          if (result.log === undefined)
+            expect(firstViolationStep).toBe(
+              result.first === undefined ? null : stepOfLine(result.first.line),
             );
-          else expect(eventSteps.rows, file).toHaveLength(result.events);
-          if (result.first !== undefined)
-            expect(eventSteps.describeStep(firstViolationStep ?? 0).lists, file).toContainEqual({
-              title: 'Actual',
-              items: [result.first.got],
-            });
+          else
+            expect(playback.rows.findIndex(({ violations }) => violations.length > 0)).toBe(
+              (firstViolationStep ?? 0) - 1,
+            );
+          playback.rows.forEach(({ causeStepIndexes, laneIndex }, at) => {
+            expect(causeStepIndexes.every((cause) => cause < at)).toBe(true);
+            expect(playback.lanes[laneIndex]).toBeDefined();
+          });
+          expect(followersOf(playback.rows).flat()).toHaveLength(
+            playback.rows.flatMap(({ causeStepIndexes }) => causeStepIndexes).length,
+          );
+          if (playback.rows.length > 0)
+            expect(
+              buildBallotTable(playback.protocol, [playback.clusterAt(playback.rows.length)]).rows
+                .length,
+            ).toBeGreaterThanOrEqual(0);
         }
-        if (playback === null) continue;
-        drawnCount++;
-        if (firstViolationStep !== null) violatingCount++;
-        if (result.log === undefined)
-          expect(firstViolationStep).toBe(
-            result.first === undefined ? null : stepOfLine(result.first.line),
-          );
-        else
-          expect(playback.rows.findIndex(({ violations }) => violations.length > 0)).toBe(
-            (firstViolationStep ?? 0) - 1,
-          );
-        playback.rows.forEach(({ causeStepIndexes, laneIndex }, at) => {
-          expect(causeStepIndexes.every((cause) => cause < at)).toBe(true);
-          expect(playback.lanes[laneIndex]).toBeDefined();
-        });
-        expect(followersOf(playback.rows).flat()).toHaveLength(
-          playback.rows.flatMap(({ causeStepIndexes }) => causeStepIndexes).length,
-        );
-        if (playback.rows.length > 0)
-          expect(
-            buildBallotTable(playback.protocol, [playback.clusterAt(playback.rows.length)]).rows
-              .length,
-          ).toBeGreaterThanOrEqual(0);
       }
-    }
-    expect(drawnCount).toBeGreaterThan(150 / CORPUS_STRIDE);
-    expect(violatingCount).toBeGreaterThan(50 / CORPUS_STRIDE);
-  });
+      expect(drawnCount).toBeGreaterThan(150 / CORPUS_STRIDE);
+      expect(violatingCount).toBeGreaterThan(50 / CORPUS_STRIDE);
+    },
+  );
 
   it('reports the line and field of a parse error instead of throwing', async () => {
     const validTrace = new TextDecoder().decode(bytesOf('rejected/mutant-A1.ndjson'));
@@ -571,33 +575,37 @@ describe('continuing from a trace', () => {
 });
 
 describe('export', () => {
-  it('writes a trace whose verdict from `check` matches the page (every lesson)', async () => {
-    for (const { runs } of LESSONS) {
-      for (const lessonRun of runs) {
-        const run = runOfLesson(lessonRun);
-        const result = await loadText(serializeRunAsTrace(run, 'a lesson'));
-        if (result.kind === 'error') throw new Error(result.message);
-        const execution = executeRun(run);
-        const finalCluster = clusterAt(execution, execution.steps.length);
-        const { protocol } = execution;
-        const chosen = new Set(
-          chosenVotes(messageHistoryOf(protocol, finalCluster)).map(({ value }) => value),
-        );
-        const slots = new Set([...chosen].map((value) => slotOf(protocol, value)));
-        if (chosen.size > slots.size) expect(result.trace.result.verdict).toBe('unsafe');
-        if (run.config.mutants.length === 0 && run.config.quorums === 'majority')
-          expect(result.trace.result.verdict).toBe('conforms');
-        // The page shows a replicated log one slot at a time, so its vote counts cannot be compared
-        // with those of the whole run.
-        if (protocol.slots !== undefined) continue;
-        const { playback } = result.trace;
-        const after = playback!.clusterAt(playback!.rows.length);
-        expect(after.acceptors.map(({ history }) => history.votes.length)).toEqual(
-          finalCluster.acceptors.map(({ history }) => history.votes.length),
-        );
+  it(
+    'writes a trace whose verdict from `check` matches the page (every lesson)',
+    { tags: 'long' },
+    async () => {
+      for (const { runs } of LESSONS) {
+        for (const lessonRun of runs) {
+          const run = runOfLesson(lessonRun);
+          const result = await loadText(serializeRunAsTrace(run, 'a lesson'));
+          if (result.kind === 'error') throw new Error(result.message);
+          const execution = executeRun(run);
+          const finalCluster = clusterAt(execution, execution.steps.length);
+          const { protocol } = execution;
+          const chosen = new Set(
+            chosenVotes(messageHistoryOf(protocol, finalCluster)).map(({ value }) => value),
+          );
+          const slots = new Set([...chosen].map((value) => slotOf(protocol, value)));
+          if (chosen.size > slots.size) expect(result.trace.result.verdict).toBe('unsafe');
+          if (run.config.mutants.length === 0 && run.config.quorums === 'majority')
+            expect(result.trace.result.verdict).toBe('conforms');
+          // The page shows a replicated log one slot at a time, so its vote counts cannot be compared
+          // with those of the whole run.
+          if (protocol.slots !== undefined) continue;
+          const { playback } = result.trace;
+          const after = playback!.clusterAt(playback!.rows.length);
+          expect(after.acceptors.map(({ history }) => history.votes.length)).toEqual(
+            finalCluster.acceptors.map(({ history }) => history.votes.length),
+          );
+        }
       }
-    }
-  });
+    },
+  );
 
   it("lists an acceptor's inputs in the syntax of `drive --inputs`", async () => {
     const run: Run = {

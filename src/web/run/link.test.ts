@@ -42,28 +42,32 @@ describe('run links', () => {
     );
   });
 
-  it('round-trips the run, step and state for every cluster and mutant (random runs)', () => {
-    fc.assert(
-      fc.property(randomNumberLists, fc.nat(), (numbers, cursorPick) => {
-        const run = randomRun(numbers);
-        const cursor = cursorPick % (run.actions.length + 1);
-        const parsedLink = readLink(`#${writeLink(run, cursor)}`)!;
-        expect(parsedLink).toEqual({ run, cursor, problem: null });
-        const [originalExecution, restoredExecution] = [
-          executeRun(run),
-          executeRun(parsedLink.run),
-        ];
-        expect(clusterAt(restoredExecution, restoredExecution.steps.length)).toEqual(
-          clusterAt(originalExecution, originalExecution.steps.length),
-        );
-        // URL normalization must leave the link unchanged.
-        expect(new URL(`file:///page.html#${writeLink(run, cursor)}`).hash.slice(1)).toBe(
-          writeLink(run, cursor),
-        );
-      }),
-      { numRuns: 50 },
-    );
-  });
+  it(
+    'round-trips the run, step and state for every cluster and mutant (random runs)',
+    { tags: 'long' },
+    () => {
+      fc.assert(
+        fc.property(randomNumberLists, fc.nat(), (numbers, cursorPick) => {
+          const run = randomRun(numbers);
+          const cursor = cursorPick % (run.actions.length + 1);
+          const parsedLink = readLink(`#${writeLink(run, cursor)}`)!;
+          expect(parsedLink).toEqual({ run, cursor, problem: null });
+          const [originalExecution, restoredExecution] = [
+            executeRun(run),
+            executeRun(parsedLink.run),
+          ];
+          expect(clusterAt(restoredExecution, restoredExecution.steps.length)).toEqual(
+            clusterAt(originalExecution, originalExecution.steps.length),
+          );
+          // URL normalization must leave the link unchanged.
+          expect(new URL(`file:///page.html#${writeLink(run, cursor)}`).hash.slice(1)).toBe(
+            writeLink(run, cursor),
+          );
+        }),
+        { numRuns: 50 },
+      );
+    },
+  );
 
   it('keeps the longest valid prefix of a run and explains why it stops', () => {
     const parsedLink = readLink(editLink(SAMPLE_LINK, 'prepare1~a2,', ''))!;

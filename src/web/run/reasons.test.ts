@@ -33,9 +33,13 @@ function conjunctsOnWalk(config: ClusterConfig): string[] {
 }
 
 describe('reasons', () => {
-  it('has words for each condition that a protocol or mutant of the page reports', () => {
-    const reported = new Set(CONFIGS.flatMap(conjunctsOnWalk));
-    expect([...reported].filter((name) => !(name in REASON_BY_CONJUNCT))).toEqual([]);
-    expect(reported.size).toBeGreaterThanOrEqual(12);
-  });
+  it(
+    'has words for each condition that a protocol or mutant of the page reports',
+    { tags: 'long' },
+    () => {
+      const reported = new Set(CONFIGS.flatMap(conjunctsOnWalk));
+      expect([...reported].filter((name) => !(name in REASON_BY_CONJUNCT))).toEqual([]);
+      expect(reported.size).toBeGreaterThanOrEqual(12);
+    },
+  );
 });

@@ -70,11 +70,15 @@ describe('vectors from a model with search bounds', () => {
         restart: (last, { within }) => (within(last + 1, 1) ? last + 1 : last),
       },
     ],
-  ])('stop at the bound of %s, and test three more ballots', async (_, handlers, network) => {
-    const vectors = generate(handlers, network);
-    expect(await passes(vectors, (last) => last + 1)).toBe(true);
-    expect(await passes(vectors, (last) => Math.min(last + 1, 4))).toBe(false);
-  });
+  ])(
+    'stop at the bound of %s, and test three more ballots',
+    { tags: 'long' },
+    async (_, handlers, network) => {
+      const vectors = generate(handlers, network);
+      expect(await passes(vectors, (last) => last + 1)).toBe(true);
+      expect(await passes(vectors, (last) => Math.min(last + 1, 4))).toBe(false);
+    },
+  );
 
   it('stop at a bound that the next ballot exceeds by far', async () => {
     const jump: Step = (last, { within }) => (within(last + 100, 200) ? open(last + 100) : {});

@@ -12,9 +12,13 @@ function explore<S, A>(protocol: Protocol<S, A>) {
 }
 
 describe('EPaxos', () => {
-  it("has Sutra's bug if a replica has one ballot variable (3 recoveries)", () => {
-    expect(explore(epaxos())).toMatchObject({ verdict: 'unsafe', steps: 15 });
-  });
+  it(
+    "has Sutra's bug if a replica has one ballot variable (3 recoveries)",
+    { tags: 'long' },
+    () => {
+      expect(explore(epaxos())).toMatchObject({ verdict: 'unsafe', steps: 15 });
+    },
+  );
 
   it('needs three recovery ballots for that bug', () => {
     expect(explore(epaxos({ recoveries: 2 }))).toMatchObject({ verdict: 'conforms' });

@@ -120,42 +120,48 @@ describe.each(['total', 'per-node'] as const)('a promise in pages, in %s order',
     [['prepare', 'promise', 'accept', 'accepted']],
     [['prepare', 'promise', 'accept']],
     [['promise', 'accepted']],
-  ])('has the verdict of one promise for each of its slots, if %j are logged', async (complete) => {
-    const slots = fc.constantFrom(...SLOTS);
-    const steps = fc.array(
-      fc.tuple(
-        fc.constantFrom('page', 'page', 'page', 'forget', 'vote', 'adopt', 'replace'),
-        slots,
-        slots,
-      ),
-      { maxLength: 5 },
-    );
-    await fc.assert(
-      fc.asyncProperty(steps, async (run) => {
-        const voted = new Set([0, 1]);
-        const paged: TraceEvent[] = [];
-        const perSlot: TraceEvent[] = [];
-        for (const [step, slot, otherSlot] of run) {
-          if (step === 'page' || step === 'forget') {
-            const [from, upto] = [Math.min(slot, otherSlot), Math.max(slot, otherSlot)];
-            const covered = SLOTS.slice(from, upto + 1);
-            const isReported = (each: number) =>
-              voted.has(each) && (step === 'page' || each !== slot);
-            paged.push(page({ from, upto }, covered.filter(isReported)));
-            perSlot.push(...covered.map((each) => page({ slot: each }, [each].filter(isReported))));
-            continue;
+  ])(
+    'has the verdict of one promise for each of its slots, if %j are logged',
+    { tags: 'long' },
+    async (complete) => {
+      const slots = fc.constantFrom(...SLOTS);
+      const steps = fc.array(
+        fc.tuple(
+          fc.constantFrom('page', 'page', 'page', 'forget', 'vote', 'adopt', 'replace'),
+          slots,
+          slots,
+        ),
+        { maxLength: 5 },
+      );
+      await fc.assert(
+        fc.asyncProperty(steps, async (run) => {
+          const voted = new Set([0, 1]);
+          const paged: TraceEvent[] = [];
+          const perSlot: TraceEvent[] = [];
+          for (const [step, slot, otherSlot] of run) {
+            if (step === 'page' || step === 'forget') {
+              const [from, upto] = [Math.min(slot, otherSlot), Math.max(slot, otherSlot)];
+              const covered = SLOTS.slice(from, upto + 1);
+              const isReported = (each: number) =>
+                voted.has(each) && (step === 'page' || each !== slot);
+              paged.push(page({ from, upto }, covered.filter(isReported)));
+              perSlot.push(
+                ...covered.map((each) => page({ slot: each }, [each].filter(isReported))),
+              );
+              continue;
+            }
+            if (step === 'vote') voted.add(slot);
+            const next =
+              step === 'vote' ? vote(slot) : proposal(slot, step === 'adopt' ? `v${slot}` : 'z');
+            paged.push(next);
+            perSlot.push(next);
           }
-          if (step === 'vote') voted.add(slot);
-          const next =
-            step === 'vote' ? vote(slot) : proposal(slot, step === 'adopt' ? `v${slot}` : 'z');
-          paged.push(next);
-          perSlot.push(next);
-        }
-        expect((await check(paged, complete)).verdict).toBe(
-          (await check(perSlot, complete)).verdict,
-        );
-      }),
-      { numRuns: 30 },
-    );
-  });
+          expect((await check(paged, complete)).verdict).toBe(
+            (await check(perSlot, complete)).verdict,
+          );
+        }),
+        { numRuns: 30 },
+      );
+    },
+  );
 });

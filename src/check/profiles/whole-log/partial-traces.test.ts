@@ -190,8 +190,12 @@ describe('stated fields contradict each other, whatever is missing', () => {
   });
 });
 
-it('finds a reported entry that no leader proposed, although votes are not logged', () => {
-  const script = `${ELECTED} n1 accept 1 2; n3 promise 2 to=n3 last=[1,3]`;
-  for (const outcome of outcomesOf(script, without('accepted')))
-    expect(outcome).toContain('vote-has-accept n3');
-});
+it(
+  'finds a reported entry that no leader proposed, although votes are not logged',
+  { tags: 'long' },
+  () => {
+    const script = `${ELECTED} n1 accept 1 2; n3 promise 2 to=n3 last=[1,3]`;
+    for (const outcome of outcomesOf(script, without('accepted')))
+      expect(outcome).toContain('vote-has-accept n3');
+  },
+);

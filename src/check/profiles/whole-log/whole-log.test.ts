@@ -222,6 +222,7 @@ describe('whole-log traces', () => {
 
   it.each(VIOLATIONS)(
     'minimizes a violation of %s at line %i (%s) to events that are all necessary',
+    { tags: 'long' },
     async (rule, line, stamp, events) => {
       // Complete promises would keep every election in the trace, whichever rule is violated.
       const complete = RECONSTRUCTED_KINDS.filter(

@@ -50,14 +50,18 @@ describe.each(Object.entries(FORMS))('an event in %s', (_, line) => {
     expect(await read(...unrelated, line, ...unrelated, line)).toMatchObject([EVENT, EVENT]);
   });
 
-  it('is an error if it is cut within its message, also if another event follows', async () => {
-    for (let end = line.indexOf('text'); end <= line.lastIndexOf('ok'); end++)
-      for (const rest of ['', line])
-        await expect(
-          read(line, line.slice(0, end) + rest, line),
-          line.slice(0, end) + rest,
-        ).rejects.toMatchObject({ location: { line: 2 } });
-  });
+  it(
+    'is an error if it is cut within its message, also if another event follows',
+    { tags: 'long' },
+    async () => {
+      for (let end = line.indexOf('text'); end <= line.lastIndexOf('ok'); end++)
+        for (const rest of ['', line])
+          await expect(
+            read(line, line.slice(0, end) + rest, line),
+            line.slice(0, end) + rest,
+          ).rejects.toMatchObject({ location: { line: 2 } });
+    },
+  );
 });
 
 it.each([

@@ -79,40 +79,52 @@ describe('shrink, web and convert', () => {
       'n.log:4 violates promise-kept',
     ],
     ['a Jepsen history', { 'history.txt': STALE_READ }, 'history.txt:4 violates linearizable'],
-  ])('keep the verdict of %s, and cite the original line', async (_, files, citation) => {
-    const folder = folderWith(files);
-    expect(await verdictsOf(folder)).toEqual(['unsafe']);
-    expect(await pageVerdictOf(folder)).toBe('unsafe');
-    await convert(folder);
-    expect(await verdictsOf(output)).toEqual(['unsafe']);
-    await shrink(folder);
-    expect(messages.at(-1)).toContain(citation);
-    rmSync(folder, { recursive: true });
-    expect(await verdictsOf(output)).toEqual(['unsafe']);
-  });
+  ])(
+    'keep the verdict of %s, and cite the original line',
+    { tags: 'long' },
+    async (_, files, citation) => {
+      const folder = folderWith(files);
+      expect(await verdictsOf(folder)).toEqual(['unsafe']);
+      expect(await pageVerdictOf(folder)).toBe('unsafe');
+      await convert(folder);
+      expect(await verdictsOf(output)).toEqual(['unsafe']);
+      await shrink(folder);
+      expect(messages.at(-1)).toContain(citation);
+      rmSync(folder, { recursive: true });
+      expect(await verdictsOf(output)).toEqual(['unsafe']);
+    },
+  );
 
-  it('keep the verdict of log files that a detected or named map converts', async () => {
-    const files = ['a', 'b', 'c', 'd', 'e'].map((node) => `docs/examples/mon.${node}.log`);
-    const [run] = await loadAllRuns(files, {});
-    await convert('--map', 'ceph', ...files);
-    const [convertedRun] = await loadAllRuns([output], {});
-    expect(convertedRun!.header).toMatchObject({ 'x-log': { map: 'ceph' } });
-    expect((await convertedRun!.check()).verdict).toBe((await run!.check()).verdict);
-  });
+  it(
+    'keep the verdict of log files that a detected or named map converts',
+    { tags: 'long' },
+    async () => {
+      const files = ['a', 'b', 'c', 'd', 'e'].map((node) => `docs/examples/mon.${node}.log`);
+      const [run] = await loadAllRuns(files, {});
+      await convert('--map', 'ceph', ...files);
+      const [convertedRun] = await loadAllRuns([output], {});
+      expect(convertedRun!.header).toMatchObject({ 'x-log': { map: 'ceph' } });
+      expect((await convertedRun!.check()).verdict).toBe((await run!.check()).verdict);
+    },
+  );
 
-  it('leave a run with a missing node inconclusive, unless --strict is given', async () => {
-    const header = { ...HEADER, order: 'per-node', complete: ['accepted'], events: 2 };
-    const decision = { at: 'a1', i: 1, kind: 'decided', ballot: 1, value: 'x' };
-    const folder = folderWith({ 'a1.ndjson': lines(header, { ...LATE_VOTE, i: 0 }, decision) });
-    expect(await verdictsOf(folder)).toEqual(['inconclusive']);
-    expect(await pageVerdictOf(folder)).toBe('inconclusive');
-    await convert(folder);
-    expect(await verdictsOf(output)).toEqual(['inconclusive']);
-    await expect(shrink(folder)).rejects.toThrow('Missing events could explain');
-    expect(await pageVerdictOf(folder, { strict: true })).toBe('unsafe');
-    await shrink(folder, '--strict');
-    expect(messages.at(-1)).toContain('a1.ndjson:2 violates vote-has-proposal');
-  });
+  it(
+    'leave a run with a missing node inconclusive, unless --strict is given',
+    { tags: 'long' },
+    async () => {
+      const header = { ...HEADER, order: 'per-node', complete: ['accepted'], events: 2 };
+      const decision = { at: 'a1', i: 1, kind: 'decided', ballot: 1, value: 'x' };
+      const folder = folderWith({ 'a1.ndjson': lines(header, { ...LATE_VOTE, i: 0 }, decision) });
+      expect(await verdictsOf(folder)).toEqual(['inconclusive']);
+      expect(await pageVerdictOf(folder)).toBe('inconclusive');
+      await convert(folder);
+      expect(await verdictsOf(output)).toEqual(['inconclusive']);
+      await expect(shrink(folder)).rejects.toThrow('Missing events could explain');
+      expect(await pageVerdictOf(folder, { strict: true })).toBe('unsafe');
+      await shrink(folder, '--strict');
+      expect(messages.at(-1)).toContain('a1.ndjson:2 violates vote-has-proposal');
+    },
+  );
 
   it('keep runs with the same header apart, and select a run by its id', async () => {
     const folder = folderWith({

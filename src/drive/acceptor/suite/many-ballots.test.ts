@@ -42,30 +42,38 @@ describe('acceptor suite: bugs that need more than three ballots', () => {
     },
   );
 
-  test('reports a correct acceptor as conforming at the state limit, and lists what was not checked', async () => {
-    const report = await driveModule(mutantModule('H9'), 'H9', {
-      length: 2,
-      extraStates: 0,
-      maxStates: 10_000,
-    });
-    expect(report).toMatchObject({
-      verdict: 'conforms',
-      notChecked: expect.arrayContaining([
-        expect.stringContaining('whether a new ballot can always decide'),
-      ]),
-    });
-  });
+  test(
+    'reports a correct acceptor as conforming at the state limit, and lists what was not checked',
+    { tags: 'long' },
+    async () => {
+      const report = await driveModule(mutantModule('H9'), 'H9', {
+        length: 2,
+        extraStates: 0,
+        maxStates: 10_000,
+      });
+      expect(report).toMatchObject({
+        verdict: 'conforms',
+        notChecked: expect.arrayContaining([
+          expect.stringContaining('whether a new ballot can always decide'),
+        ]),
+      });
+    },
+  );
 
-  test('reports a vote lost after many promises as unsafe, with a run that chooses two values', async () => {
-    const report = await driveModule(shortJournal(20), 'journal', { length: 3 });
-    expect(report).toMatchObject({
-      verdict: 'unsafe',
-      symptom: { rule: 'promise-reports-highest-vote' },
-      consequence: { property: 'Agreement', replay: { confirmed: true, acceptors: 3 } },
-      bounds: { cluster: { faulty: 3, ballots: 22 } },
-    });
-    expect(report.symptom!.inputs).toHaveLength(22);
-  });
+  test(
+    'reports a vote lost after many promises as unsafe, with a run that chooses two values',
+    { tags: 'long' },
+    async () => {
+      const report = await driveModule(shortJournal(20), 'journal', { length: 3 });
+      expect(report).toMatchObject({
+        verdict: 'unsafe',
+        symptom: { rule: 'promise-reports-highest-vote' },
+        consequence: { property: 'Agreement', replay: { confirmed: true, acceptors: 3 } },
+        bounds: { cluster: { faulty: 3, ballots: 22 } },
+      });
+      expect(report.symptom!.inputs).toHaveLength(22);
+    },
+  );
 
   test.runIf(process.env.PAXCHECK_SLOW)(
     'reports an acceptor with a long enough journal as conforming, and states the ballots tested',

@@ -126,6 +126,7 @@ describe('the acceptor suite plan', () => {
     [4, 2, 3, true],
   ])(
     'counts the sequences with one value per ballot, up to renaming (B=%i V=%i, %i inputs, restarts: %s)',
+    { tags: 'long' },
     (ballots, values, length, restarts) => {
       const { all } = planSuite({ ballots, values, length, extraStates: 0, restarts });
       expect(all.sequences).toBe(countByOrbits(ballots, values, length, restarts));

@@ -61,17 +61,17 @@ async function search(behaviour: Behaviour, options: DriveClusterOptions = {}) {
 }
 
 describe('with the default limits', () => {
-  test('slow nodes take longer, and pass after 600 runs', async () => {
+  test('slow nodes take longer, and pass after 600 runs', { tags: 'long' }, async () => {
     const report = await search({ runMs: 1000 });
     expect(report).toMatchObject({ verdict: 'conforms', runs: 600, cutShort: true });
     expect(describeClusterReport(report)[0]).toContain('600 simulated');
   });
 
-  test('a bug in a slow node is found long after the usual time', async () => {
+  test('a bug in a slow node is found long after the usual time', { tags: 'long' }, async () => {
     expect((await search({ runMs: 1000, unsafeFromRun: 400 })).verdict).toBe('unsafe');
   });
 
-  test('faster nodes use the usual time for further runs', async () => {
+  test('faster nodes use the usual time for further runs', { tags: 'long' }, async () => {
     const { verdict, runs, seconds } = await search({ runMs: 100 });
     expect(verdict).toBe('conforms');
     expect(runs).toBeGreaterThan(700);
@@ -89,16 +89,23 @@ describe('with a time limit', () => {
   test.each([
     ['conforms', false],
     ['deviates', true],
-  ])('too few runs are inconclusive, and the advised command %s', async (verdict, fallsIdle) => {
-    const nodes = { runMs: 1000, fallsIdle };
-    const report = await search(nodes, { maxSeconds: 300 });
-    expect(report).toMatchObject({ verdict: 'inconclusive', requiredRuns: 600 });
-    const invocation = { boundArguments: ['--max-seconds', '300'], adapterArguments: ['--', 'n'] };
-    expect(describeClusterReport(report, { invocation }).join('\n')).toMatch(
-      /Continue: +paxcheck drive --role cluster --max-schedules 120 --random-runs 600 -- n\n/,
-    );
-    expect((await search(nodes, { schedules: 120, runs: 600 })).verdict).toBe(verdict);
-  });
+  ])(
+    'too few runs are inconclusive, and the advised command %s',
+    { tags: 'long' },
+    async (verdict, fallsIdle) => {
+      const nodes = { runMs: 1000, fallsIdle };
+      const report = await search(nodes, { maxSeconds: 300 });
+      expect(report).toMatchObject({ verdict: 'inconclusive', requiredRuns: 600 });
+      const invocation = {
+        boundArguments: ['--max-seconds', '300'],
+        adapterArguments: ['--', 'n'],
+      };
+      expect(describeClusterReport(report, { invocation }).join('\n')).toMatch(
+        /Continue: +paxcheck drive --role cluster --max-schedules 120 --random-runs 600 -- n\n/,
+      );
+      expect((await search(nodes, { schedules: 120, runs: 600 })).verdict).toBe(verdict);
+    },
+  );
 
   test('a smaller number of runs passes only if it is completed', async () => {
     const bounds = { runs: 100, schedules: 0 };

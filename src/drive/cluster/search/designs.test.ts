@@ -40,7 +40,7 @@ describe('a replicated log that decides values of its own', () => {
     expect(next[0]).toContain('{"kind":"propose","value":...}');
   });
 
-  test('conforms if a request makes it propose its name', async () => {
+  test('conforms if a request makes it propose its name', { tags: 'long' }, async () => {
     expect(await drive(log('request'))).toMatchObject({ verdict: 'conforms' });
   });
 
@@ -150,16 +150,20 @@ describe('single-decree nodes that draw the same ballots, and promise each only 
     },
   });
 
-  test('conform after following the advice on ballot-owned', async () => {
+  test('conform after following the advice on ballot-owned', { tags: 'long' }, async () => {
     const { findings, next } = await drive(paxos({ reportsPrepare: true }), { runs: 5 });
     expect(findings).toMatchObject([{ rule: 'ballot-owned' }]);
     expect(next[0]).toContain('report no prepare events');
     expect(await drive(paxos({}))).toMatchObject({ verdict: 'conforms' });
   });
 
-  test('are unsafe if a leader ignores the reported votes, although a register would too', async () => {
-    const { verdict, next } = await drive(paxos({ adopts: false }));
-    expect(verdict).toBe('unsafe');
-    expect(next[0]).toContain('If the implementation is a register');
-  });
+  test(
+    'are unsafe if a leader ignores the reported votes, although a register would too',
+    { tags: 'long' },
+    async () => {
+      const { verdict, next } = await drive(paxos({ adopts: false }));
+      expect(verdict).toBe('unsafe');
+      expect(next[0]).toContain('If the implementation is a register');
+    },
+  );
 });

@@ -10,28 +10,32 @@ const RUN_SLOW_TESTS = process.env.PAXCHECK_SLOW !== undefined;
 const smallBounds: DriveClusterOptions = { schedules: 40, runs: 20 };
 
 describe('Fast Paxos clusters', () => {
-  it('a correct node conforms, and the full suite also runs with one more node', async () => {
-    const report = await driveClusterModule(fastNode('right'), 'right', smallBounds);
-    expect(report).toMatchObject({
-      verdict: 'conforms',
-      tested: true,
-      findings: [],
-      bounds: { nodes: 3, oneMore: expect.any(Number) },
-    });
-    expect(report.bounds.oneMore).toBeGreaterThan(60);
-    expect(report.rules.filter(({ result }) => result === 'kept').map(({ id }) => id)).toEqual(
-      expect.arrayContaining([
-        'vote-has-proposal',
-        'accept-takes-highest-vote',
-        'decision-has-quorum',
-        'agreement',
-        'quorums-intersect',
-      ]),
-    );
-    expect(describeClusterReport(report, { verbose: true }).join('\n')).toContain(
-      'repeated with 4 nodes',
-    );
-  }, 120_000);
+  it(
+    'a correct node conforms, and the full suite also runs with one more node',
+    { tags: 'long', timeout: 120_000 },
+    async () => {
+      const report = await driveClusterModule(fastNode('right'), 'right', smallBounds);
+      expect(report).toMatchObject({
+        verdict: 'conforms',
+        tested: true,
+        findings: [],
+        bounds: { nodes: 3, oneMore: expect.any(Number) },
+      });
+      expect(report.bounds.oneMore).toBeGreaterThan(60);
+      expect(report.rules.filter(({ result }) => result === 'kept').map(({ id }) => id)).toEqual(
+        expect.arrayContaining([
+          'vote-has-proposal',
+          'accept-takes-highest-vote',
+          'decision-has-quorum',
+          'agreement',
+          'quorums-intersect',
+        ]),
+      );
+      expect(describeClusterReport(report, { verbose: true }).join('\n')).toContain(
+        'repeated with 4 nodes',
+      );
+    },
+  );
 
   it('do not pass if time runs out before the runs with a fourth node', async () => {
     let hasFinishedFirstSuite = false;
@@ -57,18 +61,22 @@ describe('Fast Paxos clusters', () => {
       'a shard with too few runs',
       { shard: { number: 1, shardCount: 2 }, isLate: (timeShare = 1) => timeShare < 0.9 },
     ],
-  ])('%s is inconclusive if only the larger cluster loses events', async (_, options) => {
-    const module = fastNode('right');
-    const createNode: NodeModule['createNode'] = async (init) => {
-      const node = await module.createNode(init);
-      if (init.nodes.length === 4) node.start = () => ({ events: [{ kind: 'lost', count: 1 }] });
-      return node;
-    };
-    const bounds = { schedules: 3, runs: 3, ...options };
-    const report = await driveClusterModule({ ...module, createNode }, 'lossy', bounds);
-    expect(report).toMatchObject({ verdict: 'inconclusive', findings: [], bounds: { nodes: 4 } });
-    expect(report.summary).toContain('events were lost');
-  });
+  ])(
+    '%s is inconclusive if only the larger cluster loses events',
+    { tags: 'long' },
+    async (_, options) => {
+      const module = fastNode('right');
+      const createNode: NodeModule['createNode'] = async (init) => {
+        const node = await module.createNode(init);
+        if (init.nodes.length === 4) node.start = () => ({ events: [{ kind: 'lost', count: 1 }] });
+        return node;
+      };
+      const bounds = { schedules: 3, runs: 3, ...options };
+      const report = await driveClusterModule({ ...module, createNode }, 'lossy', bounds);
+      expect(report).toMatchObject({ verdict: 'inconclusive', findings: [], bounds: { nodes: 4 } });
+      expect(report.summary).toContain('events were lost');
+    },
+  );
 
   it.each<[FastNodeBug, string, DriveClusterOptions]>([
     ['F1', 'decision-has-quorum', {}],
@@ -76,12 +84,12 @@ describe('Fast Paxos clusters', () => {
     ['F3', 'one-vote-per-ballot', {}],
   ])(
     '%s is unsafe and violates %s',
+    { tags: 'long', timeout: 120_000 },
     async (bug, rule, options) => {
       expect(
         await driveClusterModule(fastNode(bug), bug, { shrinkRuns: 50, ...options }),
       ).toMatchObject({ verdict: 'unsafe', findings: [{ rule, verdict: 'unsafe' }] });
     },
-    120_000,
   );
 
   it.runIf(RUN_SLOW_TESTS)(

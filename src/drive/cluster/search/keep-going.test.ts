@@ -75,96 +75,124 @@ const labelsOf = ({ findings }: { findings: readonly ClusterFinding[] }) =>
 describe('keepGoing', () => {
   const faulty = logWith('restart', 'commit', 'catch-up', 'throws');
 
-  test('hands over each failure before it is announced, and again when it is shrunk', async () => {
-    let latest: readonly ClusterFinding[] = [];
-    const countsAtNotice: number[] = [];
-    await drive(faulty, {
-      keepGoing: true,
-      onFindings: ({ findings }) => (latest = findings),
-      notify: () => countsAtNotice.push(latest.length),
-    });
-    expect(countsAtNotice).toEqual([1, 2, 3, 4]);
-    expect(latest.map(({ actions }) => actions.length).sort()).toEqual([2, 3, 3, 5]);
-  });
+  test(
+    'hands over each failure before it is announced, and again when it is shrunk',
+    { tags: 'long' },
+    async () => {
+      let latest: readonly ClusterFinding[] = [];
+      const countsAtNotice: number[] = [];
+      await drive(faulty, {
+        keepGoing: true,
+        onFindings: ({ findings }) => (latest = findings),
+        notify: () => countsAtNotice.push(latest.length),
+      });
+      expect(countsAtNotice).toEqual([1, 2, 3, 4]);
+      expect(latest.map(({ actions }) => actions.length).sort()).toEqual([2, 3, 3, 5]);
+    },
+  );
 
-  test('finds a rarer bug in the same handler and event as one that most runs have', async () => {
-    const module: NodeModule = {
-      profiles: ['multi'],
-      createNode: () => {
-        let hasDecided = false;
-        return {
-          propose(request) {
-            if (hasDecided) return undefined;
-            hasDecided = true;
-            const isEarly = ['x', 'y', 'z'].includes(request as string);
-            const decision = isEarly ? { slot: 1, value: request } : { slot: 2, value: 'made up' };
-            return { events: [{ kind: 'decided', ...decision }] };
-          },
-          deliver: () => undefined,
-        };
-      },
-    };
-    const report = await drive(module, { keepGoing: true, runs: 200, quietSteps: 0 });
-    expect(labelsOf(report)).toEqual(['agreement at request', 'validity at request']);
-  });
+  test(
+    'finds a rarer bug in the same handler and event as one that most runs have',
+    { tags: 'long' },
+    async () => {
+      const module: NodeModule = {
+        profiles: ['multi'],
+        createNode: () => {
+          let hasDecided = false;
+          return {
+            propose(request) {
+              if (hasDecided) return undefined;
+              hasDecided = true;
+              const isEarly = ['x', 'y', 'z'].includes(request as string);
+              const decision = isEarly
+                ? { slot: 1, value: request }
+                : { slot: 2, value: 'made up' };
+              return { events: [{ kind: 'decided', ...decision }] };
+            },
+            deliver: () => undefined,
+          };
+        },
+      };
+      const report = await drive(module, { keepGoing: true, runs: 200, quietSteps: 0 });
+      expect(labelsOf(report)).toEqual(['agreement at request', 'validity at request']);
+    },
+  );
 
-  test('reports each bug once, with a shortest schedule that replays', async () => {
-    const notices: string[] = [];
-    const report = await drive(faulty, { keepGoing: true, notify: (text) => notices.push(text) });
-    expect(report.verdict).toBe('unsafe');
-    expect(labelsOf(report)).toEqual([
-      'agreement at catch-up',
-      'agreement at commit',
-      'assertion at request',
-      'assertion at restart',
-    ]);
-    // A disagreement needs a request at each node and a delivery.
-    expect(report.findings.map(({ actions }) => actions.length).sort()).toEqual([2, 3, 3, 5]);
-    expect(notices).toHaveLength(4);
-    expect(describeClusterReport(report)).toContain(
-      '4 distinct failures, some of which may have the same cause:',
-    );
-    for (const { rule, trigger, nodes, actions, simulatedRun: run } of report.findings) {
-      const replay = { format: 'paxcheck-schedule', version: 1, seed: 1, nodes, actions } as const;
-      const label = `${rule} at ${trigger}`;
-      expect(labelsOf(await drive(faulty, { keepGoing: true, replay }))).toEqual([label]);
-      expect(labelsOf(await drive(faulty, { keepGoing: true, run }))).toContain(label);
-    }
-  });
+  test(
+    'reports each bug once, with a shortest schedule that replays',
+    { tags: 'long' },
+    async () => {
+      const notices: string[] = [];
+      const report = await drive(faulty, { keepGoing: true, notify: (text) => notices.push(text) });
+      expect(report.verdict).toBe('unsafe');
+      expect(labelsOf(report)).toEqual([
+        'agreement at catch-up',
+        'agreement at commit',
+        'assertion at request',
+        'assertion at restart',
+      ]);
+      // A disagreement needs a request at each node and a delivery.
+      expect(report.findings.map(({ actions }) => actions.length).sort()).toEqual([2, 3, 3, 5]);
+      expect(notices).toHaveLength(4);
+      expect(describeClusterReport(report)).toContain(
+        '4 distinct failures, some of which may have the same cause:',
+      );
+      for (const { rule, trigger, nodes, actions, simulatedRun: run } of report.findings) {
+        const replay = {
+          format: 'paxcheck-schedule',
+          version: 1,
+          seed: 1,
+          nodes,
+          actions,
+        } as const;
+        const label = `${rule} at ${trigger}`;
+        expect(labelsOf(await drive(faulty, { keepGoing: true, replay }))).toEqual([label]);
+        expect(labelsOf(await drive(faulty, { keepGoing: true, run }))).toContain(label);
+      }
+    },
+  );
 
-  test('shrinks a deviation within the liveness check of a stuck run', async () => {
-    const { findings, nondeterminism } = await drive(STUCK, { keepGoing: true, runs: 0 });
-    expect(nondeterminism).toBeUndefined();
-    expect(findings.map(({ severity }) => severity)).toContain('deviation');
-  });
+  test(
+    'shrinks a deviation within the liveness check of a stuck run',
+    { tags: 'long' },
+    async () => {
+      const { findings, nondeterminism } = await drive(STUCK, { keepGoing: true, runs: 0 });
+      expect(nondeterminism).toBeUndefined();
+      expect(findings.map(({ severity }) => severity)).toContain('deviation');
+    },
+  );
 
-  test('reports an assertion that fails only after an unsafe violation', async () => {
-    // The leader of ballot 1 proposes every request, and notices that only at the fifth.
-    const module: NodeModule = {
-      createNode: ({ node }) => {
-        const values = new Set<unknown>();
-        return {
-          propose: (value) => {
-            if (node !== 'n1') return {};
-            if (values.add(value).size === 5) throw new Error('too many proposals');
-            return { events: [{ kind: 'accept', ballot: 1, value }] };
-          },
-          deliver: () => undefined,
-        };
-      },
-    };
-    expect(
-      labelsOf(await drive(module, { keepGoing: true, nodes: 3, proposals: 30, quietSteps: 0 })),
-    ).toEqual(['assertion at request', 'one-value-per-ballot at request']);
-  });
+  test(
+    'reports an assertion that fails only after an unsafe violation',
+    { tags: 'long' },
+    async () => {
+      // The leader of ballot 1 proposes every request, and notices that only at the fifth.
+      const module: NodeModule = {
+        createNode: ({ node }) => {
+          const values = new Set<unknown>();
+          return {
+            propose: (value) => {
+              if (node !== 'n1') return {};
+              if (values.add(value).size === 5) throw new Error('too many proposals');
+              return { events: [{ kind: 'accept', ballot: 1, value }] };
+            },
+            deliver: () => undefined,
+          };
+        },
+      };
+      expect(
+        labelsOf(await drive(module, { keepGoing: true, nodes: 3, proposals: 30, quietSteps: 0 })),
+      ).toEqual(['assertion at request', 'one-value-per-ballot at request']);
+    },
+  );
 
-  test('leaves the search of correct nodes as it is', async () => {
+  test('leaves the search of correct nodes as it is', { tags: 'long' }, async () => {
     const report = await drive(logWith(), {});
     expect(report.verdict).toBe('conforms');
     expect(await drive(logWith(), { keepGoing: true })).toEqual({ ...report, keptGoing: true });
   });
 
-  test('makes up for every run that a faulty restart ends', async () => {
+  test('makes up for every run that a faulty restart ends', { tags: 'long' }, async () => {
     const { reached } = await drive(logWith('restart'), { keepGoing: true, schedules: 0 });
     expect(reached.simulatedRuns).toBeGreaterThan(40);
   });
@@ -213,6 +241,7 @@ describe("Fast Paxos's suite with one more node", () => {
 
   test.each([[[]], [['stuck']]])(
     'reports a failed assertion, with the known failures %j',
+    { tags: 'long' },
     async (knownFailures) => {
       const { report } = await failureOf(faultyAmongFour, { nodes: 3, runs: 5, knownFailures });
       expect(report?.findings[0]).toMatchObject({ rule: 'assertion', nodes: 4 });

@@ -68,6 +68,7 @@ test.each(
   guaranteeCases.filter(([, links]) => process.env.PAXCHECK_SLOW !== undefined || 'once' in links),
 )(
   'a node that relies on %s is unsafe unless the adapter declares that guarantee',
+  { tags: 'long' },
   async (_, links, isUnexpected, assumptionText) => {
     expect(await driveNodes(sequenceNumberNodes(undefined, isUnexpected))).toMatchObject({
       verdict: 'unsafe',

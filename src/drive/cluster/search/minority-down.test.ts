@@ -31,26 +31,34 @@ const drive = (module: NodeModule, options: DriveClusterOptions = {}) =>
 
 const ALL = waitingFor((answered, size) => answered.size === size);
 
-test.each([3, 4, 5])('%i nodes that wait for a majority conform', async (nodes) => {
-  const report = await drive(
-    waitingFor((answered, size) => 2 * answered.size > size),
-    { nodes },
-  );
-  expect(report.verdict).toBe('conforms');
-  expect(report.bounds.quiet.minorityDown).toBeGreaterThan(0);
-});
+test.each([3, 4, 5])(
+  '%i nodes that wait for a majority conform',
+  { tags: 'long' },
+  async (nodes) => {
+    const report = await drive(
+      waitingFor((answered, size) => 2 * answered.size > size),
+      { nodes },
+    );
+    expect(report.verdict).toBe('conforms');
+    expect(report.bounds.quiet.minorityDown).toBeGreaterThan(0);
+  },
+);
 
-test('a node that waits for all is stuck, which is shown before the simulated runs', async () => {
-  const lines: string[] = [];
-  const log = (text: string) => void lines.push(text);
-  const report = await drive(ALL, { nodes: 3, notify: log, progress: log });
-  expect(report).toMatchObject({ verdict: 'deviates', bounds: { random: { runs: 5 } } });
-  expect(report.summary).toMatch(/while n\d is unreachable/);
-  expect(lines.find((line) => /unreachable|simulated runs/.test(line))).toContain('unreachable');
-  const { actions } = report.findings[0]!;
-  const replay = { format: 'paxcheck-schedule', version: 1, seed: 1, nodes: 3, actions } as const;
-  expect((await drive(ALL, { replay })).findings).toMatchObject([{ rule: 'stuck' }]);
-});
+test(
+  'a node that waits for all is stuck, which is shown before the simulated runs',
+  { tags: 'long' },
+  async () => {
+    const lines: string[] = [];
+    const log = (text: string) => void lines.push(text);
+    const report = await drive(ALL, { nodes: 3, notify: log, progress: log });
+    expect(report).toMatchObject({ verdict: 'deviates', bounds: { random: { runs: 5 } } });
+    expect(report.summary).toMatch(/while n\d is unreachable/);
+    expect(lines.find((line) => /unreachable|simulated runs/.test(line))).toContain('unreachable');
+    const { actions } = report.findings[0]!;
+    const replay = { format: 'paxcheck-schedule', version: 1, seed: 1, nodes: 3, actions } as const;
+    expect((await drive(ALL, { replay })).findings).toMatchObject([{ rule: 'stuck' }]);
+  },
+);
 
 test('five nodes must tolerate two failures', async () => {
   const report = await drive(
@@ -60,15 +68,19 @@ test('five nodes must tolerate two failures', async () => {
   expect(report.summary).toMatch(/while n\d and n\d are unreachable/);
 });
 
-test.each(['n1', 'n2', 'n3'])('a cluster that depends on %s is stuck without it', async (node) => {
-  const report = await drive(
-    waitingFor((answered) => answered.has(node)),
-    { nodes: 3 },
-  );
-  expect(report.summary).toContain(`while ${node} is unreachable`);
-});
+test.each(['n1', 'n2', 'n3'])(
+  'a cluster that depends on %s is stuck without it',
+  { tags: 'long' },
+  async (node) => {
+    const report = await drive(
+      waitingFor((answered) => answered.has(node)),
+      { nodes: 3 },
+    );
+    expect(report.summary).toContain(`while ${node} is unreachable`);
+  },
+);
 
-test('a node may wait for all if it declares such quorums', async () => {
+test('a node may wait for all if it declares such quorums', { tags: 'long' }, async () => {
   const report = await drive({ ...ALL, quorums: { kind: 'flexible', phase1: 1, phase2: 3 } });
   expect(report.verdict).toBe('conforms');
 });

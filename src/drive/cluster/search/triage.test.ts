@@ -121,6 +121,7 @@ const textOf = (report: ClusterReport, verbose = false): string =>
 describe('shrinking', () => {
   test.each([{}, { fifo: true }])(
     'removes requests that change all later messages, and records an exact schedule (links %j)',
+    { tags: 'long' },
     async (links) => {
       const report = await examineLongRun(sequencer({ links }));
       const { actions, shrinking } = report.findings[0]!;
@@ -141,17 +142,21 @@ describe('shrinking', () => {
     ['shrink-runs', { shrinkRuns: 0 }],
     ['shrink-seconds', { shrinkSeconds: 0 }],
     ['max-seconds', { isLate: () => true }],
-  ])('stays unsafe and names --%s when that limit ends shrinking', async (limit, options) => {
-    const report = await examineLongRun(sequencer(), options);
-    expect(report).toMatchObject({
-      verdict: 'unsafe',
-      findings: [{ shrinking: { stoppedBy: limit } }],
-    });
-    expect(textOf(report)).toContain(`raise --${limit} for a shorter schedule`);
-    expect(await replay(sequencer(), report.findings[0]!.actions)).toMatchObject({
-      verdict: 'unsafe',
-    });
-  });
+  ])(
+    'stays unsafe and names --%s when that limit ends shrinking',
+    { tags: 'long' },
+    async (limit, options) => {
+      const report = await examineLongRun(sequencer(), options);
+      expect(report).toMatchObject({
+        verdict: 'unsafe',
+        findings: [{ shrinking: { stoppedBy: limit } }],
+      });
+      expect(textOf(report)).toContain(`raise --${limit} for a shorter schedule`);
+      expect(await replay(sequencer(), report.findings[0]!.actions)).toMatchObject({
+        verdict: 'unsafe',
+      });
+    },
+  );
 
   test('cuts large pieces first, so that a few runs remove most of a schedule', async () => {
     const { findings } = await examineLongRun(sequencer(), { shrinkRuns: 3 });
@@ -176,14 +181,18 @@ describe('shrinking', () => {
     });
   });
 
-  test('prints the seed, the run and its command, and a long schedule only with --verbose', async () => {
-    const report = await examineLongRun(sequencer(), { shrinkRuns: 0 });
-    expect(textOf(report)).toContain('seed 1, simulated run 12');
-    expect(textOf(report)).toMatch(/Reproduce: paxcheck drive --role cluster --run 12 /);
-    expect(textOf(report)).toContain('200. deliver n1 -> n2');
-    expect(textOf(report)).toContain('99. propose "v50"');
-    expect(textOf(report, true)).toContain('99. propose "v50"');
-  });
+  test(
+    'prints the seed, the run and its command, and a long schedule only with --verbose',
+    { tags: 'long' },
+    async () => {
+      const report = await examineLongRun(sequencer(), { shrinkRuns: 0 });
+      expect(textOf(report)).toContain('seed 1, simulated run 12');
+      expect(textOf(report)).toMatch(/Reproduce: paxcheck drive --role cluster --run 12 /);
+      expect(textOf(report)).toContain('200. deliver n1 -> n2');
+      expect(textOf(report)).toContain('99. propose "v50"');
+      expect(textOf(report, true)).toContain('99. propose "v50"');
+    },
+  );
 });
 
 /** Sends requests to n1 and n2 while n3 is cut off, and then runs the liveness phase. */
@@ -217,7 +226,7 @@ describe('a rule violation without impact in its run', () => {
     quorums: { kind: 'flexible', phase1: 3, phase2: 2 },
   });
 
-  test('is harmless if no continuation violates consensus', async () => {
+  test('is harmless if no continuation violates consensus', { tags: 'long' }, async () => {
     expect((await examineRun(impatient('right'), afterRequests(2))).findings).toMatchObject([
       { rule: 'accept-has-quorum', verdict: 'deviates' },
     ]);
@@ -225,6 +234,7 @@ describe('a rule violation without impact in its run', () => {
 
   test.each([{}, { shrinkRuns: 0 }, { shrinkRuns: 1 }, { shrinkSeconds: 0 }])(
     'is unsafe if the nodes go on to disagree (limits %j)',
+    { tags: 'long' },
     async (limits) => {
       const module = impatient('own-value');
       const { verdict, findings } = await examineRun(module, afterRequests(2), limits);
@@ -235,6 +245,7 @@ describe('a rule violation without impact in its run', () => {
 
   test.each(['shrinking', 'onwards'])(
     'has an unknown impact if the deadline passes at "%s"',
+    { tags: 'long' },
     async (activity) => {
       const report = await examineUntil(activity, impatient('right'), 2);
       expect(report).toMatchObject({
@@ -255,7 +266,7 @@ describe('a busy cluster that is stuck', () => {
     }),
   };
 
-  test('is shrunk with only one more whole liveness phase', async () => {
+  test('is shrunk with only one more whole liveness phase', { tags: 'long' }, async () => {
     const { findings, bounds } = await examineRun(echoing, afterRequests(8));
     const { quietSteps } = CLUSTER_DEFAULTS;
     expect(findings).toMatchObject([
@@ -264,13 +275,17 @@ describe('a busy cluster that is stuck', () => {
     expect(bounds.steps).toBeLessThan(3 * CONFIRMATION_FACTOR * quietSteps);
   });
 
-  test('stays a deterministic finding if the deadline interrupts a repetition', async () => {
-    const report = await examineUntil('shrinking', echoing, 8);
-    expect(report.findings).toMatchObject([
-      { rule: 'stuck', shrinking: { stoppedBy: 'max-seconds' } },
-    ]);
-    expect(report).not.toHaveProperty('nondeterminism');
-  });
+  test(
+    'stays a deterministic finding if the deadline interrupts a repetition',
+    { tags: 'long' },
+    async () => {
+      const report = await examineUntil('shrinking', echoing, 8);
+      expect(report.findings).toMatchObject([
+        { rule: 'stuck', shrinking: { stoppedBy: 'max-seconds' } },
+      ]);
+      expect(report).not.toHaveProperty('nondeterminism');
+    },
+  );
 });
 
 describe('nondeterministic nodes', () => {

@@ -94,6 +94,7 @@ async function shrinkAnnouncements(options: Partial<ClusterOptions>) {
 
 test.each([3, 5])(
   'a failure of five nodes is reported with the %i that were asked for',
+  { tags: 'long' },
   async (nodes) => {
     const { run } = await shrinkAnnouncements({ nodes });
     expect(run.cluster.nodes).toHaveLength(nodes);

@@ -56,7 +56,7 @@ describe.each(DESIGNS)(
       );
     });
 
-    it('agrees if the raised promise is saved', async () => {
+    it('agrees if the raised promise is saved', { tags: 'long' }, async () => {
       expect(
         await findViolation(callingModule({ ...design, impliedPromise: 'saved' })),
       ).toBeUndefined();

@@ -105,20 +105,24 @@ it.each([2, 4, 5, 8, 16])('gives each of %i shards every kind of run', (shardCou
   expect(new Set(pairs).size).toBe(4 * shardCount);
 });
 
-it('gives an even size at least one run in eight, but only if the bounds have it', async () => {
-  const harness = await createHarness(chatteringNodes());
-  const countEvenRuns = async (further: { evenSize?: number }): Promise<number> => {
-    const bounds = { ...simulationBoundsFor({ actions: 1 }, [3, 5]), ...further };
-    let count = 0;
-    for (const runNumber of range(0, 160).map(runNumberOf)) {
-      const { cluster } = await simulateRun(harness, bounds, runNumber);
-      if (cluster.nodes.length === 4) count++;
-    }
-    return count;
-  };
-  expect(await countEvenRuns({ evenSize: 4 })).toBeGreaterThanOrEqual(20);
-  expect(await countEvenRuns({})).toBe(0);
-});
+it(
+  'gives an even size at least one run in eight, but only if the bounds have it',
+  { tags: 'long' },
+  async () => {
+    const harness = await createHarness(chatteringNodes());
+    const countEvenRuns = async (further: { evenSize?: number }): Promise<number> => {
+      const bounds = { ...simulationBoundsFor({ actions: 1 }, [3, 5]), ...further };
+      let count = 0;
+      for (const runNumber of range(0, 160).map(runNumberOf)) {
+        const { cluster } = await simulateRun(harness, bounds, runNumber);
+        if (cluster.nodes.length === 4) count++;
+      }
+      return count;
+    };
+    expect(await countEvenRuns({ evenSize: 4 })).toBeGreaterThanOrEqual(20);
+    expect(await countEvenRuns({})).toBe(0);
+  },
+);
 
 describe.each([
   ['timed runs', 0, ['drops', 'partitions', 'oneWayPartitions', 'pauses']],
@@ -143,31 +147,35 @@ describe.each([
     expect(await actionsOf(1, 8)).not.toEqual(actions);
   });
 
-  it.each([{}, { fifo: true }])('records schedules that replay (links %j)', async (links) => {
-    for (let runNumber = 0; runNumber < 8; runNumber++) {
-      const run = await simulateRun(
-        await createHarness(chatteringNodes({ links })),
-        bounds,
-        firstRun + runNumber,
-      );
-      const harness = await createHarness(chatteringNodes({ links }));
-      const replay = await harness.run(run.actions, 'none', false, run.cluster.nodes.length);
-      expect(replay.impossibleActionIndex).toBeNull();
-      expect(replay.cluster.answers).toEqual(run.cluster.answers);
-    }
-  });
+  it.each([{}, { fifo: true }])(
+    'records schedules that replay (links %j)',
+    { tags: 'long' },
+    async (links) => {
+      for (let runNumber = 0; runNumber < 8; runNumber++) {
+        const run = await simulateRun(
+          await createHarness(chatteringNodes({ links })),
+          bounds,
+          firstRun + runNumber,
+        );
+        const harness = await createHarness(chatteringNodes({ links }));
+        const replay = await harness.run(run.actions, 'none', false, run.cluster.nodes.length);
+        expect(replay.impossibleActionIndex).toBeNull();
+        expect(replay.cluster.answers).toEqual(run.cluster.answers);
+      }
+    },
+  );
 
   it.each([
     [{}, ['overtaken', 'repeated']],
     [{ fifo: true }, ['repeated']],
     [{ once: true }, ['overtaken']],
     [{ fifo: true, once: true }, []],
-  ])('with links %j delivers messages that are %j', async (links, expected) => {
+  ])('with links %j delivers messages that are %j', { tags: 'long' }, async (links, expected) => {
     const runs = await simulateRuns(await createHarness(chatteringNodes({ links })));
     expect(deliveryOrders(runs)).toEqual(expected);
   });
 
-  it('tries no delivery that a FIFO link would refuse', async () => {
+  it('tries no delivery that a FIFO link would refuse', { tags: 'long' }, async () => {
     const apply = vi.spyOn(DrivenCluster.prototype, 'applyToMessage');
     await simulateRuns(await createHarness(chatteringNodes({ links: { fifo: true } })));
     const outcomes = new Set(apply.mock.results.map(({ value }): unknown => value));
@@ -201,24 +209,28 @@ describe.each([
     expect(runs.filter((run) => countActions(run, 'crash') > 0)).toEqual([]);
   });
 
-  it('ends a run whose events keep doubling, without an adapter error', async () => {
-    let count = 2000;
-    const harness = await createHarness({
-      profiles: ['multi'],
-      createNode: () => ({
-        propose: () => ({
-          events: Array.from({ length: (count *= 2) }, () => ({
-            kind: 'decided',
-            slot: 1,
-            value: 'x',
-          })),
+  it(
+    'ends a run whose events keep doubling, without an adapter error',
+    { tags: 'long' },
+    async () => {
+      let count = 2000;
+      const harness = await createHarness({
+        profiles: ['multi'],
+        createNode: () => ({
+          propose: () => ({
+            events: Array.from({ length: (count *= 2) }, () => ({
+              kind: 'decided',
+              slot: 1,
+              value: 'x',
+            })),
+          }),
+          deliver: () => undefined,
         }),
-        deliver: () => undefined,
-      }),
-    });
-    const { cluster } = await simulateRun(harness, bounds, firstRun);
-    expect(cluster.proposalCount).toBe(4);
-  });
+      });
+      const { cluster } = await simulateRun(harness, bounds, firstRun);
+      expect(cluster.proposalCount).toBe(4);
+    },
+  );
 
   it('stops at the step that violates agreement', async () => {
     const harness = await createHarness({

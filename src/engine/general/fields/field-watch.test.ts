@@ -140,7 +140,7 @@ describe.each(['verify', 'none', 'random'] as const)('missing fields (%s)', (mod
     return missingFields!.map(({ field }) => field);
   }
 
-  it.each(SLIPS)('names %s', (_, field, variant) => {
+  it.each(SLIPS)('names %s', { tags: 'long' }, (_, field, variant) => {
     expect(missingIn(variant)).toEqual([field]);
   });
 

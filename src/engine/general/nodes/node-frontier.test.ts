@@ -124,17 +124,21 @@ const NETWORKS: NodeNetwork[] = [
 const isFullRun = process.env.PAXCHECK_SLOW !== undefined;
 
 describe('the frontier of a node model', () => {
-  it.each(NETWORKS)('has the steps, states and answers of `next` on network %j', (network) => {
-    fc.assert(
-      fc.property(fc.noBias(fc.integer()), fc.nat(2), (seed, crashes) => {
-        const protocol = randomModel(seed, network, crashes);
-        compareWithNext(protocol, 50);
-        // Only without a step invariant does the frontier skip targets that it knows to be visited.
-        compareWithNext({ ...protocol, properties: protocol.properties.slice(0, 1) }, 150);
-      }),
-      { numRuns: isFullRun ? 25 : 3 },
-    );
-  });
+  it.each(NETWORKS)(
+    'has the steps, states and answers of `next` on network %j',
+    { tags: 'long' },
+    (network) => {
+      fc.assert(
+        fc.property(fc.noBias(fc.integer()), fc.nat(2), (seed, crashes) => {
+          const protocol = randomModel(seed, network, crashes);
+          compareWithNext(protocol, 50);
+          // Only without a step invariant does the frontier skip targets that it knows to be visited.
+          compareWithNext({ ...protocol, properties: protocol.properties.slice(0, 1) }, 150);
+        }),
+        { numRuns: isFullRun ? 25 : 3 },
+      );
+    },
+  );
 
   it.runIf(isFullRun)('counts as many states as Stateright', () => {
     expect(exploreProtocol(paxosNodes(3, 3, 2))).toMatchObject({ distinct: 185_369, depth: 25 });

@@ -21,23 +21,27 @@ describe.each([1, 2, 3])('weighted random runs, unlike uniform ones (seed %d)', 
     expect(verdictsOf(history, seed)).toEqual(['inconclusive', 'unsafe']);
   });
 
-  it('finish a long exchange of messages among duplicates that are ignored', () => {
-    const players: NodeGroup<number, number> = {
-      names: ['p'],
-      initial: 0,
-      steps: {
-        serve: (round) => (round === 0 ? { state: 1, send: { to: 'p', message: 1 } } : undefined),
-      },
-      receive: (round, message) =>
-        message === round
-          ? { state: round + 1, send: { to: ['p', 'p', 'p'], message: round + 1 } }
-          : undefined,
-    };
-    const rally = nodeProtocol({
-      nodes: { players },
-      network: { reordering: true },
-      properties: [{ name: 'Short', kind: 'state', holds: ({ nodes }) => nodes.players.p! < 25 }],
-    });
-    expect(verdictsOf(rally, seed)).toEqual(['inconclusive', 'unsafe']);
-  });
+  it(
+    'finish a long exchange of messages among duplicates that are ignored',
+    { tags: 'long' },
+    () => {
+      const players: NodeGroup<number, number> = {
+        names: ['p'],
+        initial: 0,
+        steps: {
+          serve: (round) => (round === 0 ? { state: 1, send: { to: 'p', message: 1 } } : undefined),
+        },
+        receive: (round, message) =>
+          message === round
+            ? { state: round + 1, send: { to: ['p', 'p', 'p'], message: round + 1 } }
+            : undefined,
+      };
+      const rally = nodeProtocol({
+        nodes: { players },
+        network: { reordering: true },
+        properties: [{ name: 'Short', kind: 'state', holds: ({ nodes }) => nodes.players.p! < 25 }],
+      });
+      expect(verdictsOf(rally, seed)).toEqual(['inconclusive', 'unsafe']);
+    },
+  );
 });

@@ -76,11 +76,11 @@ function compareWithNaive<S, A>(protocol: Protocol<S, A>, seeds: readonly number
 }
 
 describe('a search that threads share', () => {
-  it('matches the naive search on random node models', () => {
+  it('matches the naive search on random node models', { tags: 'long' }, () => {
     for (let seed = 0; seed < 16; seed++) compareWithNaive(randomNodes(seed), [seed, seed + 16]);
   });
 
-  it('matches the naive search on Paxos and on a faulty two-phase commit', () => {
+  it('matches the naive search on Paxos and on a faulty two-phase commit', { tags: 'long' }, () => {
     compareWithNaive(paxosNodes(2, 2, 2), SEEDS);
     compareWithNaive(commitNodes(3, true), SEEDS);
   });
@@ -92,34 +92,38 @@ describe('a search that threads share', () => {
     expect(result).toMatchObject({ distinct, depth, transitions, coverage });
   });
 
-  it('grows the visited set within one state, and while threads share it', () => {
+  it('grows the visited set within one state, and while threads share it', { tags: 'long' }, () => {
     const result = exploreShared(broom(30_000), 1);
     expect(result).toMatchObject({ distinct: 60_001, transitions: 60_000, verdict: 'conforms' });
   });
 
-  it('keeps counts and shortest runs when it looks up candidates in batches', () => {
-    const names = ['a', 'b', 'c', 'd', 'e'];
-    const counters: NodeGroup<number, never> = {
-      names,
-      initial: 0,
-      steps: { add: (count) => (count < 9 ? { state: count + 1 } : undefined) },
-    };
-    const protocol = nodeProtocol({
-      nodes: { counters },
-      properties: [
-        {
-          name: 'Low',
-          kind: 'state',
-          holds: ({ nodes }) => names.some((name) => nodes.counters[name] !== 6),
-        },
-      ],
-    });
-    const properties = [{ run: { transitions: Array.from({ length: 5 * 6 }, () => ({})) } }];
-    const whole = { distinct: 10 ** 5, transitions: 5 * 9 * 10 ** 4, depth: 46, properties };
-    expect(exploreProtocol(protocol, { exhaust: true })).toMatchObject(whole);
-    expect(exploreShared(protocol, 1, { exhaust: true })).toMatchObject(whole);
-    expect(exploreProtocol(protocol)).toMatchObject({ depth: 31, complete: false, properties });
-  });
+  it(
+    'keeps counts and shortest runs when it looks up candidates in batches',
+    { tags: 'long' },
+    () => {
+      const names = ['a', 'b', 'c', 'd', 'e'];
+      const counters: NodeGroup<number, never> = {
+        names,
+        initial: 0,
+        steps: { add: (count) => (count < 9 ? { state: count + 1 } : undefined) },
+      };
+      const protocol = nodeProtocol({
+        nodes: { counters },
+        properties: [
+          {
+            name: 'Low',
+            kind: 'state',
+            holds: ({ nodes }) => names.some((name) => nodes.counters[name] !== 6),
+          },
+        ],
+      });
+      const properties = [{ run: { transitions: Array.from({ length: 5 * 6 }, () => ({})) } }];
+      const whole = { distinct: 10 ** 5, transitions: 5 * 9 * 10 ** 4, depth: 46, properties };
+      expect(exploreProtocol(protocol, { exhaust: true })).toMatchObject(whole);
+      expect(exploreShared(protocol, 1, { exhaust: true })).toMatchObject(whole);
+      expect(exploreProtocol(protocol)).toMatchObject({ depth: 31, complete: false, properties });
+    },
+  );
 
   it.each(SEEDS)('stops near the state limit (seed %i)', (seed) => {
     const { limit, verdict, distinct } = exploreShared(broom(100), seed, { maxStates: 150 });

@@ -58,19 +58,23 @@ function mismatchesWithModel(protocol: Synod, runs = 8): string[] {
 }
 
 describe('guards and properties under reconfiguration match the model in random runs', () => {
-  it('with overlapping members (A=3 B=2, 2 slots, V=2)', () => {
+  it('with overlapping members (A=3 B=2, 2 slots, V=2)', { tags: 'long' }, () => {
     const protocol = reconfiguration(3, 2, 2, 2);
     expect(buildStateSpace(protocol, 'none', []).leader.quorumsInForce).not.toBeNull();
     expect(mismatchesWithModel(protocol)).toEqual([]);
   });
 
-  it('with a window of two (A=2 B=1, 4 slots, V=2)', () => {
+  it('with a window of two (A=2 B=1, 4 slots, V=2)', { tags: 'long' }, () => {
     expect(mismatchesWithModel(reconfiguration(2, 1, 4, 2, { windowSlots: 2 }))).toEqual([]);
   });
 
-  it.each(RECONFIGURATION_MUTANTS)('with mutant $id (A=2 B=2, 2 slots, V=2)', ({ parts }) => {
-    expect(mismatchesWithModel(reconfiguration(2, 2, 2, 2, parts))).toEqual([]);
-  });
+  it.each(RECONFIGURATION_MUTANTS)(
+    'with mutant $id (A=2 B=2, 2 slots, V=2)',
+    { tags: 'long' },
+    ({ parts }) => {
+      expect(mismatchesWithModel(reconfiguration(2, 2, 2, 2, parts))).toEqual([]);
+    },
+  );
 
   it('with a copy of the quorums whose inForce is replaced', () => {
     const protocol = reconfiguration(2, 2, 2, 2);

@@ -14,15 +14,21 @@ async function checkLines(lines: readonly object[]): Promise<CheckResult> {
   return (await checkAll(traces))[0]!;
 }
 
-it.each(SERVICE_MUTANTS)("check rejects $id's counterexample [$rule]", async ({ parts, rule }) => {
-  const protocol = service({ nodes: 2, slots: 2, requests: 2 }, parts);
-  const { run } = exploreProtocol(protocol).properties.find(({ holds }) => holds === false)!;
-  const { verdict, findings } = await checkLines(serviceTrace(protocol.initial, run!.transitions));
-  expect(verdict).toBe('unsafe');
-  expect(findings.filter(({ line }) => line === findings[0]!.line)).toContainEqual(
-    expect.objectContaining({ rule }),
-  );
-});
+it.each(SERVICE_MUTANTS)(
+  "check rejects $id's counterexample [$rule]",
+  { tags: 'long' },
+  async ({ parts, rule }) => {
+    const protocol = service({ nodes: 2, slots: 2, requests: 2 }, parts);
+    const { run } = exploreProtocol(protocol).properties.find(({ holds }) => holds === false)!;
+    const { verdict, findings } = await checkLines(
+      serviceTrace(protocol.initial, run!.transitions),
+    );
+    expect(verdict).toBe('unsafe');
+    expect(findings.filter(({ line }) => line === findings[0]!.line)).toContainEqual(
+      expect.objectContaining({ rule }),
+    );
+  },
+);
 
 it.each(Array.from({ length: 30 }, (_, seed) => seed))(
   'check accepts a random run of the correct model (2 nodes, 5 slots, 4 requests, seed %i)',

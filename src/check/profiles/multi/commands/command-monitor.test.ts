@@ -437,22 +437,26 @@ describe('commands below a declared `since`', () => {
     expect(outcomeSince3([...log, ...parse(steps)], without('skipped'))).toBe('conforms');
   });
 
-  it('accepts a correct run with a replay, whichever early lines are missing', () => {
-    const steps =
-      'l1 executed 1 a x, l1 applied 1 a, l1 skipped 2 a, l1 executed 2 b, l1 applied 2 a+b, ' +
-      'l1 skipped 3 a, l1 executed 3 c, l1 applied 3 a+c';
-    const run = [
-      ...log,
-      ...parse(`${steps}, l1 restart, ${steps}, ${steps.replaceAll('l1', 'l2')}`),
-    ];
-    const random = randomSequence(1);
-    for (let count = 0; count < 50; count++) {
-      const events = run.filter(
-        (event) => !('slot' in event) || Number(event.slot) >= 3 || randomBelow(random, 2) === 0,
-      );
-      expect(outcomeSince3(events), JSON.stringify(events)).toBe('conforms');
-    }
-  });
+  it(
+    'accepts a correct run with a replay, whichever early lines are missing',
+    { tags: 'long' },
+    () => {
+      const steps =
+        'l1 executed 1 a x, l1 applied 1 a, l1 skipped 2 a, l1 executed 2 b, l1 applied 2 a+b, ' +
+        'l1 skipped 3 a, l1 executed 3 c, l1 applied 3 a+c';
+      const run = [
+        ...log,
+        ...parse(`${steps}, l1 restart, ${steps}, ${steps.replaceAll('l1', 'l2')}`),
+      ];
+      const random = randomSequence(1);
+      for (let count = 0; count < 50; count++) {
+        const events = run.filter(
+          (event) => !('slot' in event) || Number(event.slot) >= 3 || randomBelow(random, 2) === 0,
+        );
+        expect(outcomeSince3(events), JSON.stringify(events)).toBe('conforms');
+      }
+    },
+  );
 });
 
 describe('a retried request in a trace without `ops`', () => {
@@ -549,42 +553,46 @@ function isCorrect(batches: Batches, replicas: readonly string[][]): boolean {
 describe('random runs of two replicas (5 slots, 6 requests)', () => {
   const runs = process.env.PAXCHECK_SLOW === undefined ? 40 : 400;
 
-  it('get the verdict of the reference, in total and per-node order', async () => {
-    const verdicts = new Set<string>();
-    for (let seed = 1; seed <= runs; seed++) {
-      const random = randomSequence(seed);
-      const batches = Array.from({ length: 5 }, () => [
-        ...new Set(
-          Array.from({ length: randomBelow(random, 4) }, () => `r${randomBelow(random, 6)}`),
-        ),
-      ]);
-      const replicas = ['l1', 'l2'].map((at) => correctSteps(random, at, batches));
-      const stepsOf = (): TraceEvent[] => replicas.flat().map(replicaEvent);
-      const log = chosenBatches(batches);
-      const withoutSkips = stepsOf().filter(({ kind }) => kind !== 'skipped');
-      expect([
-        seed,
-        outcomeOf([...log.map(withoutOps), ...stepsOf()]),
-        outcomeOf([...log, ...withoutSkips], without('skipped')),
-      ]).not.toContainEqual(expect.stringContaining('-'));
+  it(
+    'get the verdict of the reference, in total and per-node order',
+    { tags: 'long', timeout: 60_000 },
+    async () => {
+      const verdicts = new Set<string>();
+      for (let seed = 1; seed <= runs; seed++) {
+        const random = randomSequence(seed);
+        const batches = Array.from({ length: 5 }, () => [
+          ...new Set(
+            Array.from({ length: randomBelow(random, 4) }, () => `r${randomBelow(random, 6)}`),
+          ),
+        ]);
+        const replicas = ['l1', 'l2'].map((at) => correctSteps(random, at, batches));
+        const stepsOf = (): TraceEvent[] => replicas.flat().map(replicaEvent);
+        const log = chosenBatches(batches);
+        const withoutSkips = stepsOf().filter(({ kind }) => kind !== 'skipped');
+        expect([
+          seed,
+          outcomeOf([...log.map(withoutOps), ...stepsOf()]),
+          outcomeOf([...log, ...withoutSkips], without('skipped')),
+        ]).not.toContainEqual(expect.stringContaining('-'));
 
-      const faulty = randomBelow(random, 3);
-      if (replicas[faulty]?.length) replicas[faulty] = withFault(random, replicas[faulty]);
-      const expected = isCorrect(batches, replicas) ? 'conforms' : 'unsafe';
-      const trace = traceOf([...log, ...stepsOf()]);
-      const lateOps = [
-        ...log.map(withoutOps),
-        ...stepsOf(),
-        ...log.filter(({ kind }) => kind === 'accept'),
-      ];
-      verdicts.add(expected);
-      expect([
-        seed,
-        checkMultiPaxos(trace).verdict,
-        (await checkMultiPaxosNodeLogs(nodeLogsOf(trace))).verdict,
-        checkMultiPaxos(traceOf(lateOps)).verdict,
-      ]).toEqual([seed, expected, expected, expected]);
-    }
-    expect(verdicts.size).toBe(2);
-  }, 60_000);
+        const faulty = randomBelow(random, 3);
+        if (replicas[faulty]?.length) replicas[faulty] = withFault(random, replicas[faulty]);
+        const expected = isCorrect(batches, replicas) ? 'conforms' : 'unsafe';
+        const trace = traceOf([...log, ...stepsOf()]);
+        const lateOps = [
+          ...log.map(withoutOps),
+          ...stepsOf(),
+          ...log.filter(({ kind }) => kind === 'accept'),
+        ];
+        verdicts.add(expected);
+        expect([
+          seed,
+          checkMultiPaxos(trace).verdict,
+          (await checkMultiPaxosNodeLogs(nodeLogsOf(trace))).verdict,
+          checkMultiPaxos(traceOf(lateOps)).verdict,
+        ]).toEqual([seed, expected, expected, expected]);
+      }
+      expect(verdicts.size).toBe(2);
+    },
+  );
 });

@@ -147,17 +147,25 @@ describe('a cycle across slots', () => {
     expect(result.verdict).toBe('conforms');
   });
 
-  it(`is found exactly if no interleaving is valid (${RUNS} runs of 2 to 4 slots)`, async () => {
-    const outcomes = new Set<string | undefined>();
-    for (let seed = 1; seed <= RUNS; seed++) {
-      const logs = randomLogs(seed);
-      const { verdict, first } = await checkLogs(logs, 'harness');
-      const isValid = hasValidOrder(logs);
-      expect([seed, verdict === 'conforms', first === undefined]).toEqual([seed, isValid, isValid]);
-      outcomes.add(first?.rule);
-    }
-    expect([...outcomes]).toEqual(
-      expect.arrayContaining([undefined, 'decision-has-quorum', 'accept-has-quorum']),
-    );
-  }, 60_000);
+  it(
+    `is found exactly if no interleaving is valid (${RUNS} runs of 2 to 4 slots)`,
+    { tags: 'long', timeout: 60_000 },
+    async () => {
+      const outcomes = new Set<string | undefined>();
+      for (let seed = 1; seed <= RUNS; seed++) {
+        const logs = randomLogs(seed);
+        const { verdict, first } = await checkLogs(logs, 'harness');
+        const isValid = hasValidOrder(logs);
+        expect([seed, verdict === 'conforms', first === undefined]).toEqual([
+          seed,
+          isValid,
+          isValid,
+        ]);
+        outcomes.add(first?.rule);
+      }
+      expect([...outcomes]).toEqual(
+        expect.arrayContaining([undefined, 'decision-has-quorum', 'accept-has-quorum']),
+      );
+    },
+  );
 });

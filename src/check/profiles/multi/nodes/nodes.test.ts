@@ -223,6 +223,7 @@ describe('per-node Multi-Paxos logs', () => {
   it(
     'keeps a conforms or unsafe verdict when the merged trace is ' +
       `rechecked (${IMPACT_RUNS} runs, buggy and corrupted)`,
+    { tags: 'long', timeout: 600_000 },
     async () => {
       const counts = { same: 0, graver: 0 };
       const verdicts = new Map<string, number>();
@@ -254,7 +255,6 @@ describe('per-node Multi-Paxos logs', () => {
         Math.min(...['conforms', 'inconclusive'].map((verdict) => verdicts.get(verdict) ?? 0)),
       ).toBeGreaterThan(IMPACT_RUNS / 10);
     },
-    600_000,
   );
 
   it('merges logs that have no valid order into a trace with the same violations', async () => {
@@ -286,6 +286,7 @@ describe('per-node Multi-Paxos logs', () => {
   it(
     'merges complete logs into a valid real-time order, except for ' +
       `votes unlogged in a crash (${2 * RUNS} runs)`,
+    { tags: 'long', timeout: 600_000 },
     async () => {
       const counts = { kept: 0, swallowed: 0 };
       await fc.assert(
@@ -313,7 +314,6 @@ describe('per-node Multi-Paxos logs', () => {
       );
       expect(counts.swallowed).toBeLessThan(RUNS / 8);
     },
-    600_000,
   );
 });
 
@@ -600,6 +600,7 @@ describe('the merged order of per-node logs', () => {
     [true, 'inconclusive', 'vote-has-proposal'],
   ])(
     'searches 150 slots with hidden promises and one election each (violation: %s -> %s)',
+    { tags: 'long' },
     async (hasViolation, verdict, rule) => {
       const header: TraceHeader = {
         ...logHeader('a run', ['prepare', 'accept', 'accepted', 'decided']),

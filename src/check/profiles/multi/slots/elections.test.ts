@@ -67,6 +67,7 @@ describe('a slot that sees many elections', () => {
   it(
     'has the same first violation with and without election ' +
       `filtering (A=3, ${RUNS} runs of up to 40 elections)`,
+    { tags: 'long' },
     () => {
       let [omittedCount, violationCount] = [0, 0];
       fc.assert(

@@ -225,7 +225,7 @@ describe('late events in trimmed slots', () => {
     });
   });
 
-  it('finds the same first violation as a check that keeps every slot', () => {
+  it('finds the same first violation as a check that keeps every slot', { tags: 'long' }, () => {
     for (let seed = 0; seed < 22; seed++) {
       const nextRandom = randomNumbers(seed, 1);
       const bug = [undefined, ...LOG_BUGS][seed % 11];

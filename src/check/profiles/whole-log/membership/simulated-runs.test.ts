@@ -52,14 +52,14 @@ describe.each(['append', 'commit', 'stop-sign'] as const)('correct runs under %s
     expect(new Set(changes.map(({ members }) => String(members))).size).toBeGreaterThan(4);
   });
 
-  it('conform, in order and per node', () => {
+  it('conform, in order and per node', { tags: 'long' }, () => {
     for (const [seed, events] of runs.entries()) {
       expect(checkInOrder(header, events).verdict, `seed ${seed}`).toBe('conforms');
       expect(checkPerNode(header, events).verdict, `seed ${seed} per node`).toBe('conforms');
     }
   });
 
-  it('have no violation when parts of them are missing', () => {
+  it('have no violation when parts of them are missing', { tags: 'long' }, () => {
     for (const [seed, events] of runs.entries()) {
       const random = randomSequence(seed);
       const cutFiles = IDS.flatMap((id) => {

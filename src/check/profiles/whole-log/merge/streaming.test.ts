@@ -137,16 +137,20 @@ const RUNS: Readonly<Record<string, readonly Line[]>> = {
 };
 
 describe.each(Object.entries(LAYOUTS))('per-node traces in %s', (_name, layOut) => {
-  it.each(Object.entries(RUNS))('stream like a run in memory: %s', async (_run, lines) => {
-    const [traces, logs] = await readFiles(layOut(numbered(lines)));
-    const expected = outcomeOf(checkNodeTraces(traces, 'log'));
-    expect(outcomeOf(await checkStreams(logs))).toEqual(expected);
-    const mixedLogs = [
-      ...logs.slice(0, 1),
-      ...traces.slice(1).map((trace) => ({ trace, open: null })),
-    ];
-    expect(outcomeOf(await checkStreams(mixedLogs))).toEqual(expected);
-  });
+  it.each(Object.entries(RUNS))(
+    'stream like a run in memory: %s',
+    { tags: 'long' },
+    async (_run, lines) => {
+      const [traces, logs] = await readFiles(layOut(numbered(lines)));
+      const expected = outcomeOf(checkNodeTraces(traces, 'log'));
+      expect(outcomeOf(await checkStreams(logs))).toEqual(expected);
+      const mixedLogs = [
+        ...logs.slice(0, 1),
+        ...traces.slice(1).map((trace) => ({ trace, open: null })),
+      ];
+      expect(outcomeOf(await checkStreams(mixedLogs))).toEqual(expected);
+    },
+  );
 });
 
 describe('the merge', () => {
@@ -159,11 +163,15 @@ describe('the merge', () => {
     expect((await check(healthyRun(60))).verdict).toBe('conforms');
   });
 
-  it.each([37, 50, 5000])('blames the node that decides %i entries too early', async (upto) => {
-    const result = await check(withExcessiveDecision(upto));
-    expect(result.first?.rule).toBe('decided-is-chosen');
-    expect(blamedEventOf(result)).toMatchObject({ at: 'n3', kind: 'decided', upto });
-  });
+  it.each([37, 50, 5000])(
+    'blames the node that decides %i entries too early',
+    { tags: 'long' },
+    async (upto) => {
+      const result = await check(withExcessiveDecision(upto));
+      expect(result.first?.rule).toBe('decided-is-chosen');
+      expect(blamedEventOf(result)).toMatchObject({ at: 'n3', kind: 'decided', upto });
+    },
+  );
 
   it('does not blame a client that waits for the culprit', async () => {
     const result = await check([

@@ -24,7 +24,7 @@ describe.each(['entry', 'history'] as const)('under the stamp %s', (stamp) => {
     expect(outcomesAfter(`${batch} ${node} restart log=[[2,3]]`)).toEqual(CONFORMS);
   });
 
-  it('an unacknowledged entry is no vote', () => {
+  it('an unacknowledged entry is no vote', { tags: 'long' }, () => {
     for (const outcome of outcomesAfter('n2 accept 2 5; n3 accepted 2 3 last=5; n2 chosen 2 5'))
       expect(outcome).toContain('chosen-has-votes n2');
   });
@@ -57,7 +57,7 @@ describe('entries behind overwritten ones, under the stamp history', () => {
     expect(outcomes).toEqual(Array(2).fill('unsafe vote-cuts-stale-tail n1'));
   });
 
-  it('come with a snapshot only if a leader has them', () => {
+  it('come with a snapshot only if a leader has them', { tags: 'long' }, () => {
     const installation = 'n3 accepted 2 3; n1 snapshot 3 installed=true last=5';
     expect(outcomesAfter(`n2 accept 2 5; ${installation}`)).toEqual(CONFORMS);
     expect(outcomesAfter(installation)[0]).toContain('snapshot-keeps-log n1');

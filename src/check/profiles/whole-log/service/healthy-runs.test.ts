@@ -211,7 +211,7 @@ describe('correct runs with snapshots, reads and clients', () => {
         return [...events.slice(0, start), ...markers, ...events.slice(start + lostEvents.length)];
       },
     ],
-  ])('have no violation if their logs lack the %s', (_, cut) => {
+  ])('have no violation if their logs lack the %s', { tags: 'long' }, (_, cut) => {
     const violations = SEEDS.flatMap((seed) =>
       checkRun(seed, cut).flatMap(({ first, trace }) =>
         first === undefined ? [] : `seed ${seed} ${trace.file}:${first.line} ${first.rule}`,

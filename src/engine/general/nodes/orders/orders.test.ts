@@ -90,30 +90,34 @@ function collector(
 }
 
 describe('a node model that reads the order of keys', () => {
-  it('has the verdict of a naive search that tells all orders apart, on any threads', () => {
-    const keyOrders = new Set<string>();
-    fc.assert(
-      fc.property(
-        fc.array(fc.nat(3), { minLength: 2, maxLength: 3 }),
-        fc.constantFrom(...(Object.keys(READERS) as (keyof typeof READERS)[])),
-        fc.constantFrom(...PLACES),
-        fc.nat(3),
-        fc.constantFrom('plain', 'exact', 'threads'),
-        (inputs, reader, place, forbidden, mode) => {
-          const protocol = collector(inputs, reader, place, forbidden);
-          const { shortestLengths } = exploreNaively(protocol, JSON.stringify);
-          const result = exploreProtocol(protocol, {
-            exact: mode === 'exact',
-            helpers: mode === 'threads' ? interleavedHelpers(protocol, {}, forbidden) : undefined,
-          });
-          keyOrders.add(result.keyOrder);
-          expect(result.verdict).toBe(shortestLengths.size > 0 ? 'unsafe' : 'conforms');
-        },
-      ),
-      { numRuns: process.env.PAXCHECK_SLOW === undefined ? 60 : 600 },
-    );
-    expect([...keyOrders].sort()).toEqual(['compared', 'explored', 'unchecked']);
-  });
+  it(
+    'has the verdict of a naive search that tells all orders apart, on any threads',
+    { tags: 'long' },
+    () => {
+      const keyOrders = new Set<string>();
+      fc.assert(
+        fc.property(
+          fc.array(fc.nat(3), { minLength: 2, maxLength: 3 }),
+          fc.constantFrom(...(Object.keys(READERS) as (keyof typeof READERS)[])),
+          fc.constantFrom(...PLACES),
+          fc.nat(3),
+          fc.constantFrom('plain', 'exact', 'threads'),
+          (inputs, reader, place, forbidden, mode) => {
+            const protocol = collector(inputs, reader, place, forbidden);
+            const { shortestLengths } = exploreNaively(protocol, JSON.stringify);
+            const result = exploreProtocol(protocol, {
+              exact: mode === 'exact',
+              helpers: mode === 'threads' ? interleavedHelpers(protocol, {}, forbidden) : undefined,
+            });
+            keyOrders.add(result.keyOrder);
+            expect(result.verdict).toBe(shortestLengths.size > 0 ? 'unsafe' : 'conforms');
+          },
+        ),
+        { numRuns: process.env.PAXCHECK_SLOW === undefined ? 60 : 600 },
+      );
+      expect([...keyOrders].sort()).toEqual(['compared', 'explored', 'unchecked']);
+    },
+  );
 
   it.each(PLACES)('is unsafe if only the merged order violates the property (%s)', (place) => {
     const result = exploreProtocol(collector([1, 2, 3], 'first', place, 3));
@@ -159,11 +163,15 @@ describe('a node model that reads the order of keys', () => {
     });
   }
 
-  it.each([6, 7])('is unsafe if few orders of %i keys violate the property', (voterCount) => {
-    expect(exploreProtocol(leaderOf(voterCount, true)).verdict).toBe('unsafe');
-  });
+  it.each([6, 7])(
+    'is unsafe if few orders of %i keys violate the property',
+    { tags: 'long' },
+    (voterCount) => {
+      expect(exploreProtocol(leaderOf(voterCount, true)).verdict).toBe('unsafe');
+    },
+  );
 
-  it('compares every order of six keys, and of seven in an exact search', () => {
+  it('compares every order of six keys, and of seven in an exact search', { tags: 'long' }, () => {
     expect(exploreProtocol(leaderOf(6, false)).keyOrder).toBe('compared');
     expect(exploreProtocol(leaderOf(7, false), { exact: true }).keyOrder).toBe('compared');
   });

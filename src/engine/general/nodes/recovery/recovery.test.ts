@@ -131,43 +131,50 @@ const counter = (goal: number, spare: number, changes: Partial<Counters> = {}) =
 };
 
 describe('a recoverable property', () => {
-  it.each(GOALS)('agrees with a naive search, in every mode of search: %s', (_, goal, sets) => {
-    let outageCount = 0;
-    const lengths = new Set<number | undefined>();
-    let threadedCount = 0;
-    for (let seed = 1; seed <= SEED_COUNT; seed++) {
-      const maxTries = seed % 5 === 0 ? 2 : 1;
-      const protocol = randomModel(seed, maxTries, goal);
-      const stuckSetOf = (state: State): string[] | undefined =>
-        sets.find((down) => !recoversNaively(seed, maxTries, goal, down, state));
-      const holds = (state: State): boolean => stuckSetOf(state) === undefined;
-      const naive = exploreNaively({
-        ...protocol,
-        properties: [{ name: 'Done', kind: 'state', holds }],
-      });
-      const length = naive.shortestLengths.get('Done');
-      lengths.add(length);
-      for (const symmetry of ['none', 'verify'] as const)
-        for (const mode of [
-          {},
-          { helpers: interleavedHelpers(protocol, { symmetry }, seed) },
-          ...(networkOf(seed) === 'persistent' ? [{ reduce: true }] : []),
-        ]) {
-          const { verdict, properties, threads } = exploreProtocol(protocol, { symmetry, ...mode });
-          const { run } = properties[0]!;
-          expect(verdict, `seed ${seed}`).toBe(length === undefined ? 'conforms' : 'unsafe');
-          expect(run?.transitions.length, `seed ${seed}`).toBe(length);
-          if (run !== undefined)
-            expect(run.down ?? []).toEqual(stuckSetOf(run.transitions.at(-1)?.next ?? run.start));
-          if (run?.down !== undefined) outageCount++;
-          if (threads > 1) threadedCount++;
-        }
-    }
-    expect(outageCount > 0).toBe(sets.length > 1);
-    expect(lengths).toContain(undefined);
-    expect(lengths.size).toBeGreaterThan(3);
-    expect(threadedCount).toBeGreaterThan(SEED_COUNT / 4);
-  });
+  it.each(GOALS)(
+    'agrees with a naive search, in every mode of search: %s',
+    { tags: 'long' },
+    (_, goal, sets) => {
+      let outageCount = 0;
+      const lengths = new Set<number | undefined>();
+      let threadedCount = 0;
+      for (let seed = 1; seed <= SEED_COUNT; seed++) {
+        const maxTries = seed % 5 === 0 ? 2 : 1;
+        const protocol = randomModel(seed, maxTries, goal);
+        const stuckSetOf = (state: State): string[] | undefined =>
+          sets.find((down) => !recoversNaively(seed, maxTries, goal, down, state));
+        const holds = (state: State): boolean => stuckSetOf(state) === undefined;
+        const naive = exploreNaively({
+          ...protocol,
+          properties: [{ name: 'Done', kind: 'state', holds }],
+        });
+        const length = naive.shortestLengths.get('Done');
+        lengths.add(length);
+        for (const symmetry of ['none', 'verify'] as const)
+          for (const mode of [
+            {},
+            { helpers: interleavedHelpers(protocol, { symmetry }, seed) },
+            ...(networkOf(seed) === 'persistent' ? [{ reduce: true }] : []),
+          ]) {
+            const { verdict, properties, threads } = exploreProtocol(protocol, {
+              symmetry,
+              ...mode,
+            });
+            const { run } = properties[0]!;
+            expect(verdict, `seed ${seed}`).toBe(length === undefined ? 'conforms' : 'unsafe');
+            expect(run?.transitions.length, `seed ${seed}`).toBe(length);
+            if (run !== undefined)
+              expect(run.down ?? []).toEqual(stuckSetOf(run.transitions.at(-1)?.next ?? run.start));
+            if (run?.down !== undefined) outageCount++;
+            if (threads > 1) threadedCount++;
+          }
+      }
+      expect(outageCount > 0).toBe(sets.length > 1);
+      expect(lengths).toContain(undefined);
+      expect(lengths.size).toBeGreaterThan(3);
+      expect(threadedCount).toBeGreaterThan(SEED_COUNT / 4);
+    },
+  );
 
   it.each([1, 1000])('exceeds a bound by exactly the spare %i', (spare) => {
     expect(exploreProtocol(counter(2 + spare, spare)).verdict).toBe('conforms');

@@ -101,6 +101,7 @@ function* smallModels(firstSeed: number, networkOf: (seed: number) => NodeNetwor
 describe('symmetry reduction of a random node model', { timeout: 120_000 }, () => {
   it.each([...NETWORKS.entries()])(
     'finds the classes and shortest runs of the naive search (%i: network %j)',
+    { tags: 'long' },
     (index, network) => {
       for (const { seed, protocol, outcome } of smallModels(1000 * index, () => network, 'none')) {
         expect(outcomeOf(protocol, {}), `seed ${seed}`).toEqual(outcome);
@@ -111,18 +112,22 @@ describe('symmetry reduction of a random node model', { timeout: 120_000 }, () =
     },
   );
 
-  it.each(FLAWS)('refuses a %s that singles out a node, unless no result changes', (flaw) => {
-    const networkOf = (seed: number): NodeNetwork => NETWORKS[seed % NETWORKS.length]!;
-    let refusalCount = 0;
-    for (const model of smallModels(0, networkOf, flaw)) {
-      const { seed, protocol, hasSymmetricSteps, outcome } = model;
-      for (const actual of [outcomeOf(protocol, {}), outcomeOf(protocol, {}, seed)]) {
-        if (actual === undefined) refusalCount++;
-        else expect([hasSymmetricSteps, actual], `seed ${seed}`).toEqual([true, outcome]);
+  it.each(FLAWS)(
+    'refuses a %s that singles out a node, unless no result changes',
+    { tags: 'long' },
+    (flaw) => {
+      const networkOf = (seed: number): NodeNetwork => NETWORKS[seed % NETWORKS.length]!;
+      let refusalCount = 0;
+      for (const model of smallModels(0, networkOf, flaw)) {
+        const { seed, protocol, hasSymmetricSteps, outcome } = model;
+        for (const actual of [outcomeOf(protocol, {}), outcomeOf(protocol, {}, seed)]) {
+          if (actual === undefined) refusalCount++;
+          else expect([hasSymmetricSteps, actual], `seed ${seed}`).toEqual([true, outcome]);
+        }
       }
-    }
-    expect(refusalCount).toBeGreaterThan(0);
-  });
+      expect(refusalCount).toBeGreaterThan(0);
+    },
+  );
 });
 
 describe('symmetry reduction of a node model', () => {
