@@ -35,7 +35,7 @@ export const COMMANDS: Readonly<Record<string, CommandEntry>> = {
   },
   init: {
     group: GROUPS.start,
-    summary: 'Add test vectors or a trace logger to your project',
+    summary: 'Add a cluster test, vectors or a trace logger to your project',
     load: async () => (await import('./init/init.js')).initCommand(),
   },
   check: {
@@ -110,12 +110,12 @@ export const COMMANDS: Readonly<Record<string, CommandEntry>> = {
   },
   web: {
     group: GROUPS.teaching,
-    summary: 'Open the interactive lessons, or step through a trace',
+    summary: 'Open the lessons, or step through a trace or a saved schedule',
     load: async () => (await import('./web.js')).webCommand(),
   },
   explain: {
     group: GROUPS.teaching,
-    summary: 'Explain an invariant and the rules that it depends on',
+    summary: 'Explain a rule from a report, or an invariant',
     load: async () => (await import('./explore/explain.js')).explainCommand(),
   },
 };

@@ -131,7 +131,9 @@ function helpPage(): HelpPage {
 export const webCommand = () =>
   withHelp(
     new Command('web')
-      .description('Serve the teaching page, which has Paxos lessons and a trace viewer.')
+      .description(
+        'Serve the teaching page, which shows Paxos lessons, traces and saved schedules.',
+      )
       .argument('[files...]', INPUT_PATHS_DESCRIPTION)
       .option('--open', 'Open the page in the browser')
       .option(

@@ -52,6 +52,8 @@ export interface Trace {
   readonly file: string;
   readonly header: TraceHeader;
   readonly headerLine: number;
+  /** Set if the reader sees numbered events instead of a file, as in a cluster's schedule. */
+  readonly citesEvents?: true;
   /** The events in file order, excluding those of unknown kinds. */
   readonly events: readonly TracedEvent[];
   readonly warnings: readonly TraceWarning[];

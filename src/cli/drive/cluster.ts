@@ -11,9 +11,7 @@ import {
   CRASH_FREE_OFFSET,
   MAX_RUN_NUMBER,
   MAX_NODES,
-  DEFAULT_MAX_SECONDS,
   DriverError,
-  MIN_RUNS,
   USUAL_SECONDS,
   NodeFailure,
   describeNodeFailure,
@@ -67,9 +65,9 @@ function parseNodeCount(text: string): number {
 export const CLUSTER_OPTIONS = {
   nodes: new Option(
     '--nodes <n>',
-    `Cluster: number of nodes, 1 to ${MAX_NODES} (default: 3 or 5, drawn for each simulated run)`,
+    `Cluster, Maelstrom: number of nodes, 1 to ${MAX_NODES} (default: 3, but 4 or 5 in some runs of a cluster)`,
   ).argParser(parseNodeCount),
-  nodeCount: new Option('--node-count <n>', 'Cluster, Maelstrom: number of nodes')
+  nodeCount: new Option('--node-count <n>', 'Another name for --nodes')
     .argParser(parseNodeCount)
     .conflicts('nodes'),
   actions: integerOption(
@@ -104,7 +102,7 @@ export const CLUSTER_OPTIONS = {
   ),
   runs: integerOption(
     '--random-runs, --runs <n>',
-    `number of simulated runs, in all shards together (default: ${runs})`,
+    `simulated runs of all shards (default: ${runs})`,
     [0, 1_000_000_000],
   ),
   quietSteps: integerOption(
@@ -116,21 +114,16 @@ export const CLUSTER_OPTIONS = {
   ),
   maxSeconds: new Option(
     '--max-seconds <s>',
-    `Cluster: time limit (default: ${DEFAULT_MAX_SECONDS}, but ${USUAL_SECONDS.command}, or ` +
-      `${USUAL_SECONDS.module} with --module, once ${MIN_RUNS} runs are made; ` +
-      'no limit with --random-runs or --max-schedules)',
+    `Cluster, Maelstrom: time limit (for a cluster usually ${USUAL_SECONDS.command}; see the cluster test reference)`,
   ).argParser(parsePositive),
-  timeLimit: new Option('--time-limit <s>', 'Cluster, Maelstrom: time limit in seconds')
+  timeLimit: new Option('--time-limit <s>', 'Another name for --max-seconds')
     .argParser(parsePositive)
     .conflicts('maxSeconds'),
   run: integerOption('--run <k>', 'perform only simulated run k of --seed', [
     0,
     CRASH_FREE_OFFSET + MAX_RUN_NUMBER,
   ]),
-  keepGoing: new Option(
-    '--keep-going',
-    'Cluster: continue after a failure, and report each distinct one',
-  ),
+  keepGoing: new Option('--keep-going', 'Cluster: go on, and report each distinct failure'),
   shrinkRuns: integerOption(
     '--shrink-runs <n>',
     `maximum runs spent on shrinking a failure (default: ${CLUSTER_DEFAULTS.shrinkRuns})`,
@@ -149,10 +142,7 @@ export const CLUSTER_OPTIONS = {
     '--shard <i/n>',
     'Cluster: run share i of n of the simulated runs; combine the results with "paxcheck merge"',
   ).argParser(parseShardArgument),
-  save: new Option(
-    '--save <file>',
-    'Cluster: write the failing schedule to a file; further ones are numbered',
-  ),
+  save: new Option('--save <file>', 'Cluster: write each failing schedule to a file'),
   saveTrace: new Option(
     '--save-trace <file>',
     'Cluster: write the failing run as a trace for "paxcheck check"',

@@ -128,18 +128,6 @@ function describeEarlyStop(
   ];
 }
 
-/** Matches a quoted value, which must stay as it is, or the checker's word for an event. */
-const STRING_OR_LINE = /"(?:[^"\\]|\\.)*"|\b[Ll]ine(?=s? \d)|\bevents:(?=\d)/g;
-const EVENT_WORDS: Readonly<Record<string, string>> = {
-  line: 'event',
-  Line: 'Event',
-  'events:': 'event ',
-};
-
-/** The checker cites the lines of a trace, but the reader of a schedule sees numbered events. */
-const citingEvents = (text: string): string =>
-  text.replace(STRING_OR_LINE, (match) => EVENT_WORDS[match] ?? match);
-
 /** Says what went wrong, without the schedule. */
 export function explainFinding(finding: ClusterFinding, verbose: boolean): string[] {
   const { expected, got, check, sentence, output = [], lastActions = [], notRecorded } = finding;
@@ -165,7 +153,7 @@ export function explainFinding(finding: ClusterFinding, verbose: boolean): strin
           ),
         ]
       : // The trace checker's first line is its own headline.
-        (verbose ? (finding.verboseCheck ?? check) : check).slice(1).map(citingEvents);
+        (verbose ? (finding.verboseCheck ?? check) : check).slice(1);
   return notRecorded === undefined
     ? explanation
     : [...explanation, '', `Not recorded: ${notRecorded}`];

@@ -155,7 +155,11 @@ export function buildFinding(
     result.findings[0]!;
   const { rule, severity, line, at, expected, got, because } = primaryFinding;
   const first = result.findings.find((finding) => finding.rule === cause);
-  const adapterResult: ResultWithAudience = { ...result, isFromAdapter: true };
+  const adapterResult: ResultWithAudience = {
+    ...result,
+    trace: { ...result.trace, citesEvents: true },
+    isFromAdapter: true,
+  };
   return {
     ...commonFields,
     rule,

@@ -109,7 +109,7 @@ function continueCommand(
   return [['Continue', `paxcheck drive --role cluster ${command}`]];
 }
 
-function boundsLines({ bounds, cutShort, replay }: ClusterReport): string[] {
+function boundsLines({ bounds, reached, cutShort, replay }: ClusterReport): string[] {
   const { systematic, random, restarts, replayed, crashes } = bounds;
   if (replayed !== null && replay !== undefined)
     return [
@@ -118,6 +118,8 @@ function boundsLines({ bounds, cutShort, replay }: ClusterReport): string[] {
         (replay.changed > 0 ? ` (${count(replay.changed)} with a changed message)` : '') +
         `, ${count(replay.skipped)} skipped`,
     ];
+  const systematicRuns = (systematic?.schedules ?? 0) - (systematic?.pruned ?? 0);
+  const scriptedRuns = reached.runs - systematicRuns - (random?.runs ?? 0);
   const crashText =
     restarts === 'none' ? 'no crashes' : `${crashes} ${crashes === 1 ? 'crash' : 'crashes'}`;
   return [
@@ -127,6 +129,7 @@ function boundsLines({ bounds, cutShort, replay }: ClusterReport): string[] {
     random !== null &&
       random.runs > 0 &&
       `${plural(random.runs, 'simulated run')} (seed ${bounds.seed})`,
+    scriptedRuns > 0 && `${plural(scriptedRuns, 'scripted run')}, such as changes of leader`,
     bounds.quiet.minorityDown !== undefined &&
       `${plural(bounds.quiet.minorityDown, 'liveness check')} with as many nodes down as the quorums tolerate`,
     cutShort === true &&
@@ -141,13 +144,17 @@ function describeSystematicBounds({
   departures: delayBound,
   complete,
   exhausted,
+  pruned,
 }: NonNullable<ClusterReport['bounds']['systematic']>): string {
   const coverage =
     complete === null
       ? 'only some of those without delays'
       : `all with delay bound ${complete}` +
         (exhausted || complete === delayBound ? '' : `, some with delay bound ${complete + 1}`);
-  return `${plural(schedules, 'systematic schedule')}: ${coverage}`;
+  const runs = pruned
+    ? ` (${plural(schedules - pruned, 'run')}; the rest stopped at a state already tested)`
+    : '';
+  return `${plural(schedules, 'systematic schedule')}: ${coverage}${runs}`;
 }
 
 function statisticsLines({ bounds }: ClusterReport): string[] {

@@ -14,6 +14,7 @@ import type { HelloAnswer } from '../../../trace/wire/wire.js';
 import { driveProfileOf } from '../../adapter/profiles.js';
 import type { NodeHosts } from '../hosts.js';
 import { openHosts } from '../hosts.js';
+import { failedCommandOf } from '../node-failure.js';
 import { quorumsFor, validateQuorums } from '../trace-recorder.js';
 import type { NodeModule } from '../../adapter/module/node.js';
 import { LocalClusterConnection } from '../../adapter/module/node.js';
@@ -370,8 +371,7 @@ async function catchAdapterFailure<R>(action: () => Promise<R>): Promise<R | Dri
   try {
     return await action();
   } catch (error) {
-    if (!(error instanceof DriverError) || error.command?.includes('"command":"hello"') === true)
-      throw error;
+    if (!(error instanceof DriverError) || failedCommandOf(error).command === 'hello') throw error;
     return error;
   }
 }

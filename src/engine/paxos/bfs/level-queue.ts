@@ -99,28 +99,24 @@ export class LevelQueue {
 
   /** Dequeues up to `maxCount` consecutive states, which start at state index `from` of `chunk`. */
   dequeue(maxCount: number): {
-    readonly readChunkIndex: Uint32Array;
+    readonly chunk: Uint32Array;
     readonly from: number;
     readonly count: number;
   } {
     const level = this.levels[this.levels.length - 2];
     if (level === undefined || this.unreadCount === 0)
-      return { readChunkIndex: EMPTY_CHUNK, from: 0, count: 0 };
+      return { chunk: EMPTY_CHUNK, from: 0, count: 0 };
     if (this.readIndex * this.wordsPerState === level.chunks[this.readChunkIndex]!.length) {
       if (!this.retainsLevels) this.releaseChunk(level, this.readChunkIndex);
       this.readChunkIndex++;
       this.readIndex = 0;
     }
-    const readChunkIndex = level.chunks[this.readChunkIndex]!;
+    const chunk = level.chunks[this.readChunkIndex]!;
     const from = this.readIndex;
-    const count = Math.min(
-      maxCount,
-      this.unreadCount,
-      readChunkIndex.length / this.wordsPerState - from,
-    );
+    const count = Math.min(maxCount, this.unreadCount, chunk.length / this.wordsPerState - from);
     this.readIndex += count;
     this.unreadCount -= count;
-    return { readChunkIndex, from, count };
+    return { chunk, from, count };
   }
 
   /**

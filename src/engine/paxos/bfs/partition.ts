@@ -194,9 +194,9 @@ export class Partition {
    * Expands up to `maxStates` states. Returns the number of successors posted to other partitions.
    */
   expandStates(maxStates: number): number {
-    const { readChunkIndex, from, count } = this.levels.dequeue(maxStates);
+    const { chunk, from, count } = this.levels.dequeue(maxStates);
     this.forwardedStateCount = 0;
-    for (let i = 0; i < count; i++) this.expand(readChunkIndex, (from + i) * this.wordsPerState);
+    for (let i = 0; i < count; i++) this.expand(chunk, (from + i) * this.wordsPerState);
     this.flush();
     return this.forwardedStateCount;
   }
