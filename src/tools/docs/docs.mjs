@@ -1,9 +1,17 @@
 // Keeps the manual consistent with the product. Regenerates the lists of mutants, and each code
 // block that follows a `file` or `output` marker, then checks the pages' structure. With --check,
-// compares instead of writing, and runs every `npx paxcheck` line of the `sh` blocks on the files
-// in docs/examples. Arguments select pages; the default is all.
+// compares instead of writing, and runs the `npx paxcheck` and `cp` lines of each page's `sh` blocks
+// in an empty project. Arguments select pages; the default is all.
 import { spawnSync } from 'node:child_process';
-import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  cpSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { extname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -32,8 +40,9 @@ const PAGES =
 const MAX_VERDICT_EXIT_CODE = 2;
 
 const folder = mkdtempSync(join(tmpdir(), 'paxcheck-docs-'));
-cpSync(`${root}docs/examples`, folder, { recursive: true });
-cpSync(`${root}conformance/adapters`, `${folder}/conformance/adapters`, {
+const examples = `${folder}/node_modules/paxcheck/docs/examples`;
+cpSync(`${root}docs/examples`, examples, { recursive: true });
+cpSync(`${root}conformance/adapters`, `${folder}/node_modules/paxcheck/conformance/adapters`, {
   recursive: true,
   filter: (path) => !/[\\/](?:node_modules|build)$/.test(path),
 });
@@ -43,12 +52,12 @@ const paxcheckCommand = [process.execPath, bundled('src/cli/main.js')];
 /**
  * Runs a documented command in a shell. Replaces `npx paxcheck`, which would query the registry.
  */
-function runCommand(line) {
+function runCommand(line, cwd) {
   const command = line
     .replace(/ +# .*$/, '')
     .replaceAll('npx paxcheck', paxcheckCommand.map((part) => `'${part}'`).join(' '));
   return spawnSync('bash', ['-o', 'pipefail', '-c', command], {
-    cwd: folder,
+    cwd,
     encoding: 'utf8',
     maxBuffer: 2 ** 28,
     env: { ...process.env, NO_COLOR: '1', COLUMNS: '80' },
@@ -56,7 +65,7 @@ function runCommand(line) {
 }
 
 function outputOf(args) {
-  const { stdout, stderr } = runCommand(`npx paxcheck ${args}`);
+  const { stdout, stderr } = runCommand(`npx paxcheck ${args}`, examples);
   if (stdout === '') throw new Error(`paxcheck ${args} printed nothing: ${stderr}`);
   return stdout.trimEnd();
 }
@@ -92,11 +101,13 @@ for (const page of PAGES) {
 
 if (process.argv.includes('--check')) {
   for (const page of PAGES) {
+    const project = mkdtempSync(join(folder, 'project-'));
+    symlinkSync(`${folder}/node_modules`, `${project}/node_modules`);
     for (const [, lines] of readFileSync(root + page, 'utf8').matchAll(/```sh\n([\s\S]*?)```/g)) {
       for (const line of lines
         .split('\n')
-        .filter((candidate) => candidate.startsWith('npx paxcheck '))) {
-        const { status, stderr } = runCommand(line);
+        .filter((candidate) => /^(npx paxcheck|cp) /.test(candidate))) {
+        const { status, stderr } = runCommand(line, project);
         if (status === null || status > MAX_VERDICT_EXIT_CODE)
           problems.push(`${page}: exit code ${status} of ${line}\n${stderr}`);
       }
