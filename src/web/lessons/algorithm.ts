@@ -61,7 +61,9 @@ const PARTS: Algorithm['parts'] = {
     invariants: ['DecidedIsChosen', 'Agreement'],
   },
   Storage: {
-    text: 'An acceptor saves each promise and vote to disk before it replies.',
+    text:
+      'An acceptor saves each promise and vote to disk before it replies. A leader saves ' +
+      'its ballot before it sends prepare, so that it never reuses one.',
     rules: rulesNamed('restart-remembers'),
     invariants: [],
   },

@@ -13,7 +13,7 @@ const GLYPH_LEGEND: readonly (readonly [shape: GlyphShape, meaning: string])[] =
   ],
   ['accept', 'A leader sends an accept, which proposes the value shown.'],
   ['vote', 'An acceptor votes for the value shown.'],
-  ['refusal', 'An acceptor rejects a request.'],
+  ['refusal', 'An acceptor rejects (refuses) a request with a nack.'],
   ['loss', 'The network loses a message.'],
   ['crash', 'An acceptor crashes and restarts.'],
 ];

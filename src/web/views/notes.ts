@@ -32,6 +32,8 @@ export function explainStep({ rows, lanes, names }: Playback, cursor: number): s
   if (shape === 'prepare') return `${node} asks every acceptor for a promise in ballot ${number}.`;
   if (shape === 'accept') return `${node} proposes a value: it asks every acceptor for a vote.`;
   if (reply === undefined) return '';
+  if (shape === 'refusal')
+    return `${node} rejects (refuses) the request. This reply is also called a nack.`;
   if (shape === 'promise')
     return `A promise: ${node} joins ballot ${number} and will reject lower ballots. It also reports its highest vote.`;
   return shape === 'vote' ? `A vote: ${node} accepts the value and stores it with its ballot.` : '';
