@@ -69,9 +69,9 @@ export const BASIC_LESSONS: readonly Lesson[] = [
       'A quorum is a set of acceptors whose replies let a leader proceed. In this cluster, ' +
       'any single acceptor is a quorum.',
     question:
-      "a1's vote has chosen x. Now p2 starts ballot 2 and asks only a2. Will p2 find out about x?",
+      "a1's vote has chosen x. Now p2 starts ballot 2 and asks only a2. Can y be chosen too?",
     answer:
-      'No. a2 never saw x, so p2 proposes y, and y is chosen too. Majority quorums prevent ' +
+      'Yes. a2 never saw x, so p2 proposes y, and y is chosen too. Majority quorums prevent ' +
       'this: any two majorities share an acceptor, and that acceptor would report its vote ' +
       'for x.',
     source: {
@@ -90,18 +90,18 @@ export const BASIC_LESSONS: readonly Lesson[] = [
         answerOptions: [
           {
             label: 'Yes',
+            isCorrect: true,
+            explanation:
+              'The two quorums share no acceptor, so nobody tells p2 about x. In this faulty ' +
+              'run, y is chosen too.',
+          },
+          {
+            label: 'No',
             isCorrect: false,
             actions: 'prepare2 prepare2~a1 accept2x accept2x~a2',
             explanation:
               'Only a1 knows about x. To find that vote, p2 would have to ask a1 instead of a2, ' +
               'as it does in this run.',
-          },
-          {
-            label: 'No',
-            isCorrect: true,
-            explanation:
-              'The two quorums share no acceptor, so nobody tells p2 about x. In this faulty ' +
-              'run, y is chosen too.',
           },
         ],
         answerCell: { step: 6, acceptor: 1, ballot: 1 },
@@ -185,19 +185,19 @@ export const BASIC_LESSONS: readonly Lesson[] = [
         questionStep: 12,
         answerOptions: [
           {
-            label: 'Retry at once',
-            isCorrect: false,
-            explanation:
-              'Ballot 3 blocks p2 just as ballot 2 blocked p1. If p2 also retries at once, this ' +
-              'can go on forever.',
-          },
-          {
             label: 'Wait',
             isCorrect: true,
             actions: 'accept2y accept2y~a1 accept2y~a2',
             explanation:
               'A new ballot would interrupt p2. While p1 waits, p2 has time to finish ballot 2, ' +
               'and y is chosen.',
+          },
+          {
+            label: 'Retry at once',
+            isCorrect: false,
+            explanation:
+              'Ballot 3 blocks p2 just as ballot 2 blocked p1. If p2 also retries at once, this ' +
+              'can go on forever.',
           },
         ],
         answerCell: { step: 8, acceptor: 0, ballot: 1 },

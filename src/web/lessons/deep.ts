@@ -9,13 +9,14 @@ export const ADVANCED_LESSONS: readonly Lesson[] = [
     title: 'What if a crash loses a vote?',
     invariant: 'PromiseReportsHighestVote',
     introduction:
-      'The votes of a1 and a2 choose x. Then a1 crashes before it has saved its vote to disk.',
+      'p1 gets x chosen in ballot 1. Then an acceptor crashes, which erases its memory but ' +
+      'not its disk.',
     question:
-      'p2 has a promise from a3, which never voted. A promise from a1 will complete the ' +
-      'majority. What will a1 report?',
+      'The votes of a1 and a2 have chosen x. Now a1 is about to crash. What must be on its disk?',
     answer:
-      'a1 reports no vote, because the crash erased it. p2 therefore proposes y, and a ' +
-      'second value is chosen. An acceptor must save each vote to disk before it replies.',
+      'An acceptor must save each vote, like each promise, before it replies. This faulty a1 ' +
+      'saves only its promise, so it reports no vote after the crash. p2 therefore proposes ' +
+      'y, and a second value is chosen.',
     source: {
       section: '2.5',
       text: 'An acceptor records its response in stable storage before sending it.',
@@ -27,22 +28,22 @@ export const ADVANCED_LESSONS: readonly Lesson[] = [
         actions:
           'prepare1 prepare1~a1 prepare1~a2 accept1x accept1x~a1 accept1x~a2 crash~a1 ' +
           'prepare2 prepare2~a3 prepare2~a1 accept2y accept2y~a2 accept2y~a1',
-        questionStep: 9,
+        questionStep: 6,
         answerOptions: [
           {
-            label: 'No vote',
-            isCorrect: true,
+            label: 'Only its promise',
+            isCorrect: false,
             explanation:
-              'The crash erased the vote. In this faulty run, p2 never hears of x and gets y ' +
+              'The crash then erases the vote. p2 asks a1 and a3, never hears of x, and gets y ' +
               'chosen too.',
           },
           {
-            label: 'Its vote for x',
-            isCorrect: false,
-            actions: 'prepare2~a1 accept2x accept2x~a2 accept2x~a1',
+            label: 'Promise and vote',
+            isCorrect: true,
+            actions: 'crash~a1 prepare2 prepare2~a3 prepare2~a1 accept2x accept2x~a2 accept2x~a1',
             explanation:
-              'a1 should, but the crash erased the vote. Had a1 saved it, as in this run, p2 ' +
-              'would have to propose x.',
+              'a1 may be the only voter that the next leader hears from. It still reports its ' +
+              'vote, so p2 must propose x.',
           },
         ],
         answerCell: { step: 10, acceptor: 0, ballot: 1 },
@@ -78,19 +79,19 @@ export const ADVANCED_LESSONS: readonly Lesson[] = [
         questionStep: 14,
         answerOptions: [
           {
-            label: 'x',
-            isCorrect: false,
-            explanation:
-              'The vote for x is the older one. Ballot 2 has since chosen y, so proposing x ' +
-              'gets a second value chosen.',
-          },
-          {
             label: 'y',
             isCorrect: true,
             actions: 'accept3y accept3y~a2 accept3y~a1',
             explanation:
               'The vote from the highest ballot counts. Ballot 2 has already chosen y, and ' +
               'ballot 3 chooses y again.',
+          },
+          {
+            label: 'x',
+            isCorrect: false,
+            explanation:
+              'The vote for x is the older one. Ballot 2 has since chosen y, so proposing x ' +
+              'gets a second value chosen.',
           },
         ],
         answerCell: { step: 15, acceptor: 0, ballot: 2 },
@@ -299,19 +300,19 @@ export const ADVANCED_LESSONS: readonly Lesson[] = [
         questionStep: 4,
         answerOptions: [
           {
+            label: 'Reject it',
+            isCorrect: true,
+            explanation:
+              '1 > 1 is false, so they reject the very ballot that they promised. In this ' +
+              'faulty run, nothing is chosen.',
+          },
+          {
             label: 'Vote for x',
             isCorrect: false,
             actions: 'accept1x~a2 accept1x~a1',
             explanation:
               'They should, but 1 > 1 is false. With >= instead of >, as in this run, they vote ' +
               'and x is chosen.',
-          },
-          {
-            label: 'Reject it',
-            isCorrect: true,
-            explanation:
-              '1 > 1 is false, so they reject the very ballot that they promised. In this ' +
-              'faulty run, nothing is chosen.',
           },
         ],
         answerCell: { step: 5, acceptor: 0, ballot: 1 },

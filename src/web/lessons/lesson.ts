@@ -40,6 +40,8 @@ export interface LessonRun {
    */
   readonly label: string;
   readonly config: Partial<ClusterConfig>;
+  /** The ID of the legitimate variant that fixes the run's bug, if the reference nodes will not do. */
+  readonly safeVariant?: string;
   /**
    * The run's steps, separated by spaces, in the compact notation that URLs use (for example
    * `prepare1 prepare1~a1`).
@@ -117,12 +119,15 @@ export const runOfLesson = ({ config, actions }: LessonRun): Run => ({
   actions: actions.split(' ').map((text): RunAction => parseRunAction(text)!),
 });
 
+export const mutantsAfterFix = ({ safeVariant }: LessonRun): string[] =>
+  safeVariant === undefined ? [] : [safeVariant];
+
 /** Returns the lesson's run up to the question, followed by the steps of the given answer. */
 export function runOfAnswer(lessonRun: LessonRun, { actions }: AnswerOption): Run {
   const run = runOfLesson(lessonRun);
   if (actions === undefined) return run;
   return {
-    config: { ...run.config, mutants: [] },
+    config: { ...run.config, mutants: mutantsAfterFix(lessonRun) },
     actions: [
       ...run.actions.slice(0, lessonRun.questionStep),
       ...actions.split(' ').map((text): RunAction => parseRunAction(text)!),

@@ -111,7 +111,41 @@ describe('the cause of a failure', () => {
   });
 });
 
+describe('guessing', () => {
+  const questions = LESSONS.flatMap(({ runs }) => runs.map(({ answerOptions }) => answerOptions));
+
+  it.each([0, 1, -1])(
+    'the option at index %i is right in at most three of five questions',
+    (index) => {
+      const hits = questions.filter((options) => options.at(index)!.isCorrect);
+      expect(hits.length / questions.length).toBeLessThanOrEqual(3 / 5);
+    },
+  );
+
+  it.each(['Yes', 'No'])('"%s" is right in at least a third of its questions', (word) => {
+    const options = questions.flat().filter(({ label }) => label.split(',')[0] === word);
+    const hits = options.filter(({ isCorrect }) => isCorrect);
+    expect(hits.length / options.length).toBeGreaterThanOrEqual(1 / 3);
+  });
+});
+
 describe('lessons', () => {
+  it("in lesson 16's correct answer, a2 reports the trimmed slot instead of its vote", () => {
+    const lessonRun = lessonRunAt(16, 1);
+    const run = runOfAnswer(
+      lessonRun,
+      lessonRun.answerOptions.find(({ isCorrect }) => isCorrect)!,
+    );
+    const { rows } = playbackOfRun(run);
+    expect(rows[lessonRun.questionStep]).toMatchObject({
+      resultText: 'promises; slot 1 trimmed',
+      reply: { text: 'promise(2, slot 1 trimmed)' },
+    });
+    expect(rows.flatMap(({ violations }) => violations)).toEqual([]);
+    const { invalidStep } = executeRun({ ...runOfLesson(lessonRun), config: run.config });
+    expect(serializeRunAction(invalidStep!.action)).toBe('accept2y');
+  });
+
   it('there are 17, and the outcome table covers each of their runs', () => {
     expect(LESSONS).toHaveLength(17);
     expect(LESSON_OUTCOMES.map(([lesson, run]) => `${lesson}.${run}`)).toEqual(

@@ -99,9 +99,9 @@ export const LOG_LESSONS: readonly Lesson[] = [
       "a2 has learned that x1 is chosen and has trimmed slot 1. Now p2 asks for a2's votes. " +
       'What should a2 report for slot 1?',
     answer:
-      'a2 must report either its vote for x1 or that slot 1 was trimmed. This faulty ' +
-      'acceptor reports no vote. p2 then treats slot 1 as empty, and a no-op is chosen in ' +
-      'the same slot as x1.',
+      'a2 must say that slot 1 is trimmed, because its vote is gone. This faulty acceptor ' +
+      'reports only that it has no vote. p2 then treats slot 1 as empty, and a no-op is chosen ' +
+      'in the same slot as x1.',
     source: {
       section: '2.2, phase 1(b)',
       text:
@@ -112,6 +112,7 @@ export const LOG_LESSONS: readonly Lesson[] = [
       {
         label: 'Example',
         config: { slots: 2, ballots: 2, mutants: ['M8'] },
+        safeVariant: 'H12',
         actions:
           'prepare1 prepare1~a1 prepare1~a2 accept1x accept1x~a1 accept1x~a2 learnx~a2 ' +
           'prepare2 prepare2~a2 prepare2~a3 accept2y accept2y~a2 accept2y~a3',
@@ -125,12 +126,12 @@ export const LOG_LESSONS: readonly Lesson[] = [
               'chosen there.',
           },
           {
-            label: 'Its vote for x1',
+            label: 'Slot 1 is trimmed',
             isCorrect: true,
-            actions: 'prepare2~a2 prepare2~a3 accept2x accept2x~a2 accept2x~a3',
+            actions: 'prepare2~a2 prepare2~a3 accept2z accept2z~a2 accept2z~a3',
             explanation:
-              'Slot 1 must not look empty. a2 either says that it is trimmed or, as here, ' +
-              'reports the vote, so that p2 proposes x1.',
+              'Only decided slots are trimmed, so p2 leaves slot 1 alone and goes on to slot 2. ' +
+              'It can get x1 from a snapshot.',
           },
         ],
         answerCell: { step: 9, acceptor: 1, ballot: 1 },

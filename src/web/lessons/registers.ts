@@ -46,20 +46,20 @@ export const REGISTER_LESSONS: readonly Lesson[] = [
               'update that c2 has read.',
           },
           {
-            label: 'v0',
-            isCorrect: false,
-            actions: 'accept1x~a3',
-            explanation:
-              'A vote by a3 chooses v1, as in this run. p2 cannot tell whether that happened ' +
-              'before the read, so v0 could be stale.',
-          },
-          {
             label: 'v1, after writing it',
             isCorrect: true,
             actions: 'accept2y accept2y~a1 accept2y~a2',
             explanation:
               'v1 may not be chosen yet, so p2 writes it back unchanged, as v2. Once v2 is ' +
               'chosen, every later value builds on it.',
+          },
+          {
+            label: 'v0',
+            isCorrect: false,
+            actions: 'accept1x~a3',
+            explanation:
+              'A vote by a3 chooses v1, as in this run. p2 cannot tell whether that happened ' +
+              'before the read, so v0 could be stale.',
           },
         ],
         answerCell: { step: 14, acceptor: 0, ballot: 1 },
@@ -77,10 +77,9 @@ export const REGISTER_LESSONS: readonly Lesson[] = [
       'p1 updates the register from v0 to v1, and only a3 votes for v1. p2 does not see ' +
       'that vote and updates v0 to v2.',
     question:
-      'v2 is chosen. Once a2 has learned this and stored v2, may a2 delete its promise to ' +
-      'save space?',
+      'v2 is chosen. Once a2 has learned this and stored v2, does a2 still need its promise?',
     answer:
-      'No. Without the promise, a2 votes for a delayed accept from ballot 1. v1 is then ' +
+      'Yes. Without the promise, a2 votes for a delayed accept from ballot 1. v1 is then ' +
       'chosen and p1 reports success, but v2 does not include that update. An acceptor must ' +
       'keep its promise while older messages can still arrive.',
     source: {
@@ -98,18 +97,18 @@ export const REGISTER_LESSONS: readonly Lesson[] = [
         answerOptions: [
           {
             label: 'Yes',
-            isCorrect: false,
-            explanation:
-              'The accept for v1 is still in flight. Without its promise, a2 votes for it, so ' +
-              'p1 reports an update that v2 lacks.',
-          },
-          {
-            label: 'No',
             isCorrect: true,
             actions: 'accept1x~a2',
             explanation:
               'a2 still needs its promise to reject the delayed accept from ballot 1. Only v2 ' +
               'is chosen, and no update is lost.',
+          },
+          {
+            label: 'No',
+            isCorrect: false,
+            explanation:
+              'The accept for v1 is still in flight. Without its promise, a2 votes for it, so ' +
+              'p1 reports an update that v2 lacks.',
           },
         ],
         answerCell: { step: 13, acceptor: 1, ballot: 1 },

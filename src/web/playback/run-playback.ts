@@ -107,7 +107,7 @@ function buildPlaybackRow(
     resultText,
     // In a replicated log, the full sentence for a promise with several votes would not fit.
     sentence:
-      transition.replies.length > 1
+      transition.replies.length > 1 || describeTrimmedSlots(transition.replies) !== null
         ? `${actionText}: ${resultText}`
         : sentenceOf(transition, stateLossText, names),
     outcomes: [...choices, ...wrongDecisions],
@@ -159,7 +159,8 @@ function describeResult(transition: Transition, names: Names): string {
   if (action.kind === 'learn') return 'learns the chosen value';
   const { replies } = transition;
   const votes = replies.flatMap((reply) => (reply.kind === 'promise' ? (reply.vote ?? []) : []));
-  if (votes.length < 2)
+  const trimmed = describeTrimmedSlots(replies);
+  if (votes.length < 2 && trimmed === null)
     return replies.map((reply) => describeReply(reply, names)).join(',') || 'no reply';
   // To save space, consecutive votes from the same ballot name that ballot only once.
   const voteTexts = votes.map(
@@ -167,7 +168,14 @@ function describeResult(transition: Transition, names: Names): string {
       shortValueName(vote, names) +
       (votes[index + 1]?.ballot === vote.ballot ? '' : ` in ${names.ballot(vote.ballot)}`),
   );
-  return `promises; voted ${voteTexts.join(', ')}`;
+  const voted = votes.length > 0 ? `voted ${voteTexts.join(', ')}` : null;
+  return ['promises', trimmed, voted].filter(Boolean).join('; ');
+}
+
+/** Names the slots that a promise reports as trimmed, or returns null if there are none. */
+function describeTrimmedSlots([reply]: readonly Reply[]): string | null {
+  if (reply?.kind !== 'promise' || !reply.floor) return null;
+  return reply.floor === 1 ? 'slot 1 trimmed' : `slots 1 to ${reply.floor} trimmed`;
 }
 
 /** Describes an acceptor's reply briefly enough for a row of the step list. */
@@ -203,8 +211,9 @@ function replyOf(replies: readonly Reply[], names: Names): PlaybackRow['reply'] 
         (kind === 'promise' ? ` in ${names.ballot(vote.ballot)}` : ''),
     )
     .join(', ');
+  const report = [describeTrimmedSlots(replies), values].filter(Boolean).join(', ');
   const texts = {
-    promise: `promise(${names.ballot(ballot)}, ${values || 'no vote'})`,
+    promise: `promise(${names.ballot(ballot)}, ${report || 'no vote'})`,
     accepted: `accepted(${names.ballot(ballot)}, ${values})`,
     nack: `reject(${names.ballot(ballot)})`,
   };

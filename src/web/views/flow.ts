@@ -10,7 +10,7 @@ import { CHALLENGE_MUTANT_IDS, runOfChallenge } from '../lessons/challenge.js';
 import { LESSONS } from '../lessons/lessons.js';
 import { serializeRunAction } from '../run/run-action.js';
 import type { ClusterConfig } from '../run/config.js';
-import { DEFAULT_CONFIG, quorumsFor } from '../run/config.js';
+import { DEFAULT_CONFIG, enabledMutants, quorumsFor } from '../run/config.js';
 import { readLink, writeLink } from '../run/link.js';
 import type { Run } from '../run/run.js';
 import type { PageCommand, PageState } from './page-state.js';
@@ -53,9 +53,10 @@ export interface LessonFlow {
   readonly next: NextAction | null;
 }
 
-/** Returns true if a configuration has a mutant or quorums that do not intersect. */
+/** Returns true if a configuration has a bug or quorums that do not intersect. */
 export const isFaultyConfig = (config: ClusterConfig): boolean =>
-  config.mutants.length > 0 || blockedBy(quorumsIntersect, quorumsFor(config)).length > 0;
+  enabledMutants(config).some(({ breaks }) => breaks !== 'nothing') ||
+  blockedBy(quorumsIntersect, quorumsFor(config)).length > 0;
 
 export function lessonFlowOf(state: PageState): LessonFlow {
   const { cursor, lesson, answerCell, trace } = state;

@@ -1,6 +1,7 @@
 /** The lesson panel, which shows the introduction, the question and the answer in turn. */
 import { propertyNamed } from '../../../model/properties/invariants.js';
 import type { LessonRun, AnswerOption } from '../lessons/lesson.js';
+import { mutantsAfterFix } from '../lessons/lesson.js';
 import { LESSONS } from '../lessons/lessons.js';
 import type { LessonFlow } from './flow.js';
 import {
@@ -169,18 +170,21 @@ function LessonText({
  */
 function AnswerFollowUpButtons({
   state,
-  run: { answerCell, cycle },
+  run,
   dispatch,
 }: {
   readonly state: PageState;
   readonly run: LessonRun;
   readonly dispatch: (command: PageCommand) => void;
 }) {
+  const { answerCell, cycle } = run;
   const { config } = currentRun(state);
   const isFaulty = isFaultyConfig(config);
   const correctConfig = {
     ...config,
-    ...(config.mutants.length > 0 ? { mutants: [] } : { quorums: 'majority' as const }),
+    ...(config.mutants.length > 0
+      ? { mutants: mutantsAfterFix(run) }
+      : { quorums: 'majority' as const }),
   };
   return (
     <>
