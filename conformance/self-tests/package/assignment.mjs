@@ -1,7 +1,7 @@
 // Follows docs/guides/assignment.md, and grades solutions with the command in teaching.md.
 // Usage: node conformance/self-tests/package/assignment.mjs PACKED.tgz
 import assert from 'node:assert/strict';
-import { copyFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { copyFileSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { newFolder, runIfInstalled, UserShell } from './user-shell.mjs';
 
@@ -48,6 +48,15 @@ const SUBMISSIONS = [
     failedParts: ['cluster', 'leader'],
     rule: 'accept-takes-highest-vote',
   },
+  {
+    name: 'a leader that proposes without a quorum',
+    source: solutionWith(
+      'len(self.promises) < self.quorum',
+      'len(self.promises) < self.quorum - 1',
+    ),
+    failedParts: ['cluster', 'leader'],
+    rule: 'accept-has-quorum',
+  },
   { name: 'the solution', source: solution, failedParts: [] },
 ];
 
@@ -57,13 +66,17 @@ function checkGrade(shell, { name, source, failedParts, rule }) {
   const failures = [...output.matchAll(/^FAILED \S+::test_(?:vectors\[)?([a-z]+)/gm)];
   const actualParts = new Set(failures.map(([, part]) => part));
   assert.deepEqual(actualParts, new Set(failedParts), `${name}:\n${output}`);
+  assert.doesNotMatch(output, /Undeclared ability|let the adapter|colocated/);
   if (rule !== undefined) assert(output.includes(`[${rule}]`), `${name}:\n${output}`);
 }
 
 const shell = new UserShell(newFolder());
 copyFileSync(archive, join(shell.folder, basename(archive)));
 mkdirSync(join(shell.folder, 'submission'));
-shell.run(setUp);
+const startFolder = shell.folder;
+assert.match(shell.run(setUp), /^Created paxos-assignment\b.*\n$/);
+assert.match(new UserShell(startFolder).run(setUp, 1), /paxos-assignment already exists/);
+assert(existsSync(join(shell.folder, 'paxos.py')), "A second set-up must keep the student's work.");
 
 runIfInstalled('the assignment', 'python3 -m pytest --version && timeout --version', () => {
   for (const submission of SUBMISSIONS) checkGrade(shell, submission);
