@@ -20,11 +20,15 @@ function reportsOf<S, A>(protocol: Protocol<S, A>) {
 }
 
 describe('reports on recoverable properties', () => {
-  it('passes correct Paxos even if the other proposer owns the last ballot', () => {
-    expect(reportsOf(paxosRetry({ ballots: 2 })).text).toMatch(
-      /^CONFORMS.*livelocks are not detected/,
-    );
-  });
+  it(
+    'passes correct Paxos even if the other proposer owns the last ballot',
+    { tags: 'long' },
+    () => {
+      expect(reportsOf(paxosRetry({ ballots: 2 })).text).toMatch(
+        /^CONFORMS.*livelocks are not detected/,
+      );
+    },
+  );
 
   // Each run starts with a timeout. A promise takes two further steps, and a crash takes one.
   it.each([
@@ -32,7 +36,7 @@ describe('reports on recoverable properties', () => {
     ['timerLostInCrash', 2],
     ['staleSenders', 3],
     ['timerOffInPhase2', 5],
-  ] as const)('finds that %s is stuck after %i steps', (bug, length) => {
+  ] as const)('finds that %s is stuck after %i steps', { tags: 'long' }, (bug, length) => {
     const { text, json, page } = reportsOf(paxosRetry({ bug, ballots: 2 }));
     expect(json).toMatchObject({
       verdict: 'unsafe',

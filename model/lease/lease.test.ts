@@ -34,7 +34,7 @@ describe('reads under a lease', () => {
     ],
     ['drift is ignored', ['ask', 'grant', 'hear', 'tick', 'tick', 'decide', 'read']],
     ['the grant is forgotten in a restart', ['ask', 'grant', 'hear', 'restart', 'decide', 'read']],
-  ] as const)('are stale if %s, after %j', (mutant, kinds) => {
+  ] as const)('are stale if %s, after %j', { tags: 'long' }, (mutant, kinds) => {
     const { verdict, properties } = exploreProtocol(
       leaseProtocol(leases(3, 1), LEASE_MUTANTS[mutant]),
       { exhaust: true },

@@ -35,17 +35,21 @@ const SHORTEST_STEPS: Readonly<Record<string, string>> = {
   M21: 'propose snapshot',
 };
 
-it.each(SERVICE_MUTANTS)('$id has the expected shortest counterexample [$rule]', (mutant) => {
-  const violated = exploreProtocol(service(BOUNDS, mutant.parts)).properties.filter(
-    ({ holds }) => holds === false,
-  );
-  expect(violated.map(({ name }) => name)).toEqual([SERVICE_INVARIANTS[mutant.rule].name]);
-  // A replica can get a snapshot by restarting or from another replica.
-  const kinds = violated[0]!.run!.transitions.map(({ action }) =>
-    action.kind === 'install' ? 'restart' : action.kind,
-  );
-  expect(kinds.sort()).toEqual(SHORTEST_STEPS[mutant.id]!.split(' ').sort());
-});
+it.each(SERVICE_MUTANTS)(
+  '$id has the expected shortest counterexample [$rule]',
+  { tags: 'long' },
+  (mutant) => {
+    const violated = exploreProtocol(service(BOUNDS, mutant.parts)).properties.filter(
+      ({ holds }) => holds === false,
+    );
+    expect(violated.map(({ name }) => name)).toEqual([SERVICE_INVARIANTS[mutant.rule].name]);
+    // A replica can get a snapshot by restarting or from another replica.
+    const kinds = violated[0]!.run!.transitions.map(({ action }) =>
+      action.kind === 'install' ? 'restart' : action.kind,
+    );
+    expect(kinds.sort()).toEqual(SHORTEST_STEPS[mutant.id]!.split(' ').sort());
+  },
+);
 
 it('every rule has a mutant', () => {
   expect(new Set(SERVICE_MUTANTS.map(({ rule }) => rule))).toEqual(
@@ -55,6 +59,7 @@ it('every rule has a mutant', () => {
 
 it.each([{ id: 'the reference', parts: {} }, ...SERVICE_MUTANTS])(
   'the nodes of $id are interchangeable in every state (2 nodes, 1 slot, 2 requests)',
+  { tags: 'long' },
   ({ parts }) => {
     const protocol = service({ ...BOUNDS, slots: 1 }, parts);
     // The model checker verifies the symmetry of a copy that has another `next` function.

@@ -73,7 +73,7 @@ describe('the second pass over a file', () => {
       'a trace with fewer events than declared',
       serialize({ ...header, events: 9 }, phase1).replace('"events":3', '"events":9'),
     ],
-  ])('checks the traces that precede %s', async (_name, malformedTail) => {
+  ])('checks the traces that precede %s', { tags: 'long' }, async (_name, malformedTail) => {
     for (const chunkBytes of [2 ** 16, 100]) {
       const results = await checkFile(
         `${violatingTrace}${validTrace}${violatingTrace}${malformedTail}`,

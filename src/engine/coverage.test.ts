@@ -82,7 +82,7 @@ it.each<NodeNetwork>(['persistent', {}, { loss: true, duplication: true, reorder
   },
 );
 
-it('counts the steps that random runs take', () => {
+it('counts the steps that random runs take', { tags: 'long' }, () => {
   const options = { runs: 30, depth: 20, seed: 1 };
   const { coverage, steps } = runToCompletion(walkProtocol(pings('persistent'), options));
   expect(idleNamesOf(coverage)).toEqual(['idle', 'never', 'typo']);

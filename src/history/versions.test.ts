@@ -88,24 +88,30 @@ async function* historyOf(calls: readonly Call[]): AsyncGenerator<Uint8Array> {
   yield await Promise.resolve(Buffer.from(JSON.stringify(entries.sort((a, b) => a.time - b.time))));
 }
 
-it('judges a versioned register like an exhaustive search (500 histories)', async () => {
-  const verdicts = new Set<string>();
-  await fc.assert(
-    fc.asyncProperty(callsArbitrary, async (calls) => {
-      fc.pre(calls.some(({ outcome }) => outcome === 'ok'));
-      // Otherwise the register would be taken to start below version 0.
-      fc.pre(
-        calls.every(({ f, version, value }) => version > 0 || (f === 'read' && value === null)),
-      );
-      const [trace] = await readJepsenHistory('history.json', historyOf(calls), {
-        historyLayout: 'version-value',
-      });
-      const { verdict } = check(trace!);
-      verdicts.add(verdict);
-      const isValid = [0, ...versionsOf(calls)].some((first) => isLinearizable(calls, first, null));
-      expect(verdict).toBe(isValid ? 'conforms' : 'unsafe');
-    }),
-    { numRuns: 500 },
-  );
-  expect(verdicts).toEqual(new Set(['conforms', 'unsafe']));
-});
+it(
+  'judges a versioned register like an exhaustive search (500 histories)',
+  { tags: 'long' },
+  async () => {
+    const verdicts = new Set<string>();
+    await fc.assert(
+      fc.asyncProperty(callsArbitrary, async (calls) => {
+        fc.pre(calls.some(({ outcome }) => outcome === 'ok'));
+        // Otherwise the register would be taken to start below version 0.
+        fc.pre(
+          calls.every(({ f, version, value }) => version > 0 || (f === 'read' && value === null)),
+        );
+        const [trace] = await readJepsenHistory('history.json', historyOf(calls), {
+          historyLayout: 'version-value',
+        });
+        const { verdict } = check(trace!);
+        verdicts.add(verdict);
+        const isValid = [0, ...versionsOf(calls)].some((first) =>
+          isLinearizable(calls, first, null),
+        );
+        expect(verdict).toBe(isValid ? 'conforms' : 'unsafe');
+      }),
+      { numRuns: 500 },
+    );
+    expect(verdicts).toEqual(new Set(['conforms', 'unsafe']));
+  },
+);

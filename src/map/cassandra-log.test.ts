@@ -117,7 +117,7 @@ describe('a node that was rolled back', () => {
     },
   );
 
-  it('is described as reporting its older vote', async () => {
+  it('is described as reporting its older vote', { tags: 'long' }, async () => {
     const results = await checkLogs(MAP, recording('4.1-v2-rollback'));
     const causes = [...results.values()].flatMap(({ first }) => first ?? []);
     expect(causes).not.toEqual([]);
@@ -130,7 +130,7 @@ describe('a node that was rolled back', () => {
     expect([...byTable]).toEqual(['accounts: unsafe at n2', 'limits: conforms']);
   });
 
-  it('is found with any addresses, folder names and clocks', async () => {
+  it('is found with any addresses, folder names and clocks', { tags: 'long' }, async () => {
     const {
       'n1.log': a,
       'n2.log': b,
@@ -149,17 +149,21 @@ describe('a node that was rolled back', () => {
   it.each([
     ['org.apache.cassandra.service.paxos', true],
     ['org.apache.cassandra.tracing', false],
-  ])('makes the report ask for the logger %s if it is off', async (logger, keepsTracing) => {
-    const logs = edit(recording('5.0-v1-rollback'), (records) =>
-      records.filter((record) => record.includes('TraceStateImpl') === keepsTracing),
-    );
-    const results = [...(await checkLogs(MAP, logs)).values()];
-    expect(results).toHaveLength(4);
-    for (const { verdict, evidence } of results) {
-      expect(verdict).toBe('inconclusive');
-      expect(evidence?.gaps).toContainEqual(
-        expect.objectContaining({ requires: expect.stringContaining(logger) }),
+  ])(
+    'makes the report ask for the logger %s if it is off',
+    { tags: 'long' },
+    async (logger, keepsTracing) => {
+      const logs = edit(recording('5.0-v1-rollback'), (records) =>
+        records.filter((record) => record.includes('TraceStateImpl') === keepsTracing),
       );
-    }
-  });
+      const results = [...(await checkLogs(MAP, logs)).values()];
+      expect(results).toHaveLength(4);
+      for (const { verdict, evidence } of results) {
+        expect(verdict).toBe('inconclusive');
+        expect(evidence?.gaps).toContainEqual(
+          expect.objectContaining({ requires: expect.stringContaining(logger) }),
+        );
+      }
+    },
+  );
 });

@@ -56,16 +56,16 @@ describe.each([
 ])('the healthy recording %s', (name, keys) => {
   const text = recording(name);
 
-  it('is recognised', async () => {
+  it('is recognised', { tags: 'long' }, async () => {
     const map = await detectMap(name, Buffer.from(text));
     expect(map?.name).toBe(name.includes('cqlsh') ? 'cassandra-text' : 'cassandra');
   });
 
-  it('conforms', async () => {
+  it('conforms', { tags: 'long' }, async () => {
     expect(await verdictsOf(text)).toEqual(allConform(keys));
   });
 
-  it('conforms without its statements, as if they were prepared', async () => {
+  it('conforms without its statements, as if they were prepared', { tags: 'long' }, async () => {
     expect(await verdictsOf(withoutRows(text, /Parsing /))).toEqual(allConform(keys));
   });
 
@@ -89,10 +89,14 @@ describe.each([
   it.each([
     ['log', 'inconclusive'],
     ['strict', 'unsafe'],
-  ] as const)('with the trust level %s is %s where a write was lost', async (trust, verdict) => {
-    const verdicts = await verdictsOf(recording(name), trust);
-    expect(keys.map((key) => verdicts[key])).toEqual(keys.map(() => verdict));
-  });
+  ] as const)(
+    'with the trust level %s is %s where a write was lost',
+    { tags: 'long' },
+    async (trust, verdict) => {
+      const verdicts = await verdictsOf(recording(name), trust);
+      expect(keys.map((key) => verdicts[key])).toEqual(keys.map(() => verdict));
+    },
+  );
 });
 
 describe('an export', () => {

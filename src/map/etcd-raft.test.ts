@@ -241,7 +241,7 @@ describe('quorums', () => {
       4,
       'leader-has-quorum',
     ],
-  ])('an election by %s', async (_, conf, voter, expected) => {
+  ])('an election by %s', { tags: 'long' }, async (_, conf, voter, expected) => {
     const cluster = new Cluster(conf);
     cluster.elect(1, 2, [voter]);
     expect(await cluster.check()).toBe(expected);

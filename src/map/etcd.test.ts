@@ -57,7 +57,7 @@ describe.each(HEALTHY_RUNS)('the healthy run %s', (run) => {
     expect(await check(logs)).toEqual({ verdict: 'conforms', rules: [] });
   });
 
-  it('conforms under --strict', async () => {
+  it('conforms under --strict', { tags: 'long' }, async () => {
     const files = Object.entries(logs).map(([file, text]) => ({
       file,
       input: Readable.from([Buffer.from(text)]),
@@ -68,8 +68,9 @@ describe.each(HEALTHY_RUNS)('the healthy run %s', (run) => {
     expect((await checkNodeLogs(toNodeLogs(traces), 'strict', {})).verdict).toBe('conforms');
   });
 
-  it('conforms if all members write to one file', async () =>
-    expect((await check({ 'all.log': Object.values(logs).join('') })).verdict).toBe('conforms'));
+  it('conforms if all members write to one file', { tags: 'long' }, async () =>
+    expect((await check({ 'all.log': Object.values(logs).join('') })).verdict).toBe('conforms'),
+  );
 
   it('has no blamed line if its files are cut or one is missing', { tags: 'long' }, async () => {
     for (let fifths = 1; fifths < 5; fifths++) {

@@ -52,6 +52,7 @@ describe('traces of whole-log model runs', () => {
 
   it.each(WHOLE_LOG_MUTANTS.filter(({ id }) => IS_SLOW || id === 'adopts-most-up-to-date'))(
     'the mutant without $id violates that rule first, and then agreement',
+    { tags: 'long', timeout: 60_000 },
     async ({ id, ballots, length, stamp = 'entry' }) => {
       const { properties } = exploreProtocol(
         wholeCluster({ stamp, acceptors: 3, ballots, length, without: id }),
@@ -66,6 +67,5 @@ describe('traces of whole-log model runs', () => {
         'agreement',
       ]);
     },
-    60_000,
   );
 });

@@ -121,13 +121,17 @@ describe('the reader of per-node traces', () => {
     },
   );
 
-  it('reads a shared file again instead of buffering the nodes that fall behind', async () => {
-    const lines = NODES.flatMap((node) => linesOf(node, 1000)).sort((a, b) => a.i - b.i);
-    const reader = await readerOf([lines], { linesPerNode: 10 });
-    const { events, maxBuffered } = await takeNodeByNode(reader);
-    expect(events).toHaveLength(2400);
-    expect(maxBuffered).toBeLessThan(20);
-  });
+  it(
+    'reads a shared file again instead of buffering the nodes that fall behind',
+    { tags: 'long' },
+    async () => {
+      const lines = NODES.flatMap((node) => linesOf(node, 1000)).sort((a, b) => a.i - b.i);
+      const reader = await readerOf([lines], { linesPerNode: 10 });
+      const { events, maxBuffered } = await takeNodeByNode(reader);
+      expect(events).toHaveLength(2400);
+      expect(maxBuffered).toBeLessThan(20);
+    },
+  );
 
   it('reads the last of several traces in a file, whatever profiles the others have', async () => {
     const votes = linesOf('a1', 40).map((line) => ({

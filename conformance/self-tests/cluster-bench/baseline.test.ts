@@ -22,6 +22,6 @@ test.each([
 test.each([
   ['two values in a slot', raftModule('commits-unmatched')],
   ['a history that is not linearizable', registerModule('reads-dirty')],
-])('the baseline simulator finds %s', (_, module) => {
+])('the baseline simulator finds %s', { tags: 'long' }, (_, module) => {
   expect(failsWithin(500, module)).toBe(true);
 });

@@ -83,7 +83,7 @@ describe('the progress groups of the leader vectors', () => {
     { retries: { refusals: 2 } },
     { retries: 'never', dropsRefusedRequest: true },
     { proposes: 'on timer', backOff: 40 },
-  ])('pass a leader with %j', async (timing) => {
+  ])('pass a leader with %j', { tags: 'long' }, async (timing) => {
     expect(await failedGroups(timing)).toEqual([]);
   });
 

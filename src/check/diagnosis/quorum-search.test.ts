@@ -117,6 +117,7 @@ function modelCheckerFindsViolation(
 describe('the search over quorums', () => {
   it.each(QUORUM_SYSTEMS)(
     'finds a counterexample exactly if the model checker does, with %s (B=3 V=2)',
+    { tags: 'long' },
     (_, quorums) => {
       fc.assert(
         fc.property(faultyStates(quorums), ([start, options]) => {

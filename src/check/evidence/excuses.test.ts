@@ -76,16 +76,20 @@ const rounds = (from: number, upto: number, ballot: number, voters = NODES): Tra
     decision(leaderOf(ballot), slot),
   ]);
 
-test('a search for contradictions that reaches its limit grants no excuse', async () => {
-  const events: TraceEvent[] = [
-    { at: 'a', kind: 'accepted', slot: 20, ballot: 2, value: 'other' },
-    { at: 'e', kind: 'chosen', slot: 20, ballot: 1, value: 'v20' },
-    ...rounds(21, 40, 2),
-  ];
-  const fields = { order: 'per-node', since: 21 } as const;
-  expect(await outcomeOf(events, fields)).toMatch(/^violates/);
-  expect(await outcomeOf(events, fields, { 'unlogged-steps': 1 })).toBe('inconclusive');
-});
+test(
+  'a search for contradictions that reaches its limit grants no excuse',
+  { tags: 'long' },
+  async () => {
+    const events: TraceEvent[] = [
+      { at: 'a', kind: 'accepted', slot: 20, ballot: 2, value: 'other' },
+      { at: 'e', kind: 'chosen', slot: 20, ballot: 1, value: 'v20' },
+      ...rounds(21, 40, 2),
+    ];
+    const fields = { order: 'per-node', since: 21 } as const;
+    expect(await outcomeOf(events, fields)).toMatch(/^violates/);
+    expect(await outcomeOf(events, fields, { 'unlogged-steps': 1 })).toBe('inconclusive');
+  },
+);
 
 test.each(['total', 'per-node'] as const)(
   'a denied decision below `since` does not pass if votes are never logged (%s)',
@@ -355,11 +359,15 @@ describe.each<[string, string, TraceEvent[], Partial<TraceHeader>]>([
     },
   ],
 ])('a cut that removes %s', (_, rule, events, fields) => {
-  test('blames nobody, and does not pass', async () => {
+  test('blames nobody, and does not pass', { tags: 'long' }, async () => {
     expect(await outcomeOf(events, fields)).toMatch(/^may violate/);
   });
 
-  test('is a violation if the trace declares that it begins with the run', async () => {
-    expect(await outcomeOf(events, { ...fields, since: 0 })).toContain(`violates ${rule}`);
-  });
+  test(
+    'is a violation if the trace declares that it begins with the run',
+    { tags: 'long' },
+    async () => {
+      expect(await outcomeOf(events, { ...fields, since: 0 })).toContain(`violates ${rule}`);
+    },
+  );
 });

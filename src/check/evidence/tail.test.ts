@@ -87,7 +87,7 @@ describe.each(['multi', 'whole-log'] as const)(
       ['a quorum needs two files that have ended', [40, 39, 37, 36, 2], 37, 3],
       ['the tail is a fifth of the checked slots', [36, 30, 30], 30, 6],
       ['the tail has 64 slots', [464, 400, 400], 400, 64],
-    ])('conform up to the tail if %s', async (_, ends, upto, slots) => {
+    ])('conform up to the tail if %s', { tags: 'long' }, async (_, ends, upto, slots) => {
       const result = await check({ ends });
       expect(result.verdict).toBe('conforms');
       expect(tailOf(result)).toEqual({ kind: 'excused-end', upto: String(upto), slots });

@@ -41,15 +41,19 @@ describe('a remembered proposal [accept-takes-highest-vote]', () => {
     expect(await outcomesOf([...PROMISED_3, ...CHOOSES_Y])).toEqual(['accept-takes-highest-vote']);
   });
 
-  it('is unsafe if it was wrong, although it came too late to get votes', async () => {
-    const run = [
-      ...[...VOTED_X, 'n2 accepted 1 x'],
-      ...['n2 prepare 3', 'n1 promise 3 1:x', 'n2 promise 3 1:x'],
-      ...['n2 prepare 5', 'n1 promise 5 1:x', 'n2 promise 5 1:x'],
-      ...['n2 accept 3 y', 'n2 accept 5 y'],
-    ];
-    expect(await outcomesOf(run, [[]], ({ verdict }) => verdict)).toEqual(['unsafe']);
-  });
+  it(
+    'is unsafe if it was wrong, although it came too late to get votes',
+    { tags: 'long' },
+    async () => {
+      const run = [
+        ...[...VOTED_X, 'n2 accepted 1 x'],
+        ...['n2 prepare 3', 'n1 promise 3 1:x', 'n2 promise 3 1:x'],
+        ...['n2 prepare 5', 'n1 promise 5 1:x', 'n2 promise 5 1:x'],
+        ...['n2 accept 3 y', 'n2 accept 5 y'],
+      ];
+      expect(await outcomesOf(run, [[]], ({ verdict }) => verdict)).toEqual(['unsafe']);
+    },
+  );
 
   it(
     'is not assumed in a ballot in which a later vote shows another value',

@@ -73,7 +73,7 @@ describe(`a report of a proposal without a vote [${RULE}]`, () => {
     },
   );
 
-  it('does not hide an unlogged vote that broke a promise', async () => {
+  it('does not hide an unlogged vote that broke a promise', { tags: 'long' }, async () => {
     const run = [
       ...[...VOTED_X, 'n3 prepare 3', 'n2 promise 3', 'n3 promise 3', 'n2 accepted 1 x'],
       ...['n3 prepare 6', 'n2 promise 6 1:x', ...ADOPTS_X],
@@ -99,12 +99,12 @@ describe(`a report of a proposal without a vote [${RULE}]`, () => {
     );
   });
 
-  it('is a violation if the ballot proposed another value', async () => {
+  it('is a violation if the ballot proposed another value', { tags: 'long' }, async () => {
     const run = [...HEARD_X.slice(0, -1), 'n2 promise 6 1:y', 'n1 promise 6 1:x', ...ADOPTS_X];
     expect(await outcomesOf(run)).toEqual([RULE]);
   });
 
-  it('does not count as a vote', async () => {
+  it('does not count as a vote', { tags: 'long' }, async () => {
     const run = [...HEARD_X, 'n1 promise 6 1:x', 'n3 promise 6', 'n3 decided x'];
     expect(await outcomesOf(run, [[], ['accepted']])).toEqual(['decision-has-quorum']);
   });
@@ -133,7 +133,7 @@ describe(`a report of an earlier vote for the same value [${RULE}]`, () => {
     expect(await outcomesOf(run, OMISSIONS)).toEqual(['conforms']);
   });
 
-  it('is a violation if only the later vote chose the value', async () => {
+  it('is a violation if only the later vote chose the value', { tags: 'long' }, async () => {
     const run = [...VOTED_X, ...votesAgain(''), 'n1 decided x', ...REPORTS_FIRST_VOTE];
     expect(await outcomesOf(run)).toEqual([RULE]);
     expect(await outcomesOf(run, [['accepted']])).not.toContain('conforms');

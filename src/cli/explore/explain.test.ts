@@ -28,8 +28,9 @@ const PRINTED_IDS = {
   vectors: readFiles('traces/vectors/', /^(?!fixtures).*\.json$/).flatMap((text) =>
     Object.keys((JSON.parse(text) as { rules?: object }).rules ?? {}),
   ),
+  // The runners' own fixtures invent rules.
   sources: ['src/check/', 'src/drive/', 'src/history/', 'src/report/', 'src/vectors/']
-    .flatMap((folder) => readFiles(folder, /(?<!\.test)\.ts$/))
+    .flatMap((folder) => readFiles(folder, /^(?!fixtures).*(?<!\.test)\.ts$/))
     .flatMap((text) => captures(text, /(?:\brule(?:Id)?:|RULE =) '([\w-]+)'/g)),
   models: captures(read('src/check/node-model/types.ts'), /^ +\| '([\w-]+)'/gm),
 };

@@ -27,7 +27,7 @@ describe('the catalogue of mutants', () => {
   it.each([
     ['adopts-most-up-to-date', { invariant: 'Agreement', length: 12 }],
     ['M10', { invariant: 'ExecutedInOrder', length: 3 }],
-  ])('model-checks %s with the general model checker', (id, violation) => {
+  ])('model-checks %s with the general model checker', { tags: 'long' }, (id, violation) => {
     expect(requireCataloguedMutant(id).check()).toMatchObject({ isAsExpected: true, violation });
   });
 

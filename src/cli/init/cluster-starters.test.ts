@@ -10,6 +10,7 @@ const workflowIn = (dir: string): string =>
 
 it.each(['python', 'go', 'rust', 'java', 'typescript', 'javascript'])(
   'adds a cluster test and its job beside the other %s templates',
+  { tags: 'long' },
   async (language) => {
     const options = { dir: createProject({}), language, ci: 'github' } as const;
     await initProject({ ...options, what: 'logs' });

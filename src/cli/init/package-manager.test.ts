@@ -23,7 +23,7 @@ describe.each([
   const createPackage = (packageJson: string) =>
     join(createProject({ '.git/config': '', ...files, 'a/b/package.json': packageJson }), 'a/b');
 
-  it('gets CI jobs that use its package manager', async () => {
+  it('gets CI jobs that use its package manager', { tags: 'long' }, async () => {
     const options = { dir: createPackage(PACKAGE), ci: 'gitlab' } as const;
     for (const { gitlab } of [
       await initVectors(options),

@@ -186,16 +186,20 @@ describe('the CI job for the vectors', () => {
     return { github, gitlab: gitlab!, testCommand: next.at(-1)! };
   }
 
-  it.each(['python', 'go', 'rust', 'java'])('runs the %s test without Node', async (language) => {
-    const { github, gitlab, testCommand } = await jobsFor(language);
-    expect(github + gitlab).not.toMatch(/node|npm|npx|paxcheck/);
-    expect(parse(github).jobs['paxos-vectors'].steps.at(-1)).toEqual({
-      run: expect.stringContaining(`${testCommand}\n`),
-      'working-directory': 'service',
-    });
-    const { script } = parse(gitlab)['paxos-vectors'];
-    expect([script[0], script.at(-1)]).toEqual(['cd ./service', testCommand]);
-  });
+  it.each(['python', 'go', 'rust', 'java'])(
+    'runs the %s test without Node',
+    { tags: 'long' },
+    async (language) => {
+      const { github, gitlab, testCommand } = await jobsFor(language);
+      expect(github + gitlab).not.toMatch(/node|npm|npx|paxcheck/);
+      expect(parse(github).jobs['paxos-vectors'].steps.at(-1)).toEqual({
+        run: expect.stringContaining(`${testCommand}\n`),
+        'working-directory': 'service',
+      });
+      const { script } = parse(gitlab)['paxos-vectors'];
+      expect([script[0], script.at(-1)]).toEqual(['cd ./service', testCommand]);
+    },
+  );
 
   it('installs Node and the dependencies of a TypeScript project', async () => {
     const { github, gitlab, testCommand } = await jobsFor('typescript');

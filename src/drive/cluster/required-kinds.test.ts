@@ -36,13 +36,13 @@ test.each(['applied', 'returned'])(
   },
 );
 
-test('answers do not stand in for executions', async () => {
+test('answers do not stand in for executions', { tags: 'long' }, async () => {
   // Declaring `executed` gets the node request ids, and so it reports `returned`.
   const { summary } = await searchDeclaring(['executed', 'returned']);
   expect(summary).toContain('no executed event was reported');
 });
 
-test('other kinds need not occur', async () => {
+test('other kinds need not occur', { tags: 'long' }, async () => {
   const { verdict } = await searchDeclaring(['nack', 'chosen', 'snapshot', 'trim', 'skipped']);
   expect(verdict).toBe('conforms');
 });

@@ -116,17 +116,21 @@ describe('a custom step invariant', () => {
     'a step that changes nothing': (_, { action }) => action.kind !== 'crash',
   };
 
-  it.each(Object.entries(invariants))('may be about %s (A=2 B=2 V=2)', (_, holds) => {
-    const property = stepInvariant(holds);
-    expectReferenceResult(synod(2, 2, 2), property, 'is violated');
-    const { properties } = walk(synod(2, 2, 2), {
-      runs: 50,
-      depth: 20,
-      seed: 1,
-      properties: [property],
-    });
-    expect(properties.at(-1)).toMatchObject({ name: 'Mine', holds: false });
-  });
+  it.each(Object.entries(invariants))(
+    'may be about %s (A=2 B=2 V=2)',
+    { tags: 'long' },
+    (_, holds) => {
+      const property = stepInvariant(holds);
+      expectReferenceResult(synod(2, 2, 2), property, 'is violated');
+      const { properties } = walk(synod(2, 2, 2), {
+        runs: 50,
+        depth: 20,
+        seed: 1,
+        properties: [property],
+      });
+      expect(properties.at(-1)).toMatchObject({ name: 'Mine', holds: false });
+    },
+  );
 
   it('does not hide a later violation of Agreement (A=2 B=2 V=2)', () => {
     const forgetful = { ...referenceAcceptor, restart: () => referenceAcceptor.initial };

@@ -33,6 +33,7 @@ describe('the state graph matches the exploration', () => {
     [4, 1, 2],
   ])(
     'has the same state and transition counts under every symmetry (A=%i B=%i V=%i)',
+    { tags: 'long' },
     (acceptors, ballots, values) => {
       const protocol = synod(acceptors, ballots, values);
       for (const symmetry of ['none', 'full', 'acceptors', 'values'] as const)

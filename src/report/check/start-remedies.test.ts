@@ -62,14 +62,18 @@ const pastedFrom = (result: CheckResult): Partial<TraceHeader> =>
 describe.each(['total', 'per-node'])('rotated files with changing members in %s order', (order) => {
   const check = checkIn.bind(undefined, order);
 
-  it.each([{}, { since: 51 }])('conform once the advice for %j is pasted', async (fields) => {
-    const result = await check(ROTATED, fields);
-    expect(result.verdict).toBe('inconclusive');
-    expect(adviceOf(result)).not.toContain('supply');
-    const pasted = pastedFrom(result);
-    expect(pasted).toEqual({ since: 64, configuration: { members: ['a', 'b'], from: 63 } });
-    expect((await check(ROTATED, pasted)).verdict).toBe('conforms');
-  });
+  it.each([{}, { since: 51 }])(
+    'conform once the advice for %j is pasted',
+    { tags: 'long' },
+    async (fields) => {
+      const result = await check(ROTATED, fields);
+      expect(result.verdict).toBe('inconclusive');
+      expect(adviceOf(result)).not.toContain('supply');
+      const pasted = pastedFrom(result);
+      expect(pasted).toEqual({ since: 64, configuration: { members: ['a', 'b'], from: 63 } });
+      expect((await check(ROTATED, pasted)).verdict).toBe('conforms');
+    },
+  );
 
   it('conform from their first whole entry with the configuration of that time', async () => {
     const result = await check(ROTATED, DECLARED);

@@ -77,7 +77,7 @@ describe('SARIF requirements of GitHub code scanning', () => {
     expect(results[0]!.locations[0]!.physicalLocation.region).toEqual({ startLine: 1 });
   });
 
-  it('keeps the 25,000 most severe results and counts the rest', () => {
+  it('keeps the 25,000 most severe results and counts the rest', { tags: 'long' }, () => {
     const resultWithLevel = (level: string): SarifResult => ({
       ruleId: 'promise-kept',
       level,

@@ -56,11 +56,11 @@ function collisions(rows: readonly PlaybackRow[], laneWidth: number): string[] {
 }
 
 describe.each(LANE_WIDTHS)('arrows between lanes of width %i', (laneWidth) => {
-  it('avoid promise bars and the symbols of other steps in every lesson', () => {
+  it('avoid promise bars and the symbols of other steps in every lesson', { tags: 'long' }, () => {
     expect(LESSON_ROWS.flatMap((rows) => collisions(rows, laneWidth))).toEqual([]);
   });
 
-  it('avoid them in a long trace with delayed messages', () => {
+  it('avoid them in a long trace with delayed messages', { tags: 'long' }, () => {
     expect(collisions(LONG_ROWS, laneWidth)).toEqual([]);
   });
 });

@@ -38,30 +38,34 @@ const lengthOf = (outcome: SearchOutcome): number | string =>
   outcome.kind === 'found' ? outcome.actions.length : outcome.kind;
 
 describe('searching for the shortest run', () => {
-  it('finds the same length as the reference model checker, for every goal (A=2 B=2 V=2)', () => {
-    for (const mutants of [[], ['P1']]) {
-      const config = { ...DEFAULT_CONFIG, acceptors: 2, ballots: 2, mutants };
-      const referenceResult = explore(protocolOf(config), [
-        ...goalProperties({ kind: 'broken' }),
-        ...goalProperties({ kind: 'decision' }),
-      ]);
-      expect(lengthOf(searchFor(config, { kind: 'disagreement' }))).toBe(
-        referenceResult.shortestLengths.get('Agreement') ?? 'never',
-      );
-      expect(lengthOf(searchFor(config, { kind: 'decision' }))).toBe(
-        referenceResult.shortestLengths.get('CanChoose'),
-      );
-      const violationLengths = [...referenceResult.shortestLengths]
-        .filter(([name]) => name !== 'CanChoose')
-        .map(([, length]) => length);
-      expect(lengthOf(searchFor(config, { kind: 'broken' }))).toBe(
-        violationLengths.length === 0 ? 'never' : Math.min(...violationLengths),
-      );
-      expect(lengthOf(searchFor(config, { kind: 'property', name: 'SafeAt' }))).toBe(
-        referenceResult.shortestLengths.get('SafeAt') ?? 'never',
-      );
-    }
-  });
+  it(
+    'finds the same length as the reference model checker, for every goal (A=2 B=2 V=2)',
+    { tags: 'long' },
+    () => {
+      for (const mutants of [[], ['P1']]) {
+        const config = { ...DEFAULT_CONFIG, acceptors: 2, ballots: 2, mutants };
+        const referenceResult = explore(protocolOf(config), [
+          ...goalProperties({ kind: 'broken' }),
+          ...goalProperties({ kind: 'decision' }),
+        ]);
+        expect(lengthOf(searchFor(config, { kind: 'disagreement' }))).toBe(
+          referenceResult.shortestLengths.get('Agreement') ?? 'never',
+        );
+        expect(lengthOf(searchFor(config, { kind: 'decision' }))).toBe(
+          referenceResult.shortestLengths.get('CanChoose'),
+        );
+        const violationLengths = [...referenceResult.shortestLengths]
+          .filter(([name]) => name !== 'CanChoose')
+          .map(([, length]) => length);
+        expect(lengthOf(searchFor(config, { kind: 'broken' }))).toBe(
+          violationLengths.length === 0 ? 'never' : Math.min(...violationLengths),
+        );
+        expect(lengthOf(searchFor(config, { kind: 'property', name: 'SafeAt' }))).toBe(
+          referenceResult.shortestLengths.get('SafeAt') ?? 'never',
+        );
+      }
+    },
+  );
 
   it('returns a run that violates the target property in its last step', () => {
     const searchResult = searchFor({ mutants: ['A1'] }, { kind: 'disagreement' });

@@ -20,7 +20,7 @@ describe('EPaxos', () => {
     },
   );
 
-  it('needs three recovery ballots for that bug', () => {
+  it('needs three recovery ballots for that bug', { tags: 'long' }, () => {
     expect(explore(epaxos({ recoveries: 2 }))).toMatchObject({ verdict: 'conforms' });
   });
 });

@@ -94,7 +94,7 @@ describe('reading a file', () => {
       'a cut line': `${text}{"to":"b","mess`,
       'a cut character': Buffer.from(`${text}{"to":"é`).subarray(0, -1),
     }),
-  )('numbers the lines of a file with %s', async (_, content) => {
+  )('numbers the lines of a file with %s', { tags: 'long' }, async (_, content) => {
     expect(await eventsOf(content)).toEqual(
       Array.from({ length: 1500 }, (__, index) => [2 * index + 1, 'é']),
     );

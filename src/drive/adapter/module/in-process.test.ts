@@ -52,14 +52,18 @@ const mutatingModule: NodeModule = {
   },
 };
 
-test('an acceptor may mutate the messages that it received and returned', async () => {
-  expect(
-    await driveModule({ createAcceptor: mutatingModule.createAcceptor! }, 'reusing', {
-      length: 3,
-      ballots: 2,
-    }),
-  ).toMatchObject({ verdict: 'conforms' });
-});
+test(
+  'an acceptor may mutate the messages that it received and returned',
+  { tags: 'long' },
+  async () => {
+    expect(
+      await driveModule({ createAcceptor: mutatingModule.createAcceptor! }, 'reusing', {
+        length: 3,
+        ballots: 2,
+      }),
+    ).toMatchObject({ verdict: 'conforms' });
+  },
+);
 
 test.runIf(process.env.PAXCHECK_SLOW)(
   'a learner may mutate the messages that it received and returned',

@@ -107,7 +107,7 @@ describe('with a time limit', () => {
     },
   );
 
-  test('a smaller number of runs passes only if it is completed', async () => {
+  test('a smaller number of runs passes only if it is completed', { tags: 'long' }, async () => {
     const bounds = { runs: 100, schedules: 0 };
     expect((await search({ runMs: 1000 }, { ...bounds, maxSeconds: 200 })).verdict).toBe(
       'conforms',

@@ -44,7 +44,7 @@ describe('a replicated log that decides values of its own', () => {
     expect(await drive(log('request'))).toMatchObject({ verdict: 'conforms' });
   });
 
-  test('conforms if it wraps some requests in a batch', async () => {
+  test('conforms if it wraps some requests in a batch', { tags: 'long' }, async () => {
     const batching = log('decision', (_, request) => (request === 'x' ? request : [request]));
     expect(await drive(batching)).toMatchObject({ verdict: 'conforms' });
   });

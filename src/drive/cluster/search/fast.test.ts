@@ -37,23 +37,27 @@ describe('Fast Paxos clusters', () => {
     },
   );
 
-  it('do not pass if time runs out before the runs with a fourth node', async () => {
-    let hasFinishedFirstSuite = false;
-    const report = await driveClusterModule(fastNode('right'), 'late', {
-      nodes: 3,
-      schedules: 3,
-      runs: 3,
-      shard: { number: 1, shardCount: 1 },
-      progress: (text) => (hasFinishedFirstSuite ||= text.startsWith('3 of')),
-      isLate: (timeShare = 1) => hasFinishedFirstSuite && timeShare < 1,
-    });
-    expect(report).toMatchObject({
-      verdict: 'inconclusive',
-      requiredRuns: 3,
-      bounds: { nodes: 4 },
-    });
-    expect(report).not.toHaveProperty('tooLittleEvidence');
-  });
+  it(
+    'do not pass if time runs out before the runs with a fourth node',
+    { tags: 'long' },
+    async () => {
+      let hasFinishedFirstSuite = false;
+      const report = await driveClusterModule(fastNode('right'), 'late', {
+        nodes: 3,
+        schedules: 3,
+        runs: 3,
+        shard: { number: 1, shardCount: 1 },
+        progress: (text) => (hasFinishedFirstSuite ||= text.startsWith('3 of')),
+        isLate: (timeShare = 1) => hasFinishedFirstSuite && timeShare < 1,
+      });
+      expect(report).toMatchObject({
+        verdict: 'inconclusive',
+        requiredRuns: 3,
+        bounds: { nodes: 4 },
+      });
+      expect(report).not.toHaveProperty('tooLittleEvidence');
+    },
+  );
 
   it.each<[string, DriveClusterOptions]>([
     ['a whole search', {}],

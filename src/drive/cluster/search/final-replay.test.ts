@@ -103,7 +103,7 @@ describe('the recording of a failure', () => {
     expect(failure!.cited).toEqual([0, 2]);
   });
 
-  it('asks for a display state only once per step of a finding', async () => {
+  it('asks for a display state only once per step of a finding', { tags: 'long' }, async () => {
     const state = vi.fn(() => 0);
     const { findings, bounds } = await driveClusterModule(hastyNodes({ state }), 'hasty', {
       runs: 5,

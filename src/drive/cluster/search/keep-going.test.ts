@@ -197,7 +197,7 @@ describe('keepGoing', () => {
     expect(reached.simulatedRuns).toBeGreaterThan(40);
   });
 
-  test('keeps its findings if the adapter breaks the protocol', async () => {
+  test('keeps its findings if the adapter breaks the protocol', { tags: 'long' }, async () => {
     const { code, report } = await failureOf(logWith('commit', 'invalid-event'), {
       keepGoing: true,
     });
@@ -276,7 +276,7 @@ describe('known failures', () => {
     expect(report!.bounds.random!.runs).toBeLessThan(40);
   });
 
-  test('may be assertions', async () => {
+  test('may be assertions', { tags: 'long' }, async () => {
     const report = await drive(logWith('restart'), { knownFailures: ['assertion'] });
     expect(report).toMatchObject({ verdict: 'deviates', bounds: { random: { runs: 40 } } });
   });

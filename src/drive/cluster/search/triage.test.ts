@@ -158,12 +158,16 @@ describe('shrinking', () => {
     },
   );
 
-  test('cuts large pieces first, so that a few runs remove most of a schedule', async () => {
-    const { findings } = await examineLongRun(sequencer(), { shrinkRuns: 3 });
-    expect(findings[0]!.actions.length).toBeLessThanOrEqual(40);
-  });
+  test(
+    'cuts large pieces first, so that a few runs remove most of a schedule',
+    { tags: 'long' },
+    async () => {
+      const { findings } = await examineLongRun(sequencer(), { shrinkRuns: 3 });
+      expect(findings[0]!.actions.length).toBeLessThanOrEqual(40);
+    },
+  );
 
-  test('stays unsafe when a node fails in a shorter schedule', async () => {
+  test('stays unsafe when a node fails in a shorter schedule', { tags: 'long' }, async () => {
     let requestCount = 0;
     const stamp = (): number => {
       if (++requestCount > 2 * REQUEST_COUNT) throw new Error('out of order');

@@ -103,7 +103,7 @@ test.each([3, 5])(
   },
 );
 
-test('the ticks of a timeout do not each cost a trial', async () => {
+test('the ticks of a timeout do not each cost a trial', { tags: 'long' }, async () => {
   const { run, runCount } = await shrinkAnnouncements({ nodes: 5 });
   expect(runCount).toBeLessThan(run.actions.length);
 });

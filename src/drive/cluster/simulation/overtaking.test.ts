@@ -66,10 +66,14 @@ describe.each(DESIGNS)(
 
 const FORGETFUL: CallingDesign = { ...DESIGNS[0]!, impliedPromise: 'not saved' };
 
-it('restarts no node if crashes are disabled', async () => {
+it('restarts no node if crashes are disabled', { tags: 'long' }, async () => {
   expect(await findViolation(callingModule(FORGETFUL), { crashes: 0 })).toBeUndefined();
 });
 
-it.each([1, 2])('runs on %i nodes, which are too few for its roles', async (size) => {
-  expect(await findViolation(callingModule(FORGETFUL), { sizes: [size] })).toBeUndefined();
-});
+it.each([1, 2])(
+  'runs on %i nodes, which are too few for its roles',
+  { tags: 'long' },
+  async (size) => {
+    expect(await findViolation(callingModule(FORGETFUL), { sizes: [size] })).toBeUndefined();
+  },
+);

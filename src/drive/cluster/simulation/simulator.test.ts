@@ -183,7 +183,7 @@ describe.each([
     expect([...outcomes]).toEqual([true]);
   });
 
-  it('uses every kind of fault and both cluster sizes', async () => {
+  it('uses every kind of fault and both cluster sizes', { tags: 'long' }, async () => {
     const harness = await createHarness(chatteringNodes());
     const runs = await simulateRuns(harness);
     expect(new Set(runs.map(({ cluster }) => cluster.nodes.length))).toEqual(new Set([3, 5]));

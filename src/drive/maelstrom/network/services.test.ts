@@ -80,7 +80,7 @@ describe('seq-kv', () => {
     expect(new Set(values)).toEqual(new Set([1, 2]));
   });
 
-  it('shows each client a monotonic sequence of whole states', () => {
+  it('shows each client a monotonic sequence of whole states', { tags: 'long' }, () => {
     const { ask } = connect('seq-kv');
     const nextRandom = randomNumbers(1, 9);
     const states: Record<number, number>[] = [{}];

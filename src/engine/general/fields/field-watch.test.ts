@@ -144,7 +144,7 @@ describe.each(['verify', 'none', 'random'] as const)('missing fields (%s)', (mod
     expect(missingIn(variant)).toEqual([field]);
   });
 
-  it.each(CORRECT)('allows %s', (_, variant) => {
+  it.each(CORRECT)('allows %s', { tags: 'long' }, (_, variant) => {
     expect(missingIn(variant)).toEqual([]);
   });
 });

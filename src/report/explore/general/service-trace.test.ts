@@ -32,6 +32,7 @@ it.each(SERVICE_MUTANTS)(
 
 it.each(Array.from({ length: 30 }, (_, seed) => seed))(
   'check accepts a random run of the correct model (2 nodes, 5 slots, 4 requests, seed %i)',
+  { tags: 'long' },
   async (seed) => {
     const protocol = service({ nodes: 2, slots: 5, requests: 4 });
     const random = randomSequence(seed);

@@ -57,33 +57,43 @@ describe('eager checking of a growing trace', () => {
     },
   );
 
-  it('does work linear in the number of elections (A=3, 200 and 400 elections)', () => {
-    // Both selecting a slot and applying an event to it read the slot's state.
-    const stateOf = vi.spyOn(SlotPages.prototype, 'stateOf');
-    onTestFinished(() => stateOf.mockRestore());
-    const countStateReads = (elections: number): number => {
-      stateOf.mockClear();
-      const checker = new StreamingChecker(
-        logHeader('', ['prepare', 'promise', 'accept', 'accepted', 'decided']),
-        { reportsImmediately: true },
-      );
-      let line = 1;
-      const feed = (event: object): boolean => checker.feed(event as TraceEvent, ++line);
-      for (let slot = 0; slot < elections; slot++) {
-        const [ballot, value] = [slot + 1, `v${slot}`];
-        feed({ at: 'p1', kind: 'prepare', ballot });
-        for (const at of ['a1', 'a2', 'a3'])
-          feed({ at, kind: 'promise', ballot, floor: slot, votes: [] });
-        feed({ at: 'p1', kind: 'accept', ballot, slot, value });
-        for (const at of ['a1', 'a2', 'a3']) feed({ at, kind: 'accepted', ballot, slot, value });
-      }
-      feed({ at: 'a1', kind: 'accepted', ballot: elections, slot: elections - 1, value: 'wrong' });
-      expect([...checker.candidateViolations.values()]).toMatchObject([
-        { slot: elections - 1, line },
-      ]);
-      return stateOf.mock.calls.length;
-    };
-    // Quadratic work would give a ratio near 4.
-    expect(countStateReads(400) / countStateReads(200)).toBeCloseTo(2, 1);
-  });
+  it(
+    'does work linear in the number of elections (A=3, 200 and 400 elections)',
+    { tags: 'long' },
+    () => {
+      // Both selecting a slot and applying an event to it read the slot's state.
+      const stateOf = vi.spyOn(SlotPages.prototype, 'stateOf');
+      onTestFinished(() => stateOf.mockRestore());
+      const countStateReads = (elections: number): number => {
+        stateOf.mockClear();
+        const checker = new StreamingChecker(
+          logHeader('', ['prepare', 'promise', 'accept', 'accepted', 'decided']),
+          { reportsImmediately: true },
+        );
+        let line = 1;
+        const feed = (event: object): boolean => checker.feed(event as TraceEvent, ++line);
+        for (let slot = 0; slot < elections; slot++) {
+          const [ballot, value] = [slot + 1, `v${slot}`];
+          feed({ at: 'p1', kind: 'prepare', ballot });
+          for (const at of ['a1', 'a2', 'a3'])
+            feed({ at, kind: 'promise', ballot, floor: slot, votes: [] });
+          feed({ at: 'p1', kind: 'accept', ballot, slot, value });
+          for (const at of ['a1', 'a2', 'a3']) feed({ at, kind: 'accepted', ballot, slot, value });
+        }
+        feed({
+          at: 'a1',
+          kind: 'accepted',
+          ballot: elections,
+          slot: elections - 1,
+          value: 'wrong',
+        });
+        expect([...checker.candidateViolations.values()]).toMatchObject([
+          { slot: elections - 1, line },
+        ]);
+        return stateOf.mock.calls.length;
+      };
+      // Quadratic work would give a ratio near 4.
+      expect(countStateReads(400) / countStateReads(200)).toBeCloseTo(2, 1);
+    },
+  );
 });

@@ -29,7 +29,7 @@ describe.each(['entry', 'history'] as const)('under the stamp %s', (stamp) => {
       expect(outcome).toContain('chosen-has-votes n2');
   });
 
-  it('a follower recovers only entries that the leader proposed', () => {
+  it('a follower recovers only entries that the leader proposed', { tags: 'long' }, () => {
     expect(outcomesAfter('n1 accepted 2 1; n1 restart log=[[2,3]]')).toEqual(CONFORMS);
     const outcomes = outcomesAfter(`
       n1 accepted 2 1; n1 restart log=[[2,5]]

@@ -34,6 +34,7 @@ describe.each([
     [3, 2, 2, 3_921],
   ])(
     "Paxos has Stateright's state count (A=%d B=%d V=%d)",
+    { tags: 'long' },
     (acceptors, ballots, values, states) => {
       expect(explorePaxos(acceptors, ballots, values)).toMatchObject({
         verdict: 'conforms',
