@@ -10,7 +10,8 @@ import { countAssertions } from './solver.js';
 export class SolverMissing extends Error {
   override readonly name = 'SolverMissing';
   readonly hint =
-    'Run "npm install z3-solver" (35 MB), or use --smt2 to write the obligations for another solver.';
+    'Run "npm install z3-solver" (35 MB), or "npm run setup" in a clone of paxcheck. ' +
+    'Or use --smt2 to write the obligations for another solver.';
   constructor() {
     super('Z3 is not installed, so nothing was proved.');
   }
