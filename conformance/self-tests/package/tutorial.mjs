@@ -39,7 +39,7 @@ async function checkViewer({ args, schedule }) {
   const server = spawn(process.execPath, [paxcheck, ...args], { cwd, env: { PATH: cwd } });
   try {
     const [output] = await once(server.stdout, 'data');
-    const response = await fetch(/http:\/\/\S+/.exec(output)[0]);
+    const response = await globalThis.fetch(/http:\/\/\S+/.exec(output)[0]);
     assert.match(await response.text(), /lastBallot/, "The page must have the nodes' states.");
   } finally {
     server.kill();
