@@ -52,9 +52,14 @@ const OWN_FOLDERS = ['model', 'src', 'conformance'].map((name) =>
 /** @type {{ tsNode?: Compiler, swc?: Compiler }} */
 const compilers = {};
 
-/** @type {(path: string) => Compiler} */
+/**
+ * ts-node would compile a file in node_modules, such as a shipped example, to CommonJS.
+ * @type {(path: string) => Compiler}
+ */
 export const compilerFor = (path) =>
-  hasTsNode && !OWN_FOLDERS.some((folder) => path.startsWith(folder))
+  hasTsNode &&
+  !/[\\/]node_modules[\\/]/.test(path) &&
+  !OWN_FOLDERS.some((folder) => path.startsWith(folder))
     ? (compilers.tsNode ??= createTsNodeCompiler())
     : (compilers.swc ??= createSwcCompiler());
 

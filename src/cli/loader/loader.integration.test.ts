@@ -117,6 +117,14 @@ describe('the TypeScript loader of a checkout', () => {
       1,
     ]));
 
+  it('compiles a file in node_modules as an ES module too', () =>
+    expect(
+      runProject({
+        'main.ts': "import { answer } from './node_modules/a/b.ts'; console.log(answer);",
+        'node_modules/a/b.ts': 'export const answer: number = 42;',
+      }),
+    ).toEqual(['42\n', '', 0]));
+
   it('leaves stack traces to Node, which shows the lines of the source', () =>
     expect(
       runProject({

@@ -42,7 +42,6 @@ const MAX_VERDICT_EXIT_CODE = 2;
 const folder = mkdtempSync(join(tmpdir(), 'paxcheck-docs-'));
 const examples = `${folder}/node_modules/paxcheck/docs/examples`;
 cpSync(`${root}docs/examples`, examples, { recursive: true });
-cpSync(`${root}package.json`, `${folder}/node_modules/paxcheck/package.json`);
 cpSync(`${root}conformance/adapters`, `${folder}/node_modules/paxcheck/conformance/adapters`, {
   recursive: true,
   filter: (path) => !/[\\/](?:node_modules|build)$/.test(path),
