@@ -7,6 +7,7 @@ import type { Finding } from '../../../check/rules/finding.js';
 import { describeCheck } from '../../../report/check/check-report.js';
 import type { ResultWithAudience } from '../../../report/check/remedies.js';
 import { summarizeTrace } from '../../../report/check/summary.js';
+import type { Trace } from '../../../trace/trace.js';
 import type { TraceEvent } from '../../../trace/wire/wire.js';
 import { decideVerdict } from '../../verdict.js';
 import type { ClusterHarness } from '../harness.js';
@@ -155,11 +156,7 @@ export function buildFinding(
     result.findings[0]!;
   const { rule, severity, line, at, expected, got, because } = primaryFinding;
   const first = result.findings.find((finding) => finding.rule === cause);
-  const adapterResult: ResultWithAudience = {
-    ...result,
-    trace: { ...result.trace, citesEvents: true },
-    isFromAdapter: true,
-  };
+  const adapterResult = forAdapter(result);
   return {
     ...commonFields,
     rule,
@@ -184,6 +181,17 @@ export function buildFinding(
     verboseCheck: describeCheck(adapterResult, { verbose: true, verboseEvidence: false }),
   };
 }
+
+const citingEvents = (trace: Trace): Trace => ({ ...trace, citesEvents: true });
+
+const forAdapter = (result: CheckResult): ResultWithAudience => ({
+  ...result,
+  isFromAdapter: true,
+  trace: citingEvents(result.trace),
+  ...(result.slots && {
+    slots: new Map([...result.slots].map(([slot, trace]) => [slot, citingEvents(trace)])),
+  }),
+});
 
 const eventsCitedBy = (result: CheckResult): number[] =>
   summarizeTrace(result, false).blocks.flatMap((block) =>
