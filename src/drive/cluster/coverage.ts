@@ -6,7 +6,7 @@ import type { DrivenCluster } from './cluster.js';
 import { RequestEntries } from './request-entries.js';
 import type { RequiredKinds } from './required-kinds.js';
 import { describeUnreportedKinds, mergeRequiredKinds, requiredKindsOf } from './required-kinds.js';
-import type { NodeAction } from '../../report/schedule/schedule.js';
+import { ACTIONS } from '../../report/schedule/actions.js';
 
 type Counts = Readonly<Record<string, number>>;
 
@@ -132,13 +132,6 @@ export const mergeCoverage = (a: ClusterCoverage, b: ClusterCoverage): ClusterCo
   livenessChecks: a.livenessChecks + b.livenessChecks,
 });
 
-const FAULT_BY_ACTION: Readonly<Partial<Record<NodeAction['do'], string>>> = {
-  drop: 'drops',
-  duplicate: 'duplicates',
-  crash: 'crashes',
-  partition: 'partitions',
-};
-
 /** A run must complete one in so many of its distinct requests to count as evidence. */
 const REQUESTS_PER_COMPLETION = 10;
 
@@ -229,9 +222,8 @@ export function coverageOfRun(cluster: DrivenCluster): ClusterCoverage {
   const faults: Record<string, number> = {};
   let restarts = 0;
   for (const { do: kind } of performedActions) {
-    if (kind === 'deliver' || kind === 'fire' || kind === 'propose') continue;
-    const fault = FAULT_BY_ACTION[kind];
-    if (fault !== undefined) faults[fault] = (faults[fault] ?? 0) + 1;
+    const fault = ACTIONS[kind].countedAs;
+    if (fault !== null) faults[fault] = (faults[fault] ?? 0) + 1;
     if (kind === 'restart') restarts++;
   }
   const completed = Math.max(

@@ -10,7 +10,7 @@ import type { TraceEvent } from '../../trace/wire/wire.js';
 import type { ClientRequest } from '../../trace/client-request.js';
 import type { DrivenCluster } from './cluster.js';
 import { MAX_MESSAGES_IN_FLIGHT } from './cluster.js';
-import type { InFlightMessage } from './network.js';
+import type { InFlightMessage } from './in-flight.js';
 import { RequestProgress } from './request-progress.js';
 import type { PendingTimer } from './timers.js';
 import type { StopCondition } from './trace-recorder.js';

@@ -1,8 +1,8 @@
 /** Formats the actions of a schedule and their messages. */
 import { stringifyExactJson } from '../../base/exact-json.js';
 import { isObject } from '../../base/objects.js';
-import { formatClientRequest } from '../../trace/client-request.js';
 import { truncateText } from '../text/lines.js';
+import { kindOfAction } from './actions.js';
 import type { Envelope, NodeAction } from './schedule.js';
 
 /** Only bulk data, such as a snapshot, should reach this limit. */
@@ -57,15 +57,6 @@ function withoutEmptyFields(value: unknown): unknown {
   return Object.fromEntries(kept.map(([name, field]) => [name, withoutEmptyFields(field)]));
 }
 
-function formatFaultsEnd(down: readonly string[] = []): string {
-  if (down.length === 0) return 'all faults end';
-  const subject =
-    down.length === 1
-      ? `${down[0]} stays`
-      : `${down.slice(0, -1).join(', ')} and ${down.at(-1)} stay`;
-  return `${subject} unreachable, all other faults end`;
-}
-
 /** Formats an action, for example `deliver n1 -> n2: {"kind":"prepare"}`. */
 export const formatNodeAction = (action: NodeAction): string => formatAction(action, false);
 
@@ -75,23 +66,8 @@ export const formatWholeAction = (action: NodeAction): string => formatAction(ac
 function formatAction(action: NodeAction, isWhole: boolean): string {
   const format = (value: unknown): string =>
     truncateText(stringifyExactJson(value), isWhole ? Infinity : MAX_VALUE_CHARS);
-  switch (action.do) {
-    case 'propose':
-      return `${formatClientRequest(action, format)} at ${action.node}`;
-    case 'deliver':
-    case 'drop':
-    case 'duplicate':
-      return `${action.do} ${action.from} -> ${action.to}: ${format(isWhole ? action.message : shortenMessage(action))}`;
-    case 'fire':
-      return `fire timer ${format(action.timer)} of ${action.node}`;
-    case 'crash':
-    case 'restart':
-      return `${action.do} ${action.node}`;
-    case 'partition':
-      return `partition ${action.groups.map((group) => `{${group.join(', ')}}`).join(' | ')}`;
-    case 'heal':
-      return 'heal the partition';
-    case 'quiet':
-      return `liveness check: ${formatFaultsEnd(action.down)}, and a client sends new requests, first to ${action.node}`;
-  }
+  return kindOfAction(action).text(action, {
+    value: format,
+    message: (envelope) => format(isWhole ? envelope.message : shortenMessage(envelope)),
+  });
 }

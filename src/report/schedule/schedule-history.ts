@@ -1,15 +1,14 @@
 /** Follows the nodes and messages of a schedule from step to step. */
 import { literalOf } from '../../../model/nodes/text.js';
+import type { NodeFaults } from './actions.js';
+import { kindOfAction } from './actions.js';
 import type { Envelope, NodeAction, RecordedStep, Schedule } from './schedule.js';
 import { actingNode, nodeIds } from './schedule.js';
 import type { TraceEvent } from '../../trace/wire/wire.js';
 
-export interface NodeStatus {
+export interface NodeStatus extends NodeFaults {
   readonly state?: unknown;
   readonly lastEvent?: TraceEvent;
-  readonly isDown?: boolean;
-  /** The nodes that a partition separates from this one. */
-  readonly cutOffFrom?: readonly string[];
 }
 
 /** The numbers of the steps that put a message in flight. */
@@ -35,7 +34,7 @@ export interface Moment {
 }
 
 export const hasMessage = (action: NodeAction): action is Extract<NodeAction, Envelope> =>
-  ['deliver', 'drop', 'duplicate'].includes(action.do);
+  'message' in kindOfAction(action).fields;
 
 const keyOf = ({ from, to, message }: Envelope): string => literalOf([from, to, message]);
 
@@ -76,7 +75,7 @@ export function historyOf({
       const lastEvent = events.filter(({ event }) => event.at === id).at(-1)?.event;
       return {
         ...previous?.nodes.get(id),
-        ...(action && faultsAfter(action, id, ids)),
+        ...(action && kindOfAction(action).faults(action, id, ids)),
         ...(state !== undefined && { state }),
         ...(lastEvent && { lastEvent }),
       };
@@ -96,22 +95,4 @@ export function historyOf({
     addMoment([{ ...(node !== null && { node }), ...steps[index] }], action);
   }
   return history;
-}
-
-function faultsAfter(action: NodeAction, node: string, nodes: readonly string[]): NodeStatus {
-  switch (action.do) {
-    case 'crash':
-    case 'restart':
-      return action.node === node ? { isDown: action.do === 'crash' } : {};
-    case 'partition': {
-      const groupOf = (id: string) => action.groups.find((group) => group.includes(id));
-      return { cutOffFrom: nodes.filter((other) => groupOf(other) !== groupOf(node)) };
-    }
-    case 'heal':
-      return { cutOffFrom: [] };
-    case 'quiet':
-      return { cutOffFrom: [], isDown: action.down?.includes(node) === true };
-    default:
-      return {};
-  }
 }

@@ -1,6 +1,7 @@
 /** Prepares a cluster's schedule for display, with whatever it has recorded. */
 import { plural } from '../../base/base.js';
-import type { Envelope, NodeAction, Schedule } from '../../report/schedule/schedule.js';
+import { kindOfAction } from '../../report/schedule/actions.js';
+import type { Envelope, Schedule } from '../../report/schedule/schedule.js';
 import { actingNode, nodeIds } from '../../report/schedule/schedule.js';
 import { truncateText } from '../../report/text/lines.js';
 import type { TraceHeader } from '../../trace/wire/wire.js';
@@ -8,7 +9,7 @@ import type { Scene, SceneFact, SceneMessage } from '../cluster/scene.js';
 import { messageKeyOf } from '../cluster/scene.js';
 import type { StepDescription, StepList } from '../playback/general-steps.js';
 import { PLAIN_ROW, plainTimeline } from '../playback/general-steps.js';
-import type { GlyphShape, PlaybackRow } from '../playback/playback.js';
+import type { PlaybackRow } from '../playback/playback.js';
 import type { LoadedTrace } from '../playback/trace-file.js';
 import type { GeneralRun, RunBallots } from '../views/general-run.js';
 import type { Moment, NodeStatus } from '../../report/schedule/schedule-history.js';
@@ -20,19 +21,6 @@ interface ScheduleRun extends Schedule {
   readonly history: readonly Moment[];
   readonly header: TraceHeader | undefined;
 }
-
-const SHAPE_BY_ACTION: Readonly<Record<NodeAction['do'], GlyphShape>> = {
-  propose: 'request',
-  deliver: 'other',
-  drop: 'loss',
-  duplicate: 'copy',
-  fire: 'timer',
-  crash: 'crash',
-  restart: 'restart',
-  partition: 'network',
-  heal: 'network',
-  quiet: 'network',
-};
 
 const MAX_FACT_CHARS = 400;
 
@@ -97,7 +85,7 @@ function rowOf(run: ScheduleRun, index: number): PlaybackRow {
     actionText: actionText(action, messageText),
     resultText,
     sentence: [actionText(action, messageName), resultText].filter(Boolean).join('; '),
-    shape: SHAPE_BY_ACTION[action.do],
+    shape: kindOfAction(action).shape,
     laneIndex: laneOf(actingNode(action)),
     violations: failure?.step === index ? [failure.rule] : [],
     isCited: failure?.cited.includes(index) === true,

@@ -1,6 +1,7 @@
 /** Lists what the nodes answered in each step of a finished run. */
 import type { Finding } from '../../../check/rules/finding.js';
 import type { DrivenCluster } from '../cluster.js';
+import { kindOfAction } from '../../../report/schedule/actions.js';
 import type { NodeAction, RecordedStep } from '../../../report/schedule/schedule.js';
 import { actingNode } from '../../../report/schedule/schedule.js';
 
@@ -42,7 +43,11 @@ export function stepsOf(cluster: DrivenCluster, actions: readonly NodeAction[]):
   const performedSteps = performedActions.map((action, index) => {
     const node = actingNode(action);
     if (node === null) return {};
-    return toStep(node, action.do === 'crash' ? {} : answers[answerIndex++], eventsByStep[index]);
+    return toStep(
+      node,
+      kindOfAction(action).role === 'input' ? answers[answerIndex++] : {},
+      eventsByStep[index],
+    );
   });
 
   let position = 0;

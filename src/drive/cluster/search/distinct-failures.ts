@@ -1,6 +1,7 @@
 /** Tells failures apart, so that a search that continues after one reports each only once. */
 import type { ClusterRun } from '../harness.js';
 import { ASSERTION, signatureOf } from '../node-failure.js';
+import { kindOfAction } from '../../../report/schedule/actions.js';
 import type { NodeAction } from '../../../report/schedule/schedule.js';
 import { kindOf } from '../shrink/message-format.js';
 import type { Failure } from './failures.js';
@@ -70,16 +71,8 @@ export function describeStall(actions: readonly NodeAction[]): string {
 }
 
 export function triggerOf(action: NodeAction | undefined): string {
-  switch (action?.do) {
-    case 'deliver':
-      return kindOf(action.message) ?? 'message';
-    case 'fire':
-      return 'timer';
-    case 'propose':
-      return 'request';
-    case 'quiet':
-      return action.down === undefined ? 'liveness check' : 'liveness check with nodes down';
-    default:
-      return action?.do ?? 'start';
-  }
+  if (action === undefined) return 'start';
+  const { noun } = kindOfAction(action);
+  if (action.do === 'deliver') return kindOf(action.message) ?? noun;
+  return 'down' in action ? `${noun} with nodes down` : noun;
 }

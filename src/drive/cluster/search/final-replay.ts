@@ -115,7 +115,8 @@ class FinalReplay {
         await this.observe(null);
         break;
       }
-      await this.observe(action.do === 'crash' ? null : actingNode(action));
+      const node = actingNode(action);
+      await this.observe(cluster.crashedNodes.has(node ?? '') ? null : node);
     }
     const repeated = stepsOf(cluster, cluster.performedActions);
     const repeatedSteps = [...repeated.start, ...repeated.steps];

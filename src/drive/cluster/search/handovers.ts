@@ -8,7 +8,8 @@ import { clientValueAt } from '../options.js';
 import { quorumsFor } from '../trace-recorder.js';
 import { Elections } from '../simulation/elections.js';
 import { RandomChoices } from '../../../base/random-choices.js';
-import { ALL_WAVES, NO_FAULTS, WaveNetwork } from '../simulation/waves.js';
+import { Network } from '../simulation/network.js';
+import { ALL_WAVES, Waves } from '../simulation/waves.js';
 
 interface ScriptedLeadership {
   /** The candidate and the other node that elects it. */
@@ -62,22 +63,20 @@ export async function runHandover(
 ): Promise<ClusterRun> {
   const cluster = await harness.createCluster();
   const random = new RandomChoices(harness.options.seed, 0);
-  const isOver = (): boolean =>
-    cluster.recorder.shouldStop('consensus') || network.stepCount >= MAX_STEPS;
+  const network = new Network(cluster, random, () => cluster.recorder.shouldStop('consensus'));
+  network.maxSteps = MAX_STEPS;
+  const policy = new Waves(network);
   let unsentValues: unknown[] = [];
   let hasCompleted = false;
-  const network: WaveNetwork = new WaveNetwork(cluster, NO_FAULTS, random, isOver, (step) => {
-    elections.observe(step);
-    hasCompleted ||= network.hasCompleted(step);
-  });
+  network.onStep((step) => (hasCompleted ||= network.hasCompleted(step)));
   const sendRequestTo = async (node: string): Promise<void> => {
     for (const value of unsentValues.splice(0))
       await network.perform({ do: 'propose', node, value });
   };
-  const elections = new Elections(network, { sendRequestTo }, NO_FAULTS, random);
+  const elections = new Elections(policy, { sendRequestTo });
   const spread = (group: readonly string[], waves: number): Promise<void> => {
     hasCompleted = false;
-    return network.spread(group, waves, () => hasCompleted);
+    return policy.spread(group, waves, () => hasCompleted);
   };
 
   for (const { electors, value, waves, endsWithRestart } of script) {
@@ -86,13 +85,13 @@ export async function runHandover(
     await sendRequestTo(leader);
     await spread(electors, waves);
     if (endsWithRestart) await network.reboot(COMMON_NODE);
-    network.endLeadership(leader);
+    policy.endLeadership(leader);
   }
   for (const { electors } of script) {
-    network.resumeLeadership(electors[0]!);
+    policy.resumeLeadership(electors[0]!);
     await spread(electors, ALL_WAVES);
   }
   cluster.listener = undefined;
-  if (!isOver()) await cluster.deliverOldest(harness.options.actions);
+  if (!network.isOver()) await cluster.deliverOldest(harness.options.actions);
   return harness.finishRun(cluster, null);
 }

@@ -4,6 +4,7 @@
  * that follows its success.
  */
 import { RandomChoices } from '../../../base/random-choices.js';
+import { kindOfAction } from '../../../report/schedule/actions.js';
 import type { NodeAction } from '../../../report/schedule/schedule.js';
 import { actingNode } from '../../../report/schedule/schedule.js';
 import type { Matching, Step } from './adapted-run.js';
@@ -13,9 +14,9 @@ import { kindOf, slotOf, timerKindOf } from './message-format.js';
 type Group = (steps: readonly Step[], sample: NodeAction) => readonly Step[];
 
 const ofKind =
-  (...kinds: NodeAction['do'][]): Group =>
+  (kind: NodeAction['do']): Group =>
   (steps) =>
-    steps.filter(({ action }) => kinds.includes(action.do));
+    steps.filter(({ action }) => action.do === kind);
 
 const withSame =
   (keyOf: (action: NodeAction) => unknown): Group =>
@@ -84,7 +85,7 @@ const RENUMBERING_GROUPS: readonly Group[] = [(steps) => steps.slice(0, -1), ofK
 const GROUPS: readonly Group[] = [
   ...RENUMBERING_GROUPS,
   ofKind('fire'),
-  ofKind('crash', 'duplicate'),
+  (steps) => steps.filter(({ action }) => kindOfAction(action).role === 'fault'),
   deadEnds('deliver'),
   deadEnds('fire'),
   deadEnds('propose'),

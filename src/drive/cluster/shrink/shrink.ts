@@ -9,6 +9,7 @@
 import type { Finding } from '../../../check/rules/finding.js';
 import { DriverError } from '../../adapter/error.js';
 import type { ClusterHarness, ClusterRun } from '../harness.js';
+import { kindOfAction } from '../../../report/schedule/actions.js';
 import { actingNode } from '../../../report/schedule/schedule.js';
 import type { StopCondition } from '../trace-recorder.js';
 import type { Matching, Step } from './adapted-run.js';
@@ -80,8 +81,7 @@ const SHORT_SCHEDULE_STEPS = 50;
 /** The failed cuts in a row after which other ways of shrinking get their turn. */
 const FIRST_PATIENCE = 30;
 
-const isNetworkFault = ({ action }: Step): boolean =>
-  ['drop', 'partition', 'heal'].includes(action.do);
+const isNetworkFault = ({ action }: Step): boolean => kindOfAction(action).role === 'loss';
 
 /** A stuck run always keeps its liveness phase. */
 const without = (steps: readonly Step[], isRemoved: (step: Step) => boolean): Step[] =>

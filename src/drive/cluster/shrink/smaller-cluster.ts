@@ -1,4 +1,5 @@
 /** Moves a schedule to a cluster with fewer nodes. */
+import { fieldsOf } from '../../../report/schedule/actions.js';
 import type { NodeAction } from '../../../report/schedule/schedule.js';
 import { nodeIds } from '../../../report/schedule/schedule.js';
 import type { Step } from './adapted-run.js';
@@ -14,13 +15,11 @@ function subsetsOf(nodes: readonly string[], size: number): string[][] {
 }
 
 function renameAction(action: NodeAction, names: Renaming): NodeAction | null {
-  if ('message' in action) {
-    const [from, to] = [names.get(action.from), names.get(action.to)];
-    return from === undefined || to === undefined ? null : { ...action, from, to };
-  }
-  if (!('node' in action) || action.do === 'quiet') return null;
-  const node = names.get(action.node);
-  return node === undefined ? null : { ...action, node };
+  const renamed: Record<string, unknown> = { ...action };
+  const nodeFields = fieldsOf(action).flatMap(([name, type]) => (type === 'node' ? [name] : []));
+  for (const name of nodeFields) renamed[name] = names.get(renamed[name] as string);
+  const isKept = nodeFields.length > 0 && nodeFields.every((name) => renamed[name] !== undefined);
+  return isKept && action.do !== 'quiet' ? (renamed as NodeAction) : null;
 }
 
 export const renameNodes = (steps: readonly Step[], names: Renaming): Step[] =>

@@ -1,13 +1,12 @@
 /**
  * Waves for the bugs that need one old message, or one restart, at one moment. Uniform choices spend
- * nearly all faults on the commonest messages and steps, so this network chooses by shape instead.
+ * nearly all faults on the commonest messages and steps, so this policy chooses by shape instead.
  */
-import type { RandomChoices } from '../../../base/random-choices.js';
-import type { DrivenCluster, InFlightMessage } from '../cluster.js';
+import type { InFlightMessage } from '../cluster.js';
 import type { LeadershipSettings } from './leadership-settings.js';
 import { shapeOf } from './message-shape.js';
-import type { NodeStep } from './stepper.js';
-import { WaveNetwork } from './waves.js';
+import type { Network, NodeStep } from './network.js';
+import { Waves } from './waves.js';
 
 /** Without duplicates, a held message is missing from its wave, so fewer are held. */
 const UNCOPIED_SHARE = 0.1;
@@ -25,14 +24,12 @@ function noteRarity(counts: Map<string, number>, key: string): number {
   return 1 / count;
 }
 
-export class AimedWaveNetwork extends WaveNetwork {
+export class AimedWaves extends Waves {
   private readonly shapes = new Map<unknown, string>();
   private readonly stepCountsInRun = new Map<string, number>();
   /** These two start anew with each leadership. */
   private readonly stepCountsAtNodes = new Map<string, number>();
   private readonly messageCountsOnLinks = new Map<string, number>();
-  /** The shape of the last message that the current step has sent. */
-  private sentShape = '';
   /** The late replies whose recipient has begun another election since. */
   private readonly outdatedReplies = new Set<InFlightMessage>();
   /** A held message of a FIFO link, behind which the link's other messages wait. */
@@ -41,14 +38,11 @@ export class AimedWaveNetwork extends WaveNetwork {
   private readonly nodesInNewRole = new Set<string>();
 
   constructor(
-    cluster: DrivenCluster,
+    network: Network,
     private readonly aim: LeadershipSettings,
-    random: RandomChoices,
-    isOver: () => boolean,
-    observe: (step: NodeStep) => void,
-    private readonly mayCrash: () => boolean,
   ) {
-    super(cluster, aim, random, isOver, observe);
+    super(network, aim);
+    network.onStep((step) => this.observe(step));
   }
 
   override async deliverWave(
@@ -84,34 +78,17 @@ export class AimedWaveNetwork extends WaveNetwork {
     return super.timeOut(node, which);
   }
 
-  protected override send(message: InFlightMessage): void {
-    super.send(message);
-    this.sentShape = this.cachedShapeOf(message);
-  }
-
-  protected override deliver(message: InFlightMessage): Promise<void> | undefined {
-    // The network's own copies pass through `send` too.
-    this.sentShape = '';
-    if (this.isBlocked(message)) this.blocker = undefined;
-    return super.deliver(message);
-  }
-
   /** Roles are not reported, but a node in a new role does what it has not done in this leadership. */
-  protected override endStep(
-    node: string,
-    input: NodeStep['input'],
-    firstEventIndex: number,
-  ): void {
-    super.endStep(node, input, firstEventIndex);
+  private observe({ node, input, received, sent, firstEventIndex }: NodeStep): void {
+    if (received && this.isBlocked(received)) this.blocker = undefined;
     const { random, aim } = this;
     if (aim.roleChangeRate + aim.rareRestartRate === 0) return;
     const kinds = new Set(
-      this.cluster.recorder.events.slice(firstEventIndex).map(({ kind }) => kind),
+      this.network.cluster.recorder.events.slice(firstEventIndex).map(({ kind }) => kind),
     );
-    const shape = `${input} ${[...kinds].join()} ${this.sentShape}`;
-    const isSilent = kinds.size === 0 && this.sentShape === '';
-    this.sentShape = '';
-    if (isSilent) return;
+    const sentShape = sent.length === 0 ? '' : this.cachedShapeOf(sent.at(-1)!);
+    if (kinds.size === 0 && sentShape === '') return;
+    const shape = `${input} ${[...kinds].join()} ${sentShape}`;
     if (noteRarity(this.stepCountsAtNodes, node + shape) === 1 && random.chance(aim.roleChangeRate))
       this.nodesInNewRole.add(node);
     if (input === 'restart' || input === 'propose') return;
@@ -124,15 +101,16 @@ export class AimedWaveNetwork extends WaveNetwork {
   }
 
   protected override async arriveInWave(message: InFlightMessage): Promise<void> {
-    if (this.isBlocked(message)) return void this.heldMessages.push(message);
+    if (this.isBlocked(message)) return this.network.hold(message);
     const key = `${message.from} ${message.to} ${this.cachedShapeOf(message)}`;
     const rate = this.aim.stragglerRate * noteRarity(this.messageCountsOnLinks, key);
-    const isFifo = this.cluster.links.fifo === true;
-    const mayHold = !isFifo || (this.blocker === undefined && message.to === this.leaders[0]);
+    const isFifo = this.network.cluster.links.fifo === true;
+    const mayHold =
+      !isFifo || (this.blocker === undefined && message.to === this.network.leaders[0]);
     if (mayHold && this.random.chance(this.canKeepCopies ? rate : rate * UNCOPIED_SHARE)) {
       if (isFifo) this.blocker = message;
       const copy = this.copyOf(message);
-      this.heldMessages.push(copy ?? message);
+      this.network.hold(copy ?? message);
       if (copy === undefined) return;
     }
     await super.arriveInWave(message);
@@ -158,8 +136,8 @@ export class AimedWaveNetwork extends WaveNetwork {
     const [restarting, changed] = [[...nodesToRestart], [...nodesInNewRole]];
     nodesToRestart.clear();
     for (const node of restarting) {
-      if (!this.mayCrash()) break;
-      await this.reboot(node);
+      if (!this.network.mayCrash()) break;
+      await this.network.reboot(node);
       await this.deliverShapes(node, SHAPES_AFTER_RESTART);
     }
     for (const node of changed) await this.deliverShapes(node, 1);
@@ -195,24 +173,21 @@ export class AimedWaveNetwork extends WaveNetwork {
     for (const message of lastBySender.values()) {
       const copy = this.copyOf(message);
       messages.splice(messages.indexOf(message), 1, ...(copy === undefined ? [] : [copy]));
-      this.faultCounts.delays++;
-      await this.arrive(message, false);
+      await this.deliverLate([message]);
     }
   }
 
   /** On a FIFO link, a copy would be lost as soon as the next message arrived. */
   private get canKeepCopies(): boolean {
-    return this.cluster.links.once !== true && this.cluster.links.fifo !== true;
+    return this.network.cluster.links.once !== true && this.network.cluster.links.fifo !== true;
   }
 
   private copyOf(message: InFlightMessage): InFlightMessage | undefined {
-    if (!this.canKeepCopies || this.isOver()) return undefined;
-    void this.cluster.applyToMessage('duplicate', message);
-    return this.nextWave.pop();
+    return this.canKeepCopies ? this.network.copy(message) : undefined;
   }
 
   private shapesIn(messages: readonly InFlightMessage[]): string[] {
-    const inFlight = messages.filter((message) => !this.droppedMessages.has(message));
+    const inFlight = messages.filter((message) => !this.network.droppedMessages.has(message));
     return [...new Set(inFlight.map((message) => this.cachedShapeOf(message)))];
   }
 

@@ -3,8 +3,7 @@ import type { ClientRequest } from '../../../trace/client-request.js';
 import type { ClusterHarness } from '../harness.js';
 import { clientValueAt } from '../options.js';
 import { wantsReads } from '../request-ids.js';
-import type { NodeStep, Stepper } from './stepper.js';
-import type { RandomChoices } from '../../../base/random-choices.js';
+import type { Network, NodeStep } from './network.js';
 import type { RunSettings } from './swarm.js';
 
 /** The probability that a request repeats a recent value, as a client does when it retries. */
@@ -14,6 +13,11 @@ const ANSWER_KINDS: ReadonlySet<string> = new Set(['returned', 'unknown', 'faile
 
 const UPDATE_CHOICES = ['write', 'write', 'compare-and-set'] as const;
 
+export type ClientSettings = Pick<
+  RunSettings,
+  'leaderAffinity' | 'readShare' | 'clientsPerNode' | 'patienceSteps'
+>;
+
 export class Clients {
   /** The steps in which the unanswered register operations began, oldest first. */
   private readonly openOperationsByNode = new Map<string, number[]>();
@@ -21,48 +25,47 @@ export class Clients {
 
   constructor(
     private readonly harness: ClusterHarness,
-    private readonly environment: Stepper,
-    private readonly settings: Pick<
-      RunSettings,
-      'leaderAffinity' | 'readShare' | 'clientsPerNode' | 'patienceSteps'
-    >,
-    private readonly random: RandomChoices,
+    private readonly network: Network,
+    private readonly settings: ClientSettings,
     private readonly limits: { readonly proposals: number; readonly values: number },
-  ) {}
+    private readonly random = network.random,
+  ) {
+    network.onStep((step) => this.observe(step));
+  }
 
-  observe({ node, input, firstEventIndex }: NodeStep): void {
+  private observe({ node, input, firstEventIndex }: NodeStep): void {
     const openOperations = this.openOperationsByNode.get(node);
     if (openOperations === undefined) return;
     if (input === 'restart') openOperations.length = 0;
-    const { events } = this.environment.cluster.recorder;
+    const { events } = this.network.cluster.recorder;
     for (let index = firstEventIndex; index < events.length; index++)
       if (ANSWER_KINDS.has(events[index]!.kind)) openOperations.shift();
   }
 
   /** Sends one request. Returns false if the chosen node cannot take one now. */
   sendRequest(): Promise<boolean> {
-    const { environment, random, settings } = this;
-    const leaders = environment.leaders.filter((node) => this.canTakeRequest(node));
+    const { network, random, settings } = this;
+    const leaders = network.leaders.filter((node) => this.canTakeRequest(node));
     const prefersLeader = leaders.length > 0 && random.chance(settings.leaderAffinity);
-    return this.sendRequestTo(random.pick(prefersLeader ? leaders : environment.cluster.nodes));
+    return this.sendRequestTo(random.pick(prefersLeader ? leaders : network.cluster.nodes));
   }
 
   /** Sends one request. Returns false if no node can take one. */
   async sendRequestAnywhere(): Promise<boolean> {
-    const nodes = this.environment.cluster.nodes.filter((node) => this.canTakeRequest(node));
+    const nodes = this.network.cluster.nodes.filter((node) => this.canTakeRequest(node));
     return nodes.length > 0 && this.sendRequestTo(this.random.pick(nodes));
   }
 
   async sendRequestTo(node: string): Promise<boolean> {
-    const { environment } = this;
+    const { network } = this;
     if (!this.canTakeRequest(node)) return false;
     const request = this.nextRequest();
     if (request.does !== undefined)
       this.openOperationsByNode.set(node, [
         ...(this.openOperationsByNode.get(node) ?? []),
-        environment.stepCount,
+        network.stepCount,
       ]);
-    await environment.perform({ do: 'propose', node, ...request });
+    await network.perform({ do: 'propose', node, ...request });
     if (wantsReads(this.harness.hosts.hello)) await this.sendReads();
     return true;
   }
@@ -78,16 +81,15 @@ export class Clients {
    * one, because a stale answer comes from a node that is no longer the leader, or only just.
    */
   private async sendReads(): Promise<void> {
-    const { environment, random, settings } = this;
-    for (const node of environment.cluster.nodes) {
-      if (environment.isRunning(node) && random.chance(settings.readShare))
-        await this.sendRead(node);
+    const { network, random, settings } = this;
+    for (const node of network.cluster.nodes) {
+      if (network.isRunning(node) && random.chance(settings.readShare)) await this.sendRead(node);
     }
   }
 
   private sendRead(node: string): Promise<void> | undefined {
     const value = String(++this.readCount);
-    return this.environment.perform({ do: 'propose', node, does: 'read', value });
+    return this.network.perform({ do: 'propose', node, does: 'read', value });
   }
 
   /**
@@ -95,16 +97,16 @@ export class Clients {
    * each other little, so a backlog would hide anomalies and slow the linearizability check.
    */
   private canTakeRequest(node: string): boolean {
-    const { environment, settings } = this;
-    if (!environment.isRunning(node) || environment.cluster.proposalCount >= this.limits.proposals)
+    const { network, settings } = this;
+    if (!network.isRunning(node) || network.cluster.proposalCount >= this.limits.proposals)
       return false;
     const startStep = this.openOperationsByNode.get(node)?.at(-settings.clientsPerNode);
-    return startStep === undefined || environment.stepCount - startStep > settings.patienceSteps;
+    return startStep === undefined || network.stepCount - startStep > settings.patienceSteps;
   }
 
   private nextRequest(): ClientRequest {
     const { harness, random } = this;
-    const { cluster } = this.environment;
+    const { cluster } = this.network;
     const { proposalCount } = cluster;
     if (harness.hosts.operationTypes.size > 0)
       return harness.registerRequest(

@@ -2,10 +2,8 @@
  * Gets a node elected without reading its messages, and stops before its first proposals arrive.
  * The end of an election is a guess. A wrong guess wastes steps, but cannot cause a wrong verdict.
  */
-import type { LeadershipSettings } from './leadership-settings.js';
-import type { RandomChoices } from '../../../base/random-choices.js';
-import type { NodeStep } from './stepper.js';
-import type { WaveNetwork } from './waves.js';
+import type { NodeStep } from './network.js';
+import type { Waves } from './waves.js';
 import { ALL_WAVES } from './waves.js';
 
 /**
@@ -28,14 +26,16 @@ export class Elections {
   private provenLeader: string | undefined;
 
   constructor(
-    private readonly network: WaveNetwork,
+    private readonly waves: Waves,
     private readonly clients: { sendRequestTo(node: string): Promise<unknown> },
-    private readonly settings: Pick<LeadershipSettings, 'lateVoteRate'>,
-    private readonly random: RandomChoices,
-  ) {}
+    private readonly network = waves.network,
+  ) {
+    network.onStep((step) => this.observe(step));
+  }
 
-  observe(step: NodeStep): void {
-    if (step.sentCount > 1) this.broadcaster = step.node;
+  private observe(step: NodeStep): void {
+    if (step.input === 'restart') return;
+    if (step.sent.length > 1) this.broadcaster = step.node;
     this.hasDecided ||= this.network.hasCompleted(step);
     if (step.input === 'deliver' && this.network.hasReported(step, PROPOSAL_KINDS))
       this.provenLeader ??= step.node;
@@ -49,45 +49,49 @@ export class Elections {
     const leader = this.provenLeader ?? broadcasters.at(-1);
     this.broadcastsToWin = Math.max(1, broadcasters.length);
     this.needsRequest = leader === undefined;
-    await this.network.spread(nodes, ALL_WAVES);
+    await this.waves.spread(nodes, ALL_WAVES);
     return leader ?? candidate;
   }
 
   /** Returns the likely leader. The first elector is the preferred candidate. */
   async elect(electors: readonly string[]): Promise<string> {
-    const { network, random, settings, broadcastsToWin } = this;
+    const { network, waves, broadcastsToWin } = this;
     for (let attempt = 1; ; attempt++) {
       const candidate = electors[Math.max(0, attempt - 2) % electors.length]!;
       const isLast = attempt === MAX_ATTEMPTS || network.isOver();
       await this.campaign(candidate);
-      if (random.chance(settings.lateVoteRate)) await network.deliverLateReplies(candidate);
+      if (network.random.chance(waves.settings.lateVoteRate))
+        await waves.deliverLateReplies(candidate);
       const group = isLast ? network.cluster.nodes : electors;
       const broadcasters = await this.collectVotes(group, broadcastsToWin);
       const leader = this.provenLeader ?? broadcasters[broadcastsToWin - 1];
       if (leader !== undefined || isLast) return leader ?? candidate;
-      network.endLeadership(candidate);
+      waves.endLeadership(candidate);
     }
   }
 
   /** Starts an election for the first elector, and holds its requests or the replies to them. */
   async abandon(electors: readonly string[]): Promise<void> {
     await this.campaign(electors[0]!);
-    await this.network.spread(electors, this.random.pick([0, 1, 2 * this.broadcastsToWin - 1]));
+    await this.waves.spread(
+      electors,
+      this.network.random.pick([0, 1, 2 * this.broadcastsToWin - 1]),
+    );
   }
 
   private async campaign(candidate: string): Promise<void> {
-    const hasSent = await this.network.timeOut(candidate, 'longest');
+    const hasSent = await this.waves.timeOut(candidate, 'longest');
     if (!hasSent || this.needsRequest) await this.clients.sendRequestTo(candidate);
     this.provenLeader = undefined;
   }
 
   /** Returns a broadcaster for each wave that had one. */
   private async collectVotes(group: readonly string[], maxBroadcasts: number): Promise<string[]> {
-    const { network } = this;
+    const { waves } = this;
     const broadcasters: string[] = [];
     for (let wave = 0; wave < ALL_WAVES && broadcasters.length < maxBroadcasts; wave++) {
       this.beginWave();
-      if (this.provenLeader !== undefined || !(await network.deliverWave(group))) break;
+      if (this.provenLeader !== undefined || !(await waves.deliverWave(group))) break;
       // A broadcast that announces a decision is no longer part of the election.
       if (broadcasters.length > 0 && this.hasDecided) break;
       // The first wave carries only the candidate's requests, so nobody can have won yet.

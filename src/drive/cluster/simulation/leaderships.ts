@@ -6,9 +6,8 @@
 import type { Clients } from './clients.js';
 import { Elections } from './elections.js';
 import type { LeadershipSettings } from './leadership-settings.js';
-import type { RandomChoices } from '../../../base/random-choices.js';
-import type { NodeStep } from './stepper.js';
-import type { WaveNetwork } from './waves.js';
+import type { NodeStep } from './network.js';
+import type { Waves } from './waves.js';
 import { ALL_WAVES } from './waves.js';
 
 /** The waves of a burst that is cut short. An odd number leaves the followers' replies in flight. */
@@ -32,23 +31,23 @@ export class Leaderships {
   private compactionCount = 0;
 
   constructor(
-    private readonly network: WaveNetwork,
+    private readonly waves: Waves,
     private readonly clients: Clients,
     private readonly settings: LeadershipSettings,
-    private readonly random: RandomChoices,
-    private readonly mayCrash: () => boolean,
+    private readonly network = waves.network,
+    private readonly random = network.random,
   ) {
     this.nodes = network.cluster.nodes;
     this.majority = Math.floor(this.nodes.length / 2) + 1;
-    this.elections = new Elections(network, clients, settings, random);
+    this.elections = new Elections(waves, clients);
     this.leader = random.pick(this.nodes);
     this.predecessor = this.leader;
+    network.onStep((step) => this.observe(step));
   }
 
-  observe(step: NodeStep): void {
+  private observe(step: NodeStep): void {
     const { network } = this;
     if (step.input === 'restart') return;
-    this.elections.observe(step);
     this.lastStepByNode.set(step.node, network.stepCount);
     if (step.node !== this.leader) return;
     if (network.hasCompleted(step)) this.completionCount++;
@@ -56,7 +55,7 @@ export class Leaderships {
   }
 
   async run(): Promise<void> {
-    const { network, random, settings } = this;
+    const { network, waves, random, settings } = this;
     if (random.chance(settings.healthyStartRate)) {
       this.leader = await this.elections.electWithoutFaults(this.leader);
       await this.serve();
@@ -65,13 +64,13 @@ export class Leaderships {
       await this.changeLeader();
     await this.challenge();
     // A follower that has kept a wrong entry shows it only when it hears of the decisions.
-    await network.timeOut(this.leader, 'shortest');
-    await network.spread(this.nodes, ALL_WAVES);
+    await waves.timeOut(this.leader, 'shortest');
+    await waves.spread(this.nodes, ALL_WAVES);
   }
 
   private async changeLeader(): Promise<void> {
     const { elections, random, settings } = this;
-    this.network.holdsOwnMessages = random.chance(settings.outsideElectionRate);
+    this.waves.holdsOwnMessages = random.chance(settings.outsideElectionRate);
     const electors = this.chooseElectors();
     await this.endLeadership();
     if (random.chance(settings.abandonRate)) {
@@ -89,7 +88,7 @@ export class Leaderships {
     const { random, majority } = this;
     const first = await this.elections.elect(electors);
     this.handOverTo(first);
-    await this.network.spread(electors, random.pick([0, 0, 1]));
+    await this.waves.spread(electors, random.pick([0, 0, 1]));
     const rivalElectors = random.shuffled(this.leastInformedFirst().slice(0, majority));
     await this.endLeadership([first]);
     const second = await this.elections.elect(rivalElectors);
@@ -108,7 +107,7 @@ export class Leaderships {
    * request. If the latest leader decided too early, this majority is the likeliest to contradict it.
    */
   private async challenge(): Promise<void> {
-    this.network.holdsOwnMessages = false;
+    this.waves.holdsOwnMessages = false;
     const electors = this.leastInformedFirst().slice(0, this.majority).reverse();
     await this.endLeadership();
     this.handOverTo(await this.elections.elect(electors));
@@ -117,50 +116,50 @@ export class Leaderships {
 
   /** In single-decree Paxos, followers do not hear the decision, or they would never lead again. */
   private async completeRequest(group: readonly string[]): Promise<void> {
-    const { network } = this;
+    const { network, waves } = this;
     this.reachedNodes = new Set(group);
     if (network.cluster.profile.isSingleDecree) return this.spreadUntilCompletion(group, ALL_WAVES);
-    await network.spread(group, ALL_WAVES);
+    await waves.spread(group, ALL_WAVES);
     await this.clients.sendRequestTo(this.leader);
-    await network.spread(group, ALL_WAVES);
+    await waves.spread(group, ALL_WAVES);
     await this.probeFormerLeaders();
   }
 
   /** A leader that has not heard of its successor must not take old replies for a quorum. */
   private async probeFormerLeaders(): Promise<void> {
-    const { network } = this;
+    const { waves } = this;
     const outsiders = this.nodes.filter((node) => !this.reachedNodes.has(node));
     for (const node of this.formerLeaders) {
       if (!outsiders.includes(node) || !this.random.chance(this.settings.probeRate)) continue;
       await this.clients.probe(node);
-      await network.spread(outsiders, 1);
-      await network.deliverLateReplies(node);
+      await waves.spread(outsiders, 1);
+      await waves.deliverLateReplies(node);
       if (outsiders.length === 1) continue;
       // Its remaining followers believe whatever it has concluded.
-      await network.timeOut(node, 'shortest');
-      await network.spread(outsiders, 2);
+      await waves.timeOut(node, 'shortest');
+      await waves.spread(outsiders, 2);
     }
   }
 
-  private spreadUntilCompletion(group: readonly string[], waves: number): Promise<void> {
+  private spreadUntilCompletion(group: readonly string[], waveCount: number): Promise<void> {
     const { completionCount } = this;
-    return this.network.spread(group, waves, () => this.completionCount > completionCount);
+    return this.waves.spread(group, waveCount, () => this.completionCount > completionCount);
   }
 
   private async endLeadership(sparedNodes: readonly string[] = []): Promise<void> {
-    const { network, random, settings } = this;
+    const { network, waves, random, settings } = this;
     for (const node of this.nodes) {
-      if (sparedNodes.includes(node) || !random.chance(settings.restartRate) || !this.mayCrash())
+      if (sparedNodes.includes(node) || !random.chance(settings.restartRate) || !network.mayCrash())
         continue;
       await network.reboot(node);
-      if (random.chance(settings.lateAfterRestartRate)) await network.deliverLateMessages(node);
+      if (random.chance(settings.lateAfterRestartRate)) await waves.deliverLateMessages(node);
     }
-    network.endLeadership(this.leader);
+    waves.endLeadership(this.leader);
   }
 
   private resume(leader: string): void {
     this.handOverTo(leader);
-    this.network.resumeLeadership(leader);
+    this.waves.resumeLeadership(leader);
   }
 
   private handOverTo(leader: string): void {
@@ -171,8 +170,8 @@ export class Leaderships {
   }
 
   private async serve(): Promise<void> {
-    const { network, random, settings, majority, completionCount } = this;
-    network.holdsOwnMessages ||= random.chance(settings.outsideVoteRate);
+    const { waves, random, settings, majority, completionCount } = this;
+    waves.holdsOwnMessages ||= random.chance(settings.outsideVoteRate);
     let group = this.chooseFollowers();
     let burstCount = 1 + random.below(settings.bursts);
     for (let burst = 0; burst < burstCount; burst++) {
@@ -181,12 +180,12 @@ export class Leaderships {
       // A decision that no majority has heard of in this leadership is suspect.
       if (this.completionCount > completionCount && this.reachedNodes.size < majority)
         return this.challenge();
-      network.holdAll();
+      waves.holdAll();
       if (this.compactionCount > compactionCount && random.chance(settings.laggardRate)) {
         burstCount = Math.min(settings.bursts + 1, burst + 2);
         group = firstDistinct([this.leader, ...this.leastInformedFirst()], majority);
       } else if (random.chance(settings.regroupRate)) group = this.chooseFollowers();
-      if (random.chance(settings.catchUpRate)) network.release(group);
+      if (random.chance(settings.catchUpRate)) waves.release(group);
     }
     if (this.completionCount === completionCount) return;
     await this.probeFormerLeaders();
@@ -195,18 +194,18 @@ export class Leaderships {
 
   /** The first burst needs no heartbeat, because a new leader's first messages are still in flight. */
   private async serveBurst(group: readonly string[], isFirst: boolean): Promise<void> {
-    const { network, random, settings, leader } = this;
+    const { waves, random, settings, leader } = this;
     for (const node of group) this.reachedNodes.add(node);
     if (random.chance(settings.requestRate)) {
       const target = random.chance(settings.forwardRate) ? random.pick(group) : leader;
       for (let count = 1 + random.below(settings.burstSize); count > 0; count--)
         await this.clients.sendRequestTo(target);
-    } else if (!isFirst) await network.timeOut(leader, 'shortest');
-    const waves = random.chance(settings.allWavesRate) ? ALL_WAVES : random.pick(FEW_WAVES);
+    } else if (!isFirst) await waves.timeOut(leader, 'shortest');
+    const waveCount = random.chance(settings.allWavesRate) ? ALL_WAVES : random.pick(FEW_WAVES);
     if (random.chance(settings.stopAtCompletionRate))
-      await this.spreadUntilCompletion(group, waves);
-    else await network.spread(group, waves);
-    if (random.chance(settings.lateReplyRate)) await network.deliverLateReplies(leader);
+      await this.spreadUntilCompletion(group, waveCount);
+    else await waves.spread(group, waveCount);
+    if (random.chance(settings.lateReplyRate)) await waves.deliverLateReplies(leader);
   }
 
   /** The candidate comes first. It is the best informed elector, whose log Raft would prefer. */
@@ -216,7 +215,7 @@ export class Leaderships {
       ? this.leastInformedFirst()
       : random.shuffled(this.nodes);
     const isMinority = majority > 1 && random.chance(settings.minorityElectionRate);
-    const size = majority - Number(isMinority) + Number(this.network.holdsOwnMessages);
+    const size = majority - Number(isMinority) + Number(this.waves.holdsOwnMessages);
     if (random.chance(settings.reelectionRate)) return firstDistinct([this.leader, ...order], size);
     const comebackRate = this.reachedNodes.has(predecessor)
       ? settings.comebackRate

@@ -5,9 +5,10 @@
  *
  * That takes five particular groups of nodes in a row, which leaderships.ts almost never draws.
  */
-import type { RandomChoices } from '../../../base/random-choices.js';
 import type { Clients } from './clients.js';
-import type { RoundNetwork } from './rounds.js';
+import type { Network } from './network.js';
+import { Rounds } from './rounds.js';
+import { Waves } from './waves.js';
 
 /** Most settings are guesses at how the nodes work. A wrong guess only wastes the run. */
 export const OVERTAKING_CHOICES = {
@@ -35,69 +36,54 @@ const CHALLENGE_ATTEMPTS = 3;
 /** Enough for both phases, and for a leader that first commits a no-op. */
 const ROUNDS_TO_DECIDE = 4;
 
-export class Overtaking {
-  constructor(
-    private readonly network: RoundNetwork,
-    private readonly clients: Clients,
-    private readonly settings: Readonly<Record<keyof typeof OVERTAKING_CHOICES, number>>,
-    private readonly random: RandomChoices,
-    private readonly mayCrash: () => boolean,
-  ) {}
-
-  async run(): Promise<void> {
-    const { network, random, settings } = this;
-    const nodes = random.shuffled(network.cluster.nodes);
-    const majority = Math.floor(nodes.length / 2) + 1;
-    // With nodes a to e, abc elect a, abe vote for it, and cde challenge it. The old leader is d.
-    const newLeader = nodes[0]!;
-    const witness = nodes.at(-1)!;
-    const oldLeader = nodes.at(-2) ?? witness;
-    const oldElectors = [...new Set([oldLeader, ...random.shuffled(nodes)])].slice(0, majority);
-    const isElectedLate = random.chance(settings.lateElectionRate);
-
-    await this.campaign(oldLeader);
-    if (isElectedLate) await network.spread(oldElectors, 1);
-    else await this.proposeTo(witness, oldElectors);
-
-    await this.campaign(newLeader);
-    await this.elect(nodes.slice(0, majority));
-    await network.exchange([...nodes.slice(0, majority - 1), witness], ROUNDS_TO_DECIDE);
-    if (random.chance(settings.restartRate) && this.mayCrash()) await network.reboot(witness);
-
-    network.follow(oldLeader);
-    network.resumeLeadership(oldLeader);
-    await network.spread(isElectedLate ? oldElectors : [oldLeader, witness], 1);
-    if (isElectedLate) await network.spread([oldLeader, witness], 1);
-
-    await this.challenge(random.shuffled(nodes.slice(-majority)));
-  }
-
-  private async campaign(candidate: string): Promise<void> {
-    this.network.follow(candidate);
-    const hasSent = await this.network.timeOut(candidate, 'longest');
-    if (!hasSent) await this.clients.sendRequestTo(candidate);
-  }
-
+export async function overtake(
+  network: Network,
+  clients: Clients,
+  settings: Readonly<Record<keyof typeof OVERTAKING_CHOICES, number>>,
+): Promise<void> {
+  const { cluster, random } = network;
+  const waves = new Waves(network);
+  const rounds = new Rounds(waves, random.chance(settings.waitsForAllRate));
+  const campaign = async (candidate: string): Promise<void> => {
+    rounds.follow(candidate);
+    if (!(await waves.timeOut(candidate, 'longest'))) await clients.sendRequestTo(candidate);
+  };
   /** Ends with the first elector's proposal in flight. */
-  private async elect(electors: readonly string[]): Promise<void> {
-    const { network } = this;
-    await network.exchange(electors, this.settings.electionRounds);
-    if (network.isSilent || !network.cluster.profile.isSingleDecree)
-      await this.clients.sendRequestTo(electors[0]!);
+  const elect = async (electors: readonly string[]): Promise<void> => {
+    await campaign(electors[0]!);
+    await rounds.exchange(electors, settings.electionRounds);
+    if (waves.nextWave.length === 0 || !cluster.profile.isSingleDecree)
+      await clients.sendRequestTo(electors[0]!);
+  };
+
+  // With nodes a to e, abc elect a, abe vote for it, and cde challenge it. The old leader is d.
+  const nodes = random.shuffled(cluster.nodes);
+  const majority = Math.floor(nodes.length / 2) + 1;
+  const witness = nodes.at(-1)!;
+  const oldLeader = nodes.at(-2) ?? witness;
+  const oldElectors = [...new Set([oldLeader, ...random.shuffled(nodes)])].slice(0, majority);
+  const isElectedLate = random.chance(settings.lateElectionRate);
+  if (isElectedLate) {
+    await campaign(oldLeader);
+    await waves.spread(oldElectors, 1);
+  } else {
+    await elect(oldElectors);
+    await rounds.skipCallsBefore(witness);
   }
 
-  private async proposeTo(witness: string, electors: readonly string[]): Promise<void> {
-    await this.elect(electors);
-    await this.network.skipCallsBefore(witness);
-  }
+  await elect(nodes.slice(0, majority));
+  await rounds.exchange([...nodes.slice(0, majority - 1), witness], ROUNDS_TO_DECIDE);
+  if (random.chance(settings.restartRate) && network.mayCrash()) await network.reboot(witness);
 
-  private async challenge(electors: readonly string[]): Promise<void> {
-    const { network } = this;
-    for (let attempt = 0; attempt < CHALLENGE_ATTEMPTS; attempt++) {
-      await this.campaign(electors[0]!);
-      await this.elect(electors);
-      await network.exchange(electors, ROUNDS_TO_DECIDE);
-      if (network.hasLeaderCompleted) return;
-    }
+  rounds.follow(oldLeader);
+  waves.resumeLeadership(oldLeader);
+  if (isElectedLate) await waves.spread(oldElectors, 1);
+  await waves.spread([oldLeader, witness], 1);
+
+  const challengers = random.shuffled(nodes.slice(-majority));
+  for (let attempt = 0; attempt < CHALLENGE_ATTEMPTS; attempt++) {
+    await elect(challengers);
+    await rounds.exchange(challengers, ROUNDS_TO_DECIDE);
+    if (rounds.hasLeaderCompleted) return;
   }
 }

@@ -1,36 +1,33 @@
 /**
- * Waves that follow one leader's *rounds*. A round ends when the leader turns to some node for the
+ * Follows one leader's *rounds*. A round ends when the leader turns to some node for the
  * second time, which separates the phases whether it broadcasts or calls the nodes one by one.
  */
 import type { InFlightMessage } from '../cluster.js';
-import type { NodeStep } from './stepper.js';
-import { WaveNetwork } from './waves.js';
+import type { NodeStep } from './network.js';
+import type { Waves } from './waves.js';
 
-export class RoundNetwork extends WaveNetwork {
-  /** If true, a leader that broadcasts is taken to wait for the nodes that it cannot reach. */
-  waitsForAll = false;
+export class Rounds {
   /** True if the leader has decided a value or answered a client since it was last followed. */
   hasLeaderCompleted = false;
-  private leader = this.cluster.nodes[0]!;
+  private leader = 'n1';
   private roundCount = 0;
   /** The step in which the leader addressed each node in this round. */
   private readonly callStepByNode = new Map<string, number>();
   /** The leader's latest call to its own acceptor, whose reply is no further call. */
   private ownCall: InFlightMessage | undefined;
-  private isHandlingOwnCall = false;
 
-  get isSilent(): boolean {
-    return this.nextWave.length === 0;
-  }
-
-  noteStep(step: NodeStep): void {
-    this.isHandlingOwnCall = false;
-    this.hasLeaderCompleted ||= step.node === this.leader && this.hasCompleted(step);
+  constructor(
+    private readonly waves: Waves,
+    /** If true, a leader that broadcasts is taken to wait for the nodes that it cannot reach. */
+    private readonly waitsForAll: boolean,
+    private readonly network = waves.network,
+  ) {
+    network.onStep((step) => this.observe(step));
   }
 
   /** Ends the current leadership, and counts this node's rounds from now on. */
   follow(leader: string): void {
-    this.endLeadership(this.leader);
+    this.waves.endLeadership(this.leader);
     this.leader = leader;
     this.hasLeaderCompleted = false;
     this.callStepByNode.clear();
@@ -48,26 +45,25 @@ export class RoundNetwork extends WaveNetwork {
     return this.advance([], () => this.callStepByNode.has(node) || this.roundCount > roundCount);
   }
 
-  protected override send(message: InFlightMessage): void {
-    super.send(message);
-    if (message.from !== this.leader) return;
-    if (message.to === this.leader && this.isHandlingOwnCall) return;
-    if ((this.callStepByNode.get(message.to) ?? Infinity) < this.stepCount) {
-      this.roundCount++;
-      this.callStepByNode.clear();
+  private observe(step: NodeStep): void {
+    const { network, leader, callStepByNode } = this;
+    if (step.node !== leader) return;
+    this.hasLeaderCompleted ||= network.hasCompleted(step);
+    const answersOwnCall = step.received !== undefined && step.received === this.ownCall;
+    for (const message of step.sent) {
+      if (message.to === leader && answersOwnCall) continue;
+      if ((callStepByNode.get(message.to) ?? Infinity) < network.stepCount) {
+        this.roundCount++;
+        callStepByNode.clear();
+      }
+      callStepByNode.set(message.to, network.stepCount);
+      if (message.to === leader) this.ownCall = message;
     }
-    this.callStepByNode.set(message.to, this.stepCount);
-    if (message.to === this.leader) this.ownCall = message;
-  }
-
-  protected override deliver(message: InFlightMessage): Promise<void> | undefined {
-    this.isHandlingOwnCall = message === this.ownCall;
-    return super.deliver(message);
   }
 
   private async advance(group: readonly string[], isDone: () => boolean): Promise<void> {
-    while (!isDone() && !this.isOver()) {
-      if (await this.deliverWave(group)) continue;
+    while (!isDone() && !this.network.isOver()) {
+      if (await this.waves.deliverWave(group)) continue;
       if (!this.isWaiting || !(await this.timeOutCall())) return;
     }
   }
@@ -80,7 +76,7 @@ export class RoundNetwork extends WaveNetwork {
 
   /** The timers of earlier calls may still be set, so the latest one fires. */
   private timeOutCall(): Promise<boolean> {
-    return this.fireTimers(this.leader, (timers) =>
+    return this.network.fireTimers(this.leader, (timers) =>
       timers.reduce((latest, timer) => (timer.rank > latest.rank ? timer : latest)),
     );
   }

@@ -21,8 +21,10 @@ const GROUP_SIZE = GENERAL_RUNS_PER_GROUP + EVEN_RUNS_PER_GROUP + 1;
 /** Its multiples have evenly spread fractions, with no period that a shard count could match. */
 const GOLDEN_RATIO = (1 + Math.sqrt(5)) / 2;
 
-/** An aimed run is a run of short leaderships on the network of aimed-waves.ts. */
-export function kindOf(runNumber: number): 'timed' | 'leaderships' | 'aimed' | 'overtaking' {
+/** An aimed run is a run of short leaderships with the policy of aimed-waves.ts. */
+export type RunKind = 'timed' | 'leaderships' | 'aimed' | 'overtaking';
+
+export function kindOf(runNumber: number): RunKind {
   const number = runNumber % FIRST_EVEN_RUN;
   if (number >= FIRST_OVERTAKING_RUN) return 'overtaking';
   if (number >= FIRST_AIMED_RUN) return 'aimed';

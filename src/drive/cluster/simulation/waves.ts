@@ -1,13 +1,10 @@
 /**
- * The network of a run of short leaderships. It has no clock. A *wave* delivers the messages that
+ * The policy of runs without a clock. A *wave* delivers the messages that
  * the previous wave caused, within one group of nodes. Every other message is held, and may arrive
  * later in the same leadership, or as a *late* message in another.
  */
-import type { DrivenCluster, InFlightMessage } from '../cluster.js';
-import type { RandomChoices } from '../../../base/random-choices.js';
-import type { NodeStep } from './stepper.js';
-import { Stepper } from './stepper.js';
-import type { LeadershipSettings } from './leadership-settings.js';
+import type { InFlightMessage } from '../cluster.js';
+import type { Network } from './network.js';
 
 /** Enough waves for an election, or for a follower to catch up. */
 export const ALL_WAVES = 12;
@@ -16,7 +13,7 @@ export const ALL_WAVES = 12;
 const MAX_LATE_MESSAGES = 8;
 
 /** The settings of a run whose only faults are those of its script. */
-export const NO_FAULTS = {
+const NO_FAULTS = {
   reverseRate: 0,
   holdRate: 0,
   lateRate: 0,
@@ -28,27 +25,23 @@ export const NO_FAULTS = {
 const isWithin = (group: readonly string[], { from, to }: InFlightMessage): boolean =>
   group.includes(from) && group.includes(to);
 
-export class WaveNetwork extends Stepper {
+export class Waves {
   /** If true, a wave holds the messages that a node sends to itself, as a slow disk would. */
   holdsOwnMessages = false;
-  protected nextWave: InFlightMessage[];
-  protected heldMessages: InFlightMessage[] = [];
+  nextWave: InFlightMessage[];
   protected readonly lateMessagesByNode: ReadonlyMap<string, InFlightMessage[]>;
   /** The late messages that went to a leader in its own leadership, which are mostly replies. */
   protected readonly lateRepliesByNode: ReadonlyMap<string, InFlightMessage[]>;
-  protected readonly droppedMessages = new Set<InFlightMessage>();
 
   constructor(
-    cluster: DrivenCluster,
-    private readonly settings: Pick<
-      LeadershipSettings,
-      'reverseRate' | 'holdRate' | 'lateRate' | 'duplicateRate' | 'promptCopyRate'
-    >,
-    protected readonly random: RandomChoices,
-    isOver: () => boolean,
-    observe: (step: NodeStep) => void,
+    readonly network: Network,
+    readonly settings = NO_FAULTS,
+    protected readonly random = network.random,
   ) {
-    super(cluster, isOver, observe);
+    const { cluster } = network;
+    network.onStep(({ sent }) => {
+      for (const message of sent) this.nextWave.push(message);
+    });
     this.nextWave = [...cluster.inFlightMessages];
     this.lateMessagesByNode = new Map(cluster.nodes.map((node) => [node, []]));
     this.lateRepliesByNode = new Map(cluster.nodes.map((node) => [node, []]));
@@ -57,14 +50,9 @@ export class WaveNetwork extends Stepper {
   /** Fires a node's longest timer, which is usually its election timeout, or its shortest. */
   timeOut(node: string, which: 'longest' | 'shortest'): Promise<boolean> {
     const sign = which === 'longest' ? 1 : -1;
-    return this.fireTimers(node, (timers) =>
+    return this.network.fireTimers(node, (timers) =>
       timers.reduce((best, timer) => (sign * (timer.afterMs - best.afterMs) > 0 ? timer : best)),
     );
-  }
-
-  async reboot(node: string): Promise<void> {
-    await this.perform({ do: 'crash', node });
-    await this.perform({ do: 'restart', node });
   }
 
   async spread(group: readonly string[], waves: number, shouldStop?: () => boolean): Promise<void> {
@@ -74,7 +62,8 @@ export class WaveNetwork extends Stepper {
 
   /** Delivers one wave, until `shouldStop` holds. Returns false if the wave was empty. */
   async deliverWave(group: readonly string[], shouldStop?: () => boolean): Promise<boolean> {
-    const { random, settings, stepCount } = this;
+    const { random, settings, network } = this;
+    const { stepCount } = network;
     const wave = this.nextWave;
     this.nextWave = [];
     if (random.chance(settings.reverseRate)) wave.reverse();
@@ -82,37 +71,35 @@ export class WaveNetwork extends Stepper {
       const isBlocked =
         !isWithin(group, message) || (this.holdsOwnMessages && message.from === message.to);
       if (isBlocked || shouldStop?.() === true || random.chance(settings.holdRate)) {
-        this.heldMessages.push(message);
+        this.network.hold(message);
         continue;
       }
       if (random.chance(settings.lateRate)) await this.deliverLateMessages(message.to);
       const outcome = this.arriveInWave(message);
       if (outcome !== undefined) await outcome;
     }
-    return this.stepCount > stepCount;
+    return network.stepCount > stepCount;
   }
 
   /** Holds the messages that no wave has delivered yet. */
   holdAll(): void {
-    for (const message of this.nextWave) this.heldMessages.push(message);
+    for (const message of this.nextWave) this.network.hold(message);
     this.nextWave = [];
   }
 
   /** Puts the held messages of a group at the front of the next wave. */
   release(group: readonly string[]): void {
-    const released = this.heldMessages.filter((message) => isWithin(group, message));
-    this.heldMessages = this.heldMessages.filter((message) => !isWithin(group, message));
+    const released = this.network.release((message) => isWithin(group, message));
     this.nextWave = [...released, ...this.nextWave];
   }
 
   /** Turns every undelivered message into a late message. */
   endLeadership(leader: string): void {
     this.holdAll();
-    for (const message of this.heldMessages) {
+    for (const message of this.network.release(() => true)) {
       const lists = message.to === leader ? this.lateRepliesByNode : this.lateMessagesByNode;
       lists.get(message.to)!.push(message);
     }
-    this.heldMessages = [];
   }
 
   /** Puts the latest late messages from and to a former leader into the next wave. */
@@ -136,42 +123,21 @@ export class WaveNetwork extends Stepper {
     return this.deliverLate(this.lateRepliesByNode.get(node)!.splice(-MAX_LATE_MESSAGES));
   }
 
-  protected send(message: InFlightMessage): void {
-    this.nextWave.push(message);
-  }
-
   protected arriveInWave(message: InFlightMessage): Promise<void> | undefined {
     return this.arrive(message, this.random.chance(this.settings.duplicateRate));
   }
 
   protected async deliverLate(messages: readonly InFlightMessage[]): Promise<void> {
-    this.faultCounts.delays += messages.length;
+    this.network.faultCounts.delays += messages.length;
     for (const message of messages) await this.arrive(message, false);
   }
 
-  /** Dropping and duplicating call no node, so they never return a promise. */
-  protected arrive(message: InFlightMessage, isDuplicated: boolean): Promise<void> | undefined {
-    const { cluster } = this;
-    if (cluster.links.fifo === true) {
-      if (this.droppedMessages.has(message)) return undefined;
-      this.dropMessagesBefore(message);
-    }
-    if (isDuplicated && cluster.links.once !== true && !this.isOver()) {
-      void cluster.applyToMessage('duplicate', message);
-      if (!this.random.chance(this.settings.promptCopyRate))
-        this.heldMessages.push(this.nextWave.pop()!);
-    }
-    return this.deliver(message);
-  }
-
-  /** No message overtakes another on a FIFO link, so the held messages of the link are lost. */
-  private dropMessagesBefore(message: InFlightMessage): void {
-    const { cluster } = this;
-    while (!this.isOver()) {
-      const oldest = cluster.oldestOnLink(message.from, message.to)!;
-      if (oldest === message) return;
-      this.droppedMessages.add(oldest);
-      void cluster.applyToMessage('drop', oldest);
-    }
+  private arrive(message: InFlightMessage, isCopied: boolean): Promise<void> | undefined {
+    const { network } = this;
+    if (!network.clearWayFor(message)) return undefined;
+    const copy = isCopied ? network.copy(message) : undefined;
+    if (copy && this.random.chance(this.settings.promptCopyRate)) this.nextWave.push(copy);
+    else if (copy) network.hold(copy);
+    return network.deliver(message);
   }
 }

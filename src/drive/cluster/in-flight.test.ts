@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { Network } from './network.js';
+import { InFlight } from './in-flight.js';
 
 const NODES = ['n1', 'n2'];
 
@@ -9,7 +9,7 @@ test.each([false, true])(
   (isFifo) => {
     let state = 1;
     const below = (bound: number): number => (state = (state * 48271) % 2147483647) % bound;
-    const network = new Network(NODES, isFifo);
+    const network = new InFlight(NODES, isFifo);
     let keys: string[] = [];
     for (let step = 0; step < 2000; step++) {
       const choice = keys.length < 8 ? 0 : 1 + below(5);

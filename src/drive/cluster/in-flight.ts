@@ -1,6 +1,6 @@
 /**
  * The messages in flight between the nodes of a cluster. Each link has its own queue, so that a
- * step looks at one link only. network.test.ts compares it with a single list.
+ * step looks at one link only. in-flight.test.ts compares it with a single list.
  */
 import { canonicalJson } from '../../trace/wire/values.js';
 import { isSameJson } from '../../base/objects.js';
@@ -43,7 +43,7 @@ class MessageWithLazyKey implements QueuedMessage {
   }
 }
 
-export class Network {
+export class InFlight {
   /** The number of messages in flight. */
   size = 0;
   /** One queue for each link, ordered by sender and then by receiver. */

@@ -1,0 +1,173 @@
+/**
+ * The network of every simulated run. It performs schedule actions and tells its observers what the
+ * nodes did. No message moves until a policy, such as clock.ts or waves.ts, says so.
+ */
+import type { RandomChoices } from '../../../base/random-choices.js';
+import type { NodeAction } from '../../../report/schedule/schedule.js';
+import type { DrivenCluster, InFlightMessage, PendingTimer } from '../cluster.js';
+import { MAX_TICKS_PER_TIMEOUT } from '../timers.js';
+
+type ActionAtNode = Exclude<Extract<NodeAction, { node: string }>, { do: 'quiet' }>;
+
+/** What a node did in one step, as far as can be seen without reading its messages. */
+export interface NodeStep {
+  readonly node: string;
+  readonly input: ActionAtNode['do'] | 'deliver';
+  readonly received: InFlightMessage | undefined;
+  /** The index of the step's first event in the trace. */
+  readonly firstEventIndex: number;
+  readonly sent: InFlightMessage[];
+  readonly timers: PendingTimer[];
+}
+
+/** A method that calls a node returns a promise only if it must wait, because awaiting is slow. */
+export class Network {
+  /** The number of steps so far, in each of which a node handled one input. */
+  stepCount = 0;
+  /** Ends the run of very talkative nodes. A policy may move the limit. */
+  maxSteps = 1500;
+  /**
+   * The latest two nodes that broadcast in response to a message or request, as leaders do. The
+   * second may be a deposed leader that still serves clients.
+   */
+  leaders: readonly string[] = [];
+  /** The faults that cannot be told from the actions of the run. */
+  readonly faultCounts = {
+    partitions: 0,
+    oneWayPartitions: 0,
+    pauses: 0,
+    delays: 0,
+    earlyTimers: 0,
+  };
+  readonly pausedNodes = new Set<string>();
+  readonly droppedMessages = new Set<InFlightMessage>();
+  private heldMessages: InFlightMessage[] = [];
+  private readonly observers: ((step: NodeStep) => void)[] = [];
+  private latestStep: NodeStep | undefined;
+
+  constructor(
+    readonly cluster: DrivenCluster,
+    readonly random: RandomChoices,
+    private readonly mustStop: () => boolean,
+    private readonly maxCrashes = Infinity,
+  ) {
+    cluster.listener = {
+      onSend: (message) => this.latestStep!.sent.push(message),
+      onTimer: (timer) => this.latestStep!.timers.push(timer),
+    };
+  }
+
+  onStep(observer: (step: NodeStep) => void): void {
+    this.observers.push(observer);
+  }
+
+  isOver(): boolean {
+    return this.mustStop() || this.stepCount >= this.maxSteps;
+  }
+
+  mayCrash(): boolean {
+    return this.cluster.canCrash && this.cluster.crashCount < this.maxCrashes;
+  }
+
+  isRunning(node: string): boolean {
+    return !this.cluster.crashedNodes.has(node) && !this.pausedNodes.has(node);
+  }
+
+  /** Returns true if the latest step has an event of one of these kinds. */
+  hasReported({ firstEventIndex }: NodeStep, kinds: readonly string[]): boolean {
+    const { events } = this.cluster.recorder;
+    for (let index = firstEventIndex; index < events.length; index++)
+      if (kinds.includes(events[index]!.kind)) return true;
+    return false;
+  }
+
+  /** Returns true if the node decided a value or answered a client in the latest step. */
+  hasCompleted(step: NodeStep): boolean {
+    return this.hasReported(step, this.cluster.profile.completionKinds);
+  }
+
+  hold(message: InFlightMessage): void {
+    this.heldMessages.push(message);
+  }
+
+  /** Stops holding the matching messages, and returns them in the order in which they were held. */
+  release(matches: (message: InFlightMessage) => boolean): InFlightMessage[] {
+    const released = this.heldMessages.filter(matches);
+    this.heldMessages = this.heldMessages.filter((message) => !matches(message));
+    return released;
+  }
+
+  drop(message: InFlightMessage): void {
+    this.droppedMessages.add(message);
+    void this.cluster.applyToMessage('drop', message);
+  }
+
+  /** Returns undefined if the link never duplicates, or the run is over. */
+  copy(message: InFlightMessage): InFlightMessage | undefined {
+    return this.isOver() ? undefined : this.cluster.copy(message);
+  }
+
+  /**
+   * No message overtakes another on a FIFO link, so this drops those before it. Returns false if the
+   * message was lost in that way itself.
+   */
+  clearWayFor(message: InFlightMessage): boolean {
+    if (this.cluster.links.fifo !== true) return true;
+    if (this.droppedMessages.has(message)) return false;
+    while (!this.isOver() && this.nextInLine(message) !== message)
+      this.drop(this.nextInLine(message));
+    return true;
+  }
+
+  /** Returns the oldest message of a FIFO link, and on any other link the message itself. */
+  nextInLine(message: InFlightMessage): InFlightMessage {
+    const { cluster } = this;
+    return cluster.links.fifo === true ? cluster.oldestOnLink(message.from, message.to)! : message;
+  }
+
+  deliver(message: InFlightMessage): Promise<void> | undefined {
+    const step = this.beginStep(message.to, 'deliver', message);
+    return this.endStep(step, !this.isOver() && this.cluster.applyToMessage('deliver', message));
+  }
+
+  perform(action: ActionAtNode): Promise<void> | undefined {
+    const step = this.beginStep(action.node, action.do);
+    return this.endStep(step, !this.isOver() && this.cluster.applyAtOnce(action));
+  }
+
+  async reboot(node: string): Promise<void> {
+    await this.perform({ do: 'crash', node });
+    await this.perform({ do: 'restart', node });
+  }
+
+  /** Fires a node's timers early, until the node sends a message. Returns false if it sends none. */
+  async fireTimers(
+    node: string,
+    choose: (timers: readonly PendingTimer[]) => PendingTimer,
+  ): Promise<boolean> {
+    for (let tick = 0; tick < MAX_TICKS_PER_TIMEOUT && this.isRunning(node); tick++) {
+      const timers = this.cluster.timersAt(node);
+      if (timers.length === 0) break;
+      if (tick === 0) this.faultCounts.earlyTimers++;
+      await this.perform({ do: 'fire', node, timer: choose(timers).timer });
+      if (this.latestStep!.sent.length > 0) return true;
+    }
+    return false;
+  }
+
+  private beginStep(node: string, input: NodeStep['input'], received?: InFlightMessage): NodeStep {
+    const firstEventIndex = this.cluster.recorder.events.length;
+    return (this.latestStep = { node, input, received, firstEventIndex, sent: [], timers: [] });
+  }
+
+  private endStep(step: NodeStep, isDone: boolean | Promise<boolean>): Promise<void> | undefined {
+    if (isDone instanceof Promise) return isDone.then((outcome) => this.endStep(step, outcome));
+    const { node, input, sent } = step;
+    if (!isDone || input === 'crash') return undefined;
+    this.stepCount++;
+    if (sent.length > 1 && input !== 'fire' && node !== this.leaders[0])
+      this.leaders = [node, ...this.leaders.slice(0, 1)];
+    for (const observer of this.observers) observer(step);
+    return undefined;
+  }
+}

@@ -1,0 +1,55 @@
+/** The kinds of simulated run. Each draws its settings, and then plays its policy on the network. */
+import type { RandomChoices } from '../../../base/random-choices.js';
+import type { DriveProfile } from '../../adapter/profiles.js';
+import type { SimulationBounds } from '../options.js';
+import { AimedWaves } from './aimed-waves.js';
+import type { Clients, ClientSettings } from './clients.js';
+import { TimedRun } from './faults.js';
+import { drawAimedSettings, drawLeadershipSettings } from './leadership-settings.js';
+import { Leaderships } from './leaderships.js';
+import type { Network } from './network.js';
+import { OVERTAKING_CHOICES, overtake } from './overtaking.js';
+import type { RunKind } from './run-numbers.js';
+import { drawSettings } from './swarm.js';
+import { Waves } from './waves.js';
+
+interface RunPlan extends ClientSettings {
+  readonly nodeCount: number;
+  /** The probability that the run ends with a liveness phase. */
+  readonly livenessRate?: number;
+  /** A policy with a clock of its own returns the milliseconds that have passed. */
+  readonly play: (network: Network, clients: Clients) => Promise<number> | Promise<void>;
+}
+
+type Planner = (random: RandomChoices, profile: DriveProfile, bounds: SimulationBounds) => RunPlan;
+
+export const PLANNERS: Readonly<Record<RunKind, Planner>> = {
+  timed(random, profile, { actions, sizes }) {
+    const drawn = drawSettings(random, profile);
+    const settings = { ...drawn, steps: actions ?? drawn.steps, nodeCount: random.pick(sizes) };
+    return {
+      ...settings,
+      play: (network, clients) => new TimedRun(network, clients, settings).run(),
+    };
+  },
+  leaderships(random, profile) {
+    const settings = drawLeadershipSettings(random, profile);
+    return {
+      ...settings,
+      play: (network, clients) =>
+        new Leaderships(new Waves(network, settings), clients, settings).run(),
+    };
+  },
+  aimed(random, profile) {
+    const settings = drawAimedSettings(random, profile);
+    return {
+      ...settings,
+      play: (network, clients) =>
+        new Leaderships(new AimedWaves(network, settings), clients, settings).run(),
+    };
+  },
+  overtaking(random) {
+    const settings = random.pickEach(OVERTAKING_CHOICES);
+    return { ...settings, play: (network, clients) => overtake(network, clients, settings) };
+  },
+};

@@ -1,0 +1,90 @@
+/** Validates an action of a schedule file against its row in actions.ts. */
+import { stringifyExactJson } from '../../base/exact-json.js';
+import { isObject } from '../../base/objects.js';
+import { REGISTER_OPERATION_TYPES } from '../../trace/client-request.js';
+import { isSafeJson } from '../../trace/parse/scan.js';
+import { didYouMean } from '../../trace/parse/spelling.js';
+import { truncateText } from '../text/lines.js';
+import type { FieldType } from './actions.js';
+import { ACTIONS, fieldsOf } from './actions.js';
+import type { NodeAction } from './schedule.js';
+
+const MAX_VALUE_CHARS = 100;
+
+export const formatTruncated = (value: unknown): string =>
+  truncateText(stringifyExactJson(value), MAX_VALUE_CHARS);
+
+export const isCount = (value: unknown, max: number): value is number =>
+  Number.isInteger(value) && (value as number) >= 0 && (value as number) <= max;
+
+interface Field {
+  readonly name: string;
+  readonly value: unknown;
+  readonly action: Readonly<Record<string, unknown>>;
+  readonly nodes: readonly unknown[];
+}
+
+/** Describes why a field is invalid, or returns null. */
+type Check = (field: Field) => string | null;
+
+const required =
+  (check: Check): Check =>
+  (field) =>
+    field.value === undefined ? `the field "${field.name}" is missing` : check(field);
+
+const optional =
+  (check: Check): Check =>
+  (field) =>
+    field.value === undefined ? null : check(field);
+
+const mustBe =
+  (expected: string, isValid: (field: Field) => boolean): Check =>
+  (field) =>
+    isValid(field) ? null : `"${field.name}" must be ${expected}`;
+
+const unexpected = ({ name, value }: Field, expected: string): string =>
+  `"${name}" is ${formatTruncated(value)}; expected ${expected}`;
+
+const oneOf = (field: Field, choices: readonly unknown[]): string | null =>
+  choices.includes(field.value) ? null : unexpected(field, `one of ${choices.join(', ')}`);
+
+const isListOf = (list: unknown, nodes: readonly unknown[]): list is unknown[] =>
+  Array.isArray(list) && list.every((node) => nodes.includes(node));
+
+const fitsTrace: Check = ({ value }) =>
+  isSafeJson([value])
+    ? null
+    : 'a trace cannot hold the value of this request; write numbers above 2^53 - 1 as strings';
+
+const CHECKS: Readonly<Record<FieldType, Check>> = {
+  node: required((field) => oneOf(field, field.nodes)),
+  text: mustBe('a string', ({ value }) => typeof value === 'string'),
+  json: required(() => null),
+  value: required(fitsTrace),
+  expected: optional(fitsTrace),
+  operation: optional((field) => oneOf(field, REGISTER_OPERATION_TYPES)),
+  groups: mustBe(
+    'a list of lists of nodes',
+    ({ value, nodes }) => Array.isArray(value) && value.every((group) => isListOf(group, nodes)),
+  ),
+  steps: mustBe('a number of steps', ({ value }) => isCount(value, 1_000_000)),
+  down: optional((field) =>
+    isListOf(field.value, field.nodes) && !field.value.includes(field.action.node)
+      ? null
+      : unexpected(field, `a list of nodes other than ${String(field.action.node)}`),
+  ),
+};
+
+/** Describes why an action in a schedule file is invalid, or returns null if it is valid. */
+export function findActionProblem(action: unknown, nodes: readonly string[]): string | null {
+  if (!isObject(action)) return 'expected a JSON object';
+  if (action.do === undefined) return 'the field "do" is missing';
+  const kinds = Object.keys(ACTIONS);
+  const kind = typeof action.do === 'string' ? action.do : '';
+  if (!kinds.includes(kind))
+    return `"do" is ${formatTruncated(action.do)} (${didYouMean(kind, kinds, `expected one of ${kinds.join(', ')}`)})`;
+  const problems = fieldsOf(action as NodeAction).map(([name, type]) =>
+    CHECKS[type]({ name, value: action[name], action, nodes }),
+  );
+  return problems.find((problem) => problem !== null) ?? null;
+}
