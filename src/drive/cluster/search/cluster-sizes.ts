@@ -1,0 +1,235 @@
+/** Chooses the cluster sizes that a search tests, and merges their reports. */
+import { MAX_NODES } from '../../../report/schedule/schedule.js';
+import type { HelloAnswer } from '../../../trace/wire/wire.js';
+import { DriverError } from '../../adapter/error.js';
+import { driveProfileOf } from '../../adapter/profiles.js';
+import type { Disks } from '../../adapter/temp-folder.js';
+import { ClusterHarness } from '../harness.js';
+import type { NodeHosts } from '../hosts.js';
+import { failedCommandOf } from '../node-failure.js';
+import type { ClusterOptions, SimulationBounds } from '../options.js';
+import { CLUSTER_DEFAULTS, reportsEachFailure, simulationBoundsFor } from '../options.js';
+import { withFindingsOf } from '../report/combine.js';
+import { NodeFailure } from '../report/node-failure.js';
+import type { ClusterReport } from '../report/report.js';
+import { quorumsFor } from '../trace-recorder.js';
+import type { TimeBudget } from './budget.js';
+import type { FindingsListener } from './search.js';
+import { runClusterSuite } from './search.js';
+import type { WorkSplit } from './simulated-runs.js';
+import { withRegisterAdvice } from './undeclared-register.js';
+
+/** Starts hosts for so many nodes, runs `action` on them and closes them. */
+type WithNodes = <R>(nodeCount: number, action: (hosts: NodeHosts) => Promise<R>) => Promise<R>;
+type SearchOptions = Partial<ClusterOptions> & TimeBudget & WorkSplit & FindingsListener;
+type Sizes = Pick<SimulationBounds, 'sizes' | 'evenSize'>;
+
+/** If a second suite follows, the first makes runs beyond its minimum only in this share of the time. */
+const FIRST_SUITE_TIME_SHARE = 0.25;
+
+/** Some bugs need a quorum of three, such as counting one acknowledgement twice. */
+const LARGE_CLUSTER_NODES = 5;
+
+/** A node that fails with an extra node may not support that size, so its failure must end the suite. */
+const HALVES_ONLY_OPTIONS = {
+  schedules: 0,
+  runs: 0,
+  run: undefined,
+  keepGoing: false,
+  knownFailures: [],
+  onFindings: undefined,
+  notify: undefined,
+};
+
+/**
+ * Returns true if the cluster has an odd size and needs one more node to be partitioned into equal
+ * halves. Returns false for a single node and for a cluster of the maximum size.
+ */
+const needsExtraNodeToSplit = (nodes: number): boolean =>
+  nodes % 2 === 1 && nodes > 1 && nodes < MAX_NODES;
+
+/**
+ * Returns true if the adapter declares no explicit quorums, which would be valid for only one
+ * cluster size.
+ */
+const usesMajorityQuorums = (hello: HelloAnswer): boolean =>
+  quorumsFor(hello).kind === 'majority' && hello.fastQuorums === undefined;
+
+export class ClusterSizes {
+  private readonly nodes: number;
+  /** The adapter may not support these further sizes, so their errors do not fail the test. */
+  private readonly errorsBySize = new Map<number, DriverError>();
+  /** With three nodes every fast quorum contains all, so Fast Paxos needs a suite with one more. */
+  private hasSecondSuite = false;
+  private hasExtraNode = false;
+  private earlierReport: ClusterReport | undefined;
+
+  constructor(
+    private readonly withNodes: WithNodes,
+    private readonly disks: Disks,
+    private readonly options: SearchOptions & { readonly maxSeconds?: number | undefined },
+    private readonly progress: ((text: string) => void) | undefined,
+  ) {
+    this.nodes = options.nodes ?? CLUSTER_DEFAULTS.nodes;
+  }
+
+  async search(): Promise<ClusterReport> {
+    const { nodes, options } = this;
+    const halves = await this.splitWithExtraNode();
+    if (halves?.verdict === 'unsafe' && !reportsEachFailure(options)) {
+      // If possible, the bug is shown at the requested size.
+      const { verdict } = await this.withNodes(nodes, (hosts) => this.runHalves(hosts, nodes));
+      if (verdict !== 'unsafe') return halves;
+    }
+    const report = await this.runMainSuite(await this.chooseSizes());
+    if (!this.hasExtraNode || !mayChangeWithExtraNode(report, options)) return report;
+    const extra = this.hasSecondSuite ? await this.runSecondSuite(report) : halves;
+    return extra === undefined
+      ? this.withUnchecked(report, nodes + 1, this.hasSecondSuite ? '' : ' split into halves')
+      : mergeExtraNodeReport(report, this.hasSecondSuite, extra, options);
+  }
+
+  /** Equal halves take only two short runs, and find quorum bugs that no other schedule finds. */
+  private async splitWithExtraNode(): Promise<ClusterReport | undefined> {
+    this.hasExtraNode = needsExtraNodeToSplit(this.nodes);
+    if (!this.hasExtraNode) return undefined;
+    return this.trySize(this.nodes + 1, async (hosts) => {
+      this.hasExtraNode = usesMajorityQuorums(hosts.hello);
+      return this.hasExtraNode ? this.runHalves(hosts, this.nodes + 1) : undefined;
+    });
+  }
+
+  private async chooseSizes(): Promise<Sizes> {
+    const { nodes, options, disks, errorsBySize } = this;
+    if (!this.hasExtraNode || options.nodes !== undefined || options.runs === 0)
+      return { sizes: [nodes] };
+    await this.trySize(LARGE_CLUSTER_NODES, async (hosts) => {
+      const harness = new ClusterHarness(hosts, disks, { ...CLUSTER_DEFAULTS, ...options });
+      harness.postponesConfirmation = true;
+      const cluster = await harness.createCluster(LARGE_CLUSTER_NODES);
+      await harness.finishRun(cluster, cluster.nodes.at(-1)!);
+    });
+    if (errorsBySize.has(LARGE_CLUSTER_NODES)) return { sizes: [nodes] };
+    return {
+      sizes: [nodes, nodes, nodes, LARGE_CLUSTER_NODES],
+      ...(!errorsBySize.has(nodes + 1) && { evenSize: nodes + 1 }),
+    };
+  }
+
+  private runMainSuite(sizes: Sizes): Promise<ClusterReport> {
+    const { options, disks } = this;
+    return this.withNodes(Math.max(...sizes.sizes), async (hosts) => {
+      this.hasExtraNode &&= usesMajorityQuorums(hosts.hello);
+      this.hasSecondSuite = this.hasExtraNode && driveProfileOf(hosts.hello).hasFastBallots;
+      const limit = this.hasSecondSuite ? (options.maxSeconds ?? Infinity) : Infinity;
+      const usualSeconds = Math.min(options.usualSeconds, FIRST_SUITE_TIME_SHARE * limit);
+      const report = await this.runSuite(hosts, { usualSeconds }, sizes);
+      const advised = await withRegisterAdvice(report, hosts, disks, options);
+      return this.withUnchecked(advised, LARGE_CLUSTER_NODES);
+    });
+  }
+
+  private async runSecondSuite(first: ClusterReport): Promise<ClusterReport | undefined> {
+    const nodes = this.nodes + 1;
+    const isSupported = !this.errorsBySize.has(nodes);
+    const report = await this.trySize(nodes, (hosts) => this.runSuite(hosts, { nodes }));
+    const error = this.errorsBySize.get(nodes);
+    if (!isSupported || !(error instanceof NodeFailure) || error.report === undefined)
+      return report;
+    const combined = withFindingsOf(error.report, first, true);
+    throw new NodeFailure(error, error.schedule, error.shrinking, combined);
+  }
+
+  private runHalves(hosts: NodeHosts, nodes: number): Promise<ClusterReport> {
+    return this.runSuite(hosts, { ...HALVES_ONLY_OPTIONS, nodes });
+  }
+
+  private async runSuite(
+    hosts: NodeHosts,
+    overrides: Partial<SearchOptions>,
+    sizes?: Sizes,
+  ): Promise<ClusterReport> {
+    const { onFindings } = this.options;
+    const withEarlier = (report: ClusterReport): ClusterReport =>
+      this.earlierReport === undefined ? report : withFindingsOf(this.earlierReport, report, false);
+    const options = {
+      ...this.options,
+      onFindings: onFindings && ((report: ClusterReport) => onFindings(withEarlier(report))),
+      ...overrides,
+    };
+    const bounds = { ...simulationBoundsFor(options), ...sizes };
+    const report = await runClusterSuite(hosts, this.disks, options, this.progress, bounds);
+    if (report.findings.length > 0) {
+      this.earlierReport = withEarlier(report);
+      onFindings?.(this.earlierReport);
+    }
+    return report;
+  }
+
+  /** A failure in `hello` is rethrown, because it does not depend on the size. */
+  private async trySize<R>(
+    size: number,
+    action: (hosts: NodeHosts) => Promise<R>,
+  ): Promise<R | undefined> {
+    try {
+      return await this.withNodes(size, action);
+    } catch (error) {
+      if (!(error instanceof DriverError) || failedCommandOf(error).command === 'hello')
+        throw error;
+      this.errorsBySize.set(size, error);
+      return undefined;
+    }
+  }
+
+  private withUnchecked(report: ClusterReport, size: number, test = ''): ClusterReport {
+    const reason = this.errorsBySize.get(size)?.message.split('\n')[0];
+    if (reason === undefined) return report;
+    return { ...report, notChecked: [...report.notChecked, `${size} nodes${test} (${reason})`] };
+  }
+}
+
+/**
+ * A single run is too little evidence to conform, but its failure may need the extra node. A shard
+ * with too little evidence may still pass together with the other shards.
+ */
+const mayChangeWithExtraNode = (report: ClusterReport, options: SearchOptions): boolean =>
+  reportsEachFailure(options) ||
+  report.verdict === 'conforms' ||
+  report.verdict === 'deviates' ||
+  (options.run !== undefined && report.findings.length === 0) ||
+  (options.shard !== undefined && report.tooLittleEvidence === true);
+
+/**
+ * Combines the report for the requested cluster size with the report for a cluster with one more
+ * node. If the larger cluster has findings or gaps, its report is used instead. `ranFullSuite` is
+ * false if the larger cluster was only tested with a partition into halves.
+ */
+function mergeExtraNodeReport(
+  report: ClusterReport,
+  ranFullSuite: boolean,
+  extraNodeReport: ClusterReport,
+  options: SearchOptions,
+): ClusterReport {
+  const nodes = report.bounds.nodes + 1;
+  // Other shards cannot make up for too few runs here, because `merge` counts only the first suite.
+  const { tooLittleEvidence = false, ...ownReport } = extraNodeReport;
+  const { findings, verdict, tested, requiredRuns } = ownReport;
+  const hasGap =
+    ranFullSuite &&
+    verdict === 'inconclusive' &&
+    (requiredRuns !== undefined || (tested && !tooLittleEvidence));
+  const hasWorseFinding = findings.some(
+    (finding) => report.findings.length === 0 || finding.verdict !== 'deviates',
+  );
+  if (reportsEachFailure(options) && (findings.length > 0 || hasGap))
+    return withFindingsOf(ownReport, report, hasGap);
+  if (hasWorseFinding || hasGap) return ownReport;
+  return {
+    ...report,
+    bounds: {
+      ...report.bounds,
+      halves: nodes,
+      ...(ranFullSuite && { oneMore: extraNodeReport.bounds.runs }),
+    },
+  };
+}
