@@ -8,6 +8,8 @@ export class RequestEntries {
   decidedCount = 0;
   /** For each ballot, the length after which further entries are new requests. */
   private readonly lengthsByBallot = new Map<string, number>();
+  /** The latest election, until its leader appends or a request arrives. */
+  private election: { ballot: string; upto: number } | undefined;
   /** The number of entries in each undecided append, by the length that it ends at. */
   private readonly appends = new Map<number, number>();
   /** If false, no-ops cannot be told from requests, and every entry counts. */
@@ -18,6 +20,7 @@ export class RequestEntries {
   }
 
   observe(event: TraceEvent): void {
+    if (event.kind === 'propose') this.expectRequest();
     if (event.kind === 'accept') this.append(canonicalJson(event.ballot), Number(event.upto));
     if (event.kind === 'chosen' || event.kind === 'decided') this.decide(Number(event.upto));
     if (event.kind === 'applied' || event.kind === 'executed') this.decide(Number(event.slot));
@@ -29,11 +32,19 @@ export class RequestEntries {
     this.appends.clear();
   }
 
+  /** A leader appends its no-op at once, so by now it has none, or had it in its first accept. */
+  private expectRequest(): void {
+    if (this.election) this.lengthsByBallot.set(this.election.ballot, this.election.upto);
+    this.election = undefined;
+  }
+
   private append(ballot: string, upto: number): void {
+    if (ballot === this.election?.ballot && upto > this.election.upto) this.election = undefined;
     const length = this.lengthsByBallot.get(ballot);
     if (length === undefined) {
       // The first accept of a ballot is the election, which discards what the leader lacks.
       this.lengthsByBallot.set(ballot, upto + 1);
+      this.election = { ballot, upto };
       for (const end of this.appends.keys()) if (end > upto) this.appends.delete(end);
     } else if (upto > length) {
       this.lengthsByBallot.set(ballot, upto);
