@@ -469,8 +469,11 @@ class LogNode extends BaseNode<Message, Disk> {
   }
 }
 
-export function logModule(design: LogDesign = {}, noop: string | null = null): NodeModule {
-  const disks = createMemoryStore();
+export function logModule(
+  design: LogDesign = {},
+  noop: string | null = null,
+  disks = createMemoryStore(),
+): NodeModule {
   return {
     implementation: { name: 'Multi-Paxos node', language: 'TypeScript' },
     capabilities: { crash: true, state: true, timers: true },

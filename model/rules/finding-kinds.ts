@@ -25,7 +25,7 @@ export const FAILURE_KINDS: readonly FindingKind[] = [
     id: 'stuck',
     sentence:
       'When a quorum of nodes is up and their network is reliable, a client that retries ' +
-      'gets a new request completed.',
+      'gets a new request completed, and every replica that follows the log catches up.',
     meaning:
       'This is a failure of liveness, not of safety. Look for a message that is never resent, ' +
       'a timer that is not set again, or a wait for more than a quorum.',

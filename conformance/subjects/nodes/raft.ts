@@ -380,9 +380,12 @@ class RaftNode extends BaseNode<Message, Disk> {
 }
 
 /** Returns a module of Raft nodes with the given bug. Their disks are kept in memory. */
-export function raftModule(bug: RaftBug, options: RaftOptions = {}): NodeModule {
+export function raftModule(
+  bug: RaftBug,
+  options: RaftOptions = {},
+  disks = createMemoryStore(),
+): NodeModule {
   const { profile = 'multi', reads } = options;
-  const disks = createMemoryStore();
   return {
     implementation: {
       name: bug === 'right' ? 'a Raft node' : `buggy Raft node ${bug}`,

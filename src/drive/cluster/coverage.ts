@@ -7,6 +7,7 @@ import { RequestEntries } from './request-entries.js';
 import type { RequiredKinds } from './required-kinds.js';
 import { describeUnreportedKinds, mergeRequiredKinds, requiredKindsOf } from './required-kinds.js';
 import { ACTIONS } from '../../report/schedule/actions.js';
+import { cutOf } from '../../report/schedule/schedule.js';
 
 type Counts = Readonly<Record<string, number>>;
 
@@ -221,8 +222,9 @@ export function coverageOfRun(cluster: DrivenCluster): ClusterCoverage {
     total > 0 || kinds.some((kind) => completeKinds.includes(kind)) ? total : null;
   const faults: Record<string, number> = {};
   let restarts = 0;
-  for (const { do: kind } of performedActions) {
-    const fault = ACTIONS[kind].countedAs;
+  for (const action of performedActions) {
+    const kind = action.do;
+    const fault = cutOf(action) === undefined ? ACTIONS[kind].countedAs : 'crashesWithinSteps';
     if (fault !== null) faults[fault] = (faults[fault] ?? 0) + 1;
     if (kind === 'restart') restarts++;
   }
@@ -272,7 +274,9 @@ export function wholeLogCoverageOf({
   // Without any such event the replicated logs are mere guesses, and their rules count as unchecked.
   const unresolved = (recorder.currentResult().evidence?.gaps ?? [])
     .filter((gap) => gap.kind === 'unresolved')
-    .filter(({ needs }) => !needs.some((kind) => absentKinds.includes(kind)));
+    .filter(
+      ({ needs }) => !recorder.hasOwnGap && !needs.some((kind) => absentKinds.includes(kind)),
+    );
   const missingEvents = unresolved.flatMap(({ needs, blindSpots }) => {
     const fields = blindSpots.filter((spot) => spot.kind === 'omitted-field');
     return fields.length > 0

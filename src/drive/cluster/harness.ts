@@ -90,6 +90,10 @@ export class ClusterHarness {
   /** Is told of every run in which a node fails, including the trials for another failure. */
   onNodeFailure: ((run: ClusterRun) => void) | undefined;
   onRunStart: ((cluster: DrivenCluster) => void) | undefined;
+  /** Returns true if the first violation of a run is in the report already. */
+  isViolationKnown: ((cluster: DrivenCluster) => boolean) | undefined;
+  /** If true, a liveness phase also waits for every replica (search/catch-up-probe.ts). */
+  checksCatchUp = false;
   private latestCluster: DrivenCluster | null = null;
   private readonly recorderFactories = new Map<number, ReturnType<typeof createRecorderFactory>>();
 
@@ -233,7 +237,7 @@ export class ClusterHarness {
       ...(simulated === undefined ? measured : asSimulatedRun(measured, simulated)),
       livenessChecks: Number(checksLiveness),
       ...(checksLiveness && requiredKindsOf(cluster)),
-      ...(checksLiveness && wholeLogCoverageOf(cluster)),
+      ...wholeLogCoverageOf(cluster),
     });
     return run;
   }
@@ -251,13 +255,20 @@ export class ClusterHarness {
     down?: readonly string[],
   ): Promise<ClusterRun> {
     const { quietSteps: steps } = this.options;
-    const quiet = { do: 'quiet', node, steps, ...(down && { down }) } as const;
+    const quiet = {
+      do: 'quiet',
+      node,
+      steps,
+      ...(down && { down }),
+      ...(this.checksCatchUp && { catchUp: true }),
+    } as const;
     const actions = [...cluster.performedActions, quiet];
     this.livenessPhaseCount++;
     const stuckNode = await runLivenessPhase(cluster, {
       ...this.livenessPhaseAt(node, cluster, this.postponesConfirmation ? steps : Infinity),
-      down,
+      ...quiet,
     });
+    cluster.settle(this.isViolationKnown);
     // A stall may be the consequence of a rule violation, which is then the better report.
     const isStuck = stuckNode !== null && cluster.recorder.firstViolation === undefined;
     return this.recordStatistics({ ...runOf(cluster), ...(isStuck && { stuckNode, actions }) });
@@ -287,7 +298,7 @@ export class ClusterHarness {
       if (action.do === 'quiet') {
         stuckNode = await runLivenessPhase(
           cluster,
-          { ...this.livenessPhaseAt(action.node, cluster), steps: action.steps, down: action.down },
+          { ...this.livenessPhaseAt(action.node, cluster), ...action },
           stopCondition,
         );
         completedActions.push(action);
@@ -319,12 +330,13 @@ export class ClusterHarness {
 
   private recordStatistics(run: ClusterRun): ClusterRun {
     const { cluster } = run;
+    cluster.settle(this.isViolationKnown);
     const { exercised, tested, lost } = cluster.recorder.summary();
     for (const [rule, count] of Object.entries(exercised))
       increment(this.exercisedCounts, rule, count);
     for (const reason of cluster.skipReasons) this.skipReasons.add(reason);
     this.hasDecided ||= tested;
-    this.lostLineCount += lost;
+    if (!cluster.recorder.hasOwnGap) this.lostLineCount += lost;
     this.crashCount += cluster.crashCount;
     this.stepCount += cluster.performedActions.length;
     return run;

@@ -16,7 +16,7 @@ test('a host without a version is told what it leaves untested, and how to updat
 });
 
 test.each([
-  ['the shipped host', { hostVersion: 2 }],
+  ['the shipped host', { hostVersion: 3 }],
   ['a newer host', { hostVersion: 99 }],
   ['an adapter without a host', { caps: { crash: true } }],
 ])('%s gets no advice', (_, fields) => {

@@ -4,6 +4,7 @@ import type { HelloAnswer } from '../../trace/wire/wire.js';
 /** What each version of the hosts made testable, in every language unless it names one. */
 const ADDITIONS: readonly { version: number; language?: string; tests: string }[] = [
   { version: 2, language: 'Java', tests: 'assert statements, unless java runs with -ea' },
+  { version: 3, tests: 'crashes between the syncs of one step' },
 ];
 
 /** The first hosts sent no version, but named these capabilities. Modules also name `restart`. */

@@ -30,8 +30,8 @@ export interface NodeHosts {
   init(body: NodeInit): Promise<NodeAnswer>;
   /** Returns a promise unless the node answers at once. */
   callNode(node: string, body: NodeRequest): NodeAnswer | Promise<NodeAnswer>;
-  /** Crashes the node abruptly, without letting it clean up. */
-  crash(node: string): Promise<void>;
+  /** Crashes the node abruptly, without letting it clean up. `beforeSync` needs `caps.syncs`. */
+  crash(node: string, beforeSync?: number): Promise<void>;
   /** Replaces the node's failed process, so that another run can start. */
   recover(node: string): Promise<void>;
   close(): Promise<void>;
@@ -53,7 +53,7 @@ export const delegateTo = (hosts: NodeHosts): NodeHosts => ({
   pipelineInit: (body) => hosts.pipelineInit?.(body),
   init: (body) => hosts.init(body),
   callNode: (node, body) => hosts.callNode(node, body),
-  crash: (node) => hosts.crash(node),
+  crash: (node, beforeSync) => hosts.crash(node, beforeSync),
   recover: (node) => hosts.recover(node),
   close: () => hosts.close(),
 });
@@ -108,8 +108,12 @@ class SingleProcessHosts implements NodeHosts {
     return sendRequest(this.connection, node, body);
   }
 
-  async crash(node: string): Promise<void> {
-    await callExpectingOk(this.connection, { command: 'crash', node });
+  async crash(node: string, beforeSync?: number): Promise<void> {
+    await callExpectingOk(this.connection, {
+      command: 'crash',
+      node,
+      ...(beforeSync !== undefined && { beforeSync }),
+    });
   }
 
   recover(): Promise<void> {
@@ -153,10 +157,14 @@ class ProcessPerNodeHosts implements NodeHosts {
     return sendRequest(this.connections.get(node)!, node, body);
   }
 
-  async crash(node: string): Promise<void> {
+  async crash(node: string, beforeSync?: number): Promise<void> {
     const connection = this.connections.get(node)!;
     if (this.caps.crash === true) {
-      await callExpectingOk(connection, { command: 'crash', node });
+      await callExpectingOk(connection, {
+        command: 'crash',
+        node,
+        ...(beforeSync !== undefined && { beforeSync }),
+      });
       return;
     }
     await connection.kill();

@@ -1,6 +1,7 @@
 /**
  * The liveness phase (a `quiet` action in schedules): all faults end, except that some nodes may
- * stay unreachable, and a client sends new requests until one completes.
+ * stay unreachable, and a client sends new requests until one completes, and then, with `catchUp`,
+ * until every reachable replica has come as far.
  *
  * Paxos promises progress only on a network that is fast compared with the timeouts. Messages
  * therefore arrive before the next timer fires, which also ends duels between equal timeouts. The
@@ -11,6 +12,8 @@ import type { ClientRequest } from '../../trace/client-request.js';
 import type { DrivenCluster } from './cluster.js';
 import { MAX_MESSAGES_IN_FLIGHT } from './cluster.js';
 import type { InFlightMessage } from './in-flight.js';
+import type { Laggard } from './replica-positions.js';
+import { ReplicaPositions } from './replica-positions.js';
 import { RequestProgress } from './request-progress.js';
 import type { PendingTimer } from './timers.js';
 import type { StopCondition } from './trace-recorder.js';
@@ -21,6 +24,8 @@ export interface StuckNode {
   readonly node: string;
   readonly steps: number;
   readonly reason: string;
+  /** Set if a request has completed, but this replica does not catch up. */
+  readonly laggard?: Laggard;
   /** Set if the phase was cut off while the nodes were busy, so they might still recover. */
   readonly isUnconfirmed?: true;
 }
@@ -30,6 +35,7 @@ export interface LivenessPhase {
   readonly node: string;
   /** The nodes that stay unreachable. */
   readonly down?: readonly string[] | undefined;
+  readonly catchUp?: boolean | undefined;
   /** The steps that a healthy cluster is expected to need; see `CONFIRMATION_FACTOR`. */
   readonly steps: number;
   /** The requests that the client cycles through. A value that is not new is replaced. */
@@ -46,6 +52,7 @@ export const CONFIRMATION_FACTOR = 40;
 
 /** A longer run leaves more queued requests and lagging nodes, so it adds to the step limit. */
 const RECOVERY_STEPS_PER_ACTION = 20;
+const CATCH_UP_STEPS_PER_ACTION = 2;
 
 /** An idle cluster is stuck once every node that the client asks has ignored this many requests. */
 const MAX_IGNORED_REQUESTS = 4;
@@ -85,11 +92,15 @@ export async function runLivenessPhase(
 class HealedCluster {
   private readonly firstStep: number;
   private readonly firstEventIndex: number;
-  private readonly stepLimit: number;
   /** Null in single-decree Paxos, where no request after the first can be decided. */
   private readonly progress: RequestProgress | null;
   /** The number of timers without a delay that have fired since the clock last advanced. */
   private untimedFiringCount = 0;
+  private readonly positions: ReplicaPositions | undefined;
+  /** The cluster's position when the first request completed. */
+  private goal: number | undefined;
+  private stepsToGoal = 0;
+  private laggard: Laggard | undefined;
 
   constructor(
     private readonly cluster: DrivenCluster,
@@ -100,8 +111,9 @@ class HealedCluster {
   ) {
     this.firstStep = cluster.performedActions.length;
     this.firstEventIndex = cluster.recorder.events.length;
-    this.stepLimit = CONFIRMATION_FACTOR * phase.steps + RECOVERY_STEPS_PER_ACTION * this.firstStep;
     this.progress = cluster.profile.isSingleDecree ? null : new RequestProgress(cluster);
+    if (phase.catchUp && cluster.profile.hasSlots)
+      this.positions = new ReplicaPositions(cluster, nodes);
   }
 
   async findStuckNode(): Promise<StuckNode | null> {
@@ -144,6 +156,13 @@ class HealedCluster {
     return this.cluster.performedActions.length - this.firstStep;
   }
 
+  private get stepLimit(): number {
+    const stepsPerAction = this.laggard ? CATCH_UP_STEPS_PER_ACTION : RECOVERY_STEPS_PER_ACTION;
+    return (
+      CONFIRMATION_FACTOR * this.phase.steps + stepsPerAction * this.firstStep + this.stepsToGoal
+    );
+  }
+
   private get timers(): readonly PendingTimer[] {
     return this.cluster.timers.filter(({ node }) => this.nodes.includes(node));
   }
@@ -161,7 +180,8 @@ class HealedCluster {
   }
 
   private stuck(reason: string): StuckNode {
-    return { node: this.phase.node, steps: this.steps, reason };
+    const { laggard } = this;
+    return { node: this.phase.node, steps: this.steps, reason, ...(laggard && { laggard }) };
   }
 
   private newRequest(index: number): ClientRequest {
@@ -202,7 +222,7 @@ class HealedCluster {
   private async deliverMessages(hops: number, favouredNode: string | null): Promise<void> {
     const { cluster } = this;
     for (let hop = 0; hop < hops && cluster.inFlightCount > 0; hop++) {
-      if (this.steps > SETTLING_STEPS && this.progress?.hasCompletedRequest() === true) return;
+      if (this.steps > SETTLING_STEPS && this.isServing()) return;
       for (let left = cluster.inFlightCount; left > 0 && this.mayContinue; left--) {
         const favouredMessage = favouredNode === null ? undefined : this.messageOf(favouredNode);
         const message = favouredMessage ?? cluster.oldestInFlight()!;
@@ -250,8 +270,16 @@ class HealedCluster {
     await this.cluster.apply({ do: 'fire', node, timer });
   }
 
+  private isServing(): boolean {
+    if (this.progress?.hasCompletedRequest() !== true) return false;
+    if (this.goal === undefined) this.stepsToGoal = this.steps;
+    this.goal ??= this.positions?.front?.position ?? -1;
+    this.laggard = this.positions?.findLaggard(this.goal);
+    return this.laggard === undefined;
+  }
+
   private isComplete(node: string): boolean {
-    if (this.progress !== null) return this.progress.hasCompletedRequest();
+    if (this.progress !== null) return this.isServing();
     return (
       this.cluster.recorder.events.slice(this.firstEventIndex).some(this.isDecision) ||
       this.eventsSinceRestart(node).some(this.isDecision)

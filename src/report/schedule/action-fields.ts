@@ -8,6 +8,7 @@ import { truncateText } from '../text/lines.js';
 import type { FieldType } from './actions.js';
 import { ACTIONS, fieldsOf } from './actions.js';
 import type { NodeAction } from './schedule.js';
+import { cutOf } from './schedule.js';
 
 const MAX_VALUE_CHARS = 100;
 
@@ -68,6 +69,7 @@ const CHECKS: Readonly<Record<FieldType, Check>> = {
     ({ value, nodes }) => Array.isArray(value) && value.every((group) => isListOf(group, nodes)),
   ),
   steps: mustBe('a number of steps', ({ value }) => isCount(value, 1_000_000)),
+  flag: optional(mustBe('true or false', ({ value }) => typeof value === 'boolean')),
   down: optional((field) =>
     isListOf(field.value, field.nodes) && !field.value.includes(field.action.node)
       ? null
@@ -86,5 +88,15 @@ export function findActionProblem(action: unknown, nodes: readonly string[]): st
   const problems = fieldsOf(action as NodeAction).map(([name, type]) =>
     CHECKS[type]({ name, value: action[name], action, nodes }),
   );
-  return problems.find((problem) => problem !== null) ?? null;
+  return problems.find((problem) => problem !== null) ?? findCutProblem(action as NodeAction);
+}
+
+function findCutProblem(action: NodeAction): string | null {
+  const sync = cutOf(action);
+  if (sync === undefined) return null;
+  if (ACTIONS[action.do].role !== 'input')
+    return `a "${action.do}" action cannot have "crashBeforeSync"`;
+  return isCount(sync, Infinity) && sync > 0
+    ? null
+    : '"crashBeforeSync" must be a number from 1 up';
 }

@@ -7,7 +7,16 @@ import type { Envelope, NodeAction } from './schedule.js';
 
 /** action-fields.ts checks each type. The shrinker renames the fields of type `node`. */
 export type FieldType =
-  'node' | 'text' | 'json' | 'value' | 'expected' | 'operation' | 'groups' | 'steps' | 'down';
+  | 'node'
+  | 'text'
+  | 'json'
+  | 'value'
+  | 'expected'
+  | 'operation'
+  | 'groups'
+  | 'steps'
+  | 'flag'
+  | 'down';
 
 /** The faults under which a node is. */
 export interface NodeFaults {
@@ -22,7 +31,7 @@ export interface Formatters {
 }
 
 interface ActionKind<Action> {
-  readonly fields: Readonly<Record<Exclude<keyof Action, 'do'>, FieldType>>;
+  readonly fields: Readonly<Record<Exclude<keyof Action, 'do' | 'crashBeforeSync'>, FieldType>>;
   /**
    * A node answers an `input`. A `loss` only keeps messages from arriving, so a shrunk schedule can
    * usually do without it, unlike any other `fault`.
@@ -116,7 +125,7 @@ export const ACTIONS: { readonly [Do in NodeAction['do']]: ActionKind<NodeAction
     faults: () => ({ cutOffFrom: [] }),
   },
   quiet: {
-    fields: { node: 'node', steps: 'steps', down: 'down' },
+    fields: { node: 'node', steps: 'steps', down: 'down', catchUp: 'flag' },
     role: 'check',
     noun: 'liveness check',
     countedAs: null,

@@ -52,6 +52,7 @@ export function findRecordingProblem(
     out: optional(listOf(objectOf({ to: node }))),
     events: optional(listOf(objectOf({ number: integer, event: objectOf({ kind: text }) }))),
     timers: optional(listOf(objectOf({ id: text }))),
+    cut: optional(objectOf({ synced: listOf(text), lost: listOf(text), unsentMessages: integer })),
     printed: optional(listOf(text)),
   });
   const failure = objectOf({

@@ -3,7 +3,7 @@ import { literalOf } from '../../../model/nodes/text.js';
 import type { NodeFaults } from './actions.js';
 import { kindOfAction } from './actions.js';
 import type { Envelope, NodeAction, RecordedStep, Schedule } from './schedule.js';
-import { actingNode, nodeIds } from './schedule.js';
+import { actingNode, cutOf, nodeIds } from './schedule.js';
 import type { TraceEvent } from '../../trace/wire/wire.js';
 
 export interface NodeStatus extends NodeFaults {
@@ -76,6 +76,7 @@ export function historyOf({
       return {
         ...previous?.nodes.get(id),
         ...(action && kindOfAction(action).faults(action, id, ids)),
+        ...(action && cutOf(action) !== undefined && actingNode(action) === id && { isDown: true }),
         ...(state !== undefined && { state }),
         ...(lastEvent && { lastEvent }),
       };

@@ -5,6 +5,7 @@ import type { TraceHeader } from '../../trace/wire/wire.js';
 import { describeEvent } from '../text/event.js';
 import { truncateText } from '../text/lines.js';
 import { formatNodeAction, formatWholeAction } from './action-text.js';
+import { describeCut } from './cut-text.js';
 import type { JsonChange } from './json-changes.js';
 import { listChanges } from './json-changes.js';
 import { describeOrigin, historyOf } from './schedule-history.js';
@@ -16,6 +17,8 @@ const SHOWN_LAST_STEPS = 30;
 const MAX_SHOWN_CITED_STEPS = 30;
 const MAX_LINES_PER_KIND = 8;
 const MAX_LINE_CHARS = 300;
+
+const EFFECT_INDENT = '       ';
 
 export interface FailureMarks extends Pick<RecordedFailure, 'step' | 'cited'> {
   /** The numbers of the violating event and of those that it cites. */
@@ -47,6 +50,7 @@ export function describeSteps(
       `${mark} ${index + 1}. ${verbose ? formatWholeAction(action) : formatNodeAction(action)}` +
         (isDelayed ? ` (${describeOrigin(origin)})` : ''),
       ...describeEffects(step, changes.map(describeChange), marks, verbose, header),
+      ...describeCut(action, step).map((line) => EFFECT_INDENT + line),
     ];
   });
   const startLines = start.flatMap((step) => {
@@ -106,7 +110,7 @@ function describeEffects(
     ...(verbose ? out : []).map(
       ({ to, message }) => `sent to ${to}: ${stringifyExactJson(message)}`,
     ),
-  ].map((line) => `       ${line}`);
+  ].map((line) => EFFECT_INDENT + line);
 }
 
 const describeOmitted = (omittedCount: number, noun: string): string[] =>

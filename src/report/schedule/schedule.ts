@@ -12,11 +12,17 @@ export interface Envelope {
   readonly message: unknown;
 }
 
+/** An action that a node answers. */
+interface Input {
+  /** The node crashes just before this sync of the step, counted from 1, or else after the step. */
+  readonly crashBeforeSync?: number;
+}
+
 export type NodeAction =
-  | ({ readonly do: 'propose'; readonly node: string } & ClientRequest)
-  | ({ readonly do: 'deliver' | 'drop' | 'duplicate' } & Envelope)
-  | { readonly do: 'fire'; readonly node: string; readonly timer: string }
-  | { readonly do: 'crash' | 'restart'; readonly node: string }
+  | ({ readonly do: 'propose'; readonly node: string } & ClientRequest & Input)
+  | ({ readonly do: 'deliver' | 'drop' | 'duplicate' } & Envelope & Input)
+  | ({ readonly do: 'fire'; readonly node: string; readonly timer: string } & Input)
+  | ({ readonly do: 'crash' | 'restart'; readonly node: string } & Input)
   | { readonly do: 'partition'; readonly groups: readonly (readonly string[])[] }
   | { readonly do: 'heal' }
   /**
@@ -29,7 +35,17 @@ export type NodeAction =
       readonly steps: number;
       /** The nodes that stay unreachable during the phase. */
       readonly down?: readonly string[];
+      /** If true, every reachable replica must then catch up. */
+      readonly catchUp?: boolean;
     };
+
+/** What a crash within a step has kept from happening. */
+export interface RecordedCut {
+  /** The keys of the step's syncs before the crash, and of those after it. */
+  readonly synced: readonly string[];
+  readonly lost: readonly string[];
+  readonly unsentMessages: number;
+}
 
 /** What a node did in one action, or when it started. */
 export interface RecordedStep {
@@ -38,6 +54,7 @@ export interface RecordedStep {
   /** `number` counts the run's events from 1. */
   readonly events?: readonly { readonly number: number; readonly event: TraceEvent }[];
   readonly timers?: readonly NodeTimer[];
+  readonly cut?: RecordedCut;
   readonly printed?: readonly string[];
   /** The node's state after the step. */
   readonly state?: unknown;
@@ -84,6 +101,9 @@ export interface Schedule extends Recording {
 /** Returns the node that handles the action, or null if only the network is involved. */
 export const actingNode = (action: NodeAction): string | null =>
   'node' in action ? action.node : action.do === 'deliver' ? action.to : null;
+
+/** Returns the sync before which the action's node crashes, if it does. */
+export const cutOf = (action: NodeAction): number | undefined => (action as Input).crashBeforeSync;
 
 /** The maximum number of nodes in a cluster. */
 export const MAX_NODES = 7;

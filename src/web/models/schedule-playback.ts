@@ -2,7 +2,8 @@
 import { plural } from '../../base/base.js';
 import { kindOfAction } from '../../report/schedule/actions.js';
 import type { Envelope, Schedule } from '../../report/schedule/schedule.js';
-import { actingNode, nodeIds } from '../../report/schedule/schedule.js';
+import { actingNode, cutOf, nodeIds } from '../../report/schedule/schedule.js';
+import { describeCut } from '../../report/schedule/cut-text.js';
 import { truncateText } from '../../report/text/lines.js';
 import type { TraceHeader } from '../../trace/wire/wire.js';
 import type { Scene, SceneFact, SceneMessage } from '../cluster/scene.js';
@@ -85,7 +86,7 @@ function rowOf(run: ScheduleRun, index: number): PlaybackRow {
     actionText: actionText(action, messageText),
     resultText,
     sentence: [actionText(action, messageName), resultText].filter(Boolean).join('; '),
-    shape: kindOfAction(action).shape,
+    shape: cutOf(action) !== undefined ? 'crash' : kindOfAction(action).shape,
     laneIndex: laneOf(actingNode(action)),
     violations: failure?.step === index ? [failure.rule] : [],
     isCited: failure?.cited.includes(index) === true,
@@ -127,6 +128,7 @@ function listsOf({ history, header }: ScheduleRun, cursor: number): StepList[] {
       title: 'Message',
       items: action && hasMessage(action) ? [valueText(action.message)] : [],
     },
+    { title: 'Crash', items: action ? describeCut(action, records[0]) : [] },
     { title: 'Origin', items: origin ? [describeOrigin(origin)] : [] },
     {
       title: 'Events',

@@ -6,6 +6,7 @@ import type {
   InitCommand,
   NodeAnswer,
   NodeEvent,
+  NodeSync,
   NodeTimer,
   SentMessage,
 } from '../../../trace/wire/wire.js';
@@ -24,6 +25,8 @@ export type Effects =
       readonly out?: readonly SentMessage[];
       readonly events?: readonly NodeEvent[];
       readonly timers?: readonly NodeTimer[];
+      /** With `capabilities.syncs`. */
+      readonly syncs?: readonly NodeSync[];
     }
   | { readonly skip: { readonly reason: string } }
   | undefined;
@@ -44,6 +47,8 @@ export interface LocalNode {
    * `capabilities.display`, returns the part that reports should show.
    */
   state?(): unknown;
+  /** With `capabilities.syncs`, undoes this sync of the latest step, counted from 1, and later ones. */
+  crashBeforeSync?(sync: number): void;
 }
 
 /** The argument of `createNode`. */
@@ -101,9 +106,15 @@ export class NodeResponder extends Responder<NodeModule> {
         this.nodes.set(command.node, node);
         return { ok: true, ...(await node.start?.()) };
       }
-      case 'crash':
+      case 'crash': {
+        const node = this.nodes.get(command.node!);
         this.nodes.set(command.node!, undefined);
+        if (command.beforeSync === undefined) return { ok: true };
+        if (node?.crashBeforeSync === undefined)
+          return { skip: { reason: 'capabilities.syncs needs the method crashBeforeSync' } };
+        node.crashBeforeSync(command.beforeSync);
         return { ok: true };
+      }
       case 'stop':
         return { ok: true };
       case 'propose':

@@ -100,7 +100,8 @@ export const describeSchedule = (finding: ClusterFinding, verbose = false): stri
 /** Summarizes a failing schedule in one line. */
 export function describeScheduleFailure(finding: ClusterFinding): string {
   const { actions, rule, at = 'a node', severity, line, firstViolation: first } = finding;
-  if (severity === 'liveness') return `${describeStall(actions)} (step ${actions.length})`;
+  if (severity === 'liveness')
+    return `${describeStall(actions, finding.laggard)} (step ${actions.length})`;
   const timeOf = (event: number | undefined): string => {
     const step = stepOf(finding, event);
     return step < 0 ? 'at the start' : `in step ${step + 1}`;
@@ -147,7 +148,7 @@ export function explainFinding(finding: ClusterFinding, verbose: boolean): strin
           ...indent(labelledLines('Output', stackTrace)),
           ...indent(
             labelledLines(
-              'Ends in',
+              finding.laggard ? 'Repeats' : 'Ends in',
               lastActions.map(verbose ? formatWholeAction : formatNodeAction),
             ),
           ),

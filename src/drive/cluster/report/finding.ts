@@ -22,6 +22,8 @@ import { originOf } from '../search/distinct-failures.js';
 import type { ReportedFailure } from '../search/failures.js';
 import { findingFor } from '../search/failures.js';
 import type { Shrinking } from '../shrink/shrink.js';
+import type { Laggard } from '../replica-positions.js';
+import { describeLag } from './lag.js';
 import type { RunSteps } from './steps.js';
 import { stepsOf } from './steps.js';
 
@@ -70,7 +72,9 @@ export interface ClusterFinding extends Partial<RunSteps> {
   readonly foundAfter?: number;
   /** For an assertion: the node's stack trace, or the end of its stderr. */
   readonly output?: readonly string[];
-  /** For a stuck cluster: the last actions of the liveness check. */
+  /** For a cluster that completes requests: the replica that does not catch up. */
+  readonly laggard?: Laggard;
+  /** The last actions of a failed liveness check, or the messages that a laggard keeps exchanging. */
   readonly lastActions?: readonly NodeAction[];
   /** Why the steps lack some of the nodes' states or printed lines. */
   readonly notRecorded?: string;
@@ -131,7 +135,7 @@ export function buildFinding(
     };
   }
   if (failureKind === 'stuck') {
-    const { node, steps, reason } = run.stuckNode!;
+    const { node, steps, reason, laggard } = run.stuckNode!;
     return {
       ...commonFields,
       rule: 'stuck',
@@ -144,6 +148,7 @@ export function buildFinding(
       sentence: sentenceOf('stuck'),
       expected: 'a decision',
       got: `no request completed in ${steps} steps: ${reason}`,
+      ...(laggard && describeLag(laggard, performedActions.slice(-steps))),
     };
   }
   const triggeringFinding = findingFor(failure);

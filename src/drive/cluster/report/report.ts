@@ -301,7 +301,7 @@ function summarize(
             failureWording.possible;
     case 'deviates':
       return primaryFinding!.severity === 'liveness'
-        ? describeStall(primaryFinding!.actions)
+        ? describeStall(primaryFinding!.actions, primaryFinding!.laggard)
         : `a node violates ${primaryFinding!.rule}; no tested run ` +
             `${failureWording.actual} as a result, but other runs might`;
     case 'inconclusive':
@@ -442,7 +442,7 @@ function listUnchecked(results: ClusterSuiteResults, reached: ClusterCoverage): 
   return [
     'schedules beyond these bounds, and other cluster sizes',
     ...(canCrash
-      ? ['crashes during a write (nodes crash only between commands)']
+      ? [describeUntestedCrashes(harness, reached)]
       : ['restarts (the adapter declares neither caps.crash nor caps.restart)']),
     ...(incompleteKinds.length > 0
       ? [
@@ -458,6 +458,7 @@ function listUnchecked(results: ClusterSuiteResults, reached: ClusterCoverage): 
     ...(failure === undefined
       ? []
       : [`the value ${JSON.stringify(failure.value)}: ${failure.reason}`]),
+    ...listUncheckedCatchUp(results),
     ...listUntestedByHost(hello),
     ...listUncheckedValues(hello),
     ...listUncheckedReads(hello, reached),
@@ -468,6 +469,29 @@ function listUnchecked(results: ClusterSuiteResults, reached: ClusterCoverage): 
         : 'liveness during faults or on a slow network',
     ...(wasCutShort(results) ? ['the schedules that remained when the time ran out'] : []),
   ];
+}
+
+function describeUntestedCrashes({ hosts }: ClusterHarness, { faults }: ClusterCoverage): string {
+  if ('crashesWithinSteps' in faults) return 'torn writes and wiped disks';
+  return hosts.caps.syncs === true
+    ? 'crashes within a step (none was made; one needs a sync of host.disk after an output or another sync, and no real files)'
+    : 'crashes within a step (the adapter does not declare caps.syncs)';
+}
+
+function listUncheckedCatchUp({ harness, replayed }: ClusterSuiteResults): string[] {
+  const { hosts, checksCatchUp, options } = harness;
+  if (
+    checksCatchUp ||
+    replayed ||
+    options.quietSteps === 0 ||
+    !driveProfileOf(hosts.hello).hasSlots
+  )
+    return [];
+  const reason =
+    hosts.caps.catchUp === false
+      ? 'the adapter declares caps.catchUp false'
+      : 'followers were not seen to learn decisions unasked; declare caps.catchUp to require it';
+  return [`whether replicas catch up (${reason})`];
 }
 
 function suggestNextSteps(
@@ -510,6 +534,7 @@ function suggestNextSteps(
   const staleStateHints = failures.some(
     ({ run: { stuckNode, actions } }) =>
       stuckNode !== null &&
+      !stuckNode.laggard &&
       stuckNode.steps < harness.options.quietSteps &&
       actions.length === 1 &&
       !hasNodesDown(actions),
@@ -524,7 +549,13 @@ function suggestNextSteps(
       ...new Set(ownEventHints),
       ...adviseDeclarations(results.harness.hosts.hello, findings[0]!),
       ...staleStateHints,
-      ...(findings.some(({ actions }) => hasNodesDown(actions))
+      ...(findings.some(({ laggard }) => laggard)
+        ? [
+            'Check how a replica gets the entries or the snapshot that it has missed, also if those ' +
+              'are lost. If replicas need not catch up by design, declare "caps": {"catchUp": false}.',
+          ]
+        : []),
+      ...(findings.some(({ actions, laggard }) => hasNodesDown(actions) && !laggard)
         ? [
             'Check that a node waits only for a quorum, that its calls time out, and that another ' +
               'node can take over from the leader. If the protocol needs more nodes by design, ' +

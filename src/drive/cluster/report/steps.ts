@@ -14,13 +14,14 @@ export interface RunSteps {
 
 const toStep = (
   node: string,
-  { out = [], timers = [] }: RecordedStep = {},
+  { out = [], timers = [], cut }: RecordedStep = {},
   events: RecordedStep['events'] = [],
 ): RecordedStep => ({
   node,
   ...(out.length > 0 && { out }),
   ...(events.length > 0 && { events }),
   ...(timers.length > 0 && { timers }),
+  ...(cut && { cut }),
 });
 
 /** `actions` are the cluster's own, in which a `quiet` action may stand for a liveness phase. */

@@ -20,7 +20,7 @@ import {
 } from './failures.js';
 
 /** While a busy, stuck cluster is shrunk, its liveness phase has this share of the usual steps. */
-const TRIAL_LIVENESS_SHARE = 0.05;
+const TRIAL_LIVENESS_SHARE = { stall: 0.05, lag: 0.02 };
 
 /** Every trial for a stall has a liveness phase, and few succeed, so it gets only this much work. */
 const MAX_STALL_SHRINKING_STEPS = 30_000;
@@ -87,7 +87,10 @@ export class FailureShrinker {
   /** Throws DriverError if a node hangs in a trial run, and that is the more severe finding. */
   private async shrinkUnjudged(failure: Failure): Promise<Failure> {
     const isMild = failure.failureKind !== 'error';
-    const work = failure.failureKind === 'stuck' ? MAX_STALL_SHRINKING_STEPS : Infinity;
+    const work =
+      failure.failureKind === 'stuck' && !failure.run.stuckNode!.laggard
+        ? MAX_STALL_SHRINKING_STEPS
+        : Infinity;
     const budget = new UserShrinkBudget(this.harness.options, this.progress, work);
     const { shrunk, error } = await shrinkFailure(
       this.harness,
@@ -107,7 +110,10 @@ export class FailureShrinker {
     if (run.stuckNode!.steps < quietSteps) return this.shrinkUnjudged(failure);
     const shrunk = await this.shrinkUnjudged({
       ...failure,
-      run: withLivenessSteps(run, Math.ceil(TRIAL_LIVENESS_SHARE * quietSteps)),
+      run: withLivenessSteps(
+        run,
+        Math.ceil(TRIAL_LIVENESS_SHARE[run.stuckNode!.laggard ? 'lag' : 'stall'] * quietSteps),
+      ),
     });
     const { actions } = withLivenessSteps(shrunk.run, quietSteps);
     if (actions.length < run.actions.length) {

@@ -118,7 +118,8 @@ export function targetFor(failure: Failure): ShrinkTarget {
     findingOf,
     hasSameFailure: (run) =>
       (failureKind === 'safety' || classifyFailure(run) === failureKind) &&
-      findingOf(run)?.rule === rule,
+      findingOf(run)?.rule === rule &&
+      (failureKind !== 'stuck' || !run.stuckNode?.laggard === !originalRun.stuckNode?.laggard),
   };
 }
 

@@ -83,6 +83,12 @@ async function withFinalReplay(
   );
 }
 
+/** The finding may have another reading of a cut step, which also renumbers later events. */
+const comparablePart = ({ events = [], ...step }: RecordedStep): object => ({
+  ...withSortedOutput(step),
+  events: step.cut ? [] : events.map(({ event }) => event),
+});
+
 class FinalReplay {
   /** One for each node's start, then one for each action. */
   private readonly observations: Pick<RecordedStep, 'printed' | 'state'>[] = [];
@@ -121,7 +127,7 @@ class FinalReplay {
     const repeated = stepsOf(cluster, cluster.performedActions);
     const repeatedSteps = [...repeated.start, ...repeated.steps];
     const foundSteps = [...start, ...steps].slice(0, repeatedSteps.length);
-    if (!isSameJson(repeatedSteps.map(withSortedOutput), foundSteps.map(withSortedOutput)))
+    if (!isSameJson(repeatedSteps.map(comparablePart), foundSteps.map(comparablePart)))
       return undefined;
     const observed = [...start, ...steps].map((step, index) => ({
       ...step,

@@ -9,6 +9,7 @@ import type { HelloAnswer } from '../../../trace/wire/wire.js';
 import type { DrivenCluster } from '../cluster.js';
 import type { ClusterHarness, ClusterRun } from '../harness.js';
 import type { NodeAction } from '../../../report/schedule/schedule.js';
+import { cutOf } from '../../../report/schedule/schedule.js';
 import { fastQuorumsFor, quorumsFor } from '../trace-recorder.js';
 
 const MAX_REPEATED_ACTIONS = 200;
@@ -64,7 +65,7 @@ export async function runWithMinorityDown(
     const cluster = await harness.createCluster(nodes.length);
     for (const action of start.slice(0, length)) {
       // A restarted node may need a quorum of others to recover, and counts as failed until then.
-      if (action.do === 'crash' || action.do === 'quiet') break;
+      if (action.do === 'crash' || action.do === 'quiet' || cutOf(action) !== undefined) break;
       await cluster.apply(action);
     }
     const leader = findLeader(cluster);

@@ -15,6 +15,7 @@ import type { ClusterOptions } from '../options.js';
 import { CLUSTER_DEFAULTS, reportsEachFailure } from '../options.js';
 import { wantsReads } from '../request-ids.js';
 import type { NodeAction, Schedule } from '../../../report/schedule/schedule.js';
+import { cutOf } from '../../../report/schedule/schedule.js';
 import type { Step } from '../shrink/adapted-run.js';
 import { AdaptedRun } from '../shrink/adapted-run.js';
 import { findFormatMismatch } from '../shrink/message-format.js';
@@ -99,6 +100,8 @@ async function performWithoutFaults(harness: ClusterHarness): Promise<ClusterRun
 
 /** Nodes would misread an operation that they do not support, so such a schedule is not started. */
 function findRequestMismatch({ actions }: Schedule, { hello }: NodeHosts): string | undefined {
+  if (actions.some(cutOf) && !(hello.caps?.syncs && hello.caps.crash))
+    return 'it has a crash within a step, which needs caps.syncs or version 3 of the host';
   const { hasMutableValue } = driveProfileOf(hello);
   if (hasMutableValue) return undefined;
   const operation = actions

@@ -16,6 +16,7 @@ import type { ClusterRun } from '../harness.js';
 import { ClusterHarness } from '../harness.js';
 import type { ClusterOptions, SimulationBounds } from '../options.js';
 import { CLUSTER_DEFAULTS, simulationBoundsFor } from '../options.js';
+import { expectsCatchUp } from './catch-up-probe.js';
 import { restartRuns } from './handovers.js';
 import { KnownViolations } from './known-violations.js';
 import { splitClusterRuns } from './split-cluster.js';
@@ -122,6 +123,7 @@ class ClusterSuite {
 
   private async search(): Promise<void> {
     const { harness, split, triage } = this;
+    harness.checksCatchUp = await expectsCatchUp(harness);
     await this.examineAll(splitClusterRuns(harness));
     if (!this.isOver && split.run === undefined && (split.shard?.number ?? 1) === 1) {
       this.systematicSearch = new DelayBoundedSearch(harness);
@@ -275,10 +277,11 @@ class ClusterSuite {
     // With tolerated failures, a second bug at the same site would change the exit code.
     if ((harness.options.knownFailures ?? []).length === 0)
       harness.onRunStart = (cluster) => this.knownViolations.watch(cluster);
+    harness.isViolationKnown = (cluster) => this.triage.knowsViolationOf(cluster);
     const run = await harness.attempt(() =>
       simulateRun(harness, bounds, runNumber % CRASH_FREE_OFFSET, stopsAt),
     );
-    harness.onRunStart = undefined;
+    harness.onRunStart = harness.isViolationKnown = undefined;
     this.knownViolations.learn(run.cluster, this.triage.knowsViolationOf(run.cluster));
     if (run.error !== undefined) harness.countFailedRun(run);
     const rule = run.cluster.recorder.firstViolation?.rule;
@@ -303,7 +306,7 @@ class ClusterSuite {
     simulatedRun?: number,
   ): Promise<void> {
     const { harness } = this;
-    if (this.isOver || harness.options.quietSteps === 0 || this.suspects.hasStuckRun) return;
+    if (this.isOver || harness.options.quietSteps === 0 || this.suspects.hasStall) return;
     if (this.triage.knowsViolationOf(original.cluster)) return;
     const run = await runWithMinorityDown(harness, original, variant);
     if (run === null) return;

@@ -6,6 +6,7 @@ import { hasNodesDown } from './minority-down.js';
 interface Suspect {
   /** The last action is the liveness phase. */
   readonly actions: readonly NodeAction[];
+  readonly rank: number;
   readonly nodeCount: number;
   readonly simulatedRun: number | undefined;
 }
@@ -13,13 +14,16 @@ interface Suspect {
 /** Bounds the memory of a very long search. */
 const MAX_SUSPECTS = 2000;
 
+const LAG_RANK = -2;
+
+/** A stall is worse than a lagging replica, and either is worse if all nodes are reachable. */
+export const stallRankOf = ({ actions, stuckNode }: ClusterRun): number =>
+  (stuckNode?.laggard ? LAG_RANK : 0) - Number(hasNodesDown(actions));
+
 export class StuckSuspects {
   private pending: Suspect[] = [];
-  /**
-   * The worst confirmed stall. One stuck run is enough for the report, unless
-   * another is stuck with all nodes reachable.
-   */
-  private stall: 'none' | 'with nodes down' | 'with all nodes' = 'none';
+  /** One stuck run is enough for the report, unless another is worse. */
+  private worstRank = -Infinity;
 
   constructor(
     private readonly harness: ClusterHarness,
@@ -31,7 +35,11 @@ export class StuckSuspects {
   }
 
   get hasStuckRun(): boolean {
-    return this.stall !== 'none';
+    return this.worstRank > -Infinity;
+  }
+
+  get hasStall(): boolean {
+    return this.worstRank > LAG_RANK;
   }
 
   get isFull(): boolean {
@@ -39,20 +47,19 @@ export class StuckSuspects {
   }
 
   /** Returns false if the run's outcome is already known. A suspect violates no safety rule. */
-  setAside({ stuckNode, actions, cluster }: ClusterRun, simulatedRun: number | undefined): boolean {
+  setAside(run: ClusterRun, simulatedRun: number | undefined): boolean {
+    const { stuckNode, actions, cluster } = run;
     if (stuckNode === null) return false;
     const isSuspect = stuckNode.isUnconfirmed === true;
-    if (!this.wouldBeNews(actions)) return isSuspect;
-    if (isSuspect) this.pending.push({ actions, nodeCount: cluster.nodes.length, simulatedRun });
+    const rank = stallRankOf(run);
+    if (rank <= this.worstRank) return isSuspect;
+    if (isSuspect)
+      this.pending.push({ actions, rank, nodeCount: cluster.nodes.length, simulatedRun });
     else {
-      this.stall = hasNodesDown(actions) ? 'with nodes down' : 'with all nodes';
-      this.pending = this.pending.filter((suspect) => this.wouldBeNews(suspect.actions));
+      this.worstRank = rank;
+      this.pending = this.pending.filter((suspect) => suspect.rank > rank);
     }
     return isSuspect;
-  }
-
-  private wouldBeNews(actions: readonly NodeAction[]): boolean {
-    return this.stall === 'none' || (this.stall === 'with nodes down' && !hasNodesDown(actions));
   }
 
   /**

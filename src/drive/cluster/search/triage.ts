@@ -13,7 +13,7 @@ import { describeStall, identityOf, listFailures, originOf } from './distinct-fa
 import { FailureShrinker } from './failure-shrinker.js';
 import type { Failure, GroupOf, JudgedFailure, ReportedFailure } from './failures.js';
 import { findingIdOf, isUnsafe, judgeFailure } from './failures.js';
-import { hasNodesDown } from './minority-down.js';
+import { stallRankOf } from './stuck-suspects.js';
 import { ViolationJudge } from './violation-judge.js';
 
 /** More groups than this mean that messages or assertions differ by their data alone. */
@@ -38,12 +38,13 @@ function rankOf(failure: Candidate): number {
   )
     return 1;
   if ('isUnfinished' in failure) return 1;
-  // A stall is worse if all nodes are reachable.
-  return hasNodesDown(failure.run.actions) ? -1 : 0;
+  return stallRankOf(failure.run);
 }
 
-const groupByKind: GroupOf = ({ failureKind }) =>
-  failureKind === 'consensus' ? 'safety' : failureKind;
+const groupByKind: GroupOf = ({ failureKind, run }) => {
+  if (failureKind === 'stuck' && run.stuckNode?.laggard) return 'lag';
+  return failureKind === 'consensus' ? 'safety' : failureKind;
+};
 
 export class FailureTriage {
   /** The failure that has ended the search. */
@@ -242,7 +243,9 @@ function announce(failure: Failure): string {
   const { rule, trigger } = originOf(failure);
   const { simulatedRun, run } = failure;
   const found =
-    failure.failureKind === 'stuck' ? describeStall(run.actions) : `failure at ${trigger}`;
+    failure.failureKind === 'stuck'
+      ? describeStall(run.actions, run.stuckNode?.laggard)
+      : `failure at ${trigger}`;
   const place = simulatedRun === undefined ? '' : `, in simulated run ${simulatedRun}`;
   return `${found} [${rule}]${place}; the search continues`;
 }

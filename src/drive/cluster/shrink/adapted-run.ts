@@ -140,7 +140,7 @@ export class AdaptedRun {
         yield* this.attemptOn(
           cluster,
           message === match ? id : this.nextUnusedId++,
-          action.do,
+          message === match ? action : { do: action.do },
           message,
         );
     }
@@ -212,17 +212,18 @@ export class AdaptedRun {
   private *attemptOn(
     cluster: DrivenCluster,
     id: number,
-    kind: 'deliver' | 'drop' | 'duplicate',
+    planned: Omit<Extract<NodeAction, Envelope>, keyof Envelope>,
     sentMessage: SentMessage,
   ): Generator<NodeAction> {
+    const kind = planned.do;
     const { from, to, message, origin } = sentMessage;
     const messages = this.messagesOn(sentMessage);
     // A message on a FIFO link arrives only if the messages before it are lost.
     if (cluster.links.fifo === true && kind === 'deliver')
       for (const earlierMessage of messages.slice(0, messages.indexOf(sentMessage)))
-        yield* this.attemptOn(cluster, this.nextUnusedId++, 'drop', earlierMessage);
+        yield* this.attemptOn(cluster, this.nextUnusedId++, { do: 'drop' }, earlierMessage);
     const index = messages.indexOf(sentMessage);
-    if (!(yield* this.attempt(cluster, { id, origin, action: { do: kind, from, to, message } })))
+    if (!(yield* this.attempt(cluster, { id, origin, action: { ...planned, from, to, message } })))
       return;
     if (kind !== 'duplicate') messages.splice(index, 1);
     else if (cluster.links.fifo === true) messages.splice(index + 1, 0, messages.pop()!);

@@ -10,7 +10,8 @@ import type { Finding } from '../../../check/rules/finding.js';
 import { DriverError } from '../../adapter/error.js';
 import type { ClusterHarness, ClusterRun } from '../harness.js';
 import { kindOfAction } from '../../../report/schedule/actions.js';
-import { actingNode } from '../../../report/schedule/schedule.js';
+import type { NodeAction } from '../../../report/schedule/schedule.js';
+import { actingNode, cutOf } from '../../../report/schedule/schedule.js';
 import type { StopCondition } from '../trace-recorder.js';
 import type { Matching, Step } from './adapted-run.js';
 import { AdaptedRun } from './adapted-run.js';
@@ -87,9 +88,12 @@ const isNetworkFault = ({ action }: Step): boolean => kindOfAction(action).role 
 const without = (steps: readonly Step[], isRemoved: (step: Step) => boolean): Step[] =>
   steps.filter((step) => step.action.do === 'quiet' || !isRemoved(step));
 
-/** Losses count half, so that on a FIFO link a loss may replace a delivery. */
+/** On a FIFO link a loss may replace a delivery, and a plain crash may replace one within a step. */
+const costOfAction = (action: NodeAction): number =>
+  cutOf(action) !== undefined ? 2.5 : action.do === 'drop' ? 0.5 : 1;
+
 const costOf = (steps: readonly Step[]): number =>
-  steps.reduce((cost, { action }) => cost + (action.do === 'drop' ? 0.5 : 1), 0);
+  steps.reduce((cost, { action }) => cost + costOfAction(action), 0);
 
 /** The failed cuts in a row after which shrinking ends. A long schedule is worth many more. */
 const patienceFor = ({ length }: readonly Step[]): number => Math.floor(length ** 2 / 8);
@@ -134,12 +138,14 @@ class Shrinker {
     if (!(await this.findOrigins())) return;
     await this.keepCausalPast();
     await this.trySteps(without(this.steps, isNetworkFault), 'origin');
+    await this.moveCrashesOutOfSteps();
     await this.removeNodes();
     if (this.steps.length > SHORT_SCHEDULE_STEPS) await this.keepShortEnding();
     await this.removeChunks(FIRST_PATIENCE, SHORT_SCHEDULE_STEPS);
     for (let costBefore = Infinity; this.cost < costBefore && !this.isStopped;) {
       costBefore = this.cost;
       await this.removeNodes();
+      await this.moveCrashesOutOfSteps();
       await this.removeDeadEnds();
       await this.removeChunks(FIRST_PATIENCE);
       await this.removeSingleSteps();
@@ -240,6 +246,22 @@ class Shrinker {
       if (await this.trySteps(steps, 'substitute')) size *= 2;
       else if (ids.length > 1) size = 1;
       else neededIds.add(ids[0]!);
+    }
+  }
+
+  /** A crash stays within a step only if the failure needs it there. */
+  private async moveCrashesOutOfSteps(): Promise<void> {
+    for (const cutStep of this.steps.filter(({ action }) => cutOf(action) !== undefined)) {
+      const id = this.steps.reduce((unused, step) => Math.max(unused, step.id + 1), 0);
+      const steps = this.steps.flatMap((step): Step[] => {
+        if (step.id !== cutStep.id || !('crashBeforeSync' in step.action)) return [step];
+        const { crashBeforeSync: _, ...action } = step.action;
+        return [
+          { ...step, action },
+          { id, action: { do: 'crash', node: actingNode(action)! } },
+        ];
+      });
+      await this.trySteps(steps, 'substitute');
     }
   }
 

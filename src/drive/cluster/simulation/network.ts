@@ -168,6 +168,7 @@ export class Network {
     if (sent.length > 1 && input !== 'fire' && node !== this.leaders[0])
       this.leaders = [node, ...this.leaders.slice(0, 1)];
     for (const observer of this.observers) observer(step);
-    return undefined;
+    // A node that has crashed within the step restarts at once, so no policy needs to know.
+    return this.cluster.crashedNodes.has(node) ? this.perform({ do: 'restart', node }) : undefined;
   }
 }

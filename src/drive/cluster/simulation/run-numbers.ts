@@ -55,3 +55,9 @@ export function runNumberOf(index: number): number {
     return FIRST_EVEN_RUN + generalRunNumberOf(group * EVEN_RUNS_PER_GROUP + evenPlace);
   return FIRST_OVERTAKING_RUN + group;
 }
+
+/** A fault that draws from a random stream of its own leaves the other choices of a run as they are. */
+const STREAMS = { stepCrashes: 1, catchUp: 2 };
+
+export const streamOf = (name: keyof typeof STREAMS, runNumber: number): number =>
+  STREAMS[name] * 2 ** 40 + runNumber;

@@ -12,7 +12,14 @@ import { RandomChoices } from '../../../base/random-choices.js';
 import { Clients } from './clients.js';
 import { Network } from './network.js';
 import { PLANNERS } from './run-kinds.js';
-import { FIRST_AIMED_RUN, FIRST_EVEN_RUN, FIRST_LEADERSHIP_RUN, kindOf } from './run-numbers.js';
+import {
+  FIRST_AIMED_RUN,
+  FIRST_EVEN_RUN,
+  FIRST_LEADERSHIP_RUN,
+  kindOf,
+  streamOf,
+} from './run-numbers.js';
+import { crashWithinSteps } from './step-crashes.js';
 
 /** A run ends early if its nodes send messages much faster than they can be delivered. */
 const MAX_MESSAGES_IN_FLIGHT = 1000;
@@ -28,6 +35,9 @@ const MAX_SINGLE_DECREE_REQUESTS = 6;
 
 /** Killing a process is slow, so the first runs share a part of `--max-kills`, a few kills each. */
 const KILLS_PER_RUN = 2;
+
+/** Where replicas must catch up, this share of the runs without a liveness phase gets one too. */
+const CATCH_UP_RATE = 0.5;
 
 /** One run in this many goes to the checker even if the precheck passes it. The seed says which. */
 const AUDIT_INTERVAL = 200;
@@ -59,7 +69,8 @@ export async function simulateRun(
   runNumber: number,
   stopsAt: (violation: Finding, cluster: DrivenCluster) => boolean = () => true,
 ): Promise<ClusterRun> {
-  const random = new RandomChoices(harness.options.seed, runNumber);
+  const { seed } = harness.options;
+  const random = new RandomChoices(seed, runNumber);
   const profile = driveProfileOf(harness.hosts.hello);
   const { actions = Infinity, crashes = Infinity, values = Infinity } = bounds;
   const { proposals = profile.isSingleDecree ? MAX_SINGLE_DECREE_REQUESTS : Infinity } = bounds;
@@ -84,13 +95,18 @@ export async function simulateRun(
 
   const network = new Network(cluster, random, mustStop, maxCrashes);
   const clients = new Clients(harness, network, plan, { proposals, values });
+  crashWithinSteps(network, new RandomChoices(seed, streamOf('stepCrashes', runNumber)));
   const virtualMs = (await plan.play(network, clients)) ?? cluster.nowMs;
-  cluster.listener = undefined;
-  const checksLiveness = !cannotContinue() && random.chance(plan.livenessRate ?? 0);
+  cluster.listener = cluster.chooseCut = undefined;
+  const catchUpRate = harness.checksCatchUp ? CATCH_UP_RATE : 0;
+  const checksLiveness =
+    !cannotContinue() &&
+    (random.chance(plan.livenessRate ?? 0) ||
+      new RandomChoices(seed, streamOf('catchUp', runNumber)).chance(catchUpRate));
   const run = await harness.finishRun(cluster, checksLiveness ? random.pick(cluster.nodes) : null, {
     faults: network.faultCounts,
     virtualMs,
   });
-  if ((harness.options.seed + runNumber) % AUDIT_INTERVAL === 0) harness.auditPrecheck(run);
+  if ((seed + runNumber) % AUDIT_INTERVAL === 0) harness.auditPrecheck(run);
   return run;
 }

@@ -28,6 +28,7 @@ export interface WorkerTask {
   readonly operationTypes: readonly ClientDeed[];
   readonly options: Omit<ClusterOptions, 'isLate'>;
   readonly bounds: SimulationBounds;
+  readonly checksCatchUp: boolean;
   readonly shard: Shard;
   /** Shared memory with the cells `NEXT_POSITION` and `POSITION_LIMIT`. */
   readonly control: Int32Array;

@@ -1,0 +1,201 @@
+/**
+ * A crash within a step. The node handles the whole input, and lists its syncs. The step is then
+ * *cut* just before one of them: later messages are never sent, and the disk undoes later syncs.
+ *
+ * Messages and syncs are facts, but a node may report an event before or after it takes effect. A
+ * cut step therefore has several *readings*, and a run fails only if it fails in all of them.
+ */
+import { TraceError } from '../../trace/parse/errors.js';
+import type { NodeOkAnswer, NodeOutAnswer, NodeSync, TraceEvent } from '../../trace/wire/wire.js';
+import { DriverError } from '../adapter/error.js';
+import type { TraceRecorder } from './trace-recorder.js';
+
+export type StepAnswer = NodeOkAnswer | NodeOutAnswer;
+
+/** A failing run is checked once for each combination of its steps' readings. */
+const MAX_READINGS = 64;
+
+/** These events describe what the node stores, so they take effect with a sync. */
+const STORED_KINDS = ['promise', 'accepted', 'nack', 'state', 'snapshot', 'trim'];
+
+/** These are no reports but the deed itself, such as the reply to a client. */
+const CERTAIN_KINDS = ['returned', 'read', 'failed', 'unknown', 'restart'];
+
+/** A long series of these counts as one event, which keeps the readings few. */
+const LEARNING_KINDS = ['chosen', 'decided', 'applied', 'executed', 'skipped'];
+
+/** The indices of those events of a step that took effect. */
+type Reading = readonly number[];
+
+/**
+ * Lists the readings, beginning with the literal one. Stored events take effect in the order of
+ * their reports, and so do the others, but each group at its own pace.
+ */
+export function readingsOf(kinds: readonly string[], reportedCount: number): Reading[] {
+  const indices = [...kinds.keys()];
+  const isIn = (group: readonly string[], index: number): boolean => group.includes(kinds[index]!);
+  const stored = indices.filter((index) => isIn(STORED_KINDS, index));
+  const others = indices.filter((index) => !isIn([...STORED_KINDS, ...CERTAIN_KINDS], index));
+  const endsOf = (group: readonly number[]): number[] => [
+    ...new Set([
+      group.find((index) => index >= reportedCount) ?? Infinity,
+      Infinity,
+      ...group.filter(
+        (index, at) => !(isIn(LEARNING_KINDS, index) && isIn(LEARNING_KINDS, group[at - 1] ?? -1)),
+      ),
+    ]),
+  ];
+  return endsOf(others).flatMap((otherEnd) =>
+    endsOf(stored).map((storedEnd) =>
+      indices.filter((index) => {
+        if (isIn(CERTAIN_KINDS, index)) return index < reportedCount;
+        return index < (isIn(STORED_KINDS, index) ? storedEnd : otherEnd);
+      }),
+    ),
+  );
+}
+
+function requireOrderedSyncs(
+  node: string,
+  { syncs = [], out = [], events = [] }: StepAnswer,
+): void {
+  const ends = [...syncs.slice(1), { out: out.length, events: events.length }];
+  if (syncs.some((sync, index) => sync.out > ends[index]!.out || sync.events > ends[index]!.events))
+    throw new DriverError(
+      'ADAPTER_INVALID_ANSWER',
+      `The adapter of ${node} lists syncs whose counts decrease, or exceed the ${out.length} messages and ${events.length} events of the step`,
+      {},
+      'For each sync, count the messages and events that precede it in the same step.',
+    );
+}
+
+const keysOf = (syncs: readonly NodeSync[]): string[] => [
+  ...new Set(syncs.flatMap(({ keys = [] }) => keys)),
+];
+
+/**
+ * Such an event of a whole-log node may take several syncs, as when it truncates and then appends.
+ * No event describes the log in between, so one more reading has a gap there.
+ */
+const changesLog = (event: TraceEvent): boolean =>
+  event.kind === 'accepted' || (event.kind === 'snapshot' && event.installed === true);
+
+const hasGap = ({ events }: TraceRecorder): boolean => events.some(({ kind }) => kind === 'lost');
+
+/** A run with a lower score is closer to a correct one. */
+function scoreOf(recorder: TraceRecorder, adoptsWholeLog: boolean): number {
+  const { findings } = recorder.summary();
+  const gaps = adoptsWholeLog && !recorder.hasOwnGap ? recorder.currentResult().evidence?.gaps : [];
+  const doubt = gaps?.some(({ kind }) => kind === 'unresolved') ? 0.5 : 0;
+  const weights = { consensus: 1e4, safety: 1e2, deviation: 1, warning: 0 };
+  const weightByRule = new Map(findings.map(({ rule, severity }) => [rule, weights[severity]]));
+  return [...weightByRule.values()].reduce((sum, weight) => sum + weight, doubt);
+}
+
+interface CutStep {
+  readonly step: number;
+  /** The literal reading lies in the recorder from this index on. */
+  readonly start: number;
+  readonly readings: readonly (readonly TraceEvent[])[];
+}
+
+/** The cut steps of one run. */
+export class CutSteps {
+  private readonly steps: CutStep[] = [];
+  private readingCount = 1;
+
+  constructor(
+    private readonly recorder: TraceRecorder,
+    private readonly adoptsWholeLog: boolean,
+  ) {}
+
+  /** Returns false if the step has no such sync, or the run would have too many readings. */
+  canCut(node: string, answer: StepAnswer, syncNumber: number): boolean {
+    requireOrderedSyncs(node, answer);
+    const { syncs = [], events = [] } = answer;
+    const sync = syncs[syncNumber - 1];
+    const kinds = events.map(({ kind }) => kind);
+    if (
+      sync === undefined ||
+      kinds.filter((kind) => STORED_KINDS.includes(kind)).length >= MAX_READINGS
+    )
+      return false;
+    return this.readingCount * readingsOf(kinds, sync.events).length <= MAX_READINGS;
+  }
+
+  /** Logs the step's events, and returns what remains of the rest of the answer. */
+  cut(node: string, answer: StepAnswer, syncNumber: number, step: number): StepAnswer {
+    const { recorder } = this;
+    const { id, syncs = [], out = [], events = [] } = answer;
+    const sync = syncs[syncNumber - 1]!;
+    const start = recorder.events.length;
+    recorder.stopChecking();
+    recorder.logNodeEvents(node, events.slice(0, sync.events), step);
+    const reportedCount = recorder.events.length - start;
+    recorder.logNodeEvents(node, events.slice(sync.events), step);
+    const logged = recorder.events.slice(start);
+    recorder.truncate(start + reportedCount);
+    const readings = readingsOf(
+      logged.map(({ kind }) => kind),
+      reportedCount,
+    ).map((reading) => reading.map((index) => logged[index]!));
+    if (syncNumber > 1 && this.adoptsWholeLog && logged.some(changesLog))
+      readings.push([
+        ...logged.filter((event, index) => index < reportedCount && !changesLog(event)),
+        { at: node, kind: 'lost', count: 1 },
+      ]);
+    this.readingCount *= readings.length;
+    this.steps.push({ step, start, readings });
+    const cut = {
+      synced: keysOf(syncs.slice(0, syncNumber - 1)),
+      lost: keysOf(syncs.slice(syncNumber - 1)),
+      unsentMessages: out.length - sync.out,
+    };
+    return { id, out: out.slice(0, sync.out), ...{ cut } };
+  }
+
+  /**
+   * Returns a recorder with the reading that violates the fewest rules, and among those the latest.
+   * If `isKnown` says that a violation needs no report, no better reading is sought.
+   */
+  bestReading(isKnown: (recorder: TraceRecorder) => boolean): TraceRecorder {
+    if (this.steps.length === 0) return this.recorder;
+    let best = { number: 0, score: Infinity, step: 0 };
+    let firstError: TraceError | undefined;
+    for (let number = 0; number < this.readingCount; number++) {
+      try {
+        const recorder = this.read(number);
+        const score = scoreOf(recorder, this.adoptsWholeLog);
+        if (score === 0 || isKnown(recorder)) return recorder;
+        const step = recorder.firstViolation ? recorder.stepOf(recorder.firstViolation) : 0;
+        if ((best.score - score || step - best.step) > 0) best = { number, score, step };
+      } catch (error) {
+        if (!(error instanceof TraceError)) throw error;
+        firstError ??= error;
+      }
+    }
+    if (best.score < Infinity) return this.read(best.number);
+    const { message, adapterHint, hint } = firstError!;
+    throw new DriverError(
+      'ADAPTER_INVALID_ANSWER',
+      `The adapter reported an invalid event: ${message}`,
+      {},
+      adapterHint ?? hint,
+    );
+  }
+
+  /** Checks the run with one combination of readings. */
+  private read(number: number): TraceRecorder {
+    const copy = this.recorder.createEmptyCopy();
+    let [next, rest] = [0, number];
+    for (const { step, start, readings } of this.steps) {
+      this.recorder.copyTo(copy, next, start);
+      for (const event of readings[rest % readings.length]!) copy.log(event, step);
+      rest = Math.floor(rest / readings.length);
+      next = start + readings[0]!.length;
+    }
+    this.recorder.copyTo(copy, next);
+    copy.hasOwnGap = hasGap(copy) && !hasGap(this.recorder);
+    return copy;
+  }
+}

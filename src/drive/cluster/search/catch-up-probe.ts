@@ -1,0 +1,52 @@
+/**
+ * Decides whether replicas must catch up. Paxos lets followers stay ignorant, so unless the adapter
+ * says, they must only if they learn decisions unasked in a run without faults.
+ */
+import { driveProfileOf } from '../../adapter/profiles.js';
+import type { ClusterHarness } from '../harness.js';
+import { runLivenessPhase } from '../liveness-phase.js';
+import { clientValueAt } from '../options.js';
+import { ReplicaPositions } from '../replica-positions.js';
+
+const MAX_REQUESTS = 8;
+const TIMERS_PER_REQUEST = 20;
+const MAX_DELIVERIES_PER_TIMER = 100;
+
+export async function expectsCatchUp(harness: ClusterHarness): Promise<boolean> {
+  const { hosts, options } = harness;
+  const checksLiveness = options.quietSteps > 0 && options.runs + options.schedules > 0;
+  if (!checksLiveness || !driveProfileOf(hosts.hello).hasSlots) return false;
+  return hosts.caps.catchUp ?? (await harness.attempt(() => followersLearn(harness))) === true;
+}
+
+async function followersLearn(harness: ClusterHarness): Promise<boolean> {
+  const cluster = await harness.createCluster();
+  const { nodes, recorder } = cluster;
+  recorder.stopChecking();
+  const phase = harness.livenessPhaseAt(nodes[0]!, cluster, harness.options.quietSteps);
+  const positions = new ReplicaPositions(cluster, nodes);
+  const leader = (await runLivenessPhase(cluster, phase)) === null ? positions.front : undefined;
+  if (leader === undefined) return false;
+  const eventCount = recorder.events.length;
+  for (
+    let round = 0;
+    round < MAX_REQUESTS * TIMERS_PER_REQUEST && !harness.options.isLate();
+    round++
+  ) {
+    const timer = cluster.earliestTimer();
+    if (round % TIMERS_PER_REQUEST === 0)
+      await cluster.apply({
+        do: 'propose',
+        node: leader.node,
+        value: clientValueAt(harness.options.values + cluster.proposalCount),
+      });
+    else if (timer !== undefined)
+      await cluster.apply({ do: 'fire', node: timer.node, timer: timer.timer });
+    await cluster.deliverOldest(MAX_DELIVERIES_PER_TIMER);
+    if (positions.findLaggard(leader.position + 1) !== undefined) continue;
+    // A node that has led in the meantime may have learned only for that reason.
+    const proposals = recorder.events.slice(eventCount).filter(({ kind }) => kind === 'accept');
+    return new Set([leader.node, ...proposals.map(({ at }) => at)]).size < nodes.length;
+  }
+  return false;
+}

@@ -1,0 +1,85 @@
+import { expect, test } from 'vitest';
+import type { Effects, NodeModule } from '../../adapter/module/node.js';
+import { recordedScheduleOf } from '../report/recorded-schedule.js';
+import { describeClusterReport } from '../report/report-text.js';
+import { driveClusterModule } from './drive.js';
+
+type Design = 'resends' | 'never resends' | 'keeps silent' | 'answers on demand';
+
+interface Message {
+  type: 'entries' | 'missing';
+  first: number;
+  values?: unknown[];
+}
+
+/** n1 alone orders the requests. The designs differ in how its followers learn of them. */
+const sequencer = (design: Design, capabilities = {}): NodeModule => ({
+  profiles: ['multi'],
+  complete: ['decided', 'applied'],
+  quorums: { kind: 'flexible', phase1: 3, phase2: 1 },
+  capabilities,
+  createNode({ node, nodes }) {
+    const log: unknown[] = [];
+    const append = (values: unknown[]) =>
+      values.flatMap((value) => {
+        const slot = log.push(value);
+        return ['decided', 'applied'].map((kind) => ({ kind, slot, value }));
+      });
+    const entriesFor = (to: string, first: number) => ({
+      to,
+      message: { type: 'entries', first, values: log.slice(first) },
+    });
+    const ask = (): Effects => ({
+      out: [{ to: 'n1', message: { type: 'missing', first: log.length } }],
+    });
+    return {
+      propose(value) {
+        if (node !== 'n1') return design === 'answers on demand' ? ask() : undefined;
+        const events = append([value]);
+        const followers = design.endsWith('resends') ? nodes.slice(1) : [];
+        return { events, out: followers.map((to) => entriesFor(to, log.length - 1)) };
+      },
+      deliver(message, from) {
+        const { type, first, values = [] } = message as Message;
+        if (type === 'missing')
+          return design === 'never resends' ? undefined : { out: [entriesFor(from, first)] };
+        return first > log.length ? ask() : { events: append(values.slice(log.length - first)) };
+      },
+    };
+  },
+});
+
+const drive = (module: NodeModule, options = {}) =>
+  driveClusterModule(module, 'nodes', { runs: 10, schedules: 20, quietSteps: 30, ...options });
+
+test('a replica that never gets a lost entry deviates, and its schedule shows the fix', async () => {
+  const report = await drive(sequencer('never resends'));
+  const finding = report.findings[0]!;
+  expect(report.verdict).toBe('deviates');
+  expect(finding.actions.map((action) => action.do)).toEqual(['propose', 'drop', 'quiet']);
+  expect(finding.laggard).toEqual({
+    node: (finding.actions[1] as { to: string }).to,
+    position: null,
+    goal: 2,
+  });
+  expect(describeClusterReport(report).join('\n')).toMatch(
+    /does not catch up.*Repeats:.*"missing"/s,
+  );
+
+  const replay = recordedScheduleOf(finding, report);
+  expect((await drive(sequencer('never resends'), { replay })).verdict).toBe('deviates');
+  expect((await drive(sequencer('resends'), { replay })).verdict).toBe('conforms');
+});
+
+test.each([
+  ['resends', {}, 'conforms', 'checked'],
+  ['keeps silent', {}, 'conforms', 'untested'],
+  ['answers on demand', {}, 'conforms', 'untested'],
+  ['answers on demand', { catchUp: true }, 'conforms', 'checked'],
+  ['keeps silent', { catchUp: true }, 'deviates', 'checked'],
+  ['never resends', { catchUp: false }, 'conforms', 'untested'],
+] as const)('a leader that %s, with %j, %s and is %s', async (design, caps, verdict, check) => {
+  const report = await drive(sequencer(design, caps));
+  expect(report.verdict).toBe(verdict);
+  expect(report.notChecked.join().includes('replicas catch up')).toBe(check === 'untested');
+});

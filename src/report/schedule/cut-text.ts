@@ -1,0 +1,33 @@
+/** Says where a crash has cut a step, for the report and the page. */
+import { plural } from '../../base/base.js';
+import { truncateText } from '../text/lines.js';
+import type { NodeAction, RecordedStep } from './schedule.js';
+import { actingNode, cutOf } from './schedule.js';
+
+const MAX_KEYS_CHARS = 200;
+
+const listKeys = (label: string, keys: readonly string[]): string[] =>
+  keys.length === 0
+    ? []
+    : [
+        `${label}: ${truncateText(keys.map((key) => JSON.stringify(key)).join(', '), MAX_KEYS_CHARS)}`,
+      ];
+
+export function describeCut(
+  action: NodeAction,
+  { cut, events, out = [] }: RecordedStep = {},
+): string[] {
+  const sync = cutOf(action);
+  if (sync === undefined) return [];
+  const node = actingNode(action)!;
+  const headline = `${node} crashes within this step, just before sync ${sync}`;
+  if (cut === undefined)
+    return [events === undefined ? headline : `${node} crashes after this step`];
+  return [
+    headline,
+    ...listKeys('synced before the crash', cut.synced),
+    ...(out.length > 0 ? [`sent before the crash: ${plural(out.length, 'message')}`] : []),
+    ...listKeys('lost writes', cut.lost),
+    ...(cut.unsentMessages > 0 ? [`never sent: ${plural(cut.unsentMessages, 'message')}`] : []),
+  ];
+}
