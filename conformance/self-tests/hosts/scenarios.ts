@@ -37,7 +37,33 @@ async function readAfterRestart(node: ProbeNode, ...keys: string[]): Promise<unk
   return (await node.run(...keys.map(read))).flat();
 }
 
+async function crashWithinStep(probe: Probe): Promise<void> {
+  const { n1 } = probe;
+  const first = [note(1), write('a', 1), SYNC, SYNC];
+  const second = [write('a', 2), write('b', 2), SYNC];
+  const third = [{ do: 'send', to: 'n2', body: 2 }, write('a', 3), SYNC, note(3)];
+  for (const [index, disk] of [
+    [0, null],
+    [1, null],
+    [2, 2],
+  ].entries()) {
+    await probe.newRun();
+    await n1.run(write('a', 0), SYNC);
+    deepEqual(await n1.run(...first, ...second, ...(third as Step[])), [1, 2, 3]);
+    deepEqual((JSON.parse(probe.lastLine) as { syncs: unknown }).syncs, [
+      { out: 1, events: 0, keys: ['a'] },
+      { out: 1, events: 0, keys: ['a', 'b'] },
+      { out: 2, events: 0, keys: ['a'] },
+    ]);
+    await n1.ask('state');
+    await n1.ask('crash', { beforeSync: index + 1 });
+    await n1.init();
+    deepEqual((await n1.run(read('a'), read('b'))).flat(), disk);
+  }
+}
+
 export const SCENARIOS: Scenarios = {
+  'a crash within a step keeps exactly the syncs before it': crashWithinStep,
   async 'hello declares a cluster with restarts and five events'({ hello }) {
     const { cluster, crash } = hello.caps as Record<string, unknown>;
     deepEqual([hello.version, hello.roles, cluster, crash], [1, ['node'], true, true]);
@@ -368,8 +394,12 @@ const COUNT: Step = { do: 'count' };
 
 /** For a process that hosts only n1, and resets its globals. */
 export const ISOLATED_SCENARIOS: Scenarios = {
+  'a crash within a step also undoes syncs in a process of its own': crashWithinStep,
   async 'hello asks for one process per node'({ hello }) {
-    deepEqual([hello.hostVersion, hello.caps], [2, { cluster: false, crash: true, display: true }]);
+    deepEqual(
+      [hello.hostVersion, hello.caps],
+      [3, { cluster: false, crash: true, display: true, syncs: true }],
+    );
   },
   async 'a restart resets globals, and keeps the disk and the clock'({ n1 }) {
     deepEqual(await n1.run(write('a', 1), SYNC, COUNT, COUNT, write('b', 2), SYNC), [1, 2]);

@@ -46,7 +46,7 @@ import (
 )
 
 // hostVersion tells paxcheck which release of this file you have copied.
-const hostVersion = 2
+const hostVersion = 3
 
 // Fields is a JSON object.
 type Fields = map[string]any
@@ -427,10 +427,21 @@ func (h *Host) addEvent(event json.RawMessage) {
 // The disk
 
 // Disk stores JSON values. A crash keeps what was synced before the node's last message or event,
-// as if the node had crashed just after that output.
+// as if the node had crashed just after that output. A crash within a step keeps the syncs before
+// it instead.
 type Disk struct {
 	mu                    sync.Mutex
 	written, synced, kept diskLayer
+	host                  *Host
+	syncs                 []diskSync // those of the latest step
+}
+
+// diskSync counts the step's outputs before a sync.
+type diskSync struct {
+	Out      int       `json:"out"`
+	Events   int       `json:"events"`
+	Keys     []string  `json:"keys"`
+	replaced diskLayer // nil for a new key
 }
 
 type diskLayer map[string]json.RawMessage
@@ -457,15 +468,49 @@ func (d *Disk) Read(key string, value any) bool {
 }
 
 // Sync makes all earlier writes durable.
-func (d *Disk) Sync() { d.move(d.written, d.synced) }
-
-func (d *Disk) keep() { d.move(d.synced, d.kept) }
-
-func (d *Disk) move(from, to diskLayer) {
+func (d *Disk) Sync() {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	maps.Copy(to, from)
-	clear(from)
+	if len(d.written) == 0 {
+		return
+	}
+	record := diskSync{replaced: diskLayer{}}
+	d.host.locked(func() { record.Out, record.Events = len(d.host.outbox), len(d.host.events) })
+	for key, text := range d.written {
+		old, found := d.synced[key]
+		if !found {
+			old = d.kept[key]
+		}
+		record.replaced[key], d.synced[key] = old, text
+	}
+	clear(d.written)
+	d.syncs = append(d.syncs, record)
+}
+
+func (d *Disk) keep() {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	maps.Copy(d.kept, d.synced)
+	clear(d.synced)
+}
+
+// appendSyncs adds a field to the answer, unless no crash can fall within the step.
+func (d *Disk) appendSyncs(answer []byte) []byte {
+	if len(d.syncs) == 0 || len(d.syncs) == 1 && d.syncs[0].Out+d.syncs[0].Events == 0 {
+		return answer
+	}
+	for index, record := range d.syncs {
+		d.syncs[index].Keys = slices.Sorted(maps.Keys(record.replaced))
+	}
+	return append(append(answer, `,"syncs":`...), encodeJSON(d.syncs)...)
+}
+
+func (d *Disk) crashBeforeSync(number int) {
+	d.keep()
+	for _, record := range slices.Backward(d.syncs[number-1:]) {
+		maps.Copy(d.kept, record.replaced)
+	}
+	maps.DeleteFunc(d.kept, func(_ string, text json.RawMessage) bool { return text == nil })
 }
 
 // A node's bubble
@@ -475,6 +520,7 @@ type driverCommand struct {
 	ID, Seed                        int64
 	Command, Node, Dir, From, Timer string
 	Nodes                           []string
+	BeforeSync                      int
 	Message                         json.RawMessage
 }
 
@@ -502,6 +548,7 @@ func (h *Host) live(t *testing.T, createNode func(*Host) Node) {
 		h.started = make(chan struct{})
 		for command := range h.commands {
 			before := runtime.NumGoroutine()
+			h.Disk.syncs = h.Disk.syncs[:0]
 			h.dispatch(command, createNode)
 			synctest.Wait()
 			h.goroutines += runtime.NumGoroutine() - before
@@ -543,7 +590,12 @@ func (h *Host) takeAnswer(command *driverCommand) []byte {
 		}
 		return encodeJSON(Fields{"id": command.ID, "error": Fields{"message": h.failure}})
 	}
-	sortBroadcasts(h.outbox)
+	sorted := 0
+	for _, record := range h.Disk.syncs {
+		sortBroadcasts(h.outbox[sorted:record.Out])
+		sorted = record.Out
+	}
+	sortBroadcasts(h.outbox[sorted:])
 	slices.SortFunc(h.newTimers, func(a, b timerRequest) int { return cmp.Compare(a.ID, b.ID) })
 
 	// Messages and events are JSON already, which json.Marshal would scan again.
@@ -568,7 +620,7 @@ func (h *Host) takeAnswer(command *driverCommand) []byte {
 	if command.Command == "init" {
 		answer = append(answer, `,"ok":true`...)
 	}
-	return append(answer, '}')
+	return append(h.Disk.appendSyncs(answer), '}')
 }
 
 // sortBroadcasts sorts each series of calls, or of messages, by recipient. That hides the order in
@@ -664,6 +716,9 @@ func (c *hostedCluster) answer(command *driverCommand) []byte {
 		return encodeJSON(c.options.hello(command.ID))
 	case "crash":
 		c.hosts[command.Node].crash()
+		if command.BeforeSync > 0 {
+			c.hosts[command.Node].Disk.crashBeforeSync(command.BeforeSync)
+		}
 		return encodeJSON(Fields{"id": command.ID, "ok": true})
 	case "state":
 		if display := c.hosts[command.Node].node.OnDisplay; display != nil {
@@ -690,7 +745,7 @@ func stateAnswer(id int64, display func() any) (answer []byte) {
 }
 
 func (o Options) hello(id int64) Fields {
-	caps := Fields{"cluster": true, "crash": true, "display": true}
+	caps := Fields{"cluster": true, "crash": true, "display": true, "syncs": true}
 	maps.Copy(caps, o.Caps)
 	if o.Complete == nil {
 		o.Complete = []string{"prepare", "promise", "accept", "accepted", "decided"}
@@ -723,7 +778,7 @@ func (c *hostedCluster) start(command *driverCommand) {
 		timers:   map[string]pendingTimer{},
 		calls:    map[string]*pendingCall{},
 	}
-	host.Report = Reporter{host: host}
+	host.Report, host.Disk.host = Reporter{host: host}, host
 	if previous := c.hosts[host.ID]; previous != nil {
 		// Each run has new data folders.
 		if previous.commands == nil && previous.Dir == host.Dir {

@@ -22,7 +22,7 @@ use std::panic::{self, AssertUnwindSafe};
 use std::path::PathBuf;
 
 /// Tells paxcheck which release of this file you have copied.
-const HOST_VERSION: u32 = 2;
+const HOST_VERSION: u32 = 3;
 
 /// A panic in a handler fails the test.
 pub trait Node {
@@ -70,6 +70,7 @@ impl Host {
     /// The message may be lost, delayed or duplicated, even if the node sends it to itself.
     pub fn send(&mut self, to: &str, body: Value) {
         self.disk.keep_synced();
+        self.disk.step.messages += 1;
         let message = Value::from_iter([("to", to.into()), ("message", body)]);
         self.outputs.messages.push(message);
     }
@@ -141,17 +142,29 @@ impl Host {
             ("out", outputs.messages),
             ("events", outputs.events),
             ("timers", timers.collect()),
+            ("syncs", mem::take(&mut self.disk.step.syncs)),
         ])
     }
 }
 
 /// A crash keeps what was synced before the node's last message or event. That is always a
 /// possible crash: the node stopped just after that output, and its later inputs were lost.
+/// A crash within a step keeps the syncs before it instead.
 #[derive(Default)]
 pub struct Disk {
     written: BTreeMap<String, Value>,
     synced: BTreeMap<String, Value>,
     kept: BTreeMap<String, Value>,
+    step: DiskStep,
+}
+
+/// The latest step's numbers of outputs, its syncs, and the values that each sync replaced.
+#[derive(Default)]
+struct DiskStep {
+    messages: usize,
+    events: usize,
+    syncs: Vec<Value>,
+    replaced: Vec<BTreeMap<String, Value>>,
 }
 
 impl Disk {
@@ -167,7 +180,25 @@ impl Disk {
     }
 
     pub fn sync(&mut self) {
-        self.synced.extend(mem::take(&mut self.written));
+        let written = mem::take(&mut self.written);
+        if written.is_empty() {
+            return;
+        }
+        let keys = Vec::from_iter(written.keys());
+        let replaced = written
+            .keys()
+            .map(|key| (key.clone(), self.read(key)))
+            .collect();
+        let sync = json!({"out": self.step.messages, "events": self.step.events, "keys": keys});
+        self.step.syncs.push(sync);
+        self.step.replaced.push(replaced);
+        self.synced.extend(written);
+    }
+
+    fn crash_before_sync(&mut self, number: usize) {
+        self.keep_synced();
+        let undone = self.step.replaced.split_off(number - 1);
+        self.kept.extend(undone.into_iter().rev().flatten());
     }
 
     fn keep_synced(&mut self) {
@@ -285,6 +316,7 @@ impl Report<'_> {
         event.extend(self.fields);
         event.insert("kind".into(), kind.into());
         self.host.disk.keep_synced();
+        self.host.disk.step.events += 1;
         self.host.outputs.events.push(fields);
     }
 }
@@ -332,7 +364,7 @@ fn hello(options: &Value) -> Value {
             _ => hello[field] = value.clone(),
         }
     }
-    for cap in ["cluster", "crash", "display"] {
+    for cap in ["cluster", "crash", "display", "syncs"] {
         hello["caps"][cap] = (options["caps"][cap] != false).into();
     }
     hello
@@ -371,6 +403,9 @@ impl<N: Node, F: FnMut(&mut Host) -> N> Cluster<N, F> {
         let (host, node) = self.members.entry(name.into()).or_default();
         // A handler that panicked may have left outputs.
         host.outputs = Outputs::default();
+        if command["command"] != "crash" && command["command"] != "state" {
+            host.disk.step = DiskStep::default();
+        }
         match text(&command["command"]) {
             "init" => {
                 *node = None;
@@ -382,6 +417,9 @@ impl<N: Node, F: FnMut(&mut Host) -> N> Cluster<N, F> {
             }
             "crash" => {
                 *node = None;
+                if let Some(number) = command["beforeSync"].as_u64() {
+                    host.disk.crash_before_sync(number as usize);
+                }
                 host.crash();
                 json!({"ok": true})
             }

@@ -60,7 +60,7 @@ import java.util.stream.Stream;
  * </ul>
  */
 public final class Host {
-  private static final int HOST_VERSION = 2;
+  private static final int HOST_VERSION = 3;
 
   /** A node's handlers. Each may wait, and an exception fails the test. */
   public interface Node {
@@ -218,6 +218,9 @@ public final class Host {
             }
             case "crash" -> {
               hosts.get(id).crash();
+              if (command.has("beforeSync")) {
+                hosts.get(id).disk.crashBeforeSync(command.get("beforeSync").asInt());
+              }
               yield object("ok", true);
             }
             case "propose" -> hosts.get(id).propose(command);
@@ -400,13 +403,16 @@ public final class Host {
 
   /**
    * A store of JSON values. A crash keeps what was synced before the node's last message or event,
-   * as if the node had crashed just after that output, and its later inputs were lost.
+   * as if the node had crashed just after that output, and its later inputs were lost. A crash
+   * within a step keeps the syncs before it instead.
    */
   public final class Disk {
     // Each layer holds only the changes to the next one.
     private final Map<String, JsonNode> written = new HashMap<>();
     private final Map<String, JsonNode> synced = new HashMap<>();
     private Map<String, JsonNode> kept = new HashMap<>();
+    // The values that each sync of the latest step replaced, with null for a new key.
+    private final List<Map<String, JsonNode>> replaced = new ArrayList<>();
 
     /** Stores a copy of the value, which is not durable until {@link #sync}. */
     public void write(String key, Object value) {
@@ -424,8 +430,27 @@ public final class Host {
     /** Makes all earlier writes durable. */
     public void sync() {
       requireTask();
+      if (written.isEmpty()) {
+        return;
+      }
+      Map<String, JsonNode> old = new HashMap<>();
+      written.keySet().forEach(key -> old.put(key, synced.getOrDefault(key, kept.get(key))));
+      if (!answer.has("syncs")) {
+        replaced.clear();
+      }
+      replaced.add(old);
+      ObjectNode sync = object("keys", old.keySet());
+      sync.put("out", answer.path("out").size()).put("events", answer.path("events").size());
+      answer.withArrayProperty("syncs").add(sync);
       synced.putAll(written);
       written.clear();
+    }
+
+    private void crashBeforeSync(int number) {
+      keepSynced();
+      for (int index = replaced.size() - 1; index >= number - 1; index--) {
+        kept.putAll(replaced.get(index));
+      }
     }
 
     private void keepSynced() {
@@ -538,7 +563,7 @@ public final class Host {
     hello.set("complete", encode(List.of("prepare", "promise", "accept", "accepted", "decided")));
     options.forEach((name, value) -> hello.set(name, encode(value)));
     hello.putIfAbsent("implementation", object("name", hello.remove("name"), "language", "Java"));
-    for (String capability : List.of("cluster", "crash", "display")) {
+    for (String capability : List.of("cluster", "crash", "display", "syncs")) {
       hello.withObjectProperty("caps").putIfAbsent(capability, encode(true));
     }
     return hello;
