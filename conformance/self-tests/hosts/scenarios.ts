@@ -47,7 +47,7 @@ async function crashWithinStep(probe: Probe): Promise<void> {
     [1, null],
     [2, 2],
   ].entries()) {
-    await probe.newRun();
+    await probe.newRun(1, [n1]);
     await n1.run(write('a', 0), SYNC);
     deepEqual(await n1.run(...first, ...second, ...(third as Step[])), [1, 2, 3]);
     deepEqual((JSON.parse(probe.lastLine) as { syncs: unknown }).syncs, [

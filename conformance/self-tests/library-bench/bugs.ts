@@ -132,6 +132,13 @@ export const BUGS: readonly Bug[] = [
     triggers: ['append_entries'],
   },
   {
+    title: "the refusal of a later batch undoes the search for a follower's last matching entry",
+    source: UNREPORTED,
+    faulty: 'pysyncobj@0.3.17',
+    rules: ['stuck'],
+    triggers: ['catch-up check', 'liveness check'],
+  },
+  {
     title: 'a leader counts an acknowledgement from an earlier term',
     source: UNREPORTED,
     faulty: 'pysyncobj@0.3.17',
