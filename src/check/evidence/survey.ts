@@ -9,6 +9,7 @@ import type { ProgressFields } from './log-start.js';
 import { LogStart } from './log-start.js';
 import type { OpeningRules } from './opening.js';
 import { HIGHEST_INITIAL_NUMBER } from './opening.js';
+import { ReplicaJumps } from './replica-jumps.js';
 import { LoggedConfigurations } from './start-configuration.js';
 import type { GapCause } from './types.js';
 
@@ -70,6 +71,7 @@ export class Survey {
    */
   readonly traceStart: LogStart;
   readonly configurations: LoggedConfigurations;
+  readonly jumps: ReplicaJumps;
   /** The number of missing lines, by cause. */
   readonly missingLineCounts: Record<GapCause, number> = { lost: 0, unreadable: 0, join: 0 };
   hasGaps = false;
@@ -92,6 +94,7 @@ export class Survey {
     this.acceptors = header.nodes.flatMap(({ id, roles }) =>
       roles.includes('acceptor') ? id : [],
     );
+    this.jumps = new ReplicaJumps(header);
     this.traceStart = new LogStart(this, this.openingRulesOf(header.nodes));
     this.configurations = new LoggedConfigurations(
       header,
@@ -145,6 +148,7 @@ export class Survey {
       for (const gap of node.trailingGaps) gap.nextLine = line;
       node.trailingGaps = [];
     }
+    this.jumps.record(event);
     node.start.recordEvent(event);
     this.traceStart.recordEvent(event);
     if (event.kind === 'configure') this.configurations.record(event);

@@ -212,7 +212,11 @@ export class Precheck {
         return true;
       case 'snapshot':
         if (event.value !== undefined) this.startService();
-        return this.loadSnapshot(node, event.upto!);
+        return this.loadSnapshot(
+          node,
+          event.upto!,
+          'installed' in event && event.installed === true,
+        );
       case 'crash':
         node.isDown = true;
         this.paxos.crash(node.index);
@@ -428,7 +432,8 @@ export class Precheck {
     return this.recordDecision(node, slot, this.identityOf(event.value));
   }
 
-  private loadSnapshot(node: NodeState, upto: number): boolean {
+  private loadSnapshot(node: NodeState, upto: number, isInstalled: boolean): boolean {
+    if (isInstalled && !node.mayRepeat && upto + 1 < (node.nextSlot ?? 0)) return false;
     this.listedRules['snapshot-is-chosen'] = 0;
     node.nextSlot = Math.max(node.mayRepeat ? 0 : (node.nextSlot ?? 0), upto + 1);
     node.mayRepeat = false;

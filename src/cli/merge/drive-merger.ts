@@ -18,6 +18,7 @@ import {
 } from '../../drive/drive.js';
 import { formatImplementation } from '../../report/text/lines.js';
 import type { FailedJob, ShardResult } from './drive-lines.js';
+import { describeJumps } from '../../report/text/replica-jumps.js';
 
 export interface MergedDrive {
   readonly format: 'paxcheck-drive-merge';
@@ -162,7 +163,8 @@ export function mergeDriveJobs(
     summary:
       verdict === 'conforms'
         ? `no violations in ${plural(results.length, 'shard')} with ${plural(reached.simulatedRuns, 'simulated run')}` +
-          (comparesOnlyDecisions(rules) ? ONLY_DECISIONS : '')
+          (comparesOnlyDecisions(rules) ? ONLY_DECISIONS : '') +
+          describeJumps(reached.replicaJumps)
         : (decisiveResult?.report.summary ??
           gaps[0] ??
           lackOfTime ??

@@ -8,6 +8,7 @@ import type { RequiredKinds } from './required-kinds.js';
 import { describeUnreportedKinds, mergeRequiredKinds, requiredKindsOf } from './required-kinds.js';
 import { ACTIONS } from '../../report/schedule/actions.js';
 import { cutOf } from '../../report/schedule/schedule.js';
+import { ReplicaJumps } from '../../check/evidence/replica-jumps.js';
 
 type Counts = Readonly<Record<string, number>>;
 
@@ -47,6 +48,8 @@ export interface ClusterCoverage {
   readonly hasReplyWithSlot?: true;
   /** Unlike the counts, this includes the events of liveness phases. */
   readonly requiredKinds?: RequiredKinds;
+  /** The kinds of jump that state machines have made (replica-jumps.ts). */
+  readonly replicaJumps?: readonly string[];
   readonly wholeLog?: WholeLogCoverage;
 }
 
@@ -111,6 +114,10 @@ export const mergeCoverage = (a: ClusterCoverage, b: ClusterCoverage): ClusterCo
   // These supply the optional fields that only one side has.
   ...a,
   ...b,
+  ...(a.replicaJumps &&
+    b.replicaJumps && {
+      replicaJumps: [...new Set([...a.replicaJumps, ...b.replicaJumps])].sort(),
+    }),
   ...mergeReads(a, b),
   ...mergeWholeLog(a, b),
   ...(a.requiredKinds &&
@@ -259,6 +266,16 @@ export function coverageOfRun(cluster: DrivenCluster): ClusterCoverage {
     ...requiredKindsOf(cluster),
     ...wholeLogCoverageOf(cluster),
   };
+}
+
+export function replicaJumpsOf({ recorder }: DrivenCluster): Pick<ClusterCoverage, 'replicaJumps'> {
+  const jumps = new ReplicaJumps({ complete: [], ...recorder.header, since: 0 });
+  for (const event of recorder.events) jumps.record(event);
+  const replicaJumps = jumps
+    .list()
+    .map(({ kind }) => kind)
+    .sort();
+  return replicaJumps.length > 0 ? { replicaJumps } : {};
 }
 
 const countOnce = (keys: readonly string[]): Counts =>

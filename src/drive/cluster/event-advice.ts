@@ -119,6 +119,11 @@ export function adviseDeclarations(hello: HelloAnswer, run: FailedRun): string[]
           ? ' If the value fills a gap, declare it as "noop" in the answer to hello.'
           : ''),
     ];
+  if (rule === 'applied-in-order' && hello.complete?.includes('snapshot') === true)
+    return [
+      'If the replica passed over a slot, it has either left out a command, or restored a snapshot ' +
+        'without reporting it. Report each one as {"kind":"snapshot","upto":...,"installed":true}.',
+    ];
   if (rule === 'ballot-owned' && hasSharedBallots(run))
     return [
       'If nodes draw the same ballots by design, and an acceptor promises each ballot only once, ' +

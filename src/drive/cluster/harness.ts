@@ -15,6 +15,7 @@ import {
   asSimulatedRun,
   coverageOfRun,
   mergeCoverage,
+  replicaJumpsOf,
   wholeLogCoverageOf,
 } from './coverage.js';
 import { requiredKindsOf } from './required-kinds.js';
@@ -237,6 +238,7 @@ export class ClusterHarness {
       ...(simulated === undefined ? measured : asSimulatedRun(measured, simulated)),
       livenessChecks: Number(checksLiveness),
       ...(checksLiveness && requiredKindsOf(cluster)),
+      ...replicaJumpsOf(cluster),
       ...wholeLogCoverageOf(cluster),
     });
     return run;
@@ -335,7 +337,7 @@ export class ClusterHarness {
     for (const [rule, count] of Object.entries(exercised))
       increment(this.exercisedCounts, rule, count);
     for (const reason of cluster.skipReasons) this.skipReasons.add(reason);
-    this.hasDecided ||= tested;
+    this.hasDecided ||= tested || cluster.recorder.events.some(({ kind }) => kind === 'applied');
     if (!cluster.recorder.hasOwnGap) this.lostLineCount += lost;
     this.crashCount += cluster.crashCount;
     this.stepCount += cluster.performedActions.length;

@@ -71,6 +71,8 @@ const BLIND_SPOTS = Object.values({
 } satisfies Examples<BlindSpot>);
 const ASSUMPTIONS = Object.values({
   'equal-sizes': { kind: 'equal-sizes' },
+  'unlogged-snapshot': { kind: 'unlogged-snapshot', node: 'n2', slot: 4 },
+  'older-snapshot': { kind: 'older-snapshot', node: 'n2', slot: 4 },
   'run-start': { kind: 'run-start' },
   'omitted-fields': { kind: 'omitted-fields', events: 4, hasUnknownValues: true },
   'inferred-members': { kind: 'inferred-members', nodes: ['n2', 'n3'] },

@@ -16,6 +16,7 @@ import { formatTraceName } from './places.js';
 import { describeSafetyFailure, findObservedFailure } from './safety-failure.js';
 import type { ViolationSummary } from './violation.js';
 import { findingLabel, summarizeViolation } from './violation.js';
+import { describeJumps } from '../text/replica-jumps.js';
 
 export interface TraceSummary {
   readonly verdict: Verdict;
@@ -32,7 +33,8 @@ export function describeOutcome(result: CheckResult): string {
   const { verdict, first, evidence } = result;
   const hasGaps = (evidence?.gaps.length ?? 0) > 0;
   if (verdict === 'unsafe') return describeSafetyFailure(result);
-  if (verdict === 'conforms') return `no violations; ${describeCoverage(result)}`;
+  if (verdict === 'conforms')
+    return `no violations${describeJumps(evidence?.assumptions.map(({ kind }) => kind))}; ${describeCoverage(result)}`;
   if (first === undefined)
     return hasGaps
       ? 'no definite violation, but the evidence is incomplete'

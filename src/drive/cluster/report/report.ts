@@ -14,7 +14,7 @@ import type { SuiteEvidence } from '../../verdict.js';
 import { impactsBehind, verdictRowFor } from '../../verdict.js';
 import { driveProfileOf } from '../../adapter/profiles.js';
 import type { ClusterCoverage } from '../coverage.js';
-import { coverageOfRun, missingEvidence } from '../coverage.js';
+import { coverageOfRun, missingEvidence, replicaJumpsOf } from '../coverage.js';
 import { describeUnreportedKinds } from '../required-kinds.js';
 import {
   adviseDecisionEvents,
@@ -38,6 +38,7 @@ import { hasNodesDown } from '../search/minority-down.js';
 import { quorumsFor } from '../trace-recorder.js';
 import { hintAtUnreportedOwnEvent } from './own-event-hint.js';
 import { KILL_SHARES, reportsEachFailure } from '../options.js';
+import { describeJumps } from '../../../report/text/replica-jumps.js';
 
 /** How closely a replay followed the actions of its schedule. */
 export interface ReplayFit {
@@ -141,7 +142,10 @@ export function composeClusterReport(results: ClusterSuiteResults): ClusterRepor
     .filter(({ failureKind, run }) => failureKind !== 'error' || isAssertion(run.error!))
     .map((failure) => buildFinding(failure, harness))
     .sort(worstFirst);
-  const reached = replayed === undefined ? harness.reached : coverageOfRun(replayed.run.cluster);
+  const reached =
+    replayed === undefined
+      ? harness.reached
+      : { ...coverageOfRun(replayed.run.cluster), ...replicaJumpsOf(replayed.run.cluster) };
   const isCutShort = wasCutShort(results);
   const lackOfTime = isCutShort ? missingRuns(reached.simulatedRuns, requiredRuns) : null;
   const shortfall = replayed === undefined ? missingEvidence(reached, isCutShort) : null;
@@ -173,6 +177,7 @@ export function composeClusterReport(results: ClusterSuiteResults): ClusterRepor
     (verdict) =>
       ((onlyLacksRuns || !evidence.tested ? lackOfTime : null) ??
         (onlyLacksRuns ? shortfall! : summarize(results, verdict, evidence, findings))) +
+      (verdict === 'conforms' ? describeJumps(reached.replicaJumps) : '') +
       (nondeterminism === null ? '' : '; the nodes are not deterministic'),
   );
   const { verdict } = common;

@@ -750,6 +750,10 @@ func (o Options) hello(id int64) Fields {
 	if o.Complete == nil {
 		o.Complete = []string{"prepare", "promise", "accept", "accepted", "decided"}
 	}
+	// A replica that passes over commands must then report the snapshot that holds them.
+	if slices.Contains(o.Complete, "applied") && !slices.Contains(o.Complete, "snapshot") {
+		o.Complete = append(o.Complete, "snapshot")
+	}
 	hello := Fields{
 		"id":             id,
 		"version":        1,

@@ -11,6 +11,7 @@ import type {
   SkippedEvent,
   SnapshotEvent,
   TraceEvent,
+  TraceHeader,
 } from '../../../../trace/wire/wire.js';
 import { shortenWithDigest } from '../../../../trace/parse/show.js';
 import { canonicalJson } from '../../../../trace/wire/values.js';
@@ -63,6 +64,12 @@ interface Replica {
 
 export const isCommandEvent = (event: TraceEvent): event is ExecutedEvent | SkippedEvent =>
   event.kind === 'executed' || event.kind === 'skipped';
+
+/**
+ * Returns true if an installed snapshot takes a replica back even if it is older than its state. In
+ * a trace with votes it may have reached only the acceptor, so the replica may also carry on.
+ */
+export const replacesState = ({ complete }: TraceHeader): boolean => !complete.includes('accepted');
 
 export class CommandMonitor {
   /** False until the trace has `ops` or a command event. Until then, slot events cost nothing. */
@@ -509,6 +516,15 @@ export class CommandMonitor {
   private loadSnapshot(event: SnapshotEvent, site: Site): void {
     if (this.mayBeBehindReplica(event)) return;
     const [replica, upto] = [this.replicaOf(site.at), Number(event.upto)];
+    if (
+      event.installed === true &&
+      upto < ((replica.pending ?? replica.cursor)?.slot ?? 0) &&
+      !replica.mayRepeat
+    ) {
+      this.interrupt(site.at, 'restart');
+      if (!replacesState(this.findings.context.symbols.header)) return;
+      replica.handledRuns = [];
+    }
     if (!replica.mayRepeat && upto < (replica.pending?.slot ?? 0)) return;
     this.settle(replica);
     const { cursor, mayRepeat } = replica;

@@ -1,6 +1,9 @@
 /** Checks that each node applies the slots of the replicated log in order. */
 import { appliedInOrder } from '../../../../../model/rules/log-rules.js';
 import type { ApplyProgress } from '../../../../../model/rules/log-rules.js';
+import type { SnapshotEvent } from '../../../../trace/wire/wire.js';
+import { RecentMap } from '../../../clients/recent-map.js';
+import { replacesState } from '../commands/command-monitor.js';
 import type { CheckerContext } from '../../../rules/context.js';
 import { isComplete, checkRule } from '../../../rules/context.js';
 import type { Site } from '../commands/command-store.js';
@@ -34,6 +37,9 @@ export class ApplyOrder {
    */
   readonly possibleNoOpSkips = new Map<number, { readonly from: number; readonly upto: number }>();
 
+  /** The slots that a replica left out while their content was unknown. They may be a library's own. */
+  readonly omissions: RecentMap<number, Site>;
+
   /** `areNoOps` returns true if every slot in [from, to) decided a no-op or needs no `applied` line. */
   constructor(
     private readonly checkerContext: CheckerContext,
@@ -44,7 +50,29 @@ export class ApplyOrder {
       site: Site,
     ) => boolean,
     private readonly proposals: ProposedRequests,
-  ) {}
+    window: number,
+  ) {
+    this.omissions = new RecentMap(window);
+  }
+
+  /** Checks the replica that left out a slot, once the value that `applier` applies there is known. */
+  checkOmission(applier: string, slot: number, line: number): void {
+    const site = this.omissions.take(slot);
+    if (site === undefined) return;
+    const maySkipSlots = this.areNoOps(slot, slot + 1, false, site);
+    checkRule(this.checkerContext, {
+      rule: 'applied-in-order',
+      guard: appliedInOrder,
+      context: { progress: { next: slot, mayRepeat: false }, slot: slot + 1, maySkipSlots },
+      line: site.line,
+      describeViolation: () => ({
+        at: site.at,
+        got: `applied: an entry after entry ${slot}`,
+        expected: `entry ${slot}, which ${applier} applies`,
+        because: [line],
+      }),
+    });
+  }
 
   /**
    * Checks that `slot` is the next slot that the node should apply. If snapshots or restarts are
@@ -126,7 +154,12 @@ export class ApplyOrder {
   }
 
   /** Records that the state machine continues from a snapshot. */
-  loadSnapshot(at: string, upto: number, line: number): void {
+  loadSnapshot(event: SnapshotEvent, line: number): void {
+    const [at, upto] = [event.at, Number(event.upto)];
+    if (event.installed === true && this.hasPassed(at, upto + 1)) {
+      this.restart(at);
+      if (!replacesState(this.checkerContext.symbols.header)) return;
+    }
     const { next = 0, mayRepeat } = this.progressByNode.get(at) ?? INITIAL_POSITION;
     this.progressByNode.set(at, {
       next: mayRepeat ? upto + 1 : Math.max(next, upto + 1),

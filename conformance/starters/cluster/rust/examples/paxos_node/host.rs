@@ -364,6 +364,12 @@ fn hello(options: &Value) -> Value {
             _ => hello[field] = value.clone(),
         }
     }
+    // A replica that passes over commands must then report the snapshot that holds them.
+    if let Value::Array(kinds) = &mut hello["complete"] {
+        let has = |kind: &str| kinds.contains(&kind.into());
+        let is_missing = has("applied") && !has("snapshot");
+        kinds.extend(is_missing.then(|| "snapshot".into()));
+    }
     for cap in ["cluster", "crash", "display", "syncs"] {
         hello["caps"][cap] = (options["caps"][cap] != false).into();
     }

@@ -563,6 +563,11 @@ public final class Host {
     hello.set("complete", encode(List.of("prepare", "promise", "accept", "accepted", "decided")));
     options.forEach((name, value) -> hello.set(name, encode(value)));
     hello.putIfAbsent("implementation", object("name", hello.remove("name"), "language", "Java"));
+    // A replica that passes over commands must then report the snapshot that holds them.
+    List<?> complete = decode(hello.get("complete"), List.class);
+    if (complete.contains("applied") && !complete.contains("snapshot")) {
+      hello.withArrayProperty("complete").add("snapshot");
+    }
     for (String capability : List.of("cluster", "crash", "display", "syncs")) {
       hello.withObjectProperty("caps").putIfAbsent(capability, encode(true));
     }
