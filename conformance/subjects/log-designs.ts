@@ -29,7 +29,21 @@ export const LOG_SWITCHES = [
 ] as const;
 
 export type LogSwitch = (typeof LOG_SWITCHES)[number];
-export type LogDesign = Readonly<Partial<Record<LogSwitch, boolean>>>;
+
+export interface LogDesign extends Readonly<Partial<Record<LogSwitch, boolean>>> {
+  /** With `trimsOwnDecisions`, a node trims only at the multiples of this slot. */
+  readonly trimInterval?: number;
+  /** A follower that notices a gap asks for the decisions that it has missed. */
+  readonly catchesUp?: boolean;
+  readonly bug?: LogBug;
+}
+
+/** The mistakes that can be planted in the node. */
+export type LogBug =
+  /** A leader takes the slots that its electors have trimmed for empty, and they vote there. */
+  | 'ignores-floor'
+  /** A leader continues its log from a catch-up reply that it asked for as a follower. */
+  | 'catches-up-as-leader';
 
 /** In each of these pairs, the first switch leaves the second without effect. */
 export const OVERRIDING_SWITCHES: readonly (readonly [LogSwitch, LogSwitch])[] = [

@@ -39,7 +39,8 @@ type Message =
   | { readonly kind: 'accepted'; readonly ballot: number; readonly slot: number }
   | { readonly kind: 'nack'; readonly promised: number }
   | ({ readonly kind: 'decide' } & Decision)
-  | { readonly kind: 'progress' | 'snapshot'; readonly upto: number };
+  | { readonly kind: 'catch-up'; readonly decided: readonly Decision[] }
+  | { readonly kind: 'progress' | 'snapshot' | 'missing'; readonly upto: number };
 
 /** The state that survives a crash, including the last vote in each slot. */
 interface Disk {
@@ -181,11 +182,14 @@ class LogNode extends BaseNode<Message, Disk> {
         if (this.admit(message, from)) this.onPrepare(message, from);
         break;
       case 'accept':
-        if (message.slot > this.trimmedUpto && this.admit(message, from))
+        if ((message.slot > this.trimmedUpto || this.design.bug === 'ignores-floor') && this.admit(message, from))
           this.onAccept(message, from);
         break;
       case 'promise':
-        this.onPromise(message, from);
+        this.onPromise(
+          this.design.bug === 'ignores-floor' ? { ...message, floor: 1 } : message,
+          from,
+        );
         break;
       case 'accepted':
         this.onAccepted(message.ballot, message.slot, from);
@@ -196,6 +200,19 @@ class LogNode extends BaseNode<Message, Disk> {
         break;
       case 'decide':
         this.learn(message.slot, message.value);
+        if (this.design.catchesUp && this.leaderState === null && this.firstGap < message.slot)
+          this.send(from, { kind: 'missing', upto: this.firstGap - 1 });
+        break;
+      case 'missing':
+        this.send(from, {
+          kind: 'catch-up',
+          decided: [...this.decided].flatMap(([slot, value]) =>
+            slot > message.upto ? { slot, value } : [],
+          ),
+        });
+        break;
+      case 'catch-up':
+        this.onCatchUp(message.decided);
         break;
       case 'progress':
         this.onProgress(message.upto, from);
@@ -443,8 +460,15 @@ class LogNode extends BaseNode<Message, Disk> {
     this.logEvent({ kind: 'decided', slot, value });
     // In these designs a decision takes the place of votes, so it must be as durable.
     if (reportsDecisions || trimsCommonDecisions) this.disk.decided = [...this.decided];
-    if (trimsOwnDecisions) this.trim(this.firstGap - 1);
+    const { trimInterval = 1 } = this.design;
+    if (trimsOwnDecisions) this.trim(trimInterval * Math.floor((this.firstGap - 1) / trimInterval));
     else if (trimsCommonDecisions) this.broadcast({ kind: 'progress', upto: this.firstGap - 1 });
+  }
+
+  private onCatchUp(decided: readonly Decision[]): void {
+    for (const { slot, value } of decided) this.learn(slot, value);
+    if (this.design.bug === 'catches-up-as-leader' && this.leaderState?.proposals)
+      this.leaderState.nextSlot = this.firstGap;
   }
 
   private onProgress(upto: number, from: string): void {

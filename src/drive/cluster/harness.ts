@@ -30,6 +30,20 @@ import { runLivenessPhase } from './liveness-phase.js';
 import type { NodeAction, Schedule } from '../../report/schedule/schedule.js';
 import { nodeIds } from '../../report/schedule/schedule.js';
 
+/** What search/probes.ts has learned of the nodes. */
+export interface NodeTraits {
+  /** If true, a liveness phase also waits for every replica. */
+  readonly catchesUp: boolean;
+  readonly elections?: ElectionStyle;
+}
+
+export interface ElectionStyle {
+  /** An election is won after this many waves that cause a broadcast. Pre-vote makes it two. */
+  readonly broadcastsToWin: number;
+  /** True if a new leader stays silent until it has a request. */
+  readonly needsRequest: boolean;
+}
+
 /** The result of running one schedule. */
 export interface ClusterRun {
   readonly cluster: DrivenCluster;
@@ -93,8 +107,7 @@ export class ClusterHarness {
   onRunStart: ((cluster: DrivenCluster) => void) | undefined;
   /** Returns true if the first violation of a run is in the report already. */
   isViolationKnown: ((cluster: DrivenCluster) => boolean) | undefined;
-  /** If true, a liveness phase also waits for every replica (search/catch-up-probe.ts). */
-  checksCatchUp = false;
+  traits: NodeTraits = { catchesUp: false };
   private latestCluster: DrivenCluster | null = null;
   private readonly recorderFactories = new Map<number, ReturnType<typeof createRecorderFactory>>();
 
@@ -262,7 +275,7 @@ export class ClusterHarness {
       node,
       steps,
       ...(down && { down }),
-      ...(this.checksCatchUp && { catchUp: true }),
+      ...(this.traits.catchesUp && { catchUp: true }),
     } as const;
     const actions = [...cluster.performedActions, quiet];
     this.livenessPhaseCount++;

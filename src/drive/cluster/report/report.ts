@@ -484,9 +484,9 @@ function describeUntestedCrashes({ hosts }: ClusterHarness, { faults }: ClusterC
 }
 
 function listUncheckedCatchUp({ harness, replayed }: ClusterSuiteResults): string[] {
-  const { hosts, checksCatchUp, options } = harness;
+  const { hosts, traits, options } = harness;
   if (
-    checksCatchUp ||
+    traits.catchesUp ||
     replayed ||
     options.quietSteps === 0 ||
     !driveProfileOf(hosts.hello).hasSlots

@@ -16,7 +16,7 @@ import type { ClusterRun } from '../harness.js';
 import { ClusterHarness } from '../harness.js';
 import type { ClusterOptions, SimulationBounds } from '../options.js';
 import { CLUSTER_DEFAULTS, simulationBoundsFor } from '../options.js';
-import { expectsCatchUp } from './catch-up-probe.js';
+import { learnTraits } from './probes.js';
 import { restartRuns } from './handovers.js';
 import { KnownViolations } from './known-violations.js';
 import { splitClusterRuns } from './split-cluster.js';
@@ -123,7 +123,7 @@ class ClusterSuite {
 
   private async search(): Promise<void> {
     const { harness, split, triage } = this;
-    harness.checksCatchUp = await expectsCatchUp(harness);
+    harness.traits = await learnTraits(harness);
     await this.examineAll(splitClusterRuns(harness));
     if (!this.isOver && split.run === undefined && (split.shard?.number ?? 1) === 1) {
       this.systematicSearch = new DelayBoundedSearch(harness);

@@ -121,7 +121,7 @@ export class SimulatedRuns {
       operationTypes: [...hosts.operationTypes],
       options: numericOptions(options),
       bounds: this.bounds,
-      checksCatchUp: this.harness.checksCatchUp,
+      traits: this.harness.traits,
       shard: this.shard,
     };
     const workerCount = this.sharesWork ? threadCount - 1 : threadCount;

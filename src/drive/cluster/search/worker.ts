@@ -18,7 +18,7 @@ import {
 import { simulateRun } from '../simulation/simulator.js';
 import { classifyFailure } from './failures.js';
 
-const { subject, hello, operationTypes, options, bounds, shard, control, checksCatchUp } =
+const { subject, hello, operationTypes, options, bounds, shard, control, traits } =
   workerData as WorkerTask;
 
 /** Waits until this worker may start another run. Returns null if the worker must stop. */
@@ -59,7 +59,7 @@ await withDisks(disks, async () => {
       if (!operationTypes.includes(type)) hosts.operationTypes.delete(type);
     const harness = new ClusterHarness(hosts, disks, { ...options, isLate: () => false });
     harness.postponesConfirmation = true;
-    harness.checksCatchUp = checksCatchUp;
+    harness.traits = traits;
     for (let position = takePosition(); position !== null; position = takePosition())
       parentPort!.postMessage(await performRun(harness, position));
   } finally {

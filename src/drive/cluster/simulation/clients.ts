@@ -18,6 +18,14 @@ export type ClientSettings = Pick<
   'leaderAffinity' | 'readShare' | 'clientsPerNode' | 'patienceSteps'
 >;
 
+/** The clients of a script give up early, because many requests are never answered. */
+export const SCRIPTED_CLIENTS = {
+  leaderAffinity: [1],
+  readShare: [0.3],
+  clientsPerNode: [4],
+  patienceSteps: [4],
+};
+
 export class Clients {
   /** The steps in which the unanswered register operations began, oldest first. */
   private readonly openOperationsByNode = new Map<string, number[]>();

@@ -2,6 +2,7 @@
  * Gets a node elected without reading its messages, and stops before its first proposals arrive.
  * The end of an election is a guess. A wrong guess wastes steps, but cannot cause a wrong verdict.
  */
+import type { ElectionStyle } from '../harness.js';
 import type { NodeStep } from './network.js';
 import type { Waves } from './waves.js';
 import { ALL_WAVES } from './waves.js';
@@ -15,10 +16,6 @@ const MAX_ATTEMPTS = 5;
 const PROPOSAL_KINDS = ['accept'];
 
 export class Elections {
-  /** An election is won after this many waves that cause a broadcast. Pre-vote makes it two. */
-  private broadcastsToWin = 1;
-  /** True if a new leader stays silent until it has a request. */
-  private needsRequest = false;
   /** The latest node that broadcast in the current wave, and whether any node decided in it. */
   private broadcaster: string | undefined;
   private hasDecided = false;
@@ -28,6 +25,7 @@ export class Elections {
   constructor(
     private readonly waves: Waves,
     private readonly clients: { sendRequestTo(node: string): Promise<unknown> },
+    public style: ElectionStyle = { broadcastsToWin: 1, needsRequest: false },
     private readonly network = waves.network,
   ) {
     network.onStep((step) => this.observe(step));
@@ -47,15 +45,18 @@ export class Elections {
     await this.campaign(candidate);
     const broadcasters = await this.collectVotes(nodes, Infinity);
     const leader = this.provenLeader ?? broadcasters.at(-1);
-    this.broadcastsToWin = Math.max(1, broadcasters.length);
-    this.needsRequest = leader === undefined;
+    this.style = {
+      broadcastsToWin: Math.max(1, broadcasters.length),
+      needsRequest: leader === undefined,
+    };
     await this.waves.spread(nodes, ALL_WAVES);
     return leader ?? candidate;
   }
 
   /** Returns the likely leader. The first elector is the preferred candidate. */
   async elect(electors: readonly string[]): Promise<string> {
-    const { network, waves, broadcastsToWin } = this;
+    const { network, waves } = this;
+    const { broadcastsToWin } = this.style;
     for (let attempt = 1; ; attempt++) {
       const candidate = electors[Math.max(0, attempt - 2) % electors.length]!;
       const isLast = attempt === MAX_ATTEMPTS || network.isOver();
@@ -75,13 +76,13 @@ export class Elections {
     await this.campaign(electors[0]!);
     await this.waves.spread(
       electors,
-      this.network.random.pick([0, 1, 2 * this.broadcastsToWin - 1]),
+      this.network.random.pick([0, 1, 2 * this.style.broadcastsToWin - 1]),
     );
   }
 
   private async campaign(candidate: string): Promise<void> {
     const hasSent = await this.waves.timeOut(candidate, 'longest');
-    if (!hasSent || this.needsRequest) await this.clients.sendRequestTo(candidate);
+    if (!hasSent || this.style.needsRequest) await this.clients.sendRequestTo(candidate);
     this.provenLeader = undefined;
   }
 

@@ -6,6 +6,7 @@
  * That takes five particular groups of nodes in a row, which leaderships.ts almost never draws.
  */
 import type { Clients } from './clients.js';
+import { SCRIPTED_CLIENTS } from './clients.js';
 import type { Network } from './network.js';
 import { Rounds } from './rounds.js';
 import { Waves } from './waves.js';
@@ -22,12 +23,7 @@ export const OVERTAKING_CHOICES = {
   lateElectionRate: [0.25],
   /** The witness restarts between the two proposals. */
   restartRate: [0.75],
-
-  /** The clients, as in swarm.ts. */
-  leaderAffinity: [1],
-  readShare: [0.3],
-  clientsPerNode: [4],
-  patienceSteps: [4],
+  ...SCRIPTED_CLIENTS,
 };
 
 /** The third leader may have to finish an old ballot, and to learn of a higher one. */

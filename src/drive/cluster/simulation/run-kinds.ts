@@ -1,15 +1,19 @@
 /** The kinds of simulated run. Each draws its settings, and then plays its policy on the network. */
 import type { RandomChoices } from '../../../base/random-choices.js';
 import type { DriveProfile } from '../../adapter/profiles.js';
+import type { NodeTraits } from '../harness.js';
 import type { SimulationBounds } from '../options.js';
 import { AimedWaves } from './aimed-waves.js';
 import type { Clients, ClientSettings } from './clients.js';
+import { SCRIPTED_CLIENTS } from './clients.js';
 import { TimedRun } from './faults.js';
 import { drawAimedSettings, drawLeadershipSettings } from './leadership-settings.js';
 import { Leaderships } from './leaderships.js';
 import type { Network } from './network.js';
 import { OVERTAKING_CHOICES, overtake } from './overtaking.js';
 import type { RunKind } from './run-numbers.js';
+import { Stage } from './stage.js';
+import { deposeLeader, electLaggard, splitBetweenRivals } from './successions.js';
 import { drawSettings } from './swarm.js';
 import { Waves } from './waves.js';
 
@@ -18,10 +22,21 @@ interface RunPlan extends ClientSettings {
   /** The probability that the run ends with a liveness phase. */
   readonly livenessRate?: number;
   /** A policy with a clock of its own returns the milliseconds that have passed. */
-  readonly play: (network: Network, clients: Clients) => Promise<number> | Promise<void>;
+  readonly play: (
+    network: Network,
+    clients: Clients,
+    traits: NodeTraits,
+  ) => Promise<number> | Promise<void>;
 }
 
 type Planner = (random: RandomChoices, profile: DriveProfile, bounds: SimulationBounds) => RunPlan;
+
+const scripted =
+  (script: (stage: Stage) => Promise<void>, nodeCount: readonly number[]): Planner =>
+  (random) => ({
+    ...random.pickEach({ ...SCRIPTED_CLIENTS, nodeCount }),
+    play: (network, clients, traits) => script(new Stage(network, clients, traits)),
+  });
 
 export const PLANNERS: Readonly<Record<RunKind, Planner>> = {
   timed(random, profile, { actions, sizes }) {
@@ -52,4 +67,7 @@ export const PLANNERS: Readonly<Record<RunKind, Planner>> = {
     const settings = random.pickEach(OVERTAKING_CHOICES);
     return { ...settings, play: (network, clients) => overtake(network, clients, settings) };
   },
+  deposed: scripted(deposeLeader, [3, 3, 3, 5]),
+  laggard: scripted(electLaggard, [3, 5]),
+  rivals: scripted(splitBetweenRivals, [3, 4, 4, 4, 5]),
 };

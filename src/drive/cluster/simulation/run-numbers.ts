@@ -21,15 +21,23 @@ const GROUP_SIZE = GENERAL_RUNS_PER_GROUP + EVEN_RUNS_PER_GROUP + 1;
 /** Its multiples have evenly spread fractions, with no period that a shard count could match. */
 const GOLDEN_RATIO = (1 + Math.sqrt(5)) / 2;
 
-/** An aimed run is a run of short leaderships with the policy of aimed-waves.ts. */
-export type RunKind = 'timed' | 'leaderships' | 'aimed' | 'overtaking';
+/** In descending order. run-kinds.ts says what each kind does. */
+const FIRST_RUNS = {
+  rivals: 9_000_000_000,
+  laggard: 8_000_000_000,
+  deposed: 7_000_000_000,
+  overtaking: FIRST_OVERTAKING_RUN,
+  aimed: FIRST_AIMED_RUN,
+  leaderships: FIRST_LEADERSHIP_RUN,
+  timed: 0,
+};
 
-export function kindOf(runNumber: number): RunKind {
-  const number = runNumber % FIRST_EVEN_RUN;
-  if (number >= FIRST_OVERTAKING_RUN) return 'overtaking';
-  if (number >= FIRST_AIMED_RUN) return 'aimed';
-  return number >= FIRST_LEADERSHIP_RUN ? 'leaderships' : 'timed';
-}
+export type RunKind = keyof typeof FIRST_RUNS;
+
+export const kindOf = (runNumber: number): RunKind =>
+  (Object.keys(FIRST_RUNS) as RunKind[]).find(
+    (kind) => runNumber % FIRST_EVEN_RUN >= FIRST_RUNS[kind],
+  )!;
 
 /** Each group is rotated differently, or one shard could get all runs of a kind. */
 function locate(index: number, groupSize: number): { group: number; place: number } {

@@ -96,9 +96,9 @@ export async function simulateRun(
   const network = new Network(cluster, random, mustStop, maxCrashes);
   const clients = new Clients(harness, network, plan, { proposals, values });
   crashWithinSteps(network, new RandomChoices(seed, streamOf('stepCrashes', runNumber)));
-  const virtualMs = (await plan.play(network, clients)) ?? cluster.nowMs;
+  const virtualMs = (await plan.play(network, clients, harness.traits)) ?? cluster.nowMs;
   cluster.listener = cluster.chooseCut = undefined;
-  const catchUpRate = harness.checksCatchUp ? CATCH_UP_RATE : 0;
+  const catchUpRate = harness.traits.catchesUp ? CATCH_UP_RATE : 0;
   const checksLiveness =
     !cannotContinue() &&
     (random.chance(plan.livenessRate ?? 0) ||

@@ -127,7 +127,7 @@ export class Waves {
     return this.arrive(message, this.random.chance(this.settings.duplicateRate));
   }
 
-  protected async deliverLate(messages: readonly InFlightMessage[]): Promise<void> {
+  async deliverLate(messages: readonly InFlightMessage[]): Promise<void> {
     this.network.faultCounts.delays += messages.length;
     for (const message of messages) await this.arrive(message, false);
   }

@@ -3,6 +3,7 @@ import type { ClientDeed, HelloAnswer } from '../../../trace/wire/wire.js';
 import type { Shard } from '../../../base/shard.js';
 import type { Schedule } from '../../../report/schedule/schedule.js';
 import type { DriverOptions } from '../../adapter/driver.js';
+import type { NodeTraits } from '../harness.js';
 import type { ClusterOptions, SimulationBounds } from '../options.js';
 import { runNumberOf } from '../simulation/run-numbers.js';
 import type { RunStatistics } from './statistics.js';
@@ -28,7 +29,7 @@ export interface WorkerTask {
   readonly operationTypes: readonly ClientDeed[];
   readonly options: Omit<ClusterOptions, 'isLate'>;
   readonly bounds: SimulationBounds;
-  readonly checksCatchUp: boolean;
+  readonly traits: NodeTraits;
   readonly shard: Shard;
   /** Shared memory with the cells `NEXT_POSITION` and `POSITION_LIMIT`. */
   readonly control: Int32Array;

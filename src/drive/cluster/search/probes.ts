@@ -1,18 +1,40 @@
-/**
- * Decides whether replicas must catch up. Paxos lets followers stay ignorant, so unless the adapter
- * says, they must only if they learn decisions unasked in a run without faults.
- */
+/** Learns how the nodes behave without faults, once for each search. */
+import { RandomChoices } from '../../../base/random-choices.js';
 import { driveProfileOf } from '../../adapter/profiles.js';
-import type { ClusterHarness } from '../harness.js';
+import type { ClusterHarness, NodeTraits } from '../harness.js';
 import { runLivenessPhase } from '../liveness-phase.js';
 import { clientValueAt } from '../options.js';
 import { ReplicaPositions } from '../replica-positions.js';
+import { Elections } from '../simulation/elections.js';
+import { Network } from '../simulation/network.js';
+import { Waves } from '../simulation/waves.js';
 
 const MAX_REQUESTS = 8;
 const TIMERS_PER_REQUEST = 20;
 const MAX_DELIVERIES_PER_TIMER = 100;
 
-export async function expectsCatchUp(harness: ClusterHarness): Promise<boolean> {
+export async function learnTraits(harness: ClusterHarness): Promise<NodeTraits> {
+  const catchesUp = await expectsCatchUp(harness);
+  const elections =
+    harness.options.runs > 0 ? await harness.attempt(() => watchElection(harness)) : undefined;
+  return { catchesUp, ...(elections instanceof Elections && { elections: elections.style }) };
+}
+
+async function watchElection(harness: ClusterHarness): Promise<Elections> {
+  const cluster = await harness.createCluster();
+  cluster.recorder.stopChecking();
+  const network = new Network(cluster, new RandomChoices(harness.options.seed, 0), () =>
+    harness.options.isLate(),
+  );
+  const sendRequestTo = async (node: string): Promise<void> =>
+    network.perform({ do: 'propose', node, ...harness.nextRequest(cluster) });
+  const elections = new Elections(new Waves(network), { sendRequestTo });
+  await elections.electWithoutFaults(cluster.nodes.at(-1)!);
+  return elections;
+}
+
+/** Paxos lets followers stay ignorant, so they must catch up only if they learn decisions unasked. */
+async function expectsCatchUp(harness: ClusterHarness): Promise<boolean> {
   const { hosts, options } = harness;
   const checksLiveness = options.quietSteps > 0 && options.runs + options.schedules > 0;
   if (!checksLiveness || !driveProfileOf(hosts.hello).hasSlots) return false;
