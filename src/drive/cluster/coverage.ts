@@ -229,9 +229,15 @@ export function coverageOfRun(cluster: DrivenCluster): ClusterCoverage {
     total > 0 || kinds.some((kind) => completeKinds.includes(kind)) ? total : null;
   const faults: Record<string, number> = {};
   let restarts = 0;
-  for (const action of performedActions) {
+  for (let step = 0; step < performedActions.length; step++) {
+    const action = performedActions[step]!;
     const kind = action.do;
-    const fault = cutOf(action) === undefined ? ACTIONS[kind].countedAs : 'crashesWithinSteps';
+    const fault =
+      cutOf(action) === undefined
+        ? ACTIONS[kind].countedAs
+        : cluster.cutSteps.has(step)
+          ? 'crashesWithinSteps'
+          : 'crashes';
     if (fault !== null) faults[fault] = (faults[fault] ?? 0) + 1;
     if (kind === 'restart') restarts++;
   }

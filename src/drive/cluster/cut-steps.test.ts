@@ -38,6 +38,7 @@ function withStorage(subject: Subject, { first, halfway }: Storage): NodeModule 
       const step = async (handle: () => Effects | Promise<Effects>): Promise<Effects> => {
         const before = load();
         const effects = await handle();
+        disks = [];
         if (!before || !effects || 'skip' in effects) return effects;
         if (JSON.stringify(before) === JSON.stringify(load())) return effects;
         disks = halfway ? [before, halfway(before, load()!)] : [before];
@@ -53,7 +54,7 @@ function withStorage(subject: Subject, { first, halfway }: Storage): NodeModule 
         propose: (...input) => step(() => node.propose(...input)),
         deliver: (...input) => step(() => node.deliver(...input)),
         fire: (timer) => step(() => node.fire!(timer)),
-        crashBeforeSync: (sync) => store.save(init.dir, disks[sync - 1]),
+        crashBeforeSync: (sync) => store.save(init.dir, disks[sync - 1] ?? load()),
       };
     },
   };
@@ -177,4 +178,44 @@ test('no step of a node with real files is cut', async () => {
   );
   expect(report.reached.faults).not.toHaveProperty('crashesWithinSteps');
   expect(report.notChecked.join()).toContain('crashes within a step');
+});
+
+describe('a replayed step that reports votes before their sync', () => {
+  async function replay(votes: number, actions: Schedule['actions']) {
+    const crashes: number[] = [];
+    const module = trimmingLog(createMemoryStore());
+    const events = [
+      { kind: 'prepare', ballot: 1 },
+      { kind: 'promise', ballot: 1, votes: [] },
+      ...Array.from({ length: votes }, (_, slot) =>
+        ['accept', 'accepted'].map((kind) => ({ kind, slot: slot + 1, ballot: 1, value: 'x' })),
+      ).flat(),
+    ];
+    const report = await drive(
+      {
+        ...module,
+        capabilities: { ...module.capabilities, state: false, syncs: true },
+        createNode: () => ({
+          propose: () => ({ events, syncs: [{ out: 0, events: events.length }] }) as Effects,
+          deliver: () => ({}),
+          crashBeforeSync: (sync) => void crashes.push(sync),
+        }),
+      },
+      { replay: { format: 'paxcheck-schedule', version: 1, nodes: 1, seed: 1, actions } },
+    );
+    return { crashes, text: describeClusterReport(report).join(' ') };
+  }
+  const request = { do: 'propose', node: 'n1', value: 'x' } as const;
+
+  test('keeps that sync in a crash after the step', async () =>
+    expect((await replay(1, [request, { do: 'crash', node: 'n1' }])).crashes).toEqual([2]));
+
+  test('is cut even if it has more readings than a search allows', async () =>
+    expect((await replay(12, [{ ...request, crashBeforeSync: 1 }])).crashes).toEqual([1]));
+
+  test('says so if it cannot be cut', async () => {
+    const { text } = await replay(100, [{ ...request, crashBeforeSync: 1 }]);
+    expect(text).toMatch(/^INCONCLUSIVE.*too many events to be cut/);
+    expect(text).not.toContain('crashes within steps 1');
+  });
 });

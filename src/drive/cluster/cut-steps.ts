@@ -15,6 +15,9 @@ export type StepAnswer = NodeOkAnswer | NodeOutAnswer;
 /** A failing run is checked once for each combination of its steps' readings. */
 const MAX_READINGS = 64;
 
+/** A saved schedule must still be cut after its nodes have begun to report more. */
+const MAX_PLANNED_READINGS = 4096;
+
 /** These events describe what the node stores, so they take effect with a sync. */
 const STORED_KINDS = ['promise', 'accepted', 'nack', 'state', 'snapshot', 'trim'];
 
@@ -27,11 +30,8 @@ const LEARNING_KINDS = ['chosen', 'decided', 'applied', 'executed', 'skipped'];
 /** The indices of those events of a step that took effect. */
 type Reading = readonly number[];
 
-/**
- * Lists the readings, beginning with the literal one. Stored events take effect in the order of
- * their reports, and so do the others, but each group at its own pace.
- */
-export function readingsOf(kinds: readonly string[], reportedCount: number): Reading[] {
+/** Lists the indices before which the other events may end, and likewise the stored events. */
+function endsOfGroups(kinds: readonly string[], reportedCount: number): [number[], number[]] {
   const indices = [...kinds.keys()];
   const isIn = (group: readonly string[], index: number): boolean => group.includes(kinds[index]!);
   const stored = indices.filter((index) => isIn(STORED_KINDS, index));
@@ -45,11 +45,20 @@ export function readingsOf(kinds: readonly string[], reportedCount: number): Rea
       ),
     ]),
   ];
-  return endsOf(others).flatMap((otherEnd) =>
-    endsOf(stored).map((storedEnd) =>
-      indices.filter((index) => {
-        if (isIn(CERTAIN_KINDS, index)) return index < reportedCount;
-        return index < (isIn(STORED_KINDS, index) ? storedEnd : otherEnd);
+  return [endsOf(others), endsOf(stored)];
+}
+
+/**
+ * Lists the readings, beginning with the literal one. Stored events take effect in the order of
+ * their reports, and so do the others, but each group at its own pace.
+ */
+export function readingsOf(kinds: readonly string[], reportedCount: number): Reading[] {
+  const [otherEnds, storedEnds] = endsOfGroups(kinds, reportedCount);
+  return otherEnds.flatMap((otherEnd) =>
+    storedEnds.map((storedEnd) =>
+      [...kinds.keys()].filter((index) => {
+        if (CERTAIN_KINDS.includes(kinds[index]!)) return index < reportedCount;
+        return index < (STORED_KINDS.includes(kinds[index]!) ? storedEnd : otherEnd);
       }),
     ),
   );
@@ -103,24 +112,57 @@ interface CutStep {
 export class CutSteps {
   private readonly steps: CutStep[] = [];
   private readingCount = 1;
+  private readonly syncsToKeep = new Map<string, number>();
+  /** True if a schedule asked for a cut that has too many readings. */
+  hasRefusedPlan = false;
 
   constructor(
     private readonly recorder: TraceRecorder,
     private readonly adoptsWholeLog: boolean,
   ) {}
 
+  has(step: number): boolean {
+    return this.steps.some((cut) => cut.step === step);
+  }
+
   /** Returns false if the step has no such sync, or the run would have too many readings. */
-  canCut(node: string, answer: StepAnswer, syncNumber: number): boolean {
+  canCut(node: string, answer: StepAnswer, syncNumber: number, isPlanned: boolean): boolean {
+    const limit = isPlanned ? MAX_PLANNED_READINGS : MAX_READINGS;
     requireOrderedSyncs(node, answer);
     const { syncs = [], events = [] } = answer;
     const sync = syncs[syncNumber - 1];
     const kinds = events.map(({ kind }) => kind);
-    if (
-      sync === undefined ||
-      kinds.filter((kind) => STORED_KINDS.includes(kind)).length >= MAX_READINGS
-    )
-      return false;
-    return this.readingCount * readingsOf(kinds, sync.events).length <= MAX_READINGS;
+    if (sync === undefined) return false;
+    const [otherEnds, storedEnds] = endsOfGroups(kinds, sync.events);
+    const fits = this.readingCount * otherEnds.length * storedEnds.length <= limit;
+    this.hasRefusedPlan ||= isPlanned && !fits;
+    return fits;
+  }
+
+  /**
+   * A host's crash undoes the syncs after the node's last output. But if the node has reported what
+   * they store, that would be a cut with only its literal reading, so they are kept instead. A reply
+   * to `sender` alone shows that the report has taken effect.
+   */
+  noteWholeStep(node: string, answer: StepAnswer, sender: string | undefined): void {
+    if (answer.syncs === undefined && this.syncsToKeep.size === 0) return;
+    const { syncs = [], out = [], events = [] } = answer;
+    const isReportAhead =
+      out.length + events.length === 0
+        ? this.syncsToKeep.has(node)
+        : syncs.at(-1)?.out === out.length &&
+          syncs.at(-1)?.events === events.length &&
+          events.some(({ kind }) => STORED_KINDS.includes(kind)) &&
+          !(out.length > 0 && out.every(({ to }) => to === sender));
+    if (isReportAhead) this.syncsToKeep.set(node, syncs.length);
+    else this.syncsToKeep.delete(node);
+  }
+
+  /** Returns `beforeSync` for a crash between two steps. */
+  placeOfCrash(node: string): number | undefined {
+    const count = this.syncsToKeep.get(node);
+    this.syncsToKeep.delete(node);
+    return count === undefined ? undefined : count + 1;
   }
 
   /** Logs the step's events, and returns what remains of the rest of the answer. */
@@ -160,6 +202,11 @@ export class CutSteps {
    */
   bestReading(isKnown: (recorder: TraceRecorder) => boolean): TraceRecorder {
     if (this.steps.length === 0) return this.recorder;
+    // The precheck finds a correct reading much faster than the checker refutes the others.
+    for (let number = 0; this.recorder.hasPrecheck && number < this.readingCount; number++) {
+      const recorder = this.read(number, true);
+      if (recorder.hasPassedPrecheck) return recorder;
+    }
     let best = { number: 0, score: Infinity, step: 0 };
     let firstError: TraceError | undefined;
     for (let number = 0; number < this.readingCount; number++) {
@@ -185,8 +232,9 @@ export class CutSteps {
   }
 
   /** Checks the run with one combination of readings. */
-  private read(number: number): TraceRecorder {
+  private read(number: number, onlyPrechecks = false): TraceRecorder {
     const copy = this.recorder.createEmptyCopy();
+    copy.onlyPrechecks = onlyPrechecks;
     let [next, rest] = [0, number];
     for (const { step, start, readings } of this.steps) {
       this.recorder.copyTo(copy, next, start);

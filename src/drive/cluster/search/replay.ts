@@ -69,10 +69,12 @@ export async function replaySchedule(
   const runs = [run];
   if (!hasFailed && schedule.actions.length > 0 && (hasDiverged || !harness.hasDecided))
     runs.push(await performWithoutFaults(probe));
-  const mismatch =
+  let mismatch =
     hasDiverged && !hasFailed
       ? (requestMismatch ?? findMismatch(schedule, counterparts, runs))
       : undefined;
+  if (run.cluster.cutSteps.hasRefusedPlan && !hasFailed)
+    mismatch ??= 'it has a crash within a step that now reports too many events to be cut';
   const report = composeClusterReport({
     harness,
     coverage: { systematicResult: null, handoverRuns: null, randomRuns: null },
