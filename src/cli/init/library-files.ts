@@ -4,7 +4,7 @@
  */
 
 /** These match a template's path under `conformance`. */
-const HOST = /^starters\/cluster\/.*host\.\w+$/i;
+const HOST = /^starters\/cluster\/.*(host|tasks|repeatable\/main)\.\w+$/i;
 const TRACE_LOGGER = /^starters\/(?!.*\/tests\/).*trace\.\w+$/i;
 const VECTOR_RUNNER = /^vectors\/.*(runner|vector_?file)\.\w+$/i;
 

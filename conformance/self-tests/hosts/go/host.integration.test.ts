@@ -1,6 +1,6 @@
 // Go nodes that use package variables, run by paxcheck itself.
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from 'vitest';
@@ -16,11 +16,14 @@ beforeAll(() => {
   return () => rmSync(folder, { recursive: true });
 });
 
-const drive = (...edits: Edit[]) =>
-  driveEditedStarter(go, folder, 'go build -buildvcs=false -o node.exe ./paxoscluster', [
-    { file: 'go.mod', from: '', to: 'module example\ngo 1.25\n' },
-    ...edits,
-  ]);
+const driveWith = (tool: string, ...edits: Edit[]) =>
+  driveEditedStarter(
+    go,
+    folder,
+    `${tool} build -buildvcs=false -o node.exe ./paxoscluster 2>build.log`,
+    [{ file: 'go.mod', from: '', to: 'module example\ngo 1.25\n' }, ...edits],
+  );
+const drive = (...edits: Edit[]) => driveWith('go', ...edits);
 
 const after = (from: string, code: string, file = 'node.go'): Edit => ({
   file: `paxoscluster/${file}`,
@@ -76,5 +79,46 @@ describe.skipIf(!isInstalled)('the Go host', { timeout: 180_000 }, () => {
   test('lets a node propose a value of its own', () => {
     const own = after('propose(value any) {', 'value = n.host.ID; n.host.Report.Propose(value)');
     expect(drive(own)).toMatchObject({ status: 0 });
+  });
+});
+
+describe.skipIf(!isInstalled)('the repeatable build', { timeout: 300_000 }, () => {
+  const REPEATABLE = 'go run ./paxoscluster/repeatable';
+  const buildLog = () => readFileSync(join(folder, 'build.log'), 'utf8');
+
+  test('seeds the order of maps and select cases, and math/rand/v2', ({ skip }) => {
+    const edits = [
+      imported('math/rand/v2'),
+      imported('fmt'),
+      onCall(`keys, ready, choices := map[string]bool{}, make(chan bool), fmt.Sprint(rand.Int())
+        close(ready)
+        for key := range 20 { keys[fmt.Sprint(key)] = true }
+        for key := range keys { select { case <-ready: choices += key; case <-ready: } }
+        n.host.SetTimer(choices, time.Hour, func() {})`),
+    ];
+    const result = driveWith(REPEATABLE, ...edits);
+    skip(buildLog().includes('it is tested with'), buildLog());
+    expect(result).toMatchObject({ status: 0 });
+    expect(result.stdout).not.toContain('not deterministic');
+    expect(drive(...edits).stdout).toContain('not deterministic');
+  });
+
+  test('still explains an endless wait', () => {
+    const { stdout, stderr } = driveWith(
+      REPEATABLE,
+      declared('var turn = make(chan bool)'),
+      onCall('<-turn'),
+    );
+    expect(stdout + stderr).toMatch(/"cluster":\s+false/);
+  });
+
+  test.each([
+    ['is untested', '"go1.', '"go0.'],
+    ['has other text', 'func retake(', 'func renamed('],
+    ['has other fields', 'schedtick', 'renamed'],
+  ])('falls back visibly on a Go that %s', (_, from, to) => {
+    const result = driveWith(REPEATABLE, { file: 'paxoscluster/repeatable/main.go', from, to });
+    expect(buildLog()).toContain('Building without the overlay');
+    expect(result).toMatchObject({ status: 0 });
   });
 });

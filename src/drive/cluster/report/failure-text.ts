@@ -200,5 +200,6 @@ export const describeNondeterminism = ({ nondeterminism }: ClusterReport): strin
         '',
         escapeControlCharacters(`The nodes are not deterministic: ${nondeterminism}`),
         '  The same seed or schedule may give another result. Draw random numbers from init.seed,',
-        '  use timers instead of the clock, and reset all state in init.',
+        '  use timers instead of the clock, and reset all state in init. For Go and tokio,',
+        '  docs/reference/hosts.md says how to seed the runtime.',
       ];

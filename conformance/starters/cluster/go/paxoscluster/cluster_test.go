@@ -16,10 +16,14 @@ func TestCluster(t *testing.T) {
 		t.Fatal(err)
 	}
 	// A report repeats this command, so it must work after the test, and from any folder.
-	program := []string{"go", "run", "-C", folder, "."}
+	program := []string{"go", "run", "-C", folder, "./repeatable", "run", "."}
 	// Without input the node exits at once, and Go's cache keeps the build.
-	if output, err := exec.Command(program[0], program[1:]...).CombinedOutput(); err != nil {
+	output, err := exec.Command(program[0], program[1:]...).CombinedOutput()
+	if err != nil {
 		t.Fatalf("cannot build and start the node, which needs Go 1.25 or later (%v)\n%s", err, output)
+	}
+	if len(output) > 0 {
+		t.Logf("%s", output)
 	}
 	schedules, _ := filepath.Glob("paxos-schedules/*.json")
 	for _, schedule := range schedules {

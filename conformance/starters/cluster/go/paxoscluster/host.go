@@ -12,7 +12,7 @@
 // The host cannot control:
 //   - sockets and real files (which lose nothing in a crash);
 //   - the order of a map's keys, of ready select cases, of sleeps that end at the same instant, or
-//     of racing goroutines. If outputs depend on these, or on math/rand/v2, runs cannot be replayed;
+//     of racing goroutines, and math/rand/v2, unless you build with ./repeatable, as the test does;
 //   - a goroutine that waits for a sync.Mutex which is held across a call or sleep, or for a
 //     channel that was made before the node. The host then gives up with advice;
 //   - output from C code, or from an imported package while it is initialized. Send it to stderr;
@@ -35,6 +35,7 @@ import (
 	"regexp"
 	"runtime"
 	"runtime/debug"
+	"runtime/metrics"
 	"slices"
 	"strings"
 	"sync"
@@ -107,6 +108,7 @@ type Host struct {
 	node        Node
 	started     chan struct{} // closed once node is set
 	incarnation int
+	seed        uint64
 	isFirst     bool // whether no node was created in this process before
 	crashedAt   time.Time
 	commands    chan *driverCommand
@@ -515,6 +517,18 @@ func (d *Disk) crashBeforeSync(number int) {
 
 // A node's bubble
 
+// The overlay of ./repeatable adds this method.
+var seededRuntime, isRepeatable = any(new(runtime.Func)).(interface{ SeedBubbles(order, numbers uint64) })
+
+// collectIfGrown stands in for the garbage collector, which would reorder the goroutines of a step.
+func collectIfGrown() {
+	heap := []metrics.Sample{{Name: "/memory/classes/heap/objects:bytes"}, {Name: "/gc/heap/live:bytes"}}
+	metrics.Read(heap)
+	if heap[0].Value.Uint64() > 2*heap[1].Value.Uint64()+16<<20 {
+		runtime.GC()
+	}
+}
+
 type driverCommand struct {
 	Request
 	ID, Seed                        int64
@@ -546,7 +560,12 @@ func (h *Host) live(t *testing.T, createNode func(*Host) Node) {
 	synctest.Test(t, func(*testing.T) {
 		time.Sleep(time.Until(h.crashedAt)) // Every bubble begins at the same time.
 		h.started = make(chan struct{})
+		numbers := rand.NewPCG(h.seed, 0)
 		for command := range h.commands {
+			if isRepeatable {
+				// The order depends only on the time, so it survives the removal of other steps.
+				seededRuntime.SeedBubbles(h.seed+uint64(time.Now().UnixNano()), numbers.Uint64())
+			}
 			before := runtime.NumGoroutine()
 			h.Disk.syncs = h.Disk.syncs[:0]
 			h.dispatch(command, createNode)
@@ -648,6 +667,7 @@ func (h *Host) crash() {
 const (
 	unreadInputVariable = "PAXCHECK_UNREAD_INPUT"
 	maxFrozenGoroutines = 2000
+	watchdogInterval    = 400 * time.Millisecond
 )
 
 // Taking stdout this early also redirects the prints of main and of this package's init functions.
@@ -668,11 +688,16 @@ type hostedCluster struct {
 	hosts      map[string]*Host
 	bubbles    map[string]chan *Host
 	running    atomic.Pointer[driverCommand]
+	watchdog   *time.Ticker // restarted by each command, so that it does not disturb a quick step
 }
 
 // Serve answers paxcheck's commands, and then exits. It calls createNode at each start and restart.
 func Serve(options Options, createNode func(*Host) Node) {
 	runtime.GOMAXPROCS(1)
+	if isRepeatable {
+		debug.SetGCPercent(-1)
+		debug.SetMemoryLimit(2 << 30) // for a single step that allocates without end
+	}
 	// synctest needs the first setting under an old go.mod, and rand.Seed the second under a new one.
 	panicOnError(os.Setenv("GODEBUG", "asynctimerchan=0,randseednop=0"))
 	cluster := &hostedCluster{
@@ -681,6 +706,7 @@ func Serve(options Options, createNode func(*Host) Node) {
 		input:      json.NewDecoder(io.MultiReader(strings.NewReader(os.Getenv(unreadInputVariable)), os.Stdin)),
 		hosts:      map[string]*Host{},
 		bubbles:    map[string]chan *Host{},
+		watchdog:   time.NewTicker(watchdogInterval),
 	}
 	go cluster.watchForEndlessWait()
 
@@ -700,6 +726,10 @@ func (c *hostedCluster) serve(t *testing.T) {
 			os.Exit(0)
 		}
 		panicOnError(err)
+		c.watchdog.Reset(watchdogInterval)
+		if isRepeatable && command.ID%16 == 0 {
+			collectIfGrown()
+		}
 		c.running.Store(&command)
 		answer := c.answer(&command)
 		c.running.Store(nil)
@@ -795,9 +825,10 @@ func (c *hostedCluster) start(command *driverCommand) {
 	identity := fnv.New64a()
 	fmt.Fprint(identity, host.ID, "/", host.incarnation)
 	host.Random = rand.New(rand.NewPCG(uint64(command.Seed), identity.Sum64()))
+	host.seed = uint64(command.Seed) ^ identity.Sum64()
 	if c.options.Caps["cluster"] == false {
 		// With the same seed, all processes would draw the same timeouts.
-		globalrand.Seed(command.Seed ^ int64(identity.Sum64()))
+		globalrand.Seed(int64(host.seed))
 	} else if len(c.hosts) == 0 {
 		globalrand.Seed(command.Seed)
 	}
@@ -836,7 +867,7 @@ func (c *hostedCluster) endRun(next *driverCommand) {
 // watchForEndlessWait answers in place of a node that synctest will never find idle.
 func (c *hostedCluster) watchForEndlessWait() {
 	var previous *driverCommand
-	for range time.Tick(400 * time.Millisecond) {
+	for range c.watchdog.C {
 		command := c.running.Load()
 		if command != nil && command == previous {
 			stacks := make([]byte, 16<<20)

@@ -1,0 +1,200 @@
+// Repeatable runs the go command with a build overlay that makes the host's runs repeatable. Copy
+// it unchanged, and put it in place of `go`:
+//
+//	go run ./repeatable build -o node .
+//
+// Go orders map keys, ready select cases and simultaneous timers at random. The overlay draws those
+// choices from the run's seed. It allows nothing that Go forbids, and your Go installation stays as
+// it is. Where it does not fit, the command says so and builds without it.
+package main
+
+import (
+	"crypto/sha256"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"go/version"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+)
+
+var testedVersions = []string{"go1.26", "go1.27"}
+
+// seededChoices is added to package runtime.
+const seededChoices = `
+// The order of maps is constant within a step, so that caches which fill lazily do not shift it.
+// For the same reason, the program's own numbers have a separate stream.
+var seeded struct {
+	active                               bool
+	mapOrder, choices, internal, numbers uint64
+}
+
+// SeedBubbles is a method, so that the host can ask whether it exists.
+func (*Func) SeedBubbles(order, numbers uint64) {
+	seeded.active = true
+	seeded.mapOrder = seededDraw(&order)
+	seeded.choices, seeded.internal, seeded.numbers = order, ^numbers, numbers
+	getg().m.p.ptr().schedtick = 1
+}
+
+//go:nosplit
+func isSeeded() bool { return seeded.active && getg().bubble != nil }
+
+//go:nosplit
+func seededDraw(state *uint64) uint64 {
+	*state += 0x9e3779b97f4a7c15
+	bits := (*state ^ *state>>30) * 0xbf58476d1ce4e5b9
+	bits = (bits ^ bits>>27) * 0x94d049bb133111eb
+	return bits ^ bits>>31
+}
+
+func seededChoice() uint32 {
+	if isSeeded() {
+		return uint32(seededDraw(&seeded.choices))
+	}
+	return cheaprand()
+}
+
+func SeededNumber() uint64 {
+	if isSeeded() {
+		return seededDraw(&seeded.numbers)
+	}
+	return rand()
+}
+`
+
+// An edit replaces text in a file of Go's library. $0 stands for the old text.
+type edit struct{ file, old, new string }
+
+var edits = []edit{
+	{"runtime/rand.go", "var globalRand struct {", seededChoices + "$0"},
+	{"runtime/rand.go", "func rand() uint64 {", "$0 if isSeeded() { return seededDraw(&seeded.internal) }"},
+	{"runtime/rand.go", "func maps_rand() uint64 {", "$0 if isSeeded() { return seeded.mapOrder }"},
+	// Every process hashes map keys alike.
+	{"runtime/rand.go", "globalRand.state.Init(*seed)", "*seed = [32]byte{1}; $0"},
+	{"runtime/select.go", "cheaprandn(uint32(norder + 1))", "seededChoice() % uint32(norder+1)"},
+	{"runtime/time.go", "t.rand = cheaprand()", "t.rand = seededChoice()"},
+	// No goroutine loses the processor, or gains a mutex, because real time has passed.
+	{"runtime/proc.go", "func retake(now int64) uint32 {", "$0 if seeded.active { return 0 }"},
+	{"runtime/sema.go", "func internal_sync_nanotime() int64 {", "$0 if isSeeded() { return getg().bubble.now }"},
+	{"math/rand/v2/rand.go", "import (", `$0 "runtime"`},
+	{"math/rand/v2/rand.go", "return runtime_rand()", "return runtime.SeededNumber()"},
+}
+
+type toolchain struct{ GOROOT, GOVERSION, GOMODCACHE string }
+
+func main() {
+	if len(os.Args) < 2 {
+		fmt.Fprintln(os.Stderr, "Give the arguments of a go command, as in: go run ./repeatable build -o node .")
+		os.Exit(2)
+	}
+	command, err := withOverlay(os.Args[1], os.Args[2:])
+	if err != nil {
+		fmt.Fprintf(os.Stderr, "Building without the overlay, so failures may not replay: %v\n", err)
+		command = exec.Command("go", os.Args[1:]...)
+	}
+	command.Stdin, command.Stdout, command.Stderr = os.Stdin, os.Stdout, os.Stderr
+	if err := command.Run(); err != nil {
+		if command.ProcessState == nil {
+			fmt.Fprintln(os.Stderr, err)
+		}
+		os.Exit(1)
+	}
+}
+
+func withOverlay(verb string, arguments []string) (*exec.Cmd, error) {
+	var tools toolchain
+	settings, err := exec.Command("go", "env", "-json", "GOROOT", "GOVERSION", "GOMODCACHE").Output()
+	if err = errors.Join(err, json.Unmarshal(settings, &tools)); err != nil {
+		return nil, err
+	}
+	release, _, _ := strings.Cut(tools.GOVERSION, " ")
+	if !slices.Contains(testedVersions, version.Lang(release)) {
+		return nil, fmt.Errorf("it is tested with %s, but this is %s", strings.Join(testedVersions, " and "), release)
+	}
+	cache, err := os.UserCacheDir()
+	if err != nil {
+		return nil, err
+	}
+	folder := filepath.Join(cache, "paxcheck", fmt.Sprintf("go-%.8x", sha256.Sum256(fmt.Append(nil, tools, edits))))
+	if err := os.MkdirAll(folder, 0o755); err != nil {
+		return nil, err
+	}
+	// Overlays do not apply to paths in the module cache, where Go keeps the toolchains it downloads.
+	if strings.HasPrefix(tools.GOROOT, tools.GOMODCACHE) {
+		link := filepath.Join(folder, "root")
+		if err := os.Symlink(tools.GOROOT, link); err != nil && !errors.Is(err, os.ErrExist) {
+			return nil, err
+		}
+		tools.GOROOT = link
+	}
+	overlay := filepath.Join(folder, "overlay.json")
+	if _, err := os.Stat(overlay); err != nil {
+		if err := tools.writeOverlay(overlay); err != nil {
+			return nil, err
+		}
+	}
+	return tools.command(verb, overlay, arguments...), nil
+}
+
+func (t toolchain) command(verb, overlay string, arguments ...string) *exec.Cmd {
+	command := exec.Command(filepath.Join(t.GOROOT, "bin", "go"), append([]string{verb, "-overlay", overlay}, arguments...)...)
+	command.Env = append(os.Environ(), "GOROOT="+t.GOROOT, "GOTOOLCHAIN=local")
+	return command
+}
+
+// editedFiles returns the new text of each file, by its path.
+func (t toolchain) editedFiles() (map[string]string, error) {
+	texts := map[string]string{}
+	for _, edit := range edits {
+		path := filepath.Join(t.GOROOT, "src", edit.file)
+		if texts[path] == "" {
+			original, err := os.ReadFile(path)
+			if err != nil {
+				return nil, err
+			}
+			texts[path] = string(original)
+		}
+		if strings.Count(texts[path], edit.old) != 1 {
+			return nil, fmt.Errorf("%s has changed in %s", edit.file, t.GOVERSION)
+		}
+		texts[path] = strings.Replace(texts[path], edit.old, strings.ReplaceAll(edit.new, "$0", edit.old), 1)
+	}
+	return texts, nil
+}
+
+// writeOverlay creates the file only once it is whole and compiles, since others may be reading it.
+func (t toolchain) writeOverlay(overlay string) (err error) {
+	texts, err := t.editedFiles()
+	if err != nil {
+		return err
+	}
+	folder, err := os.MkdirTemp(filepath.Dir(overlay), "")
+	if err != nil {
+		return err
+	}
+	defer func() {
+		if err != nil {
+			_ = os.RemoveAll(folder)
+		}
+	}()
+	copies := map[string]string{}
+	for path, text := range texts {
+		copies[path] = filepath.Join(folder, fmt.Sprint(len(copies), filepath.Base(path)))
+		if err := os.WriteFile(copies[path], []byte(text), 0o644); err != nil {
+			return err
+		}
+	}
+	draft := filepath.Join(folder, "draft.json")
+	text, err := json.Marshal(map[string]any{"Replace": copies})
+	if err = errors.Join(err, os.WriteFile(draft, text, 0o644)); err != nil {
+		return err
+	}
+	if output, err := t.command("build", draft, "math/rand/v2").CombinedOutput(); err != nil {
+		return fmt.Errorf("it does not compile with %s (%w)\n%s", t.GOVERSION, err, output)
+	}
+	return os.Rename(draft, overlay)
+}
