@@ -1,6 +1,6 @@
 // Rust nodes that use statics, run by paxcheck itself.
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { cpSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from 'vitest';
@@ -63,5 +63,35 @@ describe.skipIf(!isInstalled)('the Rust host', { timeout: 300_000 }, () => {
       to: 'drop(request); self.request = json!(host.id); host.report().propose(&self.request);',
     });
     expect(result).toMatchObject({ status: 0 });
+  });
+});
+
+describe.skipIf(!isInstalled)('a node with tokio tasks', { timeout: 300_000 }, () => {
+  function driveAsync(...edits: Omit<Edit, 'file'>[]) {
+    cpSync(rust.probeFolder, folder, { recursive: true });
+    return driveEditedStarter(
+      rust,
+      folder,
+      'cargo build --quiet --bin async-node --target-dir target && cp target/debug/async-node node.exe',
+      edits.map((edit) => ({ file: 'async_node.rs', ...edit })),
+    );
+  }
+
+  test('conforms and is deterministic', () => {
+    const { stdout } = driveAsync();
+    expect(stdout).toMatch(/^CONFORMS/);
+    expect(stdout).not.toContain('not deterministic');
+  });
+
+  test('is unsafe without its syncs', () =>
+    expect(driveAsync({ from: 'host.disk.sync();', to: '' }).stdout).toMatch(/^UNSAFE/));
+
+  test('fails if a task panics that nobody awaits', () => {
+    const { stdout, status } = driveAsync({
+      from: 'let mut votes',
+      to: 'tokio::spawn(async { sleep(TIMEOUT).await; panic!("planted") }); let mut votes',
+    });
+    expect(stdout).toMatch(/^FAILED.*planted/);
+    expect(status).toBe(4);
   });
 });

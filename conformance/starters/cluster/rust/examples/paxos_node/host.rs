@@ -1,7 +1,8 @@
 //! Hosts your nodes for `paxcheck drive --role cluster`, with a simulated network, clock and disk.
 //!
-//! The host cannot control threads, async runtimes, sockets, `Instant` or the iteration
-//! order of a `HashMap`. They make failures unrepeatable, so use `Host` and `BTreeMap` instead.
+//! The host cannot control threads, sockets, `Instant` or the iteration order of a `HashMap`.
+//! They make failures unrepeatable, so use `Host` and `BTreeMap` instead. For async code, see
+//! tasks.rs.
 //! Real files in `host.dir` keep every write in a crash, so they are not tested for missing syncs.
 //! On Unix, `println!` goes to stderr; elsewhere, use `eprintln!`.
 //!
@@ -107,6 +108,11 @@ impl Host {
             host: self,
             fields: serde_json::Map::new(),
         }
+    }
+
+    /// Whether the node has sent or reported anything in this step.
+    pub fn has_output(&self) -> bool {
+        !self.outputs.messages.is_empty() || !self.outputs.events.is_empty()
     }
 
     fn start(&mut self, init: &Value) {

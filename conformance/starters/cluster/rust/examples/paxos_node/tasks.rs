@@ -1,0 +1,229 @@
+//! Runs async code under the host. Each node gets a tokio runtime with a paused clock, so it may
+//! use `tokio::spawn`, `tokio::time` and `tokio::sync`. This file is optional; copy it unchanged.
+//!
+//! Run `cargo add --dev tokio --features test-util`, declare `mod tasks;`, and serve your node with
+//! `host::serve(options, |host| tasks::start(host, create_node))`.
+//!
+//! If the node uses `tokio::select!` or `watch`, build it with `RUSTFLAGS="--cfg tokio_unstable"`.
+//! Only then can their random choices be seeded, so that failures replay.
+#![allow(dead_code, unexpected_cfgs)]
+
+use super::host::{Host, Node, Request};
+use serde_json::{json, Value};
+use std::cell::Cell;
+use std::collections::BTreeMap;
+use std::future::{self, Future};
+use std::rc::Rc;
+use std::sync::{Arc, Mutex, MutexGuard, Once, PoisonError};
+use std::time::Duration;
+use std::{mem, panic};
+use tokio::runtime::{Builder, Runtime};
+use tokio::sync::{oneshot, OnceCell};
+use tokio::task::LocalSet;
+use tokio::time::{self, error::Elapsed};
+
+/// Each input is handled in a task of its own. A panic in any task fails the test.
+pub trait AsyncNode: 'static {
+    async fn on_request(&self, _request: Request) {}
+    async fn on_message(&self, _from: &str, _body: Value) {}
+    /// Returns the reply to another node's `call`.
+    async fn on_call(&self, _from: &str, _body: Value) -> Value {
+        future::pending().await
+    }
+    /// Returns the state that a report shows, or null.
+    fn on_display(&self, _host: &Host) -> Value {
+        Value::Null
+    }
+}
+
+/// Gives a node's tasks access to the host.
+#[derive(Clone, Default)]
+pub struct Handle(Arc<Mutex<Shared>>);
+
+#[derive(Default)]
+struct Shared {
+    /// The host is lent for each step, so the destructors of a crashed node cannot reach it.
+    host: Host,
+    callers: BTreeMap<String, oneshot::Sender<Value>>,
+    call_count: u64,
+    /// Is dropped at the next output, which stops the clock.
+    silence: Option<oneshot::Sender<()>>,
+}
+
+impl Handle {
+    /// Uses the host, as in `handle.with(|host| host.disk.sync())`. For time, use `tokio::time`.
+    pub fn with<T>(&self, action: impl FnOnce(&mut Host) -> T) -> T {
+        let mut shared = self.lock();
+        let result = action(&mut shared.host);
+        if shared.host.has_output() {
+            shared.silence = None;
+        }
+        result
+    }
+
+    /// Waits for the result of a node's `on_call`.
+    pub async fn call(&self, to: &str, body: Value, timeout: Duration) -> Result<Value, Elapsed> {
+        let (caller, reply) = oneshot::channel();
+        let id = self.register(caller);
+        self.with(|host| host.send(to, json!({"rpc": id, "body": body})));
+        let body = time::timeout(timeout, reply).await?;
+        Ok(body.expect("a waiting caller stays registered"))
+    }
+
+    fn register(&self, caller: oneshot::Sender<Value>) -> String {
+        let mut shared = self.lock();
+        shared.call_count += 1;
+        let id = format!("{}.{}", shared.host.incarnation, shared.call_count);
+        shared.callers.retain(|_, other| !other.is_closed());
+        shared.callers.insert(id.clone(), caller);
+        id
+    }
+
+    fn lock(&self) -> MutexGuard<'_, Shared> {
+        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+// Tokio does not reveal its timers, so two of the host's stand in for them. Ticks keep pace with
+// the simulator, and lengthen while the node is silent. A leap forces a timeout.
+const TICK: &str = "clock:tick";
+const LEAP: &str = "clock:leap";
+const SHORTEST_TICK_MS: u64 = 10;
+const LEAP_MS: u64 = 10_000;
+
+pub struct Tasks<N> {
+    node: Rc<OnceCell<N>>,
+    handle: Handle,
+    tick_ms: u64,
+    handlers: LocalSet,
+    runtime: Runtime,
+}
+
+/// Starts a node. Its handlers wait until `create_node` has finished.
+pub fn start<N: AsyncNode, F: Future<Output = N> + 'static>(
+    host: &mut Host,
+    create_node: impl FnOnce(Handle) -> F + 'static,
+) -> Tasks<N> {
+    notice_panics();
+    let mut builder = Builder::new_current_thread();
+    builder.enable_time().start_paused(true);
+    let _seed = host.random().to_le_bytes();
+    #[cfg(tokio_unstable)]
+    builder.rng_seed(tokio::runtime::RngSeed::from_bytes(&_seed));
+    let mut tasks = Tasks {
+        node: Rc::default(),
+        handle: Handle::default(),
+        tick_ms: 0,
+        handlers: LocalSet::new(),
+        runtime: builder.build().expect("tokio cannot start"),
+    };
+    let (node, handle) = (tasks.node.clone(), tasks.handle.clone());
+    tasks.spawn(host, async move {
+        node.get_or_init(|| create_node(handle)).await;
+    });
+    tasks
+}
+
+async fn created<N>(node: &OnceCell<N>) -> &N {
+    node.get_or_init(future::pending).await
+}
+
+impl<N> Tasks<N> {
+    fn spawn(&mut self, host: &mut Host, task: impl Future<Output = ()> + 'static) {
+        self.handlers.spawn_local(task);
+        self.step(host, async {});
+        if self.tick_ms != SHORTEST_TICK_MS {
+            self.set_tick(host, SHORTEST_TICK_MS);
+        }
+    }
+
+    fn step(&self, host: &mut Host, input: impl Future) {
+        HAS_PANICKED.set(false);
+        mem::swap(host, &mut self.handle.lock().host);
+        self.handlers.block_on(&self.runtime, async {
+            input.await;
+            // A paused clock advances only when every task is idle.
+            time::sleep(Duration::from_millis(1)).await;
+        });
+        mem::swap(host, &mut self.handle.lock().host);
+        if HAS_PANICKED.get() {
+            // The host has recorded the message already.
+            panic::resume_unwind(Box::new(()));
+        }
+        host.set_timer(LEAP, LEAP_MS);
+    }
+
+    fn set_tick(&mut self, host: &mut Host, tick_ms: u64) {
+        self.tick_ms = tick_ms.min(LEAP_MS);
+        host.set_timer(TICK, self.tick_ms);
+    }
+}
+
+impl<N> Drop for Tasks<N> {
+    /// A destructor may spawn a task, which needs the runtime.
+    fn drop(&mut self) {
+        let _context = self.runtime.enter();
+        self.handlers = LocalSet::new();
+        self.node = Rc::default();
+    }
+}
+
+impl<N: AsyncNode> Node for Tasks<N> {
+    fn on_request(&mut self, host: &mut Host, request: Request) {
+        let node = self.node.clone();
+        self.spawn(host, async move {
+            created(&node).await.on_request(request).await;
+        });
+    }
+
+    fn on_message(&mut self, host: &mut Host, from: &str, mut message: Value) {
+        let (node, handle, from) = (self.node.clone(), self.handle.clone(), from.to_owned());
+        self.spawn(host, async move {
+            if let Some(id) = message["rpcReply"].as_str() {
+                let caller = handle.lock().callers.remove(id);
+                if let Some(caller) = caller {
+                    let _ = caller.send(message["body"].take());
+                }
+            } else if message["rpc"].is_string() {
+                let body = message["body"].take();
+                let reply = created(&node).await.on_call(&from, body).await;
+                let envelope = json!({"rpcReply": message["rpc"], "body": reply});
+                handle.with(|host| host.send(&from, envelope));
+            } else {
+                created(&node).await.on_message(&from, message).await;
+            }
+        });
+    }
+
+    fn on_timer(&mut self, host: &mut Host, name: &str) {
+        let limit = Duration::from_millis(if name == LEAP { LEAP_MS } else { self.tick_ms });
+        let (silence, output) = oneshot::channel();
+        self.handle.lock().silence = Some(silence);
+        self.step(host, async { time::timeout(limit, output).await });
+        let silent_ms = if host.has_output() { 0 } else { self.tick_ms };
+        self.set_tick(host, SHORTEST_TICK_MS + silent_ms * 3 / 2);
+    }
+
+    fn on_display(&self, host: &Host) -> Value {
+        let node = self.node.get();
+        node.map_or(Value::Null, |node| node.on_display(host))
+    }
+}
+
+thread_local! {
+    static HAS_PANICKED: Cell<bool> = const { Cell::new(false) };
+}
+
+/// Tokio catches a task's panic, and tells only those who await the task.
+fn notice_panics() {
+    static INSTALL: Once = Once::new();
+    INSTALL.call_once(|| {
+        let record = panic::take_hook();
+        panic::set_hook(Box::new(move |info| {
+            // A later panic is usually a consequence of the first.
+            if !HAS_PANICKED.replace(true) {
+                record(info);
+            }
+        }));
+    });
+}
