@@ -43,7 +43,8 @@ export type LogBug =
   /** A leader takes the slots that its electors have trimmed for empty, and they vote there. */
   | 'ignores-floor'
   /** A leader continues its log from a catch-up reply that it asked for as a follower. */
-  | 'catches-up-as-leader';
+  | 'catches-up-as-leader'
+  | 'takes-half-for-majority';
 
 /** In each of these pairs, the first switch leaves the second without effect. */
 export const OVERRIDING_SWITCHES: readonly (readonly [LogSwitch, LogSwitch])[] = [

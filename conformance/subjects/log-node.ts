@@ -163,6 +163,11 @@ class LogNode extends BaseNode<Message, Disk> {
     });
   }
 
+  protected override get majority(): number {
+    const takesHalf = this.design.bug === 'takes-half-for-majority';
+    return takesHalf ? Math.ceil(this.init.nodes.length / 2) : super.majority;
+  }
+
   protected override send(to: string, message: Message): void {
     if (this.design.callsItself && to === this.init.node) this.localMessages.push(message);
     else super.send(to, message);
@@ -182,7 +187,10 @@ class LogNode extends BaseNode<Message, Disk> {
         if (this.admit(message, from)) this.onPrepare(message, from);
         break;
       case 'accept':
-        if ((message.slot > this.trimmedUpto || this.design.bug === 'ignores-floor') && this.admit(message, from))
+        if (
+          (message.slot > this.trimmedUpto || this.design.bug === 'ignores-floor') &&
+          this.admit(message, from)
+        )
           this.onAccept(message, from);
         break;
       case 'promise':

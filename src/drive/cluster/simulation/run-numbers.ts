@@ -13,11 +13,6 @@ export const MAX_RUN_NUMBER = 15_000_000_000;
 /** One general run in this many is timed. Two of the other four are aimed. */
 const TIMED_RUN_INTERVAL = 5;
 
-/** How many of each group of runs are general, and how many are even. The last is overtaking. */
-const GENERAL_RUNS_PER_GROUP = 13;
-const EVEN_RUNS_PER_GROUP = 2;
-const GROUP_SIZE = GENERAL_RUNS_PER_GROUP + EVEN_RUNS_PER_GROUP + 1;
-
 /** Its multiples have evenly spread fractions, with no period that a shard count could match. */
 const GOLDEN_RATIO = (1 + Math.sqrt(5)) / 2;
 
@@ -54,14 +49,31 @@ export function generalRunNumberOf(index: number): number {
   return firstRun + 2 * group + Math.floor((place - 1) / 2);
 }
 
+/** The runs of each kind in a group. docs/internals/suites.md has the scores behind these shares. */
+const MIX: Readonly<Record<RunKind | 'even', number>> = {
+  timed: 5,
+  aimed: 12,
+  leaderships: 4,
+  even: 3,
+  rivals: 2,
+  deposed: 2,
+  laggard: 2,
+  overtaking: 2,
+};
+
+/** The kinds take turns, so that a short search has each of them. */
+const GROUP = (Object.keys(MIX) as (keyof typeof MIX)[])
+  .flatMap((kind) => Array.from({ length: MIX[kind] }, (_, turn) => ({ kind, turn })))
+  .sort((a, b) => a.turn / MIX[a.kind] - b.turn / MIX[b.kind]);
+
 /** Returns the number of the run that has this index among all runs of a search. */
 export function runNumberOf(index: number): number {
-  const { group, place } = locate(index, GROUP_SIZE);
-  const evenPlace = place - GENERAL_RUNS_PER_GROUP;
-  if (evenPlace < 0) return generalRunNumberOf(group * GENERAL_RUNS_PER_GROUP + place);
-  if (evenPlace < EVEN_RUNS_PER_GROUP)
-    return FIRST_EVEN_RUN + generalRunNumberOf(group * EVEN_RUNS_PER_GROUP + evenPlace);
-  return FIRST_OVERTAKING_RUN + group;
+  const { group, place } = locate(index, GROUP.length);
+  const { kind, turn } = GROUP[place]!;
+  const earlierRuns = group * MIX[kind] + turn;
+  return kind === 'even'
+    ? FIRST_EVEN_RUN + generalRunNumberOf(earlierRuns)
+    : FIRST_RUNS[kind] + earlierRuns;
 }
 
 /** A fault that draws from a random stream of its own leaves the other choices of a run as they are. */

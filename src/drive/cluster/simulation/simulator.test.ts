@@ -13,7 +13,6 @@ import {
   FIRST_AIMED_RUN,
   FIRST_EVEN_RUN,
   FIRST_LEADERSHIP_RUN,
-  FIRST_OVERTAKING_RUN,
   kindOf,
   runNumberOf,
 } from './run-numbers.js';
@@ -86,23 +85,23 @@ const range = (first: number, length: number): number[] =>
 
 it('gives a search each run once', () => {
   expect(
-    range(0, 80)
+    range(0, 160)
       .map(runNumberOf)
       .sort((a, b) => a - b),
   ).toEqual([
-    ...range(0, 13),
-    ...range(FIRST_LEADERSHIP_RUN, 26),
-    ...range(FIRST_AIMED_RUN, 26),
-    ...range(FIRST_OVERTAKING_RUN, 5),
-    ...range(FIRST_EVEN_RUN, 2),
-    ...range(FIRST_EVEN_RUN + FIRST_LEADERSHIP_RUN, 4),
-    ...range(FIRST_EVEN_RUN + FIRST_AIMED_RUN, 4),
+    ...range(0, 25),
+    ...range(FIRST_LEADERSHIP_RUN, 20),
+    ...range(FIRST_AIMED_RUN, 60),
+    ...[6e9, 7e9, 8e9, 9e9].flatMap((first) => range(first, 10)),
+    ...range(FIRST_EVEN_RUN, 3),
+    ...range(FIRST_EVEN_RUN + FIRST_LEADERSHIP_RUN, 6),
+    ...range(FIRST_EVEN_RUN + FIRST_AIMED_RUN, 6),
   ]);
 });
 
 it.each([2, 4, 5, 8, 16])('gives each of %i shards every kind of run', (shardCount) => {
   const pairs = range(0, 600).map((index) => `${index % shardCount} ${kindOf(runNumberOf(index))}`);
-  expect(new Set(pairs).size).toBe(4 * shardCount);
+  expect(new Set(pairs).size).toBe(7 * shardCount);
 });
 
 it(

@@ -2,7 +2,7 @@
 import type { Stage } from './stage.js';
 import { ALL_WAVES } from './waves.js';
 
-const DEPOSITIONS_PER_RUN = 2;
+const DEPOSITIONS_PER_RUN = 3;
 
 /** A leader is cut off with replies in flight, and gets a request as it is about to learn that. */
 export async function deposeLeader(stage: Stage): Promise<void> {
@@ -17,7 +17,7 @@ export async function deposeLeader(stage: Stage): Promise<void> {
     const replies = stage.intercept(({ to }) => to === deposed);
 
     const electors = stage.allBut(deposed);
-    const hearsSuccessor = random.chance(0.6);
+    const hearsSuccessor = random.chance(0.8);
     leader = await stage.serve(
       await stage.elect(electors),
       electors,
@@ -27,6 +27,8 @@ export async function deposeLeader(stage: Stage): Promise<void> {
       await stage.beat(leader);
       await stage.deliverOne(leader, deposed);
     }
+    // The first input may end the leadership, and a read leaves no command behind.
+    if (random.chance(0.8)) await clients.sendRequestTo(deposed);
     await clients.probe(deposed);
     await waves.deliverLate(replies);
     leader = await stage.reunite(leader);
