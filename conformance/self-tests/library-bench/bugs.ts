@@ -74,6 +74,33 @@ export const BUGS: readonly Bug[] = [
     triggers: ['AcceptSync'],
   },
   {
+    title: 'a restarted follower whose second promise is lost is never synchronised again',
+    source: UNREPORTED,
+    faulty: 'omnipaxos@0.2.4+catch-up',
+    rules: ['stuck'],
+    triggers: ['catch-up check'],
+    // About one run in a thousand shows it.
+    isKnownMiss: true,
+  },
+  {
+    title: "a deposed leader appends an entry in its successor's term",
+    source: `rohanpadhye, ${thread('hashicorp/raft', 695)}`,
+    faulty: 'hashicorp-raft@1.8.0+fast-heartbeats',
+    rules: ['applied-is-decided', 'applied-in-order', 'same-commands'],
+  },
+  {
+    title: 'VerifyLeader counts a reply that was sent before the read began',
+    source: UNREPORTED,
+    faulty: 'hashicorp-raft@1.8.0+verify-leader',
+    rules: ['read-is-fresh'],
+  },
+  {
+    title: 'a follower with stale entries installs a snapshot without end',
+    source: `rohanpadhye, ${thread('hashicorp/raft', 697)}`,
+    faulty: 'hashicorp-raft@1.8.0+compact',
+    rules: ['stuck'],
+  },
+  {
     title: 'a repeated read request allows a stale read',
     source: `etcd's robustness tests, ${thread('etcd-io/etcd', 20418)}`,
     faulty: 'etcd-raft@3.6.0',

@@ -33,6 +33,13 @@ const etcdRaft = (version: string): Release => ({
   command: [join(ADAPTERS, 'etcd-raft-cluster/build', version)],
 });
 
+const hashicorpRaft = (...flags: string[]): Release => ({
+  folder: 'hashicorp-raft',
+  installer: { ...goBuild(), command: ['sh', 'build.sh'] },
+  role: 'cluster',
+  command: [join(ADAPTERS, 'hashicorp-raft/build/node'), ...flags],
+});
+
 const pySyncObj = (version: string, ...flags: string[]): Release => ({
   folder: 'pysyncobj',
   installer: pipInstall(`requirements-${version}.txt`, `build/${version}`),
@@ -54,15 +61,20 @@ const pythonSubject = (folder: keyof typeof SUBJECTS, role: Release['role']): Re
 });
 
 export const RELEASES = {
-  'omnipaxos@0.2.0': omnipaxos('0.2.0'),
-  'omnipaxos@0.2.1': omnipaxos('0.2.1'),
-  'omnipaxos@0.2.2': omnipaxos('0.2.2'),
-  'omnipaxos@0.2.3': omnipaxos('0.2.3'),
-  'omnipaxos@0.2.4': { ...omnipaxos('0.2.4'), mustConform: true },
-  'omnipaxos@0.2.4+snapshots': omnipaxos('0.2.4', '--snapshots'),
-  'omnipaxos@0.2.4+stop-sign': omnipaxos('0.2.4', '--stop-sign'),
+  'omnipaxos@0.2.0': omnipaxos('0.2.0', '--may-lag'),
+  'omnipaxos@0.2.1': omnipaxos('0.2.1', '--may-lag'),
+  'omnipaxos@0.2.2': omnipaxos('0.2.2', '--may-lag'),
+  'omnipaxos@0.2.3': omnipaxos('0.2.3', '--may-lag'),
+  'omnipaxos@0.2.4': { ...omnipaxos('0.2.4', '--may-lag'), mustConform: true },
+  'omnipaxos@0.2.4+snapshots': omnipaxos('0.2.4', '--may-lag', '--snapshots'),
+  'omnipaxos@0.2.4+stop-sign': omnipaxos('0.2.4', '--may-lag', '--stop-sign'),
+  'omnipaxos@0.2.4+catch-up': omnipaxos('0.2.4'),
   'etcd-raft@3.6.0': etcdRaft('3.6.0'),
   'etcd-raft@3.7.0': { ...etcdRaft('3.7.0'), mustConform: true },
+  'hashicorp-raft@1.8.0': { ...hashicorpRaft(), mustConform: true },
+  'hashicorp-raft@1.8.0+fast-heartbeats': hashicorpRaft('-fast-heartbeats'),
+  'hashicorp-raft@1.8.0+verify-leader': hashicorpRaft('-verify-leader'),
+  'hashicorp-raft@1.8.0+compact': hashicorpRaft('-compact'),
   'pysyncobj@0.3.11': pySyncObj('0.3.11'),
   'pysyncobj@0.3.11+one-assertion': pySyncObj('0.3.11', '--one-assertion'),
   'pysyncobj@0.3.12': pySyncObj('0.3.12'),

@@ -1,6 +1,7 @@
 //! A cluster adapter for the crate `omnipaxos`, 0.2.0 to 0.2.4. Options:
 //!   --snapshots  take a snapshot after every four decided entries
 //!   --stop-sign  propose a stop-sign after four decided entries. No next configuration starts
+//!   --may-lag    do not check that followers catch up, which a known bug prevents
 //!
 //! `reconnected` is never called, because the driver protocol has no connections.
 mod disk;
@@ -239,6 +240,7 @@ fn main() -> std::io::Result<()> {
         "name": "omnipaxos", "profiles": ["whole-log"], "stamp": "history",
         "ballots": {"kind": "pair"}, "links": {"fifo": true, "once": true},
         "complete": ["promise", "accept", "accepted", "decided", "snapshot"],
+        "caps": {"catchUp": !option("--may-lag")},
     });
     // The library's storage interface has no sync, so every write is durable.
     let mut disks = HashMap::new();
