@@ -93,6 +93,7 @@ export class ReplicaJumps {
     const replica = this.replicaAt(node, upto);
     if (isInstalled && upto < replica.current)
       this.stepBack ??= { kind: 'older-snapshot', node, slot: upto };
+    if (isInstalled) replica.current = upto;
     replica.highest = Math.max(replica.highest, upto);
   }
 

@@ -215,7 +215,7 @@ export class Precheck {
         return this.loadSnapshot(
           node,
           event.upto!,
-          'installed' in event && event.installed === true,
+          'installed' in event ? event.installed : undefined,
         );
       case 'crash':
         node.isDown = true;
@@ -432,8 +432,9 @@ export class Precheck {
     return this.recordDecision(node, slot, this.identityOf(event.value));
   }
 
-  private loadSnapshot(node: NodeState, upto: number, isInstalled: boolean): boolean {
-    if (isInstalled && !node.mayRepeat && upto + 1 < (node.nextSlot ?? 0)) return false;
+  private loadSnapshot(node: NodeState, upto: number, isInstalled: unknown): boolean {
+    if (isInstalled === false && upto + 1 !== node.nextSlot) return false;
+    if (isInstalled === true && !node.mayRepeat && upto + 1 < (node.nextSlot ?? 0)) return false;
     this.listedRules['snapshot-is-chosen'] = 0;
     node.nextSlot = Math.max(node.mayRepeat ? 0 : (node.nextSlot ?? 0), upto + 1);
     node.mayRepeat = false;

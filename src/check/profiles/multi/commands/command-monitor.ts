@@ -528,6 +528,9 @@ export class CommandMonitor {
     if (!replica.mayRepeat && upto < (replica.pending?.slot ?? 0)) return;
     this.settle(replica);
     const { cursor, mayRepeat } = replica;
+    // A restarted replica may have kept its state. Its `applied` events show where it continues.
+    const isOwn = event.installed === false && replacesState(this.findings.context.symbols.header);
+    if (isOwn && upto < (cursor?.slot ?? 0) && this.findings.isComplete('applied')) return;
     const isInstalled = mayRepeat || cursor === undefined || upto > cursor.slot;
     if (!isInstalled && upto < cursor.slot) return;
     if (isInstalled) {

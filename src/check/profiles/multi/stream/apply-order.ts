@@ -1,7 +1,7 @@
 /** Checks that each node applies the slots of the replicated log in order. */
 import { appliedInOrder } from '../../../../../model/rules/log-rules.js';
 import type { ApplyProgress } from '../../../../../model/rules/log-rules.js';
-import type { SnapshotEvent } from '../../../../trace/wire/wire.js';
+import type { SnapshotEvent, TraceEvent } from '../../../../trace/wire/wire.js';
 import { RecentMap } from '../../../clients/recent-map.js';
 import { replacesState } from '../commands/command-monitor.js';
 import type { CheckerContext } from '../../../rules/context.js';
@@ -27,6 +27,8 @@ const INITIAL_POSITION: ApplyPosition = { next: undefined, mayRepeat: false };
 interface ApplyPosition extends ApplyProgress {
   /** The line at which the node last applied a slot or loaded a snapshot. */
   readonly line?: number;
+  /** The next slot if a restarted node has kept its state, and not loaded its own older snapshot. */
+  readonly durableNext?: number;
 }
 
 export class ApplyOrder {
@@ -39,6 +41,10 @@ export class ApplyOrder {
 
   /** The slots that a replica left out while their content was unknown. They may be a library's own. */
   readonly omissions: RecentMap<number, Site>;
+  /** Whether each request was sent only once, and the slots named in the replies to such requests. */
+  private readonly isSingleRequest: RecentMap<unknown, boolean>;
+  private readonly answeredSlots: RecentMap<number, true>;
+  private readonly trustsReplies: boolean;
 
   /** `areNoOps` returns true if every slot in [from, to) decided a no-op or needs no `applied` line. */
   constructor(
@@ -53,10 +59,40 @@ export class ApplyOrder {
     window: number,
   ) {
     this.omissions = new RecentMap(window);
+    this.isSingleRequest = new RecentMap(window);
+    this.answeredSlots = new RecentMap(window);
+    const { header } = checkerContext.symbols;
+    this.trustsReplies =
+      replacesState(header) &&
+      header.order === 'total' &&
+      ['applied', 'propose'].every((kind) => header.complete.includes(kind));
   }
 
-  /** Checks the replica that left out a slot, once the value that `applier` applies there is known. */
-  checkOmission(applier: string, slot: number, line: number): void {
+  /** Notes a slot of unknown content that a replica leaves out. Returns false if it must not. */
+  omit(slot: number, site: Site): boolean {
+    if (this.answeredSlots.get(slot)) return false;
+    this.omissions.set(slot, site);
+    return true;
+  }
+
+  /** A reply shows that its slot holds a command, unless that may be a duplicate. */
+  learnContent(event: TraceEvent, line: number): void {
+    if (event.kind === 'applied')
+      this.checkOmission(`which ${event.at} applies`, Number(event.slot), line);
+    if (!this.trustsReplies) return;
+    if (event.kind === 'propose' && event.op !== undefined && event.does !== 'read')
+      this.isSingleRequest.set(event.op, this.isSingleRequest.get(event.op) === undefined);
+    if (
+      event.kind !== 'returned' ||
+      event.slot === undefined ||
+      !this.isSingleRequest.get(event.op)
+    )
+      return;
+    this.answeredSlots.set(Number(event.slot), true);
+    this.checkOmission(`which ${event.at} names in a reply`, Number(event.slot), line);
+  }
+
+  private checkOmission(evidence: string, slot: number, line: number): void {
     const site = this.omissions.take(slot);
     if (site === undefined) return;
     const maySkipSlots = this.areNoOps(slot, slot + 1, false, site);
@@ -68,7 +104,7 @@ export class ApplyOrder {
       describeViolation: () => ({
         at: site.at,
         got: `applied: an entry after entry ${slot}`,
-        expected: `entry ${slot}, which ${applier} applies`,
+        expected: `entry ${slot}, ${evidence}`,
         because: [line],
       }),
     });
@@ -81,7 +117,8 @@ export class ApplyOrder {
   apply(at: string, slot: number, line: number): void {
     const { checkerContext } = this;
     const previousPosition = this.progressByNode.get(at) ?? INITIAL_POSITION;
-    const { next } = previousPosition;
+    const { durableNext = Infinity } = previousPosition;
+    const next = slot >= durableNext ? durableNext : previousPosition.next;
     const maySkipSlots =
       next !== undefined &&
       slot > next &&
@@ -161,7 +198,11 @@ export class ApplyOrder {
       if (!replacesState(this.checkerContext.symbols.header)) return;
     }
     const { next = 0, mayRepeat } = this.progressByNode.get(at) ?? INITIAL_POSITION;
+    const isOwn = event.installed === false && replacesState(this.checkerContext.symbols.header);
+    // A running replica's own snapshot holds no more than it has applied.
+    if (isOwn && next > 0 && !mayRepeat && isComplete(this.checkerContext, 'restart')) return;
     this.progressByNode.set(at, {
+      ...(isOwn && next > upto && { durableNext: next }),
       next: mayRepeat ? upto + 1 : Math.max(next, upto + 1),
       mayRepeat: false,
       line,

@@ -17,6 +17,7 @@ import {
 import { commonPrefixLength } from '../../../../../model/whole-log/whole-log.js';
 import type { ConfigureEvent, TraceEvent } from '../../../../trace/wire/wire.js';
 import type { BallotState } from '../ballot-states.js';
+import { omittedField } from '../reconstruction/logs.js';
 import type { SharedLog } from '../shared-log.js';
 import { toComparableLogs } from '../shared-log.js';
 import type { WholeLogCheckerState } from '../state.js';
@@ -245,6 +246,11 @@ export function checkStopSign(
       expected: `no entry after the stop-sign, entry ${stopSign.from}, in the old configuration`,
       got: `${log.length} entries in ${checkerState.formatBallot(ballotState.ballot)}`,
       because: [stopSign.line],
+      // The leader may have adopted another log of the same length, even if that doubt has lapsed.
+      explainedBy:
+        checkerState.doubts.hasArisen && stopSign.line < ballotState.firstAcceptLine
+          ? [omittedField('accept', 'last')]
+          : [],
     }),
   );
 }
