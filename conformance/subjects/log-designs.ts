@@ -44,7 +44,13 @@ export type LogBug =
   | 'ignores-floor'
   /** A leader continues its log from a catch-up reply that it asked for as a follower. */
   | 'catches-up-as-leader'
-  | 'takes-half-for-majority';
+  | 'takes-half-for-majority'
+  /** A change takes effect in the next slot, which the leader may have used already. */
+  | 'changes-too-early'
+  /** A leader does not ask whether its promises are a quorum of the new members. */
+  | 'keeps-phase-1'
+  | 'counts-removed-votes'
+  | 'snapshot-lacks-configuration';
 
 /** In each of these pairs, the first switch leaves the second without effect. */
 export const OVERRIDING_SWITCHES: readonly (readonly [LogSwitch, LogSwitch])[] = [

@@ -25,7 +25,7 @@ interface Phase1 {
   readonly from?: number;
 }
 
-interface Report extends Phase1 {
+export interface Report extends Phase1 {
   readonly votes: readonly SlotVote[];
   readonly decided?: readonly Decision[];
   readonly floor?: number;
@@ -33,7 +33,7 @@ interface Report extends Phase1 {
 
 type Request = ({ readonly kind: 'prepare' } & Phase1) | ({ readonly kind: 'accept' } & SlotVote);
 
-type Message =
+export type Message =
   | Request
   | ({ readonly kind: 'promise' } & Report)
   | { readonly kind: 'accepted'; readonly ballot: number; readonly slot: number }
@@ -50,6 +50,12 @@ interface Disk {
   promisedBySlot?: Readonly<Record<number, number>>;
   decided?: readonly (readonly [slot: number, value: unknown])[];
   trimmedUpto?: number;
+  configurations?: readonly Configuration[];
+}
+
+export interface Configuration {
+  readonly from: number;
+  readonly members: readonly string[];
 }
 
 interface Proposal {
@@ -70,11 +76,11 @@ interface LeaderState extends Phase1 {
 
 const LEASE_MS = 50;
 
-class LogNode extends BaseNode<Message, Disk> {
-  private readonly disk: Disk;
+export class LogNode extends BaseNode<Message, Disk> {
+  protected readonly disk: Disk;
   private readonly isRestart: boolean;
-  private leaderState: LeaderState | null = null;
-  private readonly decided: Map<number, unknown>;
+  protected leaderState: LeaderState | null = null;
+  protected readonly decided: Map<number, unknown>;
   private readonly progressByNode = new Map<string, number>();
   /** The senders of broadcast votes, by slot and ballot. */
   private readonly overheardVoters = new Map<string, readonly string[]>();
@@ -86,8 +92,8 @@ class LogNode extends BaseNode<Message, Disk> {
   constructor(
     init: InitCommand,
     store: StateStore,
-    private readonly design: LogDesign,
-    private readonly noop: unknown,
+    protected readonly design: LogDesign,
+    protected readonly noop: unknown,
   ) {
     super(init, store);
     const savedState = this.loadSavedState();
@@ -230,11 +236,11 @@ class LogNode extends BaseNode<Message, Disk> {
     }
   }
 
-  private get trimmedUpto(): number {
+  protected get trimmedUpto(): number {
     return this.disk.trimmedUpto ?? 0;
   }
 
-  private get firstGap(): number {
+  protected get firstGap(): number {
     let slot = this.trimmedUpto + 1;
     while (this.decided.has(slot)) slot++;
     return slot;
@@ -380,7 +386,7 @@ class LogNode extends BaseNode<Message, Disk> {
     if (this.design.retriesWithoutBackoff && promised > this.disk.opened) this.retry();
   }
 
-  private onPromise({ ballot, votes, decided = [], floor = 1 }: Report, from: string): void {
+  protected onPromise({ ballot, votes, decided = [], floor = 1 }: Report, from: string): void {
     const { leaderState, design } = this;
     if (leaderState?.ballot !== ballot || leaderState.proposals !== null) return;
     for (const { slot, value } of decided) this.learn(slot, value);
@@ -427,7 +433,7 @@ class LogNode extends BaseNode<Message, Disk> {
     return leaderState.nextSlot <= (leaderState.slot ?? Infinity);
   }
 
-  private proposeWaiting(): void {
+  protected proposeWaiting(): void {
     const { leaderState } = this;
     if (!leaderState?.proposals) return;
     while (leaderState.waiting.length > 0 && this.advanceToOpenSlot(leaderState))
@@ -435,7 +441,7 @@ class LogNode extends BaseNode<Message, Disk> {
     this.retryAfter();
   }
 
-  private proposeNext(leaderState: LeaderState, value: unknown): void {
+  protected proposeNext(leaderState: LeaderState, value: unknown): void {
     const { ballot, promises, proposals } = leaderState;
     const slot = leaderState.nextSlot++;
     proposals!.set(slot, { value, voters: new Set() });
@@ -448,9 +454,13 @@ class LogNode extends BaseNode<Message, Disk> {
       this.leaderState?.ballot === ballot ? this.leaderState.proposals?.get(slot) : undefined;
     if (proposal === undefined || this.isDecided(slot)) return;
     proposal.voters.add(from);
-    if (proposal.voters.size < this.majority) return;
+    if (!this.isQuorum(proposal.voters, slot)) return;
     this.learn(slot, proposal.value);
     this.broadcast({ kind: 'decide', slot, value: proposal.value });
+  }
+
+  protected isQuorum(voters: ReadonlySet<string>, _slot: number): boolean {
+    return voters.size >= this.majority;
   }
 
   private overhearVote(ballot: number, slot: number, from: string): void {
@@ -487,7 +497,7 @@ class LogNode extends BaseNode<Message, Disk> {
     this.trim(Math.min(...this.init.nodes.map((node) => this.progressByNode.get(node) ?? 0)));
   }
 
-  private installSnapshot(upto: number): void {
+  protected installSnapshot(upto: number): void {
     if (upto < this.firstGap) return;
     this.logEvent({ kind: 'snapshot', upto, installed: true });
     this.trim(upto);

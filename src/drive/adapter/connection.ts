@@ -14,7 +14,7 @@ export type CommandBody = WithoutId<DriveCommand>;
 /** A command for one running node. */
 export type NodeRequest = Extract<
   CommandBody,
-  { command: 'propose' | 'deliver' | 'fire' | 'state' }
+  { command: 'propose' | 'deliver' | 'fire' | 'operate' | 'state' }
 >;
 
 export interface Connection {

@@ -38,6 +38,8 @@ export function describeInput(command: DriveCommand): string {
   const show = (value: unknown): string => truncateText(stringifyExactJson(value), MAX_INPUT_CHARS);
   if (command.command === 'propose') return `the request ${show(command.value)}`;
   if (command.command === 'fire') return `the timer ${show(command.timer)}`;
+  if (command.command === 'operate')
+    return `the command ${show(command.name)} for ${command.target}`;
   if (command.command !== 'deliver') return `the command ${command.command}`;
   const sender = command.from === undefined ? '' : ` from ${command.from}`;
   return `the message ${show(command.message)}${sender}`;

@@ -13,6 +13,7 @@ const ANSWER_FIELDS: Readonly<Record<CommandName, readonly string[]>> = {
   deliver: ['out'],
   propose: ['out'],
   fire: ['out'],
+  operate: ['out'],
   crash: ['ok'],
   persist: ['out', 'ok'],
   decided: ['out', 'ok'],

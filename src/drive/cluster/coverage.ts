@@ -3,6 +3,7 @@ import { count, plural } from '../../base/base.js';
 import { canonicalJson } from '../../trace/wire/values.js';
 import type { DecisionFields } from '../adapter/profiles.js';
 import type { DrivenCluster } from './cluster.js';
+import type { CommandCoverage } from './commands.js';
 import { RequestEntries } from './request-entries.js';
 import type { RequiredKinds } from './required-kinds.js';
 import { describeUnreportedKinds, mergeRequiredKinds, requiredKindsOf } from './required-kinds.js';
@@ -50,6 +51,8 @@ export interface ClusterCoverage {
   readonly requiredKinds?: RequiredKinds;
   /** The kinds of jump that state machines have made (replica-jumps.ts). */
   readonly replicaJumps?: readonly string[];
+  /** The operator's commands, if there were any. */
+  readonly commands?: CommandCoverage;
   readonly wholeLog?: WholeLogCoverage;
 }
 
@@ -87,15 +90,22 @@ const addReported = (a: number | null, b: number | null): number | null =>
 
 /** Sorts the keys, so that the order of merging does not show in a report. */
 function addCounts(a: Counts, b: Counts): Counts {
-  const keys = Object.keys(a);
-  for (const key in b) if (!(key in a)) keys.push(key);
-  const sums: Record<string, number> = {};
-  for (const key of keys.sort()) {
-    const sum = (a[key] ?? 0) + (b[key] ?? 0);
-    if (sum > 0) sums[key] = sum;
-  }
-  return sums;
+  const sums = new Map(Object.entries(a));
+  for (const key in b) sums.set(key, (sums.get(key) ?? 0) + b[key]!);
+  return Object.fromEntries(
+    [...sums].filter(([, sum]) => sum > 0).sort(([x], [y]) => (x < y ? -1 : 1)),
+  );
 }
+
+const mergeCommands = ({ commands: a }: ClusterCoverage, { commands: b }: ClusterCoverage) =>
+  a &&
+  b && {
+    commands: {
+      sent: a.sent + b.sent,
+      taken: addCounts(a.taken, b.taken),
+      changes: a.changes + b.changes,
+    },
+  };
 
 const mergeReads = ({ reads: a }: ClusterCoverage, { reads: b }: ClusterCoverage) =>
   a && b && { reads: { sent: a.sent + b.sent, answered: a.answered + b.answered } };
@@ -119,6 +129,7 @@ export const mergeCoverage = (a: ClusterCoverage, b: ClusterCoverage): ClusterCo
       replicaJumps: [...new Set([...a.replicaJumps, ...b.replicaJumps])].sort(),
     }),
   ...mergeReads(a, b),
+  ...mergeCommands(a, b),
   ...mergeWholeLog(a, b),
   ...(a.requiredKinds &&
     b.requiredKinds && { requiredKinds: mergeRequiredKinds(a.requiredKinds, b.requiredKinds) }),
@@ -270,8 +281,19 @@ export function coverageOfRun(cluster: DrivenCluster): ClusterCoverage {
     ...(tally.reads.sent > 0 && { reads: tally.reads }),
     ...(tally.reads.sent > 0 && tally.hasReplyWithSlot && { hasReplyWithSlot: true }),
     ...requiredKindsOf(cluster),
+    ...commandCoverageOf(cluster),
     ...wholeLogCoverageOf(cluster),
   };
+}
+
+function commandCoverageOf({
+  performedActions,
+  takenCommands,
+  membership,
+}: DrivenCluster): Pick<ClusterCoverage, 'commands'> {
+  const sent = performedActions.filter((action) => action.do === 'operate').length;
+  const taken = takenCommands.reduce<Counts>((sums, name) => addCounts(sums, { [name]: 1 }), {});
+  return sent === 0 ? {} : { commands: { sent, taken, changes: membership.changeCount } };
 }
 
 export function replicaJumpsOf({ recorder }: DrivenCluster): Pick<ClusterCoverage, 'replicaJumps'> {

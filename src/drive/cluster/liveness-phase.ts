@@ -69,6 +69,9 @@ const SETTLING_STEPS = 60;
 /** The timers without `after` that may fire in a row before the clock advances. */
 const UNTIMED_FIRINGS_PER_NODE = 10;
 
+/** Each round completes a request, and a change may take effect only some slots later. */
+const MAX_ROUNDS_PER_CHANGE = 6;
+
 const isBallotEvent = ({ kind }: TraceEvent): boolean => kind === 'prepare' || kind === 'accept';
 
 /**
@@ -85,8 +88,41 @@ export async function runLivenessPhase(
     if (cluster.crashedNodes.has(node)) await cluster.apply({ do: 'restart', node });
   const { down = [] } = phase;
   const others = cluster.nodes.filter((node) => !down.includes(node));
+  const followsCommands = down.length > 0 && cluster.takenCommands.length > 0;
+  if (
+    followsCommands &&
+    !((await finishChanges(cluster, phase)) && cluster.membership.tolerates(down))
+  )
+    return null;
+  const changeCount = followsCommands ? cluster.membership.changeCount : 0;
   if (down.length > 0) await cluster.apply({ do: 'partition', groups: [others, down] });
-  return new HealedCluster(cluster, others, phase, stopCondition).findStuckNode();
+  const stuckNode = await new HealedCluster(cluster, others, phase, stopCondition).findStuckNode();
+  if (stuckNode === null || down.length === 0 || cluster.commandNames.length === 0)
+    return stuckNode;
+  // The shrinker may have removed the command after which these nodes were a minority.
+  return cluster.membership.changeCount === changeCount && cluster.membership.tolerates(down)
+    ? stuckNode
+    : null;
+}
+
+/**
+ * A change of members may need every node until all have learned of it. This runs the whole cluster
+ * up to that point, and returns false if it cannot tell that it has got there.
+ */
+export async function finishChanges(
+  cluster: DrivenCluster,
+  phase: LivenessPhase,
+): Promise<boolean> {
+  const { membership } = cluster;
+  const isCutOff = (steps: number): boolean => steps >= phase.steps || phase.isCutOff(steps);
+  const positions = new ReplicaPositions(cluster, cluster.nodes);
+  for (let round = 0; round < MAX_ROUNDS_PER_CHANGE && cluster.knowsMembers; round++) {
+    const { changeCount } = membership;
+    if ((await runLivenessPhase(cluster, { ...phase, down: undefined, isCutOff })) !== null) break;
+    if (membership.changeCount > changeCount) continue;
+    if (changeCount === 0 || positions.findLaggard(membership.position) === undefined) return true;
+  }
+  return false;
 }
 
 class HealedCluster {
@@ -112,14 +148,14 @@ class HealedCluster {
     this.firstStep = cluster.performedActions.length;
     this.firstEventIndex = cluster.recorder.events.length;
     this.progress = cluster.profile.isSingleDecree ? null : new RequestProgress(cluster);
-    if (phase.catchUp && cluster.profile.hasSlots)
+    if (phase.catchUp && cluster.profile.hasSlots && cluster.knowsMembers)
       this.positions = new ReplicaPositions(cluster, nodes);
   }
 
   async findStuckNode(): Promise<StuckNode | null> {
     const { cluster, nodes, phase } = this;
     const { recorder } = cluster;
-    let { node } = phase;
+    let node = this.firstMemberFrom(nodes.indexOf(phase.node));
     let [request] = phase.requests;
     let ignoredCount = 0;
     for (let attempt = 0; this.mayContinue; attempt++) {
@@ -138,7 +174,7 @@ class HealedCluster {
             ? `${node} started a ballot, but sends no message and sets no timer, although its client retries`
             : 'no node sends a message or sets a timer, although the client retries at each',
         );
-      if (!staysAtNode) node = nodes[(nodes.indexOf(node) + 1) % nodes.length]!;
+      if (!staysAtNode) node = this.firstMemberFrom(nodes.indexOf(node) + 1);
     }
     if (recorder.shouldStop(this.stopCondition)) return null;
     if (phase.isCutOff(this.steps))
@@ -150,6 +186,14 @@ class HealedCluster {
         ? 'a new request was decided, but no node applied or answered it'
         : 'the nodes stay busy, but complete none of the requests that the client keeps sending',
     );
+  }
+
+  /** The client follows the changes that an operator has made, if they are known. */
+  private firstMemberFrom(index: number): string {
+    const { commandNames, knowsMembers, membership } = this.cluster;
+    const turns = [...this.nodes.slice(index), ...this.nodes];
+    const followsMembers = commandNames.length > 0 && knowsMembers;
+    return turns.find((node) => !followsMembers || membership.mayBeMember(node)) ?? turns[0]!;
   }
 
   private get steps(): number {
@@ -273,7 +317,7 @@ class HealedCluster {
   private isServing(): boolean {
     if (this.progress?.hasCompletedRequest() !== true) return false;
     if (this.goal === undefined) this.stepsToGoal = this.steps;
-    this.goal ??= this.positions?.front?.position ?? -1;
+    this.goal ??= this.positions?.goal ?? -1;
     this.laggard = this.positions?.findLaggard(this.goal);
     return this.laggard === undefined;
   }

@@ -14,7 +14,7 @@ export const failedCommandOf = ({
 export const isRepeatable = (error: unknown): error is DriverError =>
   error instanceof DriverError && !['ADAPTER_TIMEOUT', 'ADAPTER_FLOOD'].includes(error.code);
 
-const NODE_INPUTS: readonly unknown[] = ['init', 'propose', 'deliver', 'fire'];
+const NODE_INPUTS: readonly unknown[] = ['init', 'propose', 'deliver', 'fire', 'operate'];
 
 /** Returns true if the node gave up on an input. Any other error is a mistake in the adapter. */
 export const isAssertion = (error: DriverError): boolean =>

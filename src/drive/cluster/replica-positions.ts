@@ -15,8 +15,9 @@ const APPLYING_KINDS = ['applied', 'executed', 'skipped', 'snapshot'];
 export class ReplicaPositions {
   private readEventCount = 0;
   private readonly positions = new Map<string, number>();
-  /** The members of the configuration that each node has reported last. */
-  private readonly membersByNode = new Map<string, readonly string[]>();
+  /** Set if positions come from single decisions, which may lie beyond a slot that nobody has decided. */
+  private readonly decidedSlots: Set<number> | undefined;
+  private firstGap = 1;
   private readonly kinds: readonly string[];
 
   constructor(
@@ -26,6 +27,15 @@ export class ReplicaPositions {
     // A replica may learn new decisions, and yet be unable to apply them because of a gap.
     const mustApply = ['applied', 'executed'].some((kind) => cluster.completeKinds.includes(kind));
     this.kinds = mustApply ? APPLYING_KINDS : [...APPLYING_KINDS, 'decided', 'chosen'];
+    if (!mustApply && !cluster.profile.adoptsWholeLog) this.decidedSlots = new Set();
+  }
+
+  /** The position that a replica can reach by copying from the others. */
+  get goal(): number {
+    const { position = -1 } = this.front ?? {};
+    if (this.decidedSlots === undefined) return position;
+    while (this.decidedSlots.has(this.firstGap)) this.firstGap++;
+    return this.firstGap > 1 ? Math.min(position, this.firstGap - 1) : -1;
   }
 
   /** The highest position, and the replica that reached it first. */
@@ -35,13 +45,10 @@ export class ReplicaPositions {
     return first && { node: first[0], position: first[1] };
   }
 
-  /** A node that any other takes for removed need not catch up. */
   findLaggard(goal: number): Laggard | undefined {
     this.readEvents();
     const node = this.nodes.find(
-      (id) =>
-        (this.positions.get(id) ?? -1) < goal &&
-        [...this.membersByNode.values()].every((members) => members.includes(id)),
+      (id) => (this.positions.get(id) ?? -1) < goal && this.cluster.membership.isMember(id),
     );
     return node === undefined
       ? undefined
@@ -55,11 +62,13 @@ export class ReplicaPositions {
 
   private observe(event: TraceEvent): void {
     const { at, kind } = event;
-    const { slot, upto, members } = event as { slot?: unknown; upto?: unknown; members?: string[] };
-    if (kind === 'configure' && members !== undefined) this.membersByNode.set(at, members);
+    const { slot, upto } = event as { slot?: unknown; upto?: unknown };
     if (kind === 'restart') this.positions.delete(at);
     if (!this.kinds.includes(kind) || !this.nodes.includes(at)) return;
     const position = Number(upto ?? slot);
+    this.decidedSlots?.add(position);
+    if (kind === 'snapshot' || kind === 'applied')
+      this.firstGap = Math.max(this.firstGap, position + 1);
     if (!(position > (this.positions.get(at) ?? -1))) return;
     // The map keeps the order in which the positions were reached.
     this.positions.delete(at);

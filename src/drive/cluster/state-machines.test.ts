@@ -7,7 +7,10 @@ import type { NodeModule } from '../adapter/module/node.js';
 import { createHarnessOf } from '../../../conformance/subjects/nodes/test-cluster.js';
 import { driveClusterModule } from './search/drive.js';
 
-/** In a script, `5` applies a command at index 5, and `s5` restores a snapshot up to it. */
+/**
+ * In a script, `5` applies a command at index 5, and `r5` replies to it. `s5` restores a snapshot up
+ * to it, `t5` takes one, and `!` is a restart.
+ */
 const CASES = [
   ['gaps that all replicas share', 'n1 2 3 6; n2 2 3 6', 'conforms'],
   ['a command that another has applied', 'n1 2 3 6; n2 2 6', 'unsafe'],
@@ -18,6 +21,13 @@ const CASES = [
   ['a command just after a snapshot', 'n1 2 3 6; n2 s2 6', 'unsafe'],
   ['nothing, after going back to an older snapshot', 'n1 2 3 6; n2 2 3 s2 3 6', 'conforms'],
   ['a command that an older snapshot has undone', 'n1 2 3 6; n2 2 3 s2 6', 'unsafe'],
+  ['a command between two snapshots', 'n1 2 3 6; n2 s3 s2 6', 'unsafe'],
+  ['a command that its own snapshot claims', 'n1 2 3 6; n2 2 t3 6', 'unsafe'],
+  ['a gap that its own snapshot covers', 'n1 2 3 6; n2 2 3 t4 6', 'conforms'],
+  ['nothing, but applies a command twice', 'n1 2 3 3', 'unsafe'],
+  ['nothing, and starts over after a restart', 'n1 2 3 ! 2 3 6', 'conforms'],
+  ['nothing, and loads its own snapshot', 'n1 2 3 ! t2 3 6', 'conforms'],
+  ['nothing, and keeps its state in a restart', 'n1 2 3 ! t2 6', 'conforms'],
 ];
 
 describe.each([
@@ -27,8 +37,11 @@ describe.each([
   ['whole-log', true],
 ] as const)('%s, with request ids: %s', (profile, requests) => {
   function eventsOf(word: string): NodeEvent[] {
-    if (word.startsWith('s'))
-      return [{ kind: 'snapshot', upto: Number(word.slice(1)), installed: true }];
+    const index = Number(word.slice(1));
+    if (word === '!') return [{ kind: 'restart' }];
+    if (word.startsWith('r')) return [{ kind: 'returned', slot: index, op: `request-v${index}` }];
+    if (/^[st]/.test(word))
+      return [{ kind: 'snapshot', upto: index, installed: word.startsWith('s') }];
     const [slot, value, op] = [Number(word), `v${word}`, `request-v${word}`];
     return requests
       ? [
@@ -80,6 +93,15 @@ describe.each([
   test.each(CASES)('a replica that passes over %s: %s', async (_, script, verdict) =>
     expect(await play(script, ['applied', 'snapshot'])).toEqual(twice(`^${verdict}`)),
   );
+
+  if (requests)
+    test.each([
+      ['n1 2 r3 6', 'unsafe'],
+      ['n1 2 6 r3', 'unsafe'],
+      ['n1 2 r3 3 6', 'conforms'],
+    ])('an answered request is no entry of the library: %s', async (script, verdict) =>
+      expect(await play(script, ['applied', 'snapshot'])).toEqual(twice(`^${verdict}`)),
+    );
 
   test('a pass names an older snapshot', async () =>
     expect(await play('n1 2 3; n2 2 3 s2 3', ['applied', 'snapshot'])).toEqual(

@@ -85,6 +85,16 @@ export const ACTIONS: { readonly [Do in NodeAction['do']]: ActionKind<NodeAction
     text: ({ timer, node }, format) => `fire timer ${format.value(timer)} of ${node}`,
     faults: unchanged,
   },
+  operate: {
+    fields: { node: 'node', name: 'text', target: 'node' },
+    role: 'input',
+    noun: 'command',
+    countedAs: null,
+    shape: 'request',
+    text: ({ name, target, node }, format) =>
+      `command ${format.value(name)} for ${target} at ${node}`,
+    faults: unchanged,
+  },
   crash: {
     fields: { node: 'node' },
     role: 'fault',

@@ -22,6 +22,13 @@ export type NodeAction =
   | ({ readonly do: 'propose'; readonly node: string } & ClientRequest & Input)
   | ({ readonly do: 'deliver' | 'drop' | 'duplicate' } & Envelope & Input)
   | ({ readonly do: 'fire'; readonly node: string; readonly timer: string } & Input)
+  /** An operator's command, whose meaning only the adapter knows. */
+  | ({
+      readonly do: 'operate';
+      readonly node: string;
+      readonly name: string;
+      readonly target: string;
+    } & Input)
   | ({ readonly do: 'crash' | 'restart'; readonly node: string } & Input)
   | { readonly do: 'partition'; readonly groups: readonly (readonly string[])[] }
   | { readonly do: 'heal' }

@@ -27,6 +27,8 @@ export type Effects =
       readonly timers?: readonly NodeTimer[];
       /** With `capabilities.syncs`. */
       readonly syncs?: readonly NodeSync[];
+      /** True if the node refuses an operator's command. */
+      readonly refused?: boolean;
     }
   | { readonly skip: { readonly reason: string } }
   | undefined;
@@ -38,6 +40,8 @@ export interface LocalNode {
    */
   propose(value: unknown, operation?: ClientOperation): Effects | Promise<Effects>;
   deliver(message: unknown, from: string): Effects | Promise<Effects>;
+  /** Handles one of the module's `commands`. */
+  operate?(name: string, target: string): Effects | Promise<Effects>;
   /** Fires a timer that the node has set. */
   fire?(timer: string): Effects | Promise<Effects>;
   /** Returns the messages, events and timers that the node produces at start-up. */
@@ -73,6 +77,8 @@ const HELLO_FIELDS = [
   'quorums',
   'fastQuorums',
   'links',
+  'commands',
+  'spares',
 ] as const;
 
 /**
@@ -120,6 +126,7 @@ export class NodeResponder extends Responder<NodeModule> {
       case 'propose':
       case 'deliver':
       case 'fire':
+      case 'operate':
       case 'state':
         return this.callNode(command, this.nodes.get(command.node!));
       default:
@@ -144,6 +151,10 @@ export class NodeResponder extends Responder<NodeModule> {
         return node.fire === undefined
           ? { unsupported: true }
           : toAnswerBody(await node.fire(command.timer));
+      case 'operate':
+        return node.operate === undefined
+          ? { unsupported: true }
+          : toAnswerBody(await node.operate(command.name, command.target));
       case 'state':
         return node.state === undefined ? { unsupported: true } : { state: node.state() };
     }

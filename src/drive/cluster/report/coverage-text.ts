@@ -1,5 +1,6 @@
 /** Formats what the runs of a cluster search reached. */
 import { count, plural } from '../../../base/base.js';
+import type { CommandCoverage } from '../commands.js';
 import type { ClusterCoverage } from '../coverage.js';
 
 interface CoveredReport {
@@ -23,6 +24,10 @@ const wordsOf = (key: string): string =>
 const listCounts = (counts: readonly (readonly [string, number])[]): string =>
   counts.map(([label, total]) => `${label} ${count(total)}`).join(', ');
 
+const describeCommands = ({ sent, taken, changes }: CommandCoverage): string =>
+  `commands: sent ${count(sent)}; not refused: ${listCounts(Object.entries(taken)) || 'none'}; ` +
+  `membership changes completed ${count(changes)}`;
+
 export function coverageLines({ reached, rules }: CoveredReport): string[] {
   const sizes = Object.entries(reached.runsByClusterSize).map(
     ([size, runs]) => `${count(runs)} with ${plural(Number(size), 'node')}`,
@@ -42,6 +47,7 @@ export function coverageLines({ reached, rules }: CoveredReport): string[] {
     `faults: ${faults.length === 0 ? 'none' : listCounts(faults)}`,
     listCounts([['requests', reached.requests], ...reported, ['restarts', reached.restarts]]),
     ...(reached.reads === undefined ? [] : [`reads: ${listCounts(Object.entries(reached.reads))}`]),
+    ...(reached.commands === undefined ? [] : [describeCommands(reached.commands)]),
     ...(unreported.length === 0
       ? []
       : [`not reported by the adapter: ${unreported.map(([, label]) => label).join(', ')}`]),

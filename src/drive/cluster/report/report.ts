@@ -35,6 +35,7 @@ import type { SearchCoverage, ReportedFailure } from '../search/failures.js';
 import { SEARCH_TIME_SHARE, missingRuns } from '../search/budget.js';
 import { findingFor } from '../search/failures.js';
 import { hasNodesDown } from '../search/minority-down.js';
+import { listUntestedCommands } from '../commands.js';
 import { quorumsFor } from '../trace-recorder.js';
 import { hintAtUnreportedOwnEvent } from './own-event-hint.js';
 import { KILL_SHARES, reportsEachFailure } from '../options.js';
@@ -464,6 +465,7 @@ function listUnchecked(results: ClusterSuiteResults, reached: ClusterCoverage): 
       ? []
       : [`the value ${JSON.stringify(failure.value)}: ${failure.reason}`]),
     ...listUncheckedCatchUp(results),
+    ...(replayed === undefined ? listUntestedCommands(hello, reached) : []),
     ...listUntestedByHost(hello),
     ...listUncheckedValues(hello),
     ...listUncheckedReads(hello, reached),

@@ -11,6 +11,7 @@ import type { Disks } from '../../adapter/temp-folder.js';
 import { createTemporaryDisks } from '../../adapter/temp-folder.js';
 import type { NodeHosts } from '../hosts.js';
 import { openHosts } from '../hosts.js';
+import { validateCommands } from '../commands.js';
 import { validateQuorums } from '../trace-recorder.js';
 import type { NodeModule } from '../../adapter/module/node.js';
 import { LocalClusterConnection } from '../../adapter/module/node.js';
@@ -168,6 +169,7 @@ async function withNodes<R>(
   const nodes = nodeIds(nodeCount);
   const hosts = await openHosts(nodes, connect);
   try {
+    validateCommands(hosts.hello);
     validateQuorums(hosts.hello, nodes);
     return await action(hosts);
   } finally {

@@ -8,9 +8,10 @@ import { quorumsOf } from '../../../check/rules/compile.js';
 import type { HelloAnswer } from '../../../trace/wire/wire.js';
 import type { DrivenCluster } from '../cluster.js';
 import type { ClusterHarness, ClusterRun } from '../harness.js';
+import { finishChanges } from '../liveness-phase.js';
 import type { NodeAction } from '../../../report/schedule/schedule.js';
 import { cutOf } from '../../../report/schedule/schedule.js';
-import { fastQuorumsFor, quorumsFor } from '../trace-recorder.js';
+import { fastQuorumsFor } from '../trace-recorder.js';
 
 const MAX_REPEATED_ACTIONS = 200;
 /** Without events that name a leader, it is the node that sent most of this many last messages. */
@@ -20,15 +21,21 @@ const RECENT_DELIVERIES = 20;
 export const hasNodesDown = (actions: readonly NodeAction[]): boolean =>
   'down' in (actions.at(-1) ?? {});
 
-/** Lists the sets of nodes without which the others still have a quorum of every declared kind. */
-function listToleratedOutages(hello: HelloAnswer, nodes: readonly string[]): string[][] {
-  const families = [quorumsFor(hello), ...Object.values(fastQuorumsFor(hello, nodes))]
+/** Lists the sets of members without which the others still have a quorum of every kind. */
+function listToleratedOutages(
+  hello: HelloAnswer,
+  { nodes, membership }: DrivenCluster,
+): string[][] {
+  const fastFamilies = Object.values(fastQuorumsFor(hello, nodes))
     .map((rule) => quorumsOf(rule, nodes))
     .flatMap(({ phase1, phase2 }) => [phase1, phase2]);
   return Array.from({ length: 2 ** nodes.length - 1 }, (_, index) => index + 1)
-    .filter((down) => families.every((quorums) => includesQuorum(quorums, ~down)))
+    .filter((down) => fastFamilies.every((quorums) => includesQuorum(quorums, ~down)))
     .sort((a, b) => sizeOf(b) - sizeOf(a))
-    .map((down) => membersOf(down).map((index) => nodes[index]!));
+    .map((down) => membersOf(down).map((index) => nodes[index]!))
+    .filter(
+      (down) => down.every((node) => membership.mayBeMember(node)) && membership.tolerates(down),
+    );
 }
 
 function findLeader({ recorder, performedActions }: DrivenCluster): string | undefined {
@@ -41,9 +48,9 @@ function findLeader({ recorder, performedActions }: DrivenCluster): string | und
   return [...senders].sort((a, b) => countOf(b) - countOf(a))[0];
 }
 
-/** The declared quorums say nothing about a cluster whose members have changed. */
-const changesMembers = ({ recorder }: DrivenCluster): boolean =>
-  recorder.events.some(({ kind }) => kind === 'configure');
+/** Nodes that change their members without a command may do so during the check. */
+const changesMembers = ({ recorder, commandNames }: DrivenCluster): boolean =>
+  commandNames.length === 0 && recorder.events.some(({ kind }) => kind === 'configure');
 
 /**
  * Repeats the start of a run, and ends it with a liveness phase in which as many nodes as possible
@@ -56,8 +63,7 @@ export async function runWithMinorityDown(
   variant: number,
 ): Promise<ClusterRun | null> {
   const { nodes, performedActions } = original;
-  const outages = listToleratedOutages(harness.hosts.hello, nodes);
-  if (outages.length === 0 || changesMembers(original)) return null;
+  if (changesMembers(original)) return null;
   const random = new RandomChoices(harness.options.seed, variant);
   const start = performedActions.slice(0, MAX_REPEATED_ACTIONS);
   const length = random.pick([...start.keys(), start.length]);
@@ -68,6 +74,13 @@ export async function runWithMinorityDown(
       if (action.do === 'crash' || action.do === 'quiet' || cutOf(action) !== undefined) break;
       await cluster.apply(action);
     }
+    const phase = {
+      ...harness.livenessPhaseAt(nodes[0]!, cluster),
+      catchUp: harness.traits.catchesUp,
+    };
+    if (cluster.takenCommands.length > 0 && !(await finishChanges(cluster, phase))) return null;
+    const outages = listToleratedOutages(harness.hosts.hello, cluster);
+    if (outages.length === 0) return null;
     const leader = findLeader(cluster);
     const withLeader = outages.filter((outage) => outage.some((node) => node === leader));
     const candidates = withLeader.length > 0 ? withLeader : outages;
@@ -77,5 +90,5 @@ export async function runWithMinorityDown(
     const client = random.pick(nodes.filter((node) => !down.includes(node)));
     return harness.checkLiveness(cluster, client, down);
   });
-  return run.stuckNode !== null && changesMembers(run.cluster) ? null : run;
+  return run?.stuckNode && changesMembers(run.cluster) ? null : run;
 }

@@ -1,6 +1,7 @@
 /** Learns how the nodes behave without faults, once for each search. */
 import { RandomChoices } from '../../../base/random-choices.js';
 import { driveProfileOf } from '../../adapter/profiles.js';
+import { firstMembersOf } from '../commands.js';
 import type { ClusterHarness, NodeTraits } from '../harness.js';
 import { runLivenessPhase } from '../liveness-phase.js';
 import { clientValueAt } from '../options.js';
@@ -29,7 +30,7 @@ async function watchElection(harness: ClusterHarness): Promise<Elections> {
   const sendRequestTo = async (node: string): Promise<void> =>
     network.perform({ do: 'propose', node, ...harness.nextRequest(cluster) });
   const elections = new Elections(new Waves(network), { sendRequestTo });
-  await elections.electWithoutFaults(cluster.nodes.at(-1)!);
+  await elections.electWithoutFaults(firstMembersOf(harness.hosts.hello, cluster.nodes).at(-1)!);
   return elections;
 }
 
@@ -68,7 +69,10 @@ async function followersLearn(harness: ClusterHarness): Promise<boolean> {
     if (positions.findLaggard(leader.position + 1) !== undefined) continue;
     // A node that has led in the meantime may have learned only for that reason.
     const proposals = recorder.events.slice(eventCount).filter(({ kind }) => kind === 'accept');
-    return new Set([leader.node, ...proposals.map(({ at }) => at)]).size < nodes.length;
+    return (
+      new Set([leader.node, ...proposals.map(({ at }) => at)]).size <
+      nodes.filter((node) => cluster.membership.isMember(node)).length
+    );
   }
   return false;
 }

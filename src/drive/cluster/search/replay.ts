@@ -104,6 +104,9 @@ async function performWithoutFaults(harness: ClusterHarness): Promise<ClusterRun
 function findRequestMismatch({ actions }: Schedule, { hello }: NodeHosts): string | undefined {
   if (actions.some(cutOf) && !(hello.caps?.syncs && hello.caps.crash))
     return 'it has a crash within a step, which needs caps.syncs or version 3 of the host';
+  for (const action of actions)
+    if (action.do === 'operate' && hello.commands?.includes(action.name) !== true)
+      return `it has the command ${JSON.stringify(action.name)}, which the adapter does not declare`;
   const { hasMutableValue } = driveProfileOf(hello);
   if (hasMutableValue) return undefined;
   const operation = actions

@@ -79,7 +79,11 @@ const otherSlots: Group = (steps) => {
 };
 
 /** Cuts in these groups remove requests, and so change the slots of all later ones. */
-const RENUMBERING_GROUPS: readonly Group[] = [(steps) => steps.slice(0, -1), ofKind('propose')];
+const RENUMBERING_GROUPS: readonly Group[] = [
+  (steps) => steps.slice(0, -1),
+  ofKind('propose'),
+  ofKind('operate'),
+];
 
 /** Removing a step also removes the messages that follow from it. */
 const GROUPS: readonly Group[] = [
@@ -89,6 +93,7 @@ const GROUPS: readonly Group[] = [
   deadEnds('deliver'),
   deadEnds('fire'),
   deadEnds('propose'),
+  deadEnds('operate'),
   overtaken,
   otherSlots,
   withSame(inputKindOf),

@@ -39,6 +39,8 @@ export class Network {
     delays: 0,
     earlyTimers: 0,
   };
+  /** Unlike an observer, this may perform further steps. */
+  afterStep: ((step: NodeStep) => Promise<void> | undefined) | undefined;
   readonly pausedNodes = new Set<string>();
   readonly droppedMessages = new Set<InFlightMessage>();
   private heldMessages: InFlightMessage[] = [];
@@ -149,8 +151,9 @@ export class Network {
       const timers = this.cluster.timersAt(node);
       if (timers.length === 0) break;
       if (tick === 0) this.faultCounts.earlyTimers++;
+      const { inFlightCount } = this.cluster;
       await this.perform({ do: 'fire', node, timer: choose(timers).timer });
-      if (this.latestStep!.sent.length > 0) return true;
+      if (this.cluster.inFlightCount > inFlightCount) return true;
     }
     return false;
   }
@@ -169,6 +172,8 @@ export class Network {
       this.leaders = [node, ...this.leaders.slice(0, 1)];
     for (const observer of this.observers) observer(step);
     // A node that has crashed within the step restarts at once, so no policy needs to know.
-    return this.cluster.crashedNodes.has(node) ? this.perform({ do: 'restart', node }) : undefined;
+    return this.cluster.crashedNodes.has(node)
+      ? this.perform({ do: 'restart', node })
+      : this.afterStep?.(step);
   }
 }

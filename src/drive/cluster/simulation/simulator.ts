@@ -11,6 +11,7 @@ import { driveProfileOf } from '../../adapter/profiles.js';
 import { RandomChoices } from '../../../base/random-choices.js';
 import { Clients } from './clients.js';
 import { Network } from './network.js';
+import { OPERATED_SHARE, Operator } from './operator.js';
 import { PLANNERS } from './run-kinds.js';
 import {
   FIRST_AIMED_RUN,
@@ -36,7 +37,7 @@ const MAX_SINGLE_DECREE_REQUESTS = 6;
 /** Killing a process is slow, so the first runs share a part of `--max-kills`, a few kills each. */
 const KILLS_PER_RUN = 2;
 
-/** Where replicas must catch up, this share of the runs without a liveness phase gets one too. */
+/** With commands or catching up, this share of the runs without a liveness phase gets one too. */
 const CATCH_UP_RATE = 0.5;
 
 /** One run in this many goes to the checker even if the precheck passes it. The seed says which. */
@@ -76,7 +77,14 @@ export async function simulateRun(
   const { proposals = profile.isSingleDecree ? MAX_SINGLE_DECREE_REQUESTS : Infinity } = bounds;
   const maxCrashes = Math.min(crashes, killAllowance(harness, runNumber));
   const plan = PLANNERS[kindOf(runNumber)](random, profile, bounds);
-  const cluster = await harness.createCluster(sizeOf(bounds, runNumber, plan.nodeCount));
+  const operatorRandom = new RandomChoices(seed, streamOf('operator', runNumber));
+  const isOperated =
+    Boolean(harness.hosts.hello.commands?.length) && operatorRandom.chance(OPERATED_SHARE);
+  // Members can only come and go if there is room.
+  const nodeCount = isOperated
+    ? Math.max(plan.nodeCount, operatorRandom.pick([3, 4, 5]))
+    : plan.nodeCount;
+  const cluster = await harness.createCluster(sizeOf(bounds, runNumber, nodeCount));
   let endsAtViolation: boolean | undefined;
   const cannotContinue = (): boolean => {
     const { recorder } = cluster;
@@ -96,9 +104,10 @@ export async function simulateRun(
   const network = new Network(cluster, random, mustStop, maxCrashes);
   const clients = new Clients(harness, network, plan, { proposals, values });
   crashWithinSteps(network, new RandomChoices(seed, streamOf('stepCrashes', runNumber)));
+  if (isOperated) network.afterStep = new Operator(network, operatorRandom).afterStep;
   const virtualMs = (await plan.play(network, clients, harness.traits)) ?? cluster.nowMs;
   cluster.listener = cluster.chooseCut = undefined;
-  const catchUpRate = harness.traits.catchesUp ? CATCH_UP_RATE : 0;
+  const catchUpRate = harness.traits.catchesUp || isOperated ? CATCH_UP_RATE : 0;
   const checksLiveness =
     !cannotContinue() &&
     (random.chance(plan.livenessRate ?? 0) ||

@@ -1,0 +1,52 @@
+import { expect, test } from 'vitest';
+import type { TraceEvent } from '../../trace/wire/wire.js';
+import { Membership } from './membership.js';
+import type { TraceRecorder } from './trace-recorder.js';
+
+const FIRST = ['n1', 'n2', 'n3'];
+
+function after(activation: string, ...events: object[]): Membership {
+  const header = { profile: 'whole-log', activation } as TraceRecorder['header'];
+  return new Membership(
+    { header, events: events.map((event) => ({ at: 'n1', ...event }) as TraceEvent) },
+    FIRST,
+  );
+}
+
+const APPENDED = [
+  { kind: 'accept', ballot: 1, upto: 4 },
+  { kind: 'configure', members: [...FIRST, 'n4'] },
+];
+
+test('an appended change counts once its leader decides it', () => {
+  expect(after('append', ...APPENDED).mayBeMember('n4')).toBe(true);
+  expect(after('append', ...APPENDED, { kind: 'decided', upto: 3 }).isMember('n4')).toBe(false);
+  expect(after('append', ...APPENDED, { kind: 'decided', upto: 4 }).isMember('n4')).toBe(true);
+});
+
+test('a deposed leader may have decided another entry there', () => {
+  const overwritten = [
+    { kind: 'accepted', ballot: 2, upto: 4 },
+    { kind: 'decided', upto: 4 },
+  ];
+  expect(after('append', ...APPENDED, ...overwritten).isMember('n4')).toBe(false);
+});
+
+test('a lagging node does not bring an older configuration back', () => {
+  const membership = after(
+    'commit',
+    { kind: 'configure', from: 7, members: ['n1', 'n2'] },
+    { kind: 'configure', from: 3, members: FIRST, at: 'n2' },
+  );
+  expect([membership.mayBeMember('n3'), membership.changeCount]).toEqual([false, 1]);
+});
+
+test('a joint configuration needs both majorities', () => {
+  const joint = after('commit', {
+    kind: 'configure',
+    from: 2,
+    members: FIRST,
+    outgoing: ['n1', 'n2'],
+  });
+  expect([joint.tolerates(['n3']), joint.tolerates(['n2'])]).toEqual([true, false]);
+});
