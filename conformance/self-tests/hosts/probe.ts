@@ -14,6 +14,7 @@ export type Step = { do: string } & Record<string, unknown>;
 export interface Answer {
   id: number;
   ok?: boolean;
+  refused?: boolean;
   unsupported?: boolean;
   error?: { message: string; hostLimit?: boolean };
   out: { to: string; message: unknown }[];
@@ -105,7 +106,7 @@ export class ProbeNode {
     return answer;
   }
 
-  async init(): Promise<void> {
+  async init(fields: object = {}): Promise<void> {
     this.timers.clear();
     const { ok, out, events } = await this.ask('init', {
       nodes: NODES,
@@ -114,6 +115,7 @@ export class ProbeNode {
       ballots: { kind: 'integer' },
       dir: join(this.probe.runFolder, this.name),
       seed: this.probe.seed,
+      ...fields,
     });
     assert.deepEqual({ ok, out, events }, { ok: true, out: [], events: [] });
   }

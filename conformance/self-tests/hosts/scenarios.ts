@@ -69,6 +69,23 @@ export const SCENARIOS: Scenarios = {
     deepEqual([hello.version, hello.roles, cluster, crash], [1, ['node'], true, true]);
     deepEqual(hello.complete, ['prepare', 'promise', 'accept', 'accepted', 'decided']);
   },
+  async "an operator's command is taken or refused, and a spare knows the members"(probe) {
+    const { n1 } = probe;
+    const operate = async (name: string) => {
+      const { messages, refused = false } = await n1.ask('operate', { name, target: 'n2' });
+      return [refused, ...messages];
+    };
+    deepEqual(await operate('remove'), [true, ['remove', 'n2', NODES]]);
+    await probe.newRun(1, []);
+    await n1.init({ members: ['n3'] });
+    deepEqual(await operate('add'), [false, ['add', 'n2', ['n3']]]);
+  },
+  async 'a crash after the last sync of a step keeps it'({ n1 }) {
+    await n1.run(note(1), write('a', 1), SYNC);
+    await n1.ask('crash', { beforeSync: 2 });
+    await n1.init();
+    deepEqual(await n1.run(read('a')), [[1]]);
+  },
   async 'an unknown command is unsupported'({ n1 }) {
     equal((await n1.ask('dance')).unsupported, true);
   },

@@ -69,6 +69,10 @@ await serve({ name: 'probe', caps }, (host) => {
       requestFields = [op, does, expected];
       return run(value);
     },
+    onCommand(name, target) {
+      note([name, target, host.members]);
+      return name === 'add';
+    },
     onDisplay: () => [host.id, host.disk.read('a')],
     onMessage: (from, body) => note({ from, body }),
     onCall: (from, body) => run(body).then(() => from),

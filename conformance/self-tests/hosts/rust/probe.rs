@@ -18,6 +18,11 @@ impl Node for Probe {
         self.run(host, &request.value);
     }
 
+    fn on_command(&mut self, host: &mut Host, name: &str, target: &str) -> bool {
+        host.send("n3", json!([name, target, host.members]));
+        name == "add"
+    }
+
     fn on_message(&mut self, host: &mut Host, from: &str, body: Value) {
         note(json!({"from": from, "body": body}), host);
     }

@@ -142,6 +142,10 @@ func main() {
 				p.request = request
 				p.run(Decode[[]step](encodeJSON(request.Value)))
 			},
+			OnCommand: func(name, target string) bool {
+				p.note([]any{name, target, host.Members})
+				return name == "add"
+			},
 			OnMessage: func(from string, body json.RawMessage) { p.note(Fields{"from": from, "body": body}) },
 			OnCall: func(from string, body json.RawMessage) any {
 				p.run(Decode[[]step](body))

@@ -17,6 +17,10 @@ class Probe:
         self.request = request
         await self.run(request.value)
 
+    def on_command(self, name: str, target: str) -> bool:
+        self.note([name, target, self.host.members])
+        return name == "add"
+
     def on_message(self, sender: str, body: object) -> None:
         self.note({"from": sender, "body": body})
 

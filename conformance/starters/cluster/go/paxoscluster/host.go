@@ -58,7 +58,7 @@ type Options struct {
 	Profiles []string // by default, single-decree Paxos
 	Complete []string // the events that are always reported; by default, the five of Paxos
 	Caps     Fields   // {"crash": false} without durable state; {"cluster": false} for a process per node
-	Hello    Fields   // further fields of the answer to hello, such as noop, ballots and links
+	Hello    Fields   // further fields of the answer to hello, such as noop, ballots and commands
 }
 
 // Request is a client's request. Only Value is always present. Numbers are json.Number.
@@ -72,6 +72,9 @@ type Node struct {
 	OnRequest func(request Request)
 	OnMessage func(from string, body json.RawMessage)
 	OnCall    func(from string, body json.RawMessage) (reply any)
+
+	// OnCommand handles an operator's command, and returns false to refuse it.
+	OnCommand func(name, target string) bool
 
 	// OnDisplay returns the state that a report shows. The node stands still meanwhile, so it must
 	// neither lock nor use a channel.
@@ -98,12 +101,13 @@ func panicOnError(err error) {
 
 // Host is a node's environment, from its start to its crash.
 type Host struct {
-	ID     string
-	Nodes  []string
-	Dir    string // for real files
-	Random *rand.Rand
-	Disk   *Disk
-	Report Reporter
+	ID      string
+	Nodes   []string
+	Members []string // the first configuration; the other nodes are spares
+	Dir     string   // for real files
+	Random  *rand.Rand
+	Disk    *Disk
+	Report  Reporter
 
 	node        Node
 	started     chan struct{} // closed once node is set
@@ -533,7 +537,9 @@ type driverCommand struct {
 	Request
 	ID, Seed                        int64
 	Command, Node, Dir, From, Timer string
-	Nodes                           []string
+	Name, Target                    string
+	Nodes, Members                  []string
+	isRefused                       bool
 	BeforeSync                      int
 	Message                         json.RawMessage
 }
@@ -592,6 +598,11 @@ func (h *Host) dispatch(command *driverCommand, createNode func(*Host) Node) {
 				h.node.OnRequest(command.Request)
 			}
 		})
+	case "operate":
+		h.Go(func() {
+			<-h.started
+			command.isRefused = h.node.OnCommand == nil || !h.node.OnCommand(command.Name, command.Target)
+		})
 	case "deliver":
 		h.Go(func() { h.deliver(command.From, command.Message) })
 	case "fire":
@@ -638,6 +649,9 @@ func (h *Host) takeAnswer(command *driverCommand) []byte {
 	}
 	if command.Command == "init" {
 		answer = append(answer, `,"ok":true`...)
+	}
+	if command.isRefused {
+		answer = append(answer, `,"refused":true`...)
 	}
 	return append(h.Disk.appendSyncs(answer), '}')
 }
@@ -757,7 +771,7 @@ func (c *hostedCluster) answer(command *driverCommand) []byte {
 	case "init":
 		c.start(command)
 		fallthrough
-	case "propose", "deliver", "fire":
+	case "propose", "deliver", "fire", "operate":
 		host := c.hosts[command.Node]
 		host.commands <- command
 		return <-host.answers
@@ -804,6 +818,7 @@ func (c *hostedCluster) start(command *driverCommand) {
 	host := &Host{
 		ID:       command.Node,
 		Nodes:    command.Nodes,
+		Members:  command.Members,
 		Dir:      command.Dir,
 		Disk:     &Disk{written: diskLayer{}, synced: diskLayer{}, kept: diskLayer{}},
 		isFirst:  len(c.hosts) == 0,
@@ -811,6 +826,9 @@ func (c *hostedCluster) start(command *driverCommand) {
 		answers:  make(chan []byte),
 		timers:   map[string]pendingTimer{},
 		calls:    map[string]*pendingCall{},
+	}
+	if host.Members == nil {
+		host.Members = host.Nodes
 	}
 	host.Report, host.Disk.host = Reporter{host: host}, host
 	if previous := c.hosts[host.ID]; previous != nil {

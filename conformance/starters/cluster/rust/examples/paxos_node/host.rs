@@ -30,6 +30,10 @@ pub trait Node {
     fn on_request(&mut self, _host: &mut Host, _request: Request) {}
     fn on_message(&mut self, _host: &mut Host, _from: &str, _body: Value) {}
     fn on_timer(&mut self, _host: &mut Host, _name: &str) {}
+    /// Handles an operator's command, and returns false to refuse it.
+    fn on_command(&mut self, _host: &mut Host, _name: &str, _target: &str) -> bool {
+        false
+    }
     /// Returns the state that a report shows, or null.
     fn on_display(&self, _host: &Host) -> Value {
         Value::Null
@@ -50,6 +54,8 @@ pub struct Request {
 pub struct Host {
     pub id: String,
     pub nodes: Vec<String>,
+    /// The first configuration. The other nodes are spares.
+    pub members: Vec<String>,
     pub dir: PathBuf,
     /// How often this node has restarted in this run.
     pub incarnation: u64,
@@ -120,9 +126,11 @@ impl Host {
         // Each run has new data folders.
         if dir != self.dir {
             let nodes = init["nodes"].as_array().expect("init lists the nodes");
+            let members = init["members"].as_array().unwrap_or(nodes);
             *self = Host {
                 id: text(&init["node"]).into(),
                 nodes: nodes.iter().map(|node| text(node).into()).collect(),
+                members: members.iter().map(|node| text(node).into()).collect(),
                 dir,
                 ..Host::default()
             };
@@ -344,7 +352,9 @@ pub fn serve<N: Node>(options: Value, create_node: impl FnMut(&mut Host) -> N) -
         let mut answer = match text(&command["command"]) {
             "stop" => break,
             "hello" => hello(&options),
-            "init" | "crash" | "propose" | "deliver" | "fire" | "state" => cluster.answer(command),
+            "init" | "crash" | "propose" | "deliver" | "fire" | "operate" | "state" => {
+                cluster.answer(command)
+            }
             _ => json!({"unsupported": true}),
         };
         answer["id"] = id;
@@ -395,15 +405,16 @@ struct Cluster<N, F> {
 
 impl<N: Node, F: FnMut(&mut Host) -> N> Cluster<N, F> {
     fn answer(&mut self, command: Value) -> Value {
-        let name = text(&command["node"]).to_owned();
+        let previous = self.members.get(text(&command["node"]));
+        let is_restart =
+            previous.is_some_and(|(host, _)| host.dir.to_str() == command["dir"].as_str());
         let is_later_start = command["command"] == "init" && !self.members.is_empty();
         if let Ok(answer) = panic::catch_unwind(AssertUnwindSafe(|| self.step(command))) {
             return answer;
         }
         let failure = LAST_PANIC.take();
-        let (host, _) = &self.members[&name];
         // With an empty disk and no input, what sets this start apart is the state of the process.
-        if is_later_start && host.incarnation == 0 {
+        if is_later_start && !is_restart {
             let message = format!("{SECOND_START_ADVICE}\n{failure}");
             return json!({"error": {"message": message, "hostLimit": true}});
         }
@@ -434,6 +445,14 @@ impl<N: Node, F: FnMut(&mut Host) -> N> Cluster<N, F> {
                 }
                 host.crash();
                 json!({"ok": true})
+            }
+            "operate" => {
+                let node = node.as_mut().expect("the node is down");
+                let is_taken =
+                    node.on_command(host, text(&command["name"]), text(&command["target"]));
+                let mut answer = host.take_answer();
+                answer["refused"] = (!is_taken).into();
+                answer
             }
             "state" => match node.as_ref().map(|node| node.on_display(host)) {
                 None | Some(Value::Null) => json!({"unsupported": true}),

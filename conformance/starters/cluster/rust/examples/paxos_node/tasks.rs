@@ -30,6 +30,10 @@ pub trait AsyncNode: 'static {
     async fn on_call(&self, _from: &str, _body: Value) -> Value {
         future::pending().await
     }
+    /// Handles an operator's command, and returns false to refuse it.
+    async fn on_command(&self, _name: &str, _target: &str) -> bool {
+        false
+    }
     /// Returns the state that a report shows, or null.
     fn on_display(&self, _host: &Host) -> Value {
         Value::Null
@@ -193,6 +197,15 @@ impl<N: AsyncNode> Node for Tasks<N> {
                 created(&node).await.on_message(&from, message).await;
             }
         });
+    }
+
+    fn on_command(&mut self, host: &mut Host, name: &str, target: &str) -> bool {
+        let (node, name, target) = (self.node.clone(), name.to_owned(), target.to_owned());
+        let (sender, mut is_taken) = oneshot::channel();
+        self.spawn(host, async move {
+            let _ = sender.send(created(&node).await.on_command(&name, &target).await);
+        });
+        is_taken.try_recv() != Ok(false)
     }
 
     fn on_timer(&mut self, host: &mut Host, name: &str) {

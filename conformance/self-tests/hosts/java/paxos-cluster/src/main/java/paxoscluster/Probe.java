@@ -28,6 +28,12 @@ final class Probe implements Host.Node {
   }
 
   @Override
+  public boolean onCommand(String name, String target) {
+    note(Arrays.asList(name, target, host.members));
+    return name.equals("add");
+  }
+
+  @Override
   public void onRequest(Host.Request request) {
     latest = request;
     run(request.value());

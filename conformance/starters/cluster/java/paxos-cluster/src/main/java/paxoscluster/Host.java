@@ -67,6 +67,11 @@ public final class Host {
     /** Handles a client's request. */
     void onRequest(Request request) throws Exception;
 
+    /** Handles an operator's command, and returns false to refuse it. */
+    default boolean onCommand(String name, String target) throws Exception {
+      return false;
+    }
+
     /** Handles a peer's {@link Host#send}. */
     default void onMessage(String from, JsonNode body) throws Exception {
       throw new UnsupportedOperationException("The node got a message, but has no onMessage.");
@@ -141,6 +146,10 @@ public final class Host {
 
   public final String id;
   public final List<String> nodes;
+
+  /** The first configuration. The other nodes are spares. */
+  public final List<String> members;
+
   public final Path dir;
   public final Random random;
   public final Report report = new Report();
@@ -166,6 +175,7 @@ public final class Host {
   private Host(JsonNode init, Host previous) {
     id = init.get("node").asText();
     nodes = List.of(decode(init.get("nodes"), String[].class));
+    members = init.has("members") ? List.of(decode(init.get("members"), String[].class)) : nodes;
     dir = Path.of(init.get("dir").asText());
     // Each run has its own folder.
     boolean isRestart = previous != null && previous.dir.equals(dir);
@@ -224,6 +234,7 @@ public final class Host {
               yield object("ok", true);
             }
             case "propose" -> hosts.get(id).propose(command);
+            case "operate" -> hosts.get(id).operate(command);
             case "deliver" ->
                 hosts.get(id).deliver(command.get("from").asText(), command.get("message"));
             case "fire" -> hosts.get(id).fire(command.get("timer").asText());
@@ -582,6 +593,13 @@ public final class Host {
             command.path("does").textValue(),
             command.get("expected"));
     return step(() -> awaitNode().onRequest(request));
+  }
+
+  private ObjectNode operate(JsonNode command) throws InterruptedException {
+    String name = command.get("name").asText();
+    String target = command.get("target").asText();
+    ObjectNode result = object();
+    return step(() -> result.put("refused", !awaitNode().onCommand(name, target))).setAll(result);
   }
 
   private ObjectNode deliver(String from, JsonNode message) throws InterruptedException {
