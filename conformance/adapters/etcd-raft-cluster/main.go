@@ -1,5 +1,5 @@
-// A cluster adapter for go.etcd.io/raft/v3, 3.6 and 3.7, with reads through ReadIndex, and without
-// compaction or membership changes. The releases have different Go types, so values pass through JSON.
+// A cluster adapter for etcd's raft 3.4, 3.6 and 3.7, with reads through ReadIndex. The releases have
+// different Go types, so values pass through JSON.
 // Every node starts from a snapshot at index 1, so reported positions are one below the library's.
 // host.json adds the starter's host to this package: build with `-overlay host.json`.
 package main
@@ -7,6 +7,7 @@ package main
 import (
 	cryptorand "crypto/rand"
 	"encoding/json"
+	"flag"
 	"fmt"
 	"io"
 	"log"
@@ -16,6 +17,11 @@ import (
 
 	"go.etcd.io/raft/v3"
 	pb "go.etcd.io/raft/v3/raftpb"
+)
+
+var (
+	operated = flag.Bool("commands", false, "change members, transfer leadership, compact the log, and apply entries late")
+	advised  = flag.Bool("advised", false, "set PreVote, CheckQuorum and StepDownOnRemoval")
 )
 
 type object = map[string]any
@@ -58,9 +64,14 @@ type node struct {
 	random            *rand.Rand
 	state             record
 	applied           uint64
+	members           *pb.ConfState
 	waiting, executed map[string]bool
 	reads             []raft.ReadState
+	snapshotsSent     []uint64
 }
+
+// useRandom sets the source of the library's election timeouts.
+var useRandom = func(source *rand.Rand) { cryptorand.Reader = source }
 
 // latest keeps each node's storage, which the library holds in memory, across a crash.
 var latest = map[string]*node{}
@@ -68,24 +79,32 @@ var latest = map[string]*node{}
 func start(host *Host) Node {
 	id := number(host.ID)
 	n := &node{host: host, disk: raft.NewMemoryStorage(), random: rand.New(rand.NewSource(host.Random.Int64())),
-		applied: 1, waiting: map[string]bool{}, executed: map[string]bool{}}
+		waiting: map[string]bool{}, executed: map[string]bool{}}
 	// Only the data folder tells a new run from a restart.
 	if crashed := latest[host.ID]; crashed != nil && crashed.host.Dir == host.Dir {
 		n.disk, n.state = crashed.disk, crashed.state
-	} else {
+	} else if slices.Contains(host.Members, host.ID) {
 		var voters []uint64
-		for _, voter := range host.Nodes {
+		for _, voter := range host.Members {
 			voters = append(voters, number(voter))
 		}
 		must(0, call(n.disk.ApplySnapshot, object{"metadata": object{"index": 1, "term": 1, "conf_state": object{"voters": voters}}}))
 		must(0, call(n.disk.SetHardState, object{"term": 1, "commit": 1}))
 	}
-	cryptorand.Reader = n.random // The library draws its election timeouts from there.
-	n.raft = must(raft.NewRawNode(&raft.Config{ID: id, ElectionTick: 5, HeartbeatTick: 1, Storage: n.disk,
-		MaxSizePerMsg: 32, MaxInflightMsgs: 8, Logger: &raft.DefaultLogger{Logger: log.New(io.Discard, "", 0)}}))
+	n.restore(convert[snapshot](must(n.disk.Snapshot())))
+	useRandom(n.random)
+	config := &raft.Config{ID: id, ElectionTick: 5, HeartbeatTick: 1, Storage: n.disk, Applied: n.applied,
+		MaxSizePerMsg: 32, MaxInflightMsgs: 8, Logger: &raft.DefaultLogger{Logger: log.New(io.Discard, "", 0)}}
+	if *operated {
+		config.MaxCommittedSizePerReady = 1
+	}
+	if *advised {
+		must(0, json.Unmarshal([]byte(`{"PreVote": true, "CheckQuorum": true, "StepDownOnRemoval": true}`), config))
+	}
+	n.raft = must(raft.NewRawNode(config))
 	latest[host.ID] = n
 	n.tick()
-	return Node{OnRequest: n.onRequest, OnMessage: n.onMessage, OnDisplay: n.onDisplay}
+	return Node{OnRequest: n.onRequest, OnMessage: n.onMessage, OnCommand: n.onCommand, OnDisplay: n.onDisplay}
 }
 
 // onDisplay has the library's own indexes, as do the messages.
@@ -93,7 +112,7 @@ func (n *node) onDisplay() any {
 	status := n.raft.BasicStatus()
 	state := convert[record](status.HardState)
 	return object{"role": status.RaftState.String(), "term": state.Term, "vote": state.Vote,
-		"lastIndex": must(n.disk.LastIndex()), "commit": state.Commit}
+		"lastIndex": must(n.disk.LastIndex()), "commit": state.Commit, "voters": n.members.Voters}
 }
 
 func (n *node) onRequest(request Request) {
@@ -117,13 +136,22 @@ func (n *node) tick() {
 }
 
 func (n *node) handle(input func()) {
-	cryptorand.Reader = n.random
+	useRandom(n.random)
 	input()
-	for n.raft.HasReady() {
+	for count := 0; n.raft.HasReady(); count++ {
+		// A real application takes further inputs while it applies entries.
+		if *operated && count > 0 && n.raft.BasicStatus().RaftState == raft.StateFollower {
+			n.host.SetTimer("apply", 5*time.Millisecond, func() { n.handle(func() {}) })
+			return
+		}
 		ready := n.raft.Ready()
 		n.saveAndSend(ready)
 		n.apply(ready)
 		n.raft.Advance(ready)
+		for _, to := range n.snapshotsSent {
+			n.raft.ReportSnapshot(to, raft.SnapshotFinish)
+		}
+		n.snapshotsSent = nil
 	}
 }
 
@@ -139,15 +167,27 @@ func (n *node) saveAndSend(ready raft.Ready) {
 		}
 		n.state = must(state, n.disk.SetHardState(ready.HardState))
 	}
+	if !raft.IsEmptySnap(ready.Snapshot) {
+		must(0, n.disk.ApplySnapshot(ready.Snapshot))
+		n.install(convert[snapshot](ready.Snapshot))
+	}
 	must(0, n.disk.Append(ready.Entries))
 	length := must(n.disk.LastIndex()) - 1
 	if len(ready.Entries) > 0 && n.raft.BasicStatus().RaftState == raft.StateLeader {
-		n.host.Report.Event("accept", object{"ballot": n.state.Term, "upto": length})
+		for _, entry := range convert[[]record](ready.Entries) {
+			n.host.Report.Event("accept", object{"ballot": n.state.Term, "upto": entry.Index - 1})
+			if entry.isChange() {
+				n.host.Report.Event("configure", object{"pending": true, "from": entry.Index - 1})
+			}
+		}
 		n.host.Report.Event("accepted", object{"ballot": n.state.Term, "upto": length})
 	}
 	for _, message := range ready.Messages {
 		m := convert[record](message)
-		if m.Type == pb.MsgAppResp && !m.Reject {
+		if m.Type == pb.MsgSnap {
+			n.snapshotsSent = append(n.snapshotsSent, m.To)
+		}
+		if m.Type == pb.MsgAppResp && !m.Reject && m.Index > 0 {
 			n.host.Report.Event("accepted", object{"ballot": m.Term, "upto": m.Index - 1, "last": length})
 		}
 		sent := envelope{Type: m.Type.String(), Content: must(json.Marshal(message))}
@@ -160,12 +200,18 @@ func (n *node) apply(ready raft.Ready) {
 		op, slot := string(entry.Data), entry.Index-1
 		n.applied = entry.Index
 		n.host.Report.Event("decided", object{"upto": slot})
-		if n.executed[op] {
+		if entry.isChange() {
+			n.applyChange(entry)
+		} else if n.executed[op] {
 			n.host.Report.Event("skipped", object{"slot": slot, "op": op})
 		} else if op != "" {
 			n.executed[op] = true
 			n.host.Report.Event("executed", object{"slot": slot, "op": op})
 			n.reply("returned", op, "slot")
+		}
+		// A new member accepts only a snapshot that lists it.
+		if *operated && (entry.isChange() || entry.Index%snapshotInterval == 0) {
+			n.compact()
 		}
 	}
 	n.reads = slices.DeleteFunc(append(n.reads, ready.ReadStates...), func(read raft.ReadState) bool {
@@ -184,6 +230,12 @@ func (n *node) reply(kind, op, field string) {
 }
 
 func main() {
-	Serve(Options{Name: "etcd-raft", Profiles: []string{"whole-log"}, Caps: object{"reads": true},
-		Complete: []string{"promise", "accept", "accepted", "decided", "executed", "skipped", "returned"}}, start)
+	flag.Parse()
+	options := Options{Name: "etcd-raft", Profiles: []string{"whole-log"}, Caps: object{"reads": true},
+		Complete: []string{"promise", "accept", "accepted", "decided", "executed", "skipped", "returned"}}
+	if *operated {
+		options.Complete = append(options.Complete, "snapshot", "configure")
+		options.Hello = object{"activation": "commit", "commands": commands, "spares": 1}
+	}
+	Serve(options, start)
 }

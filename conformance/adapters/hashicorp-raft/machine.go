@@ -19,6 +19,7 @@ func commandFor(value string) []byte {
 }
 
 // stateOf returns the machine's content, or a hash of it. Replicas must agree on it at each index.
+// It is compared as JSON, which leaves out unexported fields.
 func stateOf(machine raft.FSM) any { return machine }
 
 // table is a sample key-value store.

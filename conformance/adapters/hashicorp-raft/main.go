@@ -6,6 +6,7 @@ import (
 	"flag"
 	"io"
 	"os"
+	"slices"
 	"time"
 
 	"github.com/hashicorp/raft"
@@ -15,19 +16,27 @@ var (
 	fastHeartbeats = flag.Bool("fast-heartbeats", false, "handle heartbeats outside the main loop, as NetworkTransport does")
 	verifyLeader   = flag.Bool("verify-leader", false, "confirm reads with VerifyLeader, after one Barrier in each term")
 	compacts       = flag.Bool("compact", false, "trim the log, so that lagging followers install snapshots")
+	operated       = flag.Bool("commands", false, "change members and transfer leadership")
 	showsLog       = flag.Bool("log", false, "print the library's log")
 )
 
 func main() {
 	flag.Parse()
-	Serve(Options{
+	options := Options{
 		Name:     "hashicorp-raft",
 		Profiles: []string{"whole-log"},
 		Complete: []string{"applied", "executed", "skipped", "returned"},
 		Caps:     Fields{"requests": true, "reads": true},
 		// TCP repeats nothing, but the calls on a pool of connections can overtake each other.
 		Hello: Fields{"links": Fields{"once": true}},
-	}, startServer)
+	}
+	if *operated {
+		options.Complete = append(options.Complete, "configure")
+		options.Hello["commands"] = commands
+		options.Hello["spares"] = 1
+		options.Hello["activation"] = "commit" // A state machine hears only of committed changes.
+	}
+	Serve(options, startServer)
 }
 
 func configFor(host *Host) *raft.Config {
@@ -37,6 +46,7 @@ func configFor(host *Host) *raft.Config {
 	if *showsLog {
 		config.LogOutput, config.LogLevel = os.Stderr, "info"
 	}
+	config.ShutdownOnRemove = false // A removed leader may be added again.
 	// With these sizes, short runs reach partial appends and snapshots.
 	config.MaxAppendEntries = 2
 	config.SnapshotThreshold = 6
@@ -58,9 +68,9 @@ func startServer(host *Host) Node {
 	config, disk, network := configFor(host), openStorage(host.Disk), newTransport(host)
 	hasState, err := raft.HasExistingState(disk, disk, disk)
 	panicOnError(err)
-	if !hasState {
+	if !hasState && slices.Contains(host.Members, host.ID) {
 		var members raft.Configuration
-		for _, id := range host.Nodes {
+		for _, id := range host.Members {
 			members.Servers = append(members.Servers, raft.Server{ID: raft.ServerID(id), Address: raft.ServerAddress(id)})
 		}
 		panicOnError(raft.BootstrapCluster(config, disk, disk, disk, network, members))
@@ -68,7 +78,7 @@ func startServer(host *Host) Node {
 	s := &server{report: host.Report, replica: newReplica(host)}
 	s.raft, err = raft.NewRaft(config, s.replica, disk, disk, disk, network)
 	panicOnError(err)
-	return Node{OnCall: network.answer, OnRequest: s.serve, OnDisplay: s.display}
+	return Node{OnCall: network.answer, OnRequest: s.serve, OnCommand: s.operate, OnDisplay: s.display}
 }
 
 func (s *server) serve(request Request) {

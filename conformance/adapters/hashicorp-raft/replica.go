@@ -3,6 +3,9 @@ package main
 import (
 	"bufio"
 	"io"
+	"reflect"
+	"slices"
+	"time"
 
 	"github.com/hashicorp/raft"
 )
@@ -27,6 +30,17 @@ func newReplica(host *Host) *replica {
 	return &replica{progress{Executed: map[string]int{}}, host.Report, newMachine()}
 }
 
+func (r *replica) state() any {
+	state := stateOf(r.machine)
+	if value := reflect.Indirect(reflect.ValueOf(state)); value.Kind() == reflect.Struct {
+		isExported := func(field reflect.StructField) bool { return field.IsExported() && !field.Anonymous }
+		if !slices.ContainsFunc(reflect.VisibleFields(value.Type()), isExported) && string(encodeJSON(state)) == "{}" {
+			panic("stateOf in machine.go returns a struct without exported fields. Return its content instead.")
+		}
+	}
+	return state
+}
+
 // Apply returns the index at which the request took effect.
 func (r *replica) Apply(entry *raft.Log) any {
 	request := Decode[requestTag](entry.Extensions)
@@ -39,7 +53,7 @@ func (r *replica) Apply(entry *raft.Log) any {
 		command := *entry
 		command.Extensions = nil
 		r.machine.Apply(&command)
-		report.Event("executed", Fields{"op": request.Op, "result": stateOf(r.machine)})
+		report.Event("executed", Fields{"op": request.Op, "result": r.state()})
 	}
 	report.Event("applied", Fields{"value": request.Value, "ops": []string{request.Op}})
 	return r.Executed[request.Op]
@@ -68,7 +82,7 @@ func (r *replica) Restore(source io.ReadCloser) error {
 
 func (r *replica) reportSnapshot(installed bool) {
 	if r.Index > 0 || installed {
-		r.report.Event("snapshot", Fields{"upto": r.Index, "value": stateOf(r.machine), "installed": installed})
+		r.report.Event("snapshot", Fields{"upto": r.Index, "value": r.state(), "installed": installed})
 	}
 }
 
@@ -78,6 +92,8 @@ type taggedImage struct {
 }
 
 func (i taggedImage) Persist(sink raft.SnapshotSink) error {
+	// Further commands are applied meanwhile, which exposes a snapshot that shares the live state.
+	time.Sleep(100 * time.Millisecond)
 	if _, err := sink.Write(i.firstLine); err != nil {
 		return err
 	}

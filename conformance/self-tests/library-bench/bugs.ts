@@ -6,6 +6,7 @@ import {
   decidesInheritedEntry,
   followsAcknowledgement,
   followsRestart,
+  leaderIsRemoved,
   syncsBeyondLog,
 } from './signatures.js';
 
@@ -106,6 +107,29 @@ export const BUGS: readonly Bug[] = [
     faulty: 'etcd-raft@3.6.0',
     fixed: 'etcd-raft@3.7.0',
     rules: ['read-is-fresh'],
+  },
+  {
+    title: 'a leader leaves a joint configuration several times',
+    source: 'its authors, [bd3c759](https://github.com/etcd-io/raft/commit/bd3c759)',
+    faulty: 'etcd-raft@3.4.3',
+    fixed: 'etcd-raft@3.6.0',
+    rules: ['one-change-at-a-time'],
+  },
+  {
+    title: 'a node campaigns with a change that it has not applied',
+    source: thread('etcd-io/etcd', 12134),
+    faulty: 'etcd-raft@3.4.3',
+    fixed: 'etcd-raft@3.6.0',
+    rules: ['configuration-is-current'],
+  },
+  {
+    title: 'a removed leader blocks the cluster, unless `StepDownOnRemoval` is set',
+    source: 'its authors, [72d62a1](https://github.com/etcd-io/raft/commit/72d62a1)',
+    faulty: 'etcd-raft@3.6.0',
+    fixed: 'etcd-raft@3.7.0',
+    rules: ['stuck'],
+    triggers: ['liveness check'],
+    signature: leaderIsRemoved,
   },
   {
     title: 'the term and vote are not saved',

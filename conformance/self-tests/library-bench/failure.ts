@@ -14,6 +14,7 @@ export interface LogEvent {
   readonly kind: string;
   readonly at: string;
   readonly upto?: number;
+  readonly members?: readonly string[];
   /** In a promise: the ballot and position of the node's last entry. */
   readonly last?: readonly [unknown, number];
 }

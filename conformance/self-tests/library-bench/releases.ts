@@ -20,17 +20,11 @@ const omnipaxos = (version: string, ...flags: string[]): Release => ({
   command: [join(ADAPTERS, 'omnipaxos-cluster/build', version), ...flags],
 });
 
-const etcdRaft = (version: string): Release => ({
+const etcdRaft = (version: string, ...flags: string[]): Release => ({
   folder: 'etcd-raft-cluster',
-  installer: goBuild(
-    '-overlay=host.json',
-    '-modfile',
-    `raft-${version}.mod`,
-    '-o',
-    `build/${version}`,
-  ),
+  installer: { ...goBuild(), command: ['sh', 'build.sh', version] },
   role: 'cluster',
-  command: [join(ADAPTERS, 'etcd-raft-cluster/build', version)],
+  command: [join(ADAPTERS, 'etcd-raft-cluster/build', version), '-commands', ...flags],
 });
 
 const hashicorpRaft = (...flags: string[]): Release => ({
@@ -69,9 +63,10 @@ export const RELEASES = {
   'omnipaxos@0.2.4+snapshots': omnipaxos('0.2.4', '--may-lag', '--snapshots'),
   'omnipaxos@0.2.4+stop-sign': omnipaxos('0.2.4', '--may-lag', '--stop-sign'),
   'omnipaxos@0.2.4+catch-up': omnipaxos('0.2.4'),
+  'etcd-raft@3.4.3': etcdRaft('3.4.3'),
   'etcd-raft@3.6.0': etcdRaft('3.6.0'),
-  'etcd-raft@3.7.0': { ...etcdRaft('3.7.0'), mustConform: true },
-  'hashicorp-raft@1.8.0': { ...hashicorpRaft(), mustConform: true },
+  'etcd-raft@3.7.0': { ...etcdRaft('3.7.0', '-advised'), mustConform: true },
+  'hashicorp-raft@1.8.0': { ...hashicorpRaft('-commands'), mustConform: true },
   'hashicorp-raft@1.8.0+fast-heartbeats': hashicorpRaft('-fast-heartbeats'),
   'hashicorp-raft@1.8.0+verify-leader': hashicorpRaft('-verify-leader'),
   'hashicorp-raft@1.8.0+compact': hashicorpRaft('-compact'),

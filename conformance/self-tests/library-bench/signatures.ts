@@ -10,6 +10,12 @@ const ownEvents = ({ events, node }: Failure, kind: string): LogEvent[] =>
 export const followsRestart = (failure: Failure): boolean =>
   ownEvents(failure, 'restart').length > 0;
 
+export function leaderIsRemoved({ events }: Failure): boolean {
+  const leader = events.filter(({ kind }) => kind === 'accept').at(-1)?.at ?? '';
+  const changes = events.filter(({ at, members }) => at === leader && members !== undefined);
+  return changes.at(-1)?.members!.includes(leader) === false;
+}
+
 interface OmnipaxosFields {
   readonly n: { readonly n: number; readonly pid: number };
   readonly sync_idx: number;

@@ -1,5 +1,5 @@
 //! A storage that outlives its node, for both versions of the `Storage` trait.
-use crate::{Command, History};
+use crate::{Command, Configuration, History};
 use omnipaxos::ballot_leader_election::Ballot;
 use omnipaxos::storage::{StopSign, Storage, StorageResult};
 use std::{cell::RefCell, rc::Rc};
@@ -13,6 +13,7 @@ type Appended = ();
 
 #[derive(Default)]
 pub struct State {
+    pub configuration: Option<Configuration>,
     pub log: Vec<Command>,
     /// Stays 0 before 0.2.3, where the library subtracts the trimmed entries itself.
     offset: Index,

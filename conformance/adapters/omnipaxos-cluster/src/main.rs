@@ -1,25 +1,29 @@
 //! A cluster adapter for the crate `omnipaxos`, 0.2.0 to 0.2.4. Options:
 //!   --snapshots  take a snapshot after every four decided entries
-//!   --stop-sign  propose a stop-sign after four decided entries. No next configuration starts
+//!   --stop-sign  add and remove members, through stop-signs
 //!   --may-lag    do not check that followers catch up, which a known bug prevents
 //!
 //! `reconnected` is never called, because the driver protocol has no connections.
 mod disk;
 #[path = "../../../starters/cluster/rust/examples/paxos_node/host.rs"]
 mod host;
+mod members;
 mod wire;
 
 use disk::{Disk, Index};
 use host::{Host, Request};
+use members::{Configuration, Server};
 use omnipaxos::ballot_leader_election::Ballot;
 use omnipaxos::messages::{sequence_paxos::PaxosMsg, Message};
 use omnipaxos::storage::{Entry, Snapshot};
-use omnipaxos::{util::LogEntry, ClusterConfig, OmniPaxos, ServerConfig};
+use omnipaxos::{util::LogEntry, OmniPaxos, ServerConfig};
 use serde::{Deserialize, Serialize};
 use serde_json::{json, Value};
-use std::collections::HashMap;
+use std::collections::{BTreeSet, HashMap};
 
 const TICK_MS: u64 = 100;
+/// Each configuration counts its ballots anew, but reported ones must keep increasing.
+const ROUNDS_PER_CONFIGURATION: u32 = 1_000_000;
 
 fn name(id: u64) -> String {
     format!("n{id}")
@@ -60,21 +64,19 @@ fn pair(ballot: Ballot) -> Value {
     if ballot.pid == 0 {
         json!(0)
     } else {
-        json!([ballot.n, name(ballot.pid)])
+        json!([
+            (ballot.config_id - 1) * ROUNDS_PER_CONFIGURATION + ballot.n,
+            name(ballot.pid)
+        ])
     }
-}
-
-fn report_promise(host: &mut Host, ballot: Ballot, round: Ballot, length: Index) {
-    let last = json!([pair(round), length]);
-    let fields = json!({"ballot": pair(ballot), "to": name(ballot.pid), "last": last});
-    host.report().event("promise", fields);
 }
 
 struct Node {
     id: u64,
-    cluster: ClusterConfig,
+    configuration: Configuration,
     paxos: OmniPaxos<Command, Disk>,
     disk: Disk,
+    electors: BTreeSet<String>,
     // What has been reported so far.
     own_ballot: Option<Ballot>,
     proposed: Option<Index>,
@@ -85,12 +87,21 @@ struct Node {
 
 impl host::Node for Node {
     fn on_request(&mut self, host: &mut Host, request: Request) {
-        self.propose(&request.value);
+        // A stopped configuration refuses proposals, which to a client is a lost request.
+        let _ = self
+            .paxos
+            .append(Command::deserialize(request.value).unwrap());
         self.flush(host);
     }
 
-    fn on_message(&mut self, host: &mut Host, _from: &str, body: Value) {
-        self.paxos.handle_incoming(wire::decode(&body));
+    fn on_message(&mut self, host: &mut Host, from: &str, body: Value) {
+        let message = wire::decode(&body);
+        if let Message::SequencePaxos(message) = &message {
+            if matches!(&message.msg, PaxosMsg::Promise(m) if Some(m.n) == self.own_ballot) {
+                self.electors.insert(from.into());
+            }
+        }
+        self.paxos.handle_incoming(message);
         self.report_snapshot(true, host);
         self.flush(host);
     }
@@ -112,12 +123,7 @@ impl host::Node for Node {
 }
 
 impl Node {
-    fn start(id: u64, nodes: Vec<u64>, disk: Disk) -> Self {
-        let cluster = ClusterConfig {
-            configuration_id: 1,
-            nodes,
-            flexible_quorum: None,
-        };
+    fn start(id: u64, configuration: Configuration, disk: Disk) -> Self {
         let server = ServerConfig {
             pid: id,
             election_tick_timeout: 1,
@@ -125,15 +131,16 @@ impl Node {
             buffer_size: 16,
             ..Default::default()
         };
-        let paxos = cluster
-            .clone()
+        let paxos = configuration
+            .cluster()
             .build_for_server(server, disk.clone())
             .unwrap();
         Node {
             id,
-            cluster,
+            configuration,
             paxos,
             disk,
+            electors: BTreeSet::new(),
             own_ballot: None,
             proposed: None,
             decided: 0,
@@ -152,17 +159,17 @@ impl Node {
         }
     }
 
-    fn propose(&mut self, value: &Value) {
-        // A stopped configuration refuses proposals, which to a client is a lost request.
-        let _ = if option("--stop-sign") && self.decided >= 4 {
-            let next = ClusterConfig {
-                configuration_id: 2,
-                ..self.cluster.clone()
-            };
-            self.paxos.reconfigure(next, None)
-        } else {
-            self.paxos.append(Command::deserialize(value).unwrap())
-        };
+    fn position(&self, index: Index) -> Index {
+        self.configuration.offset + index
+    }
+
+    fn report_promise(&self, host: &mut Host, ballot: Ballot, round: Ballot, length: Index) {
+        let mut fields = json!({"ballot": pair(ballot), "to": name(ballot.pid)});
+        // A new instance knows nothing of the entries of earlier ones.
+        if round.pid != 0 || self.configuration.offset == 0 {
+            fields["last"] = json!([pair(round), self.position(length)]);
+        }
+        host.report().event("promise", fields);
     }
 
     fn send(&mut self, host: &mut Host) {
@@ -174,18 +181,22 @@ impl Node {
         messages.retain(|message| message.get_receiver() != 0); // 0.2.0 writes to "no leader".
         for message in messages {
             let to = name(message.get_receiver());
-            host.send(&to, wire::encode(&message));
+            host.send(&to, self.configuration.label(wire::encode(&message)));
             let Message::SequencePaxos(message) = message else {
                 continue;
             };
             match message.msg {
                 PaxosMsg::Prepare(m) if self.own_ballot != Some(m.n) && m.n.pid == self.id => {
                     (self.own_ballot, self.proposed) = (Some(m.n), None);
-                    report_promise(host, m.n, m.n_accepted, m.accepted_idx)
+                    self.electors = BTreeSet::from([host.id.clone()]);
+                    self.report_promise(host, m.n, m.n_accepted, m.accepted_idx)
                 }
-                PaxosMsg::Promise(m) => report_promise(host, m.n, m.n_accepted, m.accepted_idx),
+                PaxosMsg::Promise(m) => {
+                    self.report_promise(host, m.n, m.n_accepted, m.accepted_idx)
+                }
                 PaxosMsg::Accepted(m) => {
-                    let fields = json!({"ballot": pair(m.n), "upto": m.accepted_idx});
+                    let fields =
+                        json!({"ballot": pair(m.n), "upto": self.position(m.accepted_idx)});
                     host.report().event("accepted", fields);
                 }
                 _ => {}
@@ -198,25 +209,38 @@ impl Node {
         let leads = self.own_ballot.is_some()
             && state.promise == self.own_ballot
             && state.round == self.own_ballot;
-        if leads && self.proposed.replace(length) != Some(length) {
-            let ballot = pair(state.round.unwrap());
-            for kind in ["accept", "accepted"] {
-                host.report()
-                    .event(kind, json!({"ballot": ballot, "upto": length}));
+        if leads && self.proposed != Some(length) {
+            let upto = self.position(length);
+            let fields = json!({"ballot": pair(state.round.unwrap()), "upto": upto});
+            let mut accept = fields.clone();
+            // Only the promises that it has received show whether a leader inherits a stop-sign.
+            if self.proposed.is_none() && option("--stop-sign") {
+                accept["quorum"] = json!(self.electors);
             }
+            host.report().event("accept", accept);
+            if let Some(stop_sign) = &state.stop_sign {
+                let members = members::names(&stop_sign.next_config.nodes);
+                host.report().event(
+                    "configure",
+                    json!({"pending": true, "members": members, "from": upto}),
+                );
+            }
+            host.report().event("accepted", fields);
+            self.proposed = Some(length);
         }
         if self.decided != self.paxos.get_decided_idx() {
             self.decided = self.paxos.get_decided_idx();
             host.report()
-                .event("decided", json!({"upto": self.decided}));
+                .event("decided", json!({"upto": self.position(self.decided)}));
         }
         while self.applied < self.decided {
             let Some(LogEntry::Decided(command)) = self.paxos.read(self.applied) else {
                 break;
             };
             self.applied += 1;
+            let slot = self.position(self.applied);
             host.report()
-                .event("applied", json!({"slot": self.applied, "value": command}));
+                .event("applied", json!({"slot": slot, "value": command}));
         }
     }
 
@@ -229,30 +253,34 @@ impl Node {
         let Some(LogEntry::Snapshotted(entry)) = self.paxos.read(0) else {
             panic!("the snapshot is unreadable")
         };
-        let fields =
-            json!({"upto": self.compacted, "value": entry.snapshot, "installed": installed});
+        let upto = self.position(self.compacted);
+        let fields = json!({"upto": upto, "value": entry.snapshot, "installed": installed});
         host.report().event("snapshot", fields);
     }
 }
 
 fn main() -> std::io::Result<()> {
-    let options = json!({
+    let mut options = json!({
         "name": "omnipaxos", "profiles": ["whole-log"], "stamp": "history",
         "ballots": {"kind": "pair"}, "links": {"fifo": true, "once": true},
         "complete": ["promise", "accept", "accepted", "decided", "snapshot"],
         "caps": {"catchUp": !option("--may-lag")},
     });
+    if option("--stop-sign") {
+        options["activation"] = json!("stop-sign");
+        options["commands"] = json!(["add", "remove"]);
+        options["spares"] = json!(1);
+        options["complete"]
+            .as_array_mut()
+            .unwrap()
+            .push(json!("configure"));
+    }
     // The library's storage interface has no sync, so every write is durable.
     let mut disks = HashMap::new();
     host::serve(options, |host| {
-        let id = number(&host.id);
         if host.incarnation == 0 {
-            disks.insert(id, Disk::default());
+            disks.insert(host.id.clone(), Disk::default());
         }
-        let members = host.nodes.iter().map(|name| number(name)).collect();
-        let mut node = Node::start(id, members, disks[&id].clone());
-        host.set_timer("tick", TICK_MS);
-        node.flush(host);
-        node
+        Server::start(disks[&host.id].clone(), host)
     })
 }
