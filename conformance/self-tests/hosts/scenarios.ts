@@ -49,7 +49,7 @@ async function crashWithinStep(probe: Probe): Promise<void> {
   ].entries()) {
     await probe.newRun(1, [n1]);
     await n1.run(write('a', 0), SYNC);
-    deepEqual(await n1.run(...first, ...second, ...(third as Step[])), [1, 2, 3]);
+    deepEqual(await n1.run(...first, ...second, ...third), [1, 2, 3]);
     deepEqual((JSON.parse(probe.lastLine) as { syncs: unknown }).syncs, [
       { out: 1, events: 0, keys: ['a'] },
       { out: 1, events: 0, keys: ['a', 'b'] },

@@ -44,12 +44,15 @@ export class ReplicaJumps {
   record(event: TraceEvent): void {
     switch (event.kind) {
       case 'applied':
-        return this.handle(event.at, Number(event.slot), !this.isNoop(event.value));
+        this.handle(event.at, Number(event.slot), !this.isNoop(event.value));
+        break;
       case 'executed':
       case 'skipped':
-        return this.handle(event.at, Number(event.slot), event.kind === 'executed');
+        this.handle(event.at, Number(event.slot), event.kind === 'executed');
+        break;
       case 'snapshot':
-        return this.load(event.at, Number(event.upto), event.installed === true);
+        this.load(event.at, Number(event.upto), event.installed === true);
+        break;
       case 'restart':
         if (this.replicas.has(event.at)) this.replicas.get(event.at)!.current = -1;
         break;

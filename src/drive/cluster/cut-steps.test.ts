@@ -196,7 +196,7 @@ describe('a replayed step that reports votes before their sync', () => {
         ...module,
         capabilities: { ...module.capabilities, state: false, syncs: true },
         createNode: () => ({
-          propose: () => ({ events, syncs: [{ out: 0, events: events.length }] }) as Effects,
+          propose: () => ({ events, syncs: [{ out: 0, events: events.length }] }),
           deliver: () => ({}),
           crashBeforeSync: (sync) => void crashes.push(sync),
         }),

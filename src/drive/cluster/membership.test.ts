@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import type { TraceEvent } from '../../trace/wire/wire.js';
+import { driveProfileOf } from '../adapter/profiles.js';
 import { Membership } from './membership.js';
 import type { TraceRecorder } from './trace-recorder.js';
 
@@ -8,7 +9,11 @@ const FIRST = ['n1', 'n2', 'n3'];
 function after(activation: string, ...events: object[]): Membership {
   const header = { profile: 'whole-log', activation } as TraceRecorder['header'];
   return new Membership(
-    { header, events: events.map((event) => ({ at: 'n1', ...event }) as TraceEvent) },
+    {
+      header,
+      profile: driveProfileOf({ profiles: ['whole-log'] }),
+      events: events.map((event) => ({ at: 'n1', ...event }) as TraceEvent),
+    },
     FIRST,
   );
 }

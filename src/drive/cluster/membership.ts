@@ -40,7 +40,7 @@ export class Membership {
   private settledCount = 0;
 
   constructor(
-    private readonly recorder: Pick<TraceRecorder, 'events' | 'header'>,
+    private readonly recorder: Pick<TraceRecorder, 'events' | 'header' | 'profile'>,
     members: readonly string[],
     quorums?: QuorumRule,
   ) {
@@ -71,7 +71,7 @@ export class Membership {
     const { candidates, settled } = this;
     // A whole-log node that has caught up holds every change, and need not report it.
     const isKnown =
-      this.recorder.header.profile === 'whole-log' ||
+      this.recorder.profile.adoptsWholeLog ||
       settled.members.every((node) => this.viewOf(node).rank >= settled.rank);
     return (
       isKnown &&
@@ -101,7 +101,7 @@ export class Membership {
   private observe(event: TraceEvent): void {
     const view = this.viewOf(event.at);
     const { kind } = event;
-    if (kind === 'configure') return this.configure(event, view);
+    if (kind === 'configure') this.configure(event, view);
     const {
       ballot,
       slot,
@@ -127,14 +127,14 @@ export class Membership {
     view: NodeView,
   ): void {
     if (members === undefined || pending === true) return;
-    const { profile, activation = 'append' } = this.recorder.header;
-    const isWholeLog = profile === 'whole-log';
+    const { activation = 'append' } = this.recorder.header;
+    const isWholeLog = this.recorder.profile.adoptsWholeLog;
     const position = Number(from ?? view.position);
     view.rank = isWholeLog ? position : Number(epoch);
     const configuration = { members, outgoing, quorums, position, rank: view.rank };
     if (view.rank < this.settled.rank) return;
-    if (!isWholeLog || activation !== 'append' || position === 0) return this.settle(configuration);
-    if (view.rank > this.settled.rank) this.open.push((view.change = configuration));
+    if (!isWholeLog || activation !== 'append' || position === 0) this.settle(configuration);
+    else if (view.rank > this.settled.rank) this.open.push((view.change = configuration));
   }
 
   private settle(configuration: Configuration): void {

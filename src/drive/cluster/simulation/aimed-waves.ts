@@ -101,7 +101,10 @@ export class AimedWaves extends Waves {
   }
 
   protected override async arriveInWave(message: InFlightMessage): Promise<void> {
-    if (this.isBlocked(message)) return this.network.hold(message);
+    if (this.isBlocked(message)) {
+      this.network.hold(message);
+      return;
+    }
     const key = `${message.from} ${message.to} ${this.cachedShapeOf(message)}`;
     const rate = this.aim.stragglerRate * noteRarity(this.messageCountsOnLinks, key);
     const isFifo = this.network.cluster.links.fifo === true;

@@ -248,7 +248,7 @@ export function checkStopSign(
       because: [stopSign.line],
       // The leader may have adopted another log of the same length, even if that doubt has lapsed.
       explainedBy:
-        checkerState.doubts.hasArisen && stopSign.line < ballotState.firstAcceptLine
+        checkerState.doubts.hasArisen && stopSign.line < ballotState.firstAcceptLine!
           ? [omittedField('accept', 'last')]
           : [],
     }),
