@@ -97,13 +97,15 @@ export function resolveFinding(
   spots: BlindSpots,
 ): Resolution | undefined {
   if (!spots.mayLackEvents || alternatives[0] === undefined) return undefined;
-  const resolve = (): Resolution | undefined =>
-    resolveFirst(alternatives, (each) => resolveByMidRunStart(each, spots)) ??
-    resolveFirst(alternatives, (each) => placeInBlindSpots(each, spots, false)) ??
-    resolveFirst(alternatives, (each) => placeInBlindSpots(each, spots, true));
-  const resolution = resolve() ?? resolveByUnseenCut(alternatives, spots);
+  const resolve = (view: BlindSpots): Resolution | undefined =>
+    resolveFirst(alternatives, (each) => resolveByMidRunStart(each, view)) ??
+    resolveFirst(alternatives, (each) => placeInBlindSpots(each, view, false)) ??
+    resolveFirst(alternatives, (each) => placeInBlindSpots(each, view, true));
+  let resolution = resolve(spots);
+  if (spots.start.ofTrace.reason === 'assumed')
+    resolution ??= resolveByUnseenCut(alternatives, spots.ifCut);
   if (resolution === undefined)
-    spots.testRunStartAssumption(alternatives[0].before.event.at, () => resolve() !== undefined);
+    spots.testRunStartAssumption(alternatives[0].before.event.at, resolve);
   return resolution;
 }
 
@@ -134,11 +136,8 @@ function resolveByUnseenCut(
   const { start } = spots;
   // Nothing shows that a logged election is the first, and a missing prepare harms nobody.
   const needsPrepare = alternatives.every(({ kind }) => kind === 'prepare');
-  if (needsPrepare && spots.since === undefined && start.mayBeWindow)
-    return spots.withOpenStarts(() =>
-      resolveFirst(alternatives, (each) => placeInBlindSpots(each, spots, true)),
-    );
-  if (spots.startsLate || !start.mayBeWindow) return undefined;
+  if (needsPrepare && spots.since === undefined)
+    return resolveFirst(alternatives, (each) => placeInBlindSpots(each, spots, true));
   const seemsCut = spots.since !== undefined || start.lacksElection;
   const freshStarts = [...spots.survey.nodes.values()].filter((node) => node.start.isFresh);
   const precedesElection = ({ ballot }: MissingEvents): boolean =>
@@ -153,7 +152,7 @@ function resolveByUnseenCut(
     if (!PHASE_1_KINDS.has(kind))
       return start.showsFirstElection
         ? precedesElection(missingEvents) ||
-            isLower(ballot, spots.openStartOf(node)?.firstBallot, spots)
+            isLower(ballot, spots.startOf(node).firstEvents?.firstBallot, spots)
         : slot <= HIGHEST_INITIAL_NUMBER;
     return (
       !startsInLowerBallot(missingEvents, node, spots) &&
@@ -167,7 +166,7 @@ function resolveByUnseenCut(
     const allowsResends = !start.showsFirstElection || precedesElection(missingEvents);
     return placeInBlindSpots({ ...missingEvents, candidates }, spots, allowsResends);
   };
-  return spots.withOpenStarts(() => resolveFirst(alternatives, resolve));
+  return resolveFirst(alternatives, resolve);
 }
 
 function resolveByMidRunStart(
@@ -188,13 +187,13 @@ function resolveByMidRunStart(
 
   // In a trace without a later slot, clock skew explains an early vote better than a resend does.
   const allowsResends =
-    spots.startsLate &&
+    spots.start.ofTrace.kind === 'cut' &&
     (PHASE_1_KINDS.has(kind) ||
       (spots.start.continuesAfter(slot) && !startsBeforePhase2(missingEvents, spots)));
   const nodes = missingEvents.candidates
     .filter(
       (candidate) =>
-        spots.excusesStartOf(candidate.node) &&
+        spots.startOf(candidate.node).kind === 'cut' &&
         fitsBeforeStart(missingEvents, candidate, spots, allowsResends) &&
         !startsInLowerBallot(missingEvents, candidate.node, spots),
     )
@@ -319,10 +318,9 @@ function fitsBeforeStart(
 ): boolean {
   const { kind, after, slot, ballot } = missingEvents;
   const { node, isLoggedLater = false } = candidate;
-  const isOpen = spots.startsLate || spots.openStartOf(node) !== undefined;
   const hasSlots = spots.unit === 'slot';
   const { hadNeverVoted = false, opening } = spots.survey.nodes.get(node)?.start ?? {};
-  if (!candidate.fitsBeforeStart || !isOpen) return false;
+  if (!candidate.fitsBeforeStart || spots.startOf(node).kind === 'whole') return false;
   if (kind === 'accepted' && hasSlots && hadNeverVoted && !spots.start.mayFollowTrim) return false;
   const earlyBallot = startsInLowerBallot(missingEvents, node, spots) ? undefined : ballot;
   const isInProgress =
@@ -412,15 +410,20 @@ function wasRunningAtStart(
 ): boolean {
   if (!PHASE_1_KINDS.has(kind) || ballot === undefined) return false;
   // Delayed messages of lower ballots may come first, so only the node's own role tells.
-  if (spots.startsLate && after === undefined && spots.header.complete.includes('prepare'))
+  if (
+    spots.start.ofTrace.kind === 'cut' &&
+    after === undefined &&
+    spots.header.complete.includes('prepare')
+  )
     return (
       kind === 'promise' ||
       !isLower(spots.survey.nodes.get(node)?.start.firstLedBallot, ballot, spots)
     );
-  const start = spots.openStartOf(node);
+  const start = spots.startOf(node).firstEvents;
   if (start === undefined) return isAtMost(ballot, spots.latestBallot, spots);
   // If a log file mentions no slot, there is no evidence that it starts in mid-run.
-  if (spots.unit === 'slot' && !spots.startsLate && start.firstSlot === undefined) return false;
+  if (spots.unit === 'slot' && spots.start.ofTrace.kind !== 'cut' && start.firstSlot === undefined)
+    return false;
   const startBallot = kind === 'promise' ? start.firstAcceptorBallot : start.firstBallot;
   if (startBallot === undefined) return spots.unit === 'slot';
   return !isLower(startBallot, ballot, spots);

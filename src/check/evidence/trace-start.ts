@@ -9,16 +9,55 @@ import type { Survey } from './survey.js';
 /** The unit in which a protocol family measures progress. A single-decree run has none. */
 export type ProgressUnit = 'slot' | 'ballot' | 'none';
 
+/**
+ * Where a trace, or one node's part of it, begins. Nothing precedes a `whole` start. What precedes a
+ * `cut` is excused up to a boundary. What may precede an `unknown` one prevents both blame and a pass.
+ */
+export interface Start {
+  readonly kind: 'whole' | 'cut' | 'unknown';
+  /** A trace that is only `assumed` to be whole goes on long enough to be a window of a run. */
+  readonly reason:
+    'declared' | 'one-slot' | 'assumed' | 'late-trace' | 'late-file' | 'no-election' | 'supposed';
+  /** The first events of a node that has any, unless its start is whole. */
+  readonly firstEvents?: LogStart | undefined;
+}
+
+/** Classifies the starts by the events that the survey has seen. Make a new one when it sees more. */
 export class TraceStart {
-  /** Every finding asks several times whether the trace is late. */
-  private cached = { eventCount: -1, isLate: false };
+  readonly ofTrace: Start;
 
   constructor(
     private readonly header: TraceHeader,
     private readonly survey: Survey,
     private readonly unit: ProgressUnit,
     private readonly isTotalOrder: boolean,
-  ) {}
+    private readonly since: number | undefined,
+    supposesCut: boolean,
+  ) {
+    if (since === 0) this.ofTrace = { kind: 'whole', reason: 'declared' };
+    else if (this.showsLateStart())
+      this.ofTrace = { kind: unit === 'slot' ? 'cut' : 'unknown', reason: 'late-trace' };
+    else if (supposesCut) this.ofTrace = { kind: 'unknown', reason: 'supposed' };
+    else this.ofTrace = { kind: 'whole', reason: this.goesOn ? 'assumed' : 'one-slot' };
+  }
+
+  /** The first row that applies decides. `isCounted` says that the node's file has an event count. */
+  ofNode(firstEvents: LogStart | undefined, isCounted: boolean): Start {
+    const { ofTrace } = this;
+    if (ofTrace.kind === 'cut') return { ...ofTrace, firstEvents };
+    if (firstEvents === undefined || (ofTrace.kind === 'whole' && this.since !== undefined))
+      return { ...ofTrace, kind: 'whole' };
+    const isBeyondFirst = this.isBeyondFirstSlot(firstEvents);
+    if (isBeyondFirst && (!isCounted || ofTrace.reason === 'late-trace'))
+      return { kind: 'cut', reason: 'late-file', firstEvents };
+    if (ofTrace.kind === 'unknown') return { ...ofTrace, firstEvents };
+    // Beside a file that begins with the run, a counted one may be that of a partitioned node.
+    if (isBeyondFirst && firstEvents.hasStartingPoint)
+      return { kind: 'unknown', reason: 'late-file', firstEvents };
+    if (ofTrace.reason === 'assumed' && this.missesElection(firstEvents))
+      return { kind: 'unknown', reason: 'no-election', firstEvents };
+    return ofTrace;
+  }
 
   /** The starts of the nodes' traces, or the one start that they share in total order. */
   get logStarts(): LogStart[] {
@@ -27,13 +66,6 @@ export class TraceStart {
   }
 
   /** True if the whole trace starts in mid-run, which no trace of a whole run seems to do. */
-  get isLate(): boolean {
-    const { eventCount } = this.survey;
-    if (this.cached.eventCount !== eventCount)
-      this.cached = { eventCount, isLate: this.showsLateStart() };
-    return this.cached.isLate;
-  }
-
   private showsLateStart(): boolean {
     const { since } = this.header;
     // A whole run may declare `since: 1`, so then only a missing election shows a cut.
@@ -41,7 +73,7 @@ export class TraceStart {
     const starts = this.logStarts.filter(({ hasStartingPoint }) => hasStartingPoint);
     if (!this.lacksElection && starts.some(({ opening }) => opening.proposesFirstSlot))
       return false;
-    if (starts.length > 0 && starts.every((start) => this.beginsLate(start))) return true;
+    if (starts.length > 0 && starts.every((start) => this.isBeyondFirstSlot(start))) return true;
     // A replay or a delayed message may name the first slot at any time.
     const firstProposedSlots = starts.flatMap(({ firstProposedSlot }) => firstProposedSlot ?? []);
     return (
@@ -53,7 +85,7 @@ export class TraceStart {
   }
 
   /** Returns true if the events begin beyond the first slot or ballot of a run. */
-  beginsLate(start: LogStart): boolean {
+  private isBeyondFirstSlot(start: LogStart): boolean {
     if (this.joinsLoggedRun(start)) return false;
     const { firstSlot = Infinity, firstBallot, isFresh } = start;
     const { lowestBallot, isInitialBallot, compareBallots } = this.survey;
@@ -71,9 +103,9 @@ export class TraceStart {
   }
 
   /** Returns true if the events begin in the first slot, but not as those of a run do. */
-  isUnclear(start: LogStart): boolean {
+  private missesElection(start: LogStart): boolean {
     const { opening, isFresh, initialKind } = start;
-    if (!this.mayBeWindow || this.joinsLoggedRun(start)) return false;
+    if (this.joinsLoggedRun(start)) return false;
     if (this.lacksPartOfElection(start)) return true;
     const joinsElection = this.isTotalOrder || isFresh || initialKind !== undefined;
     if (this.showsFirstElection)
@@ -107,7 +139,7 @@ export class TraceStart {
   }
 
   /** False for a trace that stays in its first slot, unless it begins among later elections. */
-  get mayBeWindow(): boolean {
+  private get goesOn(): boolean {
     if (this.continuesAfter(HIGHEST_INITIAL_NUMBER)) return true;
     const { lowestBallot, isInitialBallot } = this.survey;
     if (this.unit !== 'slot' || lowestBallot === undefined) return false;

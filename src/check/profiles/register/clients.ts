@@ -82,7 +82,7 @@ function explainViolation(
   limits: Limits | undefined,
 ): { finding: Finding; resolution: Resolution | undefined } {
   const clients = clientsOf(trace, blindSpots);
-  const startsLate = clients.some((node) => blindSpots.openStartOf(node) !== undefined);
+  const startsLate = clients.some((node) => blindSpots.startOf(node).firstEvents !== undefined);
   const remaining = startsLate ? violationDespiteEarlierWrites(trace, limits) : violation;
   const { line, because } = remaining ?? violation;
   const response = trace.events.find((tracedEvent) => tracedEvent.line === line)!;

@@ -173,7 +173,7 @@ export class Boundary {
     if (adoptedEnd !== undefined && showsElection)
       return adoptedEnd.length > this.lastEntry && this.mayLackProposals(adoptedEnd.ballot);
     // A member that joins a fresh instance reports no log, but its entries all have logged proposals.
-    const isLoggedFromStart = this.lastEntry === 0 && !this.blindSpots.startsLate;
+    const isLoggedFromStart = this.lastEntry === 0 && this.blindSpots.start.ofTrace.kind !== 'cut';
     if (showsElection && isLoggedFromStart && membership.activation === 'stop-sign') return false;
     return (
       this.logOf(event.at).length <= this.lastEntryAt(event.at) &&
@@ -186,13 +186,17 @@ export class Boundary {
     const { ballots } = this.checkerState;
     if (ballots.stateOf(ballot).firstAcceptLine !== undefined) return false;
     if (this.blindSpots.isTotalOrder) return ballot < this.firstWholeBallot;
-    return this.earlyLeadersOf(ballot).some((id) => this.blindSpots.openStartOf(id) !== undefined);
+    return this.earlyLeadersOf(ballot).some(
+      (id) => this.blindSpots.startOf(id).firstEvents !== undefined,
+    );
   }
 
   /** Per-node traces may start at different times. */
   private startsSeparately(node: string): boolean {
     const { blindSpots, isDeclared } = this;
-    return !isDeclared && !blindSpots.isTotalOrder && blindSpots.openStartOf(node) !== undefined;
+    return (
+      !isDeclared && !blindSpots.isTotalOrder && blindSpots.startOf(node).firstEvents !== undefined
+    );
   }
 
   private logOf(node: string): SharedLog {

@@ -55,15 +55,15 @@ export class Doubts {
   aboutLogs(node = ''): BlindSpot[] {
     if (this.state.blindSpots.isLossy) return [{ kind: 'lossy' }];
     return [
-      ...(this.boundary.isPassed ? [] : this.lateStarts),
+      ...(this.boundary.isPassed ? [] : this.aboutStarts()),
       ...this.pending.values(),
       ...(this.pendingAtLearners.get(node) ?? []),
     ];
   }
 
   /** Returns the blind spots before a line that may hide a membership change. They never lapse. */
-  aboutMembers(line: number): BlindSpot[] {
-    const { blindSpots, membership } = this.state;
+  aboutMembers(line: number, blindSpots = this.state.blindSpots): BlindSpot[] {
+    const { membership } = this.state;
     if (!membership.mayChange || !blindSpots.mayLackEvents) return [];
     // Only a leader makes changes, so a silent node matters only if it may have led.
     const hasUnseenLeader = this.unproposedVoteLine < line;
@@ -80,7 +80,10 @@ export class Doubts {
           return (this.firstGapLines.get(spot.node) ?? Infinity) < line;
         case 'open-start':
           // Where changes may be unlogged anyway, a start that declares its log hides nothing more.
-          return this.startsLate(spot.node) || this.state.symbols.isComplete('configure');
+          return (
+            !this.state.nodes.get(spot.node)?.initialLog.length ||
+            this.state.symbols.isComplete('configure')
+          );
         default:
           return spot.kind === 'lossy';
       }
@@ -90,16 +93,16 @@ export class Doubts {
     return [...membership.unconfiguredLeaders].map((node) => blindSpots.describeOpenStart(node));
   }
 
-  /** The open starts of the nodes that do not declare their initial logs. */
-  get lateStarts(): BlindSpot[] {
-    return this.state.symbols.acceptors
-      .filter((node) => this.startsLate(node))
-      .map((node) => this.state.blindSpots.describeOpenStart(node));
+  /** Lists the nodes that may have had entries before their files, and do not declare them. */
+  withUnknownLog(spots = this.state.blindSpots): string[] {
+    const { nodes, symbols } = this.state;
+    return symbols.acceptors.filter(
+      (id) => !nodes.get(id)?.initialLog.length && spots.startOf(id).firstEvents,
+    );
   }
 
-  startsLate(node: string): boolean {
-    const isDeclared = (this.state.nodes.get(node)?.initialLog.length ?? 0) > 0;
-    return !isDeclared && this.state.blindSpots.openStartOf(node) !== undefined;
+  aboutStarts(spots = this.state.blindSpots): BlindSpot[] {
+    return this.withUnknownLog(spots).map((node) => spots.describeOpenStart(node));
   }
 
   private endsBefore(node: string, line: number): boolean {

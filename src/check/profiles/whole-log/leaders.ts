@@ -95,7 +95,11 @@ function checkFirstAccept(
 ): void {
   const { ballots, blindSpots, doubts, symbols } = checkerState;
   const { ballot } = ballotState;
-  if (node.log.length === 0 && !doubts.wereLogsDetermined && doubts.startsLate(event.at)) {
+  if (
+    node.log.length === 0 &&
+    !doubts.wereLogsDetermined &&
+    doubts.withUnknownLog().includes(event.at)
+  ) {
     node.log = logPrefix(bestKnownLog(checkerState, ballotState), Number(event.upto));
     // With other stamps, a leader may adopt a reported log, so its own does not matter.
     if (

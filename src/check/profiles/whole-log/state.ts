@@ -44,7 +44,7 @@ export class WholeLogCheckerState extends RunState {
 
   /** Returns true for an entry up to the boundary of a trace that starts in mid-run. */
   isEarlyEntry(entry: number): boolean {
-    return entry <= this.boundary.lastEntry && this.doubts.lateStarts.length > 0;
+    return entry <= this.boundary.lastEntry && this.doubts.aboutStarts().length > 0;
   }
 
   /**

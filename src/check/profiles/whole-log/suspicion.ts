@@ -73,7 +73,7 @@ export function suspicionOf(
     earlyHolders: symbols.acceptors.filter((node) => entry <= boundary.lastEntryAt(node)),
     mayHaveHeld: boundary.mayHaveHeld(event.at, entry),
     doubtsAboutLogs: doubts.aboutLogs(event.at),
-    assumesRunStart: !doubts.wereLogsDetermined && doubts.lateStarts.length === 0,
+    assumesRunStart: !doubts.wereLogsDetermined && doubts.aboutStarts().length === 0,
     lacksChosenEntries: !isLogPrefixOf(...toComparableLogs(chosen.log, ownLog)),
     omissions,
   };

@@ -150,15 +150,16 @@ export class CommandFindings {
 /** Only the end of a trace settles whether a replica may have run before its first line. */
 function resolveByOpenStart(at: string | undefined, spots: BlindSpots): Resolution | undefined {
   if (at === undefined) return undefined;
-  const isOpen = (): boolean => spots.since === undefined && spots.openStartOf(at) !== undefined;
+  const isOpen = (view: BlindSpots): boolean =>
+    view.since === undefined && view.startOf(at).kind !== 'whole';
   // A new leader may propose the first slots again, so another node's late start may be this one's too.
   const mayShareStart =
     spots.since === undefined && spots.latestSlot >= 0 && !spots.start.showsFirstElection;
-  if (isOpen() || mayShareStart)
+  if (isOpen(spots) || mayShareStart)
     return {
       needs: ['executed', 'skipped'],
       blindSpots: [spots.describeOpenStart(at)],
-      ...(spots.startsLate && { excuse: 'early-slot' }),
+      ...(spots.start.ofTrace.kind === 'cut' && { excuse: 'early-slot' }),
     };
   spots.testRunStartAssumption(at, isOpen);
   return undefined;

@@ -91,7 +91,7 @@ export class CommandMonitor {
 
   /** Returns true if the node ran before its first line. A declared `since` leaves out those slots. */
   private readonly startsMidRun = (at: string): boolean =>
-    this.blindSpots?.excusesStartOf(at) === true && this.log.firstSlot <= 1;
+    this.blindSpots?.startOf(at).kind === 'cut' && this.log.firstSlot <= 1;
 
   constructor(
     context: CheckerContext<StreamingSymbols>,

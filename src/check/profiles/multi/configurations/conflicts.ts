@@ -37,9 +37,10 @@ export function resolveLateAdoption(
   spots: BlindSpots,
 ): Resolution | undefined {
   if (lateFrom === undefined) return undefined;
-  const isExplained = (): boolean =>
-    spots.openStartOf(at) !== undefined && spots.mayHaveBeenInProgress(lateFrom, at);
-  if (isExplained()) return { needs: ['configure'], blindSpots: [spots.describeOpenStart(at)] };
+  const isExplained = (view: BlindSpots): boolean =>
+    view.startOf(at).kind !== 'whole' && view.mayHaveBeenInProgress(lateFrom, at);
+  if (isExplained(spots))
+    return { needs: ['configure'], blindSpots: [spots.describeOpenStart(at)] };
   spots.testRunStartAssumption(at, isExplained);
   return undefined;
 }

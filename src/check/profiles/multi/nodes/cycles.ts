@@ -129,7 +129,7 @@ const isExcused = (blocked: BlockedEvent, { spots }: Visibility): boolean =>
   blocked.resolutions?.every(
     ({ excuse, blindSpots }) =>
       excuse !== undefined &&
-      (spots.startsLate ||
+      (spots.start.ofTrace.kind === 'cut' ||
         blindSpots.some(
           (spot) =>
             'node' in spot && spot.node !== blocked.head.event.at && !awaits(blocked, spot.node),

@@ -116,7 +116,7 @@ export class WholeLogMergePolicy implements MergePolicy {
       event.kind === 'accepted' || event.kind === 'chosen'
         ? precedesOwnAccept || (isEarly && mayBeLedEarlier(event.ballot!))
         : event.kind === 'decided' && isEarly;
-    return isFutile && this.blindSpots.excusesStartOf(event.at);
+    return isFutile && this.blindSpots.startOf(event.at).kind === 'cut';
   }
 
   prioritize(cursors: NodeCursor[]): NodeCursor[] {
