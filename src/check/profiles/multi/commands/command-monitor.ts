@@ -55,6 +55,8 @@ interface Replica {
   logsApplied: boolean;
   /** True from a crash until the replica shows which state it recovered. */
   mayRepeat: boolean;
+  /** True if an older snapshot was the last to set `mayRepeat`, and not a crash. */
+  isRunning?: boolean;
   hasLostLines: boolean;
   /** The snapshots from which the replica's current state descends, oldest first. */
   snapshots: { readonly line: number; readonly upto: number }[];
@@ -516,12 +518,11 @@ export class CommandMonitor {
   private loadSnapshot(event: SnapshotEvent, site: Site): void {
     if (this.mayBeBehindReplica(event)) return;
     const [replica, upto] = [this.replicaOf(site.at), Number(event.upto)];
-    if (
-      event.installed === true &&
-      upto < ((replica.pending ?? replica.cursor)?.slot ?? 0) &&
-      !replica.mayRepeat
-    ) {
+    const isOlder = upto < ((replica.pending ?? replica.cursor)?.slot ?? 0);
+    if (isOlder && replica.mayRepeat && replica.isRunning === true) return;
+    if (isOlder && event.installed === true && !replica.mayRepeat) {
       this.interrupt(site.at, 'restart');
+      replica.isRunning = true;
       if (!replacesState(this.findings.context.symbols.header)) return;
       replica.handledRuns = [];
     }
@@ -548,6 +549,7 @@ export class CommandMonitor {
     if (this.logsAppliedFirst || kind === 'lost') replica.pending = undefined;
     this.settle(replica);
     replica.mayRepeat = true;
+    replica.isRunning = false;
     if (kind === 'lost') [replica.cursor, replica.hasLostLines] = [undefined, true];
   }
 

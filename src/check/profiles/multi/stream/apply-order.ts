@@ -29,6 +29,8 @@ interface ApplyPosition extends ApplyProgress {
   readonly line?: number;
   /** The next slot if a restarted node has kept its state, and not loaded its own older snapshot. */
   readonly durableNext?: number;
+  /** True if only an older snapshot lets the node repeat slots, and not a restart. */
+  readonly isRunning?: boolean;
 }
 
 export class ApplyOrder {
@@ -174,10 +176,11 @@ export class ApplyOrder {
   }
 
   /** Records a restart, after which the state machine may start over. */
-  restart(at: string): void {
+  restart(at: string, isRunning = false): void {
     this.progressByNode.set(at, {
       ...(this.progressByNode.get(at) ?? INITIAL_POSITION),
       mayRepeat: true,
+      isRunning,
     });
   }
 
@@ -193,8 +196,11 @@ export class ApplyOrder {
   /** Records that the state machine continues from a snapshot. */
   loadSnapshot(event: SnapshotEvent, line: number): void {
     const [at, upto] = [event.at, Number(event.upto)];
-    if (event.installed === true && this.hasPassed(at, upto + 1)) {
-      this.restart(at);
+    const position = this.progressByNode.get(at) ?? INITIAL_POSITION;
+    const isRunning = position.isRunning ?? !position.mayRepeat;
+    if (position.isRunning === true && this.hasPassed(at, upto + 1)) return;
+    if (event.installed === true && isRunning && this.hasPassed(at, upto + 1)) {
+      this.restart(at, true);
       if (!replacesState(this.checkerContext.symbols.header)) return;
     }
     const { next = 0, mayRepeat } = this.progressByNode.get(at) ?? INITIAL_POSITION;
