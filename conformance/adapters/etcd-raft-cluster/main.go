@@ -96,7 +96,8 @@ func start(host *Host) Node {
 	config := &raft.Config{ID: id, ElectionTick: 5, HeartbeatTick: 1, Storage: n.disk, Applied: n.applied,
 		MaxSizePerMsg: 32, MaxInflightMsgs: 8, Logger: &raft.DefaultLogger{Logger: log.New(io.Discard, "", 0)}}
 	if *operated {
-		config.MaxCommittedSizePerReady = 1
+		// Entries can then arrive faster than they are applied.
+		config.MaxSizePerMsg, config.MaxCommittedSizePerReady = 1024, 1
 	}
 	if *advised {
 		must(0, json.Unmarshal([]byte(`{"PreVote": true, "CheckQuorum": true, "StepDownOnRemoval": true}`), config))
@@ -140,7 +141,7 @@ func (n *node) handle(input func()) {
 	input()
 	for count := 0; n.raft.HasReady(); count++ {
 		// A real application takes further inputs while it applies entries.
-		if *operated && count > 0 && n.raft.BasicStatus().RaftState == raft.StateFollower {
+		if *operated && count > 0 && n.raft.BasicStatus().RaftState != raft.StateLeader {
 			n.host.SetTimer("apply", 5*time.Millisecond, func() { n.handle(func() {}) })
 			return
 		}

@@ -12,7 +12,7 @@ import (
 
 const (
 	snapshotInterval = 6
-	trailingEntries  = 2
+	trailingEntries  = 8
 	minVoters        = 2
 )
 
@@ -78,7 +78,7 @@ type snapshot struct {
 
 func (n *node) compact() {
 	must(n.disk.CreateSnapshot(n.applied, n.members, encodeJSON(n.executed)))
-	_ = n.disk.Compact(n.applied - trailingEntries) // Those entries may be gone already.
+	_ = n.disk.Compact(n.applied - min(n.applied, trailingEntries)) // Those entries may be gone already.
 	n.host.Report.Event("snapshot", object{"upto": n.applied - 1})
 }
 

@@ -105,7 +105,7 @@ export const BUGS: readonly Bug[] = [
     title: 'a repeated read request allows a stale read',
     source: `etcd's robustness tests, ${thread('etcd-io/etcd', 20418)}`,
     faulty: 'etcd-raft@3.6.0',
-    fixed: 'etcd-raft@3.7.0',
+    fixed: 'etcd-raft@3.7.0+defaults',
     rules: ['read-is-fresh'],
   },
   {
@@ -121,6 +121,7 @@ export const BUGS: readonly Bug[] = [
     faulty: 'etcd-raft@3.4.3',
     fixed: 'etcd-raft@3.6.0',
     rules: ['configuration-is-current'],
+    triggers: ['MsgVoteResp'],
   },
   {
     title: 'a removed leader blocks the cluster, unless `StepDownOnRemoval` is set',

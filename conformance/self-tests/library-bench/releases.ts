@@ -66,6 +66,8 @@ export const RELEASES = {
   'etcd-raft@3.4.3': etcdRaft('3.4.3'),
   'etcd-raft@3.6.0': etcdRaft('3.6.0'),
   'etcd-raft@3.7.0': { ...etcdRaft('3.7.0', '-advised'), mustConform: true },
+  // Without a pre-vote, the schedules of 3.6.0 can be replayed.
+  'etcd-raft@3.7.0+defaults': etcdRaft('3.7.0'),
   'hashicorp-raft@1.8.0': { ...hashicorpRaft('-commands'), mustConform: true },
   'hashicorp-raft@1.8.0+fast-heartbeats': hashicorpRaft('-fast-heartbeats'),
   'hashicorp-raft@1.8.0+verify-leader': hashicorpRaft('-verify-leader'),

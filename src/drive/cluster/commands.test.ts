@@ -100,6 +100,11 @@ describe('a search with commands', { tags: 'long' }, () => {
     expect(report.notChecked.join()).toMatch(/always refused.*: add,spares.*membership changes/);
   });
 
+  test('says so if no minority could be taken down after a change', async () => {
+    const report = await drive(reconfiguringModule(), { quietSteps: 0 });
+    expect(report.notChecked.join()).toContain('a minority down after a change');
+  });
+
   test('does not guess an unreported membership', async () => {
     const module = withEffects(({ events = [], ...effects }) => ({
       ...effects,

@@ -465,7 +465,9 @@ function listUnchecked(results: ClusterSuiteResults, reached: ClusterCoverage): 
       ? []
       : [`the value ${JSON.stringify(failure.value)}: ${failure.reason}`]),
     ...listUncheckedCatchUp(results),
-    ...(replayed === undefined ? listUntestedCommands(hello, reached) : []),
+    ...(replayed === undefined
+      ? listUntestedCommands(hello, reached, coverage.hasOutageAfterChange)
+      : []),
     ...listUntestedByHost(hello),
     ...listUncheckedValues(hello),
     ...listUncheckedReads(hello, reached),

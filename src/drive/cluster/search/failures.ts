@@ -53,6 +53,7 @@ export interface SearchCoverage {
   readonly randomRuns: number | null;
   /** The number of liveness checks with a minority down (minority-down.ts). */
   readonly minorityDownRuns?: number;
+  readonly hasOutageAfterChange?: boolean;
   readonly values?: EdgeValueCoverage;
   /** The failure of a node or its adapter that ended the test. */
   readonly endedBy?: DriverError | undefined;

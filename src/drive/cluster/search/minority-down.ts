@@ -59,19 +59,24 @@ const changesMembers = ({ recorder, commandNames }: DrivenCluster): boolean =>
  */
 export async function runWithMinorityDown(
   harness: ClusterHarness,
-  { cluster: original }: ClusterRun,
+  { cluster: original, error, stuckNode }: ClusterRun,
   variant: number,
 ): Promise<ClusterRun | null> {
   const { nodes, performedActions } = original;
   if (changesMembers(original)) return null;
+  if (original.takenCommands.length > 0 && (error ?? stuckNode ?? original.recorder.firstViolation))
+    return null;
   const random = new RandomChoices(harness.options.seed, variant);
   const start = performedActions.slice(0, MAX_REPEATED_ACTIONS);
   const length = random.pick([...start.keys(), start.length]);
   const run = await harness.attempt(async () => {
     const cluster = await harness.createCluster(nodes.length);
-    for (const action of start.slice(0, length)) {
+    // After a change, the whole cluster recovers first, so the run may have any faults.
+    const hasChanged = original.takenCommands.length > 0 && original.membership.changeCount > 0;
+    for (const action of hasChanged ? performedActions : start.slice(0, length)) {
+      if (action.do === 'quiet') break;
       // A restarted node may need a quorum of others to recover, and counts as failed until then.
-      if (action.do === 'crash' || action.do === 'quiet' || cutOf(action) !== undefined) break;
+      if (!hasChanged && (action.do === 'crash' || cutOf(action) !== undefined)) break;
       await cluster.apply(action);
     }
     const phase = {

@@ -84,6 +84,7 @@ class ClusterSuite {
   private handoverRuns: number | null = null;
   private hasSimulated = false;
   private minorityDownCount = 0;
+  private hasOutageAfterChange = false;
   private wasCutShort = false;
 
   constructor(
@@ -156,6 +157,7 @@ class ClusterSuite {
         handoverRuns: this.handoverRuns,
         randomRuns: this.hasSimulated ? this.simulatedRuns.performedCount : null,
         minorityDownRuns: this.minorityDownCount,
+        hasOutageAfterChange: this.hasOutageAfterChange,
         wasCutShort: this.wasCutShort,
       },
       requiredRuns: this.simulatedRuns.requiredCount,
@@ -311,6 +313,8 @@ class ClusterSuite {
     const run = await runWithMinorityDown(harness, original, variant);
     if (run === null) return;
     this.minorityDownCount++;
+    this.hasOutageAfterChange ||=
+      run.cluster.isPartitioned && run.cluster.membership.changeCount > 0;
     if (classifyFailure(run) !== null) await this.examine(run, simulatedRun);
   }
 

@@ -21,6 +21,8 @@ import {
   streamOf,
 } from './run-numbers.js';
 import { crashWithinSteps } from './step-crashes.js';
+import { Stage } from './stage.js';
+import { commandLaggard } from './successions.js';
 
 /** A run ends early if its nodes send messages much faster than they can be delivered. */
 const MAX_MESSAGES_IN_FLIGHT = 1000;
@@ -39,6 +41,9 @@ const KILLS_PER_RUN = 2;
 
 /** With commands or catching up, this share of the runs without a liveness phase gets one too. */
 const CATCH_UP_RATE = 0.5;
+
+/** Of the runs with commands, this share plays a script for them instead of its own policy. */
+const SCRIPTED_COMMAND_SHARE = 0.15;
 
 /** One run in this many goes to the checker even if the precheck passes it. The seed says which. */
 const AUDIT_INTERVAL = 200;
@@ -104,8 +109,13 @@ export async function simulateRun(
   const network = new Network(cluster, random, mustStop, maxCrashes);
   const clients = new Clients(harness, network, plan, { proposals, values });
   crashWithinSteps(network, new RandomChoices(seed, streamOf('stepCrashes', runNumber)));
-  if (isOperated) network.afterStep = new Operator(network, operatorRandom).afterStep;
-  const virtualMs = (await plan.play(network, clients, harness.traits)) ?? cluster.nowMs;
+  const isScripted = isOperated && operatorRandom.chance(SCRIPTED_COMMAND_SHARE);
+  if (isOperated && !isScripted)
+    network.afterStep = new Operator(network, operatorRandom).afterStep;
+  const play = isScripted
+    ? commandLaggard(new Stage(network, clients, harness.traits))
+    : plan.play(network, clients, harness.traits);
+  const virtualMs = (await play) ?? cluster.nowMs;
   cluster.listener = cluster.chooseCut = undefined;
   const catchUpRate = harness.traits.catchesUp || isOperated ? CATCH_UP_RATE : 0;
   const checksLiveness =

@@ -78,6 +78,31 @@ export async function electLaggard(stage: Stage): Promise<void> {
   await stage.reunite(await stage.serve(await stage.elect(challengers), challengers));
 }
 
+/** A follower misses requests and a change. As it returns, it is the target of every command. */
+export async function commandLaggard(stage: Stage): Promise<void> {
+  const { waves, network, random, nodes } = stage;
+  const { commandNames, membership } = network.cluster;
+  const members = stage.allBut().filter((node) => membership.isMember(node));
+  let leader = await stage.serve(await stage.elect(members), nodes);
+  const laggard = members.find((node) => node !== leader);
+  if (laggard === undefined) return;
+  const others = stage.allBut(laggard);
+  leader = await stage.serve(leader, others, random.pick([4, 5, 6, 12]));
+  for (const target of stage.allBut(laggard, leader))
+    for (const name of random.shuffled(commandNames)) {
+      if (membership.changeCount > 0) break;
+      await network.perform({ do: 'operate', node: leader, name, target });
+      await waves.spread(others, ALL_WAVES);
+      leader = network.leaders[0] ?? leader;
+    }
+  waves.endLeadership(leader);
+  for (const name of random.shuffled(commandNames))
+    await network.perform({ do: 'operate', node: leader, name, target: laggard });
+  await stage.beat(leader);
+  await waves.spread(random.chance(0.5) ? [leader, laggard] : nodes, ALL_WAVES);
+  await stage.reunite(leader);
+}
+
 /** The timeouts that a leader may need to give up on the nodes that it cannot reach. */
 const TIMEOUTS_PER_RIVAL = 4;
 

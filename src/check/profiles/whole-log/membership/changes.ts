@@ -222,6 +222,7 @@ function onConfigurationWithoutEntry(
         ? Math.max(chosen.log.length, claimedChosenLog.log.length, initialLog.length)
         : 0;
     membership.adopt(event.at, { voters, from: 0, line, appliedUpto });
+    membership.hasChangeWithoutEntry ||= appliedUpto > initialLog.length;
     applyAtLeader(checkerState, event, membership.configurationAt(event.at).voters);
   }
 }

@@ -63,6 +63,8 @@ export class Membership {
    * trace then does not show which nodes have it.
    */
   hasUnplacedChange = false;
+  /** The same under any other activation, where only a snapshot can bring a change unlogged. */
+  hasChangeWithoutEntry = false;
   /** The nodes that have been voters at some leader, or that a node has named as voters. */
   knownVoters: AcceptorSet = 0;
   /** The nodes that led with the header's voters, although another node had started with others. */
