@@ -99,7 +99,7 @@ export class MappedTraceWriter {
     const hasNumericBallots = hasIntegerBallots(this.source);
     const toLine = ignoresValues(this.source) ? toLineAsLogged : toLineWithValues;
     for (const event of this.sortIfNeeded(part)) {
-      const { at, kind, loc } = event;
+      const { at } = event;
       let i = countsByNode.get(at) ?? 0;
       // Insert all membership changes before each node's first event, because only some nodes log
       // those changes, and often late. Moving them is safe, because a configuration takes effect at
@@ -107,19 +107,9 @@ export class MappedTraceWriter {
       for (; i < this.configurations.length; i++)
         yield JSON.stringify({ at, ...this.configurations[i], ...(isPerNode && { i }) });
       countsByNode.set(at, i + 1);
-      if (isPerNode && isPlainSlotEvent(event)) {
-        const { ballot, slot } = event;
-        const value = this.values.valueFor(slot, ballot, event.value);
-        const ballotToken = hasNumericBallots ? toNumberIfShort(ballot) : ballot;
-        yield JSON.stringify({
-          at,
-          kind,
-          ballot: ballotToken,
-          slot: toNumberIfShort(slot),
-          value,
-          loc,
-          i,
-        });
+      if (isPerNode && isPlainSlotEvent(event) && event.ballot !== undefined) {
+        const value = this.values.valueFor(event.slot, event.ballot, event.value);
+        yield serializePlainEvent(event, value, hasNumericBallots, i);
       } else {
         const line = toLine(event, this.values, hasNumericBallots);
         yield JSON.stringify(isPerNode ? { ...line, i } : line);
@@ -206,17 +196,8 @@ export const hasSelfContainedEvents = (source: MapFile): boolean =>
  * among the events of its node.
  */
 export function serializeSelfContainedEvent(event: MappedEvent, i: number): string {
-  const { at, kind, ballot, slot, value, loc } = event;
-  if (isPlainSlotEvent(event))
-    return JSON.stringify({
-      at,
-      kind,
-      ballot: toNumberIfShort(event.ballot),
-      slot: toNumberIfShort(event.slot),
-      value,
-      loc,
-      i,
-    });
+  const { ballot, slot, value } = event;
+  if (isPlainSlotEvent(event)) return serializePlainEvent(event, value, true, i);
   return JSON.stringify({
     ...event,
     ...(ballot !== undefined && { ballot: toNumberIfShort(ballot) }),
@@ -225,17 +206,34 @@ export function serializeSelfContainedEvent(event: MappedEvent, i: number): stri
   });
 }
 
-/**
- * Returns true if an event has a ballot and a slot, and no optional field except possibly a value.
- * Most events have this shape, and a fast path serializes them in a third of the time.
- */
-const isPlainSlotEvent = (
-  event: MappedEvent,
-): event is MappedEvent & { readonly ballot: string; readonly slot: string } =>
-  event.ballot !== undefined &&
+/** Most events have a slot, and no other optional field than a ballot and a value. */
+const isPlainSlotEvent = (event: MappedEvent): boolean =>
   event.slot !== undefined &&
   SLOT_KINDS.has(event.kind) &&
-  Object.keys(event).length === (event.value === undefined ? 5 : 6);
+  Object.keys(event).length ===
+    4 + Number(event.ballot !== undefined) + Number(event.value !== undefined);
+
+const SHORT_NUMBER = /^(?:0|[1-9][0-9]{0,8})$/;
+
+const toJson = (value: unknown): string =>
+  typeof value === 'string' && /^[ !#-[\]-~]*$/.test(value) ? `"${value}"` : JSON.stringify(value);
+
+const numberToJson = (text: string): string => (SHORT_NUMBER.test(text) ? text : toJson(text));
+
+/** This takes a fraction of the time of `JSON.stringify`. */
+function serializePlainEvent(
+  { at, kind, ballot, slot, loc }: MappedEvent,
+  value: unknown,
+  hasNumericBallots: boolean,
+  i: number,
+): string {
+  let line = `{"at":${toJson(at)},"kind":"${kind}"`;
+  if (ballot !== undefined)
+    line += `,"ballot":${hasNumericBallots ? numberToJson(ballot) : toJson(ballot)}`;
+  line += `,"slot":${numberToJson(slot!)}`;
+  if (value !== undefined) line += `,"value":${toJson(value)}`;
+  return `${line},"loc":${toJson(loc)},"i":${i}}`;
+}
 
 /** Returns true if the map sorts its events, which requires holding all of them in memory. */
 export const needsSorting = (source: MapFile): boolean =>
@@ -318,7 +316,7 @@ function toLineWithValues(
  * numbers are parsed much faster.
  */
 const toNumberIfShort = (text: string): string | number =>
-  /^(?:0|[1-9][0-9]{0,8})$/.test(text) ? Number(text) : text;
+  SHORT_NUMBER.test(text) ? Number(text) : text;
 
 function createAcceptorPredicate(source: MapFile): (id: string) => boolean {
   const acceptorPattern = acceptorPatternOf(source);

@@ -44,12 +44,15 @@ const INDEX = String.raw`[1-9]\d{0,8}`;
 const PLAIN_STRING = String.raw`"[ !#-[\]-~]{1,128}"`;
 const PLAIN_STRINGS = String.raw`\[${PLAIN_STRING}(?:, ?${PLAIN_STRING})*\]`;
 const PLAIN_SCALAR = String.raw`${PLAIN_STRING}|(?:0|[1-9]\d{0,14})(?:\.\d+)?`;
+const LOCATION = String.raw`"(?:[ !#-[\]-~\x80-\xff]|\\\\){1,256}"`;
 const WIDE_INTEGER = String.raw`[1-9]\d{15,19}`;
 
 /** Returns the forms of a field's value that are valid in every event that may have the field. */
 function validFormsOf(name: string): Omit<Variable, 'name'>[] {
   if (INDEX_FIELDS.has(name)) return [{ pattern: INDEX, read: Number }];
   if (name === 'op') return [{ pattern: PLAIN_STRING, read: JSON.parse }];
+  // Every event of a mapped log file has another `loc`.
+  if (name === 'loc') return [{ pattern: LOCATION, read: parseValue }];
   if (name === 'ops') return [{ pattern: PLAIN_STRINGS, read: JSON.parse }];
   if (!name.startsWith('x-')) return [];
   return [

@@ -41,6 +41,8 @@ export function validateMappedEvent(
   { ballots = 'integer' }: MapFile,
   position: SourcePosition,
 ): void {
+  const isFlat = votes.length + log.length === 0 && (last ?? from ?? upto) === undefined;
+  if (isFlat && isAbsentOrInteger(slot) && isAbsentOrInteger(ballot)) return;
   const logEnds = typeof last === 'object' ? [...log, last] : log;
   const invalidBallot =
     ballots === 'integer'
