@@ -2,6 +2,7 @@
 import type { TraceLocation, TraceError } from '../trace/parse/errors.js';
 import { traceError } from '../trace/parse/errors.js';
 import type { ScanCode } from '../trace/parse/scan.js';
+import { parseWideJson } from '../base/exact-json.js';
 import { END_OF_LINE, scanJson } from '../trace/parse/scan.js';
 import { showText } from '../trace/parse/show.js';
 import { decodeLine } from '../trace/parse/utf8.js';
@@ -92,10 +93,14 @@ export const readDocumentText = async (
  * duplicate key or excessive nesting.
  */
 export function parseJsonDocument(text: string, file: string): unknown {
-  scanJson(text, (code, offset, expectedText, end) =>
-    syntaxError(text, file, code, offset, expectedText, end),
+  // A file from --to itf quotes its events, whose values may be wide.
+  const isExported = text.includes('"paxos-trace":');
+  scanJson(
+    text,
+    (code, offset, expectedText, end) => syntaxError(text, file, code, offset, expectedText, end),
+    { allowsWideIntegers: isExported },
   );
-  return JSON.parse(text);
+  return isExported ? parseWideJson(text) : JSON.parse(text);
 }
 
 /** Reads and parses a JSON document. */

@@ -1,5 +1,6 @@
 /** Projects a Multi-Paxos trace onto one slot, which yields a single-decree trace. */
 import { Configurations } from '../check/profiles/multi/configurations/configurations.js';
+import { onlySlotOf } from '../check/profiles/multi/slots/projection.js';
 import { SlotProjector } from '../check/profiles/multi/slots/slot-traces.js';
 import { checkTrace } from '../check/pipeline.js';
 import type { Finding } from '../check/rules/finding.js';
@@ -71,12 +72,23 @@ function singleDecreeHeader({ header, events }: Trace, slot: number): TraceHeade
   return { ...headerWithoutSince, complete: slot < Number(since) ? [] : complete };
 }
 
-const safetyViolationIn = (trace: Trace): Finding | undefined =>
-  checkTrace(trace, 'log', { explorations: { left: 0 } }).findings.find(isSafetyFinding);
+const safetyViolationsIn = (trace: Trace): Finding[] =>
+  checkTrace(trace, 'log', { explorations: { left: 0 } }).findings.filter(isSafetyFinding);
 
 function rejectInventedViolation(original: Trace, exported: Trace, slot: number): void {
-  const violation = safetyViolationIn(exported);
-  if (violation === undefined || safetyViolationIn(original) !== undefined) return;
+  const [violation] = safetyViolationsIn(exported);
+  if (violation === undefined) return;
+  // A report has only the first few faulty slots, so the others' events must not crowd this one out.
+  const events = original.events.filter(({ event }) => Number(onlySlotOf(event) ?? slot) === slot);
+  const isOwn = (finding: Finding): boolean =>
+    finding.slot === slot || (finding.line === violation.line && finding.rule === violation.rule);
+  const findings = safetyViolationsIn(original);
+  if (
+    findings.some(isOwn) ||
+    (findings.length > 0 &&
+      safetyViolationsIn({ ...original, events }).some((finding) => finding.slot === slot))
+  )
+    return;
   throw traceError(
     'NOT_IN_PROFILE',
     { file: original.file, line: violation.line },

@@ -4,6 +4,7 @@
  * position in ballot order, and values by strings. The `#meta` fields keep the original ballots,
  * values, header and events.
  */
+import { stringifyExactJson } from '../base/exact-json.js';
 import type { AcceptorState } from '../../model/acceptor.js';
 import type { Acceptor } from '../../model/synod.js';
 import type { PromiseMessage, Vote } from '../../model/types.js';
@@ -133,9 +134,9 @@ function* itfPiecesOf(trace: Trace, maxCharacters: number): Generator<string> {
   for (const state of replayTrace(compiledTrace)) {
     const variables = stateVariables(state, compiledTrace, (value) => valueStrings[value]!);
     yield index === 0
-      ? `{"#meta":${JSON.stringify(meta)},\n"vars":${JSON.stringify(Object.keys(variables))},\n"states":[\n`
+      ? `{"#meta":${stringifyExactJson(meta)},\n"vars":${stringifyExactJson(Object.keys(variables))},\n"states":[\n`
       : ',\n';
-    const text = JSON.stringify({
+    const text = stringifyExactJson({
       '#meta': {
         index,
         ...(state.lastEvent !== undefined && {

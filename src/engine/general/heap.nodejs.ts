@@ -37,17 +37,19 @@ function measureHeap(): { readonly oldBytes: number; readonly youngGenerationByt
 /** Counts only objects that survived a collection, because most young objects are garbage. */
 export const nodeHeap: Heap = {
   usedBytes: () => measureHeap().oldBytes,
-  isNearlyFull() {
-    const { oldBytes, youngGenerationBytes } = measureHeap();
-    const limitBytes = getHeapStatistics().heap_size_limit - youngGenerationBytes;
-    return oldBytes > MAX_HEAP_FRACTION * Math.min(limitBytes, REQUESTED_LIMIT_BYTES);
-  },
+  isNearlyFull: () => exceeds(MAX_HEAP_FRACTION),
 };
 
+function exceeds(fraction: number): boolean {
+  const { oldBytes, youngGenerationBytes } = measureHeap();
+  const limitBytes = getHeapStatistics().heap_size_limit - youngGenerationBytes;
+  return oldBytes > fraction * Math.min(limitBytes, REQUESTED_LIMIT_BYTES);
+}
+
 /** Confirms a nearly full heap by a collection, because an earlier task may have left it full of garbage. */
-export function isHeapFull(): boolean {
-  if (!nodeHeap.isNearlyFull()) return false;
+export function isHeapFull(fraction = MAX_HEAP_FRACTION): boolean {
+  if (!exceeds(fraction)) return false;
   setFlagsFromString('--expose-gc');
   runInNewContext('globalThis.gc?.()');
-  return nodeHeap.isNearlyFull();
+  return exceeds(fraction);
 }

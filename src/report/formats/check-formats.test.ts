@@ -116,7 +116,7 @@ it('GitHub output has nine one-line annotations, most severe first, and every tr
   errorOnlyReporter.error(parseError);
   expect(errorOnlyReporter.end()).toBe(
     '::error ' +
-      'file=a%2Cb%3Ac%25"<&]]>\u0007%0A.ndjson,line=3,title=INVALID_JSON::expected ' +
+      'file=a%2Cb%3Ac%25"<&]]>\\u0007%0A.ndjson,line=3,title=INVALID_JSON::expected ' +
       'JSON, got <nothing> & more%0Alook at it',
   );
 });

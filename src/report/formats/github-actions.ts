@@ -18,7 +18,7 @@ const escapeData = (rawText: string): string =>
     .replaceAll('\r', '%0D')
     .replaceAll('\n', '%0A')
     .replaceAll('##[', '##\\u005b')
-    .replace(/[\u007f-\u009f]/g, toPrintable);
+    .replace(/(?!\t)\p{Cc}/gu, toPrintable);
 const escapeProperty = (rawText: string): string =>
   escapeData(rawText).replaceAll(':', '%3A').replaceAll(',', '%2C');
 
@@ -78,7 +78,8 @@ export const escapeMarkdownCell = (rawText: string): string =>
   rawText
     .replace(/[\\|`*~[]|(?<![a-z\d])_|&(?=#?\w+;)/gi, '\\$&')
     .replaceAll('<', '&lt;')
-    .replace(/[\r\n]/g, ' ');
+    .replace(/[\r\n]/g, ' ')
+    .replace(/\p{Cc}/gu, toPrintable);
 
 /** The GitHub Actions runner drops a step summary that exceeds this size. */
 export const MAX_SUMMARY_BYTES = 2 ** 20;

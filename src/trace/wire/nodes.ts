@@ -71,7 +71,11 @@ export function checkNode(id: string, { roles }: DeclaredNodes, location: TraceL
     got: showJson(id),
   };
   const hint = didYouMean(id, roles.keys(), 'add the node to "nodes" in the header');
-  throw traceError('UNKNOWN_NODE', location, { ...details, hint });
+  throw traceError('UNKNOWN_NODE', location, {
+    ...details,
+    hint,
+    adapterHint: 'name only the nodes that init lists, which include the spares',
+  });
 }
 
 /** Throws TraceSchemaError UNKNOWN_NODE, or WRONG_ROLE if the node is not an acceptor. */

@@ -140,5 +140,12 @@ const emptyListError = (path: FieldPath, expected: string, position: SourcePosit
   traceError(
     'QUORUM_SIZE',
     { ...position, field: showPath(path) },
-    { expected, got: '[]', hint: 'list the minimal quorums, each as a non-empty set of acceptors' },
+    {
+      expected,
+      got: '[]',
+      hint:
+        path.at(-1) === 'members'
+          ? 'a configuration needs at least one member'
+          : 'list the minimal quorums, each as a non-empty set of acceptors',
+    },
   );

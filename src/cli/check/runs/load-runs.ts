@@ -3,7 +3,8 @@
  * so all four commands accept the same inputs.
  */
 import { isDeepStrictEqual } from 'node:util';
-import { plural } from '../../../base/base.js';
+import { LimitError, plural } from '../../../base/base.js';
+import { isHeapFull } from '../../../engine/general/heap.nodejs.js';
 import type { JoinedSource } from '../../../trace/files/joined.js';
 import { describeWarning, TraceError, traceError } from '../../../trace/parse/errors.js';
 import { showJson, toPrintable } from '../../../trace/parse/show.js';
@@ -59,8 +60,27 @@ export async function* loadRuns(
   for (const traces of nodeTracesByMap.values()) yield* groupParts(traces).map(toRun);
 }
 
+/** Checking, merging and shrinking need several times the memory of the events themselves. */
+const MAX_HEAP_FRACTION_FOR_EVENTS = 0.3;
+
+async function* whileMemoryLasts(
+  input: AsyncIterable<Uint8Array>,
+  file: string,
+): AsyncGenerator<Uint8Array> {
+  for await (const chunk of input) {
+    if (isHeapFull(MAX_HEAP_FRACTION_FOR_EVENTS))
+      throw new LimitError(
+        'TOO_MANY_EVENTS',
+        `more events in ${toPrintable(file)} than this command can hold in memory`,
+        "use a shorter trace, or raise Node's heap limit with NODE_OPTIONS=--max-old-space-size=MB",
+      );
+    yield chunk;
+  }
+}
+
 async function* tracesIn(source: CheckSource, options: InputOptions): AsyncGenerator<Trace> {
-  if (!('kind' in source)) yield* readTraces(source.input, source.file);
+  if (!('kind' in source))
+    yield* readTraces(whileMemoryLasts(source.input, source.file), source.file);
   else if (source.kind === 'inputs') reportSkippedFiles(source.skipped ?? []);
   else if (source.kind === 'misread')
     throw traceError(source.code, source.location, source.finding);

@@ -1,0 +1,81 @@
+/** What a trace's unusual content becomes in each output, and what happens to a trace that is too large. */
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, expect, test } from 'vitest';
+import { createAnnotation, escapeMarkdownCell } from '../report/formats/github-actions.js';
+import { runPaxcheck } from '../testing/cli.js';
+
+const cwd = mkdtempSync(join(tmpdir(), 'paxcheck-outputs-'));
+afterAll(() => rmSync(cwd, { recursive: true }));
+
+const WIDE = '9223372036854775809';
+const HEADER = {
+  format: 'paxos-trace',
+  version: '1.7',
+  profile: 'multi',
+  nodes: [{ id: 'a', roles: ['acceptor', 'leader', 'learner'] }],
+  quorums: { kind: 'majority' },
+  ballots: { kind: 'integer' },
+  order: 'total',
+  since: 0,
+  complete: ['accept', 'accepted'],
+  durable: 'before-send',
+  source: { implementation: 'by hand' },
+};
+
+const round = (slot: number, value: string) =>
+  ['accept', 'accepted', 'decided'].map((kind) => ({ at: 'a', kind, ballot: 1, slot, value }));
+const conflict = (slot: number) => [
+  ...round(slot, 'WIDE'),
+  { at: 'a', kind: 'decided', slot, value: 'y' },
+];
+
+function run(command: string, events: object[], env = {}) {
+  const lines = [HEADER, ...events].map((line) => `${JSON.stringify(line)}\n`);
+  writeFileSync(join(cwd, 'run.ndjson'), lines.join('').replaceAll('"WIDE"', WIDE));
+  return runPaxcheck([...command.split(' '), 'run.ndjson'], {
+    cwd,
+    env: { ...process.env, ...env },
+  });
+}
+
+test.each([
+  ...['text', 'json', 'junit', 'sarif', 'github', 'html'].map((format) => `check -f ${format}`),
+  ...['paxos-trace', 'itf', 'shiviz', 'mermaid'].map((format) => `convert --slot 1 --to ${format}`),
+  'shrink',
+])('%s writes a wide integer as it was logged', (command) => {
+  const { stdout, stderr } = run(command, conflict(1));
+  expect(stdout.includes(WIDE), stderr).toBe(true);
+  expect(stdout.includes(`number:${WIDE}`)).toBe(false);
+});
+
+test('an exported ITF file gives its wide integers back', () => {
+  run('convert --slot 1 --to itf -o run.itf.json', round(1, 'WIDE'));
+  expect(runPaxcheck(['convert', '--to', 'paxos-trace', 'run.itf.json'], { cwd }).stdout).toContain(
+    `"value":${WIDE}`,
+  );
+});
+
+test('GitHub gets no terminal escape', () => {
+  const text = '\u001b[31m\u0007';
+  expect(
+    createAnnotation(0, { file: text }, text, text).text + escapeMarkdownCell(text),
+  ).not.toMatch(/\p{Cc}/u);
+});
+
+test('a violation in another slot does not justify one that only the export has', () => {
+  const events = [
+    ...round(1, 'x'),
+    { at: 'a', kind: 'promise', ballot: 2, upto: 1, votes: [] },
+    ...conflict(2),
+  ];
+  expect(run('convert --to paxos-trace --slot 1', events).stderr).toContain('NOT_IN_PROFILE');
+  expect(run('convert --to paxos-trace --slot 2', events).status).toBe(0);
+});
+
+test('shrink says so if the events do not fit in memory', () => {
+  const events = Array.from({ length: 150_000 }, (_, slot) => round(slot, `v${slot}`)).flat();
+  const { stderr } = run('shrink', events, { NODE_OPTIONS: '--max-old-space-size=120' });
+  expect(stderr).toMatch(/can hold in memory.*max-old-space-size/s);
+});
