@@ -8,6 +8,8 @@ export interface ForgettingContext {
   readonly isChosen: boolean;
   /** For each node that may ever lead, whether it knows that the slot is decided. */
   readonly leadersKnow: readonly boolean[];
+  /** True if the acceptor still holds a vote in an earlier slot. */
+  readonly keepsEarlierVote?: boolean;
 }
 
 /**
@@ -19,6 +21,11 @@ export const mayForgetVote: Guard<ForgettingContext> = {
     formula: 'a value is chosen in the slot',
     holds: ({ isChosen }) => isChosen,
     numbers: () => 'no value is chosen in the slot',
+  },
+  'trims-a-prefix': {
+    formula: 'the acceptor has forgotten its votes in all earlier slots too',
+    holds: ({ keepsEarlierVote = false }) => !keepsEarlierVote,
+    numbers: () => 'it reports a vote in an earlier slot',
   },
   'every-leader-knows': {
     formula: 'every leader knows that the slot is decided',

@@ -5,7 +5,12 @@ import type { Trace } from '../../trace/trace.js';
 import { votesWithBallot } from '../../trace/wire/promise-votes.js';
 import type { BallotToken, PromiseEvent, TraceEvent } from '../../trace/wire/wire.js';
 import type { BlindSpots } from '../evidence/blind-spots.js';
-import { compactedBy, isEmptyPromise, leadersIn } from '../rules/forgotten-votes.js';
+import {
+  compactedBy,
+  isEmptyPromise,
+  keepsEarlierVote,
+  leadersIn,
+} from '../rules/forgotten-votes.js';
 
 const DECISION_KINDS = new Set(['chosen', 'decided', 'applied']);
 
@@ -25,7 +30,7 @@ export function silentTrimLines(
   const lines: number[] = [];
   for (const [position, { event, line }] of events.entries()) {
     if (DECISION_KINDS.has(event.kind)) deciders.add(event.at);
-    if (event.kind !== 'promise' || !isEmptyPromise(event)) continue;
+    if (event.kind !== 'promise' || !isEmptyPromise(event) || keepsEarlierVote(event)) continue;
     const knows = (node: string): boolean =>
       deciders.has(node) || compactedBy(event)?.includes(node) === true;
     const leadersKnow = leadersIn(header).map(({ id }) => knows(id));

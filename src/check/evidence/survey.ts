@@ -32,6 +32,8 @@ interface NodeSurvey {
   lastLine: number;
   /** The highest slot or entry that the node proposed, voted for or learned, or -1. */
   highestSlot: number;
+  /** That slot at the node's last event, if this is a crash. */
+  crashedAfterSlot: number | undefined;
   /** The gaps in the node's log file that come after its latest event so far. */
   trailingGaps: Gap[];
 }
@@ -140,6 +142,7 @@ export class Survey {
       return;
     }
     node.lastLine = line;
+    node.crashedAfterSlot = event.kind === 'crash' ? node.highestSlot : undefined;
     if (PROGRESS_KINDS.has(event.kind)) {
       const { upto = -1, slot = upto } = event as ProgressFields;
       node.highestSlot = Math.max(node.highestSlot, Number(slot));
@@ -178,6 +181,7 @@ export class Survey {
       gaps: [],
       lastLine: 0,
       highestSlot: -1,
+      crashedAfterSlot: undefined,
       trailingGaps: [],
     };
     this.nodes.set(id, node);

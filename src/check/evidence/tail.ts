@@ -23,7 +23,7 @@ const highestSlotOf = ({ nodes }: Survey): number =>
 /**
  * Returns the last slot before the tail, if events after the ends of the nodes' files suffice to
  * explain a finding in `slot`. The tail begins where the files that are needed end, so a node that
- * stopped long ago cannot lend its vote to the last slots.
+ * stopped long ago, or whose file ends with a crash, cannot lend its vote to the last slots.
  */
 export function lastCoveredSlot(
   slot: number,
@@ -34,10 +34,13 @@ export function lastCoveredSlot(
   // The tail's length would not count a slot that no node reached, such as one that is only trimmed.
   if (slot > highestSlotOf(survey)) return undefined;
   const endOf = (node: string): number => survey.nodes.get(node)?.highestSlot ?? -1;
-  const latestEnd = endedNodes
+  const running = endedNodes.filter(
+    (node) => survey.nodes.get(node)?.crashedAfterSlot !== endOf(node),
+  );
+  const latestEnd = running
     .map(endOf)
     .sort((a, b) => b - a)
-    .find((end) => suffices(endedNodes.filter((node) => endOf(node) >= end)));
+    .find((end) => suffices(running.filter((node) => endOf(node) >= end)));
   return latestEnd === undefined ? undefined : Math.min(latestEnd, slot - 1);
 }
 

@@ -52,7 +52,7 @@ export function isEventEnabled(
       if (
         isRuleRelevant === everyRule &&
         forgetsVote(checker, event) &&
-        !isForgettable(checker, compactedBy(event))
+        !isForgettable(checker, compactedBy(event), event)
       )
         return false;
       const hasPrepare =

@@ -117,13 +117,15 @@ export class TextbookPaxos {
     const reports = reported.length === 0 ? NO_REPORTS : matchReports(reported, votes, from);
     if (reports === undefined) return false;
     let forgottenSlots: Set<number> | undefined;
+    let keepsEarlierVote = false;
     for (let slot = from; slot < votes.length; slot++) {
+      keepsEarlierVote ||= reports.has(slot);
       if (votes[slot] === undefined || reports.has(slot)) continue;
       const isChosen = this.chosen[slot] !== undefined;
       if (slot < floor && isChosen) continue;
       if (
         votes[slot]!.ballot >= ballot ||
-        !allows(mayForgetVote, { isChosen, leadersKnow: leadersKnow(slot) })
+        !allows(mayForgetVote, { isChosen, leadersKnow: leadersKnow(slot), keepsEarlierVote })
       )
         return false;
       (forgottenSlots ??= new Set()).add(slot);

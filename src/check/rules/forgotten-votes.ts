@@ -5,7 +5,8 @@
 import { allows } from '../../../model/guard.js';
 import { mayForgetVote } from '../../../model/trimming/guard.js';
 import { isMultiPaxos } from '../../trace/wire/profiles.js';
-import type { TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
+import { votesWithBallot } from '../../trace/wire/promise-votes.js';
+import type { PromiseEvent, TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
 import type { CheckerContext } from './context.js';
 import { isComplete } from './context.js';
 import type { Prerequisite } from './prerequisites.js';
@@ -16,7 +17,27 @@ export type Compaction = ReadonlyMap<string, number>;
 
 /** A symbol survives copies of the event, and appears in no output. */
 const COMPACTED_BY = Symbol('compacted by');
-type MarkedEvent = TraceEvent & { readonly [COMPACTED_BY]?: readonly string[] };
+const FIRST_VOTED_SLOT = Symbol('first slot with a vote in the whole promise');
+const KEEPS_EARLIER_VOTE = Symbol('keeps an earlier vote');
+type MarkedEvent = TraceEvent & {
+  readonly [COMPACTED_BY]?: readonly string[];
+  readonly [FIRST_VOTED_SLOT]?: number;
+  readonly [KEEPS_EARLIER_VOTE]?: true;
+};
+
+export const firstVotedSlotOf = ({ votes = [] }: PromiseEvent): number =>
+  votesWithBallot(votes).reduce(
+    (first, { slot }) => Math.min(first, Number(slot ?? first)),
+    Infinity,
+  );
+
+/** Returns what `withCompaction` must know of a promise once it is projected onto one slot. */
+export function marksOfPromise(event: PromiseEvent): object {
+  const slot = firstVotedSlotOf(event);
+  return slot === Infinity ? {} : { [FIRST_VOTED_SLOT]: slot };
+}
+
+export const keepsEarlierVote = (event: MarkedEvent): boolean => KEEPS_EARLIER_VOTE in event;
 
 export const isEmptyPromise = (event: TraceEvent): boolean =>
   event.kind === 'promise' && event.votes?.length === 0 && event.floor === undefined;
@@ -24,13 +45,15 @@ export const isEmptyPromise = (event: TraceEvent): boolean =>
 export const nodesThatCompacted = (compaction: Compaction, slot: number): string[] =>
   [...compaction.keys()].filter((node) => compaction.get(node)! >= slot);
 
-/** Marks an empty promise with the nodes that had compacted its slot, as no event of the slot does. */
+/** Marks an empty promise with what other slots show: who had compacted it, or that it is no trim. */
 export function withCompaction(
-  event: TraceEvent,
+  event: MarkedEvent,
   slot: number,
   compaction: Compaction | undefined,
 ): MarkedEvent {
-  if (compaction === undefined || compaction.size === 0 || !isEmptyPromise(event)) return event;
+  if (!isEmptyPromise(event)) return event;
+  if (slot > (event[FIRST_VOTED_SLOT] ?? slot)) return { ...event, [KEEPS_EARLIER_VOTE]: true };
+  if (compaction === undefined || compaction.size === 0) return event;
   const nodes = nodesThatCompacted(compaction, slot);
   return nodes.length === 0 ? event : { ...event, [COMPACTED_BY]: nodes };
 }
@@ -51,8 +74,13 @@ const knowsDecision = (
 const mayBeChosen = (checker: CheckerContext): boolean =>
   checker.state.chosenOrDecided.length > 0 || !isComplete(checker, 'accepted');
 
-export const isForgettable = (checker: CheckerContext, compacted?: readonly string[]): boolean =>
+export const isForgettable = (
+  checker: CheckerContext,
+  compacted?: readonly string[],
+  promise?: TraceEvent,
+): boolean =>
   allows(mayForgetVote, {
+    keepsEarlierVote: promise !== undefined && keepsEarlierVote(promise),
     isChosen: mayBeChosen(checker),
     leadersKnow: leadersIn(checker.symbols.header).map(({ id }) =>
       knowsDecision(checker, id, compacted),
@@ -80,7 +108,7 @@ export function prerequisitesOfForgetting(
   checker: CheckerContext,
   event: TraceEvent,
 ): Prerequisite[] {
-  if (!forgetsVote(checker, event)) return [];
+  if (!forgetsVote(checker, event) || keepsEarlierVote(event)) return [];
   const leaders = uninformedLeaders(checker, event);
   if (leaders.length === 0) return mayBeChosen(checker) ? [] : quorumOfVotes(checker, undefined);
   const mayHaveDecided =
@@ -93,6 +121,8 @@ export function prerequisitesOfForgetting(
 
 /** Returns the alternative to reporting the vote, if the acceptor seems to have trimmed it. */
 export function floorAdvice(checker: CheckerContext, event: TraceEvent): string {
+  if (keepsEarlierVote(event) && forgetsVote(checker, event))
+    return ` (${event.at} reports an earlier slot, so it has not trimmed this one)`;
   const leaders = uninformedLeaders(checker, event).map(({ id }) => id);
   const seemsTrimmed =
     forgetsVote(checker, event) &&

@@ -21,7 +21,8 @@ export function handlePromiseWithoutSlot(
     onTrimmedPromise(checker, event, line);
     return true;
   }
-  if (!forgetsVote(checker, event) || !isForgettable(checker, compactedBy(event))) return false;
+  if (!forgetsVote(checker, event) || !isForgettable(checker, compactedBy(event), event))
+    return false;
   const { symbols, state } = checker;
   const acceptor = symbols.acceptors.indexOf(event.at);
   state.recordTrimmedPromise(acceptor, symbols.rankOf(event.ballot), line, 'forgotten');

@@ -72,6 +72,7 @@ const BLIND_SPOTS = Object.values({
 const ASSUMPTIONS = Object.values({
   'equal-sizes': { kind: 'equal-sizes' },
   'unlogged-snapshot': { kind: 'unlogged-snapshot', node: 'n2', slot: 4 },
+  'unlogged-trim': { kind: 'unlogged-trim', node: 'n2', slot: 4 },
   'older-snapshot': { kind: 'older-snapshot', node: 'n2', slot: 4 },
   'run-start': { kind: 'run-start' },
   'omitted-fields': { kind: 'omitted-fields', events: 4, hasUnknownValues: true },

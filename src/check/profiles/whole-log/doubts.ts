@@ -90,7 +90,13 @@ export class Doubts {
     });
     if (spots.length > 0 || blindSpots.since === 0) return spots;
     // A cut before the first election shows only in the lack of an initial configuration.
-    return [...membership.unconfiguredLeaders].map((node) => blindSpots.describeOpenStart(node));
+    // With `since: 1`, so does a leader whose file begins after its own promise.
+    const cutLeaders = [...blindSpots.survey.nodes].flatMap(([node, { start }]) =>
+      blindSpots.since === 1 && start.firstKind === 'accept' ? node : [],
+    );
+    return [...new Set([...membership.unconfiguredLeaders, ...cutLeaders])].map((node) =>
+      blindSpots.describeOpenStart(node),
+    );
   }
 
   /** Lists the nodes that may have had entries before their files, and do not declare them. */

@@ -55,7 +55,10 @@ export function suspicionOf(
   if (sources.has('configuration')) {
     // Under `append`, the configuration in force depends on the node's replicated log.
     if (membership.isUsed && membership.activation === 'append') sources.add('logs').add('own-log');
-    if (membership.hasUnplacedChange)
+    if (
+      membership.hasUnplacedChange ||
+      (membership.hasChangeWithoutEntry && state.seenKinds.has('snapshot'))
+    )
       omissions.push({ kind: 'omitted-field', eventKind: 'configure', field: 'from' });
   }
   const missing =

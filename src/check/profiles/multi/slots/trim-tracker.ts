@@ -38,7 +38,7 @@ export class TrimTracker {
       : event;
   }
 
-  private trimmedBy(node: string): number {
+  trimmedBy(node: string): number {
     return this.trimmedSlotByNode.get(node) ?? -1;
   }
 }

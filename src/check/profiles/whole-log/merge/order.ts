@@ -161,7 +161,12 @@ export class WholeLogMergePolicy implements MergePolicy {
     const candidates = participants.length > 0 ? participants : heads;
     const unsatisfiableCandidates = unsatisfiableHeads.filter((head) => candidates.includes(head));
     const mergeableHeads = heads.filter((head) => prerequisites.areMerged(head));
+    // A leader that has no quorum without a promise of a newer log must be judged with that promise.
+    const isOwedPromise = ({ event, ballot }: Head): boolean =>
+      event.kind === 'promise' &&
+      unsatisfiableHeads.some((head) => head.event.kind === 'accept' && head.ballot === ballot);
     return (
+      mergeableHeads.find((head) => isOwedPromise(head) && !prerequisites.awaitsProposal(head)) ??
       unsatisfiableCandidates.find(isUnresolved) ??
       mergeableHeads.find((head) => !prerequisites.awaitsProposal(head)) ??
       candidates.find(

@@ -1,0 +1,125 @@
+/** Each excuse has a whole run that conforms, a part of it that is excused, and a near miss that is not. */
+import { describe, expect, test } from 'vitest';
+import { checkAll } from '../library/check.js';
+import type { TraceEvent, TraceHeader } from '../trace/wire/wire.js';
+import { eventsOf, traceBuilder } from './profiles/whole-log/testing/scripts.js';
+
+const NODES = ['a', 'b', 'c'];
+type Event = { at: string; kind: string; slot?: number; value?: string } & Record<string, unknown>;
+
+async function check(events: readonly object[], fields: Partial<TraceHeader>, strict = false) {
+  const complete = ['propose', 'promise', 'accept', 'accepted'];
+  const build = traceBuilder(NODES, { version: '1.7', profile: 'multi', complete, ...fields });
+  const eventsAt = (id: string) =>
+    (events as TraceEvent[]).filter(({ at }) => at === id).map((event, i) => ({ ...event, i }));
+  const traces =
+    fields.order === 'total'
+      ? [build('log', 'total', events as TraceEvent[])]
+      : NODES.map((id) => build(id, 'per-node', eventsAt(id)));
+  return (await checkAll(traces, { strict }))[0]!;
+}
+
+const vote = (slot: number) => ({ slot, ballot: 1, value: `v${slot}` });
+const RUN: Event[] = [
+  ...NODES.map((at) => ({ at, kind: 'promise', ballot: 1, votes: [] })),
+  ...Array.from({ length: 40 }, (_, index) => vote(index + 1)).flatMap((each) => [
+    { at: 'a', kind: 'propose', value: each.value },
+    { at: 'a', kind: 'accept', ...each },
+    ...NODES.map((at) => ({ at, kind: 'accepted', ...each })),
+    ...NODES.map((at) => ({ at, kind: 'decided', slot: each.slot, value: each.value })),
+  ]),
+];
+
+const startingAt = (kind: string, slot: number) =>
+  RUN.slice(RUN.findIndex((event) => event.kind === kind && event.slot === slot));
+const promise = (at: string, from: number, ...slots: number[]) => ({
+  at,
+  kind: 'promise',
+  ballot: 2,
+  from,
+  votes: slots.map(vote),
+});
+const SHORT_FOLLOWERS = RUN.filter(({ at, slot = 0 }) => at === 'a' || slot < 39);
+/** The lowest ballot of a slot needs no phase 1, so a deposed leader still proposes in slot 30. */
+const SECOND_BALLOT = RUN.flatMap((event) => [
+  ...(event.kind === 'accept' && event.slot === 30 ? [{ ...event, at: 'b' }] : []),
+  'ballot' in event ? { ...event, ballot: 2 } : event,
+]);
+const WINDOW = SECOND_BALLOT.slice(SECOND_BALLOT.findIndex(({ value }) => value === 'v10'));
+
+const EXCUSES = {
+  'an early slot': {
+    whole: RUN,
+    excused: startingAt('decided', 10),
+    assumption: { kind: 'excused-start', since: '11' },
+    miss: startingAt('decided', 10).filter(
+      ({ at, kind, slot }) => at === 'a' || kind !== 'accepted' || slot !== 15,
+    ),
+  },
+  'phase 1': {
+    whole: SECOND_BALLOT,
+    excused: WINDOW,
+    assumption: { kind: 'excused-start', lacksPhase1: true },
+    miss: [...WINDOW, { at: 'b', kind: 'accept', ...vote(30), ballot: 3, value: 'v31' }],
+  },
+  'a waiting request': {
+    whole: RUN,
+    excused: startingAt('accept', 10),
+    assumption: { kind: 'excused-start', lacksRequests: true },
+    miss: startingAt('accept', 10).filter(
+      ({ kind, value }) => kind !== 'propose' || value !== 'v30',
+    ),
+  },
+  'the tail': {
+    whole: RUN,
+    excused: SHORT_FOLLOWERS,
+    assumption: { kind: 'excused-end', upto: '38' },
+    miss: [...SHORT_FOLLOWERS, { at: 'b', kind: 'crash' }, { at: 'c', kind: 'crash' }],
+  },
+  'an unlogged trim': {
+    whole: [...RUN, { at: 'b', kind: 'trim', upto: 38 }, promise('b', 38, 39, 40)],
+    excused: [...RUN, promise('b', 38, 39, 40)],
+    assumption: { kind: 'unlogged-trim', node: 'b', slot: 38 },
+    miss: [...RUN, promise('b', 38, 38, 40)],
+  },
+};
+
+describe.each(Object.entries(EXCUSES))(
+  'the excuse of %s',
+  (name, { whole, excused, assumption, miss }) => {
+    const orders = name === 'the tail' ? (['per-node'] as const) : (['per-node', 'total'] as const);
+
+    test.each(orders)('fits a whole run, in %s order', async (order) => {
+      expect(await check(whole, { order, since: 0 })).toMatchObject({
+        verdict: 'conforms',
+        evidence: { assumptions: [] },
+      });
+      expect(await check(excused, { order })).toMatchObject({
+        verdict: 'conforms',
+        evidence: { assumptions: [assumption] },
+      });
+    });
+
+    test.each(orders)('does not cover a near miss, in %s order', async (order) =>
+      expect((await check(miss, { order })).verdict).not.toBe('conforms'),
+    );
+  },
+);
+
+test.each(['a promise 2 to="a" last=[1,1];', ''])(
+  'a stale candidate has one cause, whatever else is logged: %j',
+  async (rival) => {
+    const events = eventsOf(`
+    c promise 1 to="c" last=[0,0]; b promise 1 to="c" last=[0,0]; c accept 1 1; a accepted 1 1;
+    b accepted 1 1; c accept 1 2; c accepted 1 2; ${rival} b promise 2 to="b" last=[1,1];
+    c promise 2 to="b" last=[1,2]; b accept 2 1; b accept 2 2; c accepted 2 2;`);
+    for (const strict of [false, true]) {
+      const { first, evidence } = await check(
+        events,
+        { profile: 'whole-log', stamp: 'entry', since: 0 },
+        strict,
+      );
+      expect(first ?? evidence!.gaps[0]).toMatchObject({ rule: 'adopts-most-up-to-date' });
+    }
+  },
+);
