@@ -7,8 +7,11 @@ import type { AttributedFailure, Search } from './search.js';
 
 const EMPTY: Failure = { rule: '', got: '', node: 'n1', length: 1, deliveries: [], events: [] };
 
-const titlesOf = (failure: Partial<Failure>): string[] =>
-  BUGS.filter((bug) => shows({ ...EMPTY, ...failure }, bug)).map(({ title }) => title);
+/** As in the benchmark, a failure can show only the bugs of its own library. */
+const titlesOf = (library: string, failure: Partial<Failure>): string[] =>
+  BUGS.filter((bug) => bug.faulty.startsWith(library) && shows({ ...EMPTY, ...failure }, bug)).map(
+    ({ title }) => title,
+  );
 
 describe('attribution of failures that share a rule', () => {
   it.each([
@@ -20,9 +23,9 @@ describe('attribution of failures that share a rule', () => {
       { kind: 'promise', at: 'n2', last: [0, 0] },
       { kind: 'decided', at: 'n1', upto },
     ] as const;
-    expect(titlesOf({ rule: 'decided-is-chosen', trigger: 'next_node_idx', events })).toEqual([
-      title,
-    ]);
+    expect(
+      titlesOf('pysyncobj', { rule: 'decided-is-chosen', trigger: 'next_node_idx', events }),
+    ).toEqual([title]);
   });
 
   it.each([
@@ -39,12 +42,14 @@ describe('attribution of failures that share a rule', () => {
       delivery('n1', 'n2', { Promise: { n, accepted_idx: 2, decided_idx: 0 } }),
       delivery('n2', 'n1', { AcceptSync: { n, sync_idx: syncIndex } }),
     ];
-    expect(titlesOf({ rule: 'applied-is-decided', trigger: 'Decide', deliveries })).toEqual(titles);
+    expect(
+      titlesOf('omnipaxos', { rule: 'applied-is-decided', trigger: 'Decide', deliveries }),
+    ).toEqual(titles);
   });
 });
 
 describe('goals', () => {
-  const bug = BUGS.find(({ faulty }) => faulty === 'etcd-raft@3.6.0')!;
+  const bug = BUGS.find(({ faulty }) => faulty === 'omnipaxos@0.2.3')!;
   const search = (release: ReleaseName, ...failures: AttributedFailure[]): Search => ({
     release,
     seed: 1,
