@@ -47,6 +47,15 @@ export class ReadTree {
     return branch === ABSENT ? undefined : branch === TRUE_LEAF;
   }
 
+  /** Like `lookUp`, but appends the inputs on the way to `reads`. */
+  trace(reads: number[]): boolean | undefined {
+    const branches = this.branches.items;
+    let branch = this.childOf(0, 0);
+    for (; branch > 0; branch = this.childOf(branch, this.current.valueIdOf(branches[branch]!)))
+      reads.push(branches[branch]!);
+    return branch === ABSENT ? undefined : branch === TRUE_LEAF;
+  }
+
   /** Records an evaluation on the current inputs. `reads` is in the order of first reading. */
   record(reads: Iterable<number>, answer: boolean): void {
     if (this.edgeCount >= MAX_EDGES) this.clear();
@@ -76,7 +85,7 @@ export class ReadTree {
     this.edgeCount++;
   }
 
-  private clear(): void {
+  clear(): void {
     this.otherChildren.clear();
     this.branches.length = 0;
     this.branches.push(ABSENT, ...NO_CHILDREN);

@@ -5,6 +5,7 @@
 import type { Cluster } from '../../../../../model/nodes/cluster.js';
 import { renameValue } from '../../../../../model/nodes/exchanges.js';
 import { displayOf } from '../../../../../model/nodes/text.js';
+import { ACTION_INPUT, OF_SOURCE } from '../inputs.js';
 import { MemoisedProperties } from '../properties.js';
 import type { ClusterProperty } from '../properties.js';
 import { Images } from '../symmetry/images.js';
@@ -14,7 +15,7 @@ import type { Views } from '../views.js';
 export type DownSets = readonly (readonly string[])[];
 
 /** Differs from every input of `MemoisedProperties`, and belongs to no node. */
-const DOWN_INPUT = -1;
+const DOWN_INPUT = ACTION_INPUT | OF_SOURCE;
 
 /** Acts as one property, which is the goal for the row's set. `goals` has one for each set. */
 export class MemoisedGoal extends MemoisedProperties {
@@ -37,9 +38,10 @@ export class MemoisedGoal extends MemoisedProperties {
     return super.holds(this.downSet, move);
   }
 
-  override holdsAndReads(propertyIndex: number, move: number, inputs: Set<number>): boolean {
-    if (this.downSets.length > 1) inputs.add(DOWN_INPUT);
-    return super.holdsAndReads(propertyIndex, move, inputs);
+  override holdsAndReads(_propertyIndex: number, move: number, inputs: number[]): boolean {
+    const answer = super.holdsAndReads(this.downSet, move, inputs);
+    if (this.downSets.length > 1) inputs.unshift(DOWN_INPUT);
+    return answer;
   }
 
   override valueIdOf(input: number): number {

@@ -4,17 +4,20 @@
  * state with the same values in those inputs needs no check.
  */
 import { hashOfPair } from '../../fingerprint.js';
-import type { Hash } from '../../fingerprint.js';
 import type { ModelError } from '../../model-error.js';
 import { assertOrbitFits, keyOf, notInterchangeable } from '../../symmetry.js';
-import { movedInput } from '../properties.js';
+import { movedInput, wholeOf } from '../inputs.js';
 import type { ClusterProperty, MemoisedProperties } from '../properties.js';
+import { ReadTree } from '../read-tree.js';
 import { ABSENT, PairMap } from '../tables.js';
 import type { Images } from './images.js';
 import type { MoveCheck } from './move-check.js';
 
 /** A property that reads the whole state would otherwise need memory for every renaming. */
 const MAX_REMEMBERED = 1 << 20;
+
+/** With more exchanges, it costs too much to tell equal nodes apart by which of their fields were read. */
+const MAX_EXCHANGES_FOR_SINGLE_FIELDS = 4;
 
 /** Everything that a property can read. Only a step invariant reads `source` and `move`. */
 interface Step {
@@ -23,17 +26,21 @@ interface Step {
   readonly move: number;
 }
 
-/**
- * Inputs that renaming maps to each other, and hashes of values of theirs. In all renamings of each
- * of those values, the property reads only these inputs and gives the same answer.
- */
-interface Scope {
-  readonly inputs: readonly number[];
-  readonly verified: PairMap;
+/** A renaming of the step under test. */
+interface Image extends Step {
+  /** For each node, the node that it has become. */
+  readonly nodes: readonly number[];
 }
 
+/** `PairMap` needs words of 31 bits. */
+const wordsOf = (key: number): [number, number] => [Math.floor(key / 2 ** 30), key % 2 ** 30];
+
 export class PropertyCheck {
-  private readonly scopes: Scope[][];
+  /** The check is itself a predicate, which reads what the property reads in any renaming. */
+  private readonly trees: ReadTree[];
+  /** The keys of all renamings of the inputs and values that have passed. */
+  private readonly verified = new PairMap();
+  private lostCount = 0;
 
   /** `rows` are those that `memo` reads. The check overwrites them, and restores them at its end. */
   constructor(
@@ -43,88 +50,96 @@ export class PropertyCheck {
     private readonly images: Images,
     private readonly moves: MoveCheck,
   ) {
-    this.scopes = properties.map(() => []);
+    this.trees = properties.map(({ name }) => new ReadTree(name, memo.byFields));
   }
 
   get bytes(): number {
-    return this.scopes.flat().reduce((sum, { verified }) => sum + verified.bytes, 0);
+    return this.trees.reduce((sum, { bytes }) => sum + bytes, this.verified.bytes);
   }
 
   /** Throws unless all renamings agree with the candidate, which `move` has reached. */
   verify(propertyIndex: number, move: number): void {
     this.memo.move = move;
-    for (const { inputs, verified } of this.scopes[propertyIndex]!) {
-      const { low, high } = this.hashOfInputs(inputs);
-      if (verified.get(low, high) !== ABSENT) return;
-    }
+    const tree = this.trees[propertyIndex]!;
+    if (tree.lookUp() === true) return;
     const { source, candidate } = this.rows;
-    const start: Step = { source: source.slice(), candidate: candidate.slice(), move };
+    const start: Image = {
+      source: source.slice(),
+      candidate: candidate.slice(),
+      move,
+      nodes: [...candidate.keys()],
+    };
+    const inputs = new Set<number>();
+    const answer = this.evaluate(propertyIndex, start, inputs);
     // A renaming may lead the property to a further input, and then more renamings differ.
-    const reads = new Set<number>();
-    let inputs: number[] = [];
-    let orbit: Map<number, Step> | undefined;
-    while ((orbit = this.compareOrbit(propertyIndex, start, inputs, reads)) === undefined) {
-      inputs = this.withRenamedInputs(reads);
-      for (const input of inputs) reads.add(input);
-    }
-    this.remember(propertyIndex, inputs, orbit.values());
+    while (!this.compareOrbit(propertyIndex, start, inputs, answer));
     this.load(start);
+    const { lostCount } = this.memo.byFields;
+    if (lostCount === this.lostCount) tree.record(inputs, true);
+    else for (const outdated of this.trees) outdated.clear();
+    this.lostCount = lostCount;
   }
 
-  /** Returns undefined as soon as the property adds an input to `reads`, which holds `inputs`. */
+  /** Returns false if it has added to `inputs`, and so may have skipped a renaming that differs. */
   private compareOrbit(
     propertyIndex: number,
-    start: Step,
-    inputs: readonly number[],
-    reads: Set<number>,
-  ): Map<number, Step> | undefined {
-    const orbit = new Map([[this.loadAndHash(start, inputs), start]]);
-    const answer = this.memo.holdsAndReads(propertyIndex, start.move, reads);
+    start: Image,
+    inputs: Set<number>,
+    answer: boolean,
+  ): boolean {
+    const { verified } = this;
+    const known = [...inputs];
+    const startKey = this.loadAndHash(propertyIndex, start, known);
+    if (verified.get(...wordsOf(startKey)) !== ABSENT) return true;
+    const orbit = new Map([[startKey, start]]);
     // `orbit` grows during the iteration.
     for (const step of orbit.values()) {
-      if (reads.size > inputs.length) return undefined;
       for (let exchange = 0; exchange < this.images.pairs.length; exchange++) {
         const image = this.imageOf(propertyIndex, step, exchange);
-        const key = this.loadAndHash(image, inputs);
+        const key = this.loadAndHash(propertyIndex, image, known);
         if (orbit.has(key)) continue;
         assertOrbitFits(orbit.set(key, image).size);
-        if (this.memo.holdsAndReads(propertyIndex, image.move, reads) !== answer)
+        if (this.evaluate(propertyIndex, image, inputs) !== answer)
           throw this.refusal(propertyIndex, step, exchange);
+        if (inputs.size > known.length) return false;
       }
     }
-    return orbit;
+    if (verified.size >= MAX_REMEMBERED) verified.clear();
+    for (const key of orbit.keys()) verified.add(...wordsOf(key), 1);
+    return true;
   }
 
-  private imageOf(propertyIndex: number, step: Step, exchange: number): Step {
+  /** Evaluates the loaded image, and adds what it reads to `inputs`, under the original names. */
+  private evaluate(propertyIndex: number, { move, nodes }: Image, inputs: Set<number>): boolean {
+    const reads: number[] = [];
+    const answer = this.memo.holdsAndReads(propertyIndex, move, reads);
+    const originOf = (node: number): number => nodes.indexOf(node);
+    for (const read of reads) this.addInput(inputs, movedInput(read, originOf));
+    return answer;
+  }
+
+  /** Adds the same input of every other node in the group too, unless it is a single field. */
+  private addInput(inputs: Set<number>, input: number): void {
+    if (inputs.has(input)) return;
+    inputs.add(input);
+    const { images } = this;
+    if (input !== wholeOf(input) && images.pairs.length <= MAX_EXCHANGES_FOR_SINGLE_FIELDS) return;
+    for (const exchange of images.pairs.keys())
+      this.addInput(
+        inputs,
+        movedInput(input, (node) => images.ofNode(node, exchange)),
+      );
+  }
+
+  private imageOf(propertyIndex: number, step: Image, exchange: number): Image {
     const candidate = step.candidate.slice();
     this.images.exchangeRow(candidate, exchange);
-    if (this.properties[propertyIndex]!.kind !== 'step') return { ...step, candidate };
+    const nodes = step.nodes.map((node) => this.images.ofNode(node, exchange));
+    if (this.properties[propertyIndex]!.kind !== 'step')
+      return { source: step.source, candidate, move: step.move, nodes };
     const source = step.source.slice();
     this.images.exchangeRow(source, exchange);
-    return { source, candidate, move: this.moves.imageOf(step.move, exchange) };
-  }
-
-  /** Adds the same part of every other node in the group, for each part of a symmetric node. */
-  private withRenamedInputs(reads: ReadonlySet<number>): number[] {
-    const inputs = new Set(reads);
-    // `inputs` grows during the iteration.
-    for (const input of inputs)
-      for (const exchange of this.images.pairs.keys())
-        inputs.add(movedInput(input, (node) => this.images.ofNode(node, exchange)));
-    return [...inputs].sort((left, right) => left - right);
-  }
-
-  private remember(propertyIndex: number, inputs: readonly number[], orbit: Iterable<Step>): void {
-    const scopes = this.scopes[propertyIndex]!;
-    let scope = scopes.find((known) => known.inputs.join() === inputs.join());
-    if (scope === undefined) scopes.push((scope = { inputs, verified: new PairMap() }));
-    const { verified } = scope;
-    if (verified.size >= MAX_REMEMBERED) verified.clear();
-    for (const step of orbit) {
-      this.load(step);
-      const { low, high } = this.hashOfInputs(inputs);
-      if (verified.get(low, high) === ABSENT) verified.add(low, high, 1);
-    }
+    return { source, candidate, move: this.moves.imageOf(step.move, exchange), nodes };
   }
 
   private load({ source, candidate, move }: Step): void {
@@ -133,26 +148,29 @@ export class PropertyCheck {
     this.memo.move = move;
   }
 
-  private loadAndHash(step: Step, inputs: readonly number[]): number {
-    this.load(step);
-    const { low, high } = this.hashOfInputs(inputs);
-    return keyOf(low, high << 1);
-  }
-
-  /** The hash stays within one thread, so it can use ids. `PairMap` needs words of 31 bits. */
-  private hashOfInputs(inputs: readonly number[]): Hash {
-    let hash: Hash = { low: 0, high: 0 };
-    for (const input of inputs)
-      hash = hashOfPair(hash, { low: this.memo.valueIdOf(input), high: 0 });
-    return { low: hash.low >>> 1, high: hash.high >>> 1 };
+  /** Hashes the renamed inputs and their values, in any order. It stays in one thread, so it can use ids. */
+  private loadAndHash(propertyIndex: number, image: Image, inputs: readonly number[]): number {
+    this.load(image);
+    const moveNode = (node: number): number => image.nodes[node]!;
+    let [low, high] = [propertyIndex, 0];
+    for (const original of inputs) {
+      const input = movedInput(original, moveNode);
+      const value = this.memo.byFields.valueIdOf(input);
+      const term = hashOfPair({ low: input, high: propertyIndex }, { low: value, high: 0 });
+      low = (low + term.low) | 0;
+      high = (high + term.high) | 0;
+    }
+    return keyOf(low >>> 0, high);
   }
 
   private refusal(propertyIndex: number, step: Step, exchange: number): ModelError {
     const { name, kind } = this.properties[propertyIndex]!;
     this.load(step);
-    const reads = new Set<number>();
+    const reads: number[] = [];
     const answer = this.memo.holdsAndReads(propertyIndex, step.move, reads);
-    const values = [...reads].map((input) => this.memo.describeInput(input, kind === 'step'));
+    const values = [...new Set(reads.map(wholeOf))].map((input) =>
+      this.memo.describeInput(input, kind === 'step'),
+    );
     return notInterchangeable(
       this.images.pairs[exchange]!,
       `Property ${name} is ${answer} if ${values.join(', ')}. ` +

@@ -1,7 +1,7 @@
 import { inspect } from 'node:util';
 import { expect, it } from 'vitest';
-import { nodeProtocol } from '../../../../../model/nodes/node-protocol.js';
-import { exploreProtocol } from '../../protocol.js';
+import { nodeProtocol } from '../../../../model/nodes/node-protocol.js';
+import { exploreProtocol } from '../protocol.js';
 
 interface Counter {
   readonly x: number;

@@ -1,0 +1,182 @@
+/**
+ * Memoises properties by the single fields of local states that they read. Most states of a reduced
+ * search, and most renamings, have a new combination of local states but not of those fields.
+ * field-memo.test.ts compares the results with those of the plain search.
+ */
+import { isRecord } from '../fields/place.js';
+import {
+  COLUMN_SHIFT,
+  FIELD_SHIFT,
+  KIND_MASK,
+  LOCAL_INPUT,
+  MAX_FIELDS,
+  wholeOf,
+} from './inputs.js';
+import { ReadTree } from './read-tree.js';
+import type { NumberedInputs } from './read-tree.js';
+import { ABSENT } from './tables.js';
+import type { ValueIds } from './values.js';
+
+/** A miss costs a second evaluation, so the memo gives up at this many more misses than hits. */
+const MAX_EXTRA_MISSES = 512;
+
+/** The ways to use an object that involve more than the value of one field. */
+const OTHER_TRAPS = [
+  'has',
+  'ownKeys',
+  'getOwnPropertyDescriptor',
+  'set',
+  'deleteProperty',
+  'defineProperty',
+];
+
+type Local = Readonly<Record<string, unknown>>;
+
+/** Also tells 0 from -0, as the property could if the local states differ in another field. */
+function textOf(value: unknown): string {
+  if (typeof value === 'string') return JSON.stringify(value);
+  if (Array.isArray(value)) return `[${value.map(textOf).join()}]`;
+  if (typeof value === 'object' && value !== null) return `{${textOf(Object.entries(value))}}`;
+  return Object.is(value, -0) ? '-0' : String(value);
+}
+
+/** Every read of a local state starts with this field. It holds the state if that is not a record. */
+const SHAPE = 1;
+
+interface Field {
+  readonly key: string;
+  readonly idByText: Map<string, number>;
+  /** By node, and then by local state. */
+  readonly ids: number[][];
+}
+
+/** Node's `inspect` bypasses the traps, but calls this hook on the proxy's target. */
+const INSPECT = Symbol.for('nodejs.util.inspect.custom');
+
+/** The target of the proxy that stands for a local state. */
+interface Watched {
+  readonly input: number;
+  readonly local: Local;
+  readonly reads: Set<number>;
+}
+
+/** Returns what the property gets in place of an input's value. */
+export type Watcher = (input: number, value: unknown) => unknown;
+
+export class FieldMemo implements NumberedInputs {
+  /** Grows when the memo gives up on a property, which then reads whole local states. */
+  lostCount = 0;
+  private readonly trees: (ReadTree | undefined)[];
+  private readonly extraMisses: number[];
+  private readonly fields: Field[] = [];
+  private readonly numberByKey = new Map<string, number>();
+  private watchedProperty = 0;
+  /** Gives up first, because the property may catch the exception. */
+  private readonly refuse = (): never => {
+    this.giveUp(this.watchedProperty);
+    throw new Error('The property uses more than single fields.');
+  };
+  private readonly traps: ProxyHandler<Watched> = {
+    ...Object.fromEntries(OTHER_TRAPS.map((trap) => [trap, this.refuse])),
+    get: ({ input, local, reads }, key) => {
+      if (typeof key === 'symbol') return this.refuse();
+      reads.add(input | ((this.numberByKey.get(key) ?? this.numberKey(key)) << FIELD_SHIFT));
+      return local[key];
+    },
+  };
+
+  constructor(
+    names: readonly string[],
+    private readonly nodeNames: ReadonlyMap<string, number>,
+    private readonly locals: readonly ValueIds<unknown>[],
+    private readonly wholes: NumberedInputs,
+  ) {
+    this.trees = names.map((name) => new ReadTree(name, this));
+    this.extraMisses = names.map(() => 0);
+    while (this.fields.length <= SHAPE) this.addField('');
+  }
+
+  get bytes(): number {
+    return this.trees.reduce((sum, tree) => sum + (tree?.bytes ?? 0), 0);
+  }
+
+  /** If the answer is known, this has appended to `reads` what the property would read. */
+  lookUp(propertyIndex: number, reads: number[]): boolean | undefined {
+    const tree = this.trees[propertyIndex];
+    if (tree === undefined) return undefined;
+    const answer = tree.trace(reads);
+    this.extraMisses[propertyIndex]! += answer === undefined ? 1 : -1;
+    if (this.extraMisses[propertyIndex]! >= MAX_EXTRA_MISSES) this.giveUp(propertyIndex);
+    return answer;
+  }
+
+  /** Repeats an evaluation that gave `answer`. Returns what it reads, unless fields cannot express that. */
+  record(
+    propertyIndex: number,
+    answer: boolean,
+    evaluate: (watcher: Watcher) => boolean,
+  ): number[] | undefined {
+    if (this.trees[propertyIndex] === undefined) return undefined;
+    const reads = new Set<number>();
+    this.watchedProperty = propertyIndex;
+    try {
+      if (evaluate(this.watcherFor(reads)) !== answer) this.giveUp(propertyIndex);
+      // This throws if the property tells equal fields apart, as a cache by identity does.
+      this.trees.at(propertyIndex)?.record(reads, answer);
+    } catch {
+      this.giveUp(propertyIndex);
+    }
+    return this.trees.at(propertyIndex) && [...reads];
+  }
+
+  valueIdOf(input: number): number {
+    const number = input >> FIELD_SHIFT;
+    if (number === 0) return this.wholes.valueIdOf(input);
+    const local = this.wholes.valueIdOf(wholeOf(input));
+    const node = wholeOf(input) >> COLUMN_SHIFT;
+    const ids = this.fields[number]!.ids[node]!;
+    while (ids.length <= local) ids.push(ABSENT);
+    if (ids[local] === ABSENT) ids[local] = this.idOf(number, this.locals[node]!.values[local]);
+    return ids[local]!;
+  }
+
+  private idOf(number: number, local: unknown): number {
+    const { key, idByText } = this.fields[number]!;
+    const text = isRecord(local) ? (number === SHAPE ? '' : textOf(local[key])) : textOf(local);
+    if (!idByText.has(text)) idByText.set(text, idByText.size);
+    return idByText.get(text)!;
+  }
+
+  private addField(key: string): number {
+    return this.fields.push({ key, idByText: new Map(), ids: this.locals.map(() => []) }) - 1;
+  }
+
+  /** A field that is named after a node moves in a renaming, so it counts as the whole state. */
+  private numberKey(key: string): number {
+    if (key in Object.prototype) this.refuse();
+    const isWhole = this.nodeNames.has(key) || this.fields.length === MAX_FIELDS;
+    const number = isWhole ? 0 : this.addField(key);
+    this.numberByKey.set(key, number);
+    return number;
+  }
+
+  private watcherFor(reads: Set<number>): Watcher {
+    const proxies = new Map<number, unknown>();
+    return (input, value) => {
+      const isLocal = (input & KIND_MASK) === LOCAL_INPUT;
+      reads.add(isLocal ? input | (SHAPE << FIELD_SHIFT) : input);
+      if (!isLocal || !isRecord(value)) return value;
+      if (!proxies.has(input))
+        proxies.set(
+          input,
+          new Proxy({ input, local: value, reads, [INSPECT]: this.refuse }, this.traps),
+        );
+      return proxies.get(input);
+    };
+  }
+
+  private giveUp(propertyIndex: number): void {
+    this.trees[propertyIndex] = undefined;
+    this.lostCount++;
+  }
+}
