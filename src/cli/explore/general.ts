@@ -5,6 +5,7 @@ import { buildProtocolGraph } from '../../engine/general/graph.js';
 import { nodeHeap } from '../../engine/general/heap.nodejs.js';
 import type { FailureListener } from '../../engine/general/model-error.js';
 import { obstacleToReduction } from '../../engine/general/nodes/reduction/obstacle.js';
+import { undeclaredSymmetriesOf } from '../../engine/general/nodes/symmetry/undeclared.js';
 import { walkProtocol } from '../../engine/general/random/random-walk.js';
 import type { IdentityOptions } from '../../engine/general/state-identity.js';
 import type { ProtocolRun } from '../../engine/general/protocol.js';
@@ -101,7 +102,11 @@ async function runModel<S, A>(
       ),
     ),
   );
-  return { model, skipped, couldReduce, ...search };
+  const { verdict, limit } = search.result;
+  const needsAdvice =
+    verdict === 'inconclusive' && limit !== 'interrupt' && searchOptions.symmetry !== 'none';
+  const couldBeSymmetric = needsAdvice ? undeclaredSymmetriesOf(protocol) : [];
+  return { model, skipped, couldReduce, couldBeSymmetric, ...search };
 }
 
 /**

@@ -5,6 +5,7 @@ import type { Verdict } from '../../../model/rules/rules.js';
 import type { Frontier } from './frontier.js';
 import { ModelError } from './model-error.js';
 import { RecoveryQueue } from './recovery-queue.js';
+import type { Unresolved } from './recovery-queue.js';
 import type { ProtocolPropertyResult, ProtocolRun } from './types.js';
 
 /** Evaluates a step invariant on `step` from `source`, and any other property on `step.next`. */
@@ -97,6 +98,9 @@ export function stepsFrom<S, A>(protocol: Protocol<S, A>, state: S): readonly Pr
 const isStep = (step: { readonly next: unknown } | null | undefined): boolean =>
   step?.next !== undefined;
 
+const notReplayed = (name: string): ModelError =>
+  notDeterministic(`The run that decides ${name} could not be replayed`);
+
 /** Tracks which properties still lack a counterexample or, for reachability, a witness. */
 export class Findings<S, A> {
   /** The indices of the undecided step invariants, and of the other undecided properties. */
@@ -151,13 +155,20 @@ export class Findings<S, A> {
     this.hasViolation ||= !isReachability;
   }
 
-  results(isComplete: boolean): {
+  results(
+    isComplete: boolean,
+    unresolved?: Unresolved,
+  ): {
     readonly verdict: Verdict;
     readonly properties: readonly ProtocolPropertyResult<S, A>[];
   } {
     const properties = this.protocol.properties.map((property, index) => {
       const { name, kind } = property;
       const stepIndices = this.stepIndicesByProperty.get(index);
+      if (stepIndices === undefined && unresolved?.propertyIndex === index) {
+        const run = this.follow(name, unresolved.stepIndices);
+        return { name, kind, holds: null, unresolved: { ...run, down: unresolved.down } };
+      }
       if (stepIndices === undefined)
         return { name, kind, holds: isComplete ? kind !== 'possibility' : null };
       return { name, kind, holds: kind === 'possibility', run: this.replay(property, stepIndices) };
@@ -168,33 +179,37 @@ export class Findings<S, A> {
     return { verdict: isUnreachable ? 'deviates' : 'conforms', properties };
   }
 
+  private follow(name: string, stepIndices: readonly number[]): ProtocolRun<S, A> {
+    const { initial } = this.protocol;
+    const transitions: ProtocolStep<S, A>[] = [];
+    let state = initial;
+    for (const stepIndex of stepIndices) {
+      const step = stepsFrom(this.protocol, state)[stepIndex];
+      if (step === undefined) throw notReplayed(name);
+      transitions.push(step);
+      state = step.next;
+    }
+    return { start: initial, transitions };
+  }
+
   /** Confirms a run with the protocol's own functions, without any fingerprint or cache. */
   private replay(
     property: ProtocolProperty<S, A>,
     stepIndices: readonly number[],
   ): ProtocolRun<S, A> {
-    const { initial } = this.protocol;
-    const notReplayed = (): ModelError =>
-      notDeterministic(`The run that decides ${property.name} could not be replayed`);
-    const transitions: ProtocolStep<S, A>[] = [];
-    let source = initial;
-    let lastStep = stepTo<S, A>(initial);
-    for (const stepIndex of stepIndices) {
-      source = lastStep.next;
-      const step = stepsFrom(this.protocol, source)[stepIndex];
-      if (step === undefined) throw notReplayed();
-      transitions.push((lastStep = step));
-    }
-    const run: ProtocolRun<S, A> = { start: initial, transitions };
+    const run = this.follow(property.name, stepIndices);
+    const firstStep = stepTo<S, A>(run.start);
+    const lastStep = run.transitions.at(-1) ?? firstStep;
+    const source = (run.transitions.at(-2) ?? firstStep).next;
     if (property.kind === 'recoverable') {
       this.frontier.confirmStuckRun!(property, run);
       const index = this.protocol.properties.indexOf(property);
-      const down = this.recoveries.downNodesAt(index, lastStep.next);
-      if (down === undefined) throw notReplayed();
-      return down.length === 0 ? run : { ...run, down };
+      const outage = this.recoveries.outageAt(index, lastStep.next);
+      if (outage === undefined) throw notReplayed(property.name);
+      return { ...run, ...outage };
     }
     if (evaluate(property, source, lastStep) !== (property.kind === 'possibility'))
-      throw notReplayed();
+      throw notReplayed(property.name);
     return run;
   }
 }

@@ -2,7 +2,7 @@
  * Holds the states whose recovery is undecided after one slice of work. The main search waits for
  * them in its ordinary loop, so its limits and signals apply during a long recovery too.
  */
-import type { Recovery } from './frontier.js';
+import type { Outage, Recovery } from './frontier.js';
 
 const RESUME_MS = 10;
 
@@ -11,6 +11,12 @@ interface Waiting {
   readonly row: Int32Array;
   readonly stepIndices: readonly number[];
   isStarted: boolean;
+}
+
+export interface Unresolved extends Pick<Waiting, 'propertyIndex' | 'stepIndices'> {
+  readonly down: readonly string[];
+  /** The number of states that its search has reached. */
+  readonly stateCount: number;
 }
 
 export class RecoveryQueue {
@@ -30,10 +36,13 @@ export class RecoveryQueue {
     return this.recoveries.reduce((sum, recovery) => sum + (recovery?.bytes ?? 0), 0);
   }
 
-  /** The number of states that the unfinished recovery has reached. */
-  get stateCount(): number {
+  /** The recovery that is being searched for. */
+  get unresolved(): Unresolved | undefined {
     const [first] = this.waiting;
-    return first?.isStarted === true ? this.recoveries[first.propertyIndex]!.stateCount : 0;
+    if (first?.isStarted !== true) return undefined;
+    const { propertyIndex, stepIndices } = first;
+    const { down, stateCount } = this.recoveries[propertyIndex]!;
+    return { propertyIndex, stepIndices, down, stateCount };
   }
 
   /** Checks the frontier's candidate, now or later. */
@@ -62,8 +71,8 @@ export class RecoveryQueue {
   }
 
   /** Interrupts an unfinished recovery, so the search must have ended. */
-  downNodesAt(propertyIndex: number, stuckState: unknown): readonly string[] | undefined {
-    return this.recoveries[propertyIndex]!.downNodesAt(stuckState);
+  outageAt(propertyIndex: number, stuckState: unknown): Outage | undefined {
+    return this.recoveries[propertyIndex]!.outageAt(stuckState);
   }
 
   /** Drops the states of a property that has been decided. */

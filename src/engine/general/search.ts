@@ -82,8 +82,14 @@ export class GeneralSearch<S, A> {
     const { limit } = this;
     const isComplete = isExhausted && limit === null;
     const summaries = yield* this.summarise();
+    const [unresolved] = this.reports
+      .flatMap((report) => report.unresolved ?? [])
+      .sort((left, right) => right.stateCount - left.stateCount);
+    const isRecoveryLarger = (unresolved?.stateCount ?? 0) > this.total('distinct');
+    const widest = limit === null || isRecoveryLarger ? undefined : this.frontier.widestParts?.();
     return {
-      ...share.findings.results(isComplete),
+      ...share.findings.results(isComplete, limit === null ? undefined : unresolved),
+      ...(widest && { widest }),
       distinct: this.total('distinct'),
       depth: this.level + (this.total('waiting') > 0 ? 2 : 1),
       transitions: this.total('transitions'),
@@ -139,7 +145,7 @@ export class GeneralSearch<S, A> {
       length: this.level,
       queue: this.queueLength,
     });
-    if (this.reports.some(({ recoveryStates }) => recoveryStates > maxStates))
+    if (this.reports.some(({ unresolved }) => (unresolved?.stateCount ?? 0) > maxStates))
       this.limit ??= 'states';
     this.limit ??= this.hasRoomFor(0) ? (interrupted?.() ?? null) : 'memory';
     if (this.limit !== null) Atomics.or(this.signal, 0, STOP);

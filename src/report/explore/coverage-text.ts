@@ -19,7 +19,7 @@ import {
   untakenActionKinds,
 } from './explore-report.js';
 import { fieldLines } from './layout.js';
-import { messageReductionLines, reductionHintOf } from './reduction-text.js';
+import { messageReductionLines, sizeAdviceOf } from './reduction-text.js';
 
 export const isSkippedByReduction = (
   { name, holds }: PropertyOutcome<unknown>,
@@ -118,13 +118,10 @@ function searchLines<R>(report: SearchReport<R>): string[] {
   const alternative = result.properties.some(({ kind }) => kind === 'recoverable')
     ? 'select only the safety properties with --invariant'
     : 'sample runs with --random 10000';
-  const reductionHint = reductionHintOf(report);
-  if (reductionHint !== undefined) add('Next', reductionHint);
+  const steps = sizeAdviceOf(report);
   if (verdict === 'inconclusive' && advice !== undefined)
-    add(
-      reductionHint === undefined ? 'Next' : 'Or',
-      `${advice}, use smaller bounds, or ${alternative}.`,
-    );
+    steps.push(`${advice}, use smaller bounds, or ${alternative}.`);
+  for (const [index, step] of steps.entries()) add(index === 0 ? 'Next' : 'Or', step);
   return lines;
 }
 

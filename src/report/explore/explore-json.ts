@@ -17,7 +17,7 @@ import {
   verdictOf,
   witnessOf,
 } from './explore-report.js';
-import { reductionHintOf } from './reduction-text.js';
+import { sizeAdviceOf } from './reduction-text.js';
 
 const searchFields = <R>({ model, result, seconds }: SearchReport<R>): object => ({
   merged: result.merged ?? model.merged,
@@ -65,6 +65,7 @@ const findingFields = ({ run, walk, foundLength, because }: PropertyOutcome<AnyR
 export function exploreJson<R extends AnyRun>(report: ExploreReport<R>, verbose = false): object {
   const { model, result, skipped = [] } = report;
   const isSearch = report.random === undefined;
+  const advice = isSearch ? sizeAdviceOf(report) : [];
   const violation = reportedViolationOf(report);
   const bounds = model.boundsText === '' ? '' : ` (${model.boundsText})`;
   const witnessFields = (property: PropertyOutcome<R>): object | undefined => {
@@ -77,7 +78,7 @@ export function exploreJson<R extends AnyRun>(report: ExploreReport<R>, verbose 
     verdict: verdictOf(report),
     statement: `${describeOutcome(report)}${bounds}. ${isSearch ? '' : 'Checked '}${describeCoverage(report)}`,
     ...model.identityJson,
-    hint: model.hintFor?.(result.verdict) ?? (isSearch ? reductionHintOf(report) : undefined),
+    hint: model.hintFor?.(result.verdict) ?? (advice.length > 0 ? advice.join(' ') : undefined),
     ...(isSearch ? searchFields(report) : walkFields(report)),
     coverage: result.coverage,
     warnings: result.coverage && coverageWarnings(report),
@@ -86,6 +87,9 @@ export function exploreJson<R extends AnyRun>(report: ExploreReport<R>, verbose 
       kind: property.kind,
       holds: property.holds,
       ...findingFields(property),
+      ...(property.unresolved && {
+        unresolved: model.describeUnresolved?.(property.unresolved, property.name).json,
+      }),
       ...(verbose && witnessFields(property)),
     })),
     skipped: skipped.length > 0 ? skipped : undefined,

@@ -44,6 +44,8 @@ export interface ModelDescription<R> {
   readonly counterexampleLines: (run: R, verbose: boolean) => string[];
   /** Returns the lines that follow a run: the part of its final state that the property read. */
   readonly finalStateLines?: (run: R, property: string) => string[];
+  /** Describes a state whose recovery a limit has left open, and the run to it. */
+  readonly describeUnresolved?: (run: R, property: string) => { lines: string[]; json: object };
   /** True for a user's model, whose report also helps to find mistakes in the model itself. */
   readonly isUserModel?: boolean;
   /** The groups of nodes that have a receive handler. */
@@ -69,6 +71,7 @@ export interface ModelDescription<R> {
 export interface PropertyOutcome<R> extends Omit<WalkPropertyResult, 'run' | 'kind'> {
   readonly kind: WalkPropertyResult['kind'] | 'recoverable';
   readonly run?: R;
+  readonly unresolved?: R;
 }
 
 export type Violation<R> = PropertyOutcome<R> & { readonly run: R };
@@ -90,7 +93,7 @@ export type SearchFacts = Pick<
     Pick<Exploration, 'merged' | 'reduced' | 'actions' | 'degrees' | 'frontier' | 'glimpsed'> &
       Pick<
         ProtocolSearchResult<unknown, unknown>,
-        'symmetry' | 'collisionProbability' | 'keyOrder' | 'inboxOrder' | 'reduction'
+        'symmetry' | 'collisionProbability' | 'keyOrder' | 'inboxOrder' | 'reduction' | 'widest'
       >
   > & { readonly threads?: number };
 
@@ -114,6 +117,8 @@ export interface SearchReport<R> extends ReportBase<R> {
   readonly result: Outcome<R> & SearchFacts;
   /** True if `--reduce` was not given, but would apply to this search of a user's model. */
   readonly couldReduce?: boolean;
+  /** The groups that are not declared symmetric, but are so in the first states. */
+  readonly couldBeSymmetric?: readonly string[];
 }
 
 export interface WalkReport<R> extends ReportBase<R> {

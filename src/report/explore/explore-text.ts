@@ -143,6 +143,10 @@ export function describeExploration<R extends AnyRun>(
     ...(violation === undefined
       ? []
       : [...violationLines(model, violation, counterexampleTitle(report, violation), verbose), '']),
+    ...result.properties.flatMap(
+      ({ name, unresolved }) =>
+        (unresolved && model.describeUnresolved?.(unresolved, name).lines) ?? [],
+    ),
     ...coverageLines(report),
     ...actionCoverageLines(report, verbose),
     ...(showsTable || hiddenCount === 0

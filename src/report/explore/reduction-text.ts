@@ -1,5 +1,6 @@
-/** What the reports say about `--reduce` for a user's model. */
-import type { MessageReduction } from '../../engine/general/types.js';
+/** What the reports say about making the search of a user's model smaller. */
+import { count } from '../../base/base.js';
+import type { MessageReduction, WidestPart } from '../../engine/general/types.js';
 import type { SearchReport } from './explore-report.js';
 import { fieldLines } from './layout.js';
 
@@ -8,10 +9,29 @@ export const LONG_SEARCH_SECONDS = 10;
 export const REDUCTION_HINT =
   'Add --reduce, which checks the same properties, often on far fewer states.';
 
-/** Returns the hint if the model qualifies, and its search was long or cut short. */
-export function reductionHintOf<R>(report: SearchReport<R>): string | undefined {
-  const isCostly = report.result.limit !== null || report.seconds >= LONG_SEARCH_SECONDS;
-  return report.couldReduce === true && isCostly ? REDUCTION_HINT : undefined;
+const describePart = ({ kind, name, values }: WidestPart): string =>
+  `the ${kind} ${name} (at least ${count(values)})`;
+
+/** Says what would shorten a search that was long or cut short, easiest first. */
+export function sizeAdviceOf<R>(report: SearchReport<R>): string[] {
+  const { couldReduce = false, couldBeSymmetric = [] } = report;
+  const { limit, widest, properties } = report.result;
+  const goal = properties.find(({ unresolved }) => unresolved !== undefined);
+  // No reduction applies to the search for a recovery.
+  if (goal !== undefined && widest === undefined)
+    return [`Give ${goal.name} a lower "spare", and check that "within" bounds every counter.`];
+  const advice: string[] = [];
+  if (couldReduce && (limit !== null || report.seconds >= LONG_SEARCH_SECONDS))
+    advice.push(REDUCTION_HINT);
+  for (const group of couldBeSymmetric)
+    advice.push(
+      `Set "symmetric: true" on the group ${group}, whose nodes were interchangeable in the first states.`,
+    );
+  if (widest !== undefined && widest.length > 0)
+    advice.push(
+      `Bound or simplify what has the most values: ${widest.map(describePart).join(' and ')}.`,
+    );
+  return advice;
 }
 
 export function messageReductionLines(reduction: MessageReduction): string[] {

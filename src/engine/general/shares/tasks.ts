@@ -1,6 +1,7 @@
 /** The messages between the search (../search.ts) and the share of each thread. */
 import type { Coverage } from '../coverage/coverage.js';
 import type { OrderFindings, SharedValue } from '../frontier.js';
+import type { Unresolved } from '../recovery-queue.js';
 import type { StepPaths } from './search-tree.js';
 import type { FieldUse } from '../fields/missing-fields.js';
 
@@ -69,8 +70,8 @@ export interface ShareReport {
   /** The number of states that are left in the share's level, and that wait in the next. */
   readonly remaining: number;
   readonly waiting: number;
-  /** The size of the unfinished search for a recovery. Its start counts as `remaining`. */
-  readonly recoveryStates: number;
+  /** The unfinished search for a recovery. Its start counts as `remaining`. */
+  readonly unresolved: Unresolved | undefined;
   /** A hash of the states given away or taken over. The hashes of all shares cancel after a level. */
   readonly checksum: number;
   /** The step indices of the run that decides each property. */

@@ -2,11 +2,12 @@
  * Searches for one run to the goal, and remembers the states of the runs that it finds. It first
  * tries the runs of a calm network, depth first: one order of deliveries, and a step such as a timeout
  * only when nothing is left to deliver. It gives up only after trying every move of every state.
- * It searches once for each set of nodes that may stay down.
+ * It searches once for each set of nodes that may stay down. The largest sets come first, because
+ * they leave the fewest runs to rule out.
  * recovery.test.ts compares it with a naive search.
  */
 import type { ClusterState } from '../../../../../model/nodes/exchanges.js';
-import type { Recovery } from '../../frontier.js';
+import type { Outage, Recovery } from '../../frontier.js';
 import { ABSENT } from '../tables.js';
 import { RowTable } from './row-table.js';
 import { DELIVERIES, STEPS } from './spare-model.js';
@@ -26,6 +27,8 @@ const MAX_REMEMBERED_STATES = 2_000_000;
 const DEPTH_FIRST_TURNS = 256;
 /** Keeps an endless branch, such as a counter without a bound, from hiding a nearby goal. */
 const BREADTH_FIRST_TURNS = 32;
+/** Once a state is known to be stuck, a smaller set of down nodes is worth only this many states. */
+const MAX_STATES_FOR_SMALLER_SET = 30_000;
 
 export class GoalSearch implements Recovery {
   private readonly table: RowTable;
@@ -58,6 +61,10 @@ export class GoalSearch implements Recovery {
     return this.reached.length;
   }
 
+  get down(): readonly string[] {
+    return this.model.downSets[this.downSet]!;
+  }
+
   start(mainRow: Int32Array): boolean | undefined {
     this.model.writeStart(this.startRow, mainRow);
     return this.tryLaterSets(this.startWith(0));
@@ -68,13 +75,33 @@ export class GoalSearch implements Recovery {
   }
 
   /** Needs no second search if the one that failed had this very start. */
-  downNodesAt(stuckState: ClusterState): readonly string[] | undefined {
+  outageAt(stuckState: ClusterState): Outage | undefined {
     // With one set, the answer to another thread's finding is not worth a second search.
-    if (this.stuckRow === undefined && this.model.downSets.length === 1) return [];
+    if (this.stuckRow === undefined && this.model.downSets.length === 1) return {};
     this.model.writeStartOfState(this.startRow, stuckState);
     let recovers = this.tryLaterSets(this.startWith(0));
     while (recovers === undefined) recovers = this.resume();
-    return recovers ? undefined : this.model.downSets[this.downSet];
+    return recovers ? undefined : this.narrow(this.down);
+  }
+
+  /** Looks for a smaller set with which the start is stuck too. */
+  private narrow(stuck: readonly string[]): Outage {
+    const smaller = [...this.model.downSets.entries()]
+      .filter(([, names]) => names.length < stuck.length)
+      .sort(([, left], [, right]) => left.length - right.length);
+    let undecidedSize = Infinity;
+    const found = smaller.find(([index, names]) => {
+      let recovers = this.startWith(index);
+      while (recovers === undefined && this.stateCount < MAX_STATES_FOR_SMALLER_SET)
+        recovers = this.search();
+      if (recovers === undefined) undecidedSize = Math.min(undecidedSize, names.length);
+      return recovers === false;
+    });
+    const down = found?.[1] ?? stuck;
+    return {
+      ...(down.length > 0 && { down }),
+      ...(undecidedSize < down.length && { fewerMaySuffice: true }),
+    };
   }
 
   /** Takes the answer for the current set, and goes on for as long as the state recovers. */

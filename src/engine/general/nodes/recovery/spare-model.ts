@@ -29,6 +29,7 @@ export class SpareModel {
   /** The current state: a view for each node, the number of crashes, and an index in `downSets`. */
   readonly row: Int32Array;
   readonly nodeCount: number;
+  /** Largest first. */
   readonly downSets: DownSets;
   /** For each of those sets, the other nodes. */
   readonly upNodes: readonly (readonly number[])[];
@@ -54,7 +55,7 @@ export class SpareModel {
   ) {
     this.cluster = withSpare(cluster, spareOf(cluster, property));
     this.nodeCount = cluster.nodes.length;
-    this.downSets = downSetsOf(cluster, property);
+    this.downSets = downSetsOf(cluster, property).sort((left, right) => right.length - left.length);
     this.upNodes = this.downSets.map((down) =>
       cluster.nodes.flatMap(({ name }, node) => (down.includes(name) ? [] : [node])),
     );
