@@ -2,6 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import { checkAll } from '../library/check.js';
 import type { TraceEvent, TraceHeader } from '../trace/wire/wire.js';
+import { checkNodeLogs, toNodeLogs } from './pipeline.js';
 import { eventsOf, traceBuilder } from './profiles/whole-log/testing/scripts.js';
 
 const NODES = ['a', 'b', 'c'];
@@ -16,7 +17,8 @@ async function check(events: readonly object[], fields: Partial<TraceHeader>, st
     fields.order === 'total'
       ? [build('log', 'total', events as TraceEvent[])]
       : NODES.map((id) => build(id, 'per-node', eventsAt(id)));
-  return (await checkAll(traces, { strict }))[0]!;
+  if (strict) return checkNodeLogs(toNodeLogs(traces), 'strict', {});
+  return (await checkAll(traces))[0]!;
 }
 
 const vote = (slot: number) => ({ slot, ballot: 1, value: `v${slot}` });

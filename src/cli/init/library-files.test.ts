@@ -7,6 +7,7 @@ import { initVectors } from './vectors.js';
 
 const read = (path: string): string => readFileSync(path, 'utf8');
 const VERSION_DECLARATION = /((?:HOST_VERSION|hostVersion).* = )\d+/;
+const HOST_PART = /(tasks\.rs|repeatable.main\.go)$/;
 
 describe.each(['python', 'go', 'rust', 'java', 'javascript'])('a kept %s host', (language) => {
   it.each<[string, (text: string) => string, string | undefined]>([
@@ -21,7 +22,7 @@ describe.each(['python', 'go', 'rust', 'java', 'javascript'])('a kept %s host', 
       const options = { dir: createProject({}), language, what: 'cluster', ci: 'none' } as const;
       const { written } = await initProject(options);
       const host = written.find((path) => /host/i.test(basename(path)))!;
-      const ownFiles = written.filter((path) => path !== host);
+      const ownFiles = written.filter((path) => path !== host && !HOST_PART.test(path));
       const shipped = read(host);
       writeFileSync(host, change(shipped));
       for (const path of ownFiles) writeFileSync(path, 'mine');

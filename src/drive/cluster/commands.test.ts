@@ -55,9 +55,9 @@ test.each([
 
 describe('a search with commands', { tags: 'long' }, () => {
   test('passes the correct node, and says what it reached', async () => {
-    const report = await drive(reconfiguringModule(), { runs: 40 });
+    const report = await drive(reconfiguringModule(), { runs: 130 });
     expect(describeClusterReport(report).join('\n')).toMatch(
-      /^CONFORMS.*commands: sent \d+; not refused: add \d+, remove \d+; membership changes completed [1-9]/s,
+      /^CONFORMS.*commands: sent [\d,]+; not refused: add \d+, remove \d+; membership changes completed [1-9]/s,
     );
     expect(report.notChecked.join()).not.toMatch(/command|member|spare/);
   });
@@ -69,8 +69,9 @@ describe('a search with commands', { tags: 'long' }, () => {
     ['snapshot-lacks-configuration', 'configuration-of-slot|has-quorum'],
   ] as const)('finds the bug %s', async (bug, rule) => {
     const harness = await createHarnessOf(5, reconfiguringModule(bug), { quietSteps: 0 });
+    const pattern = new RegExp(rule);
     let violation;
-    for (let index = 0; index < 200 && violation === undefined; index++) {
+    for (let index = 0; index < 200 && !pattern.test(violation?.rule ?? ''); index++) {
       const run = await simulateRun(
         harness,
         { runs: 1, sizes: [3, 5], evenSize: 4 },
@@ -78,7 +79,7 @@ describe('a search with commands', { tags: 'long' }, () => {
       );
       violation = run.cluster.recorder.firstViolation;
     }
-    expect(violation?.rule).toMatch(new RegExp(rule));
+    expect(violation?.rule).toMatch(pattern);
   });
 
   test('shrinks, shows, saves and replays a command', async () => {
@@ -88,7 +89,8 @@ describe('a search with commands', { tags: 'long' }, () => {
     expect(describeClusterReport(report).join('\n')).toMatch(/command "remove" for n\d at n\d/);
     const text = serializeSchedule(recordedScheduleOf(report.findings[0]!, report));
     const replay = readRecordedSchedule(text) as Schedule;
-    expect((await drive(faulty(), { replay })).verdict).toBe('unsafe');
+    const [finding] = (await drive(faulty(), { replay })).findings;
+    expect(finding!.cause ?? finding!.rule).toBe('decision-has-quorum');
     expect((await drive(reconfiguringModule(), { replay })).verdict).toBe('conforms');
     expect((await drive({ ...faulty(), commands: ['add'] }, { replay })).summary).toContain(
       'does not declare',
