@@ -58,6 +58,7 @@ interface Watched {
   readonly input: number;
   readonly local: Local;
   readonly reads: Set<number>;
+  readonly [INSPECT]: () => never;
 }
 
 /** Returns what the property gets in place of an input's value. */
