@@ -41,6 +41,8 @@ const promise = (at: string, from: number, ...slots: number[]) => ({
   from,
   votes: slots.map(vote),
 });
+const LATE_VOTE = { at: 'b', kind: 'accepted', ...vote(38) };
+const FIRST_PAGE = { ...promise('b', 38, 38), upto: 38 };
 const SHORT_FOLLOWERS = RUN.filter(({ at, slot = 0 }) => at === 'a' || slot < 39);
 /** The lowest ballot of a slot needs no phase 1, so a deposed leader still proposes in slot 30. */
 const SECOND_BALLOT = RUN.flatMap((event) => [
@@ -84,6 +86,18 @@ const EXCUSES = {
     assumption: { kind: 'unlogged-trim', node: 'b', slot: 38 },
     miss: [...RUN, promise('b', 38, 38, 40)],
   },
+  'an unlogged trim before a late vote': {
+    whole: [...RUN, { at: 'b', kind: 'trim', upto: 39 }, LATE_VOTE, promise('b', 38, 38, 40)],
+    excused: [...RUN, LATE_VOTE, promise('b', 38, 38, 40)],
+    assumption: { kind: 'unlogged-trim', node: 'b', slot: 39 },
+    miss: [...RUN, LATE_VOTE, promise('b', 37, 37, 38, 40)],
+  },
+  'an unlogged trim between two pages': {
+    whole: [...RUN, FIRST_PAGE, { at: 'b', kind: 'trim', upto: 40 }, promise('b', 40)],
+    excused: [...RUN, FIRST_PAGE, promise('b', 40)],
+    assumption: { kind: 'unlogged-trim', node: 'b', slot: 40 },
+    miss: [...RUN, promise('b', 40), FIRST_PAGE],
+  },
 };
 
 describe.each(Object.entries(EXCUSES))(
@@ -105,6 +119,23 @@ describe.each(Object.entries(EXCUSES))(
     test.each(orders)('does not cover a near miss, in %s order', async (order) =>
       expect((await check(miss, { order })).verdict).not.toBe('conforms'),
     );
+  },
+);
+
+test.each(['per-node', 'total'] as const)(
+  'no trim is assumed if all are logged, in %s order',
+  async (order) => {
+    const fields = {
+      order,
+      since: 0,
+      complete: ['propose', 'promise', 'accept', 'accepted', 'trim'],
+    };
+    const { whole, excused } = EXCUSES['an unlogged trim'];
+    expect((await check(whole, fields)).verdict).toBe('conforms');
+    expect(await check(excused, fields)).toMatchObject({
+      verdict: 'inconclusive',
+      evidence: { gaps: [{ kind: 'dropped-vote', node: 'b', slot: 38 }], assumptions: [] },
+    });
   },
 );
 

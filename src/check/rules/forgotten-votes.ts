@@ -12,8 +12,27 @@ import { isComplete } from './context.js';
 import type { Prerequisite } from './prerequisites.js';
 import { quorumOfVotes } from './prerequisites.js';
 
-/** For each node, the last slot that a snapshot or trim shows it to know as decided. */
-export type Compaction = ReadonlyMap<string, number>;
+export interface NodeCompaction {
+  /** The last slot that a snapshot or trim shows the node to know as decided. */
+  readonly known: number;
+  /** The node may have voted again from slot `refilledFrom` on, after a trim up to `refilledUpto`. */
+  readonly refilledFrom: number;
+  readonly refilledUpto: number;
+}
+
+export const NO_COMPACTION: NodeCompaction = {
+  known: -1,
+  refilledFrom: Infinity,
+  refilledUpto: -1,
+};
+
+export type Compaction = ReadonlyMap<string, NodeCompaction>;
+
+/** Returns the last slot that a node can have trimmed, if its first vote is now in `firstSlot`. */
+export const lastTrimmableSlot = (
+  firstSlot: number,
+  { refilledFrom, refilledUpto }: NodeCompaction = NO_COMPACTION,
+): number => (firstSlot < refilledFrom ? firstSlot : Math.max(firstSlot, refilledUpto));
 
 /** A symbol survives copies of the event, and appears in no output. */
 const COMPACTED_BY = Symbol('compacted by');
@@ -43,7 +62,7 @@ export const isEmptyPromise = (event: TraceEvent): boolean =>
   event.kind === 'promise' && event.votes?.length === 0 && event.floor === undefined;
 
 export const nodesThatCompacted = (compaction: Compaction, slot: number): string[] =>
-  [...compaction.keys()].filter((node) => compaction.get(node)! >= slot);
+  [...compaction.keys()].filter((node) => compaction.get(node)!.known >= slot);
 
 /** Marks an empty promise with what other slots show: who had compacted it, or that it is no trim. */
 export function withCompaction(
@@ -52,7 +71,8 @@ export function withCompaction(
   compaction: Compaction | undefined,
 ): MarkedEvent {
   if (!isEmptyPromise(event)) return event;
-  if (slot > (event[FIRST_VOTED_SLOT] ?? slot)) return { ...event, [KEEPS_EARLIER_VOTE]: true };
+  if (slot > lastTrimmableSlot(event[FIRST_VOTED_SLOT] ?? slot, compaction?.get(event.at)))
+    return { ...event, [KEEPS_EARLIER_VOTE]: true };
   if (compaction === undefined || compaction.size === 0) return event;
   const nodes = nodesThatCompacted(compaction, slot);
   return nodes.length === 0 ? event : { ...event, [COMPACTED_BY]: nodes };

@@ -105,6 +105,7 @@ const GAPS = Object.values({
   'search-limit': { kind: 'search-limit' },
   'unsearched-slots': { kind: 'unsearched-slots', count: 2 },
   'unexamined-slots': { kind: 'unexamined-slots', count: 2 },
+  'dropped-vote': { kind: 'dropped-vote', node: 'a1', slot: 2 },
   'trimmed-slots': { kind: 'trimmed-slots', count: 2 },
   'no-valid-order': { kind: 'no-valid-order' },
   'clock-skew': { kind: 'clock-skew' },

@@ -35,7 +35,8 @@ import { CausalHorizon } from '../../../evidence/horizon.js';
 import { unknownVotesMarker } from '../../../rules/hidden-votes.js';
 import type { CumulativeVotes } from '../slots/cumulative-votes.js';
 import { withClientRules } from '../../../clients/analysis.js';
-import { withCompaction } from '../../../rules/forgotten-votes.js';
+import type { NodeCompaction } from '../../../rules/forgotten-votes.js';
+import { NO_COMPACTION, withCompaction } from '../../../rules/forgotten-votes.js';
 
 /**
  * Analyses the logs of one run, and gives `orderConsumer` all events in the order in which they
@@ -221,11 +222,11 @@ async function collectSlotEvents(
   );
   const elections = new Elections<Required<SourcePosition>>(header);
   const trimTracker = new TrimTracker(header);
-  const ownCompaction = new WeakMap<SourcePosition, number | undefined>();
+  const ownCompaction = new WeakMap<SourcePosition, NodeCompaction>();
   const collect = ({ event, file, line }: PartEvent): void => {
     const place = { file, line };
     trimTracker.record(event);
-    if (event.kind === 'promise') ownCompaction.set(place, trimTracker.compaction.get(event.at));
+    if (event.kind === 'promise') ownCompaction.set(place, trimTracker.compactionOf(event.at));
     causalHorizon?.recordAnswer(event);
     const position: EventPosition = { timeline: event.at, order: Number(event.i) };
     const affectsNamedSlotsOnly = onlySlotOf(event) !== undefined || isElectionEvent(event);
@@ -245,7 +246,7 @@ async function collectSlotEvents(
     // Another node's compaction may precede any promise. The first pass has tested that order.
     const mark = (entry: SlotEvent<Required<SourcePosition>>): typeof entry => {
       const compaction = new Map(trimTracker.compaction);
-      compaction.set(entry.timeline, ownCompaction.get(entry.place) ?? -1);
+      compaction.set(entry.timeline, ownCompaction.get(entry.place) ?? NO_COMPACTION);
       return { ...entry, event: withCompaction(entry.event, slot, compaction) };
     };
     const slotEvents = eventsBySlot.get(slot)!.map(mark);
