@@ -9,7 +9,7 @@ import { driveClusterModule } from './search/drive.js';
 
 /**
  * In a script, `5` applies a command at index 5, and `r5` replies to it. `s5` restores a snapshot up
- * to it, `t5` takes one, and `!` is a restart.
+ * to it, `t5` takes one, and `!` is a restart. `b5` applies the command as a batch without `ops`.
  */
 const CASES = [
   ['gaps that all replicas share', 'n1 2 3 6; n2 2 3 6', 'conforms'],
@@ -40,6 +40,11 @@ describe.each([
     const index = Number(word.slice(1));
     if (word === '!') return [{ kind: 'restart' }];
     if (word.startsWith('r')) return [{ kind: 'returned', slot: index, op: `request-v${index}` }];
+    if (word.startsWith('b'))
+      return [
+        { kind: 'applied', slot: index, value: `v${index}` },
+        { kind: 'executed', slot: index, op: `request-v${index}` },
+      ];
     if (/^[st]/.test(word))
       return [{ kind: 'snapshot', upto: index, installed: word.startsWith('s') }];
     const [slot, value, op] = [Number(word), `v${word}`, `request-v${word}`];
@@ -100,6 +105,15 @@ describe.each([
       ['n1 2 6 r3', 'unsafe'],
       ['n1 2 r3 3 6', 'conforms'],
     ])('an answered request is no entry of the library: %s', async (script, verdict) =>
+      expect(await play(script, ['applied', 'snapshot'])).toEqual(twice(`^${verdict}`)),
+    );
+
+  if (requests && profile === 'multi')
+    test.each([
+      ['n1 b2 b3; n2 b2 b3', 'conforms'],
+      ['n1 2 4; n2 2 4', 'unsafe'],
+      ['n1 b2 b4; n2 b2 b4', 'unsafe'],
+    ])('a replica executes only requests of clients: %s', async (script, verdict) =>
       expect(await play(script, ['applied', 'snapshot'])).toEqual(twice(`^${verdict}`)),
     );
 

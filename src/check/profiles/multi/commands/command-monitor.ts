@@ -133,6 +133,12 @@ export class CommandMonitor {
     return end === null || isDisputed || mayLackStart ? undefined : requests;
   }
 
+  hasUnproposedRequestIn(slot: number): boolean {
+    return (
+      this.store.has(slot) && !this.proposals.areProposed(this.store.commandsOf(slot).requests)
+    );
+  }
+
   /** Checks an event, after the replicated log has taken it into account. */
   feed(event: TraceEvent, line: number): void {
     const { at, kind } = event;

@@ -28,6 +28,7 @@ export function allowUnlistedBatches(
     // Another slot may have listed the same batch.
     const isKnown = keys.every(values.wasProposed);
     if (!isKnown && blindSpots?.excusesRequestsIn(slot) === true) return slotTrace;
+    if (!isKnown && commands.hasUnproposedRequestIn(slot)) return slotTrace;
     // The `ops` may be on a missing proposal, which is a finding of its own.
     const lacksProposal =
       header.complete.includes('accept') &&
