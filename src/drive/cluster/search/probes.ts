@@ -2,7 +2,7 @@
 import { RandomChoices } from '../../../base/random-choices.js';
 import { driveProfileOf } from '../../adapter/profiles.js';
 import { firstMembersOf } from '../commands.js';
-import type { ClusterHarness, NodeTraits } from '../harness.js';
+import type { ClusterHarness, ClusterRun, NodeTraits } from '../harness.js';
 import { runLivenessPhase } from '../liveness-phase.js';
 import { clientValueAt } from '../options.js';
 import { ReplicaPositions } from '../replica-positions.js';
@@ -14,11 +14,19 @@ const MAX_REQUESTS = 8;
 const TIMERS_PER_REQUEST = 20;
 const MAX_DELIVERIES_PER_TIMER = 100;
 
-export async function learnTraits(harness: ClusterHarness): Promise<NodeTraits> {
+/** `onFailure` gets each run that a node's failure has ended. */
+export async function learnTraits(
+  harness: ClusterHarness,
+  onFailure?: (run: ClusterRun) => Promise<void>,
+): Promise<NodeTraits> {
   const catchesUp = await expectsCatchUp(harness);
-  const elections =
-    harness.options.runs > 0 ? await harness.attempt(() => watchElection(harness)) : undefined;
-  return { catchesUp, ...(elections instanceof Elections && { elections: elections.style }) };
+  if (typeof catchesUp !== 'boolean') await onFailure?.(catchesUp);
+  const traits = { catchesUp: catchesUp === true };
+  if (harness.options.runs === 0) return traits;
+  const elections = await harness.attempt(() => watchElection(harness));
+  if (elections instanceof Elections) return { ...traits, elections: elections.style };
+  await onFailure?.(elections);
+  return traits;
 }
 
 async function watchElection(harness: ClusterHarness): Promise<Elections> {
@@ -35,11 +43,11 @@ async function watchElection(harness: ClusterHarness): Promise<Elections> {
 }
 
 /** Paxos lets followers stay ignorant, so they must catch up only if they learn decisions unasked. */
-async function expectsCatchUp(harness: ClusterHarness): Promise<boolean> {
+async function expectsCatchUp(harness: ClusterHarness): Promise<boolean | ClusterRun> {
   const { hosts, options } = harness;
   const checksLiveness = options.quietSteps > 0 && options.runs + options.schedules > 0;
   if (!checksLiveness || !driveProfileOf(hosts.hello).hasSlots) return false;
-  return hosts.caps.catchUp ?? (await harness.attempt(() => followersLearn(harness))) === true;
+  return hosts.caps.catchUp ?? harness.attempt(() => followersLearn(harness));
 }
 
 async function followersLearn(harness: ClusterHarness): Promise<boolean> {

@@ -124,7 +124,9 @@ class ClusterSuite {
 
   private async search(): Promise<void> {
     const { harness, split, triage } = this;
-    harness.traits = await learnTraits(harness);
+    harness.traits = await learnTraits(harness, async (run) => {
+      if (!this.isOver && split.run === undefined) await triage.examine(run);
+    });
     await this.examineAll(splitClusterRuns(harness));
     if (!this.isOver && split.run === undefined && (split.shard?.number ?? 1) === 1) {
       this.systematicSearch = new DelayBoundedSearch(harness);
