@@ -156,3 +156,25 @@ test.each(['a promise 2 to="a" last=[1,1];', ''])(
     }
   },
 );
+
+test.each([
+  ['', 'c snapshot upto=6 installed=true ballot=2 last=6;', false],
+  ['', '', false],
+  ['installed=true', '', true],
+])(
+  'a late start that opens with a snapshot %j, then %j, is unsafe: %s',
+  async (first, second, isUnsafe) => {
+    const events = eventsOf(`
+    c snapshot upto=1 ${first}; c accepted 2 5 last=6; c decided upto=5; a accepted 2 6 last=6;
+    b accept 2 7; b accepted 2 7; ${second} c accepted 2 7; c applied slot=7 value="y";
+    a applied slot=2 value="x";`);
+    const complete = ['promise', 'accept', 'accepted', 'restart', 'snapshot', 'applied'];
+    const { verdict } = await check(events, {
+      profile: 'whole-log',
+      stamp: 'entry',
+      order: 'total',
+      complete,
+    });
+    expect(verdict === 'unsafe').toBe(isUnsafe);
+  },
+);

@@ -549,7 +549,7 @@ export class CommandMonitor {
     replica.mayRepeat = false;
   }
 
-  private interrupt(at: string, kind: 'crash' | 'restart' | 'lost'): void {
+  interrupt(at: string, kind: 'crash' | 'restart' | 'lost'): void {
     const replica = this.replicaOf(at);
     // The `skipped` lines that follow the `applied` line may be missing.
     if (this.logsAppliedFirst || kind === 'lost') replica.pending = undefined;
