@@ -15,7 +15,7 @@ const listKeys = (label: string, keys: readonly string[]): string[] =>
 
 export function describeCut(
   action: NodeAction,
-  { cut, events, out = [] }: RecordedStep = {},
+  { cut, events, out = [], printed = [] }: RecordedStep = {},
 ): string[] {
   const sync = cutOf(action);
   if (sync === undefined) return [];
@@ -29,5 +29,6 @@ export function describeCut(
     ...(out.length > 0 ? [`sent before the crash: ${plural(out.length, 'message')}`] : []),
     ...listKeys('lost writes', cut.lost),
     ...(cut.unsentMessages > 0 ? [`never sent: ${plural(cut.unsentMessages, 'message')}`] : []),
+    ...(printed.length > 0 ? ['the printed lines may come from after the crash'] : []),
   ];
 }

@@ -22,6 +22,25 @@ describe('the playback of a schedule', () => {
     expect(faultsAt(11)).toEqual([undefined, undefined, 'down']);
   });
 
+  it('says in the timeline that a crash is within a step, and warns of its prints', () => {
+    const { rows, describeStep } = playbackOfSchedule(
+      {
+        ...GOSSIP,
+        actions: [{ do: 'propose', node: 'n1', value: 'x', crashBeforeSync: 2 }],
+        steps: [
+          {
+            events: [{ number: 1, event: { at: 'n1', kind: 'crash' } }],
+            printed: ['saved'],
+            cut: { synced: ['votes'], lost: ['snapshot'], unsentMessages: 0 },
+          },
+        ],
+      },
+      's.json',
+    );
+    expect(rows[0]!.resultText).toBe('n1 crashes within this step, just before sync 2');
+    expect(JSON.stringify(describeStep(1).lists)).toContain('may come from after the crash');
+  });
+
   it.each([
     [{ kind: 'prepare', ballot: 2 }, 'prepare {ballot: 2}'],
     [{ Prepare: { n: 2 } }, 'Prepare {n: 2}'],

@@ -69,10 +69,15 @@ function ballotsOf({ history }: ScheduleRun, trace: LoadedTrace): RunBallots | u
 }
 
 function resultOf({ history, header }: ScheduleRun, cursor: number): string {
-  const { records, sent } = history[cursor]!;
+  const { action, records, sent } = history[cursor]!;
+  const crash = action ? describeCut(action, records[0]).slice(0, 1) : [];
   return [
-    ...records.flatMap(({ events = [] }) => events.map(({ event }) => eventText(event, header))),
+    ...records
+      .flatMap(({ events = [] }) => events)
+      .filter(({ event }) => event.kind !== 'crash' || crash.length === 0)
+      .map(({ event }) => eventText(event, header)),
     ...sendClauses(sent),
+    ...crash,
   ].join('; ');
 }
 

@@ -12,6 +12,7 @@ import type { FailureMarks } from '../../../report/schedule/schedule-text.js';
 import { MARKS_LEGEND, describeSteps } from '../../../report/schedule/schedule-text.js';
 import { indent } from '../../../report/text/lines.js';
 import type { NodeAction } from '../../../report/schedule/schedule.js';
+import { cutOf } from '../../../report/schedule/schedule.js';
 import { formatNodeAction, formatWholeAction } from '../../../report/schedule/action-text.js';
 import { ASSERTION } from '../node-failure.js';
 import { describeStall } from '../search/distinct-failures.js';
@@ -82,12 +83,17 @@ function stepOf({ actions, start = [], events }: ClusterFinding, event = Infinit
   return events[event - 1]?.action ?? actions.length - 1;
 }
 
-/** Finds the step at which a finding fails, and those whose events it or its cause cites. */
+/** A crash within a step may hold the storage bug, although no event shows the writes that it lost. */
+const cutStepsBefore = (actions: readonly NodeAction[], step: number): number[] =>
+  [...actions.keys()].filter((index) => index < step && cutOf(actions[index]!) !== undefined);
+
+/** Finds the step at which a finding fails, and the steps that explain it or its cause. */
 export function marksOf(finding: ClusterFinding): FailureMarks {
   const { line, because, citedEvents = [], firstViolation: first } = finding;
   const events = [line ?? [], because, citedEvents, first?.line ?? [], first?.because ?? []].flat();
   const step = stepOf(finding, line);
-  const cited = [...new Set(events.map((event) => stepOf(finding, event)))]
+  const eventSteps = events.map((event) => stepOf(finding, event));
+  const cited = [...new Set([...eventSteps, ...cutStepsBefore(finding.actions, step)])]
     .filter((index) => index >= 0 && index !== step)
     .sort((a, b) => a - b);
   return { step, cited, events: new Set(events) };
@@ -179,7 +185,8 @@ export function describeNodeFailure(
   scheduleFile: string | undefined,
   verbose: boolean,
 ): string[] {
-  const marks = { step: actions.length - 1, cited: [], events: new Set<number>() };
+  const step = actions.length - 1;
+  const marks = { step, cited: cutStepsBefore(actions, step), events: new Set<number>() };
   const originalCount = shrinking?.originalActions ?? actions.length;
   return [
     `The failure occurred in step ${actions.length} of this schedule` +

@@ -103,6 +103,23 @@ describe('the recording of a failure', () => {
     expect(failure!.cited).toEqual([0, 2]);
   });
 
+  it('cites a crash within a step, although the explanation has none of its events', async () => {
+    const module = hastyNodes({
+      deliver: () => ({ syncs: [{ out: 0, events: 0, keys: ['votes'] }] }),
+      crashBeforeSync: () => {},
+    });
+    const { failure, text } = await record(
+      { ...module, capabilities: { ...module.capabilities, syncs: true } },
+      [
+        { do: 'propose', node: 'n1', value: 'x' },
+        { do: 'deliver', from: 'n1', to: 'n3', message: 'x', crashBeforeSync: 1 },
+        { do: 'propose', node: 'n2', value: 'y' },
+      ],
+    );
+    expect(failure!.cited).toEqual([0, 1]);
+    expect(text).toContain('* 2. deliver');
+  });
+
   it('asks for a display state only once per step of a finding', { tags: 'long' }, async () => {
     const state = vi.fn(() => 0);
     const { findings, bounds } = await driveClusterModule(hastyNodes({ state }), 'hasty', {
