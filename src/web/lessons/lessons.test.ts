@@ -146,6 +146,15 @@ describe('lessons', () => {
     expect(serializeRunAction(invalidStep!.action)).toBe('accept2y');
   });
 
+  it("in lesson 16's correct answer, the table shows a promise that omits the first slot", () => {
+    const lessonRun = lessonRunAt(16, 1);
+    const answer = lessonRun.answerOptions.find(({ isCorrect }) => isCorrect)!;
+    const execution = executeRun(runOfAnswer(lessonRun, answer));
+    const ballotOfA2At = (step: number) =>
+      buildBallotTable(execution.protocol, [clusterAt(execution, step)]).highestBallots[1];
+    expect([lessonRun.questionStep, lessonRun.questionStep + 1].map(ballotOfA2At)).toEqual([1, 2]);
+  });
+
   it('there are 17, and the outcome table covers each of their runs', () => {
     expect(LESSONS).toHaveLength(17);
     expect(LESSON_OUTCOMES.map(([lesson, run]) => `${lesson}.${run}`)).toEqual(

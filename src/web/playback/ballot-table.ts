@@ -225,7 +225,10 @@ function buildSlotTable(protocol: Synod, states: readonly Cluster[]): BallotTabl
   const conflictingRow = rows.find(({ chosen }) => chosen.length > 1);
   return {
     rows,
-    highestBallots: slotTables[0]!.highestBallots,
+    // A promise leaves out the slots that its acceptor has trimmed.
+    highestBallots: slotTables[0]!.highestBallots.map((_, acceptor) =>
+      Math.max(...slotTables.map(({ highestBallots }) => highestBallots[acceptor]!)),
+    ),
     chosen: conflictingRow?.chosen ?? rows.flatMap(({ chosen }) => chosen),
     lostUpdateBallot: undefined,
     isLog: true,
