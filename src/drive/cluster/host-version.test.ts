@@ -1,6 +1,8 @@
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import type { HelloAnswer } from '../../trace/wire/wire.js';
+import { NodeResponder } from '../adapter/module/node.js';
 import { adviseHostUpdate, listUntestedByHost } from './host-version.js';
+import { driveClusterModule } from './search/drive.js';
 
 const FIRST_JAVA_HOST: HelloAnswer = {
   id: 1,
@@ -22,4 +24,23 @@ test.each([
 ])('%s gets no advice', (_, fields) => {
   const hello = { ...FIRST_JAVA_HOST, ...fields };
   expect([...listUntestedByHost(hello), ...adviseHostUpdate(hello)]).toEqual([]);
+});
+
+test.each([
+  [2, 'needs version 3 of the host'],
+  [3, 'does not declare caps.syncs'],
+])('a host of version %i gets one reason for untested crashes', async (hostVersion, reason) => {
+  // A module has no host, and so cannot declare its version.
+  const { id: _, ...fields } = FIRST_JAVA_HOST;
+  const hello = vi.spyOn(NodeResponder.prototype as unknown as { hello(): object }, 'hello');
+  hello.mockReturnValue({ ...fields, hostVersion });
+  onTestFinished(() => hello.mockRestore());
+  const { notChecked } = await driveClusterModule(
+    { createNode: () => ({ propose: () => undefined, deliver: () => undefined }) },
+    'idle',
+    { replay: { format: 'paxcheck-schedule', version: 1, nodes: 3, seed: 1, actions: [] } },
+  );
+  expect(notChecked.filter((text) => text.startsWith('crashes'))).toEqual([
+    expect.stringContaining(reason),
+  ]);
 });

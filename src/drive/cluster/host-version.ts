@@ -1,10 +1,12 @@
 /** Says what a project's copy of a cluster host leaves untested, if a newer one has been shipped. */
 import type { HelloAnswer } from '../../trace/wire/wire.js';
 
+const FIRST_HOST_WITH_SYNCS = 3;
+
 /** What each version of the hosts made testable, in every language unless it names one. */
 const ADDITIONS: readonly { version: number; language?: string; tests: string }[] = [
   { version: 2, language: 'Java', tests: 'assert statements, unless java runs with -ea' },
-  { version: 3, tests: 'crashes between the syncs of one step' },
+  { version: FIRST_HOST_WITH_SYNCS, tests: 'crashes between the syncs of one step' },
 ];
 
 /** The first hosts sent no version, but named these capabilities. Modules also name `restart`. */
@@ -13,6 +15,9 @@ function hostVersionOf({ hostVersion, caps = {} }: HelloAnswer): number | undefi
     ['cluster', 'crash', 'display'].every((name) => name in caps) && !('restart' in caps);
   return hostVersion ?? (isFirstHost ? 1 : undefined);
 }
+
+export const isHostTooOldForSyncs = (hello: HelloAnswer): boolean =>
+  (hostVersionOf(hello) ?? Infinity) < FIRST_HOST_WITH_SYNCS;
 
 export function listUntestedByHost(hello: HelloAnswer): string[] {
   const version = hostVersionOf(hello) ?? Infinity;

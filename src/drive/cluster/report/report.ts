@@ -25,7 +25,7 @@ import {
   listUncheckedValues,
 } from '../event-advice.js';
 import type { ClusterHarness, ClusterRun } from '../harness.js';
-import { adviseHostUpdate, listUntestedByHost } from '../host-version.js';
+import { adviseHostUpdate, isHostTooOldForSyncs, listUntestedByHost } from '../host-version.js';
 import type { Schedule } from '../../../report/schedule/schedule.js';
 import { ASSERTION, isAssertion } from '../node-failure.js';
 import { describeStall } from '../search/distinct-failures.js';
@@ -481,7 +481,9 @@ function listUnchecked(results: ClusterSuiteResults, reached: ClusterCoverage): 
 }
 
 function describeUntestedCrashes({ hosts }: ClusterHarness, { faults }: ClusterCoverage): string {
-  if ('crashesWithinSteps' in faults) return 'torn writes and wiped disks';
+  // For an old host, listUntestedByHost names the crashes within a step, with the remedy.
+  if ('crashesWithinSteps' in faults || isHostTooOldForSyncs(hosts.hello))
+    return 'torn writes and wiped disks';
   return hosts.caps.syncs === true
     ? 'crashes within a step (none was made; one needs a sync of host.disk after an output or another sync, and no real files)'
     : 'crashes within a step (the adapter does not declare caps.syncs)';
