@@ -1,7 +1,8 @@
 // Keeps the manual consistent with the product. Regenerates the lists of mutants, and each code
 // block that follows a `file` or `output` marker, then checks the pages' structure. With --check,
 // compares instead of writing, and runs the `npx paxcheck` and `cp` lines of each page's `sh` blocks
-// in an empty project. Arguments select pages; the default is all.
+// in an empty project. It also follows the guides that are written as tutorials, whose reports
+// --check --write updates. Other arguments select pages; the default is all.
 import { spawnSync } from 'node:child_process';
 import {
   cpSync,
@@ -15,6 +16,7 @@ import {
 import { tmpdir } from 'node:os';
 import { extname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { followPage } from '../../../conformance/self-tests/package/tutorial-page.mjs';
 import { setup as bundleSources } from '../../testing/bundle-tests.mjs';
 import { bundled } from '../../testing/bundled.mjs';
 import '../../cli/loader/register.mjs';
@@ -28,7 +30,9 @@ const pagesIn = (folder) =>
   readdirSync(root + folder, { recursive: true })
     .filter((name) => name.endsWith('.md'))
     .map((name) => `${folder}/${name}`);
-const requestedPages = process.argv.slice(2).filter((argument) => argument !== '--check');
+const requestedPages = process.argv
+  .slice(2)
+  .filter((argument) => !['--check', '--write'].includes(argument));
 const PAGES =
   requestedPages.length > 0
     ? requestedPages
@@ -38,6 +42,12 @@ const PAGES =
  * end with one of those.
  */
 const MAX_VERDICT_EXIT_CODE = 2;
+
+/** The guides that are followed step by step, each with the file that a `diff` block would edit. */
+const PROGRAM_BY_GUIDE = {
+  'docs/guides/embedded-libraries.md': 'paxos-cluster/service.mjs',
+  'docs/guides/membership-changes.md': 'paxos-cluster/members.mjs',
+};
 
 const folder = mkdtempSync(join(tmpdir(), 'paxcheck-docs-'));
 const examples = `${folder}/node_modules/paxcheck/docs/examples`;
@@ -99,10 +109,28 @@ for (const page of PAGES) {
   problems.push(...structureProblems(page, generatedText));
 }
 
+/** @type {(page: string, project: string) => void} */
+function followGuide(page, project) {
+  /** @type {(line: string, expectedStatus: number) => string} */
+  const runLine = (line, expectedStatus) => {
+    const { status, stdout, stderr } = runCommand(line, project);
+    if (status !== expectedStatus)
+      throw new Error(`exit code ${status} of ${line}\n${stdout}${stderr}`);
+    // A guide shows only the start of a report.
+    return `${stdout.split(/^(?:Untested|Schedule)/m)[0].trimEnd()}\n`;
+  };
+  try {
+    followPage({ page, shell: { folder: project }, program: PROGRAM_BY_GUIDE[page], runLine });
+  } catch (error) {
+    problems.push(`${page}: ${error.message}`);
+  }
+}
+
 if (process.argv.includes('--check')) {
   for (const page of PAGES) {
     const project = mkdtempSync(join(folder, 'project-'));
     symlinkSync(`${folder}/node_modules`, `${project}/node_modules`);
+    if (page in PROGRAM_BY_GUIDE) followGuide(page, project);
     for (const [, lines] of readFileSync(root + page, 'utf8').matchAll(/```sh\n([\s\S]*?)```/g)) {
       for (const line of lines
         .split('\n')
