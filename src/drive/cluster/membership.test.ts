@@ -55,3 +55,24 @@ test('a joint configuration needs both majorities', () => {
   });
   expect([joint.tolerates(['n3']), joint.tolerates(['n2'])]).toEqual([true, false]);
 });
+
+test('a pending change does not count yet', () => {
+  const addition = { kind: 'configure', from: 5, members: [...FIRST, 'n4'] };
+  expect(after('commit', { ...addition, pending: true }).isMember('n4')).toBe(false);
+  expect(after('commit', addition).isMember('n4')).toBe(true);
+});
+
+test('no Multi-Paxos node may go down until every member knows of a change', () => {
+  const members = [...FIRST, 'n4'];
+  const knownTo = (nodes: readonly string[]): Membership =>
+    new Membership(
+      {
+        header: { profile: 'multi' } as TraceRecorder['header'],
+        profile: driveProfileOf({ profiles: ['multi'] }),
+        events: nodes.map((at) => ({ at, kind: 'configure', epoch: 1, from: 5, members })),
+      },
+      FIRST,
+    );
+  expect(knownTo(FIRST).tolerates(['n1'])).toBe(false);
+  expect(knownTo(members).tolerates(['n1'])).toBe(true);
+});
