@@ -3,6 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { checkAll } from '../library/check.js';
 import type { TraceEvent, TraceHeader } from '../trace/wire/wire.js';
 import { checkNodeLogs, toNodeLogs } from './pipeline.js';
+import { createPrecheckFactory } from './precheck/precheck.js';
 import { eventsOf, traceBuilder } from './profiles/whole-log/testing/scripts.js';
 
 const NODES = ['a', 'b', 'c'];
@@ -122,6 +123,22 @@ describe.each(Object.entries(EXCUSES))(
   },
 );
 
+describe('the precheck', () => {
+  async function isAccepted(events: readonly object[]): Promise<boolean> {
+    const { trace, exercised } = await check([], { order: 'total', since: 0 });
+    const precheck = createPrecheckFactory(trace.header, exercised)!();
+    return events.every((event) => precheck.accepts(event as TraceEvent));
+  }
+
+  test('accepts an unlogged trim', async () =>
+    expect(await isAccepted(EXCUSES['an unlogged trim'].excused)).toBe(true));
+
+  test.each(Object.entries(EXCUSES))(
+    'leaves the near miss of %s to the checker',
+    async (_, { miss }) => expect(await isAccepted(miss)).toBe(false),
+  );
+});
+
 test.each(['per-node', 'total'] as const)(
   'no trim is assumed if all are logged, in %s order',
   async (order) => {
@@ -178,3 +195,40 @@ test.each([
     expect(verdict === 'unsafe').toBe(isUnsafe);
   },
 );
+
+describe.each([
+  ['some', 'c executed slot=1 op="r1"; c applied slot=1 value="r1";'],
+  ['all', ''],
+])('after %s of its executions are lost, a replica applies entry 3', (_, beforeLoss) => {
+  const apply = (at: string, slot: number): string =>
+    `${at} executed slot=${slot} op="r${slot}"; ${at} applied slot=${slot} value="r${slot}";`;
+
+  test.each([
+    ['', 4, undefined],
+    ['', 2, undefined],
+    ['', 5, 'applied-in-order'],
+    ['c crash; c restart;', 4, 'applied-in-order'],
+  ])('then %j, an older snapshot and entry %i violate: %s', async (restart, slot, rule) => {
+    const events = eventsOf(`
+    a promise 1 to="a" last=[0,0]; c promise 1 to="a" last=[0,0]; a accept 1 5; a accepted 1 5;
+    c accepted 1 5; ${[1, 2, 3, 4, 5].map((each) => apply('a', each)).join(' ')}
+    ${beforeLoss} c lost; c applied slot=3 value="r3"; ${restart}
+    c snapshot upto=1 installed=true ballot=1 last=5; ${apply('c', slot)}`);
+    const complete = [
+      'promise',
+      'accept',
+      'accepted',
+      'restart',
+      'snapshot',
+      'applied',
+      'executed',
+    ];
+    const { first } = await check(events, {
+      profile: 'whole-log',
+      stamp: 'entry',
+      order: 'total',
+      complete,
+    });
+    expect(first?.rule).toBe(rule);
+  });
+});

@@ -58,6 +58,8 @@ interface Replica {
   /** True if an older snapshot was the last to set `mayRepeat`, and not a crash. */
   isRunning?: boolean;
   hasLostLines: boolean;
+  /** The slot of the latest `applied` line, unless a crash or lost lines have followed it. */
+  appliedSlot?: number | undefined;
   /** The snapshots from which the replica's current state descends, oldest first. */
   snapshots: { readonly line: number; readonly upto: number }[];
   /** The runs of slots that have command lines, as [first, last], since the last `applied` line. */
@@ -143,6 +145,7 @@ export class CommandMonitor {
   feed(event: TraceEvent, line: number): void {
     const { at, kind } = event;
     this.firstSlots.record(event, line);
+    if (kind === 'applied') this.replicaOf(at).appliedSlot = Number(event.slot);
     if (kind === 'snapshot') this.loadSnapshot(event, { at, line });
     else if (kind === 'crash' || kind === 'restart' || kind === 'lost') this.interrupt(at, kind);
     else if (kind === 'propose')
@@ -532,6 +535,10 @@ export class CommandMonitor {
       if (!replacesState(this.findings.context.symbols.header)) return;
       replica.handledRuns = [];
     }
+    // If command lines are missing, only an `applied` line shows that a running replica is ahead.
+    const isAhead = upto < Math.min(replica.appliedSlot ?? 0, replica.cursor?.slot ?? Infinity);
+    if (isAhead && event.installed === true && !replacesState(this.findings.context.symbols.header))
+      return;
     if (!replica.mayRepeat && upto < (replica.pending?.slot ?? 0)) return;
     this.settle(replica);
     const { cursor, mayRepeat } = replica;
@@ -556,6 +563,7 @@ export class CommandMonitor {
     this.settle(replica);
     replica.mayRepeat = true;
     replica.isRunning = false;
+    replica.appliedSlot = undefined;
     if (kind === 'lost') [replica.cursor, replica.hasLostLines] = [undefined, true];
   }
 
