@@ -555,7 +555,7 @@ describe('random runs of two replicas (5 slots, 6 requests)', () => {
 
   it(
     'get the verdict of the reference, in total and per-node order',
-    { tags: 'long', timeout: 60_000 },
+    { tags: 'long' },
     async () => {
       const verdicts = new Set<string>();
       for (let seed = 1; seed <= runs; seed++) {
