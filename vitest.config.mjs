@@ -2,6 +2,7 @@
 import { fileURLToPath } from 'node:url';
 import { defaultExclude, defineConfig } from 'vitest/config';
 import { bundled } from './src/testing/bundled.mjs';
+import { QuickReporter } from './src/testing/quick-reporter.mjs';
 
 const root = fileURLToPath(new URL('.', import.meta.url));
 const filesEndingIn = (suffix) => `{model,src,conformance}/**/*${suffix}`;
@@ -66,7 +67,7 @@ const projects = selectsTests
 export default defineConfig({
   test: {
     root,
-    reporters: ['dot'],
+    reporters: [selectsTests ? 'dot' : new QuickReporter()],
     projects: projects.map((project) => ({ test: { ...sharedSettings, ...project } })),
     coverage: {
       provider: 'v8',
