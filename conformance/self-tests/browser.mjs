@@ -2,6 +2,7 @@
 // and accessibility. Outside CI, screenshots go to screenshots/. Without Chromium, prints how to
 // install it and skips.
 //
+//   FILE...    Runs only these test files.
 //   --find     Only reports whether Chromium is available.
 //   --picture  Runs no tests; retakes the screenshots in README.md and docs/guides/teaching.md.
 import { spawn, spawnSync } from 'node:child_process';
@@ -52,12 +53,13 @@ async function runPageTests(executablePath, page, extraArguments) {
     ...launchOptions(executablePath),
     host: '127.0.0.1',
   });
+  const namesFiles = extraArguments.some((argument) => /^[^-].*\.test\.ts$/.test(argument));
   const vitestArguments = [
     'vitest',
     'run',
     '--project',
     'integration',
-    'src/web/chromium',
+    ...(namesFiles ? [] : ['src/web/chromium']),
     ...extraArguments,
   ];
   const vitestProcess = spawn('npx', vitestArguments, {
