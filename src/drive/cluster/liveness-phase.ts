@@ -12,6 +12,7 @@ import type { ClientRequest } from '../../trace/client-request.js';
 import type { DrivenCluster } from './cluster.js';
 import { MAX_MESSAGES_IN_FLIGHT } from './cluster.js';
 import type { InFlightMessage } from './in-flight.js';
+import { LongTimers } from './long-timers.js';
 import type { Laggard } from './replica-positions.js';
 import { ReplicaPositions } from './replica-positions.js';
 import { RequestProgress } from './request-progress.js';
@@ -86,6 +87,7 @@ export async function runLivenessPhase(
   await cluster.apply({ do: 'heal' });
   for (const node of cluster.nodes)
     if (cluster.crashedNodes.has(node)) await cluster.apply({ do: 'restart', node });
+  await cluster.apply({ do: 'synchronize' });
   const { down = [] } = phase;
   const others = cluster.nodes.filter((node) => !down.includes(node));
   const followsCommands = down.length > 0 && cluster.takenCommands.length > 0;
@@ -132,6 +134,7 @@ class HealedCluster {
   private readonly progress: RequestProgress | null;
   /** The number of timers without a delay that have fired since the clock last advanced. */
   private untimedFiringCount = 0;
+  private readonly longTimers: LongTimers;
   private readonly positions: ReplicaPositions | undefined;
   /** The cluster's position when the first request completed. */
   private goal: number | undefined;
@@ -147,6 +150,7 @@ class HealedCluster {
   ) {
     this.firstStep = cluster.performedActions.length;
     this.firstEventIndex = cluster.recorder.events.length;
+    this.longTimers = new LongTimers(cluster);
     this.progress = cluster.profile.isSingleDecree ? null : new RequestProgress(cluster);
     if (phase.catchUp && cluster.profile.hasSlots && cluster.knowsMembers)
       this.positions = new ReplicaPositions(cluster, nodes);
@@ -215,7 +219,7 @@ class HealedCluster {
   private get mayContinue(): boolean {
     const { recorder, inFlightCount } = this.cluster;
     return (
-      this.steps < this.stepLimit &&
+      this.steps < this.stepLimit * this.longTimers.stepLimitFactor &&
       recorder.events.length < 0.9 * MAX_EVENTS_PER_RUN &&
       inFlightCount < 0.9 * MAX_MESSAGES_IN_FLIGHT &&
       !recorder.shouldStop(this.stopCondition) &&
@@ -242,18 +246,23 @@ class HealedCluster {
     const isFavoured = ((attempt % nodeCount) + Math.floor(attempt / nodeCount)) % 2 === 1;
     const favouredNode = isFavoured ? node : null;
     const timersAtStart = this.timers;
-    for (let waits = nodeCount * (MIN_TIMERS_PER_REQUEST + attempt); ; waits--) {
+    const patience = nodeCount * (MIN_TIMERS_PER_REQUEST + attempt);
+    for (let waits = patience; ; waits--) {
       await this.deliverMessages(MIN_HOPS_BETWEEN_TIMERS + attempt, favouredNode);
       if (this.isComplete(node)) return true;
       if (waits === 0 || !this.mayContinue) break;
       const timer = this.nextTimer(favouredNode);
+      const { inFlightCount } = cluster;
       if (timer !== undefined) await this.fire(timer);
-      else if (cluster.inFlightCount === 0) break;
+      else if (inFlightCount === 0) break;
+      // What a timer sends soon after a request may be only that request, leaving an outbox.
+      if (cluster.inFlightCount > inFlightCount && waits <= patience / 2)
+        this.longTimers.noteHeartbeat(this.steps);
     }
-    // Ticks could use up all steps before a long back-off ends, so skip ahead to a timer that no
-    // node has reset during a whole attempt.
     if (this.steps > this.phase.steps && this.mayContinue) {
-      const longTimer = timersAtStart.find((timer) => cluster.isPending(timer));
+      // A timer is long if it has neither fired nor been reset during a whole attempt.
+      const timers = timersAtStart.filter((timer) => cluster.isPending(timer));
+      const longTimer = this.longTimers.chooseSkip(timers, this.steps, this.stepLimit);
       if (longTimer !== undefined) await this.fire(longTimer);
     }
     return false;

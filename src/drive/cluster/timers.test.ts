@@ -13,3 +13,25 @@ test('a delay counts from the moment at which the timer is set', () => {
   });
   expect(firings).toEqual(['heartbeat 40', 'heartbeat 80', 'election 100', 'heartbeat 120']);
 });
+
+function pass(timers: Timers, after: number): void {
+  timers.set('n1', { id: 'wait', after }, false);
+  timers.expire('n1', 'wait');
+}
+
+test('fractions of a millisecond add up', () => {
+  const timers = new Timers(['n1']);
+  timers.synchronize();
+  const inputs = [0.75, 0.75, 0.5].map((ms) => {
+    pass(timers, ms);
+    return timers.stamp('n1', {});
+  });
+  expect(inputs).toEqual([{ elapsed: 0 }, { elapsed: 1 }, { elapsed: 1 }]);
+});
+
+test('clocks do not follow a time at which a short delay would be rounded away', () => {
+  const [early, late] = [new Timers(['n1']), new Timers(['n1'])];
+  early.synchronize();
+  for (const timers of [early, late]) pass(timers, 2 ** 60);
+  expect([early.stamp('n1', {}), late.synchronize()]).toEqual([{}, false]);
+});

@@ -16,10 +16,18 @@ export interface PendingTimer {
    * timer, for example to batch disk writes.
    */
   readonly mayDeferReply: boolean;
+  /**
+   * The first delay of a timer that the node set at its start, and has since set again only as it
+   * fired, never for longer. Such a timer is no back-off.
+   */
+  readonly periodMs?: number | undefined;
 }
 
 /** Exceeding this limit is an adapter error. */
 const MAX_TIMERS_PER_NODE = 10_000;
+
+/** An unbounded back-off can pass this time, beyond which clocks round or overflow. */
+const MAX_SYNCHRONIZED_TIME_MS = 1e12;
 
 const compareExpiry = (a: PendingTimer, b: PendingTimer): number =>
   a.dueTimeMs - b.dueTimeMs || a.rank - b.rank;
@@ -29,6 +37,8 @@ export class Timers {
   nowMs = 0;
   private readonly timersByNode: ReadonlyMap<string, Map<string, PendingTimer>>;
   private nextRank = 0;
+  /** The time of each node's latest input, once the nodes' clocks follow the simulated time. */
+  private inputTimesMs: Map<string, number> | undefined;
 
   constructor(nodes: readonly string[]) {
     this.timersByNode = new Map(nodes.map((node) => [node, new Map<string, PendingTimer>()]));
@@ -60,7 +70,12 @@ export class Timers {
   }
 
   /** Sets a timer, replacing the node's timer with the same id. Throws DriverError. */
-  set(node: string, { id, after = 0 }: NodeTimer, mayDeferReply: boolean): PendingTimer {
+  set(
+    node: string,
+    { id, after = 0 }: NodeTimer,
+    mayDeferReply: boolean,
+    periodMs?: number,
+  ): PendingTimer {
     const timer: PendingTimer = {
       node,
       timer: id,
@@ -68,6 +83,7 @@ export class Timers {
       afterMs: after,
       rank: this.nextRank++,
       mayDeferReply,
+      periodMs: periodMs !== undefined && after <= periodMs ? periodMs : undefined,
     };
     if (this.timersByNode.get(node)!.set(id, timer).size > MAX_TIMERS_PER_NODE)
       throw new DriverError(
@@ -85,6 +101,29 @@ export class Timers {
     if (timer === undefined) return false;
     this.nowMs = Math.max(this.nowMs, timer.dueTimeMs);
     return this.timersByNode.get(node)!.delete(id);
+  }
+
+  /**
+   * Lets the nodes' clocks follow the simulated time, and returns true if that is a change. Only a
+   * node knows how much of a delay is left on its clock, so all timers become due, and it asks again.
+   */
+  synchronize(): boolean {
+    if (this.inputTimesMs !== undefined || this.nowMs > MAX_SYNCHRONIZED_TIME_MS) return false;
+    this.inputTimesMs = new Map();
+    for (const [node, timers] of this.timersByNode) {
+      this.inputTimesMs.set(node, this.nowMs);
+      for (const [id, timer] of timers)
+        if (timer.dueTimeMs > this.nowMs) timers.set(id, { ...timer, dueTimeMs: this.nowMs });
+    }
+    return true;
+  }
+
+  /** After `synchronize`, adds the whole milliseconds since the node's previous input to this one. */
+  stamp<Input extends object>(node: string, input: Input): Input {
+    if (this.inputTimesMs === undefined || this.nowMs > MAX_SYNCHRONIZED_TIME_MS) return input;
+    const elapsed = Math.floor(this.nowMs) - Math.floor(this.inputTimesMs.get(node)!);
+    this.inputTimesMs.set(node, this.nowMs);
+    return { ...input, elapsed };
   }
 
   clear(node: string): void {

@@ -134,6 +134,15 @@ export const ACTIONS: { readonly [Do in NodeAction['do']]: ActionKind<NodeAction
     text: () => 'heal the partition',
     faults: () => ({ cutOffFrom: [] }),
   },
+  synchronize: {
+    fields: {},
+    role: 'check',
+    noun: 'synchronization',
+    countedAs: null,
+    shape: 'network',
+    text: () => 'all clocks run together from here on',
+    faults: unchanged,
+  },
   quiet: {
     fields: { node: 'node', steps: 'steps', down: 'down', catchUp: 'flag' },
     role: 'check',

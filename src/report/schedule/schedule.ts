@@ -32,6 +32,8 @@ export type NodeAction =
   | ({ readonly do: 'crash' | 'restart'; readonly node: string } & Input)
   | { readonly do: 'partition'; readonly groups: readonly (readonly string[])[] }
   | { readonly do: 'heal' }
+  /** From here on, all clocks follow the simulated time. Needs `caps.clock`. */
+  | { readonly do: 'synchronize' }
   /**
    * The liveness phase: heals the network, restarts all nodes and sends requests to one node until
    * a value is decided, for at most `steps` steps.

@@ -1,0 +1,170 @@
+import { describe, expect, test, vi } from 'vitest';
+import { createThreeNodeHarness } from '../../../conformance/subjects/nodes/test-cluster.js';
+import type { NodeAction } from '../../report/schedule/schedule.js';
+import type { NodeTimer } from '../../trace/wire/wire.js';
+import type { LocalNode, NodeModule } from '../adapter/module/node.js';
+import { LongTimers } from './long-timers.js';
+import type { PendingTimer } from './timers.js';
+
+const QUIET: NodeAction = { do: 'quiet', node: 'n1', steps: 50 };
+const HOUR_MS = 3_600_000;
+const out = [{ to: 'n2', message: 'hello' }];
+
+/** Only n1 does anything. */
+const logOf = (n1: Partial<LocalNode>, clock = false): NodeModule => ({
+  profiles: ['multi'],
+  capabilities: { crash: true, clock },
+  disks: 'names',
+  createNode: ({ node }) => ({
+    propose: () => undefined,
+    deliver: () => undefined,
+    ...(node === 'n1' && n1),
+  }),
+});
+
+describe('the elapsed time', () => {
+  const timers = [{ id: 'tick', after: 10 }];
+  const tick: NodeAction = { do: 'fire', node: 'n1', timer: 'tick' };
+  const ticker = { start: () => ({ timers }), fire: () => ({ out, timers }) };
+
+  async function elapsedIn(actions: readonly NodeAction[], clock = true) {
+    const harness = await createThreeNodeHarness(logOf(ticker, clock));
+    const [inputs, inits] = [vi.spyOn(harness.hosts, 'callNode'), vi.spyOn(harness.hosts, 'init')];
+    const { cluster } = await harness.run(actions, 'none', true);
+    return {
+      actions: cluster.performedActions,
+      inputs: inputs.mock.calls.map(([, input]) => ('elapsed' in input ? input.elapsed : null)),
+      inits: inits.mock.calls.map(([init]) => init.elapsed ?? null),
+    };
+  }
+
+  test("counts from each node's previous input, and older timers are due at once", async () => {
+    const { inputs, inits } = await elapsedIn([
+      tick,
+      { do: 'synchronize' },
+      tick,
+      tick,
+      { do: 'synchronize' },
+      { do: 'deliver', from: 'n1', ...out[0]! },
+      { do: 'propose', node: 'n2', value: 'x' },
+      { do: 'crash', node: 'n3' },
+      tick,
+      { do: 'operate', node: 'n2', name: 'add', target: 'n3' },
+      { do: 'restart', node: 'n3' },
+    ]);
+    expect(inputs).toEqual([null, 0, 10, 10, 0, 10, 10]);
+    expect(inits).toEqual([null, null, null, 20]);
+  });
+
+  test('is the same when the steps of a liveness phase are repeated one by one', async () => {
+    const first = await elapsedIn([{ ...QUIET, steps: 1 }]);
+    expect(first.inputs).not.toContain(null);
+    expect(await elapsedIn(first.actions)).toEqual(first);
+  });
+
+  test('is not sent without caps.clock', async () => {
+    const { inputs } = await elapsedIn([{ ...QUIET, steps: 1 }], false);
+    expect(new Set(inputs)).toEqual(new Set([null]));
+  });
+});
+
+describe('beside a tick of 10 ms', () => {
+  /**
+   * n1 serves requests after these delays in a row, of which it sets the first at its start. Its
+   * tick sends either heartbeats or the latest request.
+   */
+  async function outcomeOf(sends: 'heartbeats' | 'requests', delays: number[]): Promise<string> {
+    const tick: NodeTimer = { id: 'tick', after: 10 };
+    const wait = () => ({ timers: delays.slice(0, 1).map((after) => ({ id: 'long', after })) });
+    let [tickCount, hasRequest] = [0, false];
+    const harness = await createThreeNodeHarness(
+      logOf({
+        start: () => ({ timers: [tick, ...wait().timers] }),
+        fire: (id) => {
+          if (id === 'long') {
+            delays.shift();
+            return wait();
+          }
+          const isSending = sends === 'heartbeats' || hasRequest;
+          [tickCount, hasRequest] = [tickCount + 1, false];
+          return { out: isSending ? out : [], timers: [tick] };
+        },
+        propose: (value) => {
+          hasRequest = true;
+          return { events: delays.length === 0 ? [{ kind: 'decided', slot: 1, value }] : [] };
+        },
+      }),
+    );
+    const { stuckNode, cluster } = await harness.run([QUIET], 'consensus');
+    if (stuckNode !== null) return 'stuck';
+    return cluster.nowMs > 10 * (tickCount + 1) ? 'skipped' : 'awaited';
+  }
+
+  test.each<[string, string, 'heartbeats' | 'requests', number[]]>([
+    ["a lost call's timeout", 'awaited', 'heartbeats', [1, 10_000]],
+    ['a series of timeouts', 'awaited', 'heartbeats', [1, 8000, 8000, 8000]],
+    ['a huge back-off', 'skipped', 'heartbeats', [1, HOUR_MS, 2 * HOUR_MS]],
+    ['hourly housekeeping', 'stuck', 'heartbeats', [HOUR_MS]],
+    ['a slow election behind an outbox', 'skipped', 'requests', [HOUR_MS, HOUR_MS]],
+  ])('%s: %s', async (_, outcome, sends, delays) => {
+    expect(await outcomeOf(sends, delays)).toBe(outcome);
+  });
+});
+
+test('a timer keeps its period only if its own firing sets it again, for no longer', async () => {
+  const delays = [100, 40, 50, 100, 200];
+  const next = () => ({ timers: [{ id: 'a', after: delays.shift()! }] });
+  const harness = await createThreeNodeHarness(logOf({ start: next, fire: next, propose: next }));
+  const cluster = await harness.createCluster();
+  const periodAfter = async (...actions: Parameters<typeof cluster.apply>[0][]) => {
+    for (const action of actions) await cluster.apply(action);
+    return cluster.earliestTimer()!.periodMs;
+  };
+  const node = 'n1';
+  expect(await periodAfter({ do: 'fire', node, timer: 'a' })).toBe(100);
+  expect(await periodAfter({ do: 'propose', node, value: 'x' })).toBeUndefined();
+  expect(await periodAfter({ do: 'crash', node }, { do: 'restart', node })).toBe(100);
+  expect(await periodAfter({ do: 'fire', node, timer: 'a' })).toBeUndefined();
+});
+
+describe('after 5,000 steps of 1 ms each, with heartbeats', () => {
+  function setUp() {
+    const clock = { nowMs: HOUR_MS };
+    const longTimers = new LongTimers(clock);
+    clock.nowMs += 5000;
+    longTimers.noteHeartbeat(5000);
+    const skips = (waitMs: number, { periodMs = 0, steps = 5000, limit = 5000 } = {}): boolean => {
+      const timer = { dueTimeMs: clock.nowMs + waitMs, periodMs } as PendingTimer;
+      return longTimers.chooseSkip([timer], steps, limit) === timer;
+    };
+    return { clock, longTimers, skips };
+  }
+
+  test.each([
+    ['an overdue timer', true, -1, {}],
+    ['a timer that the default steps reach', false, 20_000, {}],
+    ['a later one', true, 20_001, {}],
+    ['a later one, early in the phase', false, 20_001, { limit: 30_000 }],
+    ['a failure detector', true, 30_000, { periodMs: 30_000 }],
+    ['housekeeping', false, 30_000, { periodMs: 60_000 }],
+    ['any timer, once the heartbeats stop', true, 100, { steps: 6001 }],
+  ])('the phase skips to %s: %s', (_, expected, waitMs, options) => {
+    expect(setUp().skips(waitMs, options)).toBe(expected);
+  });
+
+  test('skipped time counts neither for the pace nor as waiting', () => {
+    const { clock, longTimers, skips } = setUp();
+    expect([skips(1000), skips(HOUR_MS)]).toEqual([false, true]);
+    clock.nowMs += HOUR_MS;
+    expect([longTimers.stepLimitFactor, skips(HOUR_MS)]).toEqual([4, true]);
+  });
+
+  test('neither a recurring timeout nor housekeeping prolongs the phase', () => {
+    const { clock, longTimers, skips } = setUp();
+    skips(1000);
+    clock.nowMs += 4000;
+    skips(1100);
+    skips(HOUR_MS, { periodMs: HOUR_MS });
+    expect(longTimers.stepLimitFactor).toBe(1);
+  });
+});
