@@ -22,6 +22,8 @@ interface Description {
   resetsGlobals?: boolean;
   /** Runs in a temporary copy of the starter, with the probe's folder copied over it. */
   probe: { build?: string; start: string };
+  /** The command that starts a probe, for each kind of timer that the host cannot see. */
+  hiddenTimers?: Record<string, string>;
   /** Runs in such a copy too. Here `requires` may install the tools. `npm run lint` covers JavaScript. */
   lint?: { requires?: string; run: string };
   /** Runs in an empty folder after `paxcheck init`. Here `requires` may install the test runner. */

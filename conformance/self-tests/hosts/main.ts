@@ -6,7 +6,13 @@ import { join } from 'node:path';
 import { inspect, parseArgs } from 'node:util';
 import { findLanguages } from './languages.js';
 import { Probe } from './probe.js';
-import { ISOLATED_SCENARIOS, SCENARIOS, type Scenarios, WAITING_SCENARIOS } from './scenarios.js';
+import {
+  HIDDEN_TIMER_SCENARIOS,
+  ISOLATED_SCENARIOS,
+  SCENARIOS,
+  type Scenarios,
+  WAITING_SCENARIOS,
+} from './scenarios.js';
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
@@ -54,6 +60,8 @@ for (const language of findLanguages(positionals)) {
       ...SCENARIOS,
       ...(canWait && WAITING_SCENARIOS),
     });
+    for (const [runtime, start] of Object.entries(language.hiddenTimers ?? {}))
+      await runScenarios(`${name}, ${runtime}`, start, folder, HIDDEN_TIMER_SCENARIOS);
     if (resetsGlobals)
       await runScenarios(
         `${name}, isolated`,

@@ -77,7 +77,10 @@ export class Probe {
     this.seed = seed;
     this.runFolder = mkdtempSync(join(this.folder, 'disk-'));
     for (const name of NODES) mkdirSync(join(this.runFolder, name));
-    for (const node of nodes) await node.init();
+    for (const node of nodes) {
+      node.setSynchronized(false);
+      await node.init();
+    }
   }
 
   stop(): void {
@@ -89,16 +92,27 @@ export class Probe {
 export class ProbeNode {
   /** When each timer that paxcheck would hold is due. */
   readonly timers = new Map<string, number>();
-  private nowMs = 0;
+  nowMs = 0;
+  /** The time of the latest input, once the node's clock follows `nowMs`. */
+  private inputTimeMs: number | undefined;
 
   constructor(
     private readonly probe: Probe,
     private readonly name: string,
   ) {}
 
+  /** As in paxcheck, the pending timers become due. */
+  setSynchronized(isSynchronized: boolean): void {
+    this.inputTimeMs = isSynchronized ? this.nowMs : undefined;
+    for (const timer of this.timers.keys()) this.timers.set(timer, this.nowMs);
+  }
+
   /** Sends a command to this node, and throws if the answer is an error. */
   async ask(command: string, fields: object = {}): Promise<Answer> {
-    const answer = await this.probe.ask({ command, node: this.name, ...fields });
+    let elapsed: number | undefined;
+    if (this.inputTimeMs !== undefined && command !== 'crash' && command !== 'state')
+      [elapsed, this.inputTimeMs] = [this.nowMs - this.inputTimeMs, this.nowMs];
+    const answer = await this.probe.ask({ command, node: this.name, elapsed, ...fields });
     if (answer.error?.hostLimit)
       throw new Error(`The host reached a limit: ${answer.error.message}`);
     if (answer.error) throw new Error(`The host answered with an error: ${answer.error.message}`);
@@ -139,13 +153,22 @@ export class ProbeNode {
     return (await this.ask('deliver', { from, message })).messages;
   }
 
-  /** Fires timers until none is left. */
-  async fireAll(first: 'earliest' | 'latest' = 'earliest'): Promise<unknown[]> {
+  /** Lets time pass, and fires the timers that become due. */
+  async wait(ms: number): Promise<unknown[]> {
+    const endMs = this.nowMs + ms;
+    const messages = await this.fireAll('earliest', endMs);
+    this.nowMs = endMs;
+    return messages;
+  }
+
+  /** Fires timers until none is left that is due by `endMs`. */
+  async fireAll(first: 'earliest' | 'latest' = 'earliest', endMs = Infinity): Promise<unknown[]> {
     const messages: unknown[] = [];
     for (let fired = 0; this.timers.size > 0; fired++) {
       assert(fired < 1000, 'The node never stops setting timers.');
       const byTime = [...this.timers].sort((a, b) => a[1] - b[1]);
       const [timer, dueMs] = byTime.at(first === 'earliest' ? 0 : -1)!;
+      if (dueMs > endMs) break;
       this.timers.delete(timer);
       this.nowMs = Math.max(this.nowMs, dueMs);
       messages.push(...(await this.ask('fire', { timer })).messages);

@@ -62,6 +62,32 @@ async function crashWithinStep(probe: Probe): Promise<void> {
   }
 }
 
+async function followClock({ n1, hello }: Probe): Promise<void> {
+  equal((hello.caps as Record<string, unknown>).clock, true);
+  const start = await n1.run(NOW);
+  n1.setSynchronized(true);
+  for (const input of [
+    () => n1.run(),
+    () => n1.deliver('n2', 'hello'),
+    () => n1.ask('operate', { name: 'add', target: 'n2' }),
+    () => n1.ask('fire', { timer: 'unknown' }),
+    () => n1.restart(),
+  ]) {
+    n1.nowMs += 7;
+    await input();
+  }
+  deepEqual(since(start, await n1.run(NOW)), [35]);
+}
+
+async function awaitDeadline(node: ProbeNode, ...noteTimeAfter300Ms: Step[]): Promise<void> {
+  const start = await node.run(NOW, timer('early', 100), ...noteTimeAfter300Ms);
+  await node.wait(100);
+  node.setSynchronized(true);
+  deepEqual(await node.wait(199), []);
+  deepEqual(since(start, await node.wait(1)), [300]);
+  deepEqual(await node.fireAll(), []);
+}
+
 export const SCENARIOS: Scenarios = {
   'a crash within a step keeps exactly the syncs before it': crashWithinStep,
   async 'hello declares a cluster with restarts and five events'({ hello }) {
@@ -167,6 +193,9 @@ export const SCENARIOS: Scenarios = {
     await n1.deliver('n2', 'hello');
     deepEqual(await n1.run(NOW), start);
   },
+  'a synchronized clock follows every kind of input': followClock,
+  'a synchronized clock does not jump to a timer': ({ n1 }) =>
+    awaitDeadline(n1, timer('a', 300, NOW)),
   async 'the clock never goes back'({ n1 }) {
     await n1.run(timer('a', 100, NOW), timer('b', 300, NOW));
     const times = await n1.fireAll('latest');
@@ -326,6 +355,8 @@ export const WAITING_SCENARIOS: Scenarios = {
     deepEqual(await n1.run(note('awake')), ['awake']);
     deepEqual(since(start, await n1.fireAll()), [3_600_000, 3_600_020]);
   },
+  'a synchronized clock does not jump to the end of a sleep': ({ n1 }) =>
+    awaitDeadline(n1, sleep(300), NOW),
   async 'a call reaches its handler, which may wait before it replies'({ n1, n2 }) {
     const { out, messages } = await n1.ask('propose', { value: [call([sleep(10)])] });
     const { rpc } = messages[0] as { rpc: string };
@@ -407,15 +438,57 @@ export const WAITING_SCENARIOS: Scenarios = {
   },
 };
 
+const beat = (ms: number): Step => ({ do: 'beat', ms });
+
+/** For runtimes that hide their timers from the host, which can only poll them. */
+export const HIDDEN_TIMER_SCENARIOS: Scenarios = {
+  async 'a synchronized clock keeps up at any scale, and is never ahead'(probe) {
+    const { n1 } = probe;
+    for (const periodMs of [3, 11, 21, 36, 75, 1000, 15_000]) {
+      await probe.newRun();
+      await n1.run(beat(periodMs));
+      await n1.ask('fire', { timer: 'clock:leap' });
+      const start = await n1.run(NOW);
+      n1.setSynchronized(true);
+      for (let period = 0; period < 150; period++) await n1.wait(periodMs);
+      const lagMs = 150 * periodMs - since(start, await n1.run(NOW))[0]!;
+      ok(lagMs >= -2 && lagMs <= 120 + 2 * periodMs, `lag of ${lagMs} ms at ${periodMs} ms`);
+    }
+  },
+  async 'a synchronized clock stops at an output, and catches up without a jump'({ n1 }) {
+    n1.setSynchronized(true);
+    const start = await n1.run(NOW, beat(700));
+    for (let ms = 0; (await n1.wait(1)).length === 0; ms++) ok(ms < 20_000, 'the node never wakes');
+    await n1.wait(10);
+    const [timeMs] = since(start, await n1.run(NOW));
+    ok(timeMs! > 700 && timeMs! < 725, `the time is ${timeMs} ms`);
+  },
+  async 'a synchronized clock lets an input arrive before an equal timeout'({ n1 }) {
+    await n1.run(beat(10));
+    await n1.ask('fire', { timer: 'clock:leap' });
+    n1.setSynchronized(true);
+    await n1.wait(0);
+    n1.nowMs += 10;
+    equal((await n1.run(NOW)).length, 1);
+  },
+  async 'a synchronized clock does not leap'({ n1 }) {
+    await n1.run(beat(5000));
+    n1.setSynchronized(true);
+    deepEqual(await n1.wait(4990), []);
+    ok((await n1.wait(6000)).length > 0);
+  },
+};
+
 const COUNT: Step = { do: 'count' };
 
 /** For a process that hosts only n1, and resets its globals. */
 export const ISOLATED_SCENARIOS: Scenarios = {
   'a crash within a step also undoes syncs in a process of its own': crashWithinStep,
+  'a synchronized clock also survives the process': followClock,
   async 'hello asks for one process per node'({ hello }) {
     deepEqual(
       [hello.hostVersion, hello.caps],
-      [3, { cluster: false, crash: true, display: true, syncs: true }],
+      [4, { cluster: false, crash: true, display: true, syncs: true, clock: true }],
     );
   },
   async 'a restart resets globals, and keeps the disk and the clock'({ n1 }) {

@@ -17,8 +17,14 @@ test('a host without a version is told what it leaves untested, and how to updat
   expect(adviseHostUpdate(FIRST_JAVA_HOST).join()).toContain('paxcheck init --template cluster');
 });
 
+test('a host with clocks of its own is told that they may hide a stall', () => {
+  expect(listUntestedByHost({ ...FIRST_JAVA_HOST, hostVersion: 3 })).toEqual([
+    expect.stringMatching(/stalls.*clock.*version 4/),
+  ]);
+});
+
 test.each([
-  ['the shipped host', { hostVersion: 3 }],
+  ['the shipped host', { hostVersion: 4 }],
   ['a newer host', { hostVersion: 99 }],
   ['an adapter without a host', { caps: { crash: true } }],
 ])('%s gets no advice', (_, fields) => {

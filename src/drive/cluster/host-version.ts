@@ -7,6 +7,7 @@ const FIRST_HOST_WITH_SYNCS = 3;
 const ADDITIONS: readonly { version: number; language?: string; tests: string }[] = [
   { version: 2, language: 'Java', tests: 'assert statements, unless java runs with -ea' },
   { version: FIRST_HOST_WITH_SYNCS, tests: 'crashes between the syncs of one step' },
+  { version: 4, tests: "stalls that a jump of one node's clock ends" },
 ];
 
 /** The first hosts sent no version, but named these capabilities. Modules also name `restart`. */

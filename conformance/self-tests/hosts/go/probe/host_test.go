@@ -81,6 +81,14 @@ func TestPackageTimeFollowsTheVirtualClock(t *testing.T) {
 	}
 }
 
+func TestSkipReachesATimerBehindOutputs(t *testing.T) {
+	backOff := step{Do: "setTimer", Name: "a", Ms: 1050, Steps: []step{{Do: "send", To: "n3", Body: encodeJSON(1)}}}
+	skip := Fields{"command": "fire", "timer": "a", "elapsed": 1050}
+	if got := play(newRun, propose(backOff, step{Do: "beat", Ms: 100}), skip); !slices.Contains(got.notes, 1) {
+		t.Errorf("the timer must run: %+v", got)
+	}
+}
+
 func TestMutexHeldAcrossAWaitIsExplained(t *testing.T) {
 	lock := step{Do: "lock"}
 	got := play(newRun, propose(lock, step{Do: "sleep", Ms: 100}), propose(lock))

@@ -4,6 +4,7 @@ package main
 import (
 	"encoding/json"
 	"fmt"
+	"os"
 	"runtime"
 	"sync"
 	"time"
@@ -96,6 +97,15 @@ func (p *probe) perform(s step) {
 	case "try":
 		defer p.run(s.Cleanup)
 		p.run(s.Steps)
+	case "beat":
+		if os.Args[len(os.Args)-1] == "callbacks" {
+			time.AfterFunc(delay, func() { p.run([]step{{Do: "now"}, s}) })
+			return
+		}
+		for {
+			time.Sleep(delay)
+			p.perform(step{Do: "now"})
+		}
 
 	// The remaining steps are for host_test.go.
 	case "go":

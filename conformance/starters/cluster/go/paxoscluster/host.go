@@ -47,7 +47,7 @@ import (
 )
 
 // hostVersion tells paxcheck which release of this file you have copied.
-const hostVersion = 3
+const hostVersion = 4
 
 // Fields is a JSON object.
 type Fields = map[string]any
@@ -119,6 +119,9 @@ type Host struct {
 	answers     chan []byte
 	goroutines  int
 	tick        time.Duration // the delay of the pending tick, or 0
+	lag         time.Duration // how far the clock is behind the simulator's, while it follows that
+	silence     time.Duration // the ticks since the latest other input or output, likewise
+	hasWoken    bool          // whether a timer of package time has caused an output
 
 	mu        sync.Mutex
 	outbox    []outgoingMessage
@@ -236,6 +239,7 @@ const (
 	leapTimer    = "clock:leap"
 	shortestTick = 10 * time.Millisecond
 	longestLeap  = 10 * time.Second
+	toleratedLag = 100 * time.Millisecond
 )
 
 type pendingTimer struct {
@@ -313,6 +317,7 @@ func (h *Host) advanceClock(limit time.Duration) {
 	h.activity = make(chan struct{}, 1)
 	select {
 	case <-h.activity:
+		h.hasWoken = true
 	case <-time.After(limit):
 	}
 }
@@ -335,6 +340,76 @@ func (h *Host) keepClockRunning(fired string) {
 	// time.AfterFunc waits without a goroutine, and needs some timer to move the clock.
 	if maySleep || (len(h.timers) == 0 && !silent) {
 		h.requestTimer(leapTimer, longestLeap)
+	}
+}
+
+// In a liveness check, each input says how much time has elapsed, and the clock follows. If the node
+// may be waiting in package time, only timers move its clock, so that a message still arrives before
+// an equal timeout. That clock lags, because it stops at each output. It catches up at twice the
+// speed, since a jump would expire calls that have only just left.
+
+func (h *Host) needsTicks() bool { return h.hasWoken || h.goroutines > h.waiters }
+
+// followClock moves the clock before an input, and reports whether the input is a timer to be run.
+func (h *Host) followClock(elapsed time.Duration, fired string) bool {
+	timer, pending := h.timers[fired]
+	switch {
+	case !h.needsTicks():
+		h.lag += elapsed
+		h.catchUp(h.lag)
+		h.lag = 0
+	case pending && elapsed > h.tick:
+		// The simulator has skipped the ticks to reach this timer.
+		h.lag = 0
+		return true
+	default:
+		h.lag += min(elapsed, h.tick)
+		if fired == tickTimer {
+			h.catchUp(2 * h.tick)
+		} else if pending {
+			h.catchUp(time.Until(timer.due))
+		}
+	}
+	if timer, pending = h.timers[fired]; pending && timer.due.After(time.Now()) {
+		h.requestTimer(fired, time.Until(timer.due)+time.Millisecond-1)
+		return false
+	}
+	return pending
+}
+
+func (h *Host) catchUp(limit time.Duration) {
+	if limit = min(limit, h.lag); limit > 0 {
+		start := time.Now()
+		h.advanceClock(limit)
+		synctest.Wait()
+		h.hasWoken = h.hasWoken || len(h.activity) > 0
+		h.lag -= time.Since(start)
+	}
+}
+
+// keepFollowing replaces keepClockRunning. A tick at most doubles the silence, so the lag that it
+// leaves is made up within an equal silence.
+func (h *Host) keepFollowing(elapsed time.Duration, fired string) {
+	if !h.needsTicks() {
+		h.tick = 0
+		// The node may be waiting for its first time.AfterFunc.
+		if len(h.timers) == 0 && (fired != leapTimer || elapsed < longestLeap) {
+			h.requestTimer(leapTimer, longestLeap)
+		}
+		return
+	}
+	if fired == tickTimer && len(h.outbox)+len(h.events) == 0 {
+		h.silence += min(elapsed, h.tick)
+	} else {
+		h.silence = 0
+	}
+	shortest := shortestTick
+	if h.lag > toleratedLag {
+		shortest = time.Millisecond // Outputs may be more frequent than ticks.
+	}
+	if tick := min(max(shortest, h.silence), longestLeap); fired == tickTimer || h.tick == 0 || tick < h.tick {
+		h.tick = tick
+		h.requestTimer(tickTimer, tick)
 	}
 }
 
@@ -541,6 +616,7 @@ type driverCommand struct {
 	Nodes, Members                  []string
 	isRefused                       bool
 	BeforeSync                      int
+	Elapsed                         *int64
 	Message                         json.RawMessage
 }
 
@@ -574,13 +650,23 @@ func (h *Host) live(t *testing.T, createNode func(*Host) Node) {
 			}
 			before := runtime.NumGoroutine()
 			h.Disk.syncs = h.Disk.syncs[:0]
-			h.dispatch(command, createNode)
+			var elapsed time.Duration
+			if command.Elapsed != nil {
+				elapsed = time.Duration(*command.Elapsed) * time.Millisecond
+			}
+			if command.Elapsed == nil || h.followClock(elapsed, command.Timer) || command.Command != "fire" {
+				h.dispatch(command, createNode)
+			}
 			synctest.Wait()
 			h.goroutines += runtime.NumGoroutine() - before
-			h.keepClockRunning(command.Timer)
+			if command.Elapsed == nil {
+				h.keepClockRunning(command.Timer)
+			} else {
+				h.keepFollowing(elapsed, command.Timer)
+			}
 			h.answers <- h.takeAnswer(command)
 		}
-		h.crashedAt = time.Now()
+		h.crashedAt = time.Now().Add(h.lag)
 	})
 }
 
@@ -789,7 +875,7 @@ func stateAnswer(id int64, display func() any) (answer []byte) {
 }
 
 func (o Options) hello(id int64) Fields {
-	caps := Fields{"cluster": true, "crash": true, "display": true, "syncs": true}
+	caps := Fields{"cluster": true, "crash": true, "display": true, "syncs": true, "clock": true}
 	maps.Copy(caps, o.Caps)
 	if o.Complete == nil {
 		o.Complete = []string{"prepare", "promise", "accept", "accepted", "decided"}

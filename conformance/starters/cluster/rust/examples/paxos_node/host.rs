@@ -23,7 +23,7 @@ use std::panic::{self, AssertUnwindSafe};
 use std::path::PathBuf;
 
 /// Tells paxcheck which release of this file you have copied.
-const HOST_VERSION: u32 = 3;
+const HOST_VERSION: u32 = 4;
 
 /// A panic in a handler fails the test.
 pub trait Node {
@@ -60,6 +60,8 @@ pub struct Host {
     /// How often this node has restarted in this run.
     pub incarnation: u64,
     pub disk: Disk,
+    /// Whether the clock follows the simulator's, as it does in a liveness check.
+    pub is_synchronized: bool,
     now_ms: u64,
     random_state: u64,
     deadlines_ms: BTreeMap<String, u64>,
@@ -94,7 +96,7 @@ impl Host {
         self.outputs.timer_delays_ms.remove(name);
     }
 
-    /// This node's virtual time in milliseconds, which advances only when a timer fires.
+    /// This node's virtual time in milliseconds, which stands still while the node runs.
     pub fn now(&self) -> u64 {
         self.now_ms
     }
@@ -386,7 +388,7 @@ fn hello(options: &Value) -> Value {
         let is_missing = has("applied") && !has("snapshot");
         kinds.extend(is_missing.then(|| "snapshot".into()));
     }
-    for cap in ["cluster", "crash", "display", "syncs"] {
+    for cap in ["cluster", "crash", "display", "syncs", "clock"] {
         hello["caps"][cap] = (options["caps"][cap] != false).into();
     }
     hello
@@ -428,6 +430,9 @@ impl<N: Node, F: FnMut(&mut Host) -> N> Cluster<N, F> {
         host.outputs = Outputs::default();
         if command["command"] != "crash" && command["command"] != "state" {
             host.disk.step = DiskStep::default();
+            host.is_synchronized = command["elapsed"].is_number();
+            let elapsed_ms = command["elapsed"].as_u64().unwrap_or(0);
+            host.now_ms = host.now_ms.saturating_add(elapsed_ms);
         }
         match text(&command["command"]) {
             "init" => {
@@ -485,6 +490,9 @@ fn dispatch(node: &mut impl Node, host: &mut Host, mut command: Value) {
             let name = text(&command["timer"]);
             // paxcheck also fires cancelled timers.
             if let Some(deadline_ms) = host.deadlines_ms.remove(name) {
+                if host.is_synchronized && deadline_ms > host.now_ms {
+                    return host.set_timer(name, deadline_ms - host.now_ms);
+                }
                 host.now_ms = host.now_ms.max(deadline_ms);
                 node.on_timer(host, name);
             }

@@ -95,10 +95,19 @@ const LEAP: &str = "clock:leap";
 const SHORTEST_TICK_MS: u64 = 10;
 const LEAP_MS: u64 = 10_000;
 
+// While the host's clock follows the simulator's, there are no leaps. Tokio's clock lags, because
+// it stops at each output. It catches up at twice the speed, since a jump would expire calls that
+// have only just left. Beyond this lag, ticks start at 1 ms, to keep up with frequent outputs.
+const TOLERATED_LAG_MS: u64 = 100;
+
 pub struct Tasks<N> {
     node: Rc<OnceCell<N>>,
     handle: Handle,
     tick_ms: u64,
+    /// The host's time at the latest step, and at the latest one that was not a silent tick.
+    stepped_at_ms: u64,
+    active_at_ms: u64,
+    lag_ms: u64,
     handlers: LocalSet,
     runtime: Runtime,
 }
@@ -118,6 +127,9 @@ pub fn start<N: AsyncNode, F: Future<Output = N> + 'static>(
         node: Rc::default(),
         handle: Handle::default(),
         tick_ms: 0,
+        stepped_at_ms: 0,
+        active_at_ms: 0,
+        lag_ms: 0,
         handlers: LocalSet::new(),
         runtime: builder.build().expect("tokio cannot start"),
     };
@@ -136,25 +148,47 @@ impl<N> Tasks<N> {
     fn spawn(&mut self, host: &mut Host, task: impl Future<Output = ()> + 'static) {
         self.handlers.spawn_local(task);
         self.step(host, async {});
-        if self.tick_ms != SHORTEST_TICK_MS {
-            self.set_tick(host, SHORTEST_TICK_MS);
+        self.active_at_ms = host.now();
+        if self.tick_ms == 0 || self.tick_ms > self.shortest_tick_ms() {
+            self.set_tick(host, self.shortest_tick_ms());
         }
     }
 
-    fn step(&self, host: &mut Host, input: impl Future) {
+    fn shortest_tick_ms(&self) -> u64 {
+        if self.lag_ms > TOLERATED_LAG_MS {
+            1
+        } else {
+            SHORTEST_TICK_MS
+        }
+    }
+
+    /// Time beyond the pending tick is not owed, because the simulator has skipped it.
+    fn owed_ms(&self, host: &Host) -> u64 {
+        self.lag_ms + self.tick_ms.min(host.now() - self.stepped_at_ms)
+    }
+
+    fn step(&mut self, host: &mut Host, input: impl Future) {
         HAS_PANICKED.set(false);
         mem::swap(host, &mut self.handle.lock().host);
-        self.handlers.block_on(&self.runtime, async {
+        let passed_ms = self.handlers.block_on(&self.runtime, async {
+            let start = time::Instant::now();
             input.await;
             // A paused clock advances only when every task is idle.
             time::sleep(Duration::from_millis(1)).await;
+            start.elapsed().as_millis() as u64
         });
         mem::swap(host, &mut self.handle.lock().host);
         if HAS_PANICKED.get() {
             // The host has recorded the message already.
             panic::resume_unwind(Box::new(()));
         }
-        host.set_timer(LEAP, LEAP_MS);
+        if host.is_synchronized {
+            self.lag_ms = self.owed_ms(host).saturating_sub(passed_ms);
+            host.cancel_timer(LEAP);
+        } else {
+            host.set_timer(LEAP, LEAP_MS);
+        }
+        self.stepped_at_ms = host.now();
     }
 
     fn set_tick(&mut self, host: &mut Host, tick_ms: u64) {
@@ -209,10 +243,24 @@ impl<N: AsyncNode> Node for Tasks<N> {
     }
 
     fn on_timer(&mut self, host: &mut Host, name: &str) {
-        let limit = Duration::from_millis(if name == LEAP { LEAP_MS } else { self.tick_ms });
+        let limit = Duration::from_millis(if host.is_synchronized {
+            // The step itself takes a millisecond.
+            self.owed_ms(host).min(2 * self.tick_ms).saturating_sub(1)
+        } else if name == LEAP {
+            LEAP_MS
+        } else {
+            self.tick_ms
+        });
         let (silence, output) = oneshot::channel();
         self.handle.lock().silence = Some(silence);
         self.step(host, async { time::timeout(limit, output).await });
+        if host.has_output() {
+            self.active_at_ms = host.now();
+        }
+        if host.is_synchronized {
+            let silent_ms = (host.now() - self.active_at_ms).min(2 * self.tick_ms);
+            return self.set_tick(host, silent_ms.max(self.shortest_tick_ms()));
+        }
         let silent_ms = if host.has_output() { 0 } else { self.tick_ms };
         self.set_tick(host, SHORTEST_TICK_MS + silent_ms * 3 / 2);
     }

@@ -60,7 +60,7 @@ import java.util.stream.Stream;
  * </ul>
  */
 public final class Host {
-  private static final int HOST_VERSION = 3;
+  private static final int HOST_VERSION = 4;
 
   /** A node's handlers. Each may wait, and an exception fails the test. */
   public interface Node {
@@ -213,6 +213,9 @@ public final class Host {
         break;
       }
       String id = command.path("node").asText();
+      if (command.has("elapsed") && hosts.containsKey(id)) {
+        hosts.get(id).now += command.get("elapsed").asLong();
+      }
       ObjectNode answer =
           switch (command.get("command").asText()) {
             case "hello" -> hello(options);
@@ -237,7 +240,7 @@ public final class Host {
             case "operate" -> hosts.get(id).operate(command);
             case "deliver" ->
                 hosts.get(id).deliver(command.get("from").asText(), command.get("message"));
-            case "fire" -> hosts.get(id).fire(command.get("timer").asText());
+            case "fire" -> hosts.get(id).fire(command);
             case "state" -> hosts.get(id).display();
             default -> object("unsupported", true);
           };
@@ -299,7 +302,7 @@ public final class Host {
     return value instanceof JsonNode json ? json.deepCopy() : JSON.valueToTree(value);
   }
 
-  /** Returns the virtual time in milliseconds, which advances only when a timer fires. */
+  /** Returns the virtual time in milliseconds, which stands still while the node runs. */
   public long now() {
     return now;
   }
@@ -579,7 +582,7 @@ public final class Host {
     if (complete.contains("applied") && !complete.contains("snapshot")) {
       hello.withArrayProperty("complete").add("snapshot");
     }
-    for (String capability : List.of("cluster", "crash", "display", "syncs")) {
+    for (String capability : List.of("cluster", "crash", "display", "syncs", "clock")) {
       hello.withObjectProperty("caps").putIfAbsent(capability, encode(true));
     }
     return hello;
@@ -621,10 +624,15 @@ public final class Host {
         });
   }
 
-  private ObjectNode fire(String name) throws InterruptedException {
+  private ObjectNode fire(JsonNode command) throws InterruptedException {
+    String name = command.get("timer").asText();
     Timer timer = timers.remove(name);
     if (timer == null) {
       return object("out", List.of());
+    }
+    // A clock that follows the simulator's must not jump.
+    if (command.has("elapsed") && timer.deadline() > now) {
+      return step(() -> setTimer(name, timer.deadline() - now, timer.callback()));
     }
     now = Math.max(now, timer.deadline());
     return step(timer.callback());
