@@ -90,6 +90,37 @@ async function runSession(
   }
 }
 
+test('a delivery to a node keeps its elapsed time', async () => {
+  const echo = `require('readline').createInterface({ input: process.stdin }).on('line', (line) => {
+    const { id, command, elapsed = null } = JSON.parse(line);
+    if (command === 'stop') process.exit();
+    const answers = { hello: { ...${HELLO}, roles: ['node'] }, init: { id, ok: true } };
+    console.log(JSON.stringify(answers[command] ?? { id, out: [{ to: 'n1', message: elapsed }] }));
+  })`;
+  const driver = new AdapterProcess([process.execPath, '-e', echo], {
+    answering: 'node',
+    timeout: 20_000,
+    startTimeout: 40_000,
+  });
+  try {
+    await driver.start();
+    await driver.call({
+      command: 'init',
+      role: 'node',
+      node: 'n1',
+      nodes: ['n1'],
+      quorums: { kind: 'majority' },
+      ballots: { kind: 'integer' },
+      dir: 'n1',
+      seed: 1,
+    });
+    const delivery = { command: 'deliver', from: 'n1', message: 'hello', elapsed: 0 } as const;
+    expect(await driver.callNode('n1', delivery)).toMatchObject({ out: [{ message: 0 }] });
+  } finally {
+    await driver.close();
+  }
+});
+
 describe('adapter failures are reported as adapter errors, not as violations', () => {
   const cases: [faultName: string, code: string, message: RegExp, options?: DriverOptions][] = [
     ['silent', 'ADAPTER_TIMEOUT', /did not answer hello within 0.6 s/, { startTimeout: 600 }],
