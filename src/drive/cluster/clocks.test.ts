@@ -73,68 +73,72 @@ describe('beside a tick of 10 ms', () => {
    * n1 serves requests after these delays in a row, of which it sets the first at its start. Its
    * tick sends either heartbeats or the latest request.
    */
-  async function outcomeOf(sends: 'heartbeats' | 'requests', delays: number[]): Promise<string> {
+  async function outcomeOf(
+    sends: 'heartbeats' | 'requests',
+    delays: number[],
+    clock = true,
+  ): Promise<string> {
     const tick: NodeTimer = { id: 'tick', after: 10 };
     const wait = () => ({ timers: delays.slice(0, 1).map((after) => ({ id: 'long', after })) });
-    let [tickCount, hasRequest] = [0, false];
+    let [tickCount, longCount, hasRequest] = [0, 0, false];
     const harness = await createThreeNodeHarness(
-      logOf({
-        start: () => ({ timers: [tick, ...wait().timers] }),
-        fire: (id) => {
-          if (id === 'long') {
-            delays.shift();
-            return wait();
-          }
-          const isSending = sends === 'heartbeats' || hasRequest;
-          [tickCount, hasRequest] = [tickCount + 1, false];
-          return { out: isSending ? out : [], timers: [tick] };
+      logOf(
+        {
+          start: () => ({ timers: [tick, ...wait().timers] }),
+          fire: (id) => {
+            // With a common clock, the check begins by asking for the remaining delay.
+            if (id === 'long' && clock && longCount++ === 0) return wait();
+            if (id === 'long') {
+              delays.shift();
+              return wait();
+            }
+            const isSending = sends === 'heartbeats' || hasRequest;
+            [tickCount, hasRequest] = [tickCount + 1, false];
+            return { out: isSending ? out : [], timers: [tick] };
+          },
+          propose: (value) => {
+            hasRequest = true;
+            return { events: delays.length === 0 ? [{ kind: 'decided', slot: 1, value }] : [] };
+          },
         },
-        propose: (value) => {
-          hasRequest = true;
-          return { events: delays.length === 0 ? [{ kind: 'decided', slot: 1, value }] : [] };
-        },
-      }),
+        clock,
+      ),
     );
     const { stuckNode, cluster } = await harness.run([QUIET], 'consensus');
-    if (stuckNode !== null) return 'stuck';
+    if (stuckNode !== null)
+      return stuckNode.reason.includes('timer of 3600000 ms at n1') ? 'stuck' : stuckNode.reason;
     return cluster.nowMs > 10 * (tickCount + 1) ? 'skipped' : 'awaited';
   }
 
   test.each<[string, string, 'heartbeats' | 'requests', number[]]>([
     ["a lost call's timeout", 'awaited', 'heartbeats', [1, 10_000]],
     ['a series of timeouts', 'awaited', 'heartbeats', [1, 8000, 8000, 8000]],
-    ['a huge back-off', 'skipped', 'heartbeats', [1, HOUR_MS, 2 * HOUR_MS]],
+    ['a huge back-off', 'skipped', 'heartbeats', [1e3, 2e3, 4e3, 8e3, HOUR_MS, 2 * HOUR_MS]],
+    [
+      'housekeeping that starts late, with jitter',
+      'stuck',
+      'heartbeats',
+      [1, HOUR_MS, 1.2 * HOUR_MS],
+    ],
     ['hourly housekeeping', 'stuck', 'heartbeats', [HOUR_MS]],
     ['a slow election behind an outbox', 'skipped', 'requests', [HOUR_MS, HOUR_MS]],
   ])('%s: %s', async (_, outcome, sends, delays) => {
     expect(await outcomeOf(sends, delays)).toBe(outcome);
   });
-});
 
-test('a timer keeps its period only if its own firing sets it again, for no longer', async () => {
-  const delays = [100, 40, 50, 100, 200];
-  const next = () => ({ timers: [{ id: 'a', after: delays.shift()! }] });
-  const harness = await createThreeNodeHarness(logOf({ start: next, fire: next, propose: next }));
-  const cluster = await harness.createCluster();
-  const periodAfter = async (...actions: Parameters<typeof cluster.apply>[0][]) => {
-    for (const action of actions) await cluster.apply(action);
-    return cluster.earliestTimer()!.periodMs;
-  };
-  const node = 'n1';
-  expect(await periodAfter({ do: 'fire', node, timer: 'a' })).toBe(100);
-  expect(await periodAfter({ do: 'propose', node, value: 'x' })).toBeUndefined();
-  expect(await periodAfter({ do: 'crash', node }, { do: 'restart', node })).toBe(100);
-  expect(await periodAfter({ do: 'fire', node, timer: 'a' })).toBeUndefined();
+  test('without a common clock, any timer that is out of reach is skipped to', async () => {
+    expect(await outcomeOf('heartbeats', [HOUR_MS], false)).toBe('skipped');
+  });
 });
 
 describe('after 5,000 steps of 1 ms each, with heartbeats', () => {
   function setUp() {
-    const clock = { nowMs: HOUR_MS };
+    const clock = { nowMs: HOUR_MS, hasCommonClock: true };
     const longTimers = new LongTimers(clock);
     clock.nowMs += 5000;
     longTimers.noteHeartbeat(5000);
-    const skips = (waitMs: number, { periodMs = 0, steps = 5000, limit = 5000 } = {}): boolean => {
-      const timer = { dueTimeMs: clock.nowMs + waitMs, periodMs } as PendingTimer;
+    const skips = (waitMs: number, { afterMs = 0, steps = 5000, limit = 5000 } = {}): boolean => {
+      const timer = { dueTimeMs: clock.nowMs + waitMs, afterMs } as PendingTimer;
       return longTimers.chooseSkip([timer], steps, limit) === timer;
     };
     return { clock, longTimers, skips };
@@ -145,8 +149,8 @@ describe('after 5,000 steps of 1 ms each, with heartbeats', () => {
     ['a timer that the default steps reach', false, 20_000, {}],
     ['a later one', true, 20_001, {}],
     ['a later one, early in the phase', false, 20_001, { limit: 30_000 }],
-    ['a failure detector', true, 30_000, { periodMs: 30_000 }],
-    ['housekeeping', false, 30_000, { periodMs: 60_000 }],
+    ['a failure detector', true, 30_000, { afterMs: 30_000 }],
+    ['housekeeping', false, 30_000, { afterMs: 60_000 }],
     ['any timer, once the heartbeats stop', true, 100, { steps: 6001 }],
   ])('the phase skips to %s: %s', (_, expected, waitMs, options) => {
     expect(setUp().skips(waitMs, options)).toBe(expected);
@@ -164,7 +168,7 @@ describe('after 5,000 steps of 1 ms each, with heartbeats', () => {
     skips(1000);
     clock.nowMs += 4000;
     skips(1100);
-    skips(HOUR_MS, { periodMs: HOUR_MS });
+    skips(HOUR_MS, { afterMs: HOUR_MS });
     expect(longTimers.stepLimitFactor).toBe(1);
   });
 });

@@ -227,8 +227,12 @@ class HealedCluster {
     );
   }
 
-  private stuck(reason: string): StuckNode {
+  private stuck(symptom: string): StuckNode {
     const { laggard } = this;
+    const timer = this.longTimers.unreachedTimer;
+    const reason = timer
+      ? `${symptom}; the check did not reach a timer of ${timer.afterMs} ms at ${timer.node}, so shorten that if recovery needs it`
+      : symptom;
     return { node: this.phase.node, steps: this.steps, reason, ...(laggard && { laggard }) };
   }
 

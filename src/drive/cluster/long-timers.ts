@@ -24,13 +24,17 @@ const WARM_UP_SHARE = 0.25;
 const MIN_HOUSEKEEPING_PERIOD_MS = 60_000;
 
 export class LongTimers {
+  /** A timer that the phase can neither reach nor skip to. */
+  unreachedTimer: PendingTimer | undefined;
   private lastHeartbeatStep = -Infinity;
   private skippedMs = 0;
   private coveredWaitMs = 0;
   private waitsUntilMs = 0;
   private readonly startMs: number;
 
-  constructor(private readonly clock: { readonly nowMs: number }) {
+  constructor(
+    private readonly clock: { readonly nowMs: number; readonly hasCommonClock: boolean },
+  ) {
     this.startMs = clock.nowMs;
   }
 
@@ -51,15 +55,16 @@ export class LongTimers {
     const { nowMs } = this.clock;
     const isSilent = steps - this.lastHeartbeatStep > SILENCE_STEPS;
     const reachMs = (MAX_WAITING_STEPS * (nowMs - this.startMs - this.skippedMs)) / steps;
+    this.unreachedTimer = undefined;
     for (const timer of timers) {
       const waitMs = Math.max(0, timer.dueTimeMs - nowMs);
-      const isLastResort =
-        waitMs > reachMs &&
-        steps >= WARM_UP_SHARE * stepLimit &&
-        (timer.periodMs ?? 0) < MIN_HOUSEKEEPING_PERIOD_MS;
+      const isOutOfReach = waitMs > reachMs && steps >= WARM_UP_SHARE * stepLimit;
+      const isLastResort = isOutOfReach && !this.isHousekeeping(timer);
+      if (isOutOfReach && !isLastResort) this.unreachedTimer ??= timer;
       if (waitMs === 0 || isSilent || isLastResort) {
         this.skippedMs += waitMs;
-        this.waitsUntilMs += waitMs;
+        // The nodes need some time to act on what the skip has ended.
+        this.waitsUntilMs += waitMs + (isLastResort ? this.coveredWaitMs : 0);
         return timer;
       }
       if (waitMs <= reachMs && waitMs > this.coveredWaitMs) {
@@ -69,5 +74,10 @@ export class LongTimers {
       }
     }
     return undefined;
+  }
+
+  /** Without a common clock, a skip moves no other node's time, and saved schedules rely on it. */
+  private isHousekeeping({ isBackOff, afterMs }: PendingTimer): boolean {
+    return this.clock.hasCommonClock && !isBackOff && afterMs >= MIN_HOUSEKEEPING_PERIOD_MS;
   }
 }

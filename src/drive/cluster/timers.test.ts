@@ -19,6 +19,17 @@ function pass(timers: Timers, after: number): void {
   timers.expire('n1', 'wait');
 }
 
+test.each([
+  ['a doubling delay', true, 'retry1', [4e3, 8e3, 16e3, 32e3, 64e3]],
+  ['a period with jitter', false, 'retry1', [50e3, 70e3, 55e3, 90e3, 64e3]],
+  ['short delays', false, 'retry1', [1, 10, 100, 500, 64e3]],
+  ["another timer's back-off", false, 'other', [4e3, 8e3, 16e3, 32e3, 64e3]],
+])('a timer after %s is a back-off: %s', (_, expected, id, delays) => {
+  const timers = new Timers(['n1']);
+  for (const after of delays) timers.set('n1', { id, after }, false);
+  expect(timers.set('n1', { id: 'retry2', after: 64e3 }, false).isBackOff).toBe(expected);
+});
+
 test('fractions of a millisecond add up', () => {
   const timers = new Timers(['n1']);
   timers.synchronize();

@@ -16,11 +16,8 @@ export interface PendingTimer {
    * timer, for example to batch disk writes.
    */
   readonly mayDeferReply: boolean;
-  /**
-   * The first delay of a timer that the node set at its start, and has since set again only as it
-   * fired, never for longer. Such a timer is no back-off.
-   */
-  readonly periodMs?: number | undefined;
+  /** True if the node's timers of this name have had long delays of many different magnitudes. */
+  readonly isBackOff: boolean;
 }
 
 /** Exceeding this limit is an adapter error. */
@@ -28,6 +25,15 @@ const MAX_TIMERS_PER_NODE = 10_000;
 
 /** An unbounded back-off can pass this time, beyond which clocks round or overflow. */
 const MAX_SYNCHRONIZED_TIME_MS = 1e12;
+
+/** A back-off passes through this many powers of two on its way from a second to a minute. */
+const MIN_BACK_OFF_MAGNITUDES = 5;
+const MIN_LONG_DELAY_MS = 1000;
+
+export const NUMBER_MARK = '#';
+
+/** Many adapters number their timers. A timer's *name* is its id without the numbers. */
+export const timerNameOf = (id: string): string => id.replaceAll(/\d+/g, NUMBER_MARK);
 
 const compareExpiry = (a: PendingTimer, b: PendingTimer): number =>
   a.dueTimeMs - b.dueTimeMs || a.rank - b.rank;
@@ -37,6 +43,7 @@ export class Timers {
   nowMs = 0;
   private readonly timersByNode: ReadonlyMap<string, Map<string, PendingTimer>>;
   private nextRank = 0;
+  private readonly magnitudesByName = new Map<string, Set<number>>();
   /** The time of each node's latest input, once the nodes' clocks follow the simulated time. */
   private inputTimesMs: Map<string, number> | undefined;
 
@@ -70,12 +77,7 @@ export class Timers {
   }
 
   /** Sets a timer, replacing the node's timer with the same id. Throws DriverError. */
-  set(
-    node: string,
-    { id, after = 0 }: NodeTimer,
-    mayDeferReply: boolean,
-    periodMs?: number,
-  ): PendingTimer {
+  set(node: string, { id, after = 0 }: NodeTimer, mayDeferReply: boolean): PendingTimer {
     const timer: PendingTimer = {
       node,
       timer: id,
@@ -83,7 +85,7 @@ export class Timers {
       afterMs: after,
       rank: this.nextRank++,
       mayDeferReply,
-      periodMs: periodMs !== undefined && after <= periodMs ? periodMs : undefined,
+      isBackOff: after >= MIN_LONG_DELAY_MS && this.noteLongDelay(node, id, after),
     };
     if (this.timersByNode.get(node)!.set(id, timer).size > MAX_TIMERS_PER_NODE)
       throw new DriverError(
@@ -128,6 +130,14 @@ export class Timers {
 
   clear(node: string): void {
     this.timersByNode.get(node)?.clear();
+  }
+
+  /** Returns true if the delays so far are those of a back-off. */
+  private noteLongDelay(node: string, id: string, afterMs: number): boolean {
+    const key = `${node} ${timerNameOf(id)}`;
+    const magnitudes = this.magnitudesByName.get(key) ?? new Set();
+    this.magnitudesByName.set(key, magnitudes.add(Math.round(Math.log2(afterMs))));
+    return magnitudes.size >= MIN_BACK_OFF_MAGNITUDES;
   }
 }
 

@@ -8,8 +8,8 @@
 import { isSameJson } from '../../../base/objects.js';
 import type { DrivenCluster } from '../cluster.js';
 import type { Envelope, NodeAction } from '../../../report/schedule/schedule.js';
-import { MAX_TICKS_PER_TIMEOUT } from '../timers.js';
-import { isExtensionOf, kindOf, timerKindOf } from './message-format.js';
+import { MAX_TICKS_PER_TIMEOUT, timerNameOf } from '../timers.js';
+import { isExtensionOf, kindOf } from './message-format.js';
 import { nearestMessage } from './similarity.js';
 
 /** An action whose identity stays the same in all shorter schedules. */
@@ -205,7 +205,7 @@ export class AdaptedRun {
     if (action.do !== 'fire' || !['substitute', 'burst'].includes(this.matching)) return action;
     const ids = cluster.timersAt(action.node).map(({ timer }) => timer);
     if (ids.includes(action.timer)) return action;
-    const substitutes = ids.filter((id) => timerKindOf(id) === timerKindOf(action.timer));
+    const substitutes = ids.filter((id) => timerNameOf(id) === timerNameOf(action.timer));
     return substitutes.length === 1 ? { ...action, timer: substitutes[0]! } : action;
   }
 

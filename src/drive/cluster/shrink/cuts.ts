@@ -8,7 +8,8 @@ import { kindOfAction } from '../../../report/schedule/actions.js';
 import type { NodeAction } from '../../../report/schedule/schedule.js';
 import { actingNode } from '../../../report/schedule/schedule.js';
 import type { Matching, Step } from './adapted-run.js';
-import { kindOf, slotOf, timerKindOf } from './message-format.js';
+import { timerNameOf } from '../timers.js';
+import { kindOf, slotOf } from './message-format.js';
 
 /** Selects the steps of which a cut removes consecutive ones. `sample` is a random action. */
 type Group = (steps: readonly Step[], sample: NodeAction) => readonly Step[];
@@ -26,7 +27,7 @@ const withSame =
   };
 
 function inputKindOf(action: NodeAction): unknown {
-  if (action.do === 'fire') return timerKindOf(action.timer);
+  if (action.do === 'fire') return timerNameOf(action.timer);
   return 'message' in action ? kindOf(action.message) : action.do;
 }
 

@@ -151,6 +151,3 @@ export function findFormatMismatch(
   }
   return undefined;
 }
-
-/** Many adapters number their timers, so one firing fewer changes the ids of all later ones. */
-export const timerKindOf = (id: string): string => id.replaceAll(/\d+/g, '');
