@@ -8,7 +8,6 @@ import type { ClusterReport, DriveClusterOptions, Schedule } from '../../drive/d
 import {
   ASSERTION,
   CLUSTER_DEFAULTS,
-  CRASH_FREE_OFFSET,
   MAX_RUN_NUMBER,
   MAX_NODES,
   DriverError,
@@ -119,10 +118,7 @@ export const CLUSTER_OPTIONS = {
   timeLimit: new Option('--time-limit <s>', 'Another name for --max-seconds')
     .argParser(parsePositive)
     .conflicts('maxSeconds'),
-  run: integerOption('--run <k>', 'perform only simulated run k of --seed', [
-    0,
-    CRASH_FREE_OFFSET + MAX_RUN_NUMBER,
-  ]),
+  run: integerOption('--run <k>', 'perform only simulated run k of --seed', [0, MAX_RUN_NUMBER]),
   keepGoing: new Option('--keep-going', 'Cluster: go on, and report each distinct failure'),
   shrinkRuns: integerOption(
     '--shrink-runs <n>',

@@ -41,6 +41,10 @@ const objectWith =
 const isCoverage: Test = (value) =>
   hasFields(value) &&
   (value.requiredKinds === undefined || isFlags(value.requiredKinds)) &&
+  (value.simulatedByKind === undefined ||
+    objectWith({ runs: isCounts, withLeader: isCounts, evidence: isCounts })(
+      value.simulatedByKind,
+    )) &&
   Object.entries(NO_COVERAGE).every(([name, zero]) =>
     hasFields(zero) ? isCounts(value[name]) : isCount(value[name]) || value[name] === zero,
   );

@@ -9,6 +9,7 @@ import {
   ONLY_DECISIONS,
   comparesOnlyDecisions,
   decideVerdict,
+  describeWeakSearch,
   impactsBehind,
   mergeCoverage,
   missingEvidence,
@@ -164,7 +165,8 @@ export function mergeDriveJobs(
       verdict === 'conforms'
         ? `no violations in ${plural(results.length, 'shard')} with ${plural(reached.simulatedRuns, 'simulated run')}` +
           (comparesOnlyDecisions(rules) ? ONLY_DECISIONS : '') +
-          describeJumps(reached.replicaJumps)
+          describeJumps(reached.replicaJumps) +
+          describeWeakSearch(reached)
         : (decisiveResult?.report.summary ??
           gaps[0] ??
           lackOfTime ??

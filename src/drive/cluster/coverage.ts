@@ -25,6 +25,8 @@ export interface ClusterCoverage {
   /** The simulated runs among `runs` and `evidenceRuns`. */
   readonly simulatedRuns: number;
   readonly simulatedEvidenceRuns: number;
+  /** The simulated runs by their kind: all, those with a leader, and those that count as evidence. */
+  readonly simulatedByKind?: Readonly<Record<'runs' | 'withLeader' | 'evidence', Counts>>;
   readonly runsByClusterSize: Counts;
   readonly steps: number;
   readonly virtualMs: number;
@@ -107,6 +109,19 @@ const mergeCommands = ({ commands: a }: ClusterCoverage, { commands: b }: Cluste
     },
   };
 
+const mergeKinds = (
+  { simulatedByKind: a }: ClusterCoverage,
+  { simulatedByKind: b }: ClusterCoverage,
+) =>
+  a &&
+  b && {
+    simulatedByKind: {
+      runs: addCounts(a.runs, b.runs),
+      withLeader: addCounts(a.withLeader, b.withLeader),
+      evidence: addCounts(a.evidence, b.evidence),
+    },
+  };
+
 const mergeReads = ({ reads: a }: ClusterCoverage, { reads: b }: ClusterCoverage) =>
   a && b && { reads: { sent: a.sent + b.sent, answered: a.answered + b.answered } };
 
@@ -128,6 +143,7 @@ export const mergeCoverage = (a: ClusterCoverage, b: ClusterCoverage): ClusterCo
     b.replicaJumps && {
       replicaJumps: [...new Set([...a.replicaJumps, ...b.replicaJumps])].sort(),
     }),
+  ...mergeKinds(a, b),
   ...mergeReads(a, b),
   ...mergeCommands(a, b),
   ...mergeWholeLog(a, b),
@@ -338,15 +354,23 @@ export function wholeLogCoverageOf({
 }
 
 /** What only the simulator knows of a run. */
-export type SimulatedCoverage = Pick<ClusterCoverage, 'faults' | 'virtualMs'>;
+export type SimulatedCoverage = Pick<ClusterCoverage, 'faults' | 'virtualMs'> & {
+  readonly kind: string;
+};
 
 export const asSimulatedRun = (
   run: ClusterCoverage,
-  { faults, virtualMs }: SimulatedCoverage,
+  { kind, faults, virtualMs }: SimulatedCoverage,
 ): ClusterCoverage => ({
   ...run,
   simulatedRuns: run.runs,
   simulatedEvidenceRuns: run.evidenceRuns,
+  simulatedByKind: {
+    runs: { [kind]: 1 },
+    withLeader:
+      (run.elections ?? 0) + (run.decisions ?? 0) + run.evidenceRuns > 0 ? { [kind]: 1 } : {},
+    evidence: run.evidenceRuns > 0 ? { [kind]: 1 } : {},
+  },
   faults: addCounts(run.faults, faults),
   virtualMs: Math.round(virtualMs),
 });

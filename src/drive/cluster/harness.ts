@@ -4,6 +4,7 @@
  */
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { increment } from '../../base/counts.js';
+import { RandomChoices } from '../../base/random-choices.js';
 import type { ClientDeed } from '../../trace/wire/wire.js';
 import type { ClientRequest } from '../../trace/client-request.js';
 import type { DriverError } from '../adapter/error.js';
@@ -21,6 +22,11 @@ import {
 import { requiredKindsOf } from './required-kinds.js';
 import type { NodeHosts } from './hosts.js';
 import { failedCommandOf, isRepeatable } from './node-failure.js';
+import { Network } from './simulation/network.js';
+import type { TimeFaults } from './time/node-time.js';
+import { NodeTime } from './time/node-time.js';
+import type { TimerRoles } from './time/timer-roles.js';
+import { UNWATCHED } from './time/timer-roles.js';
 import type { StopCondition } from './trace-recorder.js';
 import { createRecorderFactory } from './trace-recorder.js';
 import type { ClusterOptions } from './options.js';
@@ -35,6 +41,7 @@ export interface NodeTraits {
   /** If true, a liveness phase also waits for every replica. */
   readonly catchesUp: boolean;
   readonly elections?: ElectionStyle;
+  readonly timers: TimerRoles;
 }
 
 export interface ElectionStyle {
@@ -107,7 +114,7 @@ export class ClusterHarness {
   onRunStart: ((cluster: DrivenCluster) => void) | undefined;
   /** Returns true if the first violation of a run is in the report already. */
   isViolationKnown: ((cluster: DrivenCluster) => boolean) | undefined;
-  traits: NodeTraits = { catchesUp: false };
+  traits: NodeTraits = { catchesUp: false, timers: UNWATCHED };
   private latestCluster: DrivenCluster | null = null;
   private readonly recorderFactories = new Map<number, ReturnType<typeof createRecorderFactory>>();
 
@@ -139,6 +146,17 @@ export class ClusterHarness {
     );
     this.onRunStart?.(this.latestCluster);
     return this.latestCluster;
+  }
+
+  /** Creates the network of a scripted or systematic run, which ends at a consensus violation. */
+  createNetwork(cluster: DrivenCluster, faults?: TimeFaults, maxActions = Infinity): Network {
+    return new Network(
+      cluster,
+      new RandomChoices(this.options.seed, 0),
+      new NodeTime(cluster, this.traits.timers, faults),
+      () =>
+        cluster.recorder.shouldStop('consensus') || cluster.performedActions.length >= maxActions,
+    );
   }
 
   /**
@@ -258,8 +276,8 @@ export class ClusterHarness {
   }
 
   /** Adds the coverage of a simulated run that a node's failure kept from finishing. */
-  countFailedRun({ cluster }: ClusterRun): void {
-    const simulated = { faults: {}, virtualMs: cluster.nowMs };
+  countFailedRun({ cluster }: ClusterRun, kind: string): void {
+    const simulated = { kind, faults: {}, virtualMs: cluster.nowMs };
     this.reached = mergeCoverage(this.reached, asSimulatedRun(coverageOfRun(cluster), simulated));
   }
 

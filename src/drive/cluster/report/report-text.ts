@@ -14,6 +14,7 @@ import { coverageLines } from './coverage-text.js';
 import { CONFIRMATION_FACTOR } from '../liveness-phase.js';
 import { ASSERTION } from '../node-failure.js';
 import { MIN_RUNS, MIN_SCHEDULES } from '../search/budget.js';
+import { listEvidenceByKind } from './weak-search.js';
 import type { ClusterReport } from './report.js';
 import {
   describeFinding,
@@ -157,10 +158,11 @@ function describeSystematicBounds({
   return `${plural(schedules, 'systematic schedule')}: ${coverage}${runs}`;
 }
 
-function statisticsLines({ bounds }: ClusterReport): string[] {
+function statisticsLines({ bounds, reached }: ClusterReport): string[] {
   const { systematic, quiet, restarts, halfWay, halves, oneMore } = bounds;
   return [
     `In total, ${plural(bounds.runs, 'run')} took ${plural(bounds.steps, 'step')}, including shrinking.`,
+    ...listEvidenceByKind(reached),
     restarts === 'crash' && 'Crashes used the crash command.',
     restarts === 'kill' && 'Crashes killed the process with SIGKILL.',
     systematic !== null &&

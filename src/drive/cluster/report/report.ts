@@ -38,6 +38,7 @@ import { hasNodesDown } from '../search/minority-down.js';
 import { listUntestedCommands } from '../commands.js';
 import { quorumsFor } from '../trace-recorder.js';
 import { hintAtUnreportedOwnEvent } from './own-event-hint.js';
+import { adviseWeakSearch, describeWeakSearch } from './weak-search.js';
 import { KILL_SHARES, reportsEachFailure } from '../options.js';
 import { describeJumps } from '../../../report/text/replica-jumps.js';
 
@@ -124,6 +125,8 @@ interface ClusterSuiteResults {
   readonly coverage: SearchCoverage;
   readonly failures: readonly ReportedFailure[];
   readonly requiredRuns?: number;
+  /** True if the user has limited the actions of a simulated run. */
+  readonly hasShortRuns?: boolean;
   /** True if a liveness phase was cut off and never finished. */
   readonly hasStuckSuspects?: boolean;
   readonly nondeterminism?: string | null;
@@ -179,6 +182,7 @@ export function composeClusterReport(results: ClusterSuiteResults): ClusterRepor
       ((onlyLacksRuns || !evidence.tested ? lackOfTime : null) ??
         (onlyLacksRuns ? shortfall! : summarize(results, verdict, evidence, findings))) +
       (verdict === 'conforms' ? describeJumps(reached.replicaJumps) : '') +
+      (mayPass(verdict) ? describeWeakSearch(reached) : '') +
       (nondeterminism === null ? '' : '; the nodes are not deterministic'),
   );
   const { verdict } = common;
@@ -214,6 +218,9 @@ export function composeClusterReport(results: ClusterSuiteResults): ClusterRepor
     ],
     notChecked: listUnchecked(results, reached),
     next: [
+      ...(mayPass(verdict) || (onlyLacksRuns && lackOfTime === null)
+        ? adviseWeakSearch(reached, harness.traits.timers, results.hasShortRuns === true)
+        : []),
       ...(verdict === 'conforms' && hasIncompletePhase2Log(harness)
         ? [adviseProtocolEvents(harness.hosts.hello)]
         : []),
@@ -234,6 +241,8 @@ export function composeClusterReport(results: ClusterSuiteResults): ClusterRepor
     ],
   };
 }
+
+const mayPass = (verdict: Verdict): boolean => verdict === 'conforms' || verdict === 'deviates';
 
 function describeReplayMismatch({ replayed }: ClusterSuiteResults): string | undefined {
   const mismatch = replayed?.fit.mismatch;

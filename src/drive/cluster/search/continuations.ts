@@ -19,6 +19,7 @@ class ContinuingHarness extends ClusterHarness {
     private readonly start: DrivenCluster,
   ) {
     super(parent.hosts, parent.disks, { ...parent.options, quietSteps: 0, kills: 0 });
+    this.traits = parent.traits;
   }
 
   override async createCluster(): Promise<DrivenCluster> {

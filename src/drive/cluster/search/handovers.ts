@@ -7,8 +7,6 @@ import type { ClusterHarness, ClusterRun } from '../harness.js';
 import { clientValueAt } from '../options.js';
 import { quorumsFor } from '../trace-recorder.js';
 import { Elections } from '../simulation/elections.js';
-import { RandomChoices } from '../../../base/random-choices.js';
-import { Network } from '../simulation/network.js';
 import { ALL_WAVES, Waves } from '../simulation/waves.js';
 
 interface ScriptedLeadership {
@@ -62,8 +60,7 @@ export async function runHandover(
   script: readonly ScriptedLeadership[],
 ): Promise<ClusterRun> {
   const cluster = await harness.createCluster();
-  const random = new RandomChoices(harness.options.seed, 0);
-  const network = new Network(cluster, random, () => cluster.recorder.shouldStop('consensus'));
+  const network = harness.createNetwork(cluster);
   network.maxSteps = MAX_STEPS;
   const policy = new Waves(network);
   let unsentValues: unknown[] = [];
@@ -91,7 +88,6 @@ export async function runHandover(
     policy.resumeLeadership(electors[0]!);
     await spread(electors, ALL_WAVES);
   }
-  cluster.listener = undefined;
-  if (!network.isOver()) await cluster.deliverOldest(harness.options.actions);
+  await network.deliverOldest(harness.options.actions);
   return harness.finishRun(cluster, null);
 }

@@ -3,37 +3,49 @@ import { RandomChoices } from '../../../base/random-choices.js';
 import { driveProfileOf } from '../../adapter/profiles.js';
 import { firstMembersOf } from '../commands.js';
 import type { ClusterHarness, ClusterRun, NodeTraits } from '../harness.js';
-import { runLivenessPhase } from '../liveness-phase.js';
 import { clientValueAt } from '../options.js';
 import { ReplicaPositions } from '../replica-positions.js';
 import { Elections } from '../simulation/elections.js';
 import { Network } from '../simulation/network.js';
+import { FIRST_WATCHED_RUN } from '../simulation/run-numbers.js';
 import { Waves } from '../simulation/waves.js';
+import { NodeTime } from '../time/node-time.js';
+import { serve, watchTimers } from '../time/probe.js';
+import type { TimerRoles } from '../time/timer-roles.js';
+import { UNWATCHED } from '../time/timer-roles.js';
+import { WatchedRun } from '../time/watched-run.js';
 
 const MAX_REQUESTS = 8;
-const TIMERS_PER_REQUEST = 20;
-const MAX_DELIVERIES_PER_TIMER = 100;
+const EFFORT_PER_REQUEST = 100;
 
-/** `onFailure` gets each run that a node's failure has ended. */
+/** `onlyRun` is the number of a single run. `onFailure` gets each run that a node's failure has ended. */
 export async function learnTraits(
   harness: ClusterHarness,
+  onlyRun?: number,
   onFailure?: (run: ClusterRun) => Promise<void>,
 ): Promise<NodeTraits> {
-  const catchesUp = await expectsCatchUp(harness);
-  if (typeof catchesUp !== 'boolean') await onFailure?.(catchesUp);
-  const traits = { catchesUp: catchesUp === true };
-  if (harness.options.runs === 0) return traits;
-  const elections = await harness.attempt(() => watchElection(harness));
-  if (elections instanceof Elections) return { ...traits, elections: elections.style };
-  await onFailure?.(elections);
-  return traits;
+  async function probe<Result>(perform: () => Promise<Result>): Promise<Result | undefined> {
+    const outcome = await harness.attempt(async () => ({ result: await perform() }));
+    if ('result' in outcome) return outcome.result;
+    await onFailure?.(outcome);
+    return undefined;
+  }
+  const watchesTimers = (onlyRun ?? Infinity) >= FIRST_WATCHED_RUN;
+  const timers = (watchesTimers ? await probe(() => watchTimers(harness)) : undefined) ?? UNWATCHED;
+  const catchesUp = (await probe(() => expectsCatchUp(harness, timers))) === true;
+  const elections = harness.options.runs > 0 && (await probe(() => watchElection(harness, timers)));
+  return { timers, catchesUp, ...(elections && { elections: elections.style }) };
 }
 
-async function watchElection(harness: ClusterHarness): Promise<Elections> {
+async function watchElection(harness: ClusterHarness, timers: TimerRoles): Promise<Elections> {
   const cluster = await harness.createCluster();
   cluster.recorder.stopChecking();
-  const network = new Network(cluster, new RandomChoices(harness.options.seed, 0), () =>
-    harness.options.isLate(),
+  const { seed, isLate } = harness.options;
+  const network = new Network(
+    cluster,
+    new RandomChoices(seed, 0),
+    new NodeTime(cluster, timers),
+    () => isLate(),
   );
   const sendRequestTo = async (node: string): Promise<void> =>
     network.perform({ do: 'propose', node, ...harness.nextRequest(cluster) });
@@ -43,38 +55,28 @@ async function watchElection(harness: ClusterHarness): Promise<Elections> {
 }
 
 /** Paxos lets followers stay ignorant, so they must catch up only if they learn decisions unasked. */
-async function expectsCatchUp(harness: ClusterHarness): Promise<boolean | ClusterRun> {
+async function expectsCatchUp(harness: ClusterHarness, timers: TimerRoles): Promise<boolean> {
   const { hosts, options } = harness;
   const checksLiveness = options.quietSteps > 0 && options.runs + options.schedules > 0;
   if (!checksLiveness || !driveProfileOf(hosts.hello).hasSlots) return false;
-  return hosts.caps.catchUp ?? harness.attempt(() => followersLearn(harness));
+  return hosts.caps.catchUp ?? followersLearn(harness, timers);
 }
 
-async function followersLearn(harness: ClusterHarness): Promise<boolean> {
+async function followersLearn(harness: ClusterHarness, timers: TimerRoles): Promise<boolean> {
   const cluster = await harness.createCluster();
   const { nodes, recorder } = cluster;
-  recorder.stopChecking();
-  const phase = harness.livenessPhaseAt(nodes[0]!, cluster, harness.options.quietSteps);
+  const run = new WatchedRun(cluster, timers, () => harness.options.isLate());
   const positions = new ReplicaPositions(cluster, nodes);
-  const leader = (await runLivenessPhase(cluster, phase)) === null ? positions.front : undefined;
+  const leader = (await serve(harness, run)) && positions.front;
   if (leader === undefined) return false;
   const eventCount = recorder.events.length;
-  for (
-    let round = 0;
-    round < MAX_REQUESTS * TIMERS_PER_REQUEST && !harness.options.isLate();
-    round++
-  ) {
-    const timer = cluster.earliestTimer();
-    if (round % TIMERS_PER_REQUEST === 0)
-      await cluster.apply({
-        do: 'propose',
-        node: leader.node,
-        value: clientValueAt(harness.options.values + cluster.proposalCount),
-      });
-    else if (timer !== undefined)
-      await cluster.apply({ do: 'fire', node: timer.node, timer: timer.timer });
-    await cluster.deliverOldest(MAX_DELIVERIES_PER_TIMER);
-    if (positions.findLaggard(leader.position + 1) !== undefined) continue;
+  const haveLearned = (): boolean => positions.findLaggard(leader.position + 1) === undefined;
+  for (let count = 0; count < MAX_REQUESTS; count++) {
+    await run.request(leader.node, {
+      value: clientValueAt(harness.options.values + cluster.proposalCount),
+    });
+    await run.runFor(EFFORT_PER_REQUEST, haveLearned);
+    if (!haveLearned()) continue;
     // A node that has led in the meantime may have learned only for that reason.
     const proposals = recorder.events.slice(eventCount).filter(({ kind }) => kind === 'accept');
     return (

@@ -21,6 +21,7 @@ import { restartRuns } from './handovers.js';
 import { KnownViolations } from './known-violations.js';
 import { splitClusterRuns } from './split-cluster.js';
 import { edgeValuesFor, valueAdoptionRuns } from './edge-values.js';
+import { CRASH_FREE_OFFSET, kindOf } from '../simulation/run-numbers.js';
 import { simulateRun } from '../simulation/simulator.js';
 import type { WorkSplit } from './simulated-runs.js';
 import { SimulatedRuns } from './simulated-runs.js';
@@ -64,9 +65,6 @@ export async function runClusterSuite(
   const budget = { ...startBudget(harness.options, Infinity), ...options };
   return new ClusterSuite(harness, bounds, options, budget, progress, options.onFindings).run();
 }
-
-/** A run with this much added to its number is the same run without crashes. */
-export const CRASH_FREE_OFFSET = 100_000_000_000;
 
 /** So many first schedules are repeated with a minority down, and then one in so many. */
 const MINORITY_DOWN_SCHEDULES = 20;
@@ -124,7 +122,7 @@ class ClusterSuite {
 
   private async search(): Promise<void> {
     const { harness, split, triage } = this;
-    harness.traits = await learnTraits(harness, async (run) => {
+    harness.traits = await learnTraits(harness, split.run, async (run) => {
       if (!this.isOver && split.run === undefined) await triage.examine(run);
     });
     await this.examineAll(splitClusterRuns(harness));
@@ -163,6 +161,7 @@ class ClusterSuite {
         wasCutShort: this.wasCutShort,
       },
       requiredRuns: this.simulatedRuns.requiredCount,
+      hasShortRuns: this.bounds.actions !== undefined,
       hasStuckSuspects: this.suspects.hasPending && !this.suspects.hasStuckRun,
       failures,
       nondeterminism: this.triage.nondeterminism,
@@ -277,17 +276,14 @@ class ClusterSuite {
           (!harness.options.keepGoing && this.triage.hasUnsafeViolationOf(rule)))
       );
     };
-    const bounds = runNumber < CRASH_FREE_OFFSET ? this.bounds : { ...this.bounds, crashes: 0 };
     // With tolerated failures, a second bug at the same site would change the exit code.
     if ((harness.options.knownFailures ?? []).length === 0)
       harness.onRunStart = (cluster) => this.knownViolations.watch(cluster);
     harness.isViolationKnown = (cluster) => this.triage.knowsViolationOf(cluster);
-    const run = await harness.attempt(() =>
-      simulateRun(harness, bounds, runNumber % CRASH_FREE_OFFSET, stopsAt),
-    );
+    const run = await harness.attempt(() => simulateRun(harness, this.bounds, runNumber, stopsAt));
     harness.onRunStart = harness.isViolationKnown = undefined;
     this.knownViolations.learn(run.cluster, this.triage.knowsViolationOf(run.cluster));
-    if (run.error !== undefined) harness.countFailedRun(run);
+    if (run.error !== undefined) harness.countFailedRun(run, kindOf(runNumber));
     const rule = run.cluster.recorder.firstViolation?.rule;
     if (rule !== undefined) increment(stoppedRunsByRule, rule);
     return run;

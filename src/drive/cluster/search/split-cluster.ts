@@ -16,16 +16,11 @@ export async function* splitClusterRuns(harness: ClusterHarness): AsyncGenerator
   const groups = [nodes.slice(0, middleIndex), nodes.slice(middleIndex)];
   for (const requestOrder of [groups, [...groups].reverse()]) {
     const cluster = await harness.createCluster();
+    const network = harness.createNetwork(cluster);
     await cluster.apply({ do: 'partition', groups });
     for (const [node] of requestOrder) {
-      await cluster.apply({ do: 'propose', node: node!, ...harness.nextRequest(cluster) });
-      for (
-        let remainingSteps = options.actions;
-        remainingSteps > 0 && !cluster.recorder.shouldStop('consensus');
-        remainingSteps--
-      ) {
-        if (!(await cluster.deliverOldest(1))) break;
-      }
+      await network.perform({ do: 'propose', node: node!, ...harness.nextRequest(cluster) });
+      await network.deliverOldest(options.actions);
     }
     yield harness.finishRun(cluster, null);
   }

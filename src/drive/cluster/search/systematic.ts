@@ -1,8 +1,8 @@
 /**
  * Delay-bounded scheduling (Emmi, Qadeer and Rakamarić, 2011): runs all schedules with no deviation
  * from the default order, then those with one, two and so on. In the default order the oldest
- * message is delivered; if there is none, a crashed node restarts or the next client sends a
- * request.
+ * message is delivered; if there is none, a node finishes its deferred work, a crashed node
+ * restarts, or the next client sends a request.
  *
  * Each run starts from scratch, so adapters need no snapshots. If nodes report their state, a run
  * is pruned when it reaches a state that another run has reached. search.slow.test.ts compares the
@@ -14,7 +14,7 @@ import { randomBelow, randomSequence } from '../../../base/random.js';
 import type { DrivenCluster } from '../cluster.js';
 import type { ClusterHarness, ClusterRun } from '../harness.js';
 import { KILL_SHARES } from '../options.js';
-import type { NodeAction } from '../../../report/schedule/schedule.js';
+import type { Network } from '../simulation/network.js';
 import { actingNode } from '../../../report/schedule/schedule.js';
 
 /**
@@ -23,7 +23,10 @@ import { actingNode } from '../../../report/schedule/schedule.js';
  */
 type SchedulingMove =
   | { readonly move: 'next' | 'delay' | 'drop' | 'duplicate' }
-  | { readonly move: 'propose' | 'crash' | 'bounce' | 'restart'; readonly node: string }
+  | {
+      readonly move: 'propose' | 'campaign' | 'crash' | 'bounce' | 'restart';
+      readonly node: string;
+    }
   | { readonly move: 'fire'; readonly node: string; readonly timer: string };
 
 const DEFAULT_MOVE: SchedulingMove = { move: 'next' };
@@ -163,6 +166,13 @@ async function runBranch(
 ): Promise<ClusterRun | null> {
   const { moves, deviationCount, deliversSelfLast } = branch;
   const cluster = await harness.createCluster();
+  // Deferred work is a move of its own, so that a crash can come before it.
+  const network = harness.createNetwork(
+    cluster,
+    { holdsWork: () => true },
+    harness.options.actions,
+  );
+  network.maxSteps = Infinity;
   const performedMoves: SchedulingMove[] = [];
   for (;;) {
     const isPastPrefix = performedMoves.length >= moves.length;
@@ -171,13 +181,13 @@ async function runBranch(
     if (
       isPastPrefix &&
       !hasDisagreed &&
-      (await visitedStates?.checkAndRecord(cluster, branch)) === true
+      (await visitedStates?.checkAndRecord(network, branch)) === true
     )
       return null;
     const move = moves[performedMoves.length] ?? DEFAULT_MOVE;
     if (hasDisagreed || cluster.performedActions.length >= harness.options.actions) break;
     if (isPastPrefix && deviationCount < harness.options.departures)
-      for (const deviation of possibleDeviations(cluster, harness, deliversSelfLast)) {
+      for (const deviation of possibleDeviations(network, harness, deliversSelfLast)) {
         enqueue({
           moves: [...performedMoves, deviation],
           deviationCount: deviationCount + 1,
@@ -185,7 +195,7 @@ async function runBranch(
           isPromising: firstViolation !== undefined || isRequestAfterRestart(cluster, deviation),
         });
       }
-    if (!(await performMove(cluster, harness, move, deliversSelfLast))) break;
+    if (!(await performMove(network, harness, move, deliversSelfLast))) break;
     performedMoves.push(move);
   }
   if (
@@ -194,6 +204,7 @@ async function runBranch(
     cluster.performedActions.some((action) => action.do === 'deliver' && action.from === action.to)
   )
     enqueue({ ...branch, deliversSelfLast: true });
+  cluster.listener = undefined;
   return harness.finishRun(cluster, harness.nodes.at(-1) ?? null);
 }
 
@@ -231,7 +242,7 @@ function lastAnswerHadOutput({ lastAnswer }: DrivenCluster): boolean {
 
 /** Returns the moves that deviate from the default order at this point. */
 function possibleDeviations(
-  cluster: DrivenCluster,
+  { cluster, time }: Network,
   harness: ClusterHarness,
   deliversSelfLast: boolean,
 ): SchedulingMove[] {
@@ -268,6 +279,9 @@ function possibleDeviations(
       ? runningNodes.map((node): SchedulingMove => ({ move: 'propose', node }))
       : []),
     ...timers.map(({ node, timer }): SchedulingMove => ({ move: 'fire', node, timer })),
+    ...runningNodes
+      .filter((node) => time.countsTicks(node))
+      .map((node): SchedulingMove => ({ move: 'campaign', node })),
     ...(cluster.canCrash && cluster.crashCount < crashes
       ? crashCandidates.flatMap((node): SchedulingMove[] => [
           { move: 'crash', node },
@@ -282,63 +296,61 @@ function possibleDeviations(
 
 /** Performs the move. Returns false if nothing is left to do. */
 async function performMove(
-  cluster: DrivenCluster,
+  network: Network,
   harness: ClusterHarness,
   move: SchedulingMove,
   deliversSelfLast: boolean,
 ): Promise<boolean> {
+  const { cluster } = network;
   const nextIndex = nextMessageIndex(cluster, deliversSelfLast);
   const nextMessage = cluster.inFlightMessages[nextIndex];
-  const apply = (action: Exclude<NodeAction, { do: 'quiet' }>): Promise<boolean> =>
-    cluster.apply(action);
+  const actionCount = cluster.performedActions.length;
   switch (move.move) {
     case 'next':
-      if (nextMessage !== undefined)
-        return apply({
-          do: 'deliver',
-          from: nextMessage.from,
-          to: nextMessage.to,
-          message: nextMessage.message,
-        });
-      return performIdleMove(cluster, harness);
+      await (nextMessage ? network.deliver(nextMessage) : performIdleMove(network, harness));
+      break;
     case 'delay':
       if (nextMessage === undefined) return false;
       cluster.postponeMessage(nextIndex);
       return true;
     case 'drop':
+      if (nextMessage !== undefined) network.drop(nextMessage);
+      break;
     case 'duplicate':
-      return (
-        nextMessage !== undefined &&
-        apply({
-          do: move.move,
-          from: nextMessage.from,
-          to: nextMessage.to,
-          message: nextMessage.message,
-        })
-      );
+      if (nextMessage !== undefined) network.copy(nextMessage);
+      break;
     case 'propose':
-      return apply({ do: 'propose', node: move.node, ...harness.nextRequest(cluster) });
-    case 'fire':
-      return apply({ do: 'fire', node: move.node, timer: move.timer });
+      await network.perform({ do: 'propose', node: move.node, ...harness.nextRequest(cluster) });
+      break;
+    case 'fire': {
+      const timer = cluster.timersAt(move.node).find((pending) => pending.timer === move.timer);
+      if (timer !== undefined) await network.fire(timer);
+      break;
+    }
+    case 'campaign':
+      await network.waitFor('campaign', move.node);
+      break;
     case 'crash':
     case 'restart':
-      return apply({ do: move.move, node: move.node });
+      await network.perform({ do: move.move, node: move.node });
+      break;
     case 'bounce':
-      return (
-        (await apply({ do: 'crash', node: move.node })) && apply({ do: 'restart', node: move.node })
-      );
+      await network.reboot(move.node);
   }
+  return cluster.performedActions.length > actionCount;
 }
 
 /** Performs the default move when no message is deliverable. */
-async function performIdleMove(cluster: DrivenCluster, harness: ClusterHarness): Promise<boolean> {
+async function performIdleMove(network: Network, harness: ClusterHarness): Promise<void> {
+  const { cluster } = network;
+  for (const node of cluster.nodes) if (await network.finishWork([node])) return;
   const [crashedNode] = cluster.crashedNodes;
-  if (crashedNode !== undefined) return cluster.apply({ do: 'restart', node: crashedNode });
+  if (crashedNode !== undefined) return network.perform({ do: 'restart', node: crashedNode });
   // Reserve one of the allowed client requests for schedules that deviate from the default delivery
   // order. The last node gets its request later, in the fault-free liveness phase.
   const requestCount = cluster.proposalCount;
-  if (requestCount >= Math.max(1, harness.options.proposals - 1)) return false;
-  return cluster.apply({
+  if (requestCount >= Math.max(1, harness.options.proposals - 1)) return;
+  return network.perform({
     do: 'propose',
     node: cluster.nodes[requestCount % cluster.nodes.length]!,
     ...harness.nextRequest(cluster),
@@ -362,11 +374,11 @@ class VisitedStates {
    * than the current run. Otherwise records the visit.
    */
   async checkAndRecord(
-    cluster: DrivenCluster,
+    network: Network,
     { deviationCount, deliversSelfLast }: Branch,
   ): Promise<boolean> {
-    const actionCount = cluster.performedActions.length;
-    const digest = await digestOf(cluster, deliversSelfLast);
+    const actionCount = network.cluster.performedActions.length;
+    const digest = await digestOf(network, deliversSelfLast);
     const earlierVisits = this.visitsByDigest.get(digest) ?? [];
     if (
       earlierVisits.some(
@@ -386,7 +398,7 @@ class VisitedStates {
  * Hashes the nodes' states and histories, the messages in flight in order, the timers and the
  * budgets used.
  */
-async function digestOf(cluster: DrivenCluster, deliversSelfLast: boolean): Promise<string> {
+async function digestOf({ cluster, time }: Network, deliversSelfLast: boolean): Promise<string> {
   const {
     nodes,
     crashedNodes,
@@ -401,6 +413,7 @@ async function digestOf(cluster: DrivenCluster, deliversSelfLast: boolean): Prom
   for (const node of nodes)
     states.push(
       crashedNodes.has(node),
+      time.heldWorkAt(node)?.timer,
       await cluster.stateOf(node),
       recorder.historyByNode.get(node) ?? '',
     );

@@ -3,6 +3,7 @@
  * nearly all faults on the commonest messages and steps, so this policy chooses by shape instead.
  */
 import type { InFlightMessage } from '../cluster.js';
+import type { TimeGoal } from '../time/node-time.js';
 import type { LeadershipSettings } from './leadership-settings.js';
 import { shapeOf } from './message-shape.js';
 import type { Network, NodeStep } from './network.js';
@@ -72,10 +73,10 @@ export class AimedWaves extends Waves {
     }
   }
 
-  override timeOut(node: string, which: 'longest' | 'shortest'): Promise<boolean> {
-    if (which === 'longest')
+  override waitFor(goal: TimeGoal, node: string): Promise<boolean> {
+    if (goal === 'campaign')
       for (const reply of this.lateRepliesByNode.get(node)!) this.outdatedReplies.add(reply);
-    return super.timeOut(node, which);
+    return super.waitFor(goal, node);
   }
 
   /** Roles are not reported, but a node in a new role does what it has not done in this leadership. */

@@ -17,7 +17,7 @@ export class Clock {
   /** Messages with a long delay, by the step in which they travel on. */
   private readonly delayedMessages = new Agenda<InFlightMessage>();
   private readonly pausedTimers: PendingTimer[] = [];
-  /** The geometric mean of the timer durations so far. */
+  /** The geometric mean of the durations of the protocol's timers so far. */
   private typicalTimerMs = INITIAL_TIMER_MS;
   private timedCount = 0;
   private readonly linkFactors = new Map<string, Map<string, number>>();
@@ -83,9 +83,11 @@ export class Clock {
   }
 
   private startTimer(timer: PendingTimer): void {
-    const { random } = this.network;
-    const { afterMs } = timer;
-    if (afterMs > 0)
+    const { random, time } = this.network;
+    const { isDeferredWork, isHousekeeping } = time.roleOf(timer);
+    // Frequent housekeeping would use up the steps of the run, so it is late.
+    const afterMs = isHousekeeping ? Math.max(timer.afterMs, this.typicalTimerMs) : timer.afterMs;
+    if (afterMs > 0 && !isDeferredWork && !isHousekeeping)
       this.typicalTimerMs *= (afterMs / this.typicalTimerMs) ** (1 / ++this.timedCount);
     // The jitter separates nodes with equal timeouts, and runs with equal node seeds.
     const delayMs =
@@ -122,7 +124,7 @@ export class Clock {
     const { network } = this;
     if (!network.cluster.isPending(timer)) return undefined;
     if (network.pausedNodes.has(timer.node)) return void this.pausedTimers.push(timer);
-    return network.perform({ do: 'fire', node: timer.node, timer: timer.timer });
+    return network.fire(timer);
   }
 
   /** On a FIFO link, the oldest message of the link takes the place of the one that is due. */

@@ -172,7 +172,7 @@ export class TimedRun {
   }
 
   private async timeOut(node: string): Promise<void> {
-    await this.network.fireTimers(node, (timers) => this.random.pick(timers));
+    await this.network.waitFor('any message', node);
   }
 
   /** A cluster without a running majority does little, so most faults leave one. */

@@ -64,7 +64,7 @@ export class Leaderships {
       await this.changeLeader();
     await this.challenge();
     // A follower that has kept a wrong entry shows it only when it hears of the decisions.
-    await waves.timeOut(this.leader, 'shortest');
+    await waves.waitFor('heartbeat', this.leader);
     await waves.spread(this.nodes, ALL_WAVES);
   }
 
@@ -136,7 +136,7 @@ export class Leaderships {
       await waves.deliverLateReplies(node);
       if (outsiders.length === 1) continue;
       // Its remaining followers believe whatever it has concluded.
-      await waves.timeOut(node, 'shortest');
+      await waves.waitFor('heartbeat', node);
       await waves.spread(outsiders, 2);
     }
   }
@@ -200,7 +200,7 @@ export class Leaderships {
       const target = random.chance(settings.forwardRate) ? random.pick(group) : leader;
       for (let count = 1 + random.below(settings.burstSize); count > 0; count--)
         await this.clients.sendRequestTo(target);
-    } else if (!isFirst) await waves.timeOut(leader, 'shortest');
+    } else if (!isFirst) await waves.waitFor('heartbeat', leader);
     const waveCount = random.chance(settings.allWavesRate) ? ALL_WAVES : random.pick(FEW_WAVES);
     if (random.chance(settings.stopAtCompletionRate))
       await this.spreadUntilCompletion(group, waveCount);

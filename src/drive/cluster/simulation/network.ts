@@ -5,14 +5,18 @@
 import type { RandomChoices } from '../../../base/random-choices.js';
 import type { NodeAction } from '../../../report/schedule/schedule.js';
 import type { DrivenCluster, InFlightMessage, PendingTimer } from '../cluster.js';
-import { MAX_TICKS_PER_TIMEOUT } from '../timers.js';
+import type { NodeTime, TimeGoal } from '../time/node-time.js';
 
-type ActionAtNode = Exclude<Extract<NodeAction, { node: string }>, { do: 'quiet' }>;
+type ActionAtNode = Exclude<Extract<NodeAction, { node: string }>, { do: 'quiet' | 'fire' }>;
 
-/** What a node did in one step, as far as can be seen without reading its messages. */
+/**
+ * What a node did in one step, as far as can be seen without reading its messages. A step includes
+ * the work that the node has deferred to a timer, unless the run holds that back.
+ */
 export interface NodeStep {
   readonly node: string;
-  readonly input: ActionAtNode['do'] | 'deliver';
+  readonly input: ActionAtNode['do'] | 'deliver' | 'fire';
+  readonly fired: PendingTimer | undefined;
   readonly received: InFlightMessage | undefined;
   /** The index of the step's first event in the trace. */
   readonly firstEventIndex: number;
@@ -46,16 +50,19 @@ export class Network {
   private heldMessages: InFlightMessage[] = [];
   private readonly observers: ((step: NodeStep) => void)[] = [];
   private latestStep: NodeStep | undefined;
+  /** Includes what a restart or an operator command sends right after a timer. */
+  private sentInWait: InFlightMessage[] | undefined;
 
   constructor(
     readonly cluster: DrivenCluster,
     readonly random: RandomChoices,
+    readonly time: NodeTime,
     private readonly mustStop: () => boolean,
     private readonly maxCrashes = Infinity,
   ) {
     cluster.listener = {
-      onSend: (message) => this.latestStep!.sent.push(message),
-      onTimer: (timer) => this.latestStep!.timers.push(timer),
+      onSend: (message) => this.latestStep?.sent.push(message),
+      onTimer: (timer) => this.latestStep?.timers.push(timer),
     };
   }
 
@@ -132,6 +139,15 @@ export class Network {
     return this.endStep(step, !this.isOver() && this.cluster.applyToMessage('deliver', message));
   }
 
+  /** Delivers up to `maxMessages` deliverable messages, oldest first. */
+  async deliverOldest(maxMessages: number): Promise<void> {
+    for (let left = maxMessages; left > 0 && !this.isOver(); left--) {
+      const message = this.cluster.oldestDeliverable();
+      if (message === undefined) return;
+      await this.deliver(message);
+    }
+  }
+
   perform(action: ActionAtNode): Promise<void> | undefined {
     const step = this.beginStep(action.node, action.do);
     return this.endStep(step, !this.isOver() && this.cluster.applyAtOnce(action));
@@ -142,31 +158,76 @@ export class Network {
     await this.perform({ do: 'restart', node });
   }
 
-  /** Fires a node's timers early, until the node sends a message. Returns false if it sends none. */
-  async fireTimers(
-    node: string,
-    choose: (timers: readonly PendingTimer[]) => PendingTimer,
-  ): Promise<boolean> {
-    for (let tick = 0; tick < MAX_TICKS_PER_TIMEOUT && this.isRunning(node); tick++) {
-      const timers = this.cluster.timersAt(node);
-      if (timers.length === 0) break;
-      if (tick === 0) this.faultCounts.earlyTimers++;
-      const { inFlightCount } = this.cluster;
-      await this.perform({ do: 'fire', node, timer: choose(timers).timer });
-      if (this.cluster.inFlightCount > inFlightCount) return true;
-    }
-    return false;
+  fire(timer: PendingTimer, input: NodeStep['input'] = 'fire'): Promise<void> | undefined {
+    const step = this.beginStep(timer.node, input, undefined, timer);
+    return this.endStep(step, this.expire(timer));
   }
 
-  private beginStep(node: string, input: NodeStep['input'], received?: InFlightMessage): NodeStep {
+  /** Lets nodes finish the work that the run has held back. Returns false if they have none. */
+  async finishWork(nodes: readonly string[]): Promise<boolean> {
+    const { stepCount } = this;
+    for (const node of nodes) {
+      const timer = this.time.heldWorkAt(node);
+      // To a policy, this is the late answer to a message.
+      if (timer !== undefined && this.isRunning(node)) await this.fire(timer, 'deliver');
+    }
+    return this.stepCount > stepCount;
+  }
+
+  /** Lets time pass at one node until it reaches the goal. Returns false if it does not. */
+  async waitFor(goal: TimeGoal, node: string): Promise<boolean> {
+    if (!this.isRunning(node)) return false;
+    await this.finishWork([node]);
+    const timers = this.time.until(goal, node, this.random);
+    let next = timers.next();
+    if (!next.done) this.faultCounts.earlyTimers++;
+    const sent: InFlightMessage[] = (this.sentInWait = []);
+    while (!next.done) {
+      const step = this.beginStep(node, 'fire', undefined, next.value);
+      await this.endStep(step, this.expire(next.value));
+      next = timers.next({ ...step, sent: sent.splice(0) });
+    }
+    this.sentInWait = undefined;
+    return next.value;
+  }
+
+  private expire({ node, timer }: PendingTimer): boolean | Promise<boolean> {
+    return !this.isOver() && this.cluster.applyAtOnce({ do: 'fire', node, timer });
+  }
+
+  private beginStep(
+    node: string,
+    input: NodeStep['input'],
+    received?: InFlightMessage,
+    fired?: PendingTimer,
+  ): NodeStep {
     const firstEventIndex = this.cluster.recorder.events.length;
-    return (this.latestStep = { node, input, received, firstEventIndex, sent: [], timers: [] });
+    return (this.latestStep = {
+      node,
+      input,
+      received,
+      fired,
+      firstEventIndex,
+      sent: [],
+      timers: [],
+    });
   }
 
   private endStep(step: NodeStep, isDone: boolean | Promise<boolean>): Promise<void> | undefined {
     if (isDone instanceof Promise) return isDone.then((outcome) => this.endStep(step, outcome));
+    if (!isDone || step.input === 'crash') return undefined;
+    return this.time.extendsSteps ? this.extend(step) : this.announce(step);
+  }
+
+  private async extend(step: NodeStep): Promise<void> {
+    for (const timer of this.time.restOf(step)) if (!(await this.expire(timer))) break;
+    const timers = step.timers.filter((timer) => this.cluster.isPending(timer));
+    return this.announce({ ...step, timers });
+  }
+
+  private announce(step: NodeStep): Promise<void> | undefined {
     const { node, input, sent } = step;
-    if (!isDone || input === 'crash') return undefined;
+    this.sentInWait?.push(...sent);
     this.stepCount++;
     if (sent.length > 1 && input !== 'fire' && node !== this.leaders[0])
       this.leaders = [node, ...this.leaders.slice(0, 1)];

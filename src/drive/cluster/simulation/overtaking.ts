@@ -42,7 +42,7 @@ export async function overtake(
   const rounds = new Rounds(waves, random.chance(settings.waitsForAllRate));
   const campaign = async (candidate: string): Promise<void> => {
     rounds.follow(candidate);
-    if (!(await waves.timeOut(candidate, 'longest'))) await clients.sendRequestTo(candidate);
+    if (!(await waves.waitFor('campaign', candidate))) await clients.sendRequestTo(candidate);
   };
   /** Ends with the first elector's proposal in flight. */
   const elect = async (electors: readonly string[]): Promise<void> => {

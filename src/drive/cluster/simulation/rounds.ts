@@ -64,7 +64,7 @@ export class Rounds {
   private async advance(group: readonly string[], isDone: () => boolean): Promise<void> {
     while (!isDone() && !this.network.isOver()) {
       if (await this.waves.deliverWave(group)) continue;
-      if (!this.isWaiting || !(await this.timeOutCall())) return;
+      if (!this.isWaiting || !(await this.waves.waitFor('end of call', this.leader))) return;
     }
   }
 
@@ -72,12 +72,5 @@ export class Rounds {
   private get isWaiting(): boolean {
     const steps = [...this.callStepByNode.values()];
     return this.waitsForAll || new Set(steps).size === steps.length;
-  }
-
-  /** The timers of earlier calls may still be set, so the latest one fires. */
-  private timeOutCall(): Promise<boolean> {
-    return this.network.fireTimers(this.leader, (timers) =>
-      timers.reduce((latest, timer) => (timer.rank > latest.rank ? timer : latest)),
-    );
   }
 }

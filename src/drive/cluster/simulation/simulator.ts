@@ -9,14 +9,18 @@ import { KILL_SHARES } from '../options.js';
 import type { Finding } from '../../../check/rules/finding.js';
 import { driveProfileOf } from '../../adapter/profiles.js';
 import { RandomChoices } from '../../../base/random-choices.js';
+import { NodeTime, drawTimeFaults } from '../time/node-time.js';
+import { UNWATCHED } from '../time/timer-roles.js';
 import { Clients } from './clients.js';
 import { Network } from './network.js';
 import { OPERATED_SHARE, Operator } from './operator.js';
 import { PLANNERS } from './run-kinds.js';
 import {
+  CRASH_FREE_OFFSET,
   FIRST_AIMED_RUN,
   FIRST_EVEN_RUN,
   FIRST_LEADERSHIP_RUN,
+  FIRST_WATCHED_RUN,
   kindOf,
   streamOf,
 } from './run-numbers.js';
@@ -65,22 +69,24 @@ function sizeOf({ sizes, evenSize }: SimulationBounds, runNumber: number, drawn:
 }
 
 /**
- * Performs one simulated run, which depends only on the seed, `runNumber`, the bounds and the nodes.
+ * Performs one simulated run, which depends only on the seed, its number, the bounds and the nodes.
  * The run stops at a consensus violation, and at its first rule violation if `stopsAt` returns true
  * for it. Throws DriverError.
  */
 export async function simulateRun(
   harness: ClusterHarness,
   bounds: SimulationBounds,
-  runNumber: number,
+  fullRunNumber: number,
   stopsAt: (violation: Finding, cluster: DrivenCluster) => boolean = () => true,
 ): Promise<ClusterRun> {
   const { seed } = harness.options;
+  const runNumber = fullRunNumber % CRASH_FREE_OFFSET;
+  const isCrashFree = fullRunNumber % FIRST_WATCHED_RUN >= CRASH_FREE_OFFSET;
   const random = new RandomChoices(seed, runNumber);
   const profile = driveProfileOf(harness.hosts.hello);
   const { actions = Infinity, crashes = Infinity, values = Infinity } = bounds;
   const { proposals = profile.isSingleDecree ? MAX_SINGLE_DECREE_REQUESTS : Infinity } = bounds;
-  const maxCrashes = Math.min(crashes, killAllowance(harness, runNumber));
+  const maxCrashes = isCrashFree ? 0 : Math.min(crashes, killAllowance(harness, runNumber));
   const plan = PLANNERS[kindOf(runNumber)](random, profile, bounds);
   const operatorRandom = new RandomChoices(seed, streamOf('operator', runNumber));
   const isOperated =
@@ -106,7 +112,12 @@ export async function simulateRun(
     cluster.performedActions.length >= actions ||
     cluster.inFlightCount >= MAX_MESSAGES_IN_FLIGHT;
 
-  const network = new Network(cluster, random, mustStop, maxCrashes);
+  const time = new NodeTime(
+    cluster,
+    fullRunNumber < FIRST_WATCHED_RUN ? UNWATCHED : harness.traits.timers,
+    drawTimeFaults(new RandomChoices(seed, streamOf('time', runNumber))),
+  );
+  const network = new Network(cluster, random, time, mustStop, maxCrashes);
   const clients = new Clients(harness, network, plan, { proposals, values });
   crashWithinSteps(network, new RandomChoices(seed, streamOf('stepCrashes', runNumber)));
   const isScripted = isOperated && operatorRandom.chance(SCRIPTED_COMMAND_SHARE);
@@ -123,6 +134,7 @@ export async function simulateRun(
     (random.chance(plan.livenessRate ?? 0) ||
       new RandomChoices(seed, streamOf('catchUp', runNumber)).chance(catchUpRate));
   const run = await harness.finishRun(cluster, checksLiveness ? random.pick(cluster.nodes) : null, {
+    kind: kindOf(runNumber),
     faults: network.faultCounts,
     virtualMs,
   });

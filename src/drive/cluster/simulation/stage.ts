@@ -49,7 +49,7 @@ export class Stage {
   async elect(electors: readonly string[]): Promise<string> {
     for (const node of this.network.stepCount === 0 ? [] : electors)
       for (let count = 0; count < this.timeoutsBeforeCampaign; count++)
-        await this.waves.timeOut(node, 'longest');
+        await this.waves.waitFor('campaign', node);
     this.waves.endLeadership(electors[0]!);
     return this.elections.elect(electors);
   }
@@ -68,7 +68,7 @@ export class Stage {
   /** A leader's heartbeats to its followers may have separate timers. */
   async beat(leader: string): Promise<void> {
     for (let count = this.random.pick([1, 3, 5]); count > 0; count--)
-      await this.waves.timeOut(leader, 'shortest');
+      await this.waves.waitFor('heartbeat', leader);
   }
 
   /** Takes the matching messages out of the waves, so that a script can deliver them later. */

@@ -111,7 +111,7 @@ const TIMEOUTS_PER_RIVAL = 4;
  * include the leader, because some count only their peers.
  */
 export async function splitBetweenRivals(stage: Stage): Promise<void> {
-  const { waves, network, clients, random } = stage;
+  const { waves, clients, random } = stage;
   const nodes = stage.allBut();
   const parts = [nodes.slice(0, nodes.length / 2), nodes.slice(nodes.length / 2)];
   const leaders = [nodes[0]!, nodes.at(-1)!];
@@ -121,13 +121,13 @@ export async function splitBetweenRivals(stage: Stage): Promise<void> {
     const leader = leaders[index]!;
     const group = [leader, ...part];
     waves.holdsOwnMessages = !part.includes(leader);
-    if (campaigns) await waves.timeOut(leader, 'longest');
+    if (campaigns) await waves.waitFor('campaign', leader);
     await waves.spread(group, ALL_WAVES);
     // The rival must not hear of the decision.
     stage.forgetCompletions();
     await clients.sendRequestTo(leader);
     for (let count = 0; count <= TIMEOUTS_PER_RIVAL && !stage.hasCompleted; count++) {
-      if (count > 0) await network.fireTimers(leader, (timers) => timers[0]!);
+      if (count > 0) await waves.waitFor('next message', leader);
       await waves.spread(group, ALL_WAVES, () => stage.hasCompleted);
     }
     waves.endLeadership(leader);

@@ -4,6 +4,7 @@
  * later in the same leadership, or as a *late* message in another.
  */
 import type { InFlightMessage } from '../cluster.js';
+import type { TimeGoal } from '../time/node-time.js';
 import type { Network } from './network.js';
 
 /** Enough waves for an election, or for a follower to catch up. */
@@ -47,12 +48,8 @@ export class Waves {
     this.lateRepliesByNode = new Map(cluster.nodes.map((node) => [node, []]));
   }
 
-  /** Fires a node's longest timer, which is usually its election timeout, or its shortest. */
-  timeOut(node: string, which: 'longest' | 'shortest'): Promise<boolean> {
-    const sign = which === 'longest' ? 1 : -1;
-    return this.network.fireTimers(node, (timers) =>
-      timers.reduce((best, timer) => (sign * (timer.afterMs - best.afterMs) > 0 ? timer : best)),
-    );
+  waitFor(goal: TimeGoal, node: string): Promise<boolean> {
+    return this.network.waitFor(goal, node);
   }
 
   async spread(group: readonly string[], waves: number, shouldStop?: () => boolean): Promise<void> {
@@ -64,6 +61,7 @@ export class Waves {
   async deliverWave(group: readonly string[], shouldStop?: () => boolean): Promise<boolean> {
     const { random, settings, network } = this;
     const { stepCount } = network;
+    if (this.awaitsWork(group, shouldStop)) await network.finishWork(group);
     const wave = this.nextWave;
     this.nextWave = [];
     if (random.chance(settings.reverseRate)) wave.reverse();
@@ -78,7 +76,17 @@ export class Waves {
       const outcome = this.arriveInWave(message);
       if (outcome !== undefined) await outcome;
     }
+    if (this.awaitsWork(group, shouldStop)) await network.finishWork(group);
     return network.stepCount > stepCount;
+  }
+
+  /** Work that the run holds back stays pending for as long as the group can go on without it. */
+  private awaitsWork(group: readonly string[], shouldStop?: () => boolean): boolean {
+    return (
+      this.network.time.extendsSteps &&
+      shouldStop?.() !== true &&
+      !this.nextWave.some((message) => isWithin(group, message))
+    );
   }
 
   /** Holds the messages that no wave has delivered yet. */

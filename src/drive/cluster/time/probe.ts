@@ -1,0 +1,123 @@
+/** Watches the timers in two runs: one without faults, and one in which no message arrives. */
+import { increment } from '../../../base/counts.js';
+import type { ClientRequest } from '../../../trace/client-request.js';
+import type { PendingTimer } from '../cluster.js';
+import { firstMembersOf } from '../commands.js';
+import type { ClusterHarness } from '../harness.js';
+import { RequestProgress } from '../request-progress.js';
+import { findDeferredWork } from './deferred-work.js';
+import type { HealthyRun } from './observations.js';
+import { Observations, routineShapesOf } from './observations.js';
+import { findTimeouts } from './timeouts.js';
+import { roughKindOf } from './timer-kinds.js';
+import type { TimerRoles } from './timer-roles.js';
+import { UNWATCHED } from './timer-roles.js';
+import type { WatchedStep } from './watched-run.js';
+import { WatchedRun } from './watched-run.js';
+
+/** How long the client waits for a node at first, and how long the idle cluster is watched. */
+const PATIENCE_EFFORT = 100;
+const MAX_ATTEMPTS = 12;
+const LATER_REQUESTS = 3;
+
+/** After so many firings with each output, a cut-off node's timer makes way for the longer ones. */
+const MAX_FIRINGS = { news: 6, routine: 300, silence: 1200 };
+
+/** Returns undefined if the nodes complete no request even without faults. Throws DriverError. */
+export async function watchTimers(harness: ClusterHarness): Promise<TimerRoles | undefined> {
+  const plain = await observe(harness, UNWATCHED);
+  if (plain === undefined) return undefined;
+  const work = findDeferredWork(plain);
+  // Behind an outbox, what a timeout sends shows only if the deferred work is part of its step.
+  const prompt = work.length > 0 && (await observe(harness, { ...UNWATCHED, kinds: work }));
+  return prompt ? findTimeouts(prompt, work) : findTimeouts(plain, []);
+}
+
+async function observe(
+  harness: ClusterHarness,
+  roles: TimerRoles,
+): Promise<Observations | undefined> {
+  const start = async (): Promise<WatchedRun> =>
+    new WatchedRun(await harness.createCluster(), roles, () => harness.options.isLate());
+  const healthy = await runHealthy(harness, await start());
+  return healthy && new Observations(healthy, await runCutOff(harness, await start(), healthy));
+}
+
+const writeFor = (harness: ClusterHarness, { cluster }: WatchedRun): ClientRequest =>
+  harness.livenessPhaseAt(cluster.nodes[0]!, cluster).requests.at(-1)!;
+
+/** Asks the nodes in turn until a request completes. Returns the steps of the last attempt. */
+export async function serve(
+  harness: ClusterHarness,
+  run: WatchedRun,
+  nodes: readonly string[] = firstMembersOf(harness.hosts.hello, run.cluster.nodes),
+  attempts = MAX_ATTEMPTS,
+): Promise<WatchedStep[] | undefined> {
+  const { profile, recorder } = run.cluster;
+  const progress = new RequestProgress(run.cluster);
+  const isDone = (): boolean =>
+    progress.hasCompletedRequest() ||
+    (profile.isSingleDecree &&
+      recorder.events.some(({ kind }) => profile.completionKinds.includes(kind)));
+  for (let attempt = 0; attempt < attempts && !run.isOver; attempt++) {
+    if (attempt === nodes.length) run.makeWayForLongTimer();
+    const firstStep = run.steps.length;
+    await run.request(
+      nodes[attempt % nodes.length]!,
+      progress.withUnusedValue(writeFor(harness, run)),
+    );
+    await run.runFor(PATIENCE_EFFORT * (1 + Math.floor(attempt / nodes.length)), isDone);
+    if (isDone()) return run.steps.slice(firstStep);
+    // Only timers can justify more steps than a healthy cluster needs.
+    if (
+      run.timers.length === 0 &&
+      run.effort > Math.max(PATIENCE_EFFORT, harness.options.quietSteps)
+    )
+      break;
+  }
+  return undefined;
+}
+
+async function runHealthy(
+  harness: ClusterHarness,
+  run: WatchedRun,
+): Promise<HealthyRun | undefined> {
+  const { profile } = run.cluster;
+  const first = await serve(harness, run);
+  if (first === undefined) return undefined;
+  const start = [...run.steps];
+  await run.runFor(PATIENCE_EFFORT / 2);
+  const idle = await run.runFor(2 * PATIENCE_EFFORT);
+  // The leader is usually the first to learn of a decision.
+  const { node: leader } =
+    first.find(({ eventKinds }) =>
+      eventKinds.some((kind) => profile.completionKinds.includes(kind)),
+    ) ?? first[0]!;
+  const requests = profile.isSingleDecree ? [first] : [];
+  for (let count = 0; count < LATER_REQUESTS && !profile.isSingleDecree; count++)
+    requests.push((await serve(harness, run, [leader, first[0]!.node], 2)) ?? []);
+  return { steps: run.steps, timers: run.timers, start, idle, requests };
+}
+
+/** One node gets a request, because many campaign only then. Another is left alone. */
+async function runCutOff(
+  harness: ClusterHarness,
+  run: WatchedRun,
+  healthy: HealthyRun,
+): Promise<WatchedRun> {
+  const members = firstMembersOf(harness.hosts.hello, run.cluster.nodes);
+  const watchedNodes = [members[0]!, members.at(-1)!];
+  await run.request(members[0]!, writeFor(harness, run));
+  const routineShapes = routineShapesOf(healthy);
+  const usedShares = new Map<string, number>();
+  const keyOf = (timer: PendingTimer): string => `${timer.node} ${roughKindOf(timer)}`;
+  const isWanted = (timer: PendingTimer): boolean =>
+    watchedNodes.includes(timer.node) && (usedShares.get(keyOf(timer)) ?? 0) < 1;
+  while (await run.fireNext(isWanted)) {
+    const { fired, sentShapes } = run.steps.at(-1)!;
+    const isRoutine = sentShapes.every((shape) => routineShapes.has(shape));
+    const output = sentShapes.length === 0 ? 'silence' : isRoutine ? 'routine' : 'news';
+    increment(usedShares, keyOf(fired!), 1 / MAX_FIRINGS[output]);
+  }
+  return run;
+}

@@ -1,0 +1,135 @@
+/** Finds the timers that start campaigns and heartbeats. The other periodic ones are housekeeping. */
+import { MAX_TICKS_PER_TIMEOUT } from '../timers.js';
+import type { Observations } from './observations.js';
+import { reportsCampaign } from './observations.js';
+import type { TimerKind } from './timer-kinds.js';
+import { findKind } from './timer-kinds.js';
+import type { TimerRole, TimerRoles } from './timer-roles.js';
+import { UNWATCHED } from './timer-roles.js';
+import type { WatchedStep } from './watched-run.js';
+
+/** Timeouts are random and back off, so one may take this many times the ticks that were seen. */
+const TIMEOUT_MARGIN = 3;
+
+/** The timers that a node has cancelled are still pending, and each takes a step. */
+const MAX_STEPS_PER_WAIT = 200;
+
+type StepTest = (step: WatchedStep) => boolean;
+
+/** `work` has the kinds that were part of other steps while these observations were made. */
+export function findTimeouts(seen: Observations, work: TimerRoles['kinds']): TimerRoles {
+  const campaignShapes = findCampaignShapes(seen);
+  // Encoded messages may all have one shape. Then only the timer shows that a message is unusual.
+  const isOpaque = campaignShapes.length === 0;
+  const campaigns: StepTest = isOpaque
+    ? sendsOnlyInTrouble(seen)
+    : ({ sentShapes }) => sentShapes.some((shape) => campaignShapes.includes(shape));
+  const ticksByKind = countTicks(seen, campaigns);
+  const { heartbeatKinds, chatterShapes } = sortIdleMessages(seen);
+  const unknown = { maxSilentSteps: ticksByKind.size > 0 ? 1 : MAX_TICKS_PER_TIMEOUT };
+
+  function roleOf(kind: TimerKind): TimerRole {
+    const ticks = ticksByKind.get(kind);
+    const isHeartbeat = heartbeatKinds.has(kind);
+    if (ticks !== undefined) return { ...timeoutAfter(ticks), isHeartbeat };
+    if (isHeartbeat) return { isHeartbeat, maxSilentSteps: MAX_TICKS_PER_TIMEOUT };
+    return { ...unknown, isHousekeeping: seen.periodicKinds.has(kind) };
+  }
+  const knowsNothing = isOpaque && ticksByKind.size === 0;
+  const otherKinds = seen.kinds.flatMap((kind) => {
+    const { isDeferredWork, polls } = work.find((other) => overlap(kind, other)) ?? {};
+    const role = knowsNothing ? UNWATCHED.unknown : roleOf(kind);
+    return isDeferredWork ? [] : { ...kind, ...role, ...(polls && { polls }) };
+  });
+  const kinds = [...work.filter(({ isDeferredWork }) => isDeferredWork), ...otherKinds];
+  if (knowsNothing) return { ...UNWATCHED, kinds };
+  return {
+    kinds,
+    unknown,
+    campaignShapes,
+    chatterShapes: !isOpaque && campaignsAlone(seen, campaigns) ? chatterShapes : [],
+    maxStepsPerWait: MAX_STEPS_PER_WAIT,
+  };
+}
+
+const overlap = (a: TimerKind, b: TimerKind): boolean =>
+  a.name === b.name && a.minMs <= b.maxMs && b.minMs <= a.maxMs;
+
+function timeoutAfter(ticks: number): TimerRole {
+  const ticksPerStep = Math.ceil(ticks / MAX_TICKS_PER_TIMEOUT);
+  const maxSilentSteps = TIMEOUT_MARGIN * Math.ceil(ticks / ticksPerStep);
+  return { isTimeout: true, isCounted: ticks > 1, ticksPerStep, maxSilentSteps };
+}
+
+/** For each kind that has led to a campaign, returns the most firings that this took. */
+function countTicks(seen: Observations, campaigns: StepTest): Map<TimerKind | undefined, number> {
+  const ticksByKind = new Map<TimerKind | undefined, number>();
+  for (const step of [...seen.healthy.start, ...seen.cutOff.steps]) {
+    if (step.fired === undefined || !campaigns(step)) continue;
+    const chain = seen.chainOf(step, (link) => !campaigns(link));
+    for (const kind of new Set(chain.map((link) => seen.kindOf(link))))
+      ticksByKind.set(kind, Math.max(chain.length, ticksByKind.get(kind) ?? 0));
+  }
+  return ticksByKind;
+}
+
+/** What a timer of an idle cluster sends is a heartbeat if only one node sends it, and otherwise chatter. */
+function sortIdleMessages(seen: Observations): {
+  heartbeatKinds: Set<TimerKind>;
+  chatterShapes: string[];
+} {
+  const [heartbeatKinds, chatterShapes] = [new Set<TimerKind>(), new Set<string>()];
+  for (const kind of seen.kinds) {
+    const firings = seen.healthy.idle.filter((step) => seen.kindOf(step) === kind);
+    for (const shape of seen.routineShapes) {
+      const sends = firings.filter(({ sentShapes }) => sentShapes.includes(shape));
+      const senderCount = new Set(sends.map(({ node }) => node)).size;
+      if (senderCount === 1) heartbeatKinds.add(kind);
+      if (senderCount > 1) chatterShapes.add(shape);
+    }
+  }
+  return { heartbeatKinds, chatterShapes: [...chatterShapes] };
+}
+
+/** If a node campaigns again only after replies, as in ballot leader election, its chatter is the start. */
+function campaignsAlone({ cutOff: { steps } }: Observations, campaigns: StepTest): boolean {
+  const candidates = steps
+    .filter(steps.some(reportsCampaign) ? reportsCampaign : campaigns)
+    .map(({ node }) => node);
+  return new Set(candidates).size < candidates.length;
+}
+
+function findCampaignShapes(seen: Observations): string[] {
+  const reported = [...seen.healthy.start, ...seen.cutOff.steps].filter(reportsCampaign);
+  // With a pre-vote, only a message makes a node report its ballot.
+  const campaigns = reported.some(({ sent }) => sent.length > 0) ? reported : listFirstNews(seen);
+  return [...new Set(campaigns.flatMap((step) => seen.newsOf(step)))];
+}
+
+/** Without such events, a campaign is the first news of a new cluster, and of a node that hears from nobody. */
+function listFirstNews(seen: Observations): WatchedStep[] {
+  const { healthy, cutOff } = seen;
+  const isRare = isRareHousekeeping(seen);
+  const isNews: StepTest = (step) =>
+    step.input !== 'deliver' && seen.newsOf(step).length > 0 && !isRare(step);
+  const nodes = [...new Set(cutOff.steps.map(({ node }) => node))];
+  const atEachNode = nodes.map((node) => cutOff.steps.filter((step) => step.node === node));
+  return [healthy.start, ...atEachNode].flatMap((steps) => steps.find(isNews) ?? []);
+}
+
+function sendsOnlyInTrouble(seen: Observations): StepTest {
+  const idleSends = seen.healthy.idle.filter(({ sent }) => sent.length > 0);
+  const routineKinds = new Set(idleSends.map((step) => seen.kindOf(step)));
+  const isRare = isRareHousekeeping(seen);
+  return (step) =>
+    reportsCampaign(step) ||
+    (step.sent.length > 0 && !routineKinds.has(seen.kindOf(step)) && !isRare(step));
+}
+
+/** Its messages look like news, because it was not due while the cluster was idle. But no input sets it. */
+function isRareHousekeeping(seen: Observations): StepTest {
+  const timers = seen.healthy.steps.flatMap((step) => (step.fired ? [] : step.timers));
+  const kindsSetByInputs = new Set(timers.map((timer) => findKind(seen.kinds, timer)));
+  return (step) =>
+    (step.fired?.afterMs ?? 0) > seen.idleMs && !kindsSetByInputs.has(seen.kindOf(step));
+}

@@ -1,0 +1,50 @@
+/**
+ * What the timers of an implementation do, as probe.ts has seen it. A timer may fire at any moment,
+ * so a wrong role wastes steps, but cannot cause a wrong verdict.
+ */
+import { MAX_TICKS_PER_TIMEOUT } from '../timers.js';
+import type { TimerKind } from './timer-kinds.js';
+
+/** One timer can have several roles, as does a tick that drives everything. */
+export interface TimerRole {
+  /** It makes a node campaign, at once or through further timers. */
+  readonly isTimeout?: boolean;
+  /** That takes more than one firing. */
+  readonly isCounted?: boolean;
+  /** It makes an idle leader send. */
+  readonly isHeartbeat?: boolean;
+  /** It is set for the rest of a step's work, such as a sync or a batch. */
+  readonly isDeferredWork?: boolean;
+  /** It runs all the time, and picks up deferred work within so many milliseconds. */
+  readonly polls?: { readonly withinMs: number; readonly onlyRequests: boolean };
+  /** It runs all the time, and is neither a timeout nor a heartbeat. */
+  readonly isHousekeeping?: boolean;
+  /** A node that counts very many ticks gets this many in one step. */
+  readonly ticksPerStep?: number;
+  /** The steps in a row after which it is no longer expected to send anything. */
+  readonly maxSilentSteps: number;
+}
+
+export interface TimerRoles {
+  readonly kinds: readonly (TimerKind & TimerRole)[];
+  /** The role of every other timer. */
+  readonly unknown: TimerRole;
+  /** The shapes of the messages with which a campaign begins. */
+  readonly campaignShapes: readonly string[];
+  /** The shapes of the messages that all nodes keep sending, whatever happens. */
+  readonly chatterShapes: readonly string[];
+  /** The most steps that one wait at a node takes. */
+  readonly maxStepsPerWait: number;
+}
+
+/**
+ * Without a probe, any timer may be the timeout or the heartbeat, and only the delays decide. The
+ * runs below `FIRST_WATCHED_RUN` depend on exactly these values.
+ */
+export const UNWATCHED: TimerRoles = {
+  kinds: [],
+  unknown: { isTimeout: true, isHeartbeat: true, maxSilentSteps: Infinity },
+  campaignShapes: [],
+  chatterShapes: [],
+  maxStepsPerWait: MAX_TICKS_PER_TIMEOUT,
+};
