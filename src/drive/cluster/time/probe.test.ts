@@ -182,6 +182,35 @@ test('a loop that sleeps after each reply is no deferred work, because it never 
   ]);
 });
 
+test('housekeeping is no timeout, although a host runs the overdue election timer with it', async () => {
+  const delays: Record<string, number> = { election: 100, metrics: 450 };
+  const module: NodeModule = {
+    ...logOf(() => ({})),
+    createNode({ node }) {
+      const dueTimes = { ...delays };
+      let count = 0;
+      return {
+        start: () => ({ timers: Object.entries(delays).map(([id, after]) => ({ id, after })) }),
+        propose: (value) => ({ events: [{ kind: 'decided', slot: ++count, value }] }),
+        deliver: () => undefined,
+        fire(id) {
+          const nowMs = dueTimes[id]!;
+          const timers = [{ id, after: delays[id]! }];
+          const campaigns = id === 'election' || dueTimes.election! < nowMs;
+          dueTimes[id] = nowMs + delays[id]!;
+          if (!campaigns) return { timers };
+          return {
+            timers,
+            out: [{ to: node, message: 'prepare' }],
+            events: [{ kind: 'prepare', ballot: ++count }],
+          };
+        },
+      };
+    },
+  };
+  expect(await rolesOf(module, delays)).toEqual(['isTimeout', 'isHousekeeping']);
+});
+
 test('stops before a back-off overflows', async () => {
   let after = 100;
   const module = logOf((decide) => ({

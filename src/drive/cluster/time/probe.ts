@@ -8,7 +8,7 @@ import { RequestProgress } from '../request-progress.js';
 import { findDeferredWork } from './deferred-work.js';
 import type { HealthyRun } from './observations.js';
 import { Observations, routineShapesOf } from './observations.js';
-import { findTimeouts } from './timeouts.js';
+import { CAMPAIGNS_IN_ORDER, findTimeouts } from './timeouts.js';
 import { roughKindOf } from './timer-kinds.js';
 import type { TimerRoles } from './timer-roles.js';
 import { UNWATCHED } from './timer-roles.js';
@@ -21,7 +21,7 @@ const MAX_ATTEMPTS = 12;
 const LATER_REQUESTS = 3;
 
 /** After so many firings with each output, a cut-off node's timer makes way for the longer ones. */
-const MAX_FIRINGS = { news: 6, routine: 300, silence: 1200 };
+const MAX_FIRINGS = { news: CAMPAIGNS_IN_ORDER + 1, routine: 300, silence: 1200 };
 
 /** Returns undefined if the nodes complete no request even without faults. Throws DriverError. */
 export async function watchTimers(harness: ClusterHarness): Promise<TimerRoles | undefined> {

@@ -14,6 +14,9 @@ const TIMEOUT_MARGIN = 3;
 /** The timers that a node has cancelled are still pending, and each takes a step. */
 const MAX_STEPS_PER_WAIT = 200;
 
+/** After so many campaigns of a cut-off node, the probe lets longer timers overtake its timeout. */
+export const CAMPAIGNS_IN_ORDER = 6;
+
 type StepTest = (step: WatchedStep) => boolean;
 
 /** `work` has the kinds that were part of other steps while these observations were made. */
@@ -61,14 +64,28 @@ function timeoutAfter(ticks: number): TimerRole {
   return { isTimeout: true, isCounted: ticks > 1, ticksPerStep, maxSilentSteps };
 }
 
+/** Lists the steps of a new cluster, and those of each node that hears from nobody. */
+function listBeginnings({ healthy, cutOff }: Observations): (readonly WatchedStep[])[] {
+  const nodes = [...new Set(cutOff.steps.map(({ node }) => node))];
+  return [healthy.start, ...nodes.map((node) => cutOff.steps.filter((step) => step.node === node))];
+}
+
 /** For each kind that has led to a campaign, returns the most firings that this took. */
 function countTicks(seen: Observations, campaigns: StepTest): Map<TimerKind | undefined, number> {
   const ticksByKind = new Map<TimerKind | undefined, number>();
-  for (const step of [...seen.healthy.start, ...seen.cutOff.steps]) {
-    if (step.fired === undefined || !campaigns(step)) continue;
-    const chain = seen.chainOf(step, (link) => !campaigns(link));
-    for (const kind of new Set(chain.map((link) => seen.kindOf(link))))
-      ticksByKind.set(kind, Math.max(chain.length, ticksByKind.get(kind) ?? 0));
+  for (const steps of listBeginnings(seen)) {
+    const firings = steps.filter((step) => step.fired !== undefined && campaigns(step));
+    for (const step of firings.slice(0, CAMPAIGNS_IN_ORDER)) {
+      const chain = seen.chainOf(step, (link) => !campaigns(link));
+      for (const kind of new Set(chain.map((link) => seen.kindOf(link))))
+        ticksByKind.set(kind, Math.max(chain.length, ticksByKind.get(kind) ?? 0));
+    }
+    // A host runs the timers that another overtakes, so housekeeping would sooner or later seem to campaign.
+    for (const kind of seen.kinds) {
+      const first = steps.find((step) => seen.kindOf(step) === kind);
+      if (first !== undefined && campaigns(first) && !ticksByKind.has(kind))
+        ticksByKind.set(kind, 1);
+    }
   }
   return ticksByKind;
 }
@@ -106,15 +123,12 @@ function findCampaignShapes(seen: Observations): string[] {
   return [...new Set(campaigns.flatMap((step) => seen.newsOf(step)))];
 }
 
-/** Without such events, a campaign is the first news of a new cluster, and of a node that hears from nobody. */
+/** Without such events, a campaign is the first news. */
 function listFirstNews(seen: Observations): WatchedStep[] {
-  const { healthy, cutOff } = seen;
   const isRare = isRareHousekeeping(seen);
   const isNews: StepTest = (step) =>
     step.input !== 'deliver' && seen.newsOf(step).length > 0 && !isRare(step);
-  const nodes = [...new Set(cutOff.steps.map(({ node }) => node))];
-  const atEachNode = nodes.map((node) => cutOff.steps.filter((step) => step.node === node));
-  return [healthy.start, ...atEachNode].flatMap((steps) => steps.find(isNews) ?? []);
+  return listBeginnings(seen).flatMap((steps) => steps.find(isNews) ?? []);
 }
 
 function sendsOnlyInTrouble(seen: Observations): StepTest {
