@@ -84,9 +84,65 @@ test('held work stays pending until the waves need it', async () => {
   );
   await network.perform(REQUEST);
   expect(countEvents('prepare')).toBe(0);
+  await waves.spread(cluster.nodes, 4, () => true);
+  expect(countEvents('prepare')).toBe(0);
   await waves.spread(cluster.nodes, 4);
   expect(countEvents('decided')).toBe(1);
 });
+
+test('further inputs join the held work', async () => {
+  let draws = 0;
+  const { network, listFired } = await start(TIMER_HABITS['group commit'](logModule()), {
+    holdsWork: () => draws++ === 0,
+  });
+  await network.perform(REQUEST);
+  await network.perform(REQUEST);
+  expect(listFired()).toEqual([]);
+});
+
+test('the work of a timeout is never held', async () => {
+  const { network, listFired } = await start(TIMER_HABITS['an outbox'](raftModule('right')), {
+    holdsWork: () => true,
+  });
+  await network.waitFor('campaign', 'n1');
+  expect(listFired()).toEqual(['election', 'flush']);
+});
+
+test('a node with nothing to campaign for runs its housekeeping once', async () => {
+  const { network, listFired } = await start(TIMER_HABITS['silent housekeeping'](logModule()));
+  await network.waitFor('campaign', 'n1');
+  expect(listFired()).toEqual(['metrics']);
+});
+
+test.each([
+  [false, 4],
+  [true, 2],
+])(
+  'a silent node is polled no longer than it was seen to need (only requests: %s)',
+  async (onlyRequests, polls) => {
+    const idle = { propose: () => undefined, deliver: () => undefined };
+    const habit = housekeeping({ id: 'poll', after: 5 }, false);
+    const harness = await createThreeNodeHarness(
+      habit({
+        createNode: () => ({ ...idle, start: () => ({ out: [{ to: 'n1', message: 1 }] }) }),
+      }),
+    );
+    const kind = {
+      name: 'poll',
+      minMs: 5,
+      maxMs: 5,
+      maxSilentSteps: 1,
+      polls: { withinMs: 10, onlyRequests },
+    };
+    harness.traits = { ...harness.traits, timers: { ...harness.traits.timers, kinds: [kind] } };
+    const network = harness.createNetwork(await harness.createCluster());
+    await network.perform(REQUEST);
+    await network.deliverOldest(1);
+    expect(network.cluster.performedActions.filter((action) => action.do === 'fire')).toHaveLength(
+      polls,
+    );
+  },
+);
 
 test('frequent housekeeping leaves a timed run its steps', async () => {
   const { harness } = await start(

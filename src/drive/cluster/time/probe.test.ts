@@ -211,6 +211,61 @@ test('housekeeping is no timeout, although a host runs the overdue election time
   expect(await rolesOf(module, delays)).toEqual(['isTimeout', 'isHousekeeping']);
 });
 
+test('a slow retry is a timeout, although resends come first', async () => {
+  const timers = [
+    { id: 'resend', after: 10 },
+    { id: 'retry', after: 1000 },
+  ];
+  const module = logOf((decide) => {
+    let waiting: unknown;
+    const out = [{ to: 'n1', message: 'prepare' }];
+    return {
+      propose(value) {
+        waiting = value;
+        return { out, timers };
+      },
+      deliver() {
+        const decision = decide(waiting);
+        waiting = undefined;
+        return decision;
+      },
+      fire: (id) =>
+        waiting === undefined ? {} : { out, timers: timers.filter((timer) => timer.id === id) },
+    };
+  });
+  expect(await rolesOf(module, { retry: 1000 })).toEqual(['isTimeout']);
+});
+
+test.each([
+  ['only once', Infinity, 0],
+  ['again and again', 5, 1],
+])(
+  'the questions of a node that campaigns alone %s are chatter only if it needs no reply',
+  async (_, ticksPerCampaign, chatterCount) => {
+    const timers = [{ id: 'tick', after: 100 }];
+    const module: NodeModule = {
+      ...logOf(() => ({})),
+      createNode() {
+        let [ticks, slot] = [0, 0];
+        return {
+          start: () => ({ timers }),
+          propose: (value) => ({ events: [{ kind: 'decided', slot: ++slot, value }] }),
+          deliver: () => undefined,
+          fire() {
+            const kind = ticks++ % ticksPerCampaign === 0 ? 'prepare' : 'ask';
+            return {
+              timers,
+              out: [{ to: 'n2', message: { kind } }],
+              events: kind === 'prepare' ? [{ kind, ballot: ticks }] : [],
+            };
+          },
+        };
+      },
+    };
+    expect((await watch(module))!.chatterShapes).toHaveLength(chatterCount);
+  },
+);
+
 test('stops before a back-off overflows', async () => {
   let after = 100;
   const module = logOf((decide) => ({
