@@ -100,7 +100,7 @@ test('names a handler that blocks in the very first request', async () => {
   const { hint } = await failureOf(
     driveClusterCommand([process.execPath, '-e', blocking], OPTIONS),
   );
-  expect(hint).toMatch(/^Node n\d is probably blocked or looping on the request "x"/);
+  expect(hint).toMatch(/^Node n\d is probably blocked or looping on the request "z"/);
 }, 60_000);
 
 test('a limit of the host is no failed assertion', async () => {
