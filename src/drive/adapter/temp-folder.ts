@@ -205,16 +205,20 @@ export function createTemporaryDisks(): Disks {
   };
 }
 
+/** A module outlives a test, and must not find that test's state under the names of the next. */
+let nameOnlyRootCount = 0;
+
 /**
  * Creates a provider of folder names without real folders, for in-memory implementations that use
  * the name only as a key.
  */
 export function createNameOnlyDisks(): Disks {
+  const root = `memory-${++nameOnlyRootCount}`;
   let usedCount = 0;
-  const nextDisk = (): string => `memory/disk-${++usedCount}`;
-  const reserve = (offset: number): string => `memory/disk-${usedCount + offset + 1}`;
+  const nextDisk = (): string => `${root}/disk-${++usedCount}`;
+  const reserve = (offset: number): string => `${root}/disk-${usedCount + offset + 1}`;
   return {
-    root: 'memory',
+    root,
     next: nextDisk,
     reserve,
     discardReserved: () => undefined,

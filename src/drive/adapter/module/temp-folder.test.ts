@@ -124,3 +124,7 @@ describe('temporary disks', () => {
     });
   });
 });
+
+test('two tests of one module get different disk names', () => {
+  expect(createNameOnlyDisks().next()).not.toBe(createNameOnlyDisks().next());
+});
