@@ -221,8 +221,9 @@ function onConfigurationWithoutEntry(
       event.from === undefined
         ? Math.max(chosen.log.length, claimedChosenLog.log.length, initialLog.length)
         : 0;
+    membership.hasChangeWithoutEntry ||=
+      appliedUpto > initialLog.length && !membership.areUndisputed(voters);
     membership.adopt(event.at, { voters, from: 0, line, appliedUpto });
-    membership.hasChangeWithoutEntry ||= appliedUpto > initialLog.length;
     applyAtLeader(checkerState, event, membership.configurationAt(event.at).voters);
   }
 }

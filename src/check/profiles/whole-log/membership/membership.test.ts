@@ -327,3 +327,17 @@ describe('a trace that starts in mid-run', () => {
     expect(checkInOrder(header, events)).toMatchObject({ verdict: 'inconclusive', findings: [] });
   });
 });
+
+describe('a snapshot of an unchosen entry, after a `configure` without `from`', () => {
+  const snapshot = [...accept('a', 1, 2), { at: 'c', kind: 'snapshot', upto: 2, installed: true }];
+
+  it("is a violation if a node has only repeated everybody's voters [snapshot-is-chosen]", () => {
+    expectViolation('snapshot-is-chosen', 'commit', configure('cd', 'abc'), snapshot);
+  });
+
+  it('is not judged if the voters have changed', () => {
+    const events = eventsOf([...START, configure('c', 'abcd'), snapshot]);
+    const { first, verdict } = checkInOrder(headerOf('commit', nodesOf('abcde')), events);
+    expect([first?.rule, verdict]).toEqual([undefined, 'inconclusive']);
+  });
+});

@@ -112,6 +112,13 @@ export class Membership {
     return this.adoptions.get(node) ?? this.initialAdoption;
   }
 
+  /** Returns true if every node that has named its voters has these, so that naming them is no change. */
+  areUndisputed(voters: NamedVoters): boolean {
+    return [this.latestAdoption, ...this.adoptions.values()].every(
+      (adoption) => adoption.voters === voters,
+    );
+  }
+
   adopt(node: string, adoption: Adoption): void {
     this.adoptions.set(node, adoption);
     this.latestAdoption = adoption;
