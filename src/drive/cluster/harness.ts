@@ -4,7 +4,6 @@
  */
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { increment } from '../../base/counts.js';
-import { RandomChoices } from '../../base/random-choices.js';
 import type { ClientDeed } from '../../trace/wire/wire.js';
 import type { ClientRequest } from '../../trace/client-request.js';
 import type { DriverError } from '../adapter/error.js';
@@ -22,11 +21,8 @@ import {
 import { requiredKindsOf } from './required-kinds.js';
 import type { NodeHosts } from './hosts.js';
 import { failedCommandOf, isRepeatable } from './node-failure.js';
-import { Network } from './simulation/network.js';
-import type { TimeFaults } from './time/node-time.js';
-import { NodeTime } from './time/node-time.js';
-import type { TimerRoles } from './time/timer-roles.js';
-import { UNWATCHED } from './time/timer-roles.js';
+import type { TimerRoles } from './timer-roles.js';
+import { UNWATCHED } from './timer-roles.js';
 import type { StopCondition } from './trace-recorder.js';
 import { createRecorderFactory } from './trace-recorder.js';
 import type { ClusterOptions } from './options.js';
@@ -146,17 +142,6 @@ export class ClusterHarness {
     );
     this.onRunStart?.(this.latestCluster);
     return this.latestCluster;
-  }
-
-  /** Creates the network of a scripted or systematic run, which ends at a consensus violation. */
-  createNetwork(cluster: DrivenCluster, faults?: TimeFaults, maxActions = Infinity): Network {
-    return new Network(
-      cluster,
-      new RandomChoices(this.options.seed, 0),
-      new NodeTime(cluster, this.traits.timers, faults),
-      () =>
-        cluster.recorder.shouldStop('consensus') || cluster.performedActions.length >= maxActions,
-    );
   }
 
   /**

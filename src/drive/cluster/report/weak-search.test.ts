@@ -3,7 +3,7 @@ import { nodeModule } from '../../../../conformance/subjects/node.js';
 import type { ClusterCoverage } from '../coverage.js';
 import { NO_COVERAGE, mergeCoverage } from '../coverage.js';
 import { driveClusterModule } from '../search/drive.js';
-import { UNWATCHED } from '../time/timer-roles.js';
+import { UNWATCHED } from '../timer-roles.js';
 import { describeClusterReport } from './report-text.js';
 import { adviseWeakSearch, describeWeakSearch, listEvidenceByKind } from './weak-search.js';
 

@@ -8,6 +8,7 @@ import { clientValueAt } from '../options.js';
 import { quorumsFor } from '../trace-recorder.js';
 import { Elections } from '../simulation/elections.js';
 import { ALL_WAVES, Waves } from '../simulation/waves.js';
+import { createPlainNetwork } from './plain-network.js';
 
 interface ScriptedLeadership {
   /** The candidate and the other node that elects it. */
@@ -60,7 +61,7 @@ export async function runHandover(
   script: readonly ScriptedLeadership[],
 ): Promise<ClusterRun> {
   const cluster = await harness.createCluster();
-  const network = harness.createNetwork(cluster);
+  const network = createPlainNetwork(harness, cluster);
   network.maxSteps = MAX_STEPS;
   const policy = new Waves(network);
   let unsentValues: unknown[] = [];

@@ -9,11 +9,11 @@ import { Elections } from '../simulation/elections.js';
 import { Network } from '../simulation/network.js';
 import { FIRST_WATCHED_RUN } from '../simulation/run-numbers.js';
 import { Waves } from '../simulation/waves.js';
-import { NodeTime } from '../time/node-time.js';
-import { serve, watchTimers } from '../time/probe.js';
-import type { TimerRoles } from '../time/timer-roles.js';
-import { UNWATCHED } from '../time/timer-roles.js';
-import { WatchedRun } from '../time/watched-run.js';
+import { NodeTime } from '../simulation/node-time.js';
+import { serve, watchTimers } from '../timer-probe/probe.js';
+import type { TimerRoles } from '../timer-roles.js';
+import { UNWATCHED } from '../timer-roles.js';
+import { WatchedRun } from '../timer-probe/watched-run.js';
 
 const MAX_REQUESTS = 8;
 const EFFORT_PER_REQUEST = 100;

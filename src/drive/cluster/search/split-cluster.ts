@@ -4,6 +4,7 @@
  * decides alone.
  */
 import type { ClusterHarness, ClusterRun } from '../harness.js';
+import { createPlainNetwork } from './plain-network.js';
 
 /**
  * Yields two runs in which the cluster is partitioned and one node of each half receives a
@@ -16,7 +17,7 @@ export async function* splitClusterRuns(harness: ClusterHarness): AsyncGenerator
   const groups = [nodes.slice(0, middleIndex), nodes.slice(middleIndex)];
   for (const requestOrder of [groups, [...groups].reverse()]) {
     const cluster = await harness.createCluster();
-    const network = harness.createNetwork(cluster);
+    const network = createPlainNetwork(harness, cluster);
     await cluster.apply({ do: 'partition', groups });
     for (const [node] of requestOrder) {
       await network.perform({ do: 'propose', node: node!, ...harness.nextRequest(cluster) });

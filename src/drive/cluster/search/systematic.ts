@@ -16,6 +16,7 @@ import type { ClusterHarness, ClusterRun } from '../harness.js';
 import { KILL_SHARES } from '../options.js';
 import type { Network } from '../simulation/network.js';
 import { actingNode } from '../../../report/schedule/schedule.js';
+import { createPlainNetwork } from './plain-network.js';
 
 /**
  * A scheduling decision. `delay` moves the oldest message to the back of the queue; `bounce` is a
@@ -167,12 +168,12 @@ async function runBranch(
   const { moves, deviationCount, deliversSelfLast } = branch;
   const cluster = await harness.createCluster();
   // Deferred work is a move of its own, so that a crash can come before it.
-  const network = harness.createNetwork(
+  const network = createPlainNetwork(
+    harness,
     cluster,
     { holdsWork: () => true },
     harness.options.actions,
   );
-  network.maxSteps = Infinity;
   const performedMoves: SchedulingMove[] = [];
   for (;;) {
     const isPastPrefix = performedMoves.length >= moves.length;

@@ -3,7 +3,7 @@
  * nearly all faults on the commonest messages and steps, so this policy chooses by shape instead.
  */
 import type { InFlightMessage } from '../cluster.js';
-import type { TimeGoal } from '../time/node-time.js';
+import type { TimeGoal } from './node-time.js';
 import type { LeadershipSettings } from './leadership-settings.js';
 import { shapeOf } from './message-shape.js';
 import type { Network, NodeStep } from './network.js';

@@ -5,7 +5,7 @@
 import type { RandomChoices } from '../../../base/random-choices.js';
 import type { NodeAction } from '../../../report/schedule/schedule.js';
 import type { DrivenCluster, InFlightMessage, PendingTimer } from '../cluster.js';
-import type { NodeTime, TimeGoal } from '../time/node-time.js';
+import type { NodeTime, TimeGoal } from './node-time.js';
 
 type ActionAtNode = Exclude<Extract<NodeAction, { node: string }>, { do: 'quiet' | 'fire' }>;
 

@@ -10,7 +10,7 @@ export const FIRST_OVERTAKING_RUN = 6_000_000_000;
 export const FIRST_EVEN_RUN = 10_000_000_000;
 /** A run with this much added to its number is the same run without crashes. */
 export const CRASH_FREE_OFFSET = 100_000_000_000;
-/** From here on all of the above repeat, and know what the timers do (../time). Searches use these. */
+/** From here on all of the above repeat, and know what the timers do. Searches use these. */
 export const FIRST_WATCHED_RUN = 200_000_000_000;
 export const MAX_RUN_NUMBER = FIRST_WATCHED_RUN + CRASH_FREE_OFFSET + 15_000_000_000;
 

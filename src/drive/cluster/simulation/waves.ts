@@ -4,7 +4,7 @@
  * later in the same leadership, or as a *late* message in another.
  */
 import type { InFlightMessage } from '../cluster.js';
-import type { TimeGoal } from '../time/node-time.js';
+import type { TimeGoal } from './node-time.js';
 import type { Network } from './network.js';
 
 /** Enough waves for an election, or for a follower to catch up. */

@@ -7,8 +7,8 @@ import { shapeOf } from '../simulation/message-shape.js';
 import type { NodeStep } from '../simulation/network.js';
 import { Network } from '../simulation/network.js';
 import { ALL_WAVES } from '../simulation/waves.js';
-import { NodeTime } from './node-time.js';
-import type { TimerRoles } from './timer-roles.js';
+import { NodeTime } from '../simulation/node-time.js';
+import type { TimerRoles } from '../timer-roles.js';
 
 export interface WatchedStep extends Pick<
   NodeStep,

@@ -1,8 +1,8 @@
 /**
- * What the timers of an implementation do, as probe.ts has seen it. A timer may fire at any moment,
+ * What the timers of an implementation do, as timer-probe/ has seen it. A timer may fire at any moment,
  * so a wrong role wastes steps, but cannot cause a wrong verdict.
  */
-import { MAX_TICKS_PER_TIMEOUT } from '../timers.js';
+import { MAX_TICKS_PER_TIMEOUT } from './timers.js';
 import type { TimerKind } from './timer-kinds.js';
 
 /** One timer can have several roles, as does a tick that drives everything. */

@@ -14,7 +14,7 @@ import {
 import type { LocalNode, NodeModule } from '../../adapter/module/node.js';
 import type { PendingTimer } from '../timers.js';
 import { watchTimers } from './probe.js';
-import { findKind, listKinds } from './timer-kinds.js';
+import { findKind, listKinds } from '../timer-kinds.js';
 
 const watch = async (module: NodeModule) => watchTimers(await createThreeNodeHarness(module));
 const timerOf = (timer: string, afterMs: number) =>

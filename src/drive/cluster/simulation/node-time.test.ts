@@ -13,16 +13,17 @@ import type { NodeModule } from '../../adapter/module/node.js';
 import { learnTraits } from '../search/probes.js';
 import { splitClusterRuns } from '../search/split-cluster.js';
 import { DelayBoundedSearch } from '../search/systematic.js';
-import { FIRST_LEADERSHIP_RUN, FIRST_WATCHED_RUN } from '../simulation/run-numbers.js';
-import { simulateRun } from '../simulation/simulator.js';
-import { ALL_WAVES, Waves } from '../simulation/waves.js';
+import { FIRST_LEADERSHIP_RUN, FIRST_WATCHED_RUN } from './run-numbers.js';
+import { simulateRun } from './simulator.js';
+import { ALL_WAVES, Waves } from './waves.js';
 import type { TimeFaults } from './node-time.js';
+import { createPlainNetwork } from '../search/plain-network.js';
 
 async function start(module: NodeModule, faults?: TimeFaults) {
   const harness = await createThreeNodeHarness(module, { quietSteps: 0 });
   harness.traits = await learnTraits(harness);
   const cluster = await harness.createCluster();
-  const network = harness.createNetwork(cluster, faults);
+  const network = createPlainNetwork(harness, cluster, faults);
   const countEvents = (wanted: string) =>
     cluster.recorder.events.filter(({ kind }) => kind === wanted).length;
   const listFired = () =>
@@ -135,7 +136,7 @@ test.each([
       polls: { withinMs: 10, onlyRequests },
     };
     harness.traits = { ...harness.traits, timers: { ...harness.traits.timers, kinds: [kind] } };
-    const network = harness.createNetwork(await harness.createCluster());
+    const network = createPlainNetwork(harness, await harness.createCluster());
     await network.perform(REQUEST);
     await network.deliverOldest(1);
     expect(network.cluster.performedActions.filter((action) => action.do === 'fire')).toHaveLength(

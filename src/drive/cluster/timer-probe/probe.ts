@@ -9,9 +9,9 @@ import { findDeferredWork } from './deferred-work.js';
 import type { HealthyRun } from './observations.js';
 import { Observations, routineShapesOf } from './observations.js';
 import { CAMPAIGNS_IN_ORDER, findTimeouts } from './timeouts.js';
-import { roughKindOf } from './timer-kinds.js';
-import type { TimerRoles } from './timer-roles.js';
-import { UNWATCHED } from './timer-roles.js';
+import { roughKindOf } from '../timer-kinds.js';
+import type { TimerRoles } from '../timer-roles.js';
+import { UNWATCHED } from '../timer-roles.js';
 import type { WatchedStep } from './watched-run.js';
 import { WatchedRun } from './watched-run.js';
 

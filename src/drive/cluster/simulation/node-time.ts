@@ -4,9 +4,9 @@
  */
 import type { RandomChoices } from '../../../base/random-choices.js';
 import type { DrivenCluster, InFlightMessage, PendingTimer } from '../cluster.js';
-import { shapeOf } from '../simulation/message-shape.js';
-import { findKind } from './timer-kinds.js';
-import type { TimerRole, TimerRoles } from './timer-roles.js';
+import { shapeOf } from './message-shape.js';
+import { findKind } from '../timer-kinds.js';
+import type { TimerRole, TimerRoles } from '../timer-roles.js';
 
 /** A node's step, whose lists grow as further timers fire in it. */
 interface Step {
