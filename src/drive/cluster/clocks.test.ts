@@ -4,6 +4,7 @@ import type { NodeAction } from '../../report/schedule/schedule.js';
 import type { NodeTimer } from '../../trace/wire/wire.js';
 import type { LocalNode, NodeModule } from '../adapter/module/node.js';
 import { LongTimers } from './long-timers.js';
+import { driveClusterModule } from './search/drive.js';
 import type { PendingTimer } from './timers.js';
 
 const QUIET: NodeAction = { do: 'quiet', node: 'n1', steps: 50 };
@@ -105,8 +106,8 @@ describe('beside a tick of 10 ms', () => {
       ),
     );
     const { stuckNode, cluster } = await harness.run([QUIET], 'consensus');
-    if (stuckNode !== null)
-      return stuckNode.reason.includes('timer of 3600000 ms at n1') ? 'stuck' : stuckNode.reason;
+    if (stuckNode !== null) return 'stuck';
+    if (cluster.doubtfulSkip !== undefined) return 'doubtful';
     return cluster.nowMs > 10 * (tickCount + 1) ? 'skipped' : 'awaited';
   }
 
@@ -116,11 +117,11 @@ describe('beside a tick of 10 ms', () => {
     ['a huge back-off', 'skipped', 'heartbeats', [1e3, 2e3, 4e3, 8e3, HOUR_MS, 2 * HOUR_MS]],
     [
       'housekeeping that starts late, with jitter',
-      'stuck',
+      'doubtful',
       'heartbeats',
       [1, HOUR_MS, 1.2 * HOUR_MS],
     ],
-    ['hourly housekeeping', 'stuck', 'heartbeats', [HOUR_MS]],
+    ['hourly housekeeping', 'doubtful', 'heartbeats', [HOUR_MS]],
     ['a slow election behind an outbox', 'skipped', 'requests', [HOUR_MS, HOUR_MS]],
   ])('%s: %s', async (_, outcome, sends, delays) => {
     expect(await outcomeOf(sends, delays)).toBe(outcome);
@@ -129,6 +130,41 @@ describe('beside a tick of 10 ms', () => {
   test('without a common clock, any timer that is out of reach is skipped to', async () => {
     expect(await outcomeOf('heartbeats', [HOUR_MS], false)).toBe('skipped');
   });
+});
+
+test.each([
+  ['an hour', 'inconclusive', HOUR_MS, true],
+  ['a few seconds', 'conforms', 3000, true],
+  ['an hour, but is stuck after it too', 'deviates', HOUR_MS, false],
+])('a leader that waits for %s: %s', async (_, verdict, after, recovers) => {
+  const timers = [
+    { id: 'tick', after: 10 },
+    { id: 'long', after },
+  ];
+  let longCount = 0;
+  const leader: Partial<LocalNode> = {
+    start: () => ({ timers }),
+    fire(id) {
+      if (id === 'long') longCount++;
+      return { out, timers: timers.filter((timer) => timer.id === id) };
+    },
+    // The first firing only asks for the remaining delay.
+    propose: (value) => ({
+      events: recovers && longCount > 1 ? [{ kind: 'decided', slot: 1, value }] : [],
+    }),
+  };
+  const replay = {
+    format: 'paxcheck-schedule',
+    version: 1,
+    nodes: 3,
+    seed: 1,
+    actions: [QUIET],
+  } as const;
+  const report = await driveClusterModule(logOf(leader, true), 'leader', { replay });
+  expect([report.verdict, report.summary.includes('3600000 ms at n1')]).toEqual([
+    verdict,
+    verdict === 'inconclusive',
+  ]);
 });
 
 describe('after 5,000 steps of 1 ms each, with heartbeats', () => {
@@ -149,8 +185,9 @@ describe('after 5,000 steps of 1 ms each, with heartbeats', () => {
     ['a timer that the default steps reach', false, 20_000, {}],
     ['a later one', true, 20_001, {}],
     ['a later one, early in the phase', false, 20_001, { limit: 30_000 }],
-    ['a failure detector', true, 30_000, { afterMs: 30_000 }],
-    ['housekeeping', false, 30_000, { afterMs: 60_000 }],
+    ['a failure detector', true, 30_000, { afterMs: 30_000, limit: 7000 }],
+    ['housekeeping', false, 30_000, { afterMs: 60_000, limit: 7000 }],
+    ['housekeeping, near the end', true, 30_000, { afterMs: 60_000, limit: 6000 }],
     ['any timer, once the heartbeats stop', true, 100, { steps: 6001 }],
   ])('the phase skips to %s: %s', (_, expected, waitMs, options) => {
     expect(setUp().skips(waitMs, options)).toBe(expected);
@@ -168,7 +205,7 @@ describe('after 5,000 steps of 1 ms each, with heartbeats', () => {
     skips(1000);
     clock.nowMs += 4000;
     skips(1100);
-    skips(HOUR_MS, { afterMs: HOUR_MS });
+    skips(HOUR_MS, { afterMs: HOUR_MS, limit: 7000 });
     expect(longTimers.stepLimitFactor).toBe(1);
   });
 });

@@ -87,6 +87,8 @@ export class ClusterHarness {
   runCount = 0;
   stepCount = 0;
   livenessPhaseCount = 0;
+  /** That of the first run to have one. */
+  doubtfulSkip: DrivenCluster['doubtfulSkip'];
   /** The number of crashes in finished runs. */
   crashCount = 0;
   /** What the runs of the search reached. Runs that shrink or replay a schedule do not count. */
@@ -355,6 +357,7 @@ export class ClusterHarness {
     for (const reason of cluster.skipReasons) this.skipReasons.add(reason);
     this.hasDecided ||= tested || cluster.recorder.events.some(({ kind }) => kind === 'applied');
     if (!cluster.recorder.hasOwnGap) this.lostLineCount += lost;
+    this.doubtfulSkip ??= cluster.doubtfulSkip;
     this.crashCount += cluster.crashCount;
     this.stepCount += cluster.performedActions.length;
     return run;

@@ -98,7 +98,9 @@ export async function runLivenessPhase(
     return null;
   const changeCount = followsCommands ? cluster.membership.changeCount : 0;
   if (down.length > 0) await cluster.apply({ do: 'partition', groups: [others, down] });
-  const stuckNode = await new HealedCluster(cluster, others, phase, stopCondition).findStuckNode();
+  const healed = new HealedCluster(cluster, others, phase, stopCondition);
+  const stuckNode = await healed.findStuckNode();
+  if (stuckNode === null) cluster.doubtfulSkip ??= healed.longTimers.doubtfulSkip;
   if (stuckNode === null || down.length === 0 || cluster.commandNames.length === 0)
     return stuckNode;
   // The shrinker may have removed the command after which these nodes were a minority.
@@ -134,7 +136,7 @@ class HealedCluster {
   private readonly progress: RequestProgress | null;
   /** The number of timers without a delay that have fired since the clock last advanced. */
   private untimedFiringCount = 0;
-  private readonly longTimers: LongTimers;
+  readonly longTimers: LongTimers;
   private readonly positions: ReplicaPositions | undefined;
   /** The cluster's position when the first request completed. */
   private goal: number | undefined;
@@ -227,12 +229,8 @@ class HealedCluster {
     );
   }
 
-  private stuck(symptom: string): StuckNode {
+  private stuck(reason: string): StuckNode {
     const { laggard } = this;
-    const timer = this.longTimers.unreachedTimer;
-    const reason = timer
-      ? `${symptom}; the check did not reach a timer of ${timer.afterMs} ms at ${timer.node}, so shorten that if recovery needs it`
-      : symptom;
     return { node: this.phase.node, steps: this.steps, reason, ...(laggard && { laggard }) };
   }
 

@@ -20,12 +20,15 @@ const TIMEOUTS_PER_RECOVERY = 4;
 /** A phase begins with a backlog, so its pace is known only after this share of its steps. */
 const WARM_UP_SHARE = 0.25;
 
+/** A cluster gets this share of the steps to recover before a skip that leaves the result open. */
+const DOUBTFUL_SKIP_SHARE = 0.75;
+
 /** A shorter period may be that of a failure detector, which only very fast ticks put out of reach. */
 const MIN_HOUSEKEEPING_PERIOD_MS = 60_000;
 
 export class LongTimers {
-  /** A timer that the phase can neither reach nor skip to. */
-  unreachedTimer: PendingTimer | undefined;
+  /** The first skip to what may be housekeeping. A recovery after it proves nothing. */
+  doubtfulSkip: PendingTimer | undefined;
   private lastHeartbeatStep = -Infinity;
   private skippedMs = 0;
   private coveredWaitMs = 0;
@@ -55,12 +58,12 @@ export class LongTimers {
     const { nowMs } = this.clock;
     const isSilent = steps - this.lastHeartbeatStep > SILENCE_STEPS;
     const reachMs = (MAX_WAITING_STEPS * (nowMs - this.startMs - this.skippedMs)) / steps;
-    this.unreachedTimer = undefined;
     for (const timer of timers) {
       const waitMs = Math.max(0, timer.dueTimeMs - nowMs);
-      const isOutOfReach = waitMs > reachMs && steps >= WARM_UP_SHARE * stepLimit;
-      const isLastResort = isOutOfReach && !this.isHousekeeping(timer);
-      if (isOutOfReach && !isLastResort) this.unreachedTimer ??= timer;
+      const isDoubtful = this.mayBeHousekeeping(timer);
+      const isLastResort =
+        waitMs > reachMs && steps >= (isDoubtful ? DOUBTFUL_SKIP_SHARE : WARM_UP_SHARE) * stepLimit;
+      if (isLastResort && isDoubtful && !isSilent) this.doubtfulSkip ??= timer;
       if (waitMs === 0 || isSilent || isLastResort) {
         this.skippedMs += waitMs;
         // The nodes need some time to act on what the skip has ended.
@@ -77,7 +80,7 @@ export class LongTimers {
   }
 
   /** Without a common clock, a skip moves no other node's time, and saved schedules rely on it. */
-  private isHousekeeping({ isBackOff, afterMs }: PendingTimer): boolean {
+  private mayBeHousekeeping({ isBackOff, afterMs }: PendingTimer): boolean {
     return this.clock.hasCommonClock && !isBackOff && afterMs >= MIN_HOUSEKEEPING_PERIOD_MS;
   }
 }

@@ -251,10 +251,23 @@ function describeReplayMismatch({ replayed }: ClusterSuiteResults): string | und
     : `the schedule cannot be replayed on these nodes: ${mismatch}`;
 }
 
+/** A confirmed stall settles the question, whatever the trials that shrank it have needed. */
+function describeDoubtfulSkip({
+  harness: { doubtfulSkip: timer },
+  failures,
+}: ClusterSuiteResults): string | undefined {
+  if (timer === undefined || failures.some(({ run }) => run.stuckNode !== null)) return undefined;
+  return (
+    `the cluster was stuck until all clocks jumped to a timer of ${timer.afterMs} ms at ${timer.node}; ` +
+    'to tell a stall from a slow recovery, shorten that timer to a few seconds'
+  );
+}
+
 function listGaps(results: ClusterSuiteResults): string[] {
   const { harness, unrepeatedRunNumber = null } = results;
   return [
     describeReplayMismatch(results),
+    describeDoubtfulSkip(results),
     results.coverage.endedBy !== undefined && 'an error ended the search',
     unrepeatedRunNumber !== null &&
       `simulated run ${unrepeatedRunNumber} failed in a worker thread but ` +
