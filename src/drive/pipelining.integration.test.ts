@@ -72,7 +72,7 @@ async function runSession(command: readonly string[], lockStep: boolean): Promis
     record: (line) => lines.push(JSON.stringify(line)),
   });
   try {
-    const subject = await openAcceptorSubject(driver, createNameOnlyDisks(), {
+    const subject = await openAcceptorSubject(driver, createNameOnlyDisks('memory'), {
       ballots: 3,
       values: 2,
       seed: 1,
@@ -119,7 +119,7 @@ name: 'patient' }, roles: ['acceptor'], caps: ${JSON.stringify(caps)} }));
     expect((await runSession(bufferingAdapter({ pipelining: true }), false)).error).toBeNull();
     const timeoutError = { code: 'ADAPTER_TIMEOUT', command: expect.stringContaining('"init"') };
     const driver = new AdapterProcess(bufferingAdapter({}), { startTimeout: 1500 });
-    const subject = await openAcceptorSubject(driver, createNameOnlyDisks(), {
+    const subject = await openAcceptorSubject(driver, createNameOnlyDisks('memory'), {
       ballots: 3,
       values: 2,
       seed: 1,
@@ -205,7 +205,7 @@ name: 'patient' }, roles: ['acceptor'], caps: ${JSON.stringify(caps)} }));
       );
       const driver = new AdapterProcess(prematureAdapter);
       try {
-        const subject = await openAcceptorSubject(driver, createNameOnlyDisks(), {
+        const subject = await openAcceptorSubject(driver, createNameOnlyDisks('memory'), {
           ballots: 3,
           values: 2,
           seed: 1,

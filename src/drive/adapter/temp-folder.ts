@@ -212,8 +212,7 @@ let nameOnlyRootCount = 0;
  * Creates a provider of folder names without real folders, for in-memory implementations that use
  * the name only as a key.
  */
-export function createNameOnlyDisks(): Disks {
-  const root = `memory-${++nameOnlyRootCount}`;
+export function createNameOnlyDisks(root = `memory-${++nameOnlyRootCount}`): Disks {
   let usedCount = 0;
   const nextDisk = (): string => `${root}/disk-${++usedCount}`;
   const reserve = (offset: number): string => `${root}/disk-${usedCount + offset + 1}`;
