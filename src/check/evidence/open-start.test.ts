@@ -534,3 +534,41 @@ test('a leader that was cut off may precede an election of fresh acceptors', () 
     findings: [],
   });
 });
+
+describe('empty promises do not show that phase 1 began within the trace', () => {
+  const prepare = (at: string, ballot: number): TraceEvent => ({ at, kind: 'prepare', ballot });
+  const promises = (ballot: number, ...nodes: string[]): TraceEvent[] =>
+    nodes.map((at) => ({ at, kind: 'promise', ballot, votes: [] }));
+  const rest = [1, 2].flatMap((slot) => [
+    proposal(slot, 8),
+    ...['a', 'b'].map((at) => vote(at, slot, `v${slot}`, 8)),
+    decision('a', slot),
+  ]);
+  const rival: TraceEvent = { at: 'c', kind: 'accept', slot: 1, ballot: 7, value: 'rival' };
+
+  test.each([
+    [
+      'prepare',
+      'promise-has-prepare',
+      [prepare('c', 7), ...promises(8, 'a', 'b'), prepare('a', 8)],
+    ],
+    [
+      'promise',
+      'accept-has-quorum',
+      [
+        prepare('c', 7),
+        ...promises(7, 'a', 'c'),
+        rival,
+        prepare('a', 8),
+        ...promises(8, 'a'),
+        proposal(1, 8),
+        ...promises(8, 'b'),
+      ],
+    ],
+  ])('so with since: 1, a late %s may be a resend', (_, rule, election) => {
+    const check = (since: number) =>
+      checkLines([...election, ...rest], since, ['prepare', 'accept']);
+    expect(check(1)).toMatchObject({ verdict: 'inconclusive', findings: [] });
+    expect(check(0).first).toMatchObject({ rule });
+  });
+});

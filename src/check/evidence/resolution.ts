@@ -163,7 +163,10 @@ function resolveByUnseenCut(
     const candidates = missingEvents.candidates.filter(({ node }) =>
       mayPrecede(missingEvents, node),
     );
-    const allowsResends = !start.showsFirstElection || precedesElection(missingEvents);
+    // `since: 1` vouches for the slots, but not for the elections that lead up to them.
+    const mayRepeatPhase1 = spots.since !== undefined && PHASE_1_KINDS.has(missingEvents.kind);
+    const allowsResends =
+      mayRepeatPhase1 || !start.showsFirstElection || precedesElection(missingEvents);
     return placeInBlindSpots({ ...missingEvents, candidates }, spots, allowsResends);
   };
   return resolveFirst(alternatives, resolve);
