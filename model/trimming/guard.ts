@@ -4,11 +4,30 @@
  */
 import type { Guard } from '../guard.js';
 
+/** An acceptor's latest vote in a slot that it has since trimmed. `time` orders its votes. */
+export interface DroppedVote {
+  readonly slot: number;
+  readonly time: number;
+}
+
+/** A vote that was cast when the acceptor had decided or trimmed a slot at least as high. */
+export interface LateVote {
+  readonly time: number;
+  readonly settledSlot: number;
+}
+
+/**
+ * A trim removes a prefix for good, so a vote at or below a dropped one must have been cast after
+ * the trim, as for a delayed accept. `kept` is undefined for a vote that was not late.
+ */
+export const survivesTrim = (kept: LateVote | undefined, dropped: DroppedVote): boolean =>
+  kept !== undefined && kept.time > dropped.time && kept.settledSlot >= dropped.slot;
+
 export interface ForgettingContext {
   readonly isChosen: boolean;
   /** For each node that may ever lead, whether it knows that the slot is decided. */
   readonly leadersKnow: readonly boolean[];
-  /** True if the acceptor still holds a vote in an earlier slot. */
+  /** True if the acceptor still holds a vote in an earlier slot that fails `survivesTrim`. */
   readonly keepsEarlierVote?: boolean;
 }
 

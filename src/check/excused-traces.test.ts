@@ -43,6 +43,7 @@ const promise = (at: string, from: number, ...slots: number[]) => ({
   votes: slots.map(vote),
 });
 const LATE_VOTE = { at: 'b', kind: 'accepted', ...vote(38) };
+const repeats = (...slots: number[]) => slots.map((slot) => ({ ...LATE_VOTE, ...vote(slot) }));
 const FIRST_PAGE = { ...promise('b', 38, 38), upto: 38 };
 const SHORT_FOLLOWERS = RUN.filter(({ at, slot = 0 }) => at === 'a' || slot < 39);
 /** The lowest ballot of a slot needs no phase 1, so a deposed leader still proposes in slot 30. */
@@ -123,12 +124,95 @@ describe.each(Object.entries(EXCUSES))(
   },
 );
 
+const AFTER_39 = RUN.findIndex(({ value }) => value === 'v40');
+const FALSE_TRIMS = {
+  'a hole between repeated votes': [...RUN, ...repeats(36, 39), promise('b', 36, 36, 37, 39, 40)],
+  'a hole among repeated votes': [...RUN, ...repeats(38, 39, 40), promise('b', 38, 38, 40)],
+  'a hole that is newer than one vote': [
+    ...RUN,
+    ...repeats(37, 39, 38),
+    promise('b', 37, 37, 38, 40),
+  ],
+  'a hole that was decided after the repeated vote': [
+    ...RUN.slice(0, AFTER_39),
+    LATE_VOTE,
+    ...RUN.slice(AFTER_39),
+    ...repeats(39),
+    promise('b', 38, 38, 39),
+  ],
+  'a page that was voted on before the trim': [
+    ...RUN.slice(0, AFTER_39),
+    LATE_VOTE,
+    ...RUN.slice(AFTER_39),
+    promise('b', 40),
+    FIRST_PAGE,
+  ],
+  'a hole above a vote below `from`': [...RUN, promise('b', 39, 38, 40)],
+  'a vote that returns': [...RUN, promise('b', 40), promise('b', 40, 40)],
+  'a repeated vote that returns': [...RUN, ...repeats(39), promise('b', 39), promise('b', 39, 39)],
+  'a vote that returns after a second trim': [
+    ...RUN,
+    promise('b', 38, 39, 40),
+    promise('b', 38),
+    promise('b', 38, 39, 40),
+  ],
+  'a vote that a restart recovers': [
+    ...RUN,
+    promise('b', 40),
+    { at: 'b', kind: 'crash' },
+    { at: 'b', kind: 'restart', votes: [vote(40)] },
+  ],
+};
+
+const NEW_VOTE = { ...vote(39), ballot: 2 };
+const REPROPOSAL = [
+  promise('a', 39, 39, 40),
+  promise('c', 39, 39, 40),
+  { at: 'a', kind: 'accept', ...NEW_VOTE },
+  { at: 'b', kind: 'accepted', ...NEW_VOTE },
+];
+const TRUE_TRIMS = {
+  'a growing prefix': [...RUN, promise('b', 38, 39, 40), promise('b', 38, 40), promise('b', 38)],
+  'a trim between repeated votes': [...RUN, ...repeats(38, 39, 37), promise('b', 37, 37, 39)],
+  'a vote that is cast anew': [
+    ...RUN,
+    promise('b', 39, 40),
+    ...REPROPOSAL,
+    { ...promise('b', 39), ballot: 3, votes: [NEW_VOTE, vote(40)] },
+  ],
+  'a stored copy of a promise': [
+    ...RUN,
+    LATE_VOTE,
+    promise('b', 38, 38, 40),
+    ...REPROPOSAL,
+    promise('b', 38, 38, 40),
+  ],
+};
+
+describe.each(['per-node', 'total'] as const)('in %s order, an assumed trim', (order) => {
+  test.each(Object.entries(FALSE_TRIMS))('does not explain %s', async (_, events) => {
+    const { verdict, first, evidence } = await check(events, { order, since: 0 });
+    expect(verdict).not.toBe('conforms');
+    expect(['promise-covers-slots', 'dropped-vote']).toContain(
+      first?.rule ?? evidence!.gaps[0]!.kind,
+    );
+  });
+
+  test.each(Object.entries(TRUE_TRIMS))('explains %s', async (_, events) =>
+    expect((await check(events, { order, since: 0 })).verdict).toBe('conforms'),
+  );
+});
+
 describe('the precheck', () => {
   async function isAccepted(events: readonly object[]): Promise<boolean> {
     const { trace, exercised } = await check([], { order: 'total', since: 0 });
     const precheck = createPrecheckFactory(trace.header, exercised)!();
     return events.every((event) => precheck.accepts(event as TraceEvent));
   }
+
+  test.each(Object.entries(FALSE_TRIMS))('leaves %s to the checker', async (_, events) =>
+    expect(await isAccepted(events)).toBe(false),
+  );
 
   test('accepts an unlogged trim', async () =>
     expect(await isAccepted(EXCUSES['an unlogged trim'].excused)).toBe(true));

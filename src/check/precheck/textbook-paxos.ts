@@ -58,6 +58,8 @@ interface Acceptor {
   hasRecovered: (slot: number) => boolean;
   /** The first slot that the acceptor has not trimmed. */
   floor: number;
+  /** The last slot that it is assumed to have trimmed. The checker judges any report up to there. */
+  assumedTrim: number;
   /** The latest vote in each slot. */
   readonly votes: (Proposal | undefined)[];
 }
@@ -90,6 +92,7 @@ export class TextbookPaxos {
       proposalCountAtCrash: 0,
       hasRecovered: inNoSlot,
       floor: 0,
+      assumedTrim: -1,
       votes: [],
     }));
   }
@@ -114,10 +117,10 @@ export class TextbookPaxos {
     const { votes } = state;
     const record = this.preparedBallot(ballot, from);
     if (record === undefined || ballot < state.highestBallot) return false;
-    const reports = reported.length === 0 ? NO_REPORTS : matchReports(reported, votes, from);
+    const reports = reported.length === 0 ? NO_REPORTS : matchReports(reported, state, from);
     if (reports === undefined) return false;
     let forgottenSlots: Set<number> | undefined;
-    let keepsEarlierVote = false;
+    let keepsEarlierVote = reported.some(({ slot }) => slot < from);
     for (let slot = from; slot < votes.length; slot++) {
       keepsEarlierVote ||= reports.has(slot);
       if (votes[slot] === undefined || reports.has(slot)) continue;
@@ -129,6 +132,7 @@ export class TextbookPaxos {
       )
         return false;
       (forgottenSlots ??= new Set()).add(slot);
+      if (slot >= state.floor) state.assumedTrim = Math.max(state.assumedTrim, slot);
     }
     this.countPromise(state, reports);
     state.highestBallot = ballot;
@@ -219,7 +223,7 @@ export class TextbookPaxos {
   ): boolean {
     const state = this.acceptors[acceptor]!;
     const { votes, floor, highestBallot } = state;
-    const reports = matchReports(reported ?? [], votes, 0);
+    const reports = matchReports(reported ?? [], state, 0);
     const claimsNoVotes = reported?.length === 0;
     if (reports === undefined || (claimsNoVotes && votes.length > floor)) return false;
     state.hasRecovered = (slot) => (claimsNoVotes ? slot >= floor : reports.has(slot));
@@ -309,13 +313,13 @@ const hasPromisedIn = ({ promises }: Acceptor, slot: number): boolean =>
 /** Returns the reported votes by slot, or undefined unless each is the latest one of its slot. */
 function matchReports(
   reported: readonly Report[],
-  votes: Acceptor['votes'],
+  { votes, assumedTrim }: Acceptor,
   from: number,
 ): Map<number, Proposal> | undefined {
   const reports = new Map<number, Proposal>();
   for (const { slot, ballot, value } of reported) {
     const vote = votes[slot];
-    if (vote?.ballot !== ballot || vote.value !== value) return undefined;
+    if (vote?.ballot !== ballot || vote.value !== value || slot <= assumedTrim) return undefined;
     if (slot >= from) reports.set(slot, vote);
   }
   return reports;

@@ -5,7 +5,6 @@
 import { allows } from '../../../model/guard.js';
 import { mayForgetVote } from '../../../model/trimming/guard.js';
 import { isMultiPaxos } from '../../trace/wire/profiles.js';
-import { votesWithBallot } from '../../trace/wire/promise-votes.js';
 import type { PromiseEvent, TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
 import type { CheckerContext } from './context.js';
 import { isComplete } from './context.js';
@@ -15,46 +14,21 @@ import { quorumOfVotes } from './prerequisites.js';
 export interface NodeCompaction {
   /** The last slot that a snapshot or trim shows the node to know as decided. */
   readonly known: number;
-  /** The node may have voted again from slot `refilledFrom` on, after a trim up to `refilledUpto`. */
-  readonly refilledFrom: number;
-  readonly refilledUpto: number;
+  /** The last slot in which a trim can explain that the node's latest promise omits a vote. */
+  readonly trimmable: number;
 }
 
-export const NO_COMPACTION: NodeCompaction = {
-  known: -1,
-  refilledFrom: Infinity,
-  refilledUpto: -1,
-};
+export const NO_COMPACTION: NodeCompaction = { known: -1, trimmable: Infinity };
 
 export type Compaction = ReadonlyMap<string, NodeCompaction>;
 
-/** Returns the last slot that a node can have trimmed, if its first vote is now in `firstSlot`. */
-export const lastTrimmableSlot = (
-  firstSlot: number,
-  { refilledFrom, refilledUpto }: NodeCompaction = NO_COMPACTION,
-): number => (firstSlot < refilledFrom ? firstSlot : Math.max(firstSlot, refilledUpto));
-
 /** A symbol survives copies of the event, and appears in no output. */
 const COMPACTED_BY = Symbol('compacted by');
-const FIRST_VOTED_SLOT = Symbol('first slot with a vote in the whole promise');
 const KEEPS_EARLIER_VOTE = Symbol('keeps an earlier vote');
 type MarkedEvent = TraceEvent & {
   readonly [COMPACTED_BY]?: readonly string[];
-  readonly [FIRST_VOTED_SLOT]?: number;
   readonly [KEEPS_EARLIER_VOTE]?: true;
 };
-
-export const firstVotedSlotOf = ({ votes = [] }: PromiseEvent): number =>
-  votesWithBallot(votes).reduce(
-    (first, { slot }) => Math.min(first, Number(slot ?? first)),
-    Infinity,
-  );
-
-/** Returns what `withCompaction` must know of a promise once it is projected onto one slot. */
-export function marksOfPromise(event: PromiseEvent): object {
-  const slot = firstVotedSlotOf(event);
-  return slot === Infinity ? {} : { [FIRST_VOTED_SLOT]: slot };
-}
 
 export const keepsEarlierVote = (event: MarkedEvent): boolean => KEEPS_EARLIER_VOTE in event;
 
@@ -71,7 +45,9 @@ export function withCompaction(
   compaction: Compaction | undefined,
 ): MarkedEvent {
   if (!isEmptyPromise(event)) return event;
-  if (slot > lastTrimmableSlot(event[FIRST_VOTED_SLOT] ?? slot, compaction?.get(event.at)))
+  const { trimmable } = compaction?.get(event.at) ?? NO_COMPACTION;
+  // A promise for a single slot reports no earlier one.
+  if (slot > trimmable && (event as PromiseEvent).slot === undefined)
     return { ...event, [KEEPS_EARLIER_VOTE]: true };
   if (compaction === undefined || compaction.size === 0) return event;
   const nodes = nodesThatCompacted(compaction, slot);

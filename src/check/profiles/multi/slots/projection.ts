@@ -12,7 +12,6 @@ import type {
   TraceEvent,
 } from '../../../../trace/wire/wire.js';
 import type { Compaction } from '../../../rules/forgotten-votes.js';
-import { marksOfPromise } from '../../../rules/forgotten-votes.js';
 
 /** The event fields that refer to slots. Each event kind has only some of these fields. */
 interface SlotFields {
@@ -82,7 +81,6 @@ function projectPromise(event: PromiseEvent, slot: number): TraceEvent | null {
     ...withoutSlotFields(event),
     ...(votes !== undefined && { votes }),
     ...((votes ?? []).length === 0 && Number(floor) > slot && { floor }),
-    ...(votes?.length === 0 && marksOfPromise(event)),
   } as TraceEvent;
 }
 

@@ -1,7 +1,29 @@
 /** Tracks how far each node has trimmed its replicated log. */
-import type { TraceEvent, TraceHeader } from '../../../../trace/wire/wire.js';
+import { votesWithBallot } from '../../../../trace/wire/promise-votes.js';
+import type { PromiseEvent, TraceEvent, TraceHeader } from '../../../../trace/wire/wire.js';
 import type { Compaction, NodeCompaction } from '../../../rules/forgotten-votes.js';
 import { NO_COMPACTION } from '../../../rules/forgotten-votes.js';
+import { lastSlotOf, namedSlotsOf } from './projection.js';
+import type { Coverage } from './trimmed-prefix.js';
+import { TrimmedPrefix } from './trimmed-prefix.js';
+
+export const reportedSlotsOf = ({
+  slot,
+  votes = [],
+}: Pick<PromiseEvent, 'slot' | 'votes'>): number[] =>
+  votesWithBallot(votes).map((vote) => Number(vote.slot ?? slot));
+
+export function coverageOf(event: PromiseEvent): Coverage {
+  const { slot, from = slot ?? 0, floor = 0, votes = [] } = event;
+  return {
+    first: Math.max(Number(from), Number(floor)),
+    last: Number(slot ?? lastSlotOf(event)),
+    named: new Set(slot === undefined || votes.length > 0 ? namedSlotsOf(event) : []),
+  };
+}
+
+const signatureOf = (event: PromiseEvent): string =>
+  [event.ballot, event.slot, event.from, event.upto, reportedSlotsOf(event)].join();
 
 /** Such a node's `trim` is no sign that it has decided: it may only be obeying a leader. */
 const logsDecisions = ({ complete, nodes }: TraceHeader, node: string): boolean =>
@@ -10,38 +32,55 @@ const logsDecisions = ({ complete, nodes }: TraceHeader, node: string): boolean 
 
 export class TrimTracker {
   private readonly trimmedSlotByNode = new Map<string, number>();
-  /** The last slot that each node has trimmed or decided, and so may have trimmed. */
-  private readonly settledSlotByNode = new Map<string, number>();
+  private readonly prefixByNode = new Map<string, TrimmedPrefix>();
+  private readonly latestPromiseByNode = new Map<string, string>();
   /** Replaced at each change, so that a promise can keep the one of its time. */
   compaction: Compaction = new Map();
 
   constructor(private readonly header: TraceHeader) {}
 
   record(event: TraceEvent): void {
-    if (event.kind === 'accepted') this.recordVote(event.at, Number(event.slot));
+    if (event.kind === 'promise') this.recordPromise(event);
+    if (event.kind === 'accepted' && event.slot !== undefined)
+      this.prefixOf(event.at).vote(Number(event.slot));
     if (event.kind === 'decided' || event.kind === 'applied')
-      this.settle(event.at, Number(event.slot));
+      this.prefixOf(event.at).settle(Number(event.slot));
     if (event.kind !== 'trim' && event.kind !== 'snapshot') return;
-    this.settle(event.at, Number(event.upto));
+    this.prefixOf(event.at).settle(Number(event.upto));
     const showsKnowledge = event.kind === 'snapshot' || !logsDecisions(this.header, event.at);
     if (showsKnowledge && Number(event.upto) > this.compactionOf(event.at).known)
       this.update(event.at, { known: Number(event.upto) });
-    if (event.kind === 'trim')
-      this.trimmedSlotByNode.set(event.at, Math.max(Number(event.upto), this.trimmedBy(event.at)));
+    if (event.kind === 'trim') this.recordTrim(event.at, Number(event.upto));
   }
 
-  private settle(node: string, slot: number): void {
-    if (slot > (this.settledSlotByNode.get(node) ?? -1)) this.settledSlotByNode.set(node, slot);
+  private recordTrim(node: string, last: number): void {
+    const first = this.trimmedBy(node) + 1;
+    if (last < first) return;
+    this.prefixOf(node).trim(first, last);
+    this.trimmedSlotByNode.set(node, last);
   }
 
-  /** An acceptor that keeps its slots in a map creates a trimmed one anew for a delayed accept. */
-  private recordVote(node: string, slot: number): void {
-    const refilledUpto = this.settledSlotByNode.get(node) ?? -1;
-    if (slot < refilledUpto)
-      this.update(node, {
-        refilledFrom: Math.min(slot, this.compactionOf(node).refilledFrom),
-        refilledUpto,
-      });
+  /** Returns false for a repeated promise, which may be a stored copy that lacks the votes since. */
+  recordPromise(event: PromiseEvent): boolean {
+    const { at, slot } = event;
+    const signature = signatureOf(event);
+    if (this.latestPromiseByNode.get(at) === signature) return false;
+    this.latestPromiseByNode.set(at, signature);
+    const trimmable =
+      slot === undefined
+        ? this.prefixOf(at).lastTrimmableSlot(reportedSlotsOf(event), coverageOf(event))
+        : Infinity;
+    if (trimmable !== this.compactionOf(at).trimmable) this.update(at, { trimmable });
+    return true;
+  }
+
+  prefixOf(node: string): TrimmedPrefix {
+    let prefix = this.prefixByNode.get(node);
+    if (prefix === undefined) {
+      prefix = new TrimmedPrefix();
+      this.prefixByNode.set(node, prefix);
+    }
+    return prefix;
   }
 
   private update(node: string, change: Partial<NodeCompaction>): void {
