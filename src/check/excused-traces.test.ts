@@ -198,6 +198,17 @@ describe.each(['per-node', 'total'] as const)('in %s order, an assumed trim', (o
     );
   });
 
+  test('may be followed by votes that the trace lacks', async () => {
+    const hole = promise('b', 37, 37, 38, 40);
+    const fields = { order, since: 0 };
+    const afterGap = await check([...RUN, { at: 'b', kind: 'lost' }, hole], fields);
+    expect(afterGap).toMatchObject({ verdict: 'inconclusive', findings: [] });
+    const complete = ['propose', 'promise', 'accept'];
+    expect((await check([...RUN, ...repeats(37), hole], { ...fields, complete })).findings).toEqual(
+      [],
+    );
+  });
+
   test.each(Object.entries(TRUE_TRIMS))('explains %s', async (_, events) =>
     expect((await check(events, { order, since: 0 })).verdict).toBe('conforms'),
   );

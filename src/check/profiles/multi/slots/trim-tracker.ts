@@ -40,6 +40,7 @@ export class TrimTracker {
   constructor(private readonly header: TraceHeader) {}
 
   record(event: TraceEvent): void {
+    if (event.kind === 'lost') this.prefixOf(event.at).missVotes();
     if (event.kind === 'promise') this.recordPromise(event);
     if (event.kind === 'accepted' && event.slot !== undefined)
       this.prefixOf(event.at).vote(Number(event.slot));
@@ -77,7 +78,7 @@ export class TrimTracker {
   prefixOf(node: string): TrimmedPrefix {
     let prefix = this.prefixByNode.get(node);
     if (prefix === undefined) {
-      prefix = new TrimmedPrefix();
+      prefix = new TrimmedPrefix(this.header.complete.includes('accepted'));
       this.prefixByNode.set(node, prefix);
     }
     return prefix;

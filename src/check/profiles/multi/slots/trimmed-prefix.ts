@@ -17,8 +17,12 @@ export class TrimmedPrefix {
   /** These stay in `lateVotes`, because later passes assume no trim and must find the same holes. */
   private readonly droppedLateVotes = new WeakSet<LateVote>();
   private latestVote: LateVote = { time: 0, settledSlot: -1 };
+  /** The latest vote that may be missing from the trace, in any slot that was settled by then. */
+  private unseenVote = this.latestVote;
   /** The highest vote that the node is assumed to have trimmed. */
   assumed: DroppedVote = { slot: -1, time: 0 };
+
+  constructor(private readonly logsAllVotes: boolean) {}
 
   settle(slot: number): void {
     if (slot > this.settledSlot) this.settledSlot = slot;
@@ -30,6 +34,12 @@ export class TrimmedPrefix {
     if (slot > Math.max(settledSlot - 1, latestVote.settledSlot, assumed.slot)) return;
     this.latestVote = { time: latestVote.time + 1, settledSlot };
     this.lateVotes.set(slot, this.latestVote);
+    if (!this.logsAllVotes) this.missVotes();
+  }
+
+  missVotes(): void {
+    this.latestVote = { time: this.latestVote.time + 1, settledSlot: this.settledSlot };
+    this.unseenVote = this.latestVote;
   }
 
   trim(first: number, last: number): void {
@@ -49,7 +59,7 @@ export class TrimmedPrefix {
 
   /** Returns true if the assumed trim would have removed the vote in this slot. */
   excludes(slot: number): boolean {
-    const vote = this.lateVotes.get(slot);
+    const vote = this.keptVoteIn(slot);
     if (vote !== undefined && this.droppedLateVotes.has(vote)) return true;
     return slot <= this.assumed.slot && !survivesTrim(vote, this.assumed);
   }
@@ -60,7 +70,7 @@ export class TrimmedPrefix {
     // If the oldest of the earlier votes survives a trim, all of them do.
     let oldest: LateVote | undefined;
     for (const [index, slot] of slots.entries()) {
-      const vote = this.lateVotes.get(slot);
+      const vote = this.keptVoteIn(slot);
       if (vote === undefined) return slot;
       if (oldest === undefined || vote.time < oldest.time) oldest = vote;
       const next = slots[index + 1] ?? Infinity;
@@ -70,6 +80,14 @@ export class TrimmedPrefix {
       if (oldest.settledSlot < next) return oldest.settledSlot;
     }
     return Infinity;
+  }
+
+  private keptVoteIn(slot: number): LateVote | undefined {
+    const { unseenVote } = this;
+    const vote = this.lateVotes.get(slot);
+    return slot <= unseenVote.settledSlot && unseenVote.time > (vote?.time ?? 0)
+      ? unseenVote
+      : vote;
   }
 
   private voteIn(slot: number): DroppedVote {
