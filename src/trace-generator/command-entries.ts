@@ -48,7 +48,20 @@ function entry(id: string, about: string, steps: readonly string[], rule?: strin
 
 const CORRECT = ['l1 executed 1 r1', 'l1 skipped 2 r1', 'l1 executed 2 r2'];
 
+/** A client sends `x` as request r1, and slot 1 gets `value` for it. */
+function verbatimEntry(id: string, about: string, value: string[], rule?: string): CorpusEntry {
+  const events: TraceEvent[] = [
+    { at: 'p1', kind: 'propose', op: 'r1', value: 'x' },
+    ...chosenBatches([['r1']]).map((event) => ('value' in event ? { ...event, value } : event)),
+    { at: 'l1', kind: 'applied', slot: 1, value },
+  ];
+  const header = { ...logHeader(about, COMMAND_KINDS), version: '1.8', verbatim: true } as const;
+  return entryOf({ id, about, ...endingIn(events, rule) }, header, { ballots: 2, values: 3 });
+}
+
 export const commandEntries = (): CorpusEntry[] => [
+  verbatimEntry('rule-validity-kept-verbatim', 'the batch holds what the client sent', ['x']),
+  verbatimEntry('rule-validity-broken-verbatim', 'the command x arrives as x?', ['x?'], 'validity'),
   entry('rule-executed-once-kept', 'l1 skips the second copy of r1', CORRECT),
   entry(
     'rule-executed-once-broken',

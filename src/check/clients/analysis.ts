@@ -20,7 +20,9 @@ export function withClientRules(
   { blindSpots, options }: CheckContext,
   placeOf = (line: number): number => line,
 ): Analysis {
-  const definite = prematureReplies(analysis);
+  const isNew = ({ line, rule }: Finding): boolean =>
+    !analysis.findings.some((other) => other.line === line && other.rule === rule);
+  const definite = prematureReplies(analysis).filter(isNew);
   const unresolved = [...analysis.unresolved];
   const citedEvents = new Map<number, TracedEvent>();
   const cite = ({ event, line }: TracedEvent): number =>
@@ -31,6 +33,7 @@ export function withClientRules(
     const [line, ...causes] = events.map(cite) as [number, ...number[]];
     const because = [...new Set(causes)].filter((cause) => cause !== line).sort((a, b) => a - b);
     const finding = { ...rawFinding, line, because };
+    if (!isNew(finding)) continue;
     const resolution = effect && resolveMissingRequest(effect, blindSpots);
     if (resolution !== undefined) unresolved.push({ finding, resolution, count: 1 });
     else if (!definite.some((other) => other.line === line)) definite.push(finding);

@@ -16,6 +16,7 @@ import type { TracedEvent } from '../../trace/trace.js';
 import { isMultiPaxos, isRegister } from '../../trace/wire/profiles.js';
 import { canonicalJson } from '../../trace/wire/values.js';
 import type { TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
+import { VerbatimCommands } from '../clients/verbatim.js';
 import { checkLinearizability } from '../linearizability/linearizability.js';
 import { ValueIds, effectOf, parseOperations } from '../linearizability/operations.js';
 import { hasPlainLinearization } from '../linearizability/unique-writes.js';
@@ -112,6 +113,7 @@ export class Precheck {
   /** The events before `service` was started, and the indexes of those that settled a slot. */
   private readonly backlog: TraceEvent[] = [];
   private readonly settlingIndexes: number[] = [];
+  private readonly commands: VerbatimCommands | undefined;
 
   constructor(
     private readonly header: TraceHeader,
@@ -119,6 +121,7 @@ export class Precheck {
   ) {
     const { nodes, noop } = header;
     this.isRegister = isRegister(header);
+    this.commands = header.verbatim && new VerbatimCommands(header, Infinity);
     this.nodes = new Map(
       nodes.map(({ id }, index) => [
         id,
@@ -146,6 +149,7 @@ export class Precheck {
     if (node === undefined || fieldSets === undefined || !hasOnlyFields(data, fieldSets))
       return false;
     if (node.isDown !== (event.kind === 'restart')) return false;
+    if (this.commands?.push(event, 0) === true) return false;
     if (data.slot === 0) {
       if (!this.usesSlotZero && (this.firstUncoveredSlot > 0 || this.hasPassedSlotZero))
         return false;

@@ -60,6 +60,7 @@ const FIELDS: Readonly<Record<string, readonly [Test, string]>> = {
   rules: [listOf(objectWith({ id: isString, exercised: isCount })), 'a list of rules'],
   reached: [isCoverage, 'the counters of the search'],
   assumptions: [listOf(isString), 'a list of strings'],
+  caveats: [(value) => listOf(isString)(value ?? []), 'a list of strings'],
   notChecked: [listOf(isString), 'a list of strings'],
 };
 

@@ -154,6 +154,7 @@ export function mergeDriveJobs(
     hasTooFewRuns: shortfall !== null,
   });
   const rules = mergeRules(reports);
+  const caveats = new Set(reports.flatMap((report) => report.caveats ?? []));
   const decisiveResult = results.find((result) => verdictOf(result) === verdict);
   return {
     format: 'paxcheck-drive-merge',
@@ -166,6 +167,7 @@ export function mergeDriveJobs(
         ? `no violations in ${plural(results.length, 'shard')} with ${plural(reached.simulatedRuns, 'simulated run')}` +
           (comparesOnlyDecisions(rules) ? ONLY_DECISIONS : '') +
           describeJumps(reached.replicaJumps) +
+          [...caveats].map((caveat) => `; ${caveat}`).join('') +
           describeWeakSearch(reached)
         : (decisiveResult?.report.summary ??
           gaps[0] ??

@@ -82,6 +82,7 @@ const STAMP_RULES = [
 
 interface FailedRun {
   readonly rule: string;
+  readonly verbatim?: TraceHeader['verbatim'];
   readonly events: readonly { readonly event: TraceEvent }[];
   /** The same events as a paxos-trace file. */
   readonly trace: string;
@@ -111,6 +112,12 @@ function hasSharedBallots({ events }: FailedRun): boolean {
 /** Names what an adapter may have left out, if that would explain the violated rule. */
 export function adviseDeclarations(hello: HelloAnswer, run: FailedRun): string[] {
   const { rule } = run;
+  if (run.verbatim !== undefined)
+    return [
+      "Without faults, the nodes' values contained their clients' commands. Check how a command is " +
+        'forwarded, batched and stored. If the node makes one up by design, first report that ' +
+        'command alone as {"kind":"propose","value":...}, and list no client\'s request for it.',
+    ];
   if (rule === 'validity' && !driveProfileOf(hello).hasMutableValue)
     return [
       'If the node proposes a value of its own by design, such as its name in an election, report ' +

@@ -4,7 +4,7 @@
  */
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { increment } from '../../base/counts.js';
-import type { ClientDeed } from '../../trace/wire/wire.js';
+import type { ClientDeed, TraceHeader } from '../../trace/wire/wire.js';
 import type { ClientRequest } from '../../trace/client-request.js';
 import type { DriverError } from '../adapter/error.js';
 import type { Disks } from '../adapter/temp-folder.js';
@@ -36,6 +36,12 @@ import { nodeIds } from '../../report/schedule/schedule.js';
 export interface NodeTraits {
   /** If true, a liveness phase also waits for every replica. */
   readonly catchesUp: boolean;
+  /** The members that learned nothing although other followers did, and so need not catch up. */
+  readonly witnesses?: readonly string[];
+  /** For the header of each trace, if values contain the clients' commands. */
+  readonly verbatim?: TraceHeader['verbatim'];
+  /** Set if nothing compares the decided values with the clients' commands. */
+  readonly hidesValues?: true;
   readonly elections?: ElectionStyle;
   readonly timers: TimerRoles;
 }
@@ -114,7 +120,7 @@ export class ClusterHarness {
   isViolationKnown: ((cluster: DrivenCluster) => boolean) | undefined;
   traits: NodeTraits = { catchesUp: false, timers: UNWATCHED };
   private latestCluster: DrivenCluster | null = null;
-  private readonly recorderFactories = new Map<number, ReturnType<typeof createRecorderFactory>>();
+  private readonly recorderFactories = new Map<string, ReturnType<typeof createRecorderFactory>>();
 
   constructor(
     readonly hosts: NodeHosts,
@@ -129,9 +135,11 @@ export class ClusterHarness {
     // Nodes that answer at once never wait, so Ctrl-C would otherwise not be handled.
     await nextTurn();
     const nodes = nodeIds(nodeCount);
+    const { verbatim } = this.traits;
+    const key = JSON.stringify([nodeCount, verbatim]);
     const createRecorder =
-      this.recorderFactories.get(nodeCount) ?? createRecorderFactory(this.hosts.hello, nodes);
-    this.recorderFactories.set(nodeCount, createRecorder);
+      this.recorderFactories.get(key) ?? createRecorderFactory(this.hosts.hello, nodes, verbatim);
+    this.recorderFactories.set(key, createRecorder);
     this.runCount++;
     this.latestCluster = null;
     this.latestCluster = await DrivenCluster.create(
@@ -268,6 +276,13 @@ export class ClusterHarness {
     this.reached = mergeCoverage(this.reached, asSimulatedRun(coverageOfRun(cluster), simulated));
   }
 
+  /** Says which replicas must catch up. A cluster of another size may have other witnesses. */
+  catchUpIn({ nodes }: DrivenCluster): { catchUp?: true; witnesses?: readonly string[] } {
+    const { catchesUp, witnesses } = this.traits;
+    if (witnesses === undefined) return catchesUp ? { catchUp: true } : {};
+    return nodes.length === this.nodes.length ? { catchUp: true, witnesses } : {};
+  }
+
   /** Ends a run with the liveness phase, in which the nodes `down` stay unreachable. */
   async checkLiveness(
     cluster: DrivenCluster,
@@ -280,7 +295,7 @@ export class ClusterHarness {
       node,
       steps,
       ...(down && { down }),
-      ...(this.traits.catchesUp && { catchUp: true }),
+      ...this.catchUpIn(cluster),
     } as const;
     const actions = [...cluster.performedActions, quiet];
     this.livenessPhaseCount++;

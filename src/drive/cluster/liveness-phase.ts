@@ -37,6 +37,7 @@ export interface LivenessPhase {
   /** The nodes that stay unreachable. */
   readonly down?: readonly string[] | undefined;
   readonly catchUp?: boolean | undefined;
+  readonly witnesses?: readonly string[];
   /** The steps that a healthy cluster is expected to need; see `CONFIRMATION_FACTOR`. */
   readonly steps: number;
   /** The requests that the client cycles through. A value that is not new is replaced. */
@@ -329,7 +330,7 @@ class HealedCluster {
     if (this.progress?.hasCompletedRequest() !== true) return false;
     if (this.goal === undefined) this.stepsToGoal = this.steps;
     this.goal ??= this.positions?.goal ?? -1;
-    this.laggard = this.positions?.findLaggard(this.goal);
+    this.laggard = this.positions?.findLaggard(this.goal, this.phase.witnesses);
     return this.laggard === undefined;
   }
 

@@ -44,3 +44,12 @@ test.each([
   const events = slots.map((slot, index) => ({ at: NODES[index], kind: 'decided', slot }));
   expect(after(['decided'], ...events).goal).toBe(goal);
 });
+
+test.each([
+  [['n1', 'n2'], undefined],
+  [['n1', 'n3'], undefined],
+  [['n1'], 'n2'],
+])('with the witness n3, if %j have applied a slot, the laggard is %s', (nodes, laggard) => {
+  const positions = after(['applied'], ...reports('applied', 1, nodes));
+  expect(positions.findLaggard(1, ['n3'])?.node).toBe(laggard);
+});

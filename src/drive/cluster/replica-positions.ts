@@ -45,11 +45,18 @@ export class ReplicaPositions {
     return first && { node: first[0], position: first[1] };
   }
 
-  findLaggard(goal: number): Laggard | undefined {
+  membersBelow(goal: number): string[] {
     this.readEvents();
-    const node = this.nodes.find(
+    return this.nodes.filter(
       (id) => (this.positions.get(id) ?? -1) < goal && this.cluster.membership.isMember(id),
     );
+  }
+
+  /** If one of the `witnesses` keeps up, its role may have passed to another replica. */
+  findLaggard(goal: number, witnesses: readonly string[] = []): Laggard | undefined {
+    const behind = this.membersBelow(goal);
+    const freeRoles = witnesses.filter((id) => (this.positions.get(id) ?? -1) >= goal).length;
+    const node = behind.filter((id) => !witnesses.includes(id))[freeRoles];
     return node === undefined
       ? undefined
       : { node, position: this.positions.get(node) ?? null, goal };

@@ -1,4 +1,5 @@
 /** Follows the events of a run to tell whether new client requests have completed. */
+import { isSameJson } from '../../base/objects.js';
 import { canonicalJson } from '../../trace/wire/values.js';
 import type { TraceEvent } from '../../trace/wire/wire.js';
 import type { ClientRequest } from '../../trace/client-request.js';
@@ -86,7 +87,9 @@ export class RequestProgress {
         // Only an answer shows that a register's read has completed, even if answers are not complete.
         this.reportsServing ||= stage === 'served' && profile.hasMutableValue;
         const isFirstReport = this.notePosition(stage, event);
-        if (this.concernsNewRequest(event, isFirstReport)) this.stagesOfNewRequests.add(stage);
+        const isEncoded = isFirstReport && this.noteEncodedEntry(event);
+        if (this.concernsNewRequest(event, isFirstReport) || isEncoded)
+          this.stagesOfNewRequests.add(stage);
       }
     }
   }
@@ -97,6 +100,18 @@ export class RequestProgress {
     if (position === undefined) return true;
     const countBefore = this.reportedPositions.size;
     return this.reportedPositions.add(stage + canonicalJson(position)).size > countBefore;
+  }
+
+  /** A whole-log entry may be a digest. One that was never seen is taken for a new request. */
+  private noteEncodedEntry({ ops, value }: RequestFields): boolean {
+    const { entries, oldValues, newValues } = this;
+    const { header, ownValues } = this.cluster.recorder;
+    if (entries === undefined || ops !== undefined || !value || isSameJson(value, header.noop))
+      return false;
+    const json = canonicalJson(value);
+    if (oldValues.has(json) || ownValues.requestsBehind(value).length > 0) return false;
+    oldValues.add(json);
+    return newValues.size > 0 && entries.decidedCount > 0;
   }
 
   private concernsNewRequest({ op, ops, value }: RequestFields, isFirstReport: boolean): boolean {

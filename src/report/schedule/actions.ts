@@ -16,6 +16,7 @@ export type FieldType =
   | 'groups'
   | 'steps'
   | 'flag'
+  | 'nodes'
   | 'down';
 
 /** The faults under which a node is. */
@@ -144,7 +145,7 @@ export const ACTIONS: { readonly [Do in NodeAction['do']]: ActionKind<NodeAction
     faults: unchanged,
   },
   quiet: {
-    fields: { node: 'node', steps: 'steps', down: 'down', catchUp: 'flag' },
+    fields: { node: 'node', steps: 'steps', down: 'down', catchUp: 'flag', witnesses: 'nodes' },
     role: 'check',
     noun: 'liveness check',
     countedAs: null,

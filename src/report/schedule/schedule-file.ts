@@ -42,6 +42,8 @@ export function readSchedule(text: string): Schedule | string {
     return `"nodes" must be a number from 1 to ${MAX_NODES}`;
   if (!isCount(data.seed, 2 ** 31 - 1)) return '"seed" must be a number from 0 to 2147483647';
   if (!Array.isArray(data.actions)) return '"actions" must be a list';
+  if (!isVerbatim(data.verbatim ?? true))
+    return '"verbatim" must be true, or a list of keys and indexes';
   const nodes = nodeIds(data.nodes);
   for (const [index, action] of data.actions.entries()) {
     const problem = findActionProblem(action, nodes);
@@ -50,6 +52,10 @@ export function readSchedule(text: string): Schedule | string {
   return withExactMessages(data as unknown as Schedule, text);
 }
 
+const isVerbatim = (path: unknown): boolean =>
+  path === true ||
+  (Array.isArray(path) && path.every((step) => typeof step === 'string' || isCount(step, 2 ** 31)));
+
 function withExactMessages(rounded: Schedule, text: string): Schedule {
   const exact = parseExactJson(text, rounded) as Schedule;
   const actions = rounded.actions.map((action, index) =>
@@ -57,8 +63,16 @@ function withExactMessages(rounded: Schedule, text: string): Schedule {
       ? { ...action, message: (exact.actions[index] as Envelope).message }
       : action,
   );
-  const { format, version, nodes, seed, sortsOutput } = rounded;
-  return { format, version, nodes, seed, ...(sortsOutput === true && { sortsOutput }), actions };
+  const { format, version, nodes, seed, sortsOutput, verbatim } = rounded;
+  return {
+    format,
+    version,
+    nodes,
+    seed,
+    ...(sortsOutput === true && { sortsOutput }),
+    ...(verbatim && { verbatim }),
+    actions,
+  };
 }
 
 /** Returns the text of a schedule file. */

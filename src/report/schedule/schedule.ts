@@ -3,7 +3,7 @@
  * identifies messages by their content, so that it can be shrunk and replayed.
  */
 import type { ClientRequest } from '../../trace/client-request.js';
-import type { NodeTimer, SentMessage, TraceEvent } from '../../trace/wire/wire.js';
+import type { NodeTimer, SentMessage, TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
 
 /** A message with its sender and recipient. */
 export interface Envelope {
@@ -46,6 +46,8 @@ export type NodeAction =
       readonly down?: readonly string[];
       /** If true, every reachable replica must then catch up. */
       readonly catchUp?: boolean;
+      /** The replicas that need not. */
+      readonly witnesses?: readonly string[];
     };
 
 /** What a crash within a step has kept from happening. */
@@ -104,6 +106,8 @@ export interface Schedule extends Recording {
   readonly seed: number;
   /** Set if each step's messages were queued by recipient, because the nodes vary their order. */
   readonly sortsOutput?: true;
+  /** As in a trace header, if the failure is a damaged command. */
+  readonly verbatim?: TraceHeader['verbatim'];
   readonly actions: readonly NodeAction[];
 }
 

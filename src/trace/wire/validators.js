@@ -1404,12 +1404,140 @@ else {
 var valid0 = true;
 }
 if(valid0){
-if(data.stamp !== undefined){
-let data20 = data.stamp;
+if(data.verbatim !== undefined){
+let data20 = data.verbatim;
 const _errs30 = errors;
-if(!((data20 === "entry") || (data20 === "history"))){
-validate348.errors = [{instancePath:instancePath+"/stamp",schemaPath:"#/properties/stamp/enum",keyword:"enum",params:{allowedValues: schema20.properties.stamp.enum},schema:schema20.properties.stamp.enum,parentSchema:schema20.properties.stamp,data:data20}];
+const _errs31 = errors;
+let valid3 = false;
+const _errs32 = errors;
+if(true !== data20){
+const err0 = {instancePath:instancePath+"/verbatim",schemaPath:"#/properties/verbatim/anyOf/0/const",keyword:"const",params:{allowedValue: true},schema:true,parentSchema:schema20.properties.verbatim.anyOf[0],data:data20};
+if(vErrors === null){
+vErrors = [err0];
+}
+else {
+vErrors.push(err0);
+}
+errors++;
+}
+var _valid0 = _errs32 === errors;
+valid3 = valid3 || _valid0;
+if(!valid3){
+const _errs33 = errors;
+if(errors === _errs33){
+if(Array.isArray(data20)){
+var valid4 = true;
+const len2 = data20.length;
+for(let i2=0; i2<len2; i2++){
+let data21 = data20[i2];
+const _errs35 = errors;
+const _errs36 = errors;
+let valid5 = false;
+const _errs37 = errors;
+if(typeof data21 !== "string"){
+const err1 = {instancePath:instancePath+"/verbatim/" + i2,schemaPath:"#/properties/verbatim/anyOf/1/items/anyOf/0/type",keyword:"type",params:{type: "string"},schema:schema20.properties.verbatim.anyOf[1].items.anyOf[0].type,parentSchema:schema20.properties.verbatim.anyOf[1].items.anyOf[0],data:data21};
+if(vErrors === null){
+vErrors = [err1];
+}
+else {
+vErrors.push(err1);
+}
+errors++;
+}
+var _valid1 = _errs37 === errors;
+valid5 = valid5 || _valid1;
+if(!valid5){
+const _errs39 = errors;
+if(!(((typeof data21 == "number") && (!(data21 % 1) && !isNaN(data21))) && (isFinite(data21)))){
+const err2 = {instancePath:instancePath+"/verbatim/" + i2,schemaPath:"#/properties/verbatim/anyOf/1/items/anyOf/1/type",keyword:"type",params:{type: "integer"},schema:schema20.properties.verbatim.anyOf[1].items.anyOf[1].type,parentSchema:schema20.properties.verbatim.anyOf[1].items.anyOf[1],data:data21};
+if(vErrors === null){
+vErrors = [err2];
+}
+else {
+vErrors.push(err2);
+}
+errors++;
+}
+if(errors === _errs39){
+if((typeof data21 == "number") && (isFinite(data21))){
+if(data21 < 0 || isNaN(data21)){
+const err3 = {instancePath:instancePath+"/verbatim/" + i2,schemaPath:"#/properties/verbatim/anyOf/1/items/anyOf/1/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},schema:0,parentSchema:schema20.properties.verbatim.anyOf[1].items.anyOf[1],data:data21};
+if(vErrors === null){
+vErrors = [err3];
+}
+else {
+vErrors.push(err3);
+}
+errors++;
+}
+}
+}
+var _valid1 = _errs39 === errors;
+valid5 = valid5 || _valid1;
+}
+if(!valid5){
+const err4 = {instancePath:instancePath+"/verbatim/" + i2,schemaPath:"#/properties/verbatim/anyOf/1/items/anyOf",keyword:"anyOf",params:{},schema:schema20.properties.verbatim.anyOf[1].items.anyOf,parentSchema:schema20.properties.verbatim.anyOf[1].items,data:data21};
+if(vErrors === null){
+vErrors = [err4];
+}
+else {
+vErrors.push(err4);
+}
+errors++;
+}
+else {
+errors = _errs36;
+if(vErrors !== null){
+if(_errs36){
+vErrors.length = _errs36;
+}
+else {
+vErrors = null;
+}
+}
+}
+var valid4 = _errs35 === errors;
+if(!valid4){
+break;
+}
+}
+}
+else {
+const err5 = {instancePath:instancePath+"/verbatim",schemaPath:"#/properties/verbatim/anyOf/1/type",keyword:"type",params:{type: "array"},schema:schema20.properties.verbatim.anyOf[1].type,parentSchema:schema20.properties.verbatim.anyOf[1],data:data20};
+if(vErrors === null){
+vErrors = [err5];
+}
+else {
+vErrors.push(err5);
+}
+errors++;
+}
+}
+var _valid0 = _errs33 === errors;
+valid3 = valid3 || _valid0;
+}
+if(!valid3){
+const err6 = {instancePath:instancePath+"/verbatim",schemaPath:"#/properties/verbatim/anyOf",keyword:"anyOf",params:{},schema:schema20.properties.verbatim.anyOf,parentSchema:schema20.properties.verbatim,data:data20};
+if(vErrors === null){
+vErrors = [err6];
+}
+else {
+vErrors.push(err6);
+}
+errors++;
+validate348.errors = vErrors;
 return false;
+}
+else {
+errors = _errs31;
+if(vErrors !== null){
+if(_errs31){
+vErrors.length = _errs31;
+}
+else {
+vErrors = null;
+}
+}
 }
 var valid0 = _errs30 === errors;
 }
@@ -1417,68 +1545,82 @@ else {
 var valid0 = true;
 }
 if(valid0){
-if(data.activation !== undefined){
-let data21 = data.activation;
-const _errs31 = errors;
-if(!(((data21 === "append") || (data21 === "commit")) || (data21 === "stop-sign"))){
-validate348.errors = [{instancePath:instancePath+"/activation",schemaPath:"#/properties/activation/enum",keyword:"enum",params:{allowedValues: schema20.properties.activation.enum},schema:schema20.properties.activation.enum,parentSchema:schema20.properties.activation,data:data21}];
+if(data.stamp !== undefined){
+let data22 = data.stamp;
+const _errs41 = errors;
+if(!((data22 === "entry") || (data22 === "history"))){
+validate348.errors = [{instancePath:instancePath+"/stamp",schemaPath:"#/properties/stamp/enum",keyword:"enum",params:{allowedValues: schema20.properties.stamp.enum},schema:schema20.properties.stamp.enum,parentSchema:schema20.properties.stamp,data:data22}];
 return false;
 }
-var valid0 = _errs31 === errors;
+var valid0 = _errs41 === errors;
+}
+else {
+var valid0 = true;
+}
+if(valid0){
+if(data.activation !== undefined){
+let data23 = data.activation;
+const _errs42 = errors;
+if(!(((data23 === "append") || (data23 === "commit")) || (data23 === "stop-sign"))){
+validate348.errors = [{instancePath:instancePath+"/activation",schemaPath:"#/properties/activation/enum",keyword:"enum",params:{allowedValues: schema20.properties.activation.enum},schema:schema20.properties.activation.enum,parentSchema:schema20.properties.activation,data:data23}];
+return false;
+}
+var valid0 = _errs42 === errors;
 }
 else {
 var valid0 = true;
 }
 if(valid0){
 if(data.configuration !== undefined){
-const _errs32 = errors;
+const _errs43 = errors;
 if(!(validate97(data.configuration, {instancePath:instancePath+"/configuration",parentData:data,parentDataProperty:"configuration",rootData}))){
 vErrors = vErrors === null ? validate97.errors : vErrors.concat(validate97.errors);
 errors = vErrors.length;
 }
-var valid0 = _errs32 === errors;
+var valid0 = _errs43 === errors;
 }
 else {
 var valid0 = true;
 }
 if(valid0){
 if(data.initial !== undefined){
-const _errs33 = errors;
+const _errs44 = errors;
 if(!(validate92(data.initial, {instancePath:instancePath+"/initial",parentData:data,parentDataProperty:"initial",rootData}))){
 vErrors = vErrors === null ? validate92.errors : vErrors.concat(validate92.errors);
 errors = vErrors.length;
 }
-var valid0 = _errs33 === errors;
+var valid0 = _errs44 === errors;
 }
 else {
 var valid0 = true;
 }
 if(valid0){
 if(data.events !== undefined){
-let data24 = data.events;
-const _errs34 = errors;
-if(!(((typeof data24 == "number") && (!(data24 % 1) && !isNaN(data24))) && (isFinite(data24)))){
-validate348.errors = [{instancePath:instancePath+"/events",schemaPath:"#/properties/events/type",keyword:"type",params:{type: "integer"},schema:schema20.properties.events.type,parentSchema:schema20.properties.events,data:data24}];
+let data26 = data.events;
+const _errs45 = errors;
+if(!(((typeof data26 == "number") && (!(data26 % 1) && !isNaN(data26))) && (isFinite(data26)))){
+validate348.errors = [{instancePath:instancePath+"/events",schemaPath:"#/properties/events/type",keyword:"type",params:{type: "integer"},schema:schema20.properties.events.type,parentSchema:schema20.properties.events,data:data26}];
 return false;
 }
-if(errors === _errs34){
-if((typeof data24 == "number") && (isFinite(data24))){
-if(data24 > 2147483647 || isNaN(data24)){
-validate348.errors = [{instancePath:instancePath+"/events",schemaPath:"#/properties/events/maximum",keyword:"maximum",params:{comparison: "<=", limit: 2147483647},schema:2147483647,parentSchema:schema20.properties.events,data:data24}];
+if(errors === _errs45){
+if((typeof data26 == "number") && (isFinite(data26))){
+if(data26 > 2147483647 || isNaN(data26)){
+validate348.errors = [{instancePath:instancePath+"/events",schemaPath:"#/properties/events/maximum",keyword:"maximum",params:{comparison: "<=", limit: 2147483647},schema:2147483647,parentSchema:schema20.properties.events,data:data26}];
 return false;
 }
 else {
-if(data24 < 0 || isNaN(data24)){
-validate348.errors = [{instancePath:instancePath+"/events",schemaPath:"#/properties/events/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},schema:0,parentSchema:schema20.properties.events,data:data24}];
+if(data26 < 0 || isNaN(data26)){
+validate348.errors = [{instancePath:instancePath+"/events",schemaPath:"#/properties/events/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},schema:0,parentSchema:schema20.properties.events,data:data26}];
 return false;
 }
 }
 }
 }
-var valid0 = _errs34 === errors;
+var valid0 = _errs45 === errors;
 }
 else {
 var valid0 = true;
+}
 }
 }
 }

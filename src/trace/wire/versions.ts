@@ -14,6 +14,9 @@ const START_CONFIGURATION_VERSION = '1.7';
 /** The version that added promises in pages. */
 const PAGES_VERSION = '1.7';
 
+/** The version that added the header's `verbatim`. */
+const VERBATIM_VERSION = '1.8';
+
 /** Returns true for the event kinds that describe one command of a slot. */
 export const isCommandKind = (kind: string): boolean => kind === 'executed' || kind === 'skipped';
 
@@ -24,7 +27,7 @@ interface EventLike {
   readonly kind: string;
 }
 
-type HeaderLike = Partial<Pick<TraceHeader, 'stamp' | 'activation' | 'complete'>> & {
+type HeaderLike = Partial<Pick<TraceHeader, 'stamp' | 'activation' | 'complete' | 'verbatim'>> & {
   readonly configuration?: object;
 };
 
@@ -58,6 +61,7 @@ export function versionNeededBy(
   events: readonly EventLike[],
 ): string | undefined {
   const { activation, complete = [] } = header;
+  if (header.verbatim !== undefined) return VERBATIM_VERSION;
   if (header.configuration !== undefined) return START_CONFIGURATION_VERSION;
   if (events.some((event) => event.kind === 'promise' && 'upto' in event)) return PAGES_VERSION;
   if (activation !== undefined || events.some((event) => needsMembershipVersion(event, header)))

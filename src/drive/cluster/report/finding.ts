@@ -8,7 +8,7 @@ import { describeCheck } from '../../../report/check/check-report.js';
 import type { ResultWithAudience } from '../../../report/check/remedies.js';
 import { summarizeTrace } from '../../../report/check/summary.js';
 import type { Trace } from '../../../trace/trace.js';
-import type { TraceEvent } from '../../../trace/wire/wire.js';
+import type { TraceEvent, TraceHeader } from '../../../trace/wire/wire.js';
 import { decideVerdict } from '../../verdict.js';
 import type { ClusterHarness } from '../harness.js';
 import {
@@ -68,6 +68,8 @@ export interface ClusterFinding extends Partial<RunSteps> {
   readonly simulatedRun?: number;
   /** Set if the nodes vary the order of their recipients. Only the schedule then repeats the run. */
   readonly sortsOutput?: true;
+  /** For a violation of `validity`: where the nodes' values were seen to keep their commands. */
+  readonly verbatim?: TraceHeader['verbatim'];
   /** The number of simulated runs that the search had made. */
   readonly foundAfter?: number;
   /** For an assertion: the node's stack trace, or the end of its stderr. */
@@ -161,11 +163,13 @@ export function buildFinding(
     result.findings[0]!;
   const { rule, severity, line, at, expected, got, because } = primaryFinding;
   const first = result.findings.find((finding) => finding.rule === cause);
+  const { verbatim } = recorder.header;
   const adapterResult = forAdapter(result);
   return {
     ...commonFields,
     rule,
     ...(cause !== rule && { cause }),
+    ...(verbatim && [rule, cause].includes('validity') && { verbatim }),
     severity,
     verdict: isUnfinished
       ? decideVerdict({ impacts: ['unknown'], gaps: [], tested: true })

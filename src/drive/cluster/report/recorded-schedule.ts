@@ -29,6 +29,7 @@ export function recordedScheduleOf(
     nodes,
     seed,
     ...(finding.sortsOutput && { sortsOutput: true }),
+    ...(finding.verbatim && { verbatim: finding.verbatim }),
     actions,
     implementation: version === undefined ? name : `${name} ${version}`,
     failure: {

@@ -29,6 +29,7 @@ import { adviseHostUpdate, isHostTooOldForSyncs, listUntestedByHost } from '../h
 import type { Schedule } from '../../../report/schedule/schedule.js';
 import { ASSERTION, isAssertion } from '../node-failure.js';
 import { describeStall } from '../search/distinct-failures.js';
+import { listCaveats } from './caveats.js';
 import type { ClusterFinding } from './finding.js';
 import { buildFinding, worstFirst } from './finding.js';
 import type { SearchCoverage, ReportedFailure } from '../search/failures.js';
@@ -115,6 +116,8 @@ export interface ClusterReport extends CommonReport<'cluster'> {
   readonly tooLittleEvidence?: true;
   /** The simulated runs that a pass needs. Present if time ran out before they were made. */
   readonly requiredRuns?: number;
+  /** The limits of a pass that its summary names. */
+  readonly caveats?: readonly string[];
   readonly assumptions: readonly string[];
   readonly notChecked: readonly string[];
   readonly next: readonly string[];
@@ -174,6 +177,7 @@ export function composeClusterReport(results: ClusterSuiteResults): ClusterRepor
     hasTooFewRuns: shortfall !== null,
   };
   const onlyLacksRuns = ['out-of-time', 'too-few-runs'].includes(verdictRowFor(evidence).name);
+  const caveats = listCaveats(harness.traits);
   const common = composeCommonReport(
     'cluster',
     harness.hosts.hello.implementation,
@@ -182,6 +186,7 @@ export function composeClusterReport(results: ClusterSuiteResults): ClusterRepor
       ((onlyLacksRuns || !evidence.tested ? lackOfTime : null) ??
         (onlyLacksRuns ? shortfall! : summarize(results, verdict, evidence, findings))) +
       (verdict === 'conforms' ? describeJumps(reached.replicaJumps) : '') +
+      (mayPass(verdict) ? caveats.map(({ headline }) => `; ${headline}`).join('') : '') +
       (mayPass(verdict) ? describeWeakSearch(reached) : '') +
       (nondeterminism === null ? '' : '; the nodes are not deterministic'),
   );
@@ -202,6 +207,7 @@ export function composeClusterReport(results: ClusterSuiteResults): ClusterRepor
     ...(isCutShort && { cutShort: true }),
     ...(onlyLacksRuns && { tooLittleEvidence: true }),
     ...(needsTime && lackOfTime !== null && { requiredRuns }),
+    ...(caveats.length > 0 && { caveats: caveats.map(({ headline }) => headline) }),
     assumptions: [
       ...describeLinkGuarantees(harness).map(
         (guarantee) => `The adapter declares that ${guarantee}, so only such schedules were run.`,
@@ -218,6 +224,7 @@ export function composeClusterReport(results: ClusterSuiteResults): ClusterRepor
     ],
     notChecked: listUnchecked(results, reached),
     next: [
+      ...(mayPass(verdict) ? caveats.map(({ advice }) => advice) : []),
       ...(mayPass(verdict) || (onlyLacksRuns && lackOfTime === null)
         ? adviseWeakSearch(reached, harness.traits.timers, results.hasShortRuns === true)
         : []),

@@ -13,7 +13,7 @@ interface Message {
 }
 
 /** n1 alone orders the requests. The designs differ in how its followers learn of them. */
-const sequencer = (design: Design, capabilities = {}): NodeModule => ({
+const sequencer = (design: Design, capabilities = {}, deafNode = ''): NodeModule => ({
   profiles: ['multi'],
   complete: ['decided', 'applied'],
   quorums: { kind: 'flexible', phase1: 3, phase2: 1 },
@@ -40,6 +40,7 @@ const sequencer = (design: Design, capabilities = {}): NodeModule => ({
         return { events, out: followers.map((to) => entriesFor(to, log.length - 1)) };
       },
       deliver(message, from) {
+        if (node === deafNode) return undefined;
         const { type, first, values = [] } = message as Message;
         if (type === 'missing')
           return design === 'never resends' ? undefined : { out: [entriesFor(from, first)] };
@@ -83,3 +84,17 @@ test.each([
   expect(report.verdict).toBe(verdict);
   expect(report.notChecked.join().includes('replicas catch up')).toBe(check === 'untested');
 });
+
+test.each([
+  ['resends', {}, 'conforms', true, undefined],
+  ['never resends', {}, 'deviates', true, 'n3'],
+  ['resends', { catchUp: true }, 'deviates', false, 'n2'],
+  ['resends', { catchUp: false }, 'conforms', false, undefined],
+] as const)(
+  'if n2 never learns, a leader that %s, with %j, %s',
+  async (design, caps, verdict, isNamed, laggard) => {
+    const report = await drive(sequencer(design, caps, 'n2'));
+    expect([report.verdict, report.findings[0]?.laggard?.node]).toEqual([verdict, laggard]);
+    expect(report.summary.includes('n2 learned no new decision')).toBe(isNamed);
+  },
+);

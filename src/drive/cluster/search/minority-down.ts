@@ -81,7 +81,7 @@ export async function runWithMinorityDown(
     }
     const phase = {
       ...harness.livenessPhaseAt(nodes[0]!, cluster),
-      catchUp: harness.traits.catchesUp,
+      ...harness.catchUpIn(cluster),
     };
     if (cluster.takenCommands.length > 0 && !(await finishChanges(cluster, phase))) return null;
     const outages = listToleratedOutages(harness.hosts.hello, cluster);

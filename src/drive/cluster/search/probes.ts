@@ -14,7 +14,11 @@ import { serve, watchTimers } from '../timer-probe/probe.js';
 import type { TimerRoles } from '../timer-roles.js';
 import { UNWATCHED } from '../timer-roles.js';
 import { WatchedRun } from '../timer-probe/watched-run.js';
+import { watchValues } from './value-probe.js';
 
+type CatchUp = Pick<NodeTraits, 'catchesUp' | 'witnesses'>;
+
+const NO_CATCH_UP: CatchUp = { catchesUp: false };
 const MAX_REQUESTS = 8;
 const EFFORT_PER_REQUEST = 100;
 
@@ -32,9 +36,15 @@ export async function learnTraits(
   }
   const watchesTimers = (onlyRun ?? Infinity) >= FIRST_WATCHED_RUN;
   const timers = (watchesTimers ? await probe(() => watchTimers(harness)) : undefined) ?? UNWATCHED;
-  const catchesUp = (await probe(() => expectsCatchUp(harness, timers))) === true;
-  const elections = harness.options.runs > 0 && (await probe(() => watchElection(harness, timers)));
-  return { timers, catchesUp, ...(elections && { elections: elections.style }) };
+  const { runs, schedules } = harness.options;
+  if (runs + schedules === 0) return { timers, ...NO_CATCH_UP };
+  const catchUp = (await probe(() => expectsCatchUp(harness, timers))) ?? NO_CATCH_UP;
+  // The linearizability check compares a register's values.
+  const values =
+    !driveProfileOf(harness.hosts.hello).hasMutableValue &&
+    (await probe(() => watchValues(harness, timers)));
+  const elections = runs > 0 && (await probe(() => watchElection(harness, timers)));
+  return { timers, ...catchUp, ...values, ...(elections && { elections: elections.style }) };
 }
 
 async function watchElection(harness: ClusterHarness, timers: TimerRoles): Promise<Elections> {
@@ -55,34 +65,34 @@ async function watchElection(harness: ClusterHarness, timers: TimerRoles): Promi
 }
 
 /** Paxos lets followers stay ignorant, so they must catch up only if they learn decisions unasked. */
-async function expectsCatchUp(harness: ClusterHarness, timers: TimerRoles): Promise<boolean> {
+async function expectsCatchUp(harness: ClusterHarness, timers: TimerRoles): Promise<CatchUp> {
   const { hosts, options } = harness;
-  const checksLiveness = options.quietSteps > 0 && options.runs + options.schedules > 0;
-  if (!checksLiveness || !driveProfileOf(hosts.hello).hasSlots) return false;
-  return hosts.caps.catchUp ?? followersLearn(harness, timers);
+  if (options.quietSteps === 0 || !driveProfileOf(hosts.hello).hasSlots) return NO_CATCH_UP;
+  const { catchUp } = hosts.caps;
+  return catchUp === undefined ? watchFollowers(harness, timers) : { catchesUp: catchUp };
 }
 
-async function followersLearn(harness: ClusterHarness, timers: TimerRoles): Promise<boolean> {
+async function watchFollowers(harness: ClusterHarness, timers: TimerRoles): Promise<CatchUp> {
   const cluster = await harness.createCluster();
-  const { nodes, recorder } = cluster;
+  const { nodes, recorder, membership } = cluster;
   const run = new WatchedRun(cluster, timers, () => harness.options.isLate());
   const positions = new ReplicaPositions(cluster, nodes);
   const leader = (await serve(harness, run)) && positions.front;
-  if (leader === undefined) return false;
+  if (leader === undefined) return NO_CATCH_UP;
   const eventCount = recorder.events.length;
-  const haveLearned = (): boolean => positions.findLaggard(leader.position + 1) === undefined;
-  for (let count = 0; count < MAX_REQUESTS; count++) {
+  const listIgnorant = (): string[] => positions.membersBelow(leader.position + 1);
+  for (let count = 0; count < MAX_REQUESTS && listIgnorant().length > 0; count++) {
     await run.request(leader.node, {
       value: clientValueAt(harness.options.values + cluster.proposalCount),
     });
-    await run.runFor(EFFORT_PER_REQUEST, haveLearned);
-    if (!haveLearned()) continue;
-    // A node that has led in the meantime may have learned only for that reason.
-    const proposals = recorder.events.slice(eventCount).filter(({ kind }) => kind === 'accept');
-    return (
-      new Set([leader.node, ...proposals.map(({ at }) => at)]).size <
-      nodes.filter((node) => cluster.membership.isMember(node)).length
-    );
+    await run.runFor(EFFORT_PER_REQUEST, () => listIgnorant().length === 0);
   }
-  return false;
+  const witnesses = listIgnorant();
+  // A node that has led in the meantime may have learned only for that reason.
+  const proposals = recorder.events.slice(eventCount).filter(({ kind }) => kind === 'accept');
+  const others = new Set([leader.node, ...proposals.map(({ at }) => at), ...witnesses]);
+  const catchesUp =
+    !witnesses.includes(leader.node) &&
+    nodes.some((node) => membership.isMember(node) && !others.has(node));
+  return { catchesUp, ...(catchesUp && witnesses.length > 0 && { witnesses }) };
 }

@@ -45,6 +45,7 @@ export async function replaySchedule(
   });
   harness.usesPrecheck = false;
   harness.sortsOutput = schedule.sortsOutput === true;
+  harness.traits = { ...harness.traits, verbatim: schedule.verbatim };
   const requestMismatch = findRequestMismatch(schedule, hosts);
   const adaptedRun = new AdaptedRun(
     requestMismatch === undefined ? schedule.actions.map((action, id) => ({ id, action })) : [],

@@ -1,0 +1,76 @@
+import { expect, test } from 'vitest';
+import type { TraceEvent } from '../../trace/wire/wire.js';
+import type { CheckerHeader } from '../checker.js';
+import { createChecker } from '../checker.js';
+
+function violatedRules(fields: Partial<CheckerHeader>, events: object[]) {
+  const checker = createChecker({
+    nodes: [{ id: 'n1', roles: ['acceptor', 'leader', 'learner'] }],
+    profile: 'multi',
+    complete: ['propose'],
+    ...fields,
+  });
+  const requests = ['x', 'y', ''].map((value) => ({ kind: 'propose', op: `r${value}`, value }));
+  for (const event of [...requests, ...events]) checker.add({ at: 'n1', ...event } as TraceEvent);
+  return checker.result().findings.map(({ rule }) => rule);
+}
+
+const WHOLE_LOG = { profile: 'whole-log', stamp: 'entry' } as const;
+const rulesIf = (isIntact: boolean) => (isIntact ? [] : ['validity']);
+
+test.each([
+  ['x', ['rx'], true],
+  ['x?', ['rx'], false],
+  ['y', ['rx'], false],
+  [null, ['rx'], false],
+  [[{ command: 'x' }, { command: 'y' }], ['rx', 'ry'], true],
+  [['x', 'y?'], ['rx', 'ry'], false],
+  ['x+y', ['rx', 'ry'], true],
+  [{ id: 1 }, ['r'], true],
+  ['?', ['r'], false],
+])('%j holds the requests %j: %s', (value, ops, isIntact) => {
+  const applied = { kind: 'applied', slot: 1, value };
+  const accept = { kind: 'accept', ballot: 1, slot: 1, value, ops };
+  const expected = rulesIf(isIntact);
+  expect(violatedRules({ verbatim: true }, [{ ...applied, ops }])).toEqual(expected);
+  expect(violatedRules({ verbatim: true, ...WHOLE_LOG }, [{ ...applied, ops }])).toEqual(expected);
+  expect(violatedRules({ verbatim: true }, [accept, applied])).toEqual(expected);
+  expect(violatedRules({ verbatim: true }, [accept])).toEqual([]);
+  expect(violatedRules({}, [accept, applied])).toEqual([]);
+});
+
+test.each([
+  [['x', 'y'], [], true],
+  [['x', 'y?'], [], false],
+  [{ id: 'a', command: 'x' }, ['command'], true],
+  [[{ id: 'a', command: 'x?' }], ['command'], false],
+  [{ id: 'a', command: '' }, ['command'], true],
+  [{ leader: 'n1' }, ['command'], true],
+  [[['a', 'x']], [1], true],
+  [[['a', 'x?']], [1], false],
+])('the own value %j has only proposed commands at %j: %s', (value, verbatim, isIntact) => {
+  const own = { kind: 'propose', value };
+  const applied = { kind: 'applied', slot: 1, value };
+  const decided = { kind: 'decided', value };
+  expect(violatedRules({ verbatim }, [own, applied])).toEqual(rulesIf(isIntact));
+  expect(violatedRules({ verbatim, ...WHOLE_LOG }, [applied])).toEqual(rulesIf(isIntact));
+  expect(violatedRules({ verbatim, profile: 'synod' }, [own, decided])).toEqual(rulesIf(isIntact));
+});
+
+test('an empty entry is a no-op, unless a reply names it', () => {
+  const header = { verbatim: [], ...WHOLE_LOG };
+  const applied = { kind: 'applied', slot: 1, value: null };
+  const reply = { kind: 'returned', slot: 1, op: 'rx' };
+  expect(violatedRules(header, [applied])).toEqual([]);
+  expect(violatedRules(header, [applied, reply])).toEqual(['validity']);
+});
+
+test('a command may be the no-op, or come from an unlogged request', () => {
+  const events = [{ kind: 'applied', slot: 1, value: ['z'] }];
+  expect(violatedRules({ verbatim: [], ...WHOLE_LOG, noop: 'z' }, events)).toEqual([]);
+  expect(violatedRules({ verbatim: [], ...WHOLE_LOG, complete: [] }, events)).toEqual([]);
+});
+
+test.each([{ linearized: true }, { profile: 'register' }] as const)('%j is refused', (fields) => {
+  expect(() => violatedRules({ verbatim: true, ...fields }, [])).toThrow(/verbatim/);
+});

@@ -1,0 +1,27 @@
+/** What the probes have seen that limits a pass enough to stand in its headline. */
+import type { NodeTraits } from '../harness.js';
+
+interface Caveat {
+  readonly headline: string;
+  readonly advice: string;
+}
+
+export function listCaveats({ hidesValues, witnesses }: NodeTraits): Caveat[] {
+  const caveats: Caveat[] = [];
+  if (hidesValues)
+    caveats.push({
+      headline: "values were not compared with the clients'",
+      advice:
+        'To find damaged commands, report decided or applied values that contain the values of ' +
+        'their requests as JSON. In a replicated log, also list those requests in "ops".',
+    });
+  if (witnesses !== undefined)
+    caveats.push({
+      headline: `${witnesses.join(' and ')} learned no new decision even without faults`,
+      advice:
+        `Only the other replicas had to catch up. If ${witnesses.join(' and ')} must too, declare ` +
+        '"caps": {"catchUp": true}. If replicas may stay behind by design, as a witness does, ' +
+        'declare false, which turns the check off.',
+    });
+  return caveats;
+}

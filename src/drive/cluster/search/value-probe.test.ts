@@ -1,0 +1,62 @@
+import { describe, expect, test } from 'vitest';
+import { readSchedule, serializeSchedule } from '../../../report/schedule/schedule-file.js';
+import type { NodeModule } from '../../adapter/module/node.js';
+import { recordedScheduleOf } from '../report/recorded-schedule.js';
+import { driveClusterModule } from './drive.js';
+
+type Design = 'ops' | 'own values' | 'whole-log';
+type Change = (command: unknown) => unknown;
+
+const same: Change = (command) => command;
+const damage: Change = (command) => `${String(command)}?`;
+const wrap: Change = (command) => ({ from: 'client', command });
+const encode: Change = (command) => Buffer.from(String(command)).toString('hex');
+
+/** n2 alone orders and applies the requests, which the others forward. */
+const sequencer = (design: Design, entryOf: Change, forward: Change): NodeModule => ({
+  profiles: [design === 'whole-log' ? design : 'multi'],
+  complete: ['applied'],
+  quorums: { kind: 'flexible', phase1: 3, phase2: 1 },
+  capabilities: { requests: true },
+  createNode({ node }) {
+    const done = new Set<unknown>();
+    const apply = ([command, op]: unknown[]) => {
+      if (done.has(op)) return undefined;
+      const value = entryOf(command);
+      const entry = { slot: done.add(op).size, value, ...(design === 'ops' && { ops: [op] }) };
+      const own = design === 'own values' ? [{ kind: 'propose', value }] : [];
+      return { events: [...own, { kind: 'applied', ...entry }] };
+    };
+    return {
+      propose: (command, request) =>
+        node === 'n2'
+          ? apply([command, request?.op])
+          : { out: [{ to: 'n2', message: [forward(command), request?.op] }] },
+      deliver: (message) => apply(message as unknown[]),
+    };
+  },
+});
+
+const drive = (module: NodeModule, options = {}) =>
+  driveClusterModule(module, 'nodes', { runs: 0, schedules: 5, ...options });
+
+describe.each(['ops', 'own values', 'whole-log'] as const)('with %s', (design) => {
+  test('a damaged command is unsafe, also in a replay, until it is fixed', async () => {
+    const report = await drive(sequencer(design, wrap, damage));
+    expect([report.verdict, report.findings[0]?.rule]).toEqual(['unsafe', 'validity']);
+    const replay = readSchedule(serializeSchedule(recordedScheduleOf(report.findings[0]!, report)));
+    expect((await drive(sequencer(design, wrap, damage), { replay })).verdict).toBe('unsafe');
+    expect((await drive(sequencer(design, wrap, same), { replay })).findings).toEqual([]);
+  });
+
+  test.each([
+    ['plain', same, false],
+    ['wrapped', wrap, false],
+    ['paired', (command: unknown) => ['client', command], false],
+    ['encoded', encode, true],
+  ])('%s commands are not blamed', async (_, entryOf, isNamed) => {
+    const report = await drive(sequencer(design, entryOf, same));
+    expect(report.findings).toEqual([]);
+    expect(report.caveats?.join().includes('values were not compared') ?? false).toBe(isNamed);
+  });
+});
