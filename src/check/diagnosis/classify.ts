@@ -21,6 +21,7 @@ import { deniersByBallot } from './denied-votes.js';
 import { silentTrimLines } from './silent-trims.js';
 import { hasInferredReport } from '../rules/compile.js';
 import { compactedBy } from '../rules/forgotten-votes.js';
+import type { ShortQuorum } from '../rules/short-quorum.js';
 
 /** Describes which parts of one consensus instance the input may not show. */
 export interface Visibility {
@@ -294,6 +295,7 @@ export class FindingClassifier {
 /** A checker context that also records which findings could be explained by unlogged events. */
 export interface ClassifyingContext extends CheckerContext<CompiledTrace> {
   readonly resolutions: Map<Finding, Resolution>;
+  readonly shortQuorums: Map<Finding, ShortQuorum>;
 }
 
 /**
@@ -313,6 +315,7 @@ export function createClassifyingContext(
   return {
     ...createCheckerContext(compiledTrace),
     resolutions,
+    shortQuorums: new Map(),
     ...(mayBeUnresolved(compiledTrace, visibility) && { onFinding }),
   };
 }

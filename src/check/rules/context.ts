@@ -13,6 +13,7 @@ import type { Finding } from './finding.js';
 import { CheckState } from './state.js';
 import type { SymbolTable } from './symbol-table.js';
 import type { Prerequisite } from './prerequisites.js';
+import type { ShortQuorum } from './short-quorum.js';
 
 /** How often each rule was exercised, by rule id. Every rule has an entry. */
 export type ExerciseCounts = Record<string, number>;
@@ -42,6 +43,8 @@ export interface CheckerContext<T extends SymbolTable = SymbolTable> {
    * before the offending event changes the state.
    */
   readonly onFinding?: (finding: Finding, prerequisites: readonly Prerequisite[]) => void;
+  /** If set, collects the acceptors that violations of quorum rules relied on. */
+  readonly shortQuorums?: Map<Finding, ShortQuorum>;
   /** Called for a proposal whose value the promises of its own ballot do not justify. */
   readonly onUnreportedValue?: (proposal: Vote, line: number) => void;
   /** Called for a promise that is valid only as a report of a substitute for the node's vote. */
@@ -63,6 +66,7 @@ export interface ViolationDetails {
    * if no additional event could satisfy it.
    */
   readonly needs?: () => readonly Prerequisite[];
+  readonly shortQuorum?: () => ShortQuorum | undefined;
 }
 
 /** Creates the checker context as it is before the first event. */
@@ -106,7 +110,7 @@ function recordViolation<C>(checker: CheckerContext, check: RuleCheck<C>): void 
     checker.suspect(rule, line);
     return;
   }
-  const { at, got, expected, because = [], needs } = describeViolation();
+  const { at, got, expected, because = [], needs, shortQuorum } = describeViolation();
   const lines = [
     ...new Set(
       because.filter(
@@ -125,6 +129,8 @@ function recordViolation<C>(checker: CheckerContext, check: RuleCheck<C>): void 
     because: lines,
   };
   checker.findings.push(finding);
+  const usedQuorum = checker.shortQuorums && shortQuorum?.();
+  if (usedQuorum !== undefined) checker.shortQuorums?.set(finding, usedQuorum);
   checker.onFinding?.(finding, needs?.() ?? []);
 }
 

@@ -6,7 +6,7 @@ import { allows } from '../../../model/guard.js';
 import { highestVoteBelow } from '../../../model/history.js';
 import type { ProposalContext } from '../../../model/leader.js';
 import { lenientLeader } from '../../../model/leader.js';
-import { setOf } from '../../../model/quorum.js';
+import { isFastIn, setOf } from '../../../model/quorum.js';
 import {
   NO_KNOWLEDGE,
   repeatsChosenValue,
@@ -20,7 +20,7 @@ import { acceptLines, isComplete, valuesProposedIn, checkRule } from './context.
 import { inferHiddenPromises } from './hidden-promises.js';
 import { crashLostVotesOf } from './hidden-votes.js';
 import { knowledgeOf, possibleEarlierProposals } from './leader-knowledge.js';
-import { endsPhase1, followsDirectly } from './reports.js';
+import { hasFinalValue, endsPhase1, followsDirectly } from './reports.js';
 import type { AcceptorRecord } from './state.js';
 import type { CrashLostVotes } from './crash-lost-votes.js';
 import type { Prerequisite } from './prerequisites.js';
@@ -32,6 +32,7 @@ import {
   quorumOfVotes,
   unknownFastBallots,
 } from './prerequisites.js';
+import type { ShortQuorum } from './short-quorum.js';
 
 /**
  * Marks a prepare that the checker processes later than it was logged. `leader` names the sender's
@@ -195,6 +196,8 @@ export function checkProposal(
             : describeExpectedProposal(checker, id, context),
           because: citedLines,
           needs: () => prerequisitesOfProposal(checker, id, context, site.at, usableAcceptors),
+          shortQuorum: () =>
+            id === 'accept-has-quorum' ? shortElection(checker, context, usedAcceptors) : undefined,
         };
       },
     });
@@ -214,6 +217,33 @@ export function checkProposal(
       site,
     );
   state.propose(vote, site.line);
+}
+
+function shortElection(
+  checker: CheckerContext,
+  context: ProposalContext,
+  namedAcceptors: readonly number[] | undefined,
+): ShortQuorum | undefined {
+  const { state, symbols } = checker;
+  const { ballot, value, heard } = context;
+  const acceptors = setOf([...heard.keys()].filter((acceptor) => heard[acceptor]!.length > 0));
+  // The leader may have counted a quorum, of which some promises were unusable.
+  if (state.isTrimmed || (namedAcceptors && setOf(namedAcceptors) !== acceptors)) return undefined;
+  const { fast } = state.quorums;
+  const phase1 = [acceptors];
+  const quorums = { ...state.quorums, phase1, ...(fast && { fast: { ...fast, phase1 } }) };
+  return {
+    phase: 1,
+    acceptors,
+    declared: state.quorums,
+    isFast: isFastIn(state.quorums, ballot),
+    leader: namedAcceptors === undefined ? state.ownerOf(ballot)?.at : undefined,
+    isNeedless: hasFinalValue(symbols.header) && state.chosenOrDecided.includes(value),
+    ignoresReport: !allows(leaderGuard(checker, 'accept-takes-highest-vote'), {
+      ...context,
+      quorums,
+    }),
+  };
 }
 
 function prerequisitesOfProposal(

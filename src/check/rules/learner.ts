@@ -14,7 +14,14 @@ import { repliedSlotIsChosen } from '../../../model/rules/client-rules.js';
 import { distinct } from '../../../model/learner.js';
 import { appliedIsDecided } from '../../../model/rules/log-rules.js';
 import type { AcceptorSet } from '../../../model/quorum.js';
-import { includesQuorum, membersOf, quorumsIn, setOf } from '../../../model/quorum.js';
+import {
+  includesQuorum,
+  isFastIn,
+  membersOf,
+  quorumsIn,
+  setOf,
+  sizeOf,
+} from '../../../model/quorum.js';
 import { voteHasProposal } from '../../../model/rules/acceptor-rules.js';
 import { reportedValueIsChosen } from '../../../model/rules/report-rules.js';
 import type { Ballot, Value } from '../../../model/types.js';
@@ -38,6 +45,8 @@ import {
 } from './prerequisites.js';
 import type { Prerequisite } from './prerequisites.js';
 import { isMultiPaxos } from '../../trace/wire/profiles.js';
+import type { ShortQuorum } from './short-quorum.js';
+import { hasFinalValue } from './reports.js';
 
 /**
  * Checks agreement among all chosen and decided values. The rule is evaluated only if there are
@@ -168,6 +177,35 @@ export function onReplied(checker: CheckerContext, at: string, line: number): vo
   });
 }
 
+/** A decision that names no ballot is taken to rest on the ballot with the most votes. */
+function shortDecision(
+  checker: CheckerContext,
+  value: Value,
+  ballot?: Ballot,
+  counted?: AcceptorSet,
+): ShortQuorum | undefined {
+  const { state, symbols } = checker;
+  const [tally, rival] = state.tallies
+    .filter(({ vote }) => vote.value === value && (ballot ?? vote.ballot) === vote.ballot)
+    .filter(({ voters }) => counted === undefined || (voters & counted) === counted)
+    .sort((a, b) => sizeOf(b.voters) - sizeOf(a.voters));
+  if (tally === undefined || !isComplete(checker, 'accepted')) return undefined;
+  const isAmbiguous =
+    counted === undefined &&
+    rival !== undefined &&
+    rival.voters !== tally.voters &&
+    sizeOf(rival.voters) === sizeOf(tally.voters);
+  return {
+    phase: 2,
+    acceptors: counted ?? tally.voters,
+    declared: state.quorums,
+    isFast: isFastIn(state.quorums, tally.vote.ballot),
+    leader: counted === undefined ? state.ownerOf(tally.vote.ballot)?.at : undefined,
+    isNeedless:
+      isAmbiguous || (hasFinalValue(symbols.header) && state.chosenOrDecided.includes(value)),
+  };
+}
+
 /** Returns true for a decision that its node reached by counting the votes itself. */
 export const showsVotesSeen = (event: {
   readonly kind: string;
@@ -212,6 +250,7 @@ export function onDecided(
           expected: 'earlier votes from a quorum in one ballot',
           because: voteLines,
           needs: () => quorumOfVotes(checker, value, ballot, counted),
+          shortQuorum: () => shortDecision(checker, value, ballot, counted),
         };
       },
     });
@@ -221,7 +260,12 @@ export function onDecided(
       guard: countedIsQuorum,
       context: { counted, quorums },
       line,
-      describeViolation: () => ({ at, got: site.got(), expected: 'a phase 2 quorum' }),
+      describeViolation: () => ({
+        at,
+        got: site.got(),
+        expected: 'a phase 2 quorum',
+        shortQuorum: () => ({ phase: 2, acceptors: counted, declared: quorums }),
+      }),
     });
   checkDecisionWasPossible(checker, { value, ballot, counted }, site);
   if (isComplete(checker, 'accept') && ballot !== undefined) {
@@ -326,6 +370,7 @@ export function checkChosenReport(
           membersOf(voters).map((acceptor) => state.lineOf('accepted', acceptor, vote.ballot)),
         ),
         needs: () => quorumOfVotes(checker, value),
+        shortQuorum: () => shortDecision(checker, value),
       }),
     });
   checkDecisionWasPossible(checker, { value, ballot: undefined, counted: undefined }, site);
@@ -357,6 +402,7 @@ export function onApplied(checker: CheckerContext, event: AppliedEvent, line: nu
         got: site.got(),
         expected: 'the value chosen in this slot',
         needs: () => (areVotesComplete ? quorumOfVotes(checker, value) : [anyDecision(checker)]),
+        shortQuorum: () => shortDecision(checker, value),
         because: state.decisionsByNode.map(({ node }) => state.lineOf('decided', node)),
       }),
     });

@@ -26,12 +26,14 @@ export const endsPhase1 = (promise: CheckedPromise): boolean => promise.endsPhas
 /** A ballot counter this far above the promised one may stand for infinity. */
 const MIN_INFINITE_DISTANCE = 100;
 
+export const hasFinalValue = (header: TraceHeader): boolean => !('x-register' in header);
+
 /**
  * Fast ballots hold several values, and a register's value changes, so both need ordinary reports
  * from a quorum.
  */
 export const allowsShortcuts = (header: TraceHeader): boolean =>
-  header.fastQuorums === undefined && !('x-register' in header);
+  header.fastQuorums === undefined && hasFinalValue(header);
 
 const counterDistance = (from: number | string, to: number | string): number =>
   typeof from === 'number' && typeof to === 'number'

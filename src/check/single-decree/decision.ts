@@ -163,9 +163,9 @@ function withContradictions(
 }
 
 const withViolationsOf = (
-  { findings, first, consequence }: Analysis,
+  { findings, first, consequence, quorumUses }: Analysis,
   analysis: Analysis,
-): Analysis => ({ ...analysis, findings, first, consequence });
+): Analysis => ({ ...analysis, findings, first, consequence, quorumUses });
 
 function checkWithAllKindsIncomplete(trace: Trace, options: CheckOptions): Analysis {
   const loggedTrace = asLogged(trace);
@@ -188,9 +188,10 @@ const withUnknownMember = (header: TraceHeader): TraceHeader => ({
  * need no guessed value are checked alone. If they show no violation, the findings that depend on
  * values are unresolved, and a counterexample has unknown impact.
  */
-function withoutGuessedViolations(analysis: Analysis, options: CheckOptions): Analysis {
-  const { trace, findings } = analysis;
-  if (trace.supposed?.isOpen !== true) return analysis;
+function withoutGuessedViolations(reading: Analysis, options: CheckOptions): Analysis {
+  const { trace, findings } = reading;
+  if (trace.supposed?.isOpen !== true) return reading;
+  const analysis = { ...reading, quorumUses: [] };
   if (!hasViolation(analysis) || !mayHaveWrongGuess(trace))
     return withoutGuessedCounterexample(analysis);
 

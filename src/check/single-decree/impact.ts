@@ -18,6 +18,15 @@ import { isSafetyFinding } from '../rules/finding.js';
 import { checkEvent } from '../rules/check-event.js';
 import { isReplyWithoutValue, unrequestedValues } from '../rules/learner.js';
 import { AMNESIA_IMPACT } from '../diagnosis/amnesia.js';
+import { isFlexibleRun } from '../diagnosis/used-quorums.js';
+
+/**
+ * The searches that found no counterexample, by their cause. The slots of a trace share them along
+ * with their budget, so that repeats do not use it up.
+ */
+const harmlessCauses = new WeakMap<ImpactSearchBudget, Map<string, Consequence>>();
+
+const FLEXIBLE_RUN = 'the acceptors that answered intersect every declared quorum';
 
 export class ImpactSearch {
   /** The violation with the worst impact so far. The earliest one wins a tie. */
@@ -94,6 +103,41 @@ export class ImpactSearch {
   }
 
   private search(finding: Finding): Consequence {
+    const known = harmlessCauses.get(this.searchBudget) ?? new Map<string, Consequence>();
+    const isSettled = known.size === 0 || this.worstViolation?.consequence.kind === 'unknown';
+    if (isSettled && this.searchBudget.left <= 0) return this.searchWithinBudget(finding);
+    const cause = this.describeCause();
+    let impact = known.get(cause) ?? this.searchWithinBudget(finding);
+    if (impact.kind === 'unknown' && cause === FLEXIBLE_RUN) {
+      const { acceptors, ballots, values } = this.checker.symbols;
+      impact = {
+        kind: 'none',
+        reason: cause,
+        bounds: { acceptors: acceptors.length, ballots, values },
+      };
+    }
+    if (impact.kind === 'none') harmlessCauses.set(this.searchBudget, known.set(cause, impact));
+    return impact;
+  }
+
+  /** Equal causes have the same impact. An equal rule is not enough, because the state matters. */
+  private describeCause(): string {
+    const { findings, shortQuorums, state, symbols } = this.checker;
+    const unrequested = unrequestedValues(this.checker);
+    const violations = findings.filter(isSafetyFinding).map((finding) => shortQuorums.get(finding));
+    const isOtherwiseCorrect = unrequested.length === 0 && state.reopenedBallots.length === 0;
+    if (isOtherwiseCorrect && isFlexibleRun(violations)) return FLEXIBLE_RUN;
+    return JSON.stringify([
+      symbols.quorums,
+      Array.from({ length: symbols.ballots }, (_, index) => symbols.tokenOf(index + 1)),
+      state.cluster,
+      state.chosenOrDecided,
+      state.reopenedBallots,
+      unrequested,
+    ]);
+  }
+
+  private searchWithinBudget(finding: Finding): Consequence {
     // In a large cluster, more acceptors repeat the same violation, and each search is cheaper.
     const acceptorCount = this.checker.symbols.acceptors.length;
     const searchesPerUnit = acceptorCount > 8 ? 4 : acceptorCount > 5 ? 2 : 1;

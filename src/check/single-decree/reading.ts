@@ -98,6 +98,10 @@ function analysisOf(
       count: 1,
     })),
     gaps: [],
+    quorumUses: findings.flatMap((finding) => {
+      const shortQuorum = checker.shortQuorums.get(finding);
+      return shortQuorum === undefined ? [] : { ...shortQuorum, finding };
+    }),
     findings: findings.flatMap((finding) => reportedFindings.get(finding) ?? []),
     first: firstViolation && reportedFindings.get(firstViolation),
     consequence: worstImpact && {

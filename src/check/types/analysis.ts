@@ -8,6 +8,7 @@ import type { BlindSpots } from '../evidence/blind-spots.js';
 import type { Finding } from '../rules/finding.js';
 import { isSafetyFailure, isSafetyFinding } from '../rules/finding.js';
 import type { CheckResult } from './result.js';
+import type { QuorumUse } from '../rules/short-quorum.js';
 
 /** An apparent violation that may be explained by an event missing from the trace. */
 export interface UnresolvedFinding {
@@ -21,7 +22,8 @@ export interface UnresolvedFinding {
  * The result fields that `decideVerdict` adds to an analysis, mostly from what is known about
  * missing events.
  */
-type DerivedField = 'verdict' | 'evidence' | 'lost' | 'unlogged' | 'missed' | 'since' | 'bySize';
+type DerivedField =
+  'verdict' | 'evidence' | 'lost' | 'unlogged' | 'missed' | 'since' | 'bySize' | 'usedQuorums';
 
 export interface Analysis extends Omit<CheckResult, DerivedField> {
   readonly unresolved: readonly UnresolvedFinding[];
@@ -48,6 +50,7 @@ export interface Analysis extends Omit<CheckResult, DerivedField> {
   /** The lines whose value is taken to come from an unlogged proposal that a leader remembers. */
   readonly adoptionLines?: readonly number[];
   readonly passedOver?: readonly PassedOver[];
+  readonly quorumUses?: readonly QuorumUse[] | undefined;
 }
 
 /**

@@ -11,6 +11,7 @@ import { DEFAULT_LIMITS, limitOf } from '../evidence/limits.js';
 import type { Consequence, ImpactSearchLimits } from '../diagnosis/impact-search.js';
 import type { Finding } from '../rules/finding.js';
 import type { MergedTrace } from '../ordering/linearize.js';
+import type { UsedQuorums } from '../diagnosis/used-quorums.js';
 
 export interface CheckResult {
   /** The checked trace. Its events may be omitted to save memory; `events` counts them. */
@@ -107,6 +108,11 @@ export interface CheckResult {
    * event kinds and in which no single event is invalid.
    */
   readonly explanation?: Explanation;
+  /**
+   * The sets that violations show to have served as quorums. Absent if one violation alone is
+   * unsafe. Disjoint sets replace `consequence` and `whole`.
+   */
+  readonly usedQuorums?: UsedQuorums;
   /** Slot counts, for Multi-Paxos traces only. */
   readonly log?: SlotCounts;
   /** Multi-Paxos only: the events of each examined slot, as a single-decree trace. */

@@ -133,6 +133,15 @@ export function checkJson(result: CheckResult, identity?: TraceIdentity): object
         ...impactJson(result),
       },
     }),
+    ...(result.usedQuorums !== undefined && {
+      usedQuorums: {
+        ...result.usedQuorums,
+        sets: result.usedQuorums.sets.map((set) => ({
+          ...set,
+          ...lineJson(traceOfFinding(result, set), set.line),
+        })),
+      },
+    }),
     exercised,
     notTested,
     ...(untestedRecovery !== undefined && { untestedRecovery }),

@@ -40,6 +40,8 @@ function describeObservedFailure(result: CheckResult, failure: Finding): string 
 
 /** Says why a trace is unsafe, as in "two values chosen in slot 1". */
 export function describeSafetyFailure(result: CheckResult): string {
+  if (result.usedQuorums?.kind === 'disjoint')
+    return `${checkWordingOf(result).describePossibleFailure(result)}, because the quorums in use do not intersect`;
   const failure = findObservedFailure(result);
   return failure === undefined
     ? `${checkWordingOf(result).describePossibleFailure(result)}${slotSuffix(findingWithImpact(result)?.slot)}`

@@ -17,6 +17,7 @@ import { describeSafetyFailure, findObservedFailure } from './safety-failure.js'
 import type { ViolationSummary } from './violation.js';
 import { findingLabel, summarizeViolation } from './violation.js';
 import { describeJumps } from '../text/replica-jumps.js';
+import { summarizeUsedQuorums } from './used-quorums.js';
 
 export interface TraceSummary {
   readonly verdict: Verdict;
@@ -44,6 +45,8 @@ export function describeOutcome(result: CheckResult): string {
 
 /** Says how serious the violation of a trace is, if the trace is not known to be unsafe. */
 export function describeSeverity(result: CheckResult): string {
+  if (result.usedQuorums?.kind === 'unsafe-sizes')
+    return 'quorums of the sizes in use need not intersect';
   if (result.verdict === 'deviates') return 'no safety impact found';
   return unknownImpactReason(result) !== undefined || (result.evidence?.gaps.length ?? 0) === 0
     ? 'safety impact unknown'
@@ -103,6 +106,7 @@ export function summarizeTrace(result: CheckResult, verbose: boolean): TraceSumm
     ...(failure === undefined
       ? summarizeImpact(result)
       : summarizeFailure(result, failure, cause, verbose)),
+    ...summarizeUsedQuorums(result),
   ];
   const shown = blocks.flatMap((block) => ('finding' in block ? block.finding : []));
   const otherFindings = findings.filter(

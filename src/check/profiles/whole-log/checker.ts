@@ -21,6 +21,7 @@ import type { Boundary } from './boundary.js';
 import { DecidedIndices } from './decided-indices.js';
 import { ServiceChecker } from './service/service-checker.js';
 import { PassedOverLines } from '../../evidence/passed-over.js';
+import { isFlexibleRun } from '../../diagnosis/used-quorums.js';
 
 interface FindingImpact {
   readonly finding: WholeLogFinding;
@@ -116,6 +117,9 @@ export class WholeLogChecker {
     if (this.impacts.some(({ safetyImpact }) => safetyImpact.kind === 'disagreement'))
       return IMPACT_WITH_UNKNOWN_LOGS;
     if (this.checkerState.doubts.exist) return IMPACT_WITH_UNKNOWN_LOGS;
+    const { findings, membership } = this.checkerState;
+    if (!membership.mayChange && isFlexibleRun(findings.map(({ shortQuorum }) => shortQuorum)))
+      return { kind: 'none' };
     const safetyImpact = findImpactAt(
       this.checkerState,
       event,
@@ -186,6 +190,9 @@ export class WholeLogChecker {
       })),
       extent: this.extentOf(unresolved),
       gaps: [],
+      quorumUses: definite.flatMap((finding) =>
+        finding.shortQuorum === undefined ? [] : { ...finding.shortQuorum, finding },
+      ),
       passedOver: this.passedOver.list(),
       inferredKinds: ['promise', 'accept', 'accepted'].filter(
         (kind) => !seenKinds.has(kind) || !this.checkerState.symbols.isComplete(kind),
@@ -244,6 +251,11 @@ function withCauses(trace: Trace, finding: WholeLogFinding): Finding {
 }
 
 function toPublicFinding(finding: Finding): Finding {
-  const { missingKinds: _, unchosenEntry: __, ...publicFinding } = finding as WholeLogFinding;
+  const {
+    missingKinds: _,
+    unchosenEntry: __,
+    shortQuorum: ___,
+    ...publicFinding
+  } = finding as WholeLogFinding;
   return publicFinding;
 }

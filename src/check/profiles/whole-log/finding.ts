@@ -4,6 +4,7 @@ import type { AcceptorSet } from '../../../../model/quorum.js';
 import type { TraceEvent } from '../../../trace/wire/wire.js';
 import type { BlindSpot } from '../../evidence/types.js';
 import type { Finding } from '../../rules/finding.js';
+import type { ShortQuorum } from '../../rules/short-quorum.js';
 
 /**
  * A finding in a whole-log trace. `missingKinds` lists the event kinds that the violated rule needs
@@ -14,6 +15,7 @@ export type WholeLogFinding = Finding & {
   readonly missingKinds: readonly string[];
   /** The entry that lacks a quorum's votes, if that is the violation. */
   readonly unchosenEntry?: number;
+  readonly shortQuorum?: ShortQuorum | undefined;
 };
 
 /**
@@ -32,7 +34,10 @@ export interface Proof {
 }
 
 /** The details of a rule violation. */
-export type ViolationDetails = Pick<WholeLogFinding, 'expected' | 'got' | 'unchosenEntry'> &
+export type ViolationDetails = Pick<
+  WholeLogFinding,
+  'expected' | 'got' | 'unchosenEntry' | 'shortQuorum'
+> &
   Proof & {
     readonly because?: readonly number[];
     /** The last entry that the finding is about. By default, it is the one that the event names. */

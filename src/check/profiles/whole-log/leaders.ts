@@ -190,6 +190,16 @@ function checkElection(
     checkerState.checkRule(leaderHasQuorum, election, event, () => ({
       expected: 'earlier promises from a quorum',
       countedAcceptors: election.promisers,
+      shortQuorum: {
+        phase: 1,
+        acceptors: election.promisers,
+        declared: checkerState.membership.quorumsAt(event.at),
+        // A first leader may be appointed, because it has nothing to adopt.
+        isNeedless:
+          checkerState.symbols.rankOf(event.ballot) <= checkerState.lowestBallot &&
+          usablePromises.every(({ node }) => node === event.at),
+        ignoresReport: usablePromises.some(isNewer),
+      },
       got: description,
     }))
   ) {

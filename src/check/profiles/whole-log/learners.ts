@@ -19,6 +19,7 @@ import type { BallotState } from './ballot-states.js';
 import type { SharedLog } from './shared-log.js';
 import { logPrefix, endOfSharedLog, toComparableLogs } from './shared-log.js';
 import { describeUnchosenEntry, nodesHoldingLog } from './unchosen-entries.js';
+import type { ShortQuorum } from '../../rules/short-quorum.js';
 
 const votersOf = (
   checkerState: WholeLogCheckerState,
@@ -26,6 +27,43 @@ const votersOf = (
   upto: number,
 ): AcceptorSet =>
   checkerState.acceptorSetOf([...votes].filter(([, length]) => length >= upto).map(([id]) => id));
+
+function shortCommit(
+  checkerState: WholeLogCheckerState,
+  ballotState: BallotState,
+  upto: number,
+  namedQuorum: AcceptorSet = -1,
+): ShortQuorum | undefined {
+  const { chosen, claimedChosenLog, membership } = checkerState;
+  const acceptors = votersOf(checkerState, ballotState, upto) & namedQuorum;
+  if (acceptors === 0 || (namedQuorum !== -1 && acceptors !== namedQuorum)) return undefined;
+  return {
+    phase: 2,
+    acceptors,
+    declared: membership.quorumsOf(ballotState),
+    leader: namedQuorum === -1 ? ballotState.leader : undefined,
+    isNeedless: upto <= Math.max(chosen.log.length, claimedChosenLog.log.length),
+  };
+}
+
+/** A decision rests on the votes of the ballot that its node follows, or repeats an earlier one. */
+function shortDecision(
+  checkerState: WholeLogCheckerState,
+  node: NodeState,
+  upto: number,
+): ShortQuorum | undefined {
+  const { ballots, claimedChosenLog, findings } = checkerState;
+  const agreesWith = (other: SharedLog | undefined): boolean =>
+    other !== undefined &&
+    other.length >= upto &&
+    isLogPrefixOf(...toComparableLogs(logPrefix(node.log, upto), other));
+  if (agreesWith(claimedChosenLog.log)) {
+    const earlier = findings.find(({ shortQuorum }) => shortQuorum?.phase === 2)?.shortQuorum;
+    return earlier && { ...earlier, isNeedless: true };
+  }
+  const ballotState = [...ballots.all].find(({ ballot }) => ballot === node.followedBallot);
+  return agreesWith(ballotState?.log) ? shortCommit(checkerState, ballotState!, upto) : undefined;
+}
 
 /** Records a vote, which may make further entries chosen. */
 export function recordVote(
@@ -159,6 +197,7 @@ export function onChosen(checkerState: WholeLogCheckerState, event: ChosenEvent)
       membership.wasChosenBeforeChange(ballotState, upto) ||
       checkerState.checkRule(chosenHasVotes, context, event, () => ({
         ...describeUnchosenEntry(checkerState, event.at, upto),
+        shortQuorum: shortCommit(checkerState, ballotState, upto, namedQuorum),
         // A leader has voted for its own entries, whether or not that is logged.
         countedAcceptors:
           (context.voters |
@@ -223,6 +262,7 @@ export function onDecided(checkerState: WholeLogCheckerState, event: DecidedEven
             expected: `only chosen entries, but entry ${commonPrefixLength(decidedPrefix, chosenPrefix) + 1} of ${event.at} is not the chosen one`,
           }),
       got: `the entries up to ${upto} declared decided`,
+      shortQuorum: shortDecision(checkerState, node, upto),
       entry: upto > knownChosenLog.length ? upto : log.length,
       // A node that is in every quorum must have voted for the entries, and so cannot lose them.
       isConfirmedBy: isInEveryQuorum(checkerState, event.at)

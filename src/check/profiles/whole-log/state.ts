@@ -18,8 +18,8 @@ import { Denials } from './stated/denials.js';
 import { kindNeededBy } from './stated/needed-kind.js';
 
 /**
- * The maximum number of findings that are stored. The first agreement violation is stored even
- * beyond this limit.
+ * The maximum number of findings that are stored. The first agreement violation and the first
+ * finding of each cause are stored even beyond this limit.
  */
 const MAX_FINDINGS = 100;
 
@@ -84,6 +84,7 @@ export class WholeLogCheckerState extends RunState {
       got,
       because: [...new Set(because)].filter((line) => line > 0 && line < this.line),
       missingKinds,
+      ...(details.shortQuorum && { shortQuorum: details.shortQuorum }),
       ...(details.unchosenEntry !== undefined && { unchosenEntry: details.unchosenEntry }),
     };
     if (isDefinite) this.definiteFindings.add(finding);
@@ -96,10 +97,21 @@ export class WholeLogCheckerState extends RunState {
       );
     if (
       !this.isLastFindingUnresolved &&
-      (this.findings.length < MAX_FINDINGS || isFirstDisagreement)
+      (this.findings.length < MAX_FINDINGS || isFirstDisagreement || this.hasNewCause(finding))
     )
       this.findings.push(finding);
     return false;
+  }
+
+  private hasNewCause({ rule, shortQuorum }: WholeLogFinding): boolean {
+    return !this.findings.some(
+      (earlier) =>
+        earlier.rule === rule &&
+        earlier.shortQuorum?.acceptors === shortQuorum?.acceptors &&
+        earlier.shortQuorum?.declared === shortQuorum?.declared &&
+        earlier.shortQuorum?.isNeedless === shortQuorum?.isNeedless &&
+        earlier.shortQuorum?.ignoresReport === shortQuorum?.ignoresReport,
+    );
   }
 
   /**

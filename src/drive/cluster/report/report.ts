@@ -335,6 +335,8 @@ function summarize(
             `${primaryFinding!.rule}, so the cluster can ` +
             failureWording.possible;
     case 'deviates':
+      if (failures.some(({ result }) => result.usedQuorums?.kind === 'unsafe-sizes'))
+        return `the nodes use quorums whose sizes need not intersect, although no tested run ${failureWording.actual}`;
       return primaryFinding!.severity === 'liveness'
         ? describeStall(primaryFinding!.actions, primaryFinding!.laggard)
         : `a node violates ${primaryFinding!.rule}; no tested run ` +

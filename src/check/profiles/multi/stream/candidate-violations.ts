@@ -7,6 +7,7 @@ import type { BlindSpots } from '../../../evidence/blind-spots.js';
 import type { Configurations } from '../configurations/configurations.js';
 import { LOG_LIMITS } from '../slots/limits.js';
 import type { SlotTransition } from '../slots/state-cache.js';
+import { extendQuorumCause, QUORUM_RULES } from './quorum-causes.js';
 
 /** A slot in which a rule may be violated, with the line and the rule. */
 export interface CandidateViolation {
@@ -18,15 +19,17 @@ export interface CandidateViolation {
   /** True if the rule is a safety rule. */
   readonly isSerious: boolean;
   /**
-   * True if the slot has a safety violation that missing events cannot explain. Such a slot is not
-   * monitored any further.
+   * True if the slot has a safety violation that missing events cannot explain, other than of
+   * the `QUORUM_RULES`. Such a slot is not monitored any further.
    */
   readonly isDefiniteViolation: boolean;
   /**
    * A grouping id: two slots have the same id if they had the same possible violations in the same
-   * states. It is 0 if missing events cannot explain the slot's latest possible violation.
+   * states. It is 0 if the slot's latest possible violation must be examined on its own.
    */
   readonly violationHistoryId: number;
+  /** A coarser grouping for traces without blind spots; see quorum-causes.ts. */
+  readonly quorumCause?: string | undefined;
   /** False if the second pass may find no violation after all. */
   readonly isCertain: boolean;
   /**
@@ -79,8 +82,16 @@ export class CandidateViolations {
     const mayBeUnresolved =
       this.blindSpots?.mayLackEvents === true &&
       !suspectedRules.some((suspectedRule) => hasTrait(suspectedRule, 'contradiction'));
-    const isViolation = isSerious && !mayBeUnresolved;
-    const violationHistoryId = mayBeUnresolved
+    const lacksOnlyQuorum =
+      this.blindSpots !== undefined && suspectedRules.every((id) => QUORUM_RULES.includes(id));
+    const earlierCause = previousCandidate === undefined ? '' : previousCandidate.quorumCause;
+    const quorumCause =
+      lacksOnlyQuorum && earlierCause !== undefined && event && nextState
+        ? extendQuorumCause(earlierCause, event, nextState.state)
+        : undefined;
+    const isGrouped = mayBeUnresolved || lacksOnlyQuorum;
+    const isViolation = isSerious && !isGrouped;
+    const violationHistoryId = isGrouped
       ? this.historyId(
           `${previousCandidate?.violationHistoryId} ${nextState?.id} ${suspectedRules.join()} ${ballots.join()}`,
         )
@@ -95,6 +106,7 @@ export class CandidateViolations {
       ...leadingCandidate,
       isDefiniteViolation: isViolation || previousCandidate?.isDefiniteViolation === true,
       violationHistoryId,
+      quorumCause,
     });
     if (replacesPrevious || isSerious) this.changeCount += 1;
     return isViolation;

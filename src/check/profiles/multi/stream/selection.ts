@@ -164,14 +164,18 @@ const mayBeUnresolved = ({
  * be explained by events from before the trace began come first.
  */
 function groupEquivalentSlots(
-  { slots: { pages } }: StreamingChecker,
+  { slots: { pages }, configurations }: StreamingChecker,
   candidates: readonly CandidateViolation[],
   blindSpots: BlindSpots | undefined,
 ): CandidateViolation[][] {
   const latestSlot = blindSpots?.latestSlot ?? -1;
+  const isWhole = candidates.length > 0 && blindSpots?.showsWholeRun === true;
   const groups = new Map<string, CandidateViolation[]>();
   for (const candidate of candidates) {
-    const key = `${candidate.violationHistoryId} ${pages.stateOf(candidate.slot)} ${candidate.slot <= latestSlot}`;
+    const key =
+      isWhole && candidate.isCertain && candidate.quorumCause !== undefined
+        ? `${configurations.configurationForSlot(candidate.slot).arrivalIndex}${candidate.quorumCause}`
+        : `${candidate.violationHistoryId} ${pages.stateOf(candidate.slot)} ${candidate.slot <= latestSlot}`;
     const group = groups.get(key);
     if (group === undefined) groups.set(key, [candidate]);
     else group.push(candidate);
