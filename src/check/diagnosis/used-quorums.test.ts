@@ -117,7 +117,9 @@ describe('quorums in use', () => {
   });
 
   it('are not shown by the proposal of a chosen value, except in a register', () => {
-    expect(check('synod', HALVES).verdict).toBe('deviates');
+    // Without the idle ballot, one report from the preceding ballot would end phase 1.
+    const rounds: Round[] = [...HALVES.slice(0, 2), ['123', ''], ['34', '1234']];
+    expect(check('synod', rounds).verdict).toBe('deviates');
     expect(check('register', HALVES).verdict).toBe('unsafe');
   });
 
