@@ -90,7 +90,10 @@ describe.skipIf(!isInstalled)('the repeatable build', { timeout: 300_000 }, () =
     const edits = [
       imported('math/rand/v2'),
       imported('fmt'),
-      onCall(`keys, ready, choices := map[string]bool{}, make(chan bool), fmt.Sprint(rand.Int())
+      // A loop that runs only once in a process must not shift the others.
+      declared('var fillCache = sync.OnceFunc(func() { for range map[int]int{1: 1, 2: 2} {} })'),
+      onCall(`fillCache()
+        keys, ready, choices := map[string]bool{}, make(chan bool), fmt.Sprint(rand.Int())
         close(ready)
         for key := range 20 { keys[fmt.Sprint(key)] = true }
         for key := range keys { select { case <-ready: choices += key; case <-ready: } }
@@ -101,6 +104,29 @@ describe.skipIf(!isInstalled)('the repeatable build', { timeout: 300_000 }, () =
     expect(result).toMatchObject({ status: 0 });
     expect(result.stdout).not.toContain('not deterministic');
     expect(drive(...edits).stdout).toContain('not deterministic');
+  });
+
+  test.each([
+    ['one map', 'first(table) != first(table)'],
+    ['maps of two types', 'first(table) != first(map[int]bool{1: true, 2: true, 3: true})'],
+    ['a reflected map', 'reflected() != reflected()'],
+    ['one map in two steps at the same time', 'hasChanged(n)'],
+  ])('gives different orders to loops over %s', (_, differs) => {
+    const { stdout } = driveWith(
+      REPEATABLE,
+      imported('reflect'),
+      declared(`var table, earlier = map[int]int{1: 1, 2: 2, 3: 3}, map[[2]any]int{}
+        func first[V any](m map[int]V) int { for key := range m { return key }; return 0 }
+        func reflected() int64 { return reflect.ValueOf(table).MapKeys()[0].Int() }
+        func hasChanged(n *node) bool {
+          instant := [2]any{n, time.Now()}
+          previous := earlier[instant]
+          earlier[instant] = first(table)
+          return previous != 0 && previous != earlier[instant]
+        }`),
+      onCall(`if ${differs} { panic("orders-differ") }`),
+    );
+    expect(stdout).toContain('orders-differ');
   });
 
   test('still explains an endless wait', () => {

@@ -25,7 +25,7 @@ var testedVersions = []string{"go1.26", "go1.27"}
 
 // seededChoices is added to package runtime.
 const seededChoices = `
-// The order of maps is constant within a step, so that caches which fill lazily do not shift it.
+// The hash seed of maps is constant within a step, so that caches which fill lazily do not shift it.
 // For the same reason, the program's own numbers have a separate stream.
 var seeded struct {
 	active                               bool
@@ -58,6 +58,32 @@ func seededChoice() uint32 {
 	return cheaprand()
 }
 
+// seededLoops counts a node's loops over maps since its clock, and thus mapOrder, last changed.
+type seededLoops struct {
+	mapOrder uint64
+	counts   [1024]uint32
+}
+
+// Each loop starts at a place of its own, as in plain Go. Loops are counted by the map's type and
+// size, so that one which runs only once in a process, to fill a cache, rarely shifts the others.
+//
+//go:linkname maps_loopOffset internal/runtime/maps.loopOffset
+func maps_loopOffset(typeHash uint32, size uint64) uint64 {
+	if !isSeeded() {
+		return rand()
+	}
+	loops := &getg().bubble.loops
+	if loops.mapOrder != seeded.mapOrder {
+		*loops = seededLoops{mapOrder: seeded.mapOrder}
+	}
+	shape := uint64(typeHash)<<32 ^ size
+	stream := seededDraw(&shape)
+	count := &loops.counts[stream%uint64(len(loops.counts))]
+	*count++
+	state := seeded.mapOrder + stream + uint64(*count)
+	return seededDraw(&state)
+}
+
 func SeededNumber() uint64 {
 	if isSeeded() {
 		return seededDraw(&seeded.numbers)
@@ -73,6 +99,10 @@ var edits = []edit{
 	{"runtime/rand.go", "var globalRand struct {", seededChoices + "$0"},
 	{"runtime/rand.go", "func rand() uint64 {", "$0 if isSeeded() { return seededDraw(&seeded.internal) }"},
 	{"runtime/rand.go", "func maps_rand() uint64 {", "$0 if isSeeded() { return seeded.mapOrder }"},
+	{"runtime/synctest.go", "type synctestBubble struct {", "$0 loops seededLoops"},
+	{"internal/runtime/maps/runtime.go", "func rand() uint64", "$0\n//go:linkname loopOffset\nfunc loopOffset(uint32, uint64) uint64"},
+	{"internal/runtime/maps/table.go", "it.entryOffset = rand()", "it.entryOffset = loopOffset(typ.Hash, m.used)"},
+	{"internal/runtime/maps/table.go", "it.dirOffset = rand()", "it.dirOffset = it.entryOffset >> 32"},
 	// Every process hashes map keys alike.
 	{"runtime/rand.go", "globalRand.state.Init(*seed)", "*seed = [32]byte{1}; $0"},
 	{"runtime/select.go", "cheaprandn(uint32(norder + 1))", "seededChoice() % uint32(norder+1)"},
