@@ -59,6 +59,7 @@ export const SUBJECTS = {
   omnipaxos: cargoBuild,
   'tikv-raft': cargoBuild,
   'etcd-raft': goBuild('-tags', 'with_tla', '-o', 'build/etcd-raft-trace'),
+  'hashicorp-raft': /** @type {Installer} */ ({ ...goBuild(), command: ['sh', 'build.sh'] }),
 };
 
 /** @type {(command: string, ...args: string[]) => boolean} */

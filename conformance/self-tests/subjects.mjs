@@ -21,6 +21,7 @@ if (!process.argv.includes('--install')) {
     '--project',
     'integration',
     'conformance/self-tests/etcd-raft.integration.test.ts',
+    'conformance/self-tests/hashicorp-raft/machines.integration.test.ts',
     'conformance/self-tests/rust-libraries.integration.test.ts',
     'conformance/self-tests/third-party.integration.test.ts',
     'conformance/self-tests/vectors/third-party.integration.test.ts',

@@ -10,7 +10,8 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// newMachine returns an empty state machine. It is called at each start and restart.
+// newMachine returns an empty state machine. It is called at each start and restart, and each
+// machine needs storage of its own. Replicas must agree on what its Apply returns.
 func newMachine() raft.FSM { return &table{} }
 
 // commandFor turns a client's value, such as "x" or "v12", into one of your commands.

@@ -75,7 +75,7 @@ func startServer(host *Host) Node {
 		}
 		panicOnError(raft.BootstrapCluster(config, disk, disk, disk, network, members))
 	}
-	s := &server{report: host.Report, replica: newReplica(host)}
+	s := &server{report: host.Report, replica: newReplica(host, disk)}
 	s.raft, err = raft.NewRaft(config, s.replica, disk, disk, disk, network)
 	panicOnError(err)
 	return Node{OnCall: network.answer, OnRequest: s.serve, OnCommand: s.operate, OnDisplay: s.display}

@@ -143,6 +143,7 @@ type snapshotSink struct {
 	storage  *storage
 	meta     raft.SnapshotMeta
 	isClosed bool
+	isStored bool
 }
 
 func (k *snapshotSink) ID() string { return k.meta.ID }
@@ -157,7 +158,7 @@ func (k *snapshotSink) Close() error {
 	if k.isClosed {
 		return nil
 	}
-	k.isClosed, k.meta.Size = true, int64(k.Len())
+	k.isClosed, k.isStored, k.meta.Size = true, true, int64(k.Len())
 	snapshots := append(k.storage.snapshots, storedSnapshot{k.meta, k.Bytes()})
 	slices.SortStableFunc(snapshots, func(a, b storedSnapshot) int {
 		return cmp.Or(cmp.Compare(b.Meta.Term, a.Meta.Term), cmp.Compare(b.Meta.Index, a.Meta.Index))

@@ -29,7 +29,7 @@ const etcdRaft = (version: string, ...flags: string[]): Release => ({
 
 const hashicorpRaft = (...flags: string[]): Release => ({
   folder: 'hashicorp-raft',
-  installer: { ...goBuild(), command: ['sh', 'build.sh'] },
+  installer: SUBJECTS['hashicorp-raft'],
   role: 'cluster',
   command: [join(ADAPTERS, 'hashicorp-raft/build/node'), ...flags],
 });

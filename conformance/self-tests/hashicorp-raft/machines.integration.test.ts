@@ -1,0 +1,67 @@
+/** Runs correct and faulty state machines in the hashicorp/raft adapter, with its default flags. */
+import { execSync } from 'node:child_process';
+import { cpSync, existsSync, mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { basename, join } from 'node:path';
+import { beforeAll, describe, expect, it } from 'vitest';
+import { runPaxcheck } from '../../../src/testing/cli.js';
+
+const SOURCES = [
+  '../../starters/cluster/go/paxoscluster',
+  '../../adapters/hashicorp-raft',
+  'testdata',
+];
+const SEARCH =
+  'drive --role cluster --strict --threads 1 --timeout 20 --random-runs 30 --max-schedules 1 --shrink-runs 0';
+
+const isInstalled = existsSync(
+  new URL('../../adapters/hashicorp-raft/build/node', import.meta.url),
+);
+
+describe.skipIf(process.env.PAXCHECK_SUBJECTS === undefined || !isInstalled)(
+  'a state machine on hashicorp/raft (npm run test:subjects)',
+  { timeout: 180_000 },
+  () => {
+    let cwd: string;
+    beforeAll(() => {
+      cwd = mkdtempSync(join(tmpdir(), 'paxcheck-machine-'));
+      for (const source of SOURCES)
+        cpSync(new URL(source, import.meta.url), cwd, {
+          recursive: true,
+          filter: (path) => !['node.go', 'build'].includes(basename(path)),
+        });
+      execSync('go run ./repeatable build -buildvcs=false -o node.exe .', { cwd });
+      return () => rmSync(cwd, { recursive: true });
+    }, 300_000);
+
+    const drive = (variant: string) =>
+      runPaxcheck([...SEARCH.split(' '), '--', './node.exe'], { cwd, env: { VARIANT: variant } });
+
+    it('has its results compared by content', () => {
+      const command = 'go run ./repeatable test -vet=off -v -run TestResultContent .';
+      expect(execSync(command, { cwd, encoding: 'utf8' })).toContain('PASS: TestResultContent');
+    });
+
+    it.each(['correct', 'Snapshot is put off'])('conforms: %s', (variant) => {
+      const result = drive(variant);
+      expect(result).toMatchObject({ status: 0 });
+      expect(result.stdout).not.toContain('not deterministic');
+    });
+
+    it.each([
+      ['clock in an error', /\[same-commands\]/, 1],
+      ['Snapshot fails', /Snapshot failed .* busy/, 4],
+      ['Persist fails', /Persist failed.* cannot encode/, 4],
+      ['Persist cancels', /Persist cancelled/, 4],
+      ['Persist loops twice', /\[snapshots-agree\]/, 1],
+      ['Restore fails', /Restore cannot read/, 4],
+      ['Restore needs a used machine', /Restore cannot read/, 4],
+      ['Restore keeps old keys', /\[snapshots-agree\]/, 1],
+      ['Restore keeps a cache', /\[same-commands\]/, 1],
+    ])('fails: %s', (variant, cause, exitCode) => {
+      const { status, stdout } = drive(variant);
+      expect(stdout.replaceAll(/\s+/g, ' ')).toMatch(cause);
+      expect(status).toBe(exitCode);
+    });
+  },
+);
