@@ -25,6 +25,7 @@ test.each([
   [null, ['rx'], false],
   [[{ command: 'x' }, { command: 'y' }], ['rx', 'ry'], true],
   [['x', 'y?'], ['rx', 'ry'], false],
+  [{ batch: ['x?', 'y?'] }, ['rx', 'ry'], false],
   ['x+y', ['rx', 'ry'], true],
   [{ id: 1 }, ['r'], true],
   ['?', ['r'], false],
@@ -57,12 +58,13 @@ test.each([
   expect(violatedRules({ verbatim, profile: 'synod' }, [own, decided])).toEqual(rulesIf(isIntact));
 });
 
-test('an empty entry is a no-op, unless a reply names it', () => {
-  const header = { verbatim: [], ...WHOLE_LOG };
-  const applied = { kind: 'applied', slot: 1, value: null };
+test.each([[null], ['noop'], [[120]]])('the entry %j is valid until a reply names it', (value) => {
+  const header = { verbatim: true, ...WHOLE_LOG } as const;
+  const applied = { kind: 'applied', slot: 1, value };
   const reply = { kind: 'returned', slot: 1, op: 'rx' };
   expect(violatedRules(header, [applied])).toEqual([]);
   expect(violatedRules(header, [applied, reply])).toEqual(['validity']);
+  expect(violatedRules(header, [reply, applied])).toEqual(['validity']);
 });
 
 test('a command may be the no-op, or come from an unlogged request', () => {

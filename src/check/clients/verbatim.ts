@@ -5,7 +5,12 @@ import { commandsAreIntact } from '../../../model/rules/entry-contents.js';
 import { isObject, isSameJson } from '../../base/objects.js';
 import type { TracedEvent } from '../../trace/trace.js';
 import { canonicalJson } from '../../trace/wire/values.js';
-import type { ProposeEvent, TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
+import type {
+  ProposeEvent,
+  ReturnedEvent,
+  TraceEvent,
+  TraceHeader,
+} from '../../trace/wire/wire.js';
 import { RecentMap } from './recent-map.js';
 import type { ClientViolation } from './violation.js';
 import { createViolation, showValue } from './violation.js';
@@ -47,6 +52,14 @@ function partsAt(path: CommandPath, value: unknown): unknown[] {
   return isObject(value) ? partsAt(rest, value[step]) : [];
 }
 
+const hasListOf = (length: number, value: unknown): boolean =>
+  Array.isArray(value)
+    ? value.length === length
+    : isObject(value) && Object.values(value).some((part) => hasListOf(length, part));
+
+export const isReplyWithSlot = (event: TraceEvent): event is ReturnedEvent & { op: string } =>
+  event.kind === 'returned' && event.op !== undefined && event.slot !== undefined;
+
 const isEmpty = (part: unknown): boolean => !part || (Array.isArray(part) && part.length === 0);
 
 export class VerbatimCommands {
@@ -57,8 +70,10 @@ export class VerbatimCommands {
   private readonly proposedValues = new Set<string>();
   /** Proposals that violate the rule if they are decided, by slot and value. */
   private readonly damagedProposals = new Map<string, TracedEvent>();
-  /** Decisions that look like a no-op, until a reply says that they hold a request. */
-  private readonly emptyEntries: RecentMap<number, TracedEvent>;
+  /** Without `ops`, only a reply tells which request a slot holds. Either may be logged first. */
+  private readonly entries: RecentMap<number, TracedEvent>;
+  private readonly earlyReplies: RecentMap<number, string[]>;
+  private listsOps = false;
   private readonly path: CommandPath | undefined;
 
   constructor(
@@ -67,7 +82,8 @@ export class VerbatimCommands {
   ) {
     this.path = header.verbatim === true ? undefined : header.verbatim;
     this.requests = new RecentMap(window);
-    this.emptyEntries = new RecentMap(window);
+    this.entries = new RecentMap(window);
+    this.earlyReplies = new RecentMap(window);
     if (header.noop !== undefined) this.proposedValues.add(canonicalJson(header.noop));
   }
 
@@ -84,8 +100,11 @@ export class VerbatimCommands {
     if (isDecisionKind(event.kind)) return this.decide({ event, line });
     if (event.kind === 'propose') this.propose({ event, line });
     if (event.kind === 'accept' || event.kind === 'accepted') this.noteProposal({ event, line });
-    if (event.kind !== 'returned' || event.op === undefined) return undefined;
-    const entry = this.emptyEntries.get(Number(event.slot));
+    if (!isReplyWithSlot(event) || this.listsOps) return undefined;
+    const slot = Number(event.slot);
+    const entry = this.entries.get(slot);
+    if (entry === undefined)
+      (this.earlyReplies.get(slot) ?? this.earlyReplies.set(slot, [])).push(event.op);
     return entry && this.judge({ event, line }, entry, [event.op]);
   }
 
@@ -99,6 +118,7 @@ export class VerbatimCommands {
   private noteProposal(entry: TracedEvent): void {
     const { value, ops } = entry.event as EntryFields;
     if (value === undefined || ops === undefined) return;
+    this.listsOps = true;
     if (this.judge(entry, entry, ops)) this.damagedProposals.set(keyOf(entry), entry);
     else if (this.damagedProposals.size > 0) this.damagedProposals.delete(keyOf(entry));
   }
@@ -107,15 +127,15 @@ export class VerbatimCommands {
     const { slot, value, ops } = decision.event as EntryFields;
     if (value === undefined) return undefined;
     this.decisionCount++;
+    this.listsOps ||= ops !== undefined;
     if (ops !== undefined) return this.judge(decision, decision, ops);
     const proposal = this.damagedProposals.size > 0 && this.damagedProposals.get(keyOf(decision));
     if (proposal) return this.judge(decision, proposal, (proposal.event as EntryFields).ops!);
-    if (this.path === undefined || isSameJson(value, this.header.noop)) return undefined;
-    const parts = partsAt(this.path, value);
-    if (slot !== undefined && parts.length > 0 && parts.every(isEmpty))
-      this.emptyEntries.set(Number(slot), decision);
+    if (this.listsOps || isSameJson(value, this.header.noop)) return undefined;
+    this.entries.set(Number(slot), decision);
+    const parts = this.path === undefined ? [] : partsAt(this.path, value);
     const commands = parts.filter((part) => typeof part === 'string' && part !== '');
-    return this.judge(decision, decision, [], commands);
+    return this.judge(decision, decision, this.earlyReplies.take(Number(slot)) ?? [], commands);
   }
 
   private judge(
@@ -129,7 +149,8 @@ export class VerbatimCommands {
     const absent = requests.filter(({ event }) => pathTo(event.value, value) === undefined);
     if (absent.length + commands.length === 0) return undefined;
     // A node may encode only its batches, and a serializer may omit an empty field.
-    if (ops.length > 1 && absent.length === requests.length) return undefined;
+    if (ops.length > 1 && absent.length === requests.length && !hasListOf(ops.length, value))
+      return undefined;
     const missing = absent.filter(
       ({ event }) => typeof value !== 'object' || !isEmpty(event.value),
     );

@@ -141,9 +141,23 @@ describe('quorums in use', () => {
       ['214', '1234'],
     ]).filter(
       ({ at, kind, ballot }) =>
-        at !== `n${Number(ballot) - 1}` || !['promise', 'accepted'].includes(kind),
+        at !== (ballot === 3 ? 'n2' : 'n1') || !['promise', 'accepted'].includes(kind),
     );
     expect(checkTrace(traceOf('multi', events), 'log').verdict).toBe('deviates');
+  });
+
+  it('include a leader only in the phase in which leaders never log themselves', () => {
+    const events = eventsOf('multi', [
+      ['1234', '12'],
+      ['234', '1234'],
+    ]);
+    const verdictWithout = (...ownPromises: string[]): string => {
+      const isLogged = ({ at, kind, ballot }: Event): boolean =>
+        kind !== 'promise' || !ownPromises.includes(`${at} ${Number(ballot)}`);
+      return checkTrace(traceOf('multi', events.filter(isLogged)), 'log').verdict;
+    };
+    expect(verdictWithout('n1 1', 'n1 2', 'n2 3')).toBe('deviates');
+    expect(verdictWithout('n2 3')).toBe('unsafe');
   });
 
   it('are not shown where a vote may be lost', () => {

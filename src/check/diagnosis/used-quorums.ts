@@ -143,12 +143,12 @@ function certainUses(uses: readonly QuorumUse[], spots: BlindSpots): QuorumUse[]
   const ids = acceptorsOf(spots.header);
   const leaderOf = ({ leader = '' }: QuorumUse): AcceptorSet =>
     ids.includes(leader) ? 1 << ids.indexOf(leader) : 0;
-  const logsOwnAnswers = uses.some((use) => (use.acceptors & leaderOf(use)) !== 0);
+  const { loggedPhases } = spots.survey.ownAnswers;
   const isWhole = spots.showsWholeRun;
   return uses.flatMap((use) => {
     const required = requiredSets(use);
     const members = unionOf(required);
-    const acceptors = use.acceptors | (logsOwnAnswers ? 0 : leaderOf(use));
+    const acceptors = use.acceptors | (loggedPhases.has(use.phase) ? 0 : leaderOf(use));
     if (use.isNeedless === true || use.acceptors === 0 || includesQuorum(required, acceptors))
       return [];
     // A node that counts outsiders is wrong about the configuration, not about its quorums.

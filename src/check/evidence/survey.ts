@@ -9,6 +9,7 @@ import type { ProgressFields } from './log-start.js';
 import { LogStart } from './log-start.js';
 import type { OpeningRules } from './opening.js';
 import { HIGHEST_INITIAL_NUMBER } from './opening.js';
+import { OwnAnswers } from './own-answers.js';
 import { ReplicaJumps } from './replica-jumps.js';
 import { LoggedConfigurations } from './start-configuration.js';
 import type { GapCause } from './types.js';
@@ -74,6 +75,7 @@ export class Survey {
   readonly traceStart: LogStart;
   readonly configurations: LoggedConfigurations;
   readonly jumps: ReplicaJumps;
+  readonly ownAnswers: OwnAnswers;
   /** The number of missing lines, by cause. */
   readonly missingLineCounts: Record<GapCause, number> = { lost: 0, unreadable: 0, join: 0 };
   hasGaps = false;
@@ -97,6 +99,11 @@ export class Survey {
       roles.includes('acceptor') ? id : [],
     );
     this.jumps = new ReplicaJumps(header);
+    this.ownAnswers = new OwnAnswers(
+      header.nodes.flatMap(({ id, roles }) =>
+        roles.includes('leader') && roles.includes('acceptor') ? id : [],
+      ),
+    );
     this.traceStart = new LogStart(this, this.openingRulesOf(header.nodes));
     this.configurations = new LoggedConfigurations(
       header,
@@ -154,6 +161,7 @@ export class Survey {
     this.jumps.record(event);
     node.start.recordEvent(event);
     this.traceStart.recordEvent(event);
+    this.ownAnswers.recordEvent(event);
     if (event.kind === 'configure') this.configurations.record(event);
     const { ballot, votes = NO_VOTES } = event as ProgressFields;
     this.recordBallot(ballot);

@@ -36,7 +36,7 @@ import { nodeIds } from '../../report/schedule/schedule.js';
 export interface NodeTraits {
   /** If true, a liveness phase also waits for every replica. */
   readonly catchesUp: boolean;
-  /** The members that learned nothing although other followers did, and so need not catch up. */
+  /** The members that learned nothing in a run without faults, and so need not catch up. */
   readonly witnesses?: readonly string[];
   /** For the header of each trace, if values contain the clients' commands. */
   readonly verbatim?: TraceHeader['verbatim'];
@@ -280,7 +280,7 @@ export class ClusterHarness {
   catchUpIn({ nodes }: DrivenCluster): { catchUp?: true; witnesses?: readonly string[] } {
     const { catchesUp, witnesses } = this.traits;
     if (witnesses === undefined) return catchesUp ? { catchUp: true } : {};
-    return nodes.length === this.nodes.length ? { catchUp: true, witnesses } : {};
+    return catchesUp && nodes.length === this.nodes.length ? { catchUp: true, witnesses } : {};
   }
 
   /** Ends a run with the liveness phase, in which the nodes `down` stay unreachable. */

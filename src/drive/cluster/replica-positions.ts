@@ -13,6 +13,7 @@ export interface Laggard {
 const APPLYING_KINDS = ['applied', 'executed', 'skipped', 'snapshot'];
 
 export class ReplicaPositions {
+  readonly mustApply: boolean;
   private readEventCount = 0;
   private readonly positions = new Map<string, number>();
   /** Set if positions come from single decisions, which may lie beyond a slot that nobody has decided. */
@@ -25,9 +26,9 @@ export class ReplicaPositions {
     private readonly nodes: readonly string[],
   ) {
     // A replica may learn new decisions, and yet be unable to apply them because of a gap.
-    const mustApply = ['applied', 'executed'].some((kind) => cluster.completeKinds.includes(kind));
-    this.kinds = mustApply ? APPLYING_KINDS : [...APPLYING_KINDS, 'decided', 'chosen'];
-    if (!mustApply && !cluster.profile.adoptsWholeLog) this.decidedSlots = new Set();
+    this.mustApply = ['applied', 'executed'].some((kind) => cluster.completeKinds.includes(kind));
+    this.kinds = this.mustApply ? APPLYING_KINDS : [...APPLYING_KINDS, 'decided', 'chosen'];
+    if (!this.mustApply && !cluster.profile.adoptsWholeLog) this.decidedSlots = new Set();
   }
 
   /** The position that a replica can reach by copying from the others. */

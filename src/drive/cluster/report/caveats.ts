@@ -19,9 +19,9 @@ export function listCaveats({ hidesValues, witnesses }: NodeTraits): Caveat[] {
     caveats.push({
       headline: `${witnesses.join(' and ')} learned no new decision even without faults`,
       advice:
-        `Only the other replicas had to catch up. If ${witnesses.join(' and ')} must too, declare ` +
-        '"caps": {"catchUp": true}. If replicas may stay behind by design, as a witness does, ' +
-        'declare false, which turns the check off.',
+        `If ${witnesses.join(' and ')} must catch up, declare "caps": {"catchUp": true}. For a ` +
+        'witness, declare nothing, so that the other followers are still checked. If any replica ' +
+        'may stay behind by design, declare false.',
     });
   return caveats;
 }

@@ -83,6 +83,9 @@ test.each([
   const report = await drive(sequencer(design, caps));
   expect(report.verdict).toBe(verdict);
   expect(report.notChecked.join().includes('replicas catch up')).toBe(check === 'untested');
+  expect(report.summary.includes('n2 and n3 learned no')).toBe(
+    check === 'untested' && !('catchUp' in caps),
+  );
 });
 
 test.each([
@@ -92,6 +95,7 @@ test.each([
   ['resends', { catchUp: false }, 'conforms', false, undefined],
 ] as const)(
   'if n2 never learns, a leader that %s, with %j, %s',
+  { tags: 'long' },
   async (design, caps, verdict, isNamed, laggard) => {
     const report = await drive(sequencer(design, caps, 'n2'));
     expect([report.verdict, report.findings[0]?.laggard?.node]).toEqual([verdict, laggard]);

@@ -94,5 +94,6 @@ async function watchFollowers(harness: ClusterHarness, timers: TimerRoles): Prom
   const catchesUp =
     !witnesses.includes(leader.node) &&
     nodes.some((node) => membership.isMember(node) && !others.has(node));
-  return { catchesUp, ...(catchesUp && witnesses.length > 0 && { witnesses }) };
+  const isSurprising = catchesUp || (positions.mustApply && !witnesses.includes(leader.node));
+  return { catchesUp, ...(isSurprising && witnesses.length > 0 && { witnesses }) };
 }

@@ -1,6 +1,11 @@
 /** Sees in a run without faults whether the nodes' events show their clients' values, and where. */
 import type { CommandPath, EntryFields } from '../../../check/clients/verbatim.js';
-import { VerbatimCommands, isDecisionKind, pathTo } from '../../../check/clients/verbatim.js';
+import {
+  VerbatimCommands,
+  isDecisionKind,
+  isReplyWithSlot,
+  pathTo,
+} from '../../../check/clients/verbatim.js';
 import type { DrivenCluster } from '../cluster.js';
 import type { ClusterHarness, NodeTraits } from '../harness.js';
 import { clientValueAt } from '../options.js';
@@ -11,7 +16,7 @@ import type { TimerRoles } from '../timer-roles.js';
 type ValueTraits = Pick<NodeTraits, 'verbatim' | 'hidesValues'>;
 
 /** So many requests arrive at once, to show what a batch looks like. */
-const BURST_REQUESTS = 4;
+const BURST_REQUESTS = 3;
 const BURST_EFFORT = 100;
 /** Unlike a letter, such a value does not occur in an entry by chance. */
 const FIRST_BURST_VALUE = 100;
@@ -21,12 +26,11 @@ export async function watchValues(
   timers: TimerRoles,
 ): Promise<ValueTraits> {
   const first = await runRequests(harness, timers);
-  if (first === undefined) return {};
   const traits = readValues(first);
   if (!traits.hidesValues) return traits;
   // The first request may have been damaged on its way to the leader.
   const direct = await runRequests(harness, timers, [leaderOf(first)]);
-  return direct === undefined ? traits : readValues(direct);
+  return readValues(direct);
 }
 
 const leaderOf = ({ recorder, nodes }: DrivenCluster): string =>
@@ -36,10 +40,10 @@ async function runRequests(
   harness: ClusterHarness,
   timers: TimerRoles,
   nodes?: readonly string[],
-): Promise<DrivenCluster | undefined> {
+): Promise<DrivenCluster> {
   const cluster = await harness.createCluster();
   const run = new WatchedRun(cluster, timers, () => harness.options.isLate());
-  if ((await serve(harness, run, nodes)) === undefined) return undefined;
+  await serve(harness, run, nodes);
   if (!cluster.profile.hasSlots) return cluster;
   for (let index = 0; index < BURST_REQUESTS; index++)
     await run.request(leaderOf(cluster), { value: clientValueAt(FIRST_BURST_VALUE + index) });
@@ -63,8 +67,9 @@ function readValues({ recorder, profile, commandNames }: DrivenCluster): ValueTr
   if (paths.length === 0) return { hidesValues: true };
   if (listsOps) return { verbatim: true };
   if (!profile.adoptsWholeLog && paths.every((path) => path.length === 0)) return {};
-  // The entry of an operator command could not be told from a damaged one.
-  const candidates = commandNames.length > 0 ? [] : readingsOf(paths.at(-1)!);
+  // A path would take the entry of an operator command for a damaged one.
+  const readings = commandNames.length > 0 ? [] : readingsOf(paths.at(-1)!);
+  const candidates = events.some(isReplyWithSlot) ? [true as const] : readings;
   const verbatim = candidates.find((path) => {
     const commands = new VerbatimCommands({ ...header, verbatim: path }, Infinity);
     return !events.some((event, index) => commands.push(event, index + 1));

@@ -62,7 +62,8 @@ const RETRY = chosenBatches([['a'], ['a', 'b'], ['c'], [], ['d', 'd'], ['e']]);
 
 describe('commands', () => {
   it.each(commandEntries())('gives the corpus entry $id its verdict and line', (entry) => {
-    const { verdict, first } = checkMultiPaxos(traceOf(entry.lines.slice(1) as TraceEvent[]));
+    const [header, ...events] = entry.lines as [Trace['header'], ...TraceEvent[]];
+    const { verdict, first } = checkTrace({ ...traceOf(events), header }, 'harness');
     expect([verdict, first && { line: first.line, rule: first.rule }]).toEqual([
       entry.expectedVerdict,
       entry.firstViolation,
