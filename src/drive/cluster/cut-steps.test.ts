@@ -3,6 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { logModule } from '../../../conformance/subjects/log-node.js';
 import { nodeModule } from '../../../conformance/subjects/node.js';
 import { raftModule } from '../../../conformance/subjects/nodes/raft.js';
+import { createHarnessOf } from '../../../conformance/subjects/nodes/test-cluster.js';
 import { readRecordedSchedule, serializeSchedule } from '../../report/schedule/schedule-file.js';
 import type { Schedule } from '../../report/schedule/schedule.js';
 import { cutOf } from '../../report/schedule/schedule.js';
@@ -178,6 +179,36 @@ test('no step of a node with real files is cut', async () => {
   );
   expect(report.reached.faults).not.toHaveProperty('crashesWithinSteps');
   expect(report.notChecked.join()).toContain('crashes within a step');
+});
+
+test('a search keeps a sync after a message to the sender alone, and its schedule says so', async () => {
+  const crashes: number[] = [];
+  const module: NodeModule = {
+    capabilities: { crash: true, syncs: true },
+    disks: 'names',
+    createNode: () => ({
+      propose: () => ({ out: [{ to: 'n2', message: 'ask' }] }),
+      deliver: (_, to) => ({
+        out: [{ to, message: 'answer' }],
+        events: [{ kind: 'promise', ballot: 1, votes: [] }],
+        syncs: [{ out: 1, events: 1 }],
+      }),
+      crashBeforeSync: (sync) => void crashes.push(sync),
+    }),
+  };
+  const plain: Schedule['actions'] = [
+    { do: 'propose', node: 'n1', value: 'x' },
+    { do: 'deliver', from: 'n1', to: 'n2', message: 'ask' },
+    { do: 'crash', node: 'n2' },
+  ];
+  const harness = await createHarnessOf(3, module);
+  const { actions: recorded } = await harness.run(plain, 'none');
+  expect(crashes.splice(0)).toEqual([2]);
+  harness.followsSavedRun = true;
+  await harness.run(recorded, 'none');
+  expect(crashes.splice(0)).toEqual([2]);
+  await harness.run(plain, 'none');
+  expect(crashes).toEqual([]);
 });
 
 describe('a replayed step that reports votes before their sync', () => {

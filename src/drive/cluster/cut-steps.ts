@@ -108,11 +108,18 @@ interface CutStep {
   readonly readings: readonly (readonly TraceEvent[])[];
 }
 
+interface KeptSyncs {
+  /** A number beyond the last sync of the node's latest step. */
+  readonly beforeSync: number;
+  /** True if the node's last output went only to the sender of its input. */
+  readonly looksLikeReply: boolean;
+}
+
 /** The cut steps of one run. */
 export class CutSteps {
   private readonly steps: CutStep[] = [];
   private readingCount = 1;
-  private readonly syncsToKeep = new Map<string, number>();
+  private readonly syncsToKeep = new Map<string, KeptSyncs>();
   /** True if a schedule asked for a cut that has too many readings. */
   hasRefusedPlan = false;
 
@@ -141,28 +148,28 @@ export class CutSteps {
 
   /**
    * A host's crash undoes the syncs after the node's last output. But if the node has reported what
-   * they store, that would be a cut with only its literal reading, so they are kept instead. A reply
-   * to `sender` alone shows that the report has taken effect.
+   * they store, that would be a cut with only its literal reading, so they are kept instead.
    */
   noteWholeStep(node: string, answer: StepAnswer, sender: string | undefined): void {
     if (answer.syncs === undefined && this.syncsToKeep.size === 0) return;
     const { syncs = [], out = [], events = [] } = answer;
+    const earlier = out.length + events.length === 0 ? this.syncsToKeep.get(node) : undefined;
     const isReportAhead =
-      out.length + events.length === 0
-        ? this.syncsToKeep.has(node)
-        : syncs.at(-1)?.out === out.length &&
-          syncs.at(-1)?.events === events.length &&
-          events.some(({ kind }) => STORED_KINDS.includes(kind)) &&
-          !(out.length > 0 && out.every(({ to }) => to === sender));
-    if (isReportAhead) this.syncsToKeep.set(node, syncs.length);
+      syncs.at(-1)?.out === out.length &&
+      syncs.at(-1)?.events === events.length &&
+      events.some(({ kind }) => STORED_KINDS.includes(kind));
+    const looksLikeReply =
+      earlier?.looksLikeReply ?? (out.length > 0 && out.every(({ to }) => to === sender));
+    if (isReportAhead || earlier)
+      this.syncsToKeep.set(node, { beforeSync: syncs.length + 1, looksLikeReply });
     else this.syncsToKeep.delete(node);
   }
 
-  /** Returns `beforeSync` for a crash between two steps. */
-  placeOfCrash(node: string): number | undefined {
-    const count = this.syncsToKeep.get(node);
+  /** Returns the syncs that a crash between two steps must keep. */
+  takeKeptSyncs(node: string): KeptSyncs | undefined {
+    const kept = this.syncsToKeep.get(node);
     this.syncsToKeep.delete(node);
-    return count === undefined ? undefined : count + 1;
+    return kept;
   }
 
   /** Logs the step's events, and returns what remains of the rest of the answer. */

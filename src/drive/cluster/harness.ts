@@ -113,6 +113,8 @@ export class ClusterHarness {
    * runs repeatable. Sorting always would change the run that a seed gives other nodes.
    */
   sortsOutput = false;
+  /** Set if the actions come from a file or an earlier release, and must keep their meaning. */
+  followsSavedRun = false;
   /** Is told of every run in which a node fails, including the trials for another failure. */
   onNodeFailure: ((run: ClusterRun) => void) | undefined;
   onRunStart: ((cluster: DrivenCluster) => void) | undefined;
@@ -150,6 +152,7 @@ export class ClusterHarness {
       createRecorder(this.hosts.operationTypes.size > 0, this.usesPrecheck),
       this.sortsOutput,
     );
+    this.latestCluster.followsSavedRun = this.followsSavedRun;
     this.onRunStart?.(this.latestCluster);
     return this.latestCluster;
   }
@@ -337,7 +340,8 @@ export class ClusterHarness {
           stopCondition,
         );
         completedActions.push(action);
-      } else if (await cluster.apply(action)) completedActions.push(action);
+      } else if (await cluster.apply(action))
+        completedActions.push(cluster.performedActions.at(-1)!);
       else if (!skipImpossible) impossibleActionIndex = completedActions.length;
       if (
         cluster.recorder.shouldStop(stopCondition) ||

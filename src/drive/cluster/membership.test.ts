@@ -37,6 +37,19 @@ test('a deposed leader may have decided another entry there', () => {
   expect(after('append', ...APPENDED, ...overwritten).isMember('n4')).toBe(false);
 });
 
+test('without ballots, a change counts only if a quorum has it and it is not truncated', () => {
+  const removal = { kind: 'configure', from: 4, members: ['n1', 'n3'] };
+  const truncation = { kind: 'configure', from: 0, members: FIRST };
+  const countAfter = (...events: object[]): number =>
+    after('append', removal, ...events, { kind: 'applied', slot: 5 }).changeCount;
+  expect(countAfter({ ...removal, at: 'n3' })).toBe(1);
+  expect(countAfter()).toBe(0);
+  expect(countAfter({ ...removal, at: 'n3' }, truncation)).toBe(0);
+  expect(after('append', ...APPENDED, truncation, { kind: 'decided', upto: 4 }).changeCount).toBe(
+    0,
+  );
+});
+
 test('a lagging node does not bring an older configuration back', () => {
   const membership = after(
     'commit',

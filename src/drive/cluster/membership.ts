@@ -19,6 +19,7 @@ interface NodeView {
   ballot?: unknown;
   position: number;
   rank: number;
+  latest?: Configuration;
   /** A change that is settled once the node decides it in the same ballot. */
   change?: Configuration | undefined;
 }
@@ -117,9 +118,16 @@ export class Membership {
     if (
       ['chosen', 'decided', 'applied'].includes(kind) &&
       view.change &&
-      view.change.position <= view.position
+      view.change.position <= view.position &&
+      (view.ballot !== undefined || this.isHeldByQuorum(view.change))
     )
       this.settle(view.change);
+  }
+
+  /** Without ballots, nothing else shows that a later leader has not replaced the entry. */
+  private isHeldByQuorum(change: Configuration): boolean {
+    const others = change.members.filter((node) => !isSameJson(this.viewOf(node).latest, change));
+    return hasQuorums(change.members, change.quorums ?? { kind: 'majority' }, others);
   }
 
   private configure(
@@ -132,6 +140,9 @@ export class Membership {
     const position = Number(from ?? view.position);
     view.rank = isWholeLog ? position : Number(epoch);
     const configuration = { members, outgoing, quorums, position, rank: view.rank };
+    view.latest = configuration;
+    // A node that returns to an earlier configuration has truncated its change.
+    view.change = undefined;
     if (view.rank < this.settled.rank) return;
     if (!isWholeLog || activation !== 'append' || position === 0) this.settle(configuration);
     else if (view.rank > this.settled.rank) this.open.push((view.change = configuration));

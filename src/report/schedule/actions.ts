@@ -16,6 +16,7 @@ export type FieldType =
   | 'groups'
   | 'steps'
   | 'flag'
+  | 'keeps'
   | 'nodes'
   | 'down';
 
@@ -97,7 +98,7 @@ export const ACTIONS: { readonly [Do in NodeAction['do']]: ActionKind<NodeAction
     faults: unchanged,
   },
   crash: {
-    fields: { node: 'node' },
+    fields: { node: 'node', keeps: 'keeps' },
     role: 'fault',
     noun: 'crash',
     countedAs: 'crashes',

@@ -29,7 +29,13 @@ export type NodeAction =
       readonly name: string;
       readonly target: string;
     } & Input)
-  | ({ readonly do: 'crash' | 'restart'; readonly node: string } & Input)
+  | ({
+      readonly do: 'crash';
+      readonly node: string;
+      /** With `syncs`, a promise or vote that was reported ahead of its sync always survives. */
+      readonly keeps?: 'syncs';
+    } & Input)
+  | ({ readonly do: 'restart'; readonly node: string } & Input)
   | { readonly do: 'partition'; readonly groups: readonly (readonly string[])[] }
   | { readonly do: 'heal' }
   /** From here on, all clocks follow the simulated time. Needs `caps.clock`. */

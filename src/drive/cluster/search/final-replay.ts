@@ -104,6 +104,7 @@ class FinalReplay {
   async record(finding: ClusterFinding): Promise<ClusterFinding | undefined> {
     const { actions, nodes, start = [], steps = [] } = finding;
     const cluster = await this.startCluster(nodes);
+    cluster.followsSavedRun = true;
     const deadlineMs = performance.now() + MAX_REPLAY_MS;
     let notRecorded = finding.notRecorded;
     for (const [index, action] of actions.entries()) {

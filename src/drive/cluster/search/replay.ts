@@ -44,6 +44,7 @@ export async function replaySchedule(
     seed: schedule.seed,
   });
   harness.usesPrecheck = false;
+  harness.followsSavedRun = true;
   harness.sortsOutput = schedule.sortsOutput === true;
   harness.traits = { ...harness.traits, verbatim: schedule.verbatim };
   const requestMismatch = findRequestMismatch(schedule, hosts);

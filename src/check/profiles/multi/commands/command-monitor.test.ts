@@ -15,6 +15,7 @@ import {
   checkMultiPaxosNodeLogs,
   checkWithBlindSpots,
 } from '../../../testing/harness.js';
+import { checkTrace } from '../../../pipeline.js';
 import { StreamingChecker } from '../stream/streaming-checker.js';
 
 type Batches = readonly (readonly string[])[];
