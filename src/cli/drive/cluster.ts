@@ -14,6 +14,7 @@ import {
   USUAL_SECONDS,
   NodeFailure,
   describeNodeFailure,
+  describeHarm,
   describeSchedule,
   describeScheduleFailure,
   driveClusterCommand,
@@ -245,7 +246,7 @@ export function clusterOutput(
       ...(finding.rule === ASSERTION && { status: 'error' }),
       severityRank: finding.severity === 'liveness' ? 1 : severityRankOf(finding.severity),
       title: describeScheduleFailure(finding),
-      lines: describeSchedule(finding),
+      lines: [...describeHarm(finding).map(toPrintable), ...describeSchedule(finding)],
       labelledDetails: [
         ['Expected', finding.expected],
         ['Actual', finding.got],

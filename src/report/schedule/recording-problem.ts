@@ -66,6 +66,7 @@ export function findRecordingProblem(
     got: text,
     step: actionIndex,
     cited: listOf(actionIndex),
+    harm: optional(objectOf({ text, rule: optional(text), step: optional(actionIndex) })),
     explanation: listOf(text),
   });
   const recording = objectOf({

@@ -44,6 +44,8 @@ export function readSchedule(text: string): Schedule | string {
   if (!Array.isArray(data.actions)) return '"actions" must be a list';
   if (!isVerbatim(data.verbatim ?? true))
     return '"verbatim" must be true, or a list of keys and indexes';
+  if (!isCount(data.continuedAfter ?? 0, 2 ** 31))
+    return '"continuedAfter" must be a number of actions';
   const nodes = nodeIds(data.nodes);
   for (const [index, action] of data.actions.entries()) {
     const problem = findActionProblem(action, nodes);
@@ -63,7 +65,7 @@ function withExactMessages(rounded: Schedule, text: string): Schedule {
       ? { ...action, message: (exact.actions[index] as Envelope).message }
       : action,
   );
-  const { format, version, nodes, seed, sortsOutput, verbatim } = rounded;
+  const { format, version, nodes, seed, sortsOutput, verbatim, continuedAfter } = rounded;
   return {
     format,
     version,
@@ -71,6 +73,7 @@ function withExactMessages(rounded: Schedule, text: string): Schedule {
     seed,
     ...(sortsOutput === true && { sortsOutput }),
     ...(verbatim && { verbatim }),
+    ...(typeof continuedAfter === 'number' && { continuedAfter }),
     actions,
   };
 }

@@ -90,6 +90,8 @@ export interface RecordedFailure {
   readonly step: number;
   /** The indices of the other actions whose events the failure cites. */
   readonly cited: readonly number[];
+  /** Says whether the nodes went on to disagree, and if so, against which rule and in which action. */
+  readonly harm?: { readonly text: string; readonly rule?: string; readonly step?: number };
   readonly explanation: readonly string[];
 }
 
@@ -114,6 +116,8 @@ export interface Schedule extends Recording {
   readonly sortsOutput?: true;
   /** As in a trace header, if the failure is a damaged command. */
   readonly verbatim?: TraceHeader['verbatim'];
+  /** The number of actions up to the first violation, if the rest only shows the harm that it does. */
+  readonly continuedAfter?: number;
   readonly actions: readonly NodeAction[];
 }
 

@@ -38,7 +38,9 @@ export function playbackOfSchedule(
   const run = { ...schedule, history: historyOf(schedule), header: trace?.result.trace.header };
   const rows = actions.map((_, index) => rowOf(run, index));
   const length = plural(actions.length, 'step');
-  const summary = failure && `Expected: ${failure.expected}. Actual: ${failure.got}.`;
+  const summary =
+    failure &&
+    `Expected: ${failure.expected}. Actual: ${failure.got}. ${failure.harm?.text ?? ''}`.trim();
   return {
     ...plainTimeline(nodeIds(schedule.nodes), resultOf(run, 0) || 'The nodes start', rows),
     source: 'schedule',
@@ -93,7 +95,9 @@ function rowOf(run: ScheduleRun, index: number): PlaybackRow {
     sentence: [actionText(action, messageName), resultText].filter(Boolean).join('; '),
     shape: cutOf(action) !== undefined ? 'crash' : kindOfAction(action).shape,
     laneIndex: laneOf(actingNode(action)),
-    violations: failure?.step === index ? [failure.rule] : [],
+    violations: [failure, failure?.harm].flatMap((part) =>
+      part?.step === index ? (part.rule ?? []) : [],
+    ),
     isCited: failure?.cited.includes(index) === true,
   };
   // A duplicate gets no arrow, because nothing arrives yet.
@@ -111,12 +115,16 @@ function describeStep(run: ScheduleRun, cursor: number): StepDescription {
   const { history } = run;
   const { action, nodes, records } = history[cursor]!;
   const failure = run.failure?.step === cursor - 1 ? run.failure : undefined;
+  const harm = run.failure?.harm;
   const changes = [...nodes].flatMap(([id, { state }]) =>
     changesBetween(history[cursor - 1]?.nodes.get(id)!.state, state, id),
   );
   return {
     title: action ? `Step ${cursor}: ${actionText(action, messageName)}` : 'Initial state',
-    paragraphs: failure ? [`${failure.rule}: ${failure.sentence}`] : [],
+    paragraphs: [
+      ...(failure ? [`${failure.rule}: ${failure.sentence}`] : []),
+      ...(harm?.step === cursor - 1 ? [harm.text] : []),
+    ],
     changes: records.some(({ state }) => state !== undefined) ? changes : undefined,
     lists: [
       ...listsOf(run, cursor),

@@ -10,7 +10,7 @@ import {
 } from '../../../report/text/drive-layout.js';
 import type { FailureMarks } from '../../../report/schedule/schedule-text.js';
 import { MARKS_LEGEND, describeSteps } from '../../../report/schedule/schedule-text.js';
-import { indent } from '../../../report/text/lines.js';
+import { indent, truncateText } from '../../../report/text/lines.js';
 import type { NodeAction } from '../../../report/schedule/schedule.js';
 import { cutOf } from '../../../report/schedule/schedule.js';
 import { formatNodeAction, formatWholeAction } from '../../../report/schedule/action-text.js';
@@ -28,6 +28,8 @@ export function numberedFile(file: string, index: number): string {
     ? file
     : `${file.slice(0, file.length - extension.length)}-${index + 1}${extension}`;
 }
+
+const MAX_HARM_CHARS = 300;
 
 const VIEW_ADVICE = 'add --open to step through the run in a browser';
 
@@ -78,7 +80,7 @@ const escapeControlCharacters = (line: string): string =>
   line.replace(/[\p{Cc}\p{Cf}]/gu, (character) => `\\u{${character.codePointAt(0)!.toString(16)}}`);
 
 /** Returns the index of an event's action, or -1 for the nodes' start. */
-function stepOf({ actions, start = [], events }: ClusterFinding, event = Infinity): number {
+export function stepOf({ actions, start = [], events }: ClusterFinding, event = Infinity): number {
   if (event <= start.flatMap((step) => step.events ?? []).length) return -1;
   return events[event - 1]?.action ?? actions.length - 1;
 }
@@ -89,8 +91,9 @@ const cutStepsBefore = (actions: readonly NodeAction[], step: number): number[] 
 
 /** Finds the step at which a finding fails, and the steps that explain it or its cause. */
 export function marksOf(finding: ClusterFinding): FailureMarks {
-  const { line, because, citedEvents = [], firstViolation: first } = finding;
+  const { line, because, citedEvents = [], firstViolation: first, harm } = finding;
   const events = [line ?? [], because, citedEvents, first?.line ?? [], first?.because ?? []].flat();
+  if (harm?.observed) events.push(harm.line, ...harm.because);
   const step = stepOf(finding, line);
   const eventSteps = events.map((event) => stepOf(finding, event));
   const cited = [...new Set([...eventSteps, ...cutStepsBefore(finding.actions, step)])]
@@ -116,6 +119,32 @@ export function describeScheduleFailure(finding: ClusterFinding): string {
   const cause =
     first === undefined ? '' : `, after a violation of ${first.rule} ${timeOf(first.line)}`;
   return `${at} ${deed} ${timeOf(line)}${cause}`;
+}
+
+/** Says whether the nodes themselves did harm, unless the finding is that harm. */
+export function describeHarm(finding: ClusterFinding): string[] {
+  const { harm, line, events } = finding;
+  if (harm === undefined) return [];
+  if (harm.observed)
+    return harm.line === line
+      ? []
+      : [
+          `Confirmed: the nodes themselves violate ${harm.rule} in step ${stepOf(finding, harm.line) + 1}.`,
+          `Expected: ${truncateText(harm.expected, MAX_HARM_CHARS)}.`,
+          `Actual:   ${truncateText(harm.got, MAX_HARM_CHARS)}.`,
+        ];
+  const reported = harm.restsOn.flatMap((number) => {
+    const event = events[number - 1]?.event;
+    return event === undefined ? [] : `${number} (${event.at} ${event.kind})`;
+  });
+  return [
+    'Not confirmed: the nodes were not seen to disagree in this schedule' +
+      (harm.trials === 0
+        ? ', which was not continued.'
+        : ` or in ${plural(harm.trials, 'longer run')}.`),
+    `The verdict rests on the reported ${reported.length === 1 ? 'event' : 'events'} ${reported.join(', ')}.`,
+    'Check that the adapter reports what the node really did, and omits nothing.',
+  ];
 }
 
 function describeEarlyStop(
@@ -168,8 +197,12 @@ export function explainFinding(finding: ClusterFinding, verbose: boolean): strin
 
 export function describeFinding(finding: ClusterFinding, verbose: boolean): string[] {
   const { actions, check } = finding;
+  const [harm, ...harmDetails] = describeHarm(finding);
+  const harmLines = harm === undefined ? [] : ['', harm, ...indent(harmDetails)];
+  const explanation = explainFinding(finding, verbose);
   return [
-    ...explainFinding(finding, verbose),
+    // A doubt comes first, because it changes how the cause is to be read.
+    ...(finding.harm?.observed ? [...explanation, ...harmLines] : [...harmLines, ...explanation]),
     '',
     check.length === 0
       ? 'Schedule:'

@@ -21,11 +21,26 @@ import type { NodeAction } from '../../../report/schedule/schedule.js';
 import { originOf } from '../search/distinct-failures.js';
 import type { ReportedFailure } from '../search/failures.js';
 import { findingFor } from '../search/failures.js';
+import { findHarm } from '../search/harm.js';
 import type { Shrinking } from '../shrink/shrink.js';
 import type { Laggard } from '../replica-positions.js';
 import { describeLag } from './lag.js';
 import type { RunSteps } from './steps.js';
 import { stepsOf } from './steps.js';
+
+/** Whether the nodes' own decisions or answers show that a finding is unsafe. */
+type Harm =
+  | ({ readonly observed: true } & Pick<
+      Finding,
+      'rule' | 'line' | 'at' | 'expected' | 'got' | 'because'
+    >)
+  | {
+      readonly observed: false;
+      /** The number of longer runs in which the nodes did no harm either. */
+      readonly trials: number;
+      /** The numbers of the reported events from which the verdict follows. */
+      readonly restsOn: readonly number[];
+    };
 
 /** A failing schedule with the checker's explanation. */
 export interface ClusterFinding extends Partial<RunSteps> {
@@ -62,6 +77,8 @@ export interface ClusterFinding extends Partial<RunSteps> {
   readonly citedEvents?: readonly number[];
   /** The violation with which the failure begins, if that is at an earlier event. */
   readonly firstViolation?: Pick<Finding, 'rule' | 'line' | 'because'>;
+  /** Present if the verdict is `unsafe`. */
+  readonly harm?: Harm;
   /** How a second run of the same schedule differed, if it did. */
   readonly differs?: string;
   /** The number of the simulated run that failed, as `--run` takes it. */
@@ -184,11 +201,22 @@ export function buildFinding(
       first.line < line && {
         firstViolation: { rule: first.rule, line: first.line, because: first.because },
       }),
+    ...(result.verdict === 'unsafe' && { harm: harmOf(failure, first ?? primaryFinding) }),
     citedEvents: [...new Set(eventsCitedBy(result))],
     check: describeCheck(adapterResult),
     // The detailed evidence gives advice on log files, which an adapter does not have.
     verboseCheck: describeCheck(adapterResult, { verbose: true, verboseEvidence: false }),
   };
+}
+
+function harmOf({ run, harmlessTrials = 0 }: ReportedFailure, cause: Finding): Harm {
+  const harm = findHarm(run);
+  if (harm === undefined) {
+    const restsOn = [...new Set([...cause.because, cause.line])].sort((a, b) => a - b);
+    return { observed: false, trials: harmlessTrials, restsOn };
+  }
+  const { rule, line, at, expected, got, because } = harm;
+  return { observed: true, rule, line, at, expected, got, because };
 }
 
 const citingEvents = (trace: Trace): Trace => ({ ...trace, citesEvents: true });

@@ -1,6 +1,12 @@
 /** Turns a finding into a schedule file that explains itself without the adapter. */
 import type { Schedule } from '../../../report/schedule/schedule.js';
-import { describeScheduleFailure, explainFinding, marksOf } from './failure-text.js';
+import {
+  describeHarm,
+  describeScheduleFailure,
+  explainFinding,
+  marksOf,
+  stepOf,
+} from './failure-text.js';
 import type { ClusterFinding } from './finding.js';
 import type { ClusterReport } from './report.js';
 
@@ -23,6 +29,9 @@ export function recordedScheduleOf(
     got,
   } = finding;
   const { step, cited } = marksOf(finding);
+  const { harm } = finding;
+  const harmText = describeHarm(finding).join(' ');
+  const isContinued = harm?.observed === true && cause === undefined && harm.line !== finding.line;
   return {
     format: 'paxcheck-schedule',
     version: 1,
@@ -30,6 +39,7 @@ export function recordedScheduleOf(
     seed,
     ...(finding.sortsOutput && { sortsOutput: true }),
     ...(finding.verbatim && { verbatim: finding.verbatim }),
+    ...(isContinued && { continuedAfter: step + 1 }),
     actions,
     implementation: version === undefined ? name : `${name} ${version}`,
     failure: {
@@ -43,6 +53,12 @@ export function recordedScheduleOf(
       got,
       step,
       cited,
+      ...(harmText !== '' && {
+        harm: {
+          text: harmText,
+          ...(harm?.observed && { rule: harm.rule, step: stepOf(finding, harm.line) }),
+        },
+      }),
       explanation: explainFinding(finding, false),
     },
     ...(start && steps && { start, steps }),

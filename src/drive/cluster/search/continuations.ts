@@ -4,10 +4,16 @@
  */
 import type { DrivenCluster } from '../cluster.js';
 import type { ClusterRun } from '../harness.js';
-import { ClusterHarness } from '../harness.js';
+import { ClusterHarness, runOf } from '../harness.js';
+import { runLivenessPhase } from '../liveness-phase.js';
 import type { SimulationBounds } from '../options.js';
+import { workOf } from '../shrink/budget.js';
 import { generalRunNumberOf } from '../simulation/run-numbers.js';
 import { simulateRun } from '../simulation/simulator.js';
+import type { Failure } from './failures.js';
+
+/** The steps for all continuations of one search. */
+const CONTINUING_STEPS = 15_000;
 
 /** Enough for a few changes of leader. */
 const MAX_ADDED_ACTIONS = 200;
@@ -33,7 +39,7 @@ class ContinuingHarness extends ClusterHarness {
 }
 
 /** Repeats a run and simulates its continuation with this index. Throws DriverError. */
-export function continueRun(
+function continueRun(
   harness: ClusterHarness,
   bounds: SimulationBounds,
   { cluster }: ClusterRun,
@@ -49,4 +55,70 @@ export function continueRun(
     generalRunNumberOf(index),
     () => false,
   );
+}
+
+/**
+ * Continues the runs in turn, until the steps or the time are spent. Yields each continuation with
+ * the failure that it continues. Throws DriverError.
+ */
+export async function* continuationsOf(
+  harness: ClusterHarness,
+  bounds: SimulationBounds,
+  failures: readonly Failure[],
+  progress: (text: string) => void,
+): AsyncGenerator<Failure> {
+  for (let index = 0, steps = 0; steps < CONTINUING_STEPS; index++)
+    for (const failure of failures) {
+      if (harness.options.isLate()) return;
+      progress(`searching onwards from a rule violation: ${steps} steps`);
+      const run = await harness.attempt(() => continueRun(harness, bounds, failure.run, index));
+      yield { ...failure, run };
+      // Starting a node is a step too, so even empty runs use up the budget.
+      steps += run.cluster.nodes.length + run.actions.length;
+    }
+}
+
+/**
+ * Yields the runs in which to look for the harm of an unsafe failure. `original` is its run before
+ * shrinking. Throws DriverError.
+ */
+export async function* trialsForHarm(
+  harness: ClusterHarness,
+  bounds: SimulationBounds,
+  [shrunk, original]: readonly [Failure, Failure],
+  progress: (text: string) => void,
+): AsyncGenerator<ClusterRun> {
+  let work = 0;
+  // A simulation ends at a consensus violation, often before any node has learned of it.
+  async function* withEnding(run: ClusterRun): AsyncGenerator<ClusterRun> {
+    yield run;
+    if (!violatesConsensus(run) || run.error !== undefined) return;
+    const ended = await endWithoutFaults(harness, run);
+    work += workOf(ended, harness.hosts);
+    yield ended;
+  }
+  const starts = shrunk.run === original.run ? [shrunk] : [shrunk, original];
+  for (const { run } of starts) yield* withEnding(run);
+  const openStarts = starts.filter(({ run }) => !violatesConsensus(run));
+  if (openStarts.length === 0) return;
+  for await (const { run } of continuationsOf(harness, bounds, openStarts, progress)) {
+    yield* withEnding(run);
+    work += workOf(run, harness.hosts);
+    if (work >= CONTINUING_STEPS) return;
+  }
+}
+
+const violatesConsensus = ({ cluster }: ClusterRun): boolean =>
+  cluster.recorder.consensusViolation !== undefined;
+
+/** Repeats a run, and adds the steps of a short liveness phase. */
+function endWithoutFaults(harness: ClusterHarness, start: ClusterRun): Promise<ClusterRun> {
+  const { nodes, performedActions } = start.cluster;
+  return harness.attempt(async () => {
+    const { cluster } = await harness.perform(performedActions, 'none', true, nodes.length);
+    const phase = harness.livenessPhaseAt(nodes[0]!, cluster, MAX_ADDED_ACTIONS);
+    await runLivenessPhase(cluster, { ...phase, steps: MAX_ADDED_ACTIONS }, 'none');
+    cluster.settle();
+    return runOf(cluster);
+  });
 }

@@ -1,14 +1,19 @@
 /**
- * Prepares a failure for the report: shrinks it and checks that it can be replayed. It has its
- * verdict before, and only a run with the same verdict replaces it.
+ * Prepares a failure for the report: shrinks it, continues it to its harm, and checks that it can be
+ * replayed. It has its verdict before, and only a run with the same verdict replaces it.
  */
 import { DriverError } from '../../adapter/error.js';
 import type { ClusterHarness, ClusterRun } from '../harness.js';
+import type { SimulationBounds } from '../options.js';
 import { UserShrinkBudget } from '../shrink/budget.js';
+import type { ShrinkTarget } from '../shrink/shrink.js';
+import { trialsForHarm } from './continuations.js';
 import { findRerunDifference } from './determinism.js';
+import { identityOf } from './distinct-failures.js';
 import type { Failure, GroupOf, JudgedFailure, ReportedFailure } from './failures.js';
 import {
   classifyFailure,
+  findingIdOf,
   isUnsafe,
   judgeFailure,
   quickLimits,
@@ -18,6 +23,7 @@ import {
   violationTarget,
   withinGroup,
 } from './failures.js';
+import { findHarm } from './harm.js';
 
 /** While a busy, stuck cluster is shrunk, its liveness phase has this share of the usual steps. */
 const TRIAL_LIVENESS_SHARE = { stall: 0.05, lag: 0.02 };
@@ -25,9 +31,13 @@ const TRIAL_LIVENESS_SHARE = { stall: 0.05, lag: 0.02 };
 /** Every trial for a stall has a liveness phase, and few succeed, so it gets only this much work. */
 const MAX_STALL_SHRINKING_STEPS = 30_000;
 
+/** The cause has had the whole budget already. */
+const MAX_HARM_SHRINKING_STEPS = 30_000;
+
 export class FailureShrinker {
   constructor(
     private readonly harness: ClusterHarness,
+    private readonly bounds: SimulationBounds,
     private readonly progress: (text: string) => void,
     private readonly groupOf: GroupOf,
   ) {}
@@ -35,7 +45,11 @@ export class FailureShrinker {
   /** Only a violation of a safety rule has been judged. Throws DriverError. */
   async prepare(failure: Failure | JudgedFailure): Promise<ReportedFailure> {
     if ('result' in failure)
-      return this.checkRecurrence(isUnsafe(failure) ? await this.shrinkUnsafe(failure) : failure);
+      return this.checkRecurrence(
+        isUnsafe(failure)
+          ? await this.withHarm(await this.shrinkUnsafe(failure), failure)
+          : failure,
+      );
     const shrunk = await (failure.failureKind === 'stuck'
       ? this.shrinkStuck(failure)
       : this.shrinkUnjudged(failure));
@@ -43,8 +57,8 @@ export class FailureShrinker {
   }
 
   /**
-   * If the first rule violation can by itself lead to disagreement, the run is cut off there, which
-   * is shorter than continuing until two values are decided.
+   * If the first rule violation can by itself lead to disagreement, the run is cut off there, and
+   * is reported under that rule.
    */
   private async shrinkUnsafe(failure: JudgedFailure): Promise<JudgedFailure> {
     const { harness } = this;
@@ -82,6 +96,43 @@ export class FailureShrinker {
     const { shrunk } = await shrinkFailure(harness, { ...failure, shrinking }, target, budget);
     if (shrunk.run !== best.run) keepIfUnsafe(shrunk);
     return finish(shrunk);
+  }
+
+  /**
+   * Tries to make the real nodes do the harm that the model predicts. The failure keeps its rule and
+   * its trigger, by which users list it as known.
+   */
+  private async withHarm(failure: JudgedFailure, original: Failure): Promise<JudgedFailure> {
+    const { harness, bounds, progress } = this;
+    const canRun = failure.hasRecurred !== false && failure.shrinking?.stoppedBy !== 'error';
+    if (!canRun || harness.options.isLate() || findHarm(failure.run) !== undefined) return failure;
+    const target = harmTarget(failure);
+    let harmlessTrials = 0;
+    try {
+      for await (const run of trialsForHarm(harness, bounds, [failure, original], progress)) {
+        if (target.hasSameFailure(run)) return await this.shrinkHarmful(failure, run, target);
+        if (run !== failure.run && findHarm(run) === undefined) harmlessTrials++;
+      }
+    } catch (error) {
+      // A node that its bug has led astray may hang, which must not cost the user the finding.
+      if (!(error instanceof DriverError)) throw error;
+      return { ...failure, shrinking: { ...failure.shrinking!, stoppedBy: 'error' } };
+    }
+    return { ...failure, harmlessTrials };
+  }
+
+  private async shrinkHarmful(
+    failure: JudgedFailure,
+    run: ClusterRun,
+    target: ShrinkTarget,
+  ): Promise<JudgedFailure> {
+    const { harness, progress } = this;
+    const { originalActions, runs } = failure.shrinking!;
+    const shrinking = { originalActions: Math.max(originalActions, run.actions.length), runs };
+    const budget = new UserShrinkBudget(harness.options, progress, MAX_HARM_SHRINKING_STEPS);
+    const { shrunk } = await shrinkFailure(harness, { ...failure, run, shrinking }, target, budget);
+    const judged = judgeFailure({ ...shrunk, failureKind: 'consensus' }, harness.options);
+    return isUnsafe(judged) ? { ...judged, failureKind: failure.failureKind } : failure;
   }
 
   /** Throws DriverError if a node hangs in a trial run, and that is the more severe finding. */
@@ -143,6 +194,16 @@ export class FailureShrinker {
     }
   }
 }
+
+/** Accepts the runs that begin to fail as this failure does, and then do harm. */
+const harmTarget = (failure: Failure): ShrinkTarget => ({
+  stopCondition: 'none',
+  findingOf: findHarm,
+  hasSameFailure: (run) =>
+    findHarm(run) !== undefined &&
+    identityOf({ ...failure, run }) === identityOf(failure) &&
+    findingIdOf({ ...failure, run }) === findingIdOf(failure),
+});
 
 const withLivenessSteps = (run: ClusterRun, steps: number): ClusterRun => ({
   ...run,

@@ -37,6 +37,8 @@ export interface JudgedFailure extends Failure {
   readonly result: CheckResult;
   /** Set if the deadline ended the search for an impact, which is then unknown despite `result`. */
   readonly isUnfinished?: true;
+  /** The number of longer runs that were searched in vain for the harm (harm.ts). */
+  readonly harmlessTrials?: number;
 }
 
 /** A failing run after it has been judged, shrunk and rerun. */

@@ -62,6 +62,9 @@ export async function replaySchedule(
     found.push({ failureKind: 'error', run });
   const failures = found.map((failure): ReportedFailure => ({
     ...judgeFailure(failure, harness.options),
+    // The search has reported such a schedule under its first violation.
+    ...(failure.failureKind === 'consensus' &&
+      schedule.continuedAfter !== undefined && { failureKind: 'safety' }),
     rerunDifference: null,
   }));
   // A fixed node may decide nothing in the schedule, and send few kinds of message. A run without
@@ -154,16 +157,17 @@ const messagesSentIn = ({ cluster }: ClusterRun): unknown[] =>
 
 /** Says why a pass would not show that the bug is fixed, or returns undefined if it would. */
 function findMismatch(
-  { actions }: Schedule,
+  schedule: Schedule,
   counterparts: Counterparts,
   runs: readonly ClusterRun[],
 ): string | undefined {
+  const actions = schedule.actions.slice(0, schedule.continuedAfter);
   const savedMessages = actions.flatMap((action) => ('message' in action ? [action.message] : []));
   const formatMismatch = findFormatMismatch(savedMessages, runs.flatMap(messagesSentIn));
   if (formatMismatch !== undefined) return formatMismatch;
   // Any node takes requests, so each kind of action that depends on the node is counted apart.
   for (const kind of ['deliver', 'fire', 'crash']) {
-    const outcomes = counterparts.filter((_, index) => actions[index]!.do === kind);
+    const outcomes = counterparts.filter((_, index) => actions[index]?.do === kind);
     const matchedCount = outcomes.filter((action) => action !== undefined).length;
     if (matchedCount < MIN_MATCHED_SHARE * outcomes.length)
       return `${count(matchedCount)} of its ${plural(outcomes.length, `"${kind}" action`)} could be performed`;

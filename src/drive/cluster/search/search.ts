@@ -115,7 +115,7 @@ class ClusterSuite {
     throw endingIn(
       error!,
       { ...harness.latestSchedule, nodes: cluster.nodes.length, actions },
-      this.composeReport({ endedBy: error }),
+      this.composeReport({ endedBy: error }, triage.failuresSoFar),
       failure.hasRecurred === true ? failure.shrinking : undefined,
     );
   }
@@ -216,9 +216,11 @@ class ClusterSuite {
     this.hasSimulated = true;
     try {
       for (let hasMore = true; hasMore;) {
-        if (!this.suspects.hasStuckRun) await this.examineSuspect(EARLY_CONFIRMATION_TIME_SHARE);
         const hasMoreRuns = await this.runSimulation();
         hasMore = (await this.runSchedules()) || hasMoreRuns;
+        // Confirming a stall costs as much as a round, in which an unsafe run may end the search.
+        if (hasMore && !this.suspects.hasStuckRun)
+          await this.examineSuspect(EARLY_CONFIRMATION_TIME_SHARE);
         if (this.suspects.isFull) await this.examineSuspects();
       }
     } finally {

@@ -68,7 +68,7 @@ export class FailureTriage {
   ) {
     this.groupOf = reportsEachFailure(harness.options) ? identityOf : groupByKind;
     this.judge = new ViolationJudge(harness, bounds, progress, this.groupOf);
-    this.shrinker = new FailureShrinker(harness, progress, this.groupOf);
+    this.shrinker = new FailureShrinker(harness, bounds, progress, this.groupOf);
     this.systematicDeterminism = new DeterminismCheck(harness);
     this.simulatedDeterminism = new DeterminismCheck(harness);
     harness.onNodeFailure = (run) => {
@@ -208,8 +208,10 @@ export class FailureTriage {
     if (isAdapterError || (isSevere(failure) && !keepGoing)) {
       // Shrinking may cut the run off at its cause, and so decides which rule is reported.
       const prepared = await this.prepare(group, failure);
-      if (isAdapterError || !knownFailures.includes(findingIdOf(prepared)))
-        this.finalFailure = prepared;
+      if (!isAdapterError && knownFailures.includes(findingIdOf(prepared))) return;
+      // An earlier violation may be the cause of the assertion, and the worse finding.
+      if (failure.failureKind === 'error' && !isAdapterError) await this.reportLateViolation();
+      this.finalFailure = prepared;
     } else if (earlier === undefined && (keepGoing || failure.failureKind === 'stuck'))
       notify?.(announce(failure));
   }

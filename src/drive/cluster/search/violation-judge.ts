@@ -7,7 +7,7 @@ import type { Finding } from '../../../check/rules/finding.js';
 import type { ClusterHarness } from '../harness.js';
 import type { SimulationBounds } from '../options.js';
 import type { ShrinkTarget } from '../shrink/shrink.js';
-import { continueRun } from './continuations.js';
+import { continuationsOf } from './continuations.js';
 import type { Failure, GroupOf, JudgedFailure } from './failures.js';
 import {
   firstFindingPerRule,
@@ -23,9 +23,8 @@ import {
 
 /** The simulated runs and the other runs each have this many violations of a rule examined. */
 const MAX_SAMPLES_PER_RULE = 8;
-/** The steps for simplifying one sample, and for continuing all samples. */
+/** The steps for simplifying one sample. */
 const SIMPLIFYING_STEPS = 10_000;
-const CONTINUING_STEPS = 15_000;
 
 /** Two runs that end at a violation which is not known to be unsafe. */
 interface Sample {
@@ -162,20 +161,14 @@ export class ViolationJudge {
 
   /** Continues the runs in turn, until a run violates consensus. */
   private async searchOnwards(failures: readonly Failure[]): Promise<JudgedFailure | undefined> {
-    const { harness, bounds } = this;
-    for (let index = 0, steps = 0; steps < CONTINUING_STEPS; index++)
-      for (const { run: start, simulatedRun, foundAfter } of failures) {
-        if (harness.options.isLate()) return undefined;
-        this.progress(`searching onwards from a rule violation: ${steps} steps`);
-        const run = await harness.attempt(() => continueRun(harness, bounds, start, index));
-        if (run.cluster.recorder.consensusViolation !== undefined)
-          return judgeFailure(
-            { failureKind: 'consensus', run, simulatedRun, foundAfter },
-            harness.options,
-          );
-        // Starting a node is a step too, so even empty runs use up the budget.
-        steps += run.cluster.nodes.length + run.actions.length;
-      }
+    const { harness, bounds, progress } = this;
+    const continuations = continuationsOf(harness, bounds, failures, progress);
+    for await (const { run, simulatedRun, foundAfter } of continuations)
+      if (run.cluster.recorder.consensusViolation !== undefined)
+        return judgeFailure(
+          { failureKind: 'consensus', run, simulatedRun, foundAfter },
+          harness.options,
+        );
     return undefined;
   }
 }
