@@ -6,13 +6,14 @@ import { limitOf } from './evidence/limits.js';
 import { LimitError } from '../base/base.js';
 import type { SourcePosition } from '../trace/parse/errors.js';
 import { TraceError, traceError } from '../trace/parse/errors.js';
-import type { TraceConsumerFactory, TraceOpener, TraceConsumer } from '../trace/trace.js';
+import type { TraceConsumerFactory, TraceOpener, TraceConsumer, TracedEvent } from '../trace/trace.js';
 import { collectTrace, TraceReader } from '../trace/trace.js';
 import type { TraceInfo } from './types/profile.js';
 import type { Trust } from './evidence/types.js';
 import type { CheckOptions, PendingResult } from './pipeline.js';
 import { checkTrace, TraceCheck } from './pipeline.js';
 import { checkProfileOf } from './profiles/profiles.js';
+import { MAX_REREAD_EVENTS, withSlips } from './slips/slips.js';
 
 /**
  * A totally ordered trace that has been read once. Its result may still need a second pass over the
@@ -35,15 +36,18 @@ export const createCheckingConsumer =
           traceInfo: trace,
           lastLine: Infinity,
           replay: undefined,
-          finish: () => checkTrace(trace, trust, options),
+          finish: () => withSlips(checkTrace(trace, trust, options), trace, trust),
         }),
       );
     const check = new TraceCheck(checkProfileOf(header), header, trust, options);
+    let events: TracedEvent[] | undefined = [];
     let lastLine = headerPosition.line;
     const deferred = new DeferredFailure(headerPosition);
     return {
       event: (event, line) => {
         lastLine = line;
+        if (events?.length === MAX_REREAD_EVENTS) events = undefined;
+        events?.push({ event, line });
         deferred.attempt(() => check.push(event, line), line);
       },
       end: ({ warnings }) => {
@@ -53,7 +57,8 @@ export const createCheckingConsumer =
           headerLine: headerPosition.line,
           warnings,
         };
-        onDone({ traceInfo, lastLine, ...deferred.diagnose(check, traceInfo, lastLine) });
+        const { replay, finish } = deferred.diagnose(check, traceInfo, lastLine);
+onDone({ traceInfo, lastLine, replay, finish: () => events ? withSlips(finish(), { header, events }, trust) : finish() });
       },
     };
   };

@@ -30,6 +30,7 @@ import {
 } from './arguments.js';
 import { markValidated, traceValidator, toValidTrace } from './validators.js';
 import type { CheckOptions, CheckResult } from '../check/pipeline.js';
+import { withSlips, withSlipsInLogs } from '../check/slips/slips.js';
 import { checkNodeLogs, checkTrace, toNodeLogs } from '../check/pipeline.js';
 
 const checkOptionsValidator = lenientOptions({
@@ -75,7 +76,8 @@ export function check(trace: Trace, options: CheckOptions = {}): CheckResult {
     trace: [trace, traceValidator],
     options: [options, checkOptionsValidator],
   });
-  return markResultValidated(checkTrace(toValidTrace(trace), 'log', omitUndefined(options)));
+  const valid = toValidTrace(trace);
+return markResultValidated(withSlips(checkTrace(valid, 'log', omitUndefined(options)), valid, 'log'));
 }
 
 /**
@@ -119,9 +121,11 @@ export async function checkAll(
   const isPerNode = ({ header }: Trace): boolean => header.order === 'per-node';
   const results = validTraces
     .filter((trace) => !isPerNode(trace))
-    .map((trace) => checkTrace(trace, 'log', omitUndefined(options)));
+    .map((trace) => withSlips(checkTrace(trace, 'log', omitUndefined(options)), trace, 'log'));
   for (const run of groupParts(validTraces.filter(isPerNode))) {
-    results.push(await checkNodeLogs(toNodeLogs(run), 'log', omitUndefined(options)));
+    {const logs = toNodeLogs(run);
+const result = await checkNodeLogs(logs, 'log', omitUndefined(options));
+results.push(await withSlipsInLogs(result, logs, 'log'));}
   }
   return results.map(markResultValidated);
 }

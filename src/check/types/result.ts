@@ -113,6 +113,8 @@ export interface CheckResult {
    * unsafe. Disjoint sets replace `consequence` and `whole`.
    */
   readonly usedQuorums?: UsedQuorums;
+  /** The mistakes in reporting that would together explain every violation. */
+  readonly slips?: readonly Slip[];
   /** Slot counts, for Multi-Paxos traces only. */
   readonly log?: SlotCounts;
   /** Multi-Paxos only: the events of each examined slot, as a single-decree trace. */
@@ -136,6 +138,13 @@ export type WholeLogImpact =
       readonly names: Names;
     }
   | { readonly kind: 'unknown'; readonly reason: string; readonly limit?: LimitName };
+
+/** A possible mistake in how a run was reported. `remedy` applies only if `condition` holds. */
+export interface Slip {
+  readonly id: string;
+  readonly condition: string;
+  readonly remedy: string;
+}
 
 /** Describes clock skew that put events into an impossible order. */
 export interface ClockSkew {

@@ -25,6 +25,7 @@ import type {
   NodeLogPart,
   CheckTask,
 } from './check-file.js';
+import { withSlipsInLogs } from '../../check/slips/slips.js';
 import { checkFile, outcomeOfCheck, checkOptionsOf, trustOf } from './check-file.js';
 import { reporterFor } from './formats.js';
 import type { CheckSource } from '../../inputs/sources.js';
@@ -462,14 +463,14 @@ export class CheckRun {
     identity: TraceIdentity,
   ): Promise<void> {
     const finish = async (): Promise<CheckResult> => {
-      const result = await checkNodeLogs(
-        runLogs.map((trace) => this.toNodeLog(trace)),
+const logs = runLogs.map((trace) => this.toNodeLog(trace));
+const result = await checkNodeLogs(logs,
         trustOf(this.task),
         checkOptionsOf(this.task),
         this.orderOutput,
       );
       this.orderOutput?.end();
-      return result;
+      return withSlipsInLogs(result, logs, trustOf(this.task));
     };
     const outcome = await outcomeOfCheck(runLogs[0], finish, identity, this.relocatingReporter);
     if (outcome.kind === 'judged') this.recordCheckedTrace(outcome);

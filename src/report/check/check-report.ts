@@ -125,6 +125,7 @@ export function checkJson(result: CheckResult, identity?: TraceIdentity): object
     ...(first !== undefined && {
       first: { ...lineJson(traceOfFinding(result, first), first.line), rule: first.rule },
     }),
+    ...(result.slips !== undefined && { slips: result.slips }),
     findings: findings.map((finding) => findingJson(result, finding)),
     ...(impactFinding !== undefined && {
       consequence: {

@@ -89,6 +89,13 @@ function summarizeFailure(
   return failure === cause ? [] : [summarizeViolation(result, failure, verbose, heading)];
 }
 
+const describeSlips = ({ slips = [] }: CheckResult): ViolationSummary['facts'] =>
+  slips.map(({ condition, remedy }, index) => [
+    'Hint',
+    `${index === 0 ? 'the run may only be misreported' : 'it needs another correction too'}. ` +
+      `If ${condition}, ${remedy}. Otherwise the violation is real.`,
+  ]);
+
 export function summarizeTrace(result: CheckResult, verbose: boolean): TraceSummary {
   const { verdict, findings } = result;
   const headline = { verdict, name: formatTraceName(result), outcome: describeOutcome(result) };
@@ -98,8 +105,10 @@ export function summarizeTrace(result: CheckResult, verbose: boolean): TraceSumm
   const decisive = findDecisiveViolation(result, cause);
   // A safety failure without an earlier violation has no known cause.
   const isExplanation = cause.unresolved !== true && cause.severity !== 'consensus';
+  const label = isExplanation ? 'Cause' : findingLabel(cause);
+  const violation = summarizeViolation(result, cause, verbose, label);
   const blocks = [
-    summarizeViolation(result, cause, verbose, isExplanation ? 'Cause' : findingLabel(cause)),
+    { ...violation, facts: [...violation.facts, ...describeSlips(result)] },
     ...(decisive === undefined || decisive.line === cause.line
       ? []
       : [summarizeViolation(result, decisive, verbose, 'Later violation')]),

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { CheckResult } from '../../check/pipeline.js';
 import { checkTrace } from '../../check/pipeline.js';
+import { withSlips } from '../../check/slips/slips.js';
 import { logHeader } from '../../trace-generator/headers.js';
 import { validateEvent, validateHeader } from '../../trace/wire/validate.js';
 import { textReporter } from '../formats/check-text.js';
@@ -22,10 +23,8 @@ function check(fields: object, events: readonly object[]): CheckResult {
     const line = index + 2;
     return { line, event: validateEvent({ ...data }, context, { file, line }) };
   });
-  return checkTrace(
-    { file, header: context.header, headerLine: 1, events: lines, warnings: [] },
-    'log',
-  );
+  const trace = { file, header: context.header, headerLine: 1, events: lines, warnings: [] };
+  return withSlips(checkTrace(trace, 'log'), trace, 'log');
 }
 
 const round = (ballot: number, report: object, proposal: object): object[] => [

@@ -1,7 +1,6 @@
 /** Summarises one violation: the rule, the expected and actual behaviour, and the events that show it. */
 import { ruleNamed } from '../../../model/rules/rules.js';
 import type { CheckResult } from '../../check/pipeline.js';
-import { isPossiblePage } from '../../check/profiles/multi/slots/unmarked-pages.js';
 import type { Finding } from '../../check/rules/finding.js';
 import { showText } from '../../trace/parse/show.js';
 import type { Trace } from '../../trace/trace.js';
@@ -103,11 +102,6 @@ function listFacts(
     facts.push(['Order', describeWaitChain(waitChain, unresolved)]);
   if (unresolved === true)
     facts.push(['Unproven', 'events that were not logged could make this event valid']);
-  if (rule === 'promise-covers-slots' && isPossiblePage(eventAt(trace, line)))
-    facts.push([
-      'Hint',
-      'if this promise is sent in pages, end every page but the last with "upto": its last slot',
-    ]);
   if (rule === 'accept-takes-highest-vote' && because.some((cited) => omitsVotes(trace, cited)))
     facts.push([
       'Hint',

@@ -107,17 +107,18 @@ export function checkSlottedEvent(event: TraceEvent & SlotFields, position: Sour
       'add "slot" to the event. For single-decree Paxos, write "profile":"synod" in the header instead',
       position,
     );
+  const hint = event.kind === 'promise' ? 'if the promise covers later slots too, write "from" instead of its "slot"' : undefined;
   if (hasSlot)
     rejectFields(
       event,
       ['from', 'floor', 'upto'],
       [],
       'no slot range in an event that has a "slot"',
-      position,
+      position, hint,
     );
   for (const [part, path] of parts.slice(1)) {
     if (hasSlot && Number(part.slot) !== Number(event.slot))
-      rejectFields(part, ['slot'], path, `the event's slot ${event.slot}, or no slot`, position);
+      rejectFields(part, ['slot'], path, `the event's slot ${event.slot}, or no slot`, position, hint);
     if (!hasSlot && part.slot === undefined)
       throw missingFieldError(
         [...path, 'slot'],
@@ -219,6 +220,7 @@ function rejectFields(
   path: FieldPath,
   expected: string,
   position: SourcePosition,
+  hint = 'remove one of the two conflicting fields',
 ): void {
   const forbiddenField = names.find((name) => Object.hasOwn(part, name));
   if (forbiddenField !== undefined)
@@ -228,7 +230,7 @@ function rejectFields(
       {
         expected,
         got: showJson(part[forbiddenField]),
-        hint: 'remove one of the two conflicting fields',
+        hint,
       },
     );
 }

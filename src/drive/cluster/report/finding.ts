@@ -24,6 +24,7 @@ import { findingFor } from '../search/failures.js';
 import { findHarm } from '../search/harm.js';
 import type { Shrinking } from '../shrink/shrink.js';
 import type { Laggard } from '../replica-positions.js';
+import { withAdapterSlips } from './adapter-slips.js';
 import { describeLag } from './lag.js';
 import type { RunSteps } from './steps.js';
 import { stepsOf } from './steps.js';
@@ -87,6 +88,8 @@ export interface ClusterFinding extends Partial<RunSteps> {
   readonly sortsOutput?: true;
   /** For a violation of `validity`: where the nodes' values were seen to keep their commands. */
   readonly verbatim?: TraceHeader['verbatim'];
+  /** The mistakes of the adapter that would together explain the failure. */
+  readonly slips?: CheckResult['slips'];
   /** The number of simulated runs that the search had made. */
   readonly foundAfter?: number;
   /** For an assertion: the node's stack trace, or the end of its stderr. */
@@ -181,12 +184,13 @@ export function buildFinding(
   const { rule, severity, line, at, expected, got, because } = primaryFinding;
   const first = result.findings.find((finding) => finding.rule === cause);
   const { verbatim } = recorder.header;
-  const adapterResult = forAdapter(result);
+  const adapterResult = forAdapter(withAdapterSlips(result, run.cluster));
   return {
     ...commonFields,
     rule,
     ...(cause !== rule && { cause }),
     ...(verbatim && [rule, cause].includes('validity') && { verbatim }),
+    ...(adapterResult.slips && { slips: adapterResult.slips }),
     severity,
     verdict: isUnfinished
       ? decideVerdict({ impacts: ['unknown'], gaps: [], tested: true })

@@ -17,8 +17,8 @@ import type { ClusterCoverage } from '../coverage.js';
 import { coverageOfRun, missingEvidence, replicaJumpsOf } from '../coverage.js';
 import { describeUnreportedKinds } from '../required-kinds.js';
 import {
+  DAMAGED_COMMAND_ADVICE,
   adviseDecisionEvents,
-  adviseDeclarations,
   adviseProtocolEvents,
   listEventGaps,
   listUncheckedReads,
@@ -37,8 +37,6 @@ import { SEARCH_TIME_SHARE, missingRuns } from '../search/budget.js';
 import { findingFor } from '../search/failures.js';
 import { hasNodesDown } from '../search/minority-down.js';
 import { listUntestedCommands } from '../commands.js';
-import { quorumsFor } from '../trace-recorder.js';
-import { hintAtUnreportedOwnEvent } from './own-event-hint.js';
 import { adviseWeakSearch, describeWeakSearch } from './weak-search.js';
 import { KILL_SHARES, reportsEachFailure } from '../options.js';
 import { describeJumps } from '../../../report/text/replica-jumps.js';
@@ -563,15 +561,6 @@ function suggestNextSteps(
         'threads), so that schedules can be replayed.',
     ];
   const { harness, failures } = results;
-  const ownEventHints = failures.flatMap((failure) => {
-    const finding = findingFor(failure);
-    if (finding === undefined) return [];
-    const { nodes, recorder } = failure.run.cluster;
-    const events = recorder.events.slice(0, finding.line);
-    return (
-      hintAtUnreportedOwnEvent(finding.rule, events, nodes, quorumsFor(harness.hosts.hello)) ?? []
-    );
-  });
   // Nodes that decided in an earlier run, but are idle in a new one, may remember the earlier run.
   const staleStateHints = failures.some(
     ({ run: { stuckNode, actions } }) =>
@@ -588,8 +577,7 @@ function suggestNextSteps(
     : [];
   if (findings.length > 0)
     return [
-      ...new Set(ownEventHints),
-      ...adviseDeclarations(results.harness.hosts.hello, findings[0]!),
+      ...(findings[0]!.verbatim === undefined ? [] : [DAMAGED_COMMAND_ADVICE]),
       ...staleStateHints,
       ...(findings.some(({ laggard }) => laggard)
         ? [

@@ -35,9 +35,9 @@ describe('a replicated log that decides values of its own', () => {
   });
 
   test('violates validity, and is told to report its proposal', async () => {
-    const { findings, next } = await drive(log('never'));
+    const { findings } = await drive(log('never'));
     expect(findings).toMatchObject([{ rule: 'validity', verdict: 'unsafe' }]);
-    expect(next[0]).toContain('{"kind":"propose","value":...}');
+    expect(findings[0]!.check.join()).toContain('{"kind":"propose","value":...}');
   });
 
   test('conforms if a request makes it propose its name', { tags: 'long' }, async () => {
@@ -151,9 +151,9 @@ describe('single-decree nodes that draw the same ballots, and promise each only 
   });
 
   test('conform after following the advice on ballot-owned', { tags: 'long' }, async () => {
-    const { findings, next } = await drive(paxos({ reportsPrepare: true }), { runs: 5 });
+    const { findings } = await drive(paxos({ reportsPrepare: true }), { runs: 5 });
     expect(findings).toMatchObject([{ rule: 'ballot-owned' }]);
-    expect(next[0]).toContain('report no prepare events');
+    expect(findings[0]!.check.join()).toContain('report no prepare events');
     expect(await drive(paxos({}))).toMatchObject({ verdict: 'conforms' });
   });
 

@@ -488,13 +488,8 @@ describe('cluster suite: configuration, adapter errors and reports', () => {
     };
     const report = await driveNodes({ ...module, createNode }, { schedules: 100, runs: 0 });
     expect(report.findings[0]).toMatchObject({ rule: 'decision-has-quorum' });
-    expect(report.next).toContain(
-      `${report.findings[0]!.at} reported no accepted event of its own. If the node counts itself ` +
-        'toward the quorum without sending a message, report that event too.',
-    );
-    expect((await driveNodes(nodeModule('minority'))).next.join('\n')).not.toContain(
-      'promise event of its own',
-    );
+    expect(report.findings[0]!.slips).toMatchObject([{ id: 'unreported-own-vote' }]);
+    expect((await driveNodes(nodeModule('minority'))).findings[0]!.slips).toBeUndefined();
   });
 
   test("attaches the schedule that caused a node's failure to the error", async () => {

@@ -1,0 +1,44 @@
+/** A *slip* is a mistake in how a run was reported. A *reading* is the run with one slip corrected. */
+import type { TracedEvent } from '../../trace/trace.js';
+import type { TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
+import type { Finding } from '../rules/finding.js';
+
+export interface Run {
+  readonly header: TraceHeader;
+  /** In total order. An added event shares the line of its neighbour. */
+  readonly events: readonly TracedEvent[];
+}
+
+/** What `drive` knows beyond the events. */
+export interface AdapterFacts {
+  /** True if the event's node sent a message between that event and its next crash. */
+  readonly sendsAfter: (line: number) => boolean;
+}
+
+export interface FailedRun extends Run {
+  /** The earliest violation. */
+  readonly cause: Finding;
+  readonly adapter: AdapterFacts | undefined;
+}
+
+export interface Reading extends Partial<Run> {
+  /** What the user must confirm in the code, because a bug can produce the same events. */
+  readonly condition: string;
+  readonly remedy: string;
+}
+
+export const placeOfDeclarations = ({ adapter }: FailedRun): string =>
+  adapter === undefined ? 'the header' : 'the answer to hello';
+
+export const rewriteEvents = (
+  { events }: Run,
+  rewrite: (event: TraceEvent, line: number) => TraceEvent | TraceEvent[],
+): TracedEvent[] =>
+  events.flatMap(({ event, line }) =>
+    [rewrite(event, line)].flat().map((rewritten) => ({ event: rewritten, line })),
+  );
+
+export const eventsOfKind = <Kind extends TraceEvent['kind']>({ events }: Run, ...kinds: Kind[]) =>
+  events
+    .map(({ event }) => event)
+    .filter((event): event is TraceEvent & { kind: Kind } => kinds.includes(event.kind as Kind));

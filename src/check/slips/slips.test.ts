@@ -1,0 +1,80 @@
+import { describe, expect, test } from 'vitest';
+import type { TraceHeader } from '../../trace/wire/wire.js';
+import { checkNodeLogs, checkTrace, toNodeLogs } from '../pipeline.js';
+import { eventsOf, traceBuilder } from '../profiles/whole-log/testing/scripts.js';
+import type { AdapterFacts } from './reading.js';
+import { withSlips, withSlipsInLogs } from './slips.js';
+
+const NODES = ['n1', 'n2', 'n3'];
+const MULTI: Partial<TraceHeader> = { profile: 'multi', complete: ['propose', 'promise', 'accept', 'accepted'] };
+
+function slipsIn(script: string, header = MULTI, adapter?: AdapterFacts): string {
+  const trace = traceBuilder(NODES, header)('run', 'total', eventsOf(script));
+  const result = checkTrace(trace, 'harness', { explorations: { left: 0 } });
+  const { slips = [], ...rest } = withSlips(result, trace, 'harness', adapter);
+  expect(result.first).toBeDefined();
+  expect(rest).toEqual(result);
+  return slips.map(({ id }) => id).join();
+}
+
+const START = 'n1 propose value="x"; n1 propose value="y"; n3 promise 1 votes=[]';
+const elect = (scope = ''): string => `${START}; n1 promise 2 ${scope}votes=[]; n2 promise 2 ${scope}votes=[]`;
+const vote = (value: string, slot = 1, voters = ['n1', 'n2']): string =>
+  ['n1 accept', ...voters.map((at) => `${at} accepted`)]
+    .map((deed) => `${deed} ballot=2 slot=${slot} value=${value}`)
+    .join(';');
+const DECIDE = 'n1 decided slot=1 value="x"';
+const FORGET = 'n2 crash; n2 restart; n2 promise 3 votes=[]';
+
+describe.each([
+  ['slot-for-from', `${elect('slot=1 ')}; ${vote('"x"', 2)}`],
+  ['report-before-sync', `${elect()}; ${vote('"x"')}; ${vote('"y"', 2)}; ${FORGET}`],
+  ['undeclared-batch', `${elect()}; ${vote('["x","y"]')}`],
+  ['undeclared-batch', `${elect()}; ${vote('"x,y"')}`],
+  ['undeclared-noop', `${elect()}; ${vote('{"type":"NoOp"}')}`],
+  ['undeclared-noop,undeclared-batch', `${elect()}; ${vote('[]')}; ${vote('["x"]', 2)}`],
+  ['own-value', `${elect()}; ${vote('n1')}`],
+  ['unreported-own-promise', `${START}; n2 promise 2 votes=[]; ${vote('"x"')}`],
+  ['unreported-own-vote', `${elect()}; ${vote('"x"', 1, ['n2'])}; ${DECIDE}`],
+])('%s (%#)', (ids, script) => {
+  test('is named', () => expect(slipsIn(script)).toBe(ids));
+
+  test('is named in per-node logs', async () => {
+    const ownEvents = (node: string) => eventsOf(script).filter(({ at }) => at === node).map((event, i) => ({ ...event, i }));
+    const logs = toNodeLogs(NODES.map((node) => traceBuilder(NODES, MULTI)(node, 'per-node', ownEvents(node))));
+    const result = await checkNodeLogs(logs, 'strict', { explorations: { left: 0 } });
+    const { slips = [] } = await withSlipsInLogs(result, logs, 'strict');
+    expect(slips.map(({ id }) => id).join()).toBe(ids);
+  });
+
+  test('is not named if a violation remains', () =>
+    expect(slipsIn(`${script}; n3 decided slot=9 value="y"`)).toBe(''));
+});
+
+test.each([
+  ['a proposal below the promised slot', `${elect('slot=2 ')}; ${vote('"x"')}`],
+  ['a lost vote that was counted', `${elect()}; ${vote('"x"')}; ${DECIDE}; ${FORGET}`],
+  ['a vote hidden without a crash', `${elect()}; ${vote('"x"')}; n2 promise 3 votes=[]`],
+  ['a batch with a foreign command', `${elect()}; ${vote('["x","z"]')}`],
+  ['a leader without any promise', `${START}; ${vote('"x"')}`],
+  ['a missing own vote after a reported one', `${elect()}; ${vote('"y"', 2)}; ${vote('"x"', 1, ['n2'])}; ${DECIDE}`],
+])('nothing explains %s', (_, script) => expect(slipsIn(script)).toBe(''));
+
+test('nothing explains a lost vote that may have been sent', () =>
+  expect(slipsIn(`${elect()}; ${vote('"x"')}; ${FORGET}`, MULTI, { sendsAfter: () => true })).toBe(''));
+
+test.each(['""', '"X"', '"x,"'])('nothing explains the damaged verbatim command %s', (value) =>
+  expect(slipsIn(`${elect()}; ${vote(value)}`, { ...MULTI, verbatim: true })).toBe(''));
+
+test.each([
+  ['history-stamp', 'n2 accepted 2 2; n1 decided 2'],
+  ['', 'n2 accepted 2 1; n1 decided 1'],
+  ['', 'n1 decided 2'],
+])('a commit of adopted entries gets "%s" after %s', (ids, script) => {
+  const adoption = `n2 promise 1 to=n1; n1 accept 1 2; n1 accepted 1 2
+    n2 promise 2 to=n1; n1 accept 2 2; n1 accepted 2 2`;
+  expect(slipsIn(`${adoption}; ${script}`, { stamp: 'entry' })).toBe(ids);
+});
+
+test('a first view without an election should be ballot 0', () =>
+  expect(slipsIn('n1 accept 1 1; n1 accepted 1 1; n2 accepted 1 1', { stamp: 'history' })).toBe('unelected-first-ballot'));

@@ -1,0 +1,102 @@
+import { expect, test } from 'vitest';
+import { logModule } from '../../../../conformance/subjects/log-node.js';
+import { createMemoryStore } from '../../adapter/module/model-acceptor.js';
+import type { NodeEvent, SentMessage } from '../../../trace/wire/wire.js';
+import type { Effects, LocalNode, NodeModule } from '../../adapter/module/node.js';
+import { driveClusterModule } from '../search/drive.js';
+
+type Step = Exclude<Effects, undefined | { skip: unknown }>;
+
+const drive = (module: NodeModule, runs: number) =>
+  driveClusterModule(module, 'node', { schedules: 5, runs, shrinkRuns: 30 });
+
+const mapSteps = (node: LocalNode, change: (step: Step) => Step): LocalNode => ({
+  propose: (...input) => change(node.propose(...input) as Step),
+  deliver: (...input) => change(node.deliver(...input) as Step),
+  fire: (timer) => change(node.fire!(timer) as Step),
+});
+
+const wrap = (module: NodeModule, change: (node: LocalNode) => LocalNode): NodeModule => ({
+  ...module,
+  capabilities: { crash: true, timers: true },
+  createNode: (init) => change(module.createNode(init) as LocalNode),
+});
+
+const mapEvents = (module: NodeModule, change: (event: NodeEvent) => NodeEvent | NodeEvent[]) =>
+  wrap(module, (node) => mapSteps(node, (step) => ({ ...step, events: step.events!.flatMap(change) })));
+
+/** Syncs a vote in a later step, and holds back these outputs until then. */
+function syncingLater(...heldBack: ('events' | 'out')[]): NodeModule {
+  const disks = createMemoryStore();
+  return {
+    ...wrap(logModule(), (node) => node),
+    createNode(init) {
+      let save = (): void => undefined;
+      let held: { events: NodeEvent[]; out: SentMessage[] } | undefined;
+      const buffer: typeof disks = { ...disks, save: (...write) => void (save = () => disks.save(...write)) };
+      const node = mapSteps(logModule({}, null, buffer).createNode(init) as LocalNode, (step) => {
+        const { events = [], out = [], timers = [] } = step;
+        if (held === undefined && events.every(({ kind }) => kind !== 'accepted')) {
+          save();
+          return step;
+        }
+        held ??= { events: [], out: [] };
+        if (heldBack.includes('events')) held.events.push(...events);
+        if (heldBack.includes('out')) held.out.push(...out);
+        return {
+          events: heldBack.includes('events') ? [] : events,
+          out: heldBack.includes('out') ? [] : out,
+          timers: [...timers, { id: 'sync', after: 1 }],
+        };
+      });
+      const sync = (): Effects => {
+        const released = held;
+        held = undefined;
+        save();
+        return released;
+      };
+      return { ...node, fire: (timer) => (timer === 'sync' ? sync() : node.fire!(timer)) };
+    },
+  };
+}
+
+const batching = (): NodeModule =>
+  wrap(logModule(), (node) => ({
+    ...mapSteps(node, (step) => step),
+    propose: (value, request) => node.propose([{ value, op: request?.op ?? null }]),
+  }));
+
+const listingOps = (): NodeModule => ({
+  ...mapEvents(batching(), (event) =>
+    Array.isArray(event.value) && event.kind !== 'accepted'
+      ? { ...event, ops: event.value.map(({ op }: { op: string }) => op) }
+      : event,
+  ),
+  capabilities: { crash: true, timers: true, requests: true },
+});
+
+const fromFirstGap = logModule({ preparesFromFirstGap: true, beginsWithNoop: true });
+const { noop: _noop, ...withoutNoop } = logModule({ beginsWithNoop: true });
+
+test.each([
+  [
+    'slot-for-from',
+    mapEvents(fromFirstGap, ({ from, ...event }) => ({ ...event, ...(from !== undefined && { slot: from }) })),
+    fromFirstGap,
+  ],
+  ['report-before-sync', syncingLater('out'), syncingLater('out', 'events')],
+  ['undeclared-batch', batching(), listingOps()],
+  ['undeclared-noop', withoutNoop, { ...withoutNoop, noop: null }],
+])('a correct node is told of %s, and conforms without it', { tags: 'long' }, async (id, slipping, corrected) => {
+  const { verdict, findings } = await drive(slipping, 100);
+  expect(verdict).toBe('unsafe');
+  expect(findings[0]!.slips, findings[0]!.check.join('\n')+findings[0]!.trace).toMatchObject([{ id }]);
+  expect(findings[0]!.check.slice(0, 10).join()).toContain(findings[0]!.slips![0]!.remedy);
+  expect((await drive(corrected, 20)).verdict).toBe('conforms');
+});
+
+test('a node that replies before its sync is offered no excuse', { tags: 'long' }, async () => {
+  const { verdict, findings } = await drive(syncingLater(), 100);
+  expect(verdict).toBe('unsafe');
+  expect(findings[0]!.slips).toBeUndefined();
+});
