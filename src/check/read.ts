@@ -6,7 +6,12 @@ import { limitOf } from './evidence/limits.js';
 import { LimitError } from '../base/base.js';
 import type { SourcePosition } from '../trace/parse/errors.js';
 import { TraceError, traceError } from '../trace/parse/errors.js';
-import type { TraceConsumerFactory, TraceOpener, TraceConsumer, TracedEvent } from '../trace/trace.js';
+import type {
+  TraceConsumerFactory,
+  TraceOpener,
+  TraceConsumer,
+  TracedEvent,
+} from '../trace/trace.js';
 import { collectTrace, TraceReader } from '../trace/trace.js';
 import type { TraceInfo } from './types/profile.js';
 import type { Trust } from './evidence/types.js';
@@ -58,7 +63,12 @@ export const createCheckingConsumer =
           warnings,
         };
         const { replay, finish } = deferred.diagnose(check, traceInfo, lastLine);
-onDone({ traceInfo, lastLine, replay, finish: () => events ? withSlips(finish(), { header, events }, trust) : finish() });
+        onDone({
+          traceInfo,
+          lastLine,
+          replay,
+          finish: () => (events ? withSlips(finish(), { header, events }, trust) : finish()),
+        });
       },
     };
   };

@@ -77,7 +77,9 @@ export function check(trace: Trace, options: CheckOptions = {}): CheckResult {
     options: [options, checkOptionsValidator],
   });
   const valid = toValidTrace(trace);
-return markResultValidated(withSlips(checkTrace(valid, 'log', omitUndefined(options)), valid, 'log'));
+  return markResultValidated(
+    withSlips(checkTrace(valid, 'log', omitUndefined(options)), valid, 'log'),
+  );
 }
 
 /**
@@ -123,9 +125,11 @@ export async function checkAll(
     .filter((trace) => !isPerNode(trace))
     .map((trace) => withSlips(checkTrace(trace, 'log', omitUndefined(options)), trace, 'log'));
   for (const run of groupParts(validTraces.filter(isPerNode))) {
-    {const logs = toNodeLogs(run);
-const result = await checkNodeLogs(logs, 'log', omitUndefined(options));
-results.push(await withSlipsInLogs(result, logs, 'log'));}
+    {
+      const logs = toNodeLogs(run);
+      const result = await checkNodeLogs(logs, 'log', omitUndefined(options));
+      results.push(await withSlipsInLogs(result, logs, 'log'));
+    }
   }
   return results.map(markResultValidated);
 }

@@ -25,7 +25,8 @@ export function slotForFrom(run: FailedRun): Reading | undefined {
       return { ...rest, from: slot, ...(votes && { votes }) };
     }),
     condition: 'a promise binds its acceptor in all later slots too, and reports its votes in them',
-    remedy: 'write "from" instead of "slot" in prepare and promise events, and give each vote its "slot"',
+    remedy:
+      'write "from" instead of "slot" in prepare and promise events, and give each vote its "slot"',
   };
 }
 
@@ -35,13 +36,18 @@ export function unmarkedPages(run: FailedRun): Reading | undefined {
   return {
     events: rewriteEvents(run, (event, line) => {
       if (event.kind !== 'promise' || (event.upto ?? event.slot) !== undefined) return event;
-      const next = pages.get(nodeAndBallot(event))!.find(({ from }) => Number(from) > Number(event.from ?? 0));
+      const next = pages
+        .get(nodeAndBallot(event))!
+        .find(({ from }) => Number(from) > Number(event.from ?? 0));
       if (next !== undefined) return { ...event, upto: Number(next.from) - 1 };
       // The run may end before the next page.
       const slots = (event.votes ?? []).map(({ slot }) => Number(slot));
-      return line === run.cause.line && slots.length > 0 ? { ...event, upto: Math.max(...slots) } : event;
+      return line === run.cause.line && slots.length > 0
+        ? { ...event, upto: Math.max(...slots) }
+        : event;
     }),
-    condition: 'this promise is sent in pages, and the leader waits for the page that covers a slot',
+    condition:
+      'this promise is sent in pages, and the leader waits for the page that covers a slot',
     remedy: 'end every page but the last with "upto": its last slot',
   };
 }
@@ -51,10 +57,13 @@ export function reportBeforeSync(run: FailedRun): Reading | undefined {
   const { events, cause, header, adapter } = run;
   const history = events.filter(({ event, line }) => event.at === cause.at && line <= cause.line);
   const restarts = history.filter(({ event }) => event.kind === 'restart');
-  const restartAfter = (start: number): TracedEvent | undefined => restarts.find(({ line }) => line > start);
+  const restartAfter = (start: number): TracedEvent | undefined =>
+    restarts.find(({ line }) => line > start);
   const reports = history.filter(
     ({ event: { kind }, line }) =>
-      (kind === 'promise' || kind === 'accepted') && header.complete.includes(kind) && restartAfter(line),
+      (kind === 'promise' || kind === 'accepted') &&
+      header.complete.includes(kind) &&
+      restartAfter(line),
   );
   const first = reports.filter(({ line }) => cause.because.includes(line)).at(-1) ?? reports.at(-1);
   if (first === undefined) return undefined;
@@ -62,7 +71,9 @@ export function reportBeforeSync(run: FailedRun): Reading | undefined {
   const lost = new Set(reports.filter(({ line }) => first.line <= line && line < end));
   // A leader may send its proposal before it syncs its own vote. Any other message may be a reply.
   const led = ledBallots(run);
-  if ([...lost].some(({ event, line }) => !led.has(nodeAndBallot(event)) && adapter?.sendsAfter(line)))
+  if (
+    [...lost].some(({ event, line }) => !led.has(nodeAndBallot(event)) && adapter?.sendsAfter(line))
+  )
     return undefined;
   return {
     events: events.filter((entry) => !lost.has(entry)),
@@ -74,7 +85,9 @@ export function reportBeforeSync(run: FailedRun): Reading | undefined {
 /** A node may get its own promise or vote by a local call, which is easily left unreported. */
 export function unreportedOwn(kind: 'promise' | 'accepted', run: FailedRun): Reading | undefined {
   const { nodes, complete } = run.header;
-  const leadersVote = nodes.every(({ roles }) => !roles.includes('leader') || roles.includes('acceptor'));
+  const leadersVote = nodes.every(
+    ({ roles }) => !roles.includes('leader') || roles.includes('acceptor'),
+  );
   if (!leadersVote || !complete.includes(kind)) return undefined;
   const led = ledBallots(run);
   if (eventsOfKind(run, kind).some((reply) => led.has(nodeAndBallot(reply)))) return undefined;
@@ -107,7 +120,8 @@ export function sharedBallots(run: FailedRun): Reading | undefined {
   return {
     header: { ...header, complete: header.complete.filter((kind) => kind !== 'prepare') },
     events: events.filter(({ event }) => event.kind !== 'prepare'),
-    condition: 'nodes draw the same ballots by design, and an acceptor promises each ballot only once',
+    condition:
+      'nodes draw the same ballots by design, and an acceptor promises each ballot only once',
     remedy: 'report no prepare events and remove "prepare" from "complete"',
   };
 }
@@ -137,7 +151,11 @@ export function historyStamp(run: FailedRun): Reading | undefined {
 
 export function unelectedFirstBallot(run: FailedRun): Reading | undefined {
   const first = eventsOfKind(run, 'accept')[0]?.ballot;
-  if (run.header.stamp !== 'history' || run.cause.rule !== 'leader-has-quorum' || first !== 1)
+  if (
+    run.header.stamp !== 'history' ||
+    run.cause.rule !== 'leader-has-quorum' ||
+    typeof first !== 'number'
+  )
     return undefined;
   return {
     events: rewriteEvents(run, (event) =>

@@ -6,7 +6,10 @@ import type { AdapterFacts } from './reading.js';
 import { withSlips, withSlipsInLogs } from './slips.js';
 
 const NODES = ['n1', 'n2', 'n3'];
-const MULTI: Partial<TraceHeader> = { profile: 'multi', complete: ['propose', 'promise', 'accept', 'accepted'] };
+const MULTI: Partial<TraceHeader> = {
+  profile: 'multi',
+  complete: ['propose', 'promise', 'accept', 'accepted'],
+};
 
 function slipsIn(script: string, header = MULTI, adapter?: AdapterFacts): string {
   const trace = traceBuilder(NODES, header)('run', 'total', eventsOf(script));
@@ -18,7 +21,8 @@ function slipsIn(script: string, header = MULTI, adapter?: AdapterFacts): string
 }
 
 const START = 'n1 propose value="x"; n1 propose value="y"; n3 promise 1 votes=[]';
-const elect = (scope = ''): string => `${START}; n1 promise 2 ${scope}votes=[]; n2 promise 2 ${scope}votes=[]`;
+const elect = (scope = ''): string =>
+  `${START}; n1 promise 2 ${scope}votes=[]; n2 promise 2 ${scope}votes=[]`;
 const vote = (value: string, slot = 1, voters = ['n1', 'n2']): string =>
   ['n1 accept', ...voters.map((at) => `${at} accepted`)]
     .map((deed) => `${deed} ballot=2 slot=${slot} value=${value}`)
@@ -40,8 +44,13 @@ describe.each([
   test('is named', () => expect(slipsIn(script)).toBe(ids));
 
   test('is named in per-node logs', async () => {
-    const ownEvents = (node: string) => eventsOf(script).filter(({ at }) => at === node).map((event, i) => ({ ...event, i }));
-    const logs = toNodeLogs(NODES.map((node) => traceBuilder(NODES, MULTI)(node, 'per-node', ownEvents(node))));
+    const ownEvents = (node: string) =>
+      eventsOf(script)
+        .filter(({ at }) => at === node)
+        .map((event, i) => ({ ...event, i }));
+    const logs = toNodeLogs(
+      NODES.map((node) => traceBuilder(NODES, MULTI)(node, 'per-node', ownEvents(node))),
+    );
     const result = await checkNodeLogs(logs, 'strict', { explorations: { left: 0 } });
     const { slips = [] } = await withSlipsInLogs(result, logs, 'strict');
     expect(slips.map(({ id }) => id).join()).toBe(ids);
@@ -57,14 +66,20 @@ test.each([
   ['a vote hidden without a crash', `${elect()}; ${vote('"x"')}; n2 promise 3 votes=[]`],
   ['a batch with a foreign command', `${elect()}; ${vote('["x","z"]')}`],
   ['a leader without any promise', `${START}; ${vote('"x"')}`],
-  ['a missing own vote after a reported one', `${elect()}; ${vote('"y"', 2)}; ${vote('"x"', 1, ['n2'])}; ${DECIDE}`],
+  [
+    'a missing own vote after a reported one',
+    `${elect()}; ${vote('"y"', 2)}; ${vote('"x"', 1, ['n2'])}; ${DECIDE}`,
+  ],
 ])('nothing explains %s', (_, script) => expect(slipsIn(script)).toBe(''));
 
 test('nothing explains a lost vote that may have been sent', () =>
-  expect(slipsIn(`${elect()}; ${vote('"x"')}; ${FORGET}`, MULTI, { sendsAfter: () => true })).toBe(''));
+  expect(slipsIn(`${elect()}; ${vote('"x"')}; ${FORGET}`, MULTI, { sendsAfter: () => true })).toBe(
+    '',
+  ));
 
 test.each(['""', '"X"', '"x,"'])('nothing explains the damaged verbatim command %s', (value) =>
-  expect(slipsIn(`${elect()}; ${vote(value)}`, { ...MULTI, verbatim: true })).toBe(''));
+  expect(slipsIn(`${elect()}; ${vote(value)}`, { ...MULTI, verbatim: true })).toBe(''),
+);
 
 test.each([
   ['history-stamp', 'n2 accepted 2 2; n1 decided 2'],
@@ -77,4 +92,6 @@ test.each([
 });
 
 test('a first view without an election should be ballot 0', () =>
-  expect(slipsIn('n1 accept 1 1; n1 accepted 1 1; n2 accepted 1 1', { stamp: 'history' })).toBe('unelected-first-ballot'));
+  expect(
+    slipsIn('n1 accept 1 1; n1 accepted 1 1; n2 accepted 1 1; n1 decided 1', { stamp: 'history' }),
+  ).toBe('unelected-first-ballot'));

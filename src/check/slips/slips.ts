@@ -1,6 +1,4 @@
 /** Looks for mistakes in reporting that would explain a failed run. They never change a verdict. */
-import { LimitError } from '../../base/base.js';
-import { TraceError } from '../../trace/parse/errors.js';
 import { provenanceOf } from '../../trace/provenance.js';
 import type { Trust } from '../evidence/types.js';
 import { checkTrace } from '../pipeline.js';
@@ -9,7 +7,16 @@ import type { NodeLog } from '../types/profile.js';
 import type { Finding } from '../rules/finding.js';
 import { isSafetyFinding } from '../rules/finding.js';
 import type { CheckResult, Slip } from '../types/result.js';
-import { historyStamp, reportBeforeSync, sharedBallots, slotForFrom, unelectedFirstBallot, unmarkedPages, unreportedOwn, unreportedSnapshot } from './protocol-readings.js';
+import {
+  historyStamp,
+  reportBeforeSync,
+  sharedBallots,
+  slotForFrom,
+  unelectedFirstBallot,
+  unmarkedPages,
+  unreportedOwn,
+  unreportedSnapshot,
+} from './protocol-readings.js';
 import type { AdapterFacts, FailedRun, Reading, Run } from './reading.js';
 import { ownValue, undeclaredBatch, undeclaredNoop } from './value-readings.js';
 
@@ -38,7 +45,12 @@ const mayHaveSlips = ({ first, events, trace }: CheckResult): boolean =>
   first !== undefined && events <= MAX_REREAD_EVENTS && provenanceOf(trace.header) === undefined;
 
 /** Adds the slips whose correction makes the whole run valid, if there are any. */
-export function withSlips(result: CheckResult, original: Run, trust: Trust, adapter?: AdapterFacts): CheckResult {
+export function withSlips(
+  result: CheckResult,
+  original: Run,
+  trust: Trust,
+  adapter?: AdapterFacts,
+): CheckResult {
   if (!mayHaveSlips(result) || original.header.order !== 'total') return result;
   // A harmless deviation elsewhere must not hide the slip behind a safety violation.
   const tolerated = result.findings.some(isSafetyFinding)
@@ -66,7 +78,11 @@ export function withSlips(result: CheckResult, original: Run, trust: Trust, adap
   return slips.length === 0 ? result : { ...result, slips };
 }
 
-export const withSlipsInLogs = async (result: CheckResult, logs: readonly NodeLog[], trust: Trust): Promise<CheckResult> =>
+export const withSlipsInLogs = async (
+  result: CheckResult,
+  logs: readonly NodeLog[],
+  trust: Trust,
+): Promise<CheckResult> =>
   mayHaveSlips(result) ? withSlips(result, (await mergeNodeLogs(logs)).trace, trust) : result;
 
 /** One event may violate several rules, or one rule in several slots. */
@@ -76,7 +92,11 @@ const isProgress = (before: Finding, after: Finding): boolean =>
     : after.line > before.line;
 
 /** Returns the earliest violation, if there is one. */
-function judge({ header, events }: Run, trust: Trust, tolerated: readonly string[]): Finding | 'valid' | 'unknown' {
+function judge(
+  { header, events }: Run,
+  trust: Trust,
+  tolerated: readonly string[],
+): Finding | 'valid' | 'unknown' {
   const numbered = events.map(({ event }, index) => ({ event, line: index + 1 }));
   const originalLine = (line: number): number => events[line - 1]?.line ?? 0;
   try {
@@ -86,12 +106,14 @@ function judge({ header, events }: Run, trust: Trust, tolerated: readonly string
       { explorations: { left: 0 }, maxSteps: MAX_UNLOGGED_STEPS },
     );
     const cause = findings.find(
-      (finding) => isSafetyFinding(finding) || (finding.severity === 'deviation' && !tolerated.includes(finding.rule)),
+      (finding) =>
+        isSafetyFinding(finding) ||
+        (finding.severity === 'deviation' && !tolerated.includes(finding.rule)),
     );
     if (cause === undefined) return evidence?.gaps.length === 0 ? 'valid' : 'unknown';
     return { ...cause, line: originalLine(cause.line), because: cause.because.map(originalLine) };
-  } catch (error) {
-    if (error instanceof TraceError || error instanceof LimitError) return 'unknown';
-    throw error;
+  } catch {
+    // A correction may yield events that the checker refuses, which must not cost the verdict.
+    return 'unknown';
   }
 }

@@ -6,7 +6,8 @@ import { showValue } from '../clients/violation.js';
 import type { FailedRun, Reading } from './reading.js';
 import { eventsOfKind, placeOfDeclarations, rewriteEvents } from './reading.js';
 
-const entriesOf = (run: FailedRun) => eventsOfKind(run, 'accept', 'accepted', 'chosen', 'decided', 'applied');
+const entriesOf = (run: FailedRun) =>
+  eventsOfKind(run, 'accept', 'accepted', 'chosen', 'decided', 'applied');
 
 const requestsOf = (run: FailedRun): Set<string> =>
   new Set(eventsOfKind(run, 'propose').map(({ value }) => canonicalJson(value ?? null)));
@@ -41,7 +42,9 @@ const isEmpty = (value: unknown): boolean =>
 function withProposals(run: FailedRun, entries: ReturnType<typeof entriesOf>): TracedEvent[] {
   const values = new Map(entries.map((entry) => [entry as object, entry.value!]));
   return rewriteEvents(run, (event) =>
-    values.has(event) ? [{ at: event.at, kind: 'propose', value: values.get(event)! }, event] : event,
+    values.has(event)
+      ? [{ at: event.at, kind: 'propose', value: values.get(event)! }, event]
+      : event,
   );
 }
 
@@ -50,7 +53,8 @@ export function undeclaredNoop(run: FailedRun): Reading | undefined {
   if (!traceProfileOf(header).hasSlots || header.noop !== undefined) return undefined;
   // Where commands are verbatim, an empty value is more likely a damaged one.
   const noop = strayEntries(run).find(
-    ({ value }) => /no[-_ ]?o?p/i.test(canonicalJson(value)) || (!header.verbatim && isEmpty(value)),
+    ({ value }) =>
+      /no[-_ ]?o?p/i.test(canonicalJson(value)) || (!header.verbatim && isEmpty(value)),
   )?.value;
   if (noop === undefined) return undefined;
   return {
@@ -92,6 +96,8 @@ export function ownValue(run: FailedRun): Reading | undefined {
     condition: `the node makes up ${showValue(entries[0]!.value)} by design, like its name in an election, and it is no damaged request`,
     remedy:
       'report it as {"kind":"propose","value":...} when the node gets the request or makes the value up' +
-      (mayBeNoop ? `, or declare it as "noop" in ${placeOfDeclarations(run)} if it only fills a slot` : ''),
+      (mayBeNoop
+        ? `, or declare it as "noop" in ${placeOfDeclarations(run)} if it only fills a slot`
+        : ''),
   };
 }

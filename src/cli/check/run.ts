@@ -463,8 +463,9 @@ export class CheckRun {
     identity: TraceIdentity,
   ): Promise<void> {
     const finish = async (): Promise<CheckResult> => {
-const logs = runLogs.map((trace) => this.toNodeLog(trace));
-const result = await checkNodeLogs(logs,
+      const logs = runLogs.map((trace) => this.toNodeLog(trace));
+      const result = await checkNodeLogs(
+        logs,
         trustOf(this.task),
         checkOptionsOf(this.task),
         this.orderOutput,

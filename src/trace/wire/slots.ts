@@ -107,18 +107,29 @@ export function checkSlottedEvent(event: TraceEvent & SlotFields, position: Sour
       'add "slot" to the event. For single-decree Paxos, write "profile":"synod" in the header instead',
       position,
     );
-  const hint = event.kind === 'promise' ? 'if the promise covers later slots too, write "from" instead of its "slot"' : undefined;
+  const hint =
+    event.kind === 'promise'
+      ? 'if the promise covers later slots too, write "from" instead of its "slot"'
+      : undefined;
   if (hasSlot)
     rejectFields(
       event,
       ['from', 'floor', 'upto'],
       [],
       'no slot range in an event that has a "slot"',
-      position, hint,
+      position,
+      hint,
     );
   for (const [part, path] of parts.slice(1)) {
     if (hasSlot && Number(part.slot) !== Number(event.slot))
-      rejectFields(part, ['slot'], path, `the event's slot ${event.slot}, or no slot`, position, hint);
+      rejectFields(
+        part,
+        ['slot'],
+        path,
+        `the event's slot ${event.slot}, or no slot`,
+        position,
+        hint,
+      );
     if (!hasSlot && part.slot === undefined)
       throw missingFieldError(
         [...path, 'slot'],

@@ -23,7 +23,9 @@ const wrap = (module: NodeModule, change: (node: LocalNode) => LocalNode): NodeM
 });
 
 const mapEvents = (module: NodeModule, change: (event: NodeEvent) => NodeEvent | NodeEvent[]) =>
-  wrap(module, (node) => mapSteps(node, (step) => ({ ...step, events: step.events!.flatMap(change) })));
+  wrap(module, (node) =>
+    mapSteps(node, (step) => ({ ...step, events: step.events!.flatMap(change) })),
+  );
 
 /** Syncs a vote in a later step, and holds back these outputs until then. */
 function syncingLater(...heldBack: ('events' | 'out')[]): NodeModule {
@@ -33,7 +35,10 @@ function syncingLater(...heldBack: ('events' | 'out')[]): NodeModule {
     createNode(init) {
       let save = (): void => undefined;
       let held: { events: NodeEvent[]; out: SentMessage[] } | undefined;
-      const buffer: typeof disks = { ...disks, save: (...write) => void (save = () => disks.save(...write)) };
+      const buffer: typeof disks = {
+        ...disks,
+        save: (...write) => void (save = () => disks.save(...write)),
+      };
       const node = mapSteps(logModule({}, null, buffer).createNode(init) as LocalNode, (step) => {
         const { events = [], out = [], timers = [] } = step;
         if (held === undefined && events.every(({ kind }) => kind !== 'accepted')) {
@@ -81,19 +86,26 @@ const { noop: _noop, ...withoutNoop } = logModule({ beginsWithNoop: true });
 test.each([
   [
     'slot-for-from',
-    mapEvents(fromFirstGap, ({ from, ...event }) => ({ ...event, ...(from !== undefined && { slot: from }) })),
+    mapEvents(fromFirstGap, ({ from, ...event }) => ({
+      ...event,
+      ...(from !== undefined && { slot: from }),
+    })),
     fromFirstGap,
   ],
   ['report-before-sync', syncingLater('out'), syncingLater('out', 'events')],
   ['undeclared-batch', batching(), listingOps()],
   ['undeclared-noop', withoutNoop, { ...withoutNoop, noop: null }],
-])('a correct node is told of %s, and conforms without it', { tags: 'long' }, async (id, slipping, corrected) => {
-  const { verdict, findings } = await drive(slipping, 100);
-  expect(verdict).toBe('unsafe');
-  expect(findings[0]!.slips, findings[0]!.check.join('\n')+findings[0]!.trace).toMatchObject([{ id }]);
-  expect(findings[0]!.check.slice(0, 10).join()).toContain(findings[0]!.slips![0]!.remedy);
-  expect((await drive(corrected, 20)).verdict).toBe('conforms');
-});
+])(
+  'a correct node is told of %s, and conforms without it',
+  { tags: 'long' },
+  async (id, slipping, corrected) => {
+    const { verdict, findings } = await drive(slipping, 100);
+    expect(verdict).toBe('unsafe');
+    expect(findings[0]!.slips).toMatchObject([{ id }]);
+    expect(findings[0]!.check.slice(0, 10).join()).toContain(findings[0]!.slips![0]!.remedy);
+    expect((await drive(corrected, 20)).verdict).toBe('conforms');
+  },
+);
 
 test('a node that replies before its sync is offered no excuse', { tags: 'long' }, async () => {
   const { verdict, findings } = await drive(syncingLater(), 100);

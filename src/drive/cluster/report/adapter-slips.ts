@@ -10,7 +10,9 @@ export function withAdapterSlips(result: CheckResult, cluster: DrivenCluster): C
   const { steps } = stepsOf(cluster, cluster.performedActions);
   function sendsAfter(line: number): boolean {
     const { at } = events[line - 1]!;
-    const crashIndex = events.findIndex((event, index) => index >= line && event.at === at && event.kind === 'crash');
+    const crashIndex = events.findIndex(
+      (event, index) => index >= line && event.at === at && event.kind === 'crash',
+    );
     const stepOf = (eventNumber: number): number =>
       steps.findIndex((step) => step.events?.some(({ number }) => number === eventNumber));
     return steps
