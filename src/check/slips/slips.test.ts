@@ -92,6 +92,6 @@ test.each([
 });
 
 test('a first view without an election should be ballot 0', () =>
-  expect(
-    slipsIn('n1 accept 1 1; n1 accepted 1 1; n2 accepted 1 1; n1 decided 1', { stamp: 'history' }),
-  ).toBe('unelected-first-ballot'));
+  expect(slipsIn('n1 accept 1 1; n1 accepted 1 1; n3 promise 2 to=n2', { stamp: 'history' })).toBe(
+    'unelected-first-ballot',
+  ));
