@@ -13,6 +13,23 @@ const FATAL_LIMITS: readonly { readonly output: RegExp; readonly advice: string 
       'node its own process, set Caps: Fields{"cluster": false} in the options of Serve, and ' +
       'assign the variable afresh whenever the node is created.',
   },
+  {
+    output: /tokio host: .*multi-threaded runtime/,
+    advice:
+      'Each node runs on one thread, where tokio forbids block_in_place. In the test, call the ' +
+      'closure directly, or await it with spawn_blocking.',
+  },
+  {
+    output: /tokio host: .*spawn_blocking/,
+    advice:
+      "Tokio's paused clock stands still until every spawn_blocking task has ended. Run a lasting " +
+      'loop with tokio::spawn, and use spawn_blocking only for jobs that wait for no message or timer. ' +
+      'If a job is just slow, raise MAX_IDLE_POLLS in tasks.rs, and --timeout.',
+  },
+  {
+    output: /tokio host: .*(IO is disabled|no signal driver)/,
+    advice: 'The nodes have no sockets or signals. Send messages with host.send or handle.call.',
+  },
 ];
 
 /** Returns undefined unless the output of a process that has exited shows a limit of its host. */

@@ -10,6 +10,7 @@ import type { CommandBody, Connection, NodeRequest } from '../adapter/connection
 import { DriverError } from '../adapter/error.js';
 import { requireRole } from '../adapter/roles.js';
 import { driveProfileOf } from '../adapter/profiles.js';
+import { failureOutputOf, withoutValues } from './node-failure.js';
 
 export type { NodeRequest };
 
@@ -101,7 +102,7 @@ class SingleProcessHosts implements NodeHosts {
   }
 
   init(body: NodeInit): Promise<NodeAnswer> {
-    return callExpectingOk(this.connection, { command: 'init', ...body });
+    return startNode(this.connection, body);
   }
 
   callNode(node: string, body: NodeRequest): NodeAnswer | Promise<NodeAnswer> {
@@ -147,7 +148,7 @@ class ProcessPerNodeHosts implements NodeHosts {
     const connection = this.connections.get(body.node)!;
     const wasKilled = this.killedNodes.delete(body.node);
     if (wasKilled) await connection.start();
-    const answer = await callExpectingOk(connection, { command: 'init', ...body });
+    const answer = await startNode(connection, body);
     // This node will probably be killed again, so start its next process early.
     if (wasKilled) connection.startSpareProcess?.();
     return answer;
@@ -175,6 +176,30 @@ class ProcessPerNodeHosts implements NodeHosts {
     return replaceProcess(this.connections.get(node)!);
   }
 }
+
+/**
+ * If a node cannot start after another one has, its host can only suspect their shared globals. The
+ * failure is the node's own if it recurs in a new process.
+ */
+async function startNode(connection: Connection, body: NodeInit): Promise<NodeAnswer> {
+  const start = (): Promise<NodeAnswer> =>
+    callExpectingOk(connection, { command: 'init', ...body });
+  try {
+    return await start();
+  } catch (error) {
+    if (!(error instanceof DriverError) || error.isHostLimit !== true) throw error;
+    if (error.reported === undefined) throw error;
+    await connection.restartAfterFailure?.();
+    const alone = await start().catch((cause: unknown) => cause);
+    throw alone instanceof DriverError && repeatsReason(alone, error) ? alone : error;
+  }
+}
+
+/** A second start may also fail for a new reason, such as a file that the first one left. */
+const repeatsReason = (later: DriverError, earlier: DriverError): boolean =>
+  failureOutputOf(earlier)
+    .map(withoutValues)
+    .includes(withoutValues(failureOutputOf(later)[0] ?? ''));
 
 async function replaceProcess(connection: Connection): Promise<void> {
   await connection.restartAfterFailure?.();

@@ -71,6 +71,12 @@ describe.skipIf(!isInstalled)('the Go host', { timeout: 180_000 }, () => {
     expect(status).toBe(4);
   });
 
+  test('blames a later node for a panic of its own at its start', () => {
+    const { stdout, stderr } = drive(onStart('if host.ID == "n2" { panic("planted") }'));
+    expect(stdout + stderr).toContain('planted');
+    expect(stdout + stderr).not.toContain('limit of the host');
+  });
+
   test('runs package variables in one process per node', () => {
     const result = drive(...SHARED_CHANNEL, ...SHARED_WAIT_GROUP, PROCESS_PER_NODE);
     expect(result).toMatchObject({ status: 0 });

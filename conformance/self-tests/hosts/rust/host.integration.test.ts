@@ -86,6 +86,26 @@ describe.skipIf(!isInstalled)('a node with tokio tasks', { timeout: 300_000 }, (
   test('is unsafe without its syncs', () =>
     expect(driveAsync({ from: 'host.disk.sync();', to: '' }).stdout).toMatch(/^UNSAFE/));
 
+  test('blames a later node for a panic of its own at its start', () => {
+    const to = 'assert!(host.id != "n2", "planted"); tasks::start';
+    const { stdout, stderr } = driveAsync({ from: 'tasks::start', to });
+    expect(stdout + stderr).toContain('planted');
+    expect(stdout + stderr).not.toContain('limit of the host');
+  });
+
+  test.each([
+    ['block_in_place(|| ())', 'forbids'],
+    ['spawn_blocking(|| loop { std::thread::park() })', 'paused'],
+  ])('gives advice, and blames no node, for %s', (call, advice) => {
+    const { stdout, stderr, status } = driveAsync({
+      from: 'let mut votes',
+      to: `tokio::task::${call}; let mut votes`,
+    });
+    expect(stderr).toContain(advice);
+    expect(stdout).not.toContain('FAILED');
+    expect(status).toBe(4);
+  });
+
   test('fails if a task panics that nobody awaits', () => {
     const { stdout, status } = driveAsync({
       from: 'let mut votes',

@@ -166,7 +166,7 @@ export class ClusterSizes {
     return report;
   }
 
-  /** A failure in `hello` is rethrown, because it does not depend on the size. */
+  /** A failure in `hello` or a limit of the host is rethrown, because the size is not its cause. */
   private async trySize<R>(
     size: number,
     action: (hosts: NodeHosts) => Promise<R>,
@@ -176,6 +176,7 @@ export class ClusterSizes {
     } catch (error) {
       if (!(error instanceof DriverError) || failedCommandOf(error).command === 'hello')
         throw error;
+      if (error.isHostLimit === true) throw error;
       this.errorsBySize.set(size, error);
       return undefined;
     }

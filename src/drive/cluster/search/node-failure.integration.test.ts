@@ -114,3 +114,35 @@ test('a limit of the host is no failed assertion', async () => {
   expect(hint).toContain('not a bug of the node');
   expect(report).toBeUndefined();
 }, 60_000);
+
+/** Like the Go and Rust hosts, it takes any failed start but the process's first for its limit. */
+const failingStart = (reason: string): string[] => [
+  process.execPath,
+  '-e',
+  script(true)
+    .replace('++received[node] === 3', 'false')
+    .replace(
+      "if (command === 'init') received[node] = 0;",
+      `const hostLimit = Object.keys(received).length > 0;
+      const reason = command === 'init' && (${reason});
+      const message = (hostLimit ? 'globals\\n' : '') + reason;
+      if (reason) return console.log(JSON.stringify({ id, error: { message, hostLimit } }));
+      if (command === 'init') received[node] = 0;`,
+    ),
+];
+
+test.each([
+  ['also in a new process', "node === 'n2' && 'no member'", false],
+  ['only after another', "hostLimit && 'set twice'", true],
+  ['otherwise in a new process', "node === 'n2' && (hostLimit ? 'set twice' : 'locked')", true],
+  ['only among four nodes', "hostLimit && node === 'n4' && 'set twice'", true],
+  ['only among five nodes', "hostLimit && node === 'n5' && 'set twice'", true],
+])(
+  'tells who is to blame for a start that fails %s',
+  { timeout: 60_000 },
+  async (_, reason, isLimit) => {
+    const options = { schedules: 0, runs: 1, shrinkRuns: 0 };
+    const { hint } = await failureOf(driveClusterCommand(failingStart(reason), options));
+    expect(hint.includes('not a bug of the node')).toBe(isLimit);
+  },
+);

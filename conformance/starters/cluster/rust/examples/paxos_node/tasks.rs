@@ -16,7 +16,7 @@ use std::future::{self, Future};
 use std::rc::Rc;
 use std::sync::{Arc, Mutex, MutexGuard, Once, PoisonError};
 use std::time::Duration;
-use std::{mem, panic};
+use std::{mem, panic, process, thread};
 use tokio::runtime::{Builder, Runtime};
 use tokio::sync::{oneshot, OnceCell};
 use tokio::task::LocalSet;
@@ -120,6 +120,7 @@ pub fn start<N: AsyncNode, F: Future<Output = N> + 'static>(
     notice_panics();
     let mut builder = Builder::new_current_thread();
     builder.enable_time().start_paused(true);
+    watch_clock(&mut builder);
     let _seed = host.random().to_le_bytes();
     #[cfg(tokio_unstable)]
     builder.rng_seed(tokio::runtime::RngSeed::from_bytes(&_seed));
@@ -284,7 +285,54 @@ fn notice_panics() {
             // A later panic is usually a consequence of the first.
             if !HAS_PANICKED.replace(true) {
                 record(info);
+                let message = info.to_string();
+                if let Some(reason) = REFUSALS.iter().find(|text| message.contains(**text)) {
+                    stop_at_limit(reason);
+                }
             }
         }));
     });
+}
+
+/// Tokio's panics at code that would work on a full runtime.
+const REFUSALS: [&str; 3] = [
+    "can call blocking only when running on the multi-threaded runtime",
+    "A Tokio 1.x context was found, but IO is disabled",
+    "there is no signal driver running",
+];
+
+/// paxcheck recognizes this line, and gives advice instead of blaming the node.
+fn stop_at_limit(reason: &str) -> ! {
+    eprintln!("fatal error: tokio host: {reason}");
+    process::exit(1)
+}
+
+const POLL_INTERVAL: Duration = Duration::from_millis(100);
+/// Ends the wait before paxcheck's default `--timeout` does.
+const MAX_IDLE_POLLS: u32 = 15;
+
+/// The virtual time at which the running node's tasks all wait, if they do.
+static IDLE_AT: Mutex<Option<time::Instant>> = Mutex::new(None);
+
+/// An idle runtime advances its paused clock at once, unless a `spawn_blocking` task is running.
+fn watch_clock(builder: &mut Builder) {
+    builder.on_thread_park(|| *IDLE_AT.lock().unwrap() = Some(time::Instant::now()));
+    builder.on_thread_unpark(|| *IDLE_AT.lock().unwrap() = None);
+    static START: Once = Once::new();
+    START.call_once(|| drop(thread::spawn(stop_when_clock_stands)));
+}
+
+fn stop_when_clock_stands() {
+    let (mut previous, mut idle_polls) = (None, 0);
+    while idle_polls < MAX_IDLE_POLLS {
+        thread::sleep(POLL_INTERVAL);
+        let idle_at = *IDLE_AT.lock().unwrap();
+        if idle_at.is_some() {
+            if idle_at != previous {
+                (previous, idle_polls) = (idle_at, 0);
+            }
+            idle_polls += 1;
+        }
+    }
+    stop_at_limit("a spawn_blocking task does not end");
 }
