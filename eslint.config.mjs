@@ -77,7 +77,12 @@ export default defineConfig(
   },
   {
     files: ['{model,src,conformance}/**'],
-    ignores: ['src/cli/**', 'conformance/adapters/**', ...scripts],
+    ignores: [
+      'src/cli/terminal/print.ts',
+      'src/cli/**/*.{mjs,test.ts}',
+      'conformance/adapters/**',
+      ...scripts,
+    ],
     rules: { 'no-console': 'error' },
   },
   {

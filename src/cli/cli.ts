@@ -7,6 +7,7 @@
 import { Command } from '@commander-js/extra-typings';
 import { usageHintFor } from './terminal/usage-hints.js';
 import { VERSION } from './terminal/version.js';
+import { printError } from './terminal/print.js';
 
 const GROUPS = {
   start: 'Get started:',
@@ -120,6 +121,8 @@ export const COMMANDS: Readonly<Record<string, CommandEntry>> = {
   },
 };
 
+const ERROR_OUTPUT = { outputError: (text: string): void => printError(text.trimEnd()) };
+
 /**
  * Builds the command-line parser. Only `commandName`, the first argument, is fully loaded; the
  * other commands are stubs for the help text.
@@ -132,6 +135,7 @@ export async function createProgram(commandName: string | undefined): Promise<Co
     .commandsGroup(GROUPS.start)
     .helpCommand('help [command]', "Show a command's options and examples")
     .configureHelp({ subcommandTerm: (command) => command.name() })
+    .configureOutput(ERROR_OUTPUT)
     .showSuggestionAfterError()
     .exitOverride();
   for (const [name, { group, summary, load }] of Object.entries(COMMANDS)) {
@@ -140,9 +144,10 @@ export async function createProgram(commandName: string | undefined): Promise<Co
       (name === 'map' && commandName === 'maps') ||
       (commandName === undefined && name === 'tour');
     const command = isRequested ? ((await load()) as Command) : new Command(name);
+    for (const part of [command, ...command.commands]) part.configureOutput(ERROR_OUTPUT);
     command.exitOverride((error) => {
       const hint = usageHintFor(command, error.code);
-      if (hint !== undefined) console.error(`  hint: ${hint}`);
+      if (hint !== undefined) printError(`  hint: ${hint}`);
       throw error;
     });
     rootCommand.addCommand(command.summary(summary).helpGroup(group), {

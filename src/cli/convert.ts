@@ -34,7 +34,7 @@ import type { HelpPage } from './terminal/help.js';
 import { withHelp } from './terminal/help.js';
 import { openInputFiles } from './terminal/input-files.js';
 import { integerParser } from './terminal/options.js';
-import { printChunks } from './terminal/print.js';
+import { printChunks, printError } from './terminal/print.js';
 import { inChunks, savePieces } from './terminal/save-text.js';
 import { assertNotAnInput } from './terminal/target-file.js';
 import { UsageError } from '../base/usage-error.js';
@@ -141,7 +141,7 @@ export const convertCommand = () =>
  */
 async function linesWithSameVerdict(run: Run, orderedTrace: Trace): Promise<Iterable<string>> {
   if (await hasSameVerdict(run, orderedTrace)) return WRITERS['paxos-trace'](orderedTrace);
-  console.error(
+  printError(
     'paxcheck: The events are written as they were logged, because ordering them or inferring ' +
       'omitted fields would change the verdict.',
   );
@@ -259,7 +259,7 @@ function selectOnlyRun(runs: readonly Run[]): Run {
 async function toOrderedTrace(run: Run): Promise<Trace> {
   const { trace, isExplained } = await run.merge();
   if (!isExplained)
-    console.error(
+    printError(
       'paxcheck: No interleaving of these traces makes every event valid. Run "paxcheck check" to see which events are affected.',
     );
   // The inference assumes that each ballot proposes one value, not a replicated log.

@@ -3,7 +3,6 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { createAnnotation, escapeMarkdownCell } from '../report/formats/github-actions.js';
 import { runPaxcheck } from '../testing/cli.js';
 
 const cwd = mkdtempSync(join(tmpdir(), 'paxcheck-outputs-'));
@@ -57,11 +56,19 @@ test('an exported ITF file gives its wide integers back', () => {
   );
 });
 
-test('GitHub gets no terminal escape', () => {
-  const text = '\u001b[31m\u0007';
-  expect(
-    createAnnotation(0, { file: text }, text, text).text + escapeMarkdownCell(text),
-  ).not.toMatch(/\p{Cc}/u);
+const CONTROLS = 'mark\u001b[31m\u009b\u202e\u2066';
+
+test.each([
+  ...['text', 'json', 'junit', 'sarif', 'github', 'html'].map((format) => `check -f ${format}`),
+  'convert --slot 1 --to mermaid',
+  'check CONTROLS',
+  'check --CONTROLS',
+  'map try --CONTROLS x',
+])('%s prints no terminal escape or direction override', (command) => {
+  const events = [...round(1, CONTROLS), ...conflict(1)];
+  const { stdout, stderr } = run(command.replace('CONTROLS', CONTROLS), events);
+  expect(stdout + stderr).toContain('mark');
+  expect(stdout + stderr).not.toMatch(/(?!\n)[\p{Cc}\u202e\u2066]/u);
 });
 
 test('a violation in another slot does not justify one that only the export has', () => {

@@ -27,6 +27,7 @@ import { withHelp } from './terminal/help.js';
 import { createProgressLine } from './terminal/progress.js';
 import { shippedPath } from './terminal/shipped.js';
 import { paint, paintVerdict } from './terminal/terminal.js';
+import { print, printError } from './terminal/print.js';
 
 const formatTitle = (text: string): string => `\n${paint('bold', text)}\n`;
 const formatElapsed = (startMs: number): string =>
@@ -34,15 +35,15 @@ const formatElapsed = (startMs: number): string =>
 
 function exploreReference(): Exploration {
   const protocol = synod(3, 3, 2);
-  console.log(formatTitle('1. Model-check Paxos'));
-  console.log(
+  print(formatTitle('1. Model-check Paxos'));
+  print(
     `Checking every reachable state of ${formatBounds(protocol)}.\n` +
       'Messages may be lost, duplicated or reordered.',
   );
   const startMs = performance.now();
   const exploration = explore(protocol, { symmetry: 'none' });
   const satisfiedCount = exploration.properties.filter(({ holds }) => holds).length;
-  console.log(
+  print(
     `  ${paintVerdict(exploration.verdict)}: ${count(exploration.distinct)} states, ` +
       `${satisfiedCount} of ${exploration.properties.length} properties hold ` +
       `(${formatElapsed(startMs)})`,
@@ -53,26 +54,26 @@ function exploreReference(): Exploration {
 function exploreBlogPostMutant(): Exploration {
   const blogPostMutant = requireMutant('A1');
   const protocolWithBallots = (ballots: number): Synod => synodWith(blogPostMutant, 3, ballots, 2);
-  console.log(formatTitle('2. Find a bug in an acceptor from a blog post'));
-  console.log(
+  print(formatTitle('2. Find a bug in an acceptor from a blog post'));
+  print(
     'This acceptor does not raise its promise when it votes, so a delayed accept\n' +
       'message from a lower ballot can overwrite its vote.',
   );
   const twoBallotResult = explore(protocolWithBallots(2));
-  console.log(
+  print(
     `  with 2 ballots  ${paintVerdict(twoBallotResult.verdict)}: the bug needs a third ballot to cause harm`,
   );
   const threeBallotResult = explore(protocolWithBallots(3));
   const agreement = threeBallotResult.properties.find(({ name }) => name === 'Agreement')!;
-  console.log(
+  print(
     `  with 3 ballots  ${paintVerdict(threeBallotResult.verdict)}: two values are chosen. Shortest counterexample:\n`,
   );
-  console.log(
+  print(
     describeRun(protocolWithBallots(3), agreement.run!)
       .map((line) => `  ${line}`)
       .join('\n'),
   );
-  console.log(`\n${explainLostVote(agreement.run!)}`);
+  print(`\n${explainLostVote(agreement.run!)}`);
   checkAsTrace(protocolWithBallots(3), agreement.run!);
   return threeBallotResult;
 }
@@ -82,7 +83,7 @@ function checkAsTrace(protocol: Synod, run: Run): void {
   const checker = createChecker(header);
   for (const event of events) checker.append(event);
   const { verdict, first } = checker.result();
-  console.log(
+  print(
     `\nAs a JSON trace, this run has ${events.length} events. The trace checker finds its cause:\n` +
       `  ${paintVerdict(verdict)}: ${first!.at!} violates ${first!.rule} in event ${first!.line}`,
   );
@@ -186,15 +187,15 @@ function tourAcceptors(): TourAcceptor[] {
 }
 
 async function testTourAcceptors(): Promise<boolean> {
-  console.log(formatTitle('3. Test running implementations'));
-  console.log(
+  print(formatTitle('3. Test running implementations'));
+  print(
     'paxcheck starts each acceptor, sends it all short message sequences, infers its\n' +
       'state machine from the replies, and model-checks a cluster of three copies.',
   );
   let areVerdictsExpected = true;
   for (const { name, command, expectedVerdict, installCommand } of tourAcceptors()) {
     if (installCommand !== undefined) {
-      console.log(`  ${name.padEnd(28)}  skipped; to include it, run: ${installCommand}`);
+      print(`  ${name.padEnd(28)}  skipped; to include it, run: ${installCommand}`);
       continue;
     }
     const startMs = performance.now();
@@ -202,7 +203,7 @@ async function testTourAcceptors(): Promise<boolean> {
     progressLine.update(() => `testing ${name}`);
     const report = await driveCommandLine(command, { length: SEQUENCE_LENGTH });
     progressLine.clear();
-    console.log(
+    print(
       `  ${name.padEnd(28)}  ${paintVerdict(report.verdict)}: ${report.summary} (${formatElapsed(startMs)})`,
     );
     areVerdictsExpected &&= report.verdict === expectedVerdict;
@@ -227,19 +228,19 @@ const NEXT_STEPS: readonly (readonly [purpose: string, commandArguments: string]
 ];
 
 function printNextSteps(): void {
-  console.log(formatTitle('Next steps'));
+  print(formatTitle('Next steps'));
   for (const [purpose, commandArguments] of NEXT_STEPS)
-    console.log(`  # ${purpose}\n  ${COMMAND_PREFIX} ${commandArguments}`);
-  console.log(`\nThe tutorial takes ten minutes: ${shippedPath('docs/tutorial.md')}`);
+    print(`  # ${purpose}\n  ${COMMAND_PREFIX} ${commandArguments}`);
+  print(`\nThe tutorial takes ten minutes: ${shippedPath('docs/tutorial.md')}`);
 }
 
 /** Runs the tour, and returns true if every verdict is the expected one. */
 async function runTour(): Promise<boolean> {
-  console.log(`${paint('bold', 'paxcheck')}: a model checker and conformance tester for Paxos`);
+  print(`${paint('bold', 'paxcheck')}: a model checker and conformance tester for Paxos`);
   const referenceExploration = exploreReference();
   const blogPostExploration = exploreBlogPostMutant();
   const areAcceptorsAsExpected = await testTourAcceptors();
-  console.log('\nEach "conforms" verdict holds only within the bounds that were checked.');
+  print('\nEach "conforms" verdict holds only within the bounds that were checked.');
   printNextSteps();
   return (
     referenceExploration.verdict === 'conforms' &&
@@ -266,7 +267,7 @@ export const tourCommand = () =>
       process.exitCode = exitCodeOf({ hasFailed: !(await runTour()) });
     } catch (error) {
       if (!(error instanceof DriverError)) throw error;
-      console.error(`paxcheck: ${error.message}\n  hint: ${error.hint}`);
+      printError(`paxcheck: ${error.message}\n  hint: ${error.hint}`);
       process.exitCode = exitCodeOf({ error: 'adapter' });
     }
   });

@@ -20,6 +20,7 @@ import { plural } from '../base/base.js';
 import type { HelpPage } from './terminal/help.js';
 import { withHelp } from './terminal/help.js';
 import { outFolderGuard } from './terminal/save-text.js';
+import { print } from './terminal/print.js';
 
 const HELP: HelpPage = {
   examples: [
@@ -98,7 +99,7 @@ export const tracesCommand = () =>
   ).action(({ out, json }) => {
     const files = corpusFiles(corpusEntries());
     outFolderGuard(out)(() => writeCorpus(out, files));
-    console.log(
+    print(
       json
         ? JSON.stringify({
             format: 'paxcheck-traces',

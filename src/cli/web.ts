@@ -25,7 +25,6 @@ import { findBuiltPage, loadPageHtml, serveUntilInterrupted } from './terminal/b
 import type { HelpPage } from './terminal/help.js';
 import { withHelp } from './terminal/help.js';
 import { flagOf, integerParser } from './terminal/options.js';
-import { print } from './terminal/print.js';
 import { isFile } from '../inputs/paths.js';
 import { UsageError } from '../base/usage-error.js';
 import type { EmbeddedTrace } from './terminal/web-server.js';
@@ -162,5 +161,5 @@ export const webCommand = () =>
         : await (
             await import('./check/node-model/page-runs.js')
           ).loadFailingRuns(files, { module, param, limit, strict: inputOptions.strict });
-    await serveUntilInterrupted(loadPageHtml(), traces, { port, open: open === true, print });
+    await serveUntilInterrupted(loadPageHtml(), traces, { port, open: open === true });
   });

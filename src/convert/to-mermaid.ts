@@ -7,6 +7,7 @@ import type { Trace } from '../trace/trace.js';
 import type { TraceEvent } from '../trace/wire/wire.js';
 import { findCauses } from './causes-by-slot.js';
 import { formatEventLabel, assignSafeNames } from './convert.js';
+import { escapeControls } from '../trace/parse/show.js';
 
 // An ID of letters followed by digits is safe as a participant name, because no Mermaid keyword has
 // that form.
@@ -14,7 +15,10 @@ const isSafeId = (id: string): boolean => /^[a-z]{1,16}[0-9]{1,16}$/i.test(id);
 
 /** Escapes every character that could be Mermaid syntax or HTML as a numeric entity. */
 export const escapeMermaid = (text: string): string =>
-  text.replace(/[^\p{L}\p{N} "'()[\].,=/_+-]/gu, (character) => `#${character.codePointAt(0)!};`);
+  escapeControls(text).replace(
+    /[^\p{L}\p{N} "'()[\].,=/_+-]/gu,
+    (character) => `#${character.codePointAt(0)!};`,
+  );
 
 const labelOf = (id: string): string =>
   escapeMermaid(/^[\w.-]+$/.test(id) ? id : JSON.stringify(id));

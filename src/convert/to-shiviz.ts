@@ -3,6 +3,7 @@ import { compileTrace } from '../check/rules/compile.js';
 import type { Trace } from '../trace/trace.js';
 import { findCauses } from './causes-by-slot.js';
 import { formatEventLabel, assignSafeNames } from './convert.js';
+import { escapeControls } from '../trace/parse/show.js';
 
 /**
  * The regular expression with which ShiViz parses the log. ShiViz reads it from the first line of
@@ -58,7 +59,7 @@ export function* formatShiviz(trace: Trace): Generator<string> {
         .map(([nodeIndex, count]) => [hosts[nodeIndex]!, count]),
     );
     yield (
-      `${escapeClockLookalike(formatEventLabel(event, compiledTrace))}\n` +
+      `${escapeClockLookalike(escapeControls(formatEventLabel(event, compiledTrace)))}\n` +
       `${hosts[nodes.indexOf(event.at)]!} ${JSON.stringify(clock)}\n`
     );
   }

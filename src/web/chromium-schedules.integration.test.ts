@@ -184,6 +184,13 @@ describe.skipIf(PAGE_PATH === undefined)('schedules in Chromium (npm run test:pa
     await page.locator('.step.now .cited').waitFor();
   });
 
+  it('spells out direction overrides and terminal escapes', async () => {
+    await open(JSON.stringify(GOSSIP).replaceAll(MARKUP, String.raw`\u202e\u001b`));
+    const markup = await page.locator('#page').innerHTML();
+    expect(markup).toContain(String.raw`\u202e\u001b`);
+    expect(markup).not.toMatch(/(?!\n)[\p{Cc}\u202e]/u);
+  });
+
   it('offers several schedules, and draws the messages of one that has only actions', async () => {
     await open(GOSSIP, GOSSIP_ACTIONS);
     await page.getByLabel('Run to show').press('ArrowDown');

@@ -1,11 +1,12 @@
 /** The entry point of both the page and its search worker, which share one script. */
-import { render } from 'preact';
+import { options, render } from 'preact';
 import type { EmbeddedLogs } from './app.js';
 import { App } from './app.js';
 import type { WorkerScope } from './run/search-worker.js';
 import { serveSearch } from './run/search-worker.js';
 import { PAGE_STYLE } from './diagram/style.js';
 import { MODEL_STYLE } from './models/style.js';
+import { escapeTextOf } from './escape-text.js';
 
 /** Returns the log files that `paxcheck web` embedded in the page, or null if there are none. */
 function readEmbeddedLogs(): EmbeddedLogs | null {
@@ -26,6 +27,7 @@ function startPage(): void {
   const styleSheet = new CSSStyleSheet();
   styleSheet.replaceSync(PAGE_STYLE + MODEL_STYLE);
   document.adoptedStyleSheets = [styleSheet];
+  options.vnode = escapeTextOf;
   render(<App embeddedLogs={readEmbeddedLogs()} />, document.getElementById('page')!);
 }
 

@@ -23,7 +23,7 @@ import { LIMITS_HELP, parseLimitOption } from './runs/limit-option.js';
 import { checkModuleOptions, INPUT_OPTIONS } from './runs/input-options.js';
 import { keepFindings } from './keep-findings.js';
 import { OrderFile } from './order-file.js';
-import { print } from '../terminal/print.js';
+import { print, printError } from '../terminal/print.js';
 import { createProgressLine } from '../terminal/progress.js';
 import { parseShardOption } from './shard.js';
 import { shippedPath } from '../terminal/shipped.js';
@@ -176,12 +176,12 @@ async function checkFiles(
     finishReport(run.reporter);
     if (format === 'text') print(run.summary);
     else if (format === 'json') print(toPrintableJson(run.summaryJson));
-    else if (shard !== null) console.error(run.summary);
+    else if (shard !== null) printError(run.summary);
     process.exitCode = exitCodeForTally(run.tally, strict);
     // Save the `--linearize` output last, so that the findings are reported even if saving fails.
     if (run.tally.badFiles + run.tally.internalErrors === 0) orderOutput?.save();
     else if (orderOutput !== undefined)
-      console.error(
+      printError(
         `paxcheck: ${options.linearize} was not written, because some input could not be checked.`,
       );
   } finally {
@@ -244,6 +244,6 @@ async function checkLive(
     if (printed instanceof TraceError) addErrorToTally(tally, printed);
     else addToTally(tally, toTallyEntry(printed));
   }
-  if (options.format === 'text') console.log(formatTally(tally));
+  if (options.format === 'text') print(formatTally(tally));
   process.exitCode = exitCodeForTally(tally, options.strict);
 }

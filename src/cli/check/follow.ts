@@ -23,6 +23,7 @@ import { TraceCheck } from '../../check/pipeline.js';
 import { checkProfileOf } from '../../check/profiles/profiles.js';
 import { DeferredFailure, replayAll } from '../../check/read.js';
 import { checkOptionsOf, trustOf } from './check-file.js';
+import { print, printError } from '../terminal/print.js';
 
 export interface FollowOptions extends CheckOptions {
   readonly json: boolean;
@@ -125,7 +126,7 @@ export async function followTraceFile(
   ))
     reader.push(chunk);
   reader.end();
-  if (skippedLines > 0) console.error(describeSkippedLines(file, skippedLines));
+  if (skippedLines > 0) printError(describeSkippedLines(file, skippedLines));
   await reportProgress();
   return currentTrace === undefined
     ? results
@@ -159,12 +160,12 @@ export const findingsKeyOf = (result: LiveResult): string =>
 /** Prints a result and returns it. If it cannot be rendered, prints and returns that error. */
 export function printLiveResult(result: LiveResult, options: FollowOptions): LiveResult {
   if (result instanceof TraceError) {
-    if (options.json) jsonReporter(console.log).error(result);
+    if (options.json) jsonReporter(print).error(result);
     else reportFailure(result);
     return result;
   }
   try {
-    console.log(formatLiveResult(result, options));
+    print(formatLiveResult(result, options));
     return result;
   } catch (error) {
     return printLiveResult(toTraceError(error, result.trace), options);

@@ -35,7 +35,7 @@ import { reportFailure, toInputError } from '../terminal/failure.js';
 import { checkHistory } from './histories.js';
 import { maxUsableThreads } from '../terminal/options.js';
 import type { OrderFile } from './order-file.js';
-import { print } from '../terminal/print.js';
+import { print, printError } from '../terminal/print.js';
 import type { ProgressLine } from '../terminal/progress.js';
 import { InputLog } from './input-log.js';
 import { repeatedHeaderError, LineRelocator } from './rotated.js';
@@ -378,8 +378,7 @@ export class CheckRun {
     this.progressLine.clear();
     this.reporter.strictError(trace);
     if (this.task.format === 'json') return;
-    for (const strictError of listStrictErrors(trace))
-      console.error(formatStrictError(strictError));
+    for (const strictError of listStrictErrors(trace)) printError(formatStrictError(strictError));
   }
 
   private reportRelocatedError(error: TraceError): void {
@@ -426,7 +425,7 @@ export class CheckRun {
   }
 
   private async checkRuns(): Promise<void> {
-    if (this.mayLackNodeLogs && this.nodeLogs.size > 0) console.error(RUNS_NOT_CHECKED_WARNING);
+    if (this.mayLackNodeLogs && this.nodeLogs.size > 0) printError(RUNS_NOT_CHECKED_WARNING);
     else for (const runLogs of this.partsByRun()) await this.checkRunInShard(runLogs);
   }
 

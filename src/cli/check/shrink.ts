@@ -20,6 +20,7 @@ import { INPUT_PATHS_DESCRIPTION, INPUTS_NOTE, INPUT_OPTIONS } from './runs/inpu
 import { describePaths, loadRuns } from './runs/load-runs.js';
 import { withoutImpactSearch } from './runs/run.js';
 import { shrinkHistory } from './runs/shrink-history.js';
+import { printError } from '../terminal/print.js';
 
 const HELP: HelpPage = {
   examples: [
@@ -56,7 +57,7 @@ export const shrinkCommand = () =>
     const text = writeTrace(minimized.header, minimized.events);
     if (output === undefined) process.stdout.write(text);
     else saveResult(output, text);
-    console.error(
+    printError(
       `Kept ${minimized.events.length} of ${plural(minimized.whole, 'event')}. ` +
         `${toPrintable(formatPlace(original, minimized.finding.line))} violates ` +
         `${minimized.finding.rule}.${describeImpactCaveat(minimized)}`,

@@ -41,6 +41,7 @@ import { UsageError } from '../../base/usage-error.js';
 import { checkShardUsage, parseShardArgument, withShardOrigin } from './shard.js';
 import { prepareSubjectModule } from './subject-module.js';
 import { asUnfinished } from './unfinished.js';
+import { printError } from '../terminal/print.js';
 
 const { kills, departures, schedules, runs, quietSteps } = CLUSTER_DEFAULTS;
 
@@ -228,7 +229,7 @@ export function reportFailedSchedule(
   const isSaved = file !== undefined && saveResult(file, serializeSchedule(error.schedule));
   if (format !== 'text') return;
   const lines = describeNodeFailure(error, isSaved ? file : replay, verbose === true);
-  console.error(indent(lines).map(toPrintable).join('\n'));
+  printError(indent(lines).map(toPrintable).join('\n'));
 }
 
 /** Prepares a cluster report for output in any format. */

@@ -34,11 +34,11 @@ import type {
 } from '../../report/formats/subject-report.js';
 import { programNounOf } from '../../report/formats/subject-report.js';
 import { indent } from '../../report/text/lines.js';
-import { escapeWorkflowCommands, toPrintableJson } from '../../report/text/terminal.js';
+import { toPrintableJson } from '../../report/text/terminal.js';
 import { toPrintable } from '../../trace/parse/show.js';
 import type { TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
 import { writeTrace } from '../../trace/write.js';
-import { print } from '../terminal/print.js';
+import { print, printError, printVerbatim } from '../terminal/print.js';
 import type { DriveFormat } from '../terminal/options.js';
 import { appendSummary } from '../terminal/save-text.js';
 import { loadPageHtml } from '../terminal/browser.js';
@@ -96,7 +96,7 @@ export function printDriveOutput(
 ): void {
   const { format } = outputOptions;
   if (format === 'html' && schedules !== undefined) {
-    print(formatSchedulePage(loadPageHtml(), schedules(), subject.textLines));
+    printVerbatim(formatSchedulePage(loadPageHtml(), schedules(), subject.textLines));
     return;
   }
   const formatter = createFormatter(outputOptions);
@@ -127,11 +127,10 @@ export function printFailure(
   if (outputOptions.format === 'json') print(restoreExactNumbers(toPrintableJson(json)));
   // Escape control characters, so that adapter output cannot manipulate the terminal or CI.
   else
-    console.error(
+    printError(
       text
-        .flatMap((line) => line.split('\n'))
+        .flatMap((line) => line.replaceAll('\t', '  ').split('\n'))
         .map(toPrintable)
-        .map(escapeWorkflowCommands)
         .join('\n'),
     );
 }

@@ -45,6 +45,7 @@ import {
 } from './suite-options.js';
 import { UsageError } from '../../base/usage-error.js';
 import { createAcceptorTarget } from './subject-module.js';
+import { printError } from '../terminal/print.js';
 
 const HELP: HelpPage = {
   commonOptions: ['--module', '--load', '--out', '--dot', '--acceptors', '--faulty', '--verbose'],
@@ -169,7 +170,7 @@ async function runLearn(
  */
 function saveIfLearned(file: string, text: string | null): void {
   if (text !== null) saveResult(file, text);
-  else console.error(`paxcheck: ${file} was not written, because no state machine was learned.`);
+  else printError(`paxcheck: ${file} was not written, because no state machine was learned.`);
 }
 
 /**

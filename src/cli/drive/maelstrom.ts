@@ -34,6 +34,7 @@ import { displayedFlagOf, listGivenOptions } from './invocation.js';
 import type { KeepFindings } from './unfinished.js';
 import { asInterrupted } from './unfinished.js';
 import { isFile } from '../../inputs/paths.js';
+import { printError } from '../terminal/print.js';
 
 /** The options that apply only to `--maelstrom`. */
 export const MAELSTROM_OPTIONS = {
@@ -166,7 +167,7 @@ function createOutputFolder(out: string | undefined): string {
   if (out === undefined) {
     const folder = writingBelow(tmpdir(), () => mkdtempSync(join(tmpdir(), 'paxcheck-maelstrom-')));
     // An interrupted run may print no report that could name the folder.
-    console.error(`paxcheck: Saving this run in ${folder}`);
+    printError(`paxcheck: Saving this run in ${folder}`);
     return folder;
   }
   fileGuard(

@@ -9,6 +9,7 @@ import { hasFailedToSave, tryWriting } from '../terminal/save-text.js';
 import { createProgressLine } from '../terminal/progress.js';
 import { toPrintable } from '../../trace/parse/show.js';
 import { fileGuard } from '../../base/usage-error.js';
+import { printError } from '../terminal/print.js';
 
 const { restartLength, extraStates, ballots, values, seed, maxStates } = SUITE_DEFAULTS;
 
@@ -89,7 +90,7 @@ export async function withSuiteOptions<T>(
       progress: (phase) => progressLine.update(() => phase),
       notify: (text) => {
         progressLine.clear();
-        if (format === 'text') console.error(`paxcheck: ${toPrintable(text)}`);
+        if (format === 'text') printError(`paxcheck: ${toPrintable(text)}`);
       },
       ...(transcript !== null && { transcript: transcript.writeLine }),
     });

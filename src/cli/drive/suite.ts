@@ -9,6 +9,7 @@ import { withHelp } from '../terminal/help.js';
 import { integerParser } from '../terminal/options.js';
 import { UsageError } from '../../base/usage-error.js';
 import { SUITE_OPTIONS } from './suite-options.js';
+import { print } from '../terminal/print.js';
 
 const HELP: HelpPage = {
   examples: [
@@ -52,5 +53,5 @@ export const suiteCommand = () =>
         'Remove --role.',
       );
     const plan = planSuite({ ballots, values, length, extraStates, restarts });
-    console.log(json === true ? JSON.stringify(plan) : describePlan(plan).join('\n'));
+    print(json === true ? JSON.stringify(plan) : describePlan(plan).join('\n'));
   });

@@ -20,6 +20,7 @@ import { synodModel } from '../../report/explore/synod-model.js';
 import type { HelpPage } from '../terminal/help.js';
 import { withHelp } from '../terminal/help.js';
 import { UsageError } from '../../base/usage-error.js';
+import { print } from '../terminal/print.js';
 
 const HELP: HelpPage = {
   examples: [
@@ -103,7 +104,7 @@ export const explainCommand = () =>
         kind,
         sentence,
       }));
-      console.log(
+      print(
         options.json
           ? JSON.stringify({
               format: 'paxcheck-explanations',
@@ -126,10 +127,10 @@ export const explainCommand = () =>
             '"paxcheck explain" lists the topics.',
           ),
         );
-      console.log(options.json ? JSON.stringify(ruleJson(rule)) : describeRule(rule).join('\n'));
+      print(options.json ? JSON.stringify(ruleJson(rule)) : describeRule(rule).join('\n'));
       return;
     }
-    console.log(
+    print(
       options.json
         ? JSON.stringify(topicExplanationJson(explanation))
         : [

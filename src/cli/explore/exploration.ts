@@ -20,6 +20,7 @@ import { UsageError } from '../../base/usage-error.js';
 import { PROTOCOL_NAMES, protocolRowOf } from './protocols.js';
 import type { SearchLimitOptions } from './search-limits.js';
 import { withSearchLimits } from './search-limits.js';
+import { printError } from '../terminal/print.js';
 
 /** Returns the protocol's mutant with this ID. Throws UsageError with a suggestion if there is none. */
 export function requireMutant(id: string, protocol?: ProtocolFamily): Mutant {
@@ -142,7 +143,7 @@ export function runExploration(
       // option. If the search is cut short, the report can then state the run length up to which it
       // was exhaustive.
       sweep: options.maxSeconds === undefined,
-      warn: (message) => console.error(`paxcheck: ${message}`),
+      warn: (message) => printError(`paxcheck: ${message}`),
       ...(options.checkpoint !== undefined && {
         checkpoint: {
           dir: options.checkpoint,

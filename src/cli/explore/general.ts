@@ -22,6 +22,7 @@ import { printReport } from './print-report.js';
 import { formatExploreCommand } from './repeat-command.js';
 import { runInterruptibly, runRandomWalks, withSearchLimits } from './search-limits.js';
 import { withHelpers } from './threads/helpers.js';
+import { printError } from '../terminal/print.js';
 
 /** Returns the protocol with only the named properties and `alwaysChecked`, or unchanged if none is named. */
 export function selectProperties<S, A>(
@@ -85,7 +86,7 @@ async function runModel<S, A>(
   const couldReduce = isReducible && !searchOptions.reduce && model.receivingGroups?.length !== 0;
   const isReduced = isReducible && searchOptions.reduce;
   if (isReduced && (options.threads ?? 1) > 1)
-    console.error('paxcheck: --reduce uses one thread, so --threads has no effect.');
+    printError('paxcheck: --reduce uses one thread, so --threads has no effect.');
   const hint = couldReduce
     ? { text: REDUCTION_HINT, afterSeconds: LONG_SEARCH_SECONDS }
     : undefined;

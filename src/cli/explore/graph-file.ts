@@ -13,6 +13,7 @@ import { graphDot, graphNdjson } from '../../report/explore/graph-export.js';
 import { inChunks, savePieces } from '../terminal/save-text.js';
 import type { SearchLimitOptions } from './search-limits.js';
 import { runInterruptibly, withSearchLimits } from './search-limits.js';
+import { printError } from '../terminal/print.js';
 
 export type GraphFormat = 'dot' | 'ndjson';
 
@@ -49,7 +50,7 @@ export async function saveGraph<R, S, A>(
   } catch (cause) {
     const error = cause instanceof SetupStopped ? graphUnfinished(cause.limit) : cause;
     if (!(error instanceof LimitError)) throw error;
-    console.error(`paxcheck: ${file} was not written. ${error.message}\n  hint: ${error.hint}`);
+    printError(`paxcheck: ${file} was not written. ${error.message}\n  hint: ${error.hint}`);
     if (process.exitCode === 0) process.exitCode = exitCodeOf({ verdict: 'inconclusive' });
   }
 }

@@ -14,6 +14,7 @@ import type { HelpPage } from '../terminal/help.js';
 import { withHelp } from '../terminal/help.js';
 import { paint, textWidth } from '../terminal/terminal.js';
 import { UsageError } from '../../base/usage-error.js';
+import { print } from '../terminal/print.js';
 
 const HELP: HelpPage = {
   examples: [
@@ -79,7 +80,7 @@ export const liveCommand = () =>
       retry: RETRY_POLICIES[retry],
     };
     const report = { liveness: checkLiveness(duel), mutant };
-    console.log(
+    print(
       json
         ? JSON.stringify(liveJson(report))
         : describeLiveness(

@@ -17,6 +17,7 @@ import { withHelp } from '../terminal/help.js';
 import { protocolOption } from '../terminal/usage-hints.js';
 import { createProgressLine } from '../terminal/progress.js';
 import { paintVerdict } from '../terminal/terminal.js';
+import { print, printError } from '../terminal/print.js';
 
 const HELP: HelpPage = {
   examples: [
@@ -109,14 +110,14 @@ export const mutantsCommand = () =>
       if (run) progressLine.update(() => `${index + 1} of ${mutants.length}: ${mutant.id}`);
       const row = { mutant, outcome: run && mutant.check() };
       progressLine.clear();
-      if (!json) console.log(rowLines(mutants, index, row).join('\n'));
+      if (!json) print(rowLines(mutants, index, row).join('\n'));
       return row;
     });
     const unexpectedIds = rows
       .filter(({ outcome }) => outcome?.isAsExpected === false)
       .map(({ mutant }) => mutant.id);
     if (json)
-      console.log(
+      print(
         JSON.stringify({
           format: 'paxcheck-mutants',
           version: 1,
@@ -124,10 +125,8 @@ export const mutantsCommand = () =>
           unexpected: unexpectedIds,
         }),
       );
-    else if (listsEverything && !run) console.log(LIST_FOOTER);
+    else if (listsEverything && !run) print(LIST_FOOTER);
     if (unexpectedIds.length > 0)
-      console.error(
-        `paxcheck: These mutants got an unexpected verdict: ${unexpectedIds.join(', ')}.`,
-      );
+      printError(`paxcheck: These mutants got an unexpected verdict: ${unexpectedIds.join(', ')}.`);
     process.exitCode = exitCodeOf({ hasFailed: unexpectedIds.length > 0 });
   });

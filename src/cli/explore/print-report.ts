@@ -11,7 +11,7 @@ import { describeExploration } from '../../report/explore/explore-text.js';
 import { toPrintableJson } from '../../report/text/terminal.js';
 import type { TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
 import { writeTrace } from '../../trace/write.js';
-import { print } from '../terminal/print.js';
+import { print, printError } from '../terminal/print.js';
 import { paintVerdict } from '../terminal/terminal.js';
 import { saveResult } from '../terminal/save-text.js';
 import type { ExploreOptions } from './explore-options.js';
@@ -37,7 +37,7 @@ function modelRunsJson<R extends AnyRun>(report: ExploreReport<R>): string | und
 /** Writes the trace, or prints a note if `text` is undefined because there was no violation. */
 function saveCounterexample(text: string | undefined, file: string): void {
   if (text === undefined)
-    console.error(`paxcheck: No counterexample was found, so ${file} was not written.`);
+    printError(`paxcheck: No counterexample was found, so ${file} was not written.`);
   else saveResult(file, text);
 }
 

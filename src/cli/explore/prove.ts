@@ -35,6 +35,7 @@ import { withHelp } from '../terminal/help.js';
 import { protocolOption } from '../terminal/usage-hints.js';
 import { paint } from '../terminal/terminal.js';
 import { UsageError, fileGuard } from '../../base/usage-error.js';
+import { print, printError } from '../terminal/print.js';
 
 const HELP: HelpPage = {
   examples: [
@@ -154,7 +155,7 @@ async function tryLoadSolver(): Promise<Solver | null> {
     return await z3Solver();
   } catch (error) {
     if (!(error instanceof SolverMissing)) throw error;
-    console.error(`paxcheck: ${error.message}\n  hint: ${error.hint}`);
+    printError(`paxcheck: ${error.message}\n  hint: ${error.hint}`);
     process.exitCode = exitCodeOf({ isUntested: true });
     return null;
   }
@@ -174,7 +175,7 @@ async function proveOne(
       progressLine.update(() => `${completedCount} of ${obligationCount}: ${obligation.id}`),
   });
   progressLine.clear();
-  console.log(
+  print(
     json
       ? JSON.stringify(proofJson(proof))
       : describeProof(proof, { paint: paintProof, verbose }).join('\n'),
@@ -218,13 +219,13 @@ async function proveAll(
     );
     proofs.push({ mutant, proof });
     progressLine.clear();
-    if (!json) console.log(mutantLine(mutant, proof));
+    if (!json) print(mutantLine(mutant, proof));
   }
   const unexpectedIds = proofs
     .filter(({ mutant, proof }) => !isAsExpected(mutant, proof))
     .map(({ mutant }) => mutant.id);
   if (json)
-    console.log(
+    print(
       JSON.stringify({
         format: 'paxcheck-proofs',
         version: 1,
@@ -233,9 +234,7 @@ async function proveAll(
       }),
     );
   if (unexpectedIds.length > 0)
-    console.error(
-      `paxcheck: These mutants got an unexpected verdict: ${unexpectedIds.join(', ')}.`,
-    );
+    printError(`paxcheck: These mutants got an unexpected verdict: ${unexpectedIds.join(', ')}.`);
   return exitCodeOf({ hasFailed: unexpectedIds.length > 0 });
 }
 

@@ -8,6 +8,7 @@ import { defaultMemoryBytes } from '../../engine/general/heap.nodejs.js';
 import type { WalkOptions } from '../../engine/general/random/walk-loop.js';
 import type { ProgressLine } from '../terminal/progress.js';
 import { createProgressLine } from '../terminal/progress.js';
+import { printError } from '../terminal/print.js';
 
 export interface SearchLimitOptions {
   memory?: number | undefined;
@@ -100,7 +101,7 @@ export async function withSearchLimits<T>(
   const showProgress = (progress: Progress): void => {
     if (pendingHint !== undefined && elapsedMs() >= pendingHint.afterSeconds * 1000) {
       progressLine.clear();
-      console.error(`paxcheck: Still searching. ${pendingHint.text}`);
+      printError(`paxcheck: Still searching. ${pendingHint.text}`);
       pendingHint = undefined;
     }
     progressLine.update(() => formatProgress(progress, elapsedMs()));

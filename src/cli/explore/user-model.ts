@@ -12,7 +12,7 @@ import { withStuckStates } from '../../report/explore/general/recovery-report.js
 import { formatValue } from '../../report/explore/general/state-text.js';
 import { showText } from '../../trace/parse/show.js';
 import { NODE_MODEL_HINT } from '../../web/playback/model-file.js';
-import { redirectModuleOutput } from '../terminal/print.js';
+import { printError, redirectModuleOutput } from '../terminal/print.js';
 import { hasFields } from '../../base/objects.js';
 import { UsageError } from '../../base/usage-error.js';
 import type { ExploreOptions } from './explore-options.js';
@@ -212,7 +212,7 @@ export async function withUserModel<T>(
     (error) => failureContextLines(protocol, failedRun, error),
   );
   for (const name of unreadNames)
-    console.error(`paxcheck: The model never read --param ${showText(name)}. Check its spelling.`);
+    printError(`paxcheck: The model never read --param ${showText(name)}. Check its spelling.`);
   return result;
 }
 

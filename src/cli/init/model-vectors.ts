@@ -13,6 +13,7 @@ import { serializeVectorFile } from '../../vectors/table/serialize.js';
 import { vectorSpecTexts } from '../terminal/shipped.js';
 import { runInterruptibly, withSearchLimits } from '../explore/search-limits.js';
 import { withUserModel } from '../explore/user-model.js';
+import { printError } from '../terminal/print.js';
 
 export interface ModelVectorRequest {
   readonly param: readonly string[];
@@ -73,7 +74,7 @@ function requireSafeModel(
       'Vectors need a complete search. Give the model smaller bounds.',
     );
   for (const { name } of failed)
-    console.error(toPrintable(`paxcheck: No run satisfies ${name}. For details, run: ${explore}`));
+    printError(toPrintable(`paxcheck: No run satisfies ${name}. For details, run: ${explore}`));
 }
 
 function describeNode(vectors: NodeVectors): string {

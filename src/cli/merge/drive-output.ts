@@ -7,6 +7,7 @@ import { toPrintable } from '../../trace/parse/show.js';
 import { exitCodeOf } from '../../base/exit-code.js';
 import { paintVerdict } from '../terminal/terminal.js';
 import type { MergedDrive } from './drive-merger.js';
+import { print, printError } from '../terminal/print.js';
 
 const MAX_LISTED_LINES = 10;
 
@@ -42,12 +43,12 @@ function describeMergedDrive(merged: MergedDrive): string[] {
 
 export function printMergedDrive(merged: MergedDrive, isJson: boolean): void {
   for (const reason of merged.incomplete.slice(0, MAX_LISTED_LINES))
-    console.error(toPrintable(`paxcheck: incomplete: ${reason}`));
+    printError(toPrintable(`paxcheck: incomplete: ${reason}`));
   if (merged.duplicates > 0)
-    console.error(
+    printError(
       `paxcheck: Ignored ${plural(merged.duplicates, 'repeated result')}; each shard counts once.`,
     );
-  console.log(isJson ? toPrintableJson(merged) : describeMergedDrive(merged).join('\n'));
+  print(isJson ? toPrintableJson(merged) : describeMergedDrive(merged).join('\n'));
 }
 
 export function exitCodeForMergedDrive(merged: MergedDrive, strict: boolean): number {

@@ -20,6 +20,7 @@ import type { HelpPage } from '../terminal/help.js';
 import { withHelp } from '../terminal/help.js';
 import { toPrintableJson } from '../../report/text/terminal.js';
 import { VERSION } from '../terminal/version.js';
+import { print, printError } from '../terminal/print.js';
 
 const HELP: HelpPage = {
   examples: [
@@ -74,7 +75,7 @@ export const mergeCommand = () =>
       return;
     }
     printWarnings(merger);
-    console.log(isJson ? toPrintableJson(mergedJson(merger)) : formatTally(merger.tally));
+    print(isJson ? toPrintableJson(mergedJson(merger)) : formatTally(merger.tally));
     const isComplete = merger.incompletenessReasons.length === 0;
     process.exitCode = exitCodeForTally(merger.tally, merger.strict, {
       isComplete,
@@ -102,7 +103,7 @@ async function mergeFile(
       checkLineCount++;
       merger.add(line, { file, line: number });
       if (line.kind === 'error' && line.countedAs === 'internalErrors')
-        console.error(
+        printError(
           `paxcheck: ${toPrintable(file)}:${number} reports an internal error in ${line.place}`,
         );
       if (line.kind === 'summary')
@@ -126,20 +127,19 @@ async function mergeFile(
 
 /** Prints the reasons why the merged result may differ from that of a single job. */
 function printWarnings(merger: VerdictMerger): void {
-  for (const reason of merger.incompletenessReasons)
-    console.error(`paxcheck: incomplete: ${reason}`);
+  for (const reason of merger.incompletenessReasons) printError(`paxcheck: incomplete: ${reason}`);
   for (const { file, reason, hasEvents } of merger.inputs.summary.skipped)
     if (hasEvents)
-      console.error(toPrintable(`paxcheck: ${file} contains events but was skipped: ${reason}`));
+      printError(toPrintable(`paxcheck: ${file} contains events but was skipped: ${reason}`));
   if (merger.checkerVersions.length > 1)
-    console.error(
+    printError(
       `paxcheck: warning: the verdicts come from different versions of paxcheck: ${merger.checkerVersions.join(', ')}`,
     );
   if (merger.duplicateCount > 0)
-    console.error(
+    printError(
       `paxcheck: Ignored ${plural(merger.duplicateCount, 'duplicate verdict')}; each trace counts once.`,
     );
-  if (merger.runsNotChecked) console.error(RUNS_NOT_CHECKED_WARNING);
+  if (merger.runsNotChecked) printError(RUNS_NOT_CHECKED_WARNING);
 }
 
 function mergedJson(merger: VerdictMerger): object {

@@ -5,6 +5,7 @@ import { fileURLToPath } from 'node:url';
 import { UsageError } from '../../base/usage-error.js';
 import type { EmbeddedTrace } from './web-server.js';
 import { servePage } from './web-server.js';
+import { print, printError } from './print.js';
 
 /**
  * The possible locations of the built page: beside the code in dist/, or in the last build when
@@ -30,7 +31,7 @@ export function loadPageHtml(): string {
 function buildPage(): URL | undefined {
   const buildScript = new URL('../../tools/build/page.mjs', import.meta.url);
   if (!existsSync(buildScript)) return undefined;
-  console.error('paxcheck: Building the teaching page (first run only)...');
+  printError('paxcheck: Building the teaching page (first run only)...');
   const run = (...files: readonly URL[]): boolean =>
     spawnSync(
       process.execPath,
@@ -57,7 +58,7 @@ function openInBrowser(address: string): void {
   const [command, ...args] = BROWSER_COMMANDS[process.platform] ?? ['xdg-open'];
   const child = spawn(command, [...args, address], { stdio: 'ignore', detached: true });
   child.on('error', () =>
-    console.error(
+    printError(
       `paxcheck: Could not start a browser with ${command}. Open the printed address manually.`,
     ),
   );
@@ -68,10 +69,10 @@ function openInBrowser(address: string): void {
 export async function serveUntilInterrupted(
   page: string,
   traces: readonly EmbeddedTrace[],
-  { port = 0, open = true, print = console.log as (text: string) => void } = {},
+  { port = 0, open = true, announce = print } = {},
 ): Promise<void> {
   const { address, closed, close } = await servePage(page, traces, port);
-  print(`${address}\nPress Ctrl-C to stop the server.`);
+  announce(`${address}\nPress Ctrl-C to stop the server.`);
   for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, close);
   if (open) openInBrowser(address);
   await closed;
@@ -82,9 +83,8 @@ export async function serveUntilInterrupted(
  * because standard output holds the report.
  */
 export async function showFilesInBrowser(files: readonly EmbeddedTrace[]): Promise<void> {
-  const print = (text: string): void => console.error(text);
-  if (files.length === 0) print('paxcheck: There is no counterexample for --open to show.');
-  else await serveUntilInterrupted(loadPageHtml(), files, { print });
+  if (files.length === 0) printError('paxcheck: There is no counterexample for --open to show.');
+  else await serveUntilInterrupted(loadPageHtml(), files, { announce: printError });
 }
 
 export const showRunInBrowser = (name: string, trace: string | undefined): Promise<void> =>

@@ -12,13 +12,10 @@ import {
 } from '../../trace/parse/errors.js';
 import { showJson, toPrintable } from '../../trace/parse/show.js';
 import type { Trace } from '../../trace/trace.js';
-import { escapeWorkflowCommands } from '../../report/text/terminal.js';
 import type { Outcome } from '../../base/exit-code.js';
 import { exitCodeOf } from '../../base/exit-code.js';
 import { UsageError } from '../../base/usage-error.js';
-
-/** Errors can quote log text, which a CI runner must not take for a command. */
-const printSafely = (text: string): void => console.error(escapeWorkflowCommands(text));
+import { printError } from './print.js';
 
 /** Classifies an error that a user can fix. Returns undefined for any other error. */
 function outcomeOfError(error: unknown): Outcome | undefined {
@@ -39,16 +36,16 @@ const stackOf = (error: unknown): string =>
 /** Prints the error to stderr and returns the exit code for it. */
 export function reportFailure(error: unknown): number {
   if (error instanceof TraceError) {
-    printSafely(describeError(error));
+    printError(describeError(error));
     return exitCodeOf({ error: isInternalError(error) ? 'internal' : 'input' });
   }
   const outcome = outcomeOfError(error);
   if (outcome !== undefined) {
     const { message, hint } = error as Error & { readonly hint: string };
-    printSafely(`paxcheck: ${message}\n  hint: ${hint}`);
+    printError(`paxcheck: ${message}\n  hint: ${hint}`);
     return exitCodeOf(outcome);
   }
-  printSafely(
+  printError(
     `paxcheck: An internal error occurred. Please report it, with this stack trace:\n${stackOf(error)}`,
   );
   return exitCodeOf({ error: 'internal' });

@@ -3,6 +3,7 @@ import { toPrintable } from '../../trace/parse/show.js';
 import type { TraceSourceFile } from '../../trace/files/files.js';
 import { openTraces } from '../../trace/files/files.js';
 import type { SkippedFile, InputFileKind } from '../../trace/files/folder.js';
+import { printError } from './print.js';
 
 /** Opens a file or folder like `openTraces`, and reports skipped files on standard error. */
 export const openInputFiles = (
@@ -19,7 +20,7 @@ const MAX_LISTED_FILES = 20;
  */
 export function reportSkippedFiles(files: readonly SkippedFile[]): void {
   for (const { file, reason } of files.slice(0, MAX_LISTED_FILES))
-    console.error(`paxcheck: skipped ${toPrintable(file)}: ${reason}`);
+    printError(`paxcheck: skipped ${toPrintable(file)}: ${reason}`);
   if (files.length > MAX_LISTED_FILES)
-    console.error(`paxcheck: skipped ${files.length - MAX_LISTED_FILES} more files`);
+    printError(`paxcheck: skipped ${files.length - MAX_LISTED_FILES} more files`);
 }

@@ -2,6 +2,9 @@
 import { once } from 'node:events';
 import { writeSync } from 'node:fs';
 import { exitCodeOf } from '../../base/exit-code.js';
+import { escapeWorkflowCommands } from '../../report/text/terminal.js';
+import { escapeControls } from '../../trace/parse/show.js';
+import { escapeUnpainted } from './terminal.js';
 
 type Write = typeof process.stdout.write;
 
@@ -9,7 +12,14 @@ let originalWrite: Write | undefined;
 let isSynchronous = false;
 
 /** Prints a line of the report to the real standard output. */
-export function print(text: string): void {
+export const print = (text: string): void => printVerbatim(escapeUnpainted(text));
+
+/** Errors and notices can quote the user's text, which must control no terminal or CI runner. */
+export const printError = (text: string): void =>
+  console.error(escapeWorkflowCommands(escapeControls(text)));
+
+/** Prints the content of a file, which escapes could damage. */
+export function printVerbatim(text: string): void {
   if (isSynchronous) writeWhole(process.stdout.fd, `${text}\n`);
   else if (originalWrite === undefined) console.log(text);
   else originalWrite(`${text}\n`);

@@ -7,6 +7,7 @@
  */
 import { styleText } from 'node:util';
 import type { Verdict } from '../../../model/rules/rules.js';
+import { escapeControls } from '../../trace/parse/show.js';
 
 type Style = Parameters<typeof styleText>[0];
 
@@ -19,6 +20,16 @@ export const textWidth = (): number => Math.max(40, process.stdout.columns || 80
 
 export const paint = (style: Style, text: string, colour = wantsColour()): string =>
   colour ? styleText(style, text) : text;
+
+/** Matches what reports paint: bold words, perhaps in a colour, with the codes that end both. */
+// eslint-disable-next-line no-control-regex
+const PAINTED_TEXT = /(\x1b\[1m(?:[ -~]*|\x1b\[3[1-3]m[ -~]*\x1b\[39m)\x1b\[22m)/;
+
+/** Escapes all control characters but those of `paint`. */
+export const escapeUnpainted = (text: string, colour = wantsColour()): string =>
+  (colour ? text.split(PAINTED_TEXT) : [text])
+    .map((part, index) => (index % 2 === 0 ? escapeControls(part) : part))
+    .join('');
 
 const VERDICT_STYLE: Readonly<Record<Verdict, Style>> = {
   conforms: 'green',

@@ -1,6 +1,6 @@
 /** Builds GitHub Actions annotations and the Markdown step summary. */
 import { count } from '../../base/base.js';
-import { toPrintable } from '../../trace/parse/show.js';
+import { escapeControls } from '../../trace/parse/show.js';
 import type { SourcePosition } from '../../trace/parse/errors.js';
 import type { Level } from '../check/levels.js';
 
@@ -13,12 +13,7 @@ export const MAX_ANNOTATIONS = 9;
 const LEVELS = ['error', 'warning', 'notice'] as const;
 
 const escapeData = (rawText: string): string =>
-  rawText
-    .replaceAll('%', '%25')
-    .replaceAll('\r', '%0D')
-    .replaceAll('\n', '%0A')
-    .replaceAll('##[', '##\\u005b')
-    .replace(/(?!\t)\p{Cc}/gu, toPrintable);
+  escapeControls(rawText.replace(/[%\r\n]/g, encodeURIComponent)).replaceAll('##[', '##\\u005b');
 const escapeProperty = (rawText: string): string =>
   escapeData(rawText).replaceAll(':', '%3A').replaceAll(',', '%2C');
 
@@ -75,11 +70,12 @@ export function selectAnnotations(
 
 /** Escapes text for a Markdown table cell, so that it cannot become a link, an image or markup. */
 export const escapeMarkdownCell = (rawText: string): string =>
-  rawText
-    .replace(/[\\|`*~[]|(?<![a-z\d])_|&(?=#?\w+;)/gi, '\\$&')
-    .replaceAll('<', '&lt;')
-    .replace(/[\r\n]/g, ' ')
-    .replace(/\p{Cc}/gu, toPrintable);
+  escapeControls(
+    rawText
+      .replace(/[\\|`*~[]|(?<![a-z\d])_|&(?=#?\w+;)/gi, '\\$&')
+      .replaceAll('<', '&lt;')
+      .replace(/[\t\r\n]/g, ' '),
+  );
 
 /** The GitHub Actions runner drops a step summary that exceeds this size. */
 export const MAX_SUMMARY_BYTES = 2 ** 20;

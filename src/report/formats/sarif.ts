@@ -10,6 +10,7 @@ import type { SourcePosition } from '../../trace/parse/errors.js';
 import { toPrintableJson } from '../text/terminal.js';
 import { count, plural } from '../../base/base.js';
 import { pathToUri } from './uri.js';
+import { escapeControls } from '../../trace/parse/show.js';
 
 export const SARIF_LEVELS: Readonly<Record<SeverityRank, string>> = ['error', 'warning', 'note'];
 
@@ -31,7 +32,8 @@ export const MAX_LOCATIONS = 1000;
  * (section 3.11.5), and reads `[text](target)` as a link (3.11.6). Brackets and backslashes are
  * escaped only in a text that could hold a link, because some viewers would show the escapes.
  */
-export function sarifMessage(text: string): { readonly text: string } {
+export function sarifMessage(rawText: string): { readonly text: string } {
+  const text = escapeControls(rawText);
   const withoutLinks = text.includes('](') ? text.replace(/[[\]\\]/g, '\\$&') : text;
   return { text: withoutLinks.replace(/[{}]/g, '$&$&') };
 }

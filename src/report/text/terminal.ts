@@ -2,6 +2,7 @@
  * Prepares report lines for a terminal or CI log, by wrapping them and escaping workflow commands.
  */
 import { stringifyExactJson } from '../../base/exact-json.js';
+import { escapeControls } from '../../trace/parse/show.js';
 
 /** Matches the prefix of a line: its indentation and an optional label, number or arrow. */
 const LINE_PREFIX = /^ *(?:[a-z]+ {2,}|\d+\. |=> )?/;
@@ -43,13 +44,8 @@ export const escapeWorkflowCommands = (line: string): string =>
   line.replace(/^(\s*)::/gm, '$1\\u003a:').replaceAll('##[', '##\\u005b');
 
 /**
- * Serializes JSON that is safe to print: C1 control characters and `##[` are written as escapes,
+ * Serializes JSON that is safe to print: control characters and `##[` are written as escapes,
  * which leave the parsed value unchanged.
  */
 export const toPrintableJson = (value: unknown): string =>
-  escapeWorkflowCommands(
-    stringifyExactJson(value).replace(
-      /[\u007f-\u009f\u2028\u2029]/g,
-      (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`,
-    ),
-  );
+  escapeWorkflowCommands(escapeControls(stringifyExactJson(value)));

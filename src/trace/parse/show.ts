@@ -26,6 +26,15 @@ export function showText(text: string): string {
 export const toPrintable = (text: string): string =>
   escapeConfusables(text.replace(UNSAFE_CHARACTER, escapeCodeUnits));
 
+const CONTROL_CHARACTER = /(?![\t\n]|\r\n)[\p{Cc}\p{Bidi_Control}\u2028\u2029]/gu;
+
+/**
+ * Writes terminal escapes and direction overrides as \uXXXX. Unlike `toPrintable`, it keeps lines,
+ * tabs and typography, so every output format applies it to its finished text. JSON keeps its value.
+ */
+export const escapeControls = (text: string): string =>
+  text.replace(CONTROL_CHARACTER, escapeCodeUnits);
+
 /**
  * Truncates a long value and appends a digest, so that values with the same start remain
  * distinguishable.

@@ -8,6 +8,7 @@ import type { Vote } from '../../../model/types.js';
 import { showValueOf } from '../../../model/types.js';
 import type { Playback } from './playback.js';
 import { aliasedValueText } from './playback.js';
+import { escapeControls } from '../../trace/parse/show.js';
 
 export interface RunOutcome {
   /** True if two values are chosen or an update is lost. */
@@ -87,7 +88,7 @@ export function formatRunTable(
   title: string,
   markup: MarkupFormat,
 ): string {
-  const escape = ESCAPE_BY_FORMAT[markup];
+  const escape = (text: string): string => ESCAPE_BY_FORMAT[markup](escapeControls(text));
   const rows = playback.rows
     .slice(0, cursor)
     .map(({ actionText, resultText, outcomes }, index) => [
@@ -109,7 +110,7 @@ export function formatRunTable(
     (cells, index) => `  ${cells.join(' & ')} \\\\${index === 0 ? ' \\hline' : ''}`,
   );
   return [
-    `% ${title.replace(/\s+/g, ' ')}`,
+    `% ${escapeControls(title.replace(/\s+/g, ' '))}`,
     '\\begin{tabular}{rll}',
     ...lines,
     '\\end{tabular}',

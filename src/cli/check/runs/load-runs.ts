@@ -20,6 +20,7 @@ import type { CheckSource } from '../../../inputs/sources.js';
 import type { InputOptions } from './input-options.js';
 import type { RunTraces } from './run.js';
 import { Run } from './run.js';
+import { printError } from '../../terminal/print.js';
 
 /**
  * Yields the runs that `options` select: totally ordered traces as they are read, then the runs
@@ -113,7 +114,7 @@ function rejectRepeatedHeader(previousTrace: Trace | undefined, trace: Trace): v
 }
 
 function reportWarnings({ file, warnings }: Trace, { strict }: InputOptions): void {
-  for (const warning of warnings) console.error(describeWarning({ file, ...warning }));
+  for (const warning of warnings) printError(describeWarning({ file, ...warning }));
   if (strict === true && warnings.length > 0)
     throw traceError(
       'UNSUPPORTED',

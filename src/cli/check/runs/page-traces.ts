@@ -6,6 +6,7 @@ import { MAX_PAGE_EVENTS } from '../../../web/playback/limits.js';
 import { UsageError } from '../../../base/usage-error.js';
 import type { EmbeddedTrace } from '../../terminal/web-server.js';
 import type { Run } from './run.js';
+import { printError } from '../../terminal/print.js';
 
 /** The size limit for all traces together, which are embedded in the page. */
 export const MAX_PAGE_BYTES = 64 * 2 ** 20;
@@ -21,7 +22,7 @@ export function toPageTraces(runs: readonly Run[]): EmbeddedTrace[] {
   const obstacles = runs.map(findObstacle);
   const shownRuns = runs.filter((_, index) => obstacles[index] === undefined);
   if (shownRuns.length === 0 && runs.length > 0) throw obstacles[0]!;
-  for (const obstacle of obstacles) if (obstacle) console.error(`paxcheck: ${obstacle.message}`);
+  for (const obstacle of obstacles) if (obstacle) printError(`paxcheck: ${obstacle.message}`);
 
   const tracesByFile = new Map<string, Trace[]>();
   for (const trace of withDistinctIds(shownRuns)) {

@@ -5,6 +5,7 @@ import type { ProtocolOptions } from '../../../engine/general/protocol.js';
 import { WorkerHelpers } from '../../../engine/threads/general.nodejs.js';
 import { maxUsableThreads } from '../../terminal/options.js';
 import type { ExploreOptions } from '../explore-options.js';
+import { printError } from '../../terminal/print.js';
 
 export interface ModuleSearch extends Pick<ExploreOptions, 'param' | 'invariant'> {
   readonly file: string;
@@ -32,7 +33,7 @@ export async function withHelpers<T>(
     return await search(helpers);
   } catch (error) {
     if (!(error instanceof NeedsOneThread)) throw error;
-    console.error(`paxcheck: ${error.message} Repeating the search on one thread.`);
+    printError(`paxcheck: ${error.message} Repeating the search on one thread.`);
   } finally {
     await helpers.terminate();
   }
