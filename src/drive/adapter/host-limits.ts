@@ -14,7 +14,7 @@ const FATAL_LIMITS: readonly { readonly output: RegExp; readonly advice: string 
       'assign the variable afresh whenever the node is created.',
   },
   {
-    output: /tokio host: .*multi-threaded runtime/,
+    output: /tokio host: .*(block_in_place|multi-threaded runtime)/,
     advice:
       'Each node runs on one thread, where tokio forbids block_in_place. In the test, call the ' +
       'closure directly, or await it with spawn_blocking.',

@@ -294,8 +294,9 @@ fn notice_panics() {
     });
 }
 
-/// Tokio's panics at code that would work on a full runtime.
-const REFUSALS: [&str; 3] = [
+/// Tokio's panics at code that would work on a full runtime. Their wording depends on its version.
+const REFUSALS: [&str; 4] = [
+    "cannot call `block_in_place`",
     "can call blocking only when running on the multi-threaded runtime",
     "A Tokio 1.x context was found, but IO is disabled",
     "there is no signal driver running",
