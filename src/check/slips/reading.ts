@@ -15,9 +15,11 @@ export interface AdapterFacts {
   readonly sendsAfter: (line: number) => boolean;
 }
 
+export type Cause = Pick<Finding, 'rule' | 'line' | 'at' | 'slot' | 'expected' | 'because'>;
+
 export interface FailedRun extends Run {
   /** The earliest violation. */
-  readonly cause: Finding;
+  readonly cause: Cause;
   readonly adapter: AdapterFacts | undefined;
 }
 

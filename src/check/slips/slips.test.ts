@@ -72,6 +72,19 @@ test.each([
   ],
 ])('nothing explains %s', (_, script) => expect(slipsIn(script)).toBe(''));
 
+test.each([
+  ['null', 'undeclared-noop'],
+  ['"z"', undefined],
+])('the unresolved value %s gets %s', (value, id) => {
+  const trace = traceBuilder(NODES, MULTI)(
+    'run',
+    'total',
+    eventsOf(`${elect()}; ${vote(value)}; ${vote('"x"', 2)}`),
+  );
+  const { verdict, slips } = withSlips(checkTrace(trace, 'log'), trace, 'log');
+  expect([verdict, slips?.[0]?.id]).toEqual(['inconclusive', id]);
+});
+
 test('nothing explains a lost vote that may have been sent', () =>
   expect(slipsIn(`${elect()}; ${vote('"x"')}; ${FORGET}`, MULTI, { sendsAfter: () => true })).toBe(
     '',

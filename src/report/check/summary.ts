@@ -89,18 +89,26 @@ function summarizeFailure(
   return failure === cause ? [] : [summarizeViolation(result, failure, verbose, heading)];
 }
 
-const describeSlips = ({ slips = [] }: CheckResult): ViolationSummary['facts'] =>
+const describeSlips = ({ slips = [], first }: CheckResult): ViolationSummary['facts'] =>
   slips.map(({ condition, remedy }, index) => [
     'Hint',
     `${index === 0 ? 'the run may only be misreported' : 'it needs another correction too'}. ` +
-      `If ${condition}, ${remedy}. Otherwise the violation is real.`,
+      `If ${condition}, ${remedy}.` +
+      (first === undefined || first.unresolved ? '' : ' Otherwise the violation is real.'),
   ]);
 
 export function summarizeTrace(result: CheckResult, verbose: boolean): TraceSummary {
   const { verdict, findings } = result;
   const headline = { verdict, name: formatTraceName(result), outcome: describeOutcome(result) };
   const cause = findCause(result);
-  if (cause === undefined) return { ...headline, blocks: [], otherFindings: findings };
+  if (cause === undefined) {
+    const hints = describeSlips(result).map(([heading, text]) => ({
+      heading,
+      facts: [text],
+      steps: [],
+    }));
+    return { ...headline, blocks: hints, otherFindings: findings };
+  }
   const failure = findObservedFailure(result);
   const decisive = findDecisiveViolation(result, cause);
   // A safety failure without an earlier violation has no known cause.
