@@ -1,7 +1,8 @@
 import { expect, test } from 'vitest';
 import type { TraceEvent } from '../../trace/wire/wire.js';
 import type { CheckerHeader } from '../checker.js';
-import { createChecker } from '../checker.js';
+import { createChecker, withHeaderDefaults } from '../checker.js';
+import { Precheck } from '../precheck/precheck.js';
 
 function violatedRules(fields: Partial<CheckerHeader>, events: object[]) {
   const checker = createChecker({
@@ -71,6 +72,23 @@ test('a command may be the no-op, or come from an unlogged request', () => {
   const events = [{ kind: 'applied', slot: 1, value: ['z'] }];
   expect(violatedRules({ verbatim: [], ...WHOLE_LOG, noop: 'z' }, events)).toEqual([]);
   expect(violatedRules({ verbatim: [], ...WHOLE_LOG, complete: [] }, events)).toEqual([]);
+});
+
+test.each([
+  ['x', true],
+  ['x?', false],
+  ['', true],
+])('the precheck accepts the wrapped command %j: %s', (command, isAccepted) => {
+  const header = withHeaderDefaults({
+    nodes: [{ id: 'n1', roles: ['acceptor', 'leader', 'learner'] }],
+    profile: 'multi',
+    verbatim: ['command'],
+  });
+  const precheck = new Precheck(header, {});
+  for (const value of ['x', { command }]) precheck.accepts({ at: 'n1', kind: 'propose', value });
+  expect(precheck.accepts({ at: 'n1', kind: 'decided', slot: 1, value: { command } })).toBe(
+    isAccepted,
+  );
 });
 
 test.each([{ linearized: true }, { profile: 'register' }] as const)('%j is refused', (fields) => {
