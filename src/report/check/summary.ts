@@ -94,7 +94,7 @@ const describeSlips = ({ slips = [], first }: CheckResult): ViolationSummary['fa
     'Hint',
     `${index === 0 ? 'the run may only be misreported' : 'it needs another correction too'}. ` +
       `If ${condition}, ${remedy}.` +
-      (first === undefined || first.unresolved ? '' : ' Otherwise the violation is real.'),
+      (first && !first.unresolved ? ' Otherwise the violation is real.' : ''),
   ]);
 
 export function summarizeTrace(result: CheckResult, verbose: boolean): TraceSummary {
