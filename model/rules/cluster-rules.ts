@@ -24,15 +24,11 @@ export const ballotOwned: Guard<{
 };
 
 /**
- * A restarted leader still owns its ballot if it had proposed nothing in it, or if it proposes the
- * same value again. `proposed` may lack values unless `isComplete` is true.
+ * A restarted leader still owns its ballot unless it proposes a second value in it. It may have
+ * stored its proposal, so a repeated prepare, which has no `value`, shows no fault.
  */
-export const mayResumeBallot = (
-  value: Value | undefined,
-  proposed: readonly Value[],
-  isComplete: boolean,
-): boolean =>
-  proposed.length === 0 ? isComplete : value !== undefined && proposed.includes(value);
+export const mayResumeBallot = (value: Value | undefined, proposed: readonly Value[]): boolean =>
+  value === undefined || proposed.length === 0 || proposed.includes(value);
 
 /** The lowest ballot may skip phase 1, because nothing can be chosen below it. */
 export const needsPhase1 = (ballot: Ballot, lowestBallot: Ballot): boolean => ballot > lowestBallot;

@@ -12,7 +12,7 @@ import type { Quorums } from '../quorum.js';
 import { mustAdopt, proposesRequestedValue } from './requested-values.js';
 import type { Synod } from '../synod.js';
 import { synod } from '../synod.js';
-import type { Ballot, Value } from '../types.js';
+import type { Value } from '../types.js';
 import { sameVote } from '../types.js';
 
 /** The size of the model in which a counterexample is searched for. */
@@ -27,11 +27,6 @@ export interface ContinuationOptions {
   readonly bounds: SearchBounds;
   /** Values that learners have already decided. */
   readonly decided: readonly Value[];
-  /**
-   * The ballots that a restarted leader prepared again after forgetting its proposal. The leader
-   * may propose one more time in each of these ballots.
-   */
-  readonly reopenedBallots?: readonly Ballot[];
   /** Values that no client requested. A leader proposes one only if it must adopt it. */
   readonly unrequestedValues?: readonly Value[];
 }
@@ -57,30 +52,16 @@ const correctAcceptor: AcceptorMachine<AcceptorState> = acceptorMachine({
 });
 
 function createCorrectLeader({
-  reopenedBallots = [],
   unrequestedValues = [],
   quorums,
   bounds,
 }: ContinuationOptions): Leader {
   const leader = quorums.fast === undefined ? referenceLeader : fastLeader(bounds.values);
-  if (reopenedBallots.length + unrequestedValues.length === 0) return leader;
-  const { 'one-value-per-ballot': oneValueRule, ...otherRules } = leader.mayAccept;
+  if (unrequestedValues.length === 0) return leader;
   return {
     ...leader,
     mayAccept: {
-      ...otherRules,
-      // The relaxed rule needs a different name, because the model checker assumes that a leader
-      // with a rule named 'one-value-per-ballot' never proposes twice in a ballot.
-      ...(reopenedBallots.length === 0
-        ? { 'one-value-per-ballot': oneValueRule! }
-        : {
-            'one-value-each-time': {
-              ...oneValueRule!,
-              holds: (context) =>
-                oneValueRule!.holds(context) ||
-                (reopenedBallots.includes(context.ballot) && context.proposed.length === 1),
-            },
-          }),
+      ...leader.mayAccept,
       ...proposesRequestedValue((value) => !unrequestedValues.includes(value), mustAdopt),
     },
   };

@@ -74,16 +74,13 @@ describe('a restarted leader', () => {
     decidedEvent(0, 'x'),
   ];
 
-  it('violates ballot-owned by reusing a ballot, although the slot sees the prepare only after the restart', () => {
+  it('may propose in its ballot although earlier proposals may be unlogged', () => {
     const complete = EVENT_KINDS.filter((kind) => kind !== 'accept');
     const singleDecreeResult = check(
       toTrace(createHeader({ profile: 'synod', complete }), withoutSlots(events)),
     );
-    expect(singleDecreeResult.first).toMatchObject({ rule: 'ballot-owned', line: 8 });
-    expect(check(toTrace(createHeader({ complete }), events))).toMatchObject({
-      verdict: singleDecreeResult.verdict,
-      first: { rule: 'ballot-owned', line: 8 },
-    });
+    expect(singleDecreeResult.findings).toEqual([]);
+    expect(check(toTrace(createHeader({ complete }), events)).findings).toEqual([]);
   });
 
   it('may reuse a ballot in which the trace shows no earlier proposal', () => {

@@ -111,11 +111,15 @@ describe('a restarted leader that reuses its ballot [ballot-owned]', () => {
     ).toEqual([]);
   });
 
-  it('is unsafe if it prepares again after proposing, because it may then propose another value', () => {
-    const result = checkAfterRestart('p1 prepare 1');
+  it('may prepare again, and then repeat its proposal', () => {
+    expect(checkAfterRestart('p1 prepare 1', 'a3 promise 1', 'p1 accept 1 x').findings).toEqual([]);
+  });
+
+  it('is unsafe if it prepares again and proposes another value', () => {
+    const result = checkAfterRestart('p1 prepare 1', 'p1 accept 1 y');
     expect(result).toMatchObject({
       verdict: 'unsafe',
-      first: { rule: 'ballot-owned', line: 9 },
+      first: { rule: 'ballot-owned', line: 10 },
       consequence: { consequence: { kind: 'disagreement', breaks: 'agreement' } },
     });
   });

@@ -311,7 +311,7 @@ function searchInStages(
 ): Consequence {
   const { ballots, values: allValues } = usedBallotsAndValues(snapshot);
   const seenValues = allValues.filter((value) => value !== compiledTrace.fast?.anyValue);
-  const { reopenedBallots = [], unrequestedValues = [] } = snapshot;
+  const { unrequestedValues = [] } = snapshot;
   // Leaders need at least one requested value that they may propose.
   const values = Math.max(
     2,
@@ -347,9 +347,6 @@ function searchInStages(
         bounds: { acceptors, ballots: stage.length, values },
         decided: indicesOf(snapshot.decided),
         unrequestedValues: indicesOf(unrequestedValues),
-        reopenedBallots: stage.flatMap((ballot, index) =>
-          ballot !== null && reopenedBallots.includes(ballot) ? [index + 1] : [],
-        ),
       },
       snapshot.limits,
     );

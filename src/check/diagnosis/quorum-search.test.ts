@@ -84,7 +84,6 @@ function faultyStates(quorums: Quorums): fc.Arbitrary<[Cluster, ContinuationOpti
         bounds: { acceptors: quorums.acceptors, ballots: BALLOTS, values: 2 },
         decided: variant === 0 ? [0] : [],
         unrequestedValues: variant === 1 ? [1] : [],
-        reopenedBallots: variant === 2 ? start.accepts.slice(0, 1).map(({ ballot }) => ballot) : [],
       },
     ];
   });

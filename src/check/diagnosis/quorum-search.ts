@@ -85,14 +85,13 @@ class QuorumSearch {
   constructor(
     private readonly protocol: Synod,
     start: Cluster,
-    { reopenedBallots = [], unrequestedValues = [] }: ContinuationOptions,
+    { unrequestedValues = [] }: ContinuationOptions,
     private readonly shouldStop: (stateCount: number) => boolean,
   ) {
     const { quorums } = protocol;
     const ballots = Array.from({ length: protocol.ballots }, (_, index) => index + 1);
     const votes = mentionedVotes(start);
     const mayHaveRival = ({ ballot, value }: Vote, upTo: Ballot): boolean =>
-      reopenedBallots.includes(ballot) ||
       votes.some((vote) => vote.value !== value && vote.ballot >= ballot && vote.ballot <= upTo);
     this.roles = quorumRolesOf(quorums, start.acceptors.length);
     this.values = Array.from({ length: protocol.values }, (_, value) => value);
@@ -107,7 +106,6 @@ class QuorumSearch {
         ? []
         : [
             ...quorums.fast.ballots,
-            ...reopenedBallots,
             ...votes
               .filter(
                 (vote) =>

@@ -13,8 +13,6 @@ import type { Ballot, Value } from '../../../model/types.js';
 export interface ClusterSnapshot {
   readonly cluster: Cluster;
   readonly decided: readonly Value[];
-  /** Ballots whose leader may propose a second time. */
-  readonly reopenedBallots?: readonly Ballot[];
 }
 
 const acceptorStatesOf = ({ acceptors }: Cluster): AcceptorState[] =>
@@ -81,12 +79,10 @@ function ballotsOf({ prepares, accepts, acceptors }: Cluster): Ballot[] {
  * of any ballot that an acceptor's state or a retained promise refers to.
  */
 function restrictToBallots<M extends ClusterSnapshot>(snapshot: M, ballots: readonly Ballot[]): M {
-  const { cluster, reopenedBallots = [] } = snapshot;
+  const { cluster } = snapshot;
   const proposedBallots = new Set(cluster.accepts.map(({ ballot }) => ballot));
   // A leader that has proposed no longer needs its promises.
-  const phase1Ballots = new Set(
-    ballots.filter((ballot) => !proposedBallots.has(ballot) || reopenedBallots.includes(ballot)),
-  );
+  const phase1Ballots = new Set(ballots.filter((ballot) => !proposedBallots.has(ballot)));
   const promises = cluster.acceptors.map(({ history }) =>
     history.promises.filter(({ ballot }) => phase1Ballots.has(ballot)),
   );

@@ -25,8 +25,6 @@ export interface ImpactSearchLimits {
 export interface StateSnapshot {
   readonly cluster: Cluster;
   readonly decided: readonly Value[];
-  /** Ballots that a restarted leader prepared again after proposing in them. */
-  readonly reopenedBallots?: readonly Ballot[];
   /** Values that no client is known to have requested. */
   readonly unrequestedValues?: readonly Value[];
   readonly limits?: ImpactSearchLimits;

@@ -73,9 +73,7 @@ function checkOwnership(
     symbols.header.ballots.kind === 'pair' && Array.isArray(token) ? token[1] : undefined;
   const knownOwner = state.ownerOf(ballot);
   const hasRestarted = knownOwner !== undefined && knownOwner.node !== node && knownOwner.at === at;
-  const keepsBallot =
-    hasRestarted &&
-    mayResumeBallot(value, valuesProposedIn(checker, ballot), isComplete(checker, 'accept'));
+  const keepsBallot = hasRestarted && mayResumeBallot(value, valuesProposedIn(checker, ballot));
   // A ballot of the form (round, node) contains its owner's node id, which does not change with a
   // restart.
   const owner = keepsBallot
@@ -97,13 +95,8 @@ function checkOwnership(
       because: [state.lineOf('owner', ballot)],
     }),
   });
-  if (
-    hasRestarted &&
-    !keepsBallot &&
-    value === undefined &&
-    valuesProposedIn(checker, ballot).length > 0
-  )
-    state.recordReopenedBallot(ballot);
+  // Only its next proposal shows whether a restarted leader remembers the ballot.
+  if (hasRestarted && value === undefined) return;
   state.recordOwner(ballot, { node, at }, site.line);
 }
 

@@ -63,11 +63,6 @@ export class CheckState {
   readonly acceptors: AcceptorRecord[];
   prepares: readonly Ballot[] = [];
   ballotOwners: readonly BallotOwner[] = [];
-  /**
-   * Ballots that a restarted leader prepared again after proposing in them. It may have forgotten
-   * its proposal.
-   */
-  reopenedBallots: readonly Ballot[] = [];
   private highestOwnedBallot: Ballot = 0;
   accepts: readonly Vote[] = [];
   /**
@@ -121,7 +116,6 @@ export class CheckState {
     this.prepares = source.prepares;
     this.ballotOwners = source.ballotOwners;
     this.highestOwnedBallot = source.highestOwnedBallot;
-    this.reopenedBallots = source.reopenedBallots;
     this.accepts = source.accepts;
     this.lateProposals = source.lateProposals;
     this.justifications = source.justifications;
@@ -177,7 +171,6 @@ export class CheckState {
     state.prepares = this.prepares.map(renumber);
     state.ballotOwners = this.ballotOwners.map(renumberItem);
     state.highestOwnedBallot = Math.max(0, ...state.ballotOwners.map(({ ballot }) => ballot));
-    state.reopenedBallots = this.reopenedBallots.map(renumber);
     state.accepts = this.accepts.map(renumberItem);
     state.lateProposals = this.lateProposals.map(tally);
     state.justifications = this.justifications.map((justification) => ({
@@ -442,10 +435,6 @@ export class CheckState {
     this.recordLine(line, kind, acceptor, ballot);
   }
 
-  recordReopenedBallot(ballot: Ballot): void {
-    this.reopenedBallots = [...this.reopenedBallots, ballot];
-  }
-
   ownerOf(ballot: Ballot): BallotOwner | undefined {
     if (ballot > this.highestOwnedBallot) return undefined;
     for (let index = this.ballotOwners.length - 1; index >= 0; index--)
@@ -505,7 +494,6 @@ export function ballotsInState({
   acceptors,
   prepares,
   ballotOwners,
-  reopenedBallots,
   accepts,
   lateProposals,
   tallies,
@@ -524,7 +512,6 @@ export function ballotsInState({
     addBallotsOf(history.votes);
     addBallotsOf(crashLostVotes.votes);
   }
-  for (const ballot of reopenedBallots) ballots.add(ballot);
   addBallotsOf(ballotOwners);
   addBallotsOf(accepts);
   for (const { vote } of [...lateProposals, ...tallies]) ballots.add(vote.ballot);

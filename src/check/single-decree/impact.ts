@@ -125,14 +125,12 @@ export class ImpactSearch {
     const { findings, shortQuorums, state, symbols } = this.checker;
     const unrequested = unrequestedValues(this.checker);
     const violations = findings.filter(isSafetyFinding).map((finding) => shortQuorums.get(finding));
-    const isOtherwiseCorrect = unrequested.length === 0 && state.reopenedBallots.length === 0;
-    if (isOtherwiseCorrect && isFlexibleRun(violations)) return FLEXIBLE_RUN;
+    if (unrequested.length === 0 && isFlexibleRun(violations)) return FLEXIBLE_RUN;
     return JSON.stringify([
       symbols.quorums,
       Array.from({ length: symbols.ballots }, (_, index) => symbols.tokenOf(index + 1)),
       state.cluster,
       state.chosenOrDecided,
-      state.reopenedBallots,
       unrequested,
     ]);
   }
@@ -200,7 +198,6 @@ export class ImpactSearch {
     return searchImpact(checker.symbols, {
       cluster: state.cluster,
       decided: chosenOrDecidedValues,
-      reopenedBallots: state.reopenedBallots,
       // An unrequested value that is already chosen violates validity without any search, so it is
       // left out.
       unrequestedValues: unrequestedValues(checker).filter(
