@@ -44,6 +44,7 @@ const promise = (at: string, from: number, ...slots: number[]) => ({
 });
 const LATE_VOTE = { at: 'b', kind: 'accepted', ...vote(38) };
 const repeats = (...slots: number[]) => slots.map((slot) => ({ ...LATE_VOTE, ...vote(slot) }));
+const votesUpTo = (upto: number) => ({ at: 'b', kind: 'accepted', ballot: 1, upto });
 const FIRST_PAGE = { ...promise('b', 38, 38), upto: 38 };
 const SHORT_FOLLOWERS = RUN.filter(({ at, slot = 0 }) => at === 'a' || slot < 39);
 /** The lowest ballot of a slot needs no phase 1, so a deposed leader still proposes in slot 30. */
@@ -128,6 +129,12 @@ const AFTER_39 = RUN.findIndex(({ value }) => value === 'v40');
 const FALSE_TRIMS = {
   'a hole between repeated votes': [...RUN, ...repeats(36, 39), promise('b', 36, 36, 37, 39, 40)],
   'a hole among repeated votes': [...RUN, ...repeats(38, 39, 40), promise('b', 38, 38, 40)],
+  'a hole within a cumulative vote': [...RUN, votesUpTo(38), promise('b', 36, 36, 38, 39, 40)],
+  'a hole that a cumulative vote does not reach': [
+    ...RUN,
+    votesUpTo(37),
+    promise('b', 37, 37, 38, 40),
+  ],
   'a hole that is newer than one vote': [
     ...RUN,
     ...repeats(37, 39, 38),
@@ -174,6 +181,19 @@ const REPROPOSAL = [
 const TRUE_TRIMS = {
   'a growing prefix': [...RUN, promise('b', 38, 39, 40), promise('b', 38, 40), promise('b', 38)],
   'a trim between repeated votes': [...RUN, ...repeats(38, 39, 37), promise('b', 37, 37, 39)],
+  'a trim before a cumulative vote': [...RUN, votesUpTo(38), promise('b', 37, 37, 38, 40)],
+  'a trim before reordered cumulative votes': [
+    ...RUN,
+    votesUpTo(38),
+    votesUpTo(37),
+    promise('b', 37, 37, 38, 40),
+  ],
+  'a vote that a cumulative one restores': [
+    ...RUN,
+    promise('b', 39),
+    votesUpTo(39),
+    promise('b', 39, 39),
+  ],
   'a vote that is cast anew': [
     ...RUN,
     promise('b', 39, 40),
@@ -207,6 +227,16 @@ describe.each(['per-node', 'total'] as const)('in %s order, an assumed trim', (o
     expect((await check([...RUN, ...repeats(37), hole], { ...fields, complete })).findings).toEqual(
       [],
     );
+  });
+
+  test('may be followed by votes that a lossy map lacks', async () => {
+    const lists = { files: [], limits: [], neverLogged: [], unreadable: [] };
+    const fields = { order, since: 0, 'x-log': { map: 'map', isLossy: true, ...lists } };
+    const result = await check([...RUN, promise('b', 38, 38, 40)], fields);
+    expect(result).toMatchObject({
+      verdict: 'inconclusive',
+      evidence: { gaps: [{ kind: 'unresolved', blindSpots: [{ kind: 'lossy' }] }] },
+    });
   });
 
   test.each(Object.entries(TRUE_TRIMS))('explains %s', async (_, events) =>

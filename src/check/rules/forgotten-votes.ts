@@ -4,12 +4,13 @@
  */
 import { allows } from '../../../model/guard.js';
 import { mayForgetVote } from '../../../model/trimming/guard.js';
+import { provenanceOf } from '../../trace/provenance.js';
 import { isMultiPaxos } from '../../trace/wire/profiles.js';
 import type { PromiseEvent, TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
 import type { CheckerContext } from './context.js';
 import { isComplete } from './context.js';
 import type { Prerequisite } from './prerequisites.js';
-import { quorumOfVotes } from './prerequisites.js';
+import { ownEvent, quorumOfVotes } from './prerequisites.js';
 
 export interface NodeCompaction {
   /** The last slot that a snapshot or trim shows the node to know as decided. */
@@ -104,7 +105,12 @@ export function prerequisitesOfForgetting(
   checker: CheckerContext,
   event: TraceEvent,
 ): Prerequisite[] {
-  if (!forgetsVote(checker, event) || keepsEarlierVote(event)) return [];
+  if (!forgetsVote(checker, event)) return [];
+  // A lossy map may lack the late votes that refilled the earlier slots.
+  if (keepsEarlierVote(event))
+    return provenanceOf(checker.symbols.header)?.isLossy === true
+      ? [ownEvent('accepted', event.at)]
+      : [];
   const leaders = uninformedLeaders(checker, event);
   if (leaders.length === 0) return mayBeChosen(checker) ? [] : quorumOfVotes(checker, undefined);
   const mayHaveDecided =

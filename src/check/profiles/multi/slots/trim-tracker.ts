@@ -42,8 +42,8 @@ export class TrimTracker {
   record(event: TraceEvent): void {
     if (event.kind === 'lost') this.prefixOf(event.at).missVotes();
     if (event.kind === 'promise') this.recordPromise(event);
-    if (event.kind === 'accepted' && event.slot !== undefined)
-      this.prefixOf(event.at).vote(Number(event.slot));
+    if (event.kind === 'accepted')
+      this.prefixOf(event.at).vote(Number(event.slot ?? event.upto), event.slot === undefined);
     if (event.kind === 'decided' || event.kind === 'applied')
       this.prefixOf(event.at).settle(Number(event.slot));
     if (event.kind !== 'trim' && event.kind !== 'snapshot') return;

@@ -16,6 +16,8 @@ export class TrimmedPrefix {
   private readonly lateVotes = new Map<number, LateVote>();
   /** These stay in `lateVotes`, because later passes assume no trim and must find the same holes. */
   private readonly droppedLateVotes = new WeakSet<LateVote>();
+  /** The late cumulative votes that no later one covers, latest first. */
+  private cumulativeVotes: (LateVote & { readonly upto: number })[] = [];
   private latestVote: LateVote = { time: 0, settledSlot: -1 };
   /** The latest vote that may be missing from the trace, in any slot that was settled by then. */
   private unseenVote = this.latestVote;
@@ -28,12 +30,17 @@ export class TrimmedPrefix {
     if (slot > this.settledSlot) this.settledSlot = slot;
   }
 
-  vote(slot: number): void {
+  vote(slot: number, isCumulative: boolean): void {
     const { settledSlot, latestVote, assumed } = this;
     // A slow acceptor votes in every slot just after deciding it, which alone affects no trim.
     if (slot > Math.max(settledSlot - 1, latestVote.settledSlot, assumed.slot)) return;
     this.latestVote = { time: latestVote.time + 1, settledSlot };
-    this.lateVotes.set(slot, this.latestVote);
+    if (isCumulative)
+      this.cumulativeVotes = [
+        { ...this.latestVote, upto: slot },
+        ...this.cumulativeVotes.filter(({ upto }) => upto > slot),
+      ];
+    else this.lateVotes.set(slot, this.latestVote);
     if (!this.logsAllVotes) this.missVotes();
   }
 
@@ -75,7 +82,9 @@ export class TrimmedPrefix {
       if (oldest === undefined || vote.time < oldest.time) oldest = vote;
       const next = slots[index + 1] ?? Infinity;
       const end = Math.min(next - 1, oldest.settledSlot, last);
-      for (const omitted of this.lateSlotsBetween(Math.max(first, slot + 1), end))
+      const start = Math.max(first, slot + 1);
+      // A cumulative vote that reaches any of the omitted slots reaches the first.
+      for (const omitted of start > end ? [] : [start, ...this.lateSlotsBetween(start + 1, end)])
         if (!named.has(omitted) && !survivesTrim(oldest, this.voteIn(omitted))) return omitted - 1;
       if (oldest.settledSlot < next) return oldest.settledSlot;
     }
@@ -84,14 +93,20 @@ export class TrimmedPrefix {
 
   private keptVoteIn(slot: number): LateVote | undefined {
     const { unseenVote } = this;
-    const vote = this.lateVotes.get(slot);
+    const vote = this.loggedVoteIn(slot);
     return slot <= unseenVote.settledSlot && unseenVote.time > (vote?.time ?? 0)
       ? unseenVote
       : vote;
   }
 
+  private loggedVoteIn(slot: number): LateVote | undefined {
+    const single = this.lateVotes.get(slot);
+    const cumulative = this.cumulativeVotes.find(({ upto }) => upto >= slot);
+    return (cumulative?.time ?? 0) > (single?.time ?? 0) ? cumulative : single;
+  }
+
   private voteIn(slot: number): DroppedVote {
-    return { slot, time: this.lateVotes.get(slot)?.time ?? 0 };
+    return { slot, time: this.loggedVoteIn(slot)?.time ?? 0 };
   }
 
   /** Either the range or the number of late votes can be huge, so this goes through the smaller. */
