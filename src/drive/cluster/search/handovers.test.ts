@@ -3,6 +3,7 @@ import { createThreeNodeHarness } from '../../../../conformance/subjects/nodes/t
 import { nodeModule } from '../../../../conformance/subjects/node.js';
 import type { NodeModule } from '../../adapter/module/node.js';
 import { restartRuns } from './handovers.js';
+import { reusedBallotRuns } from './reused-ballot.js';
 
 /**
  * Runs the handovers until consensus is violated. Returns the number of runs and
@@ -42,6 +43,17 @@ test('catches a node that silently loses its promise in a restart within a few r
   expect(await runHandovers(moduleWithoutRestartReport, 12)).toMatchObject({
     violatesRule: true,
   });
+});
+
+test.each([
+  ['right', []],
+  ['reuses-ballot', ['ballot-owned']],
+] as const)('restarting the leader of %s in phase 2 violates %j', async (variant, expected) => {
+  const harness = await createThreeNodeHarness(nodeModule(variant), { schedules: 1 });
+  const rules = [];
+  for await (const { cluster } of reusedBallotRuns(harness))
+    rules.push(cluster.recorder.firstViolation?.rule);
+  expect(rules).toEqual(expected);
 });
 
 test('restarts no node if crashes are disabled', async () => {

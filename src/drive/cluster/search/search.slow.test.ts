@@ -162,7 +162,8 @@ describe('cluster suite: nodes with a bug', () => {
         verdict: 'unsafe',
         findings: [{ rule: 'ballot-owned', verdict: 'unsafe' }],
       });
-      expect(report.findings[0]!.actions.length).toBeLessThanOrEqual(8);
+      // Two values are proposed and decided, each after an election.
+      expect(report.findings[0]!.actions.length).toBeLessThanOrEqual(30);
     },
   );
 

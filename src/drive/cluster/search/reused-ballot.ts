@@ -1,0 +1,49 @@
+/**
+ * A scripted run for a leader that forgets its ballot in a restart. Only a second value in that
+ * ballot shows the bug, and few generated schedules get that far.
+ */
+import type { ClusterHarness, ClusterRun } from '../harness.js';
+import { clientValueAt } from '../options.js';
+import { supportsHandovers } from './handovers.js';
+import { createPlainNetwork } from './plain-network.js';
+
+const LEADER = 'n1';
+
+/** Enough for two elections. */
+const MAX_STEPS = 60;
+
+/** Restarts a leader whose proposal is in flight, and yields the run if it violates a rule. */
+export async function* reusedBallotRuns(harness: ClusterHarness): AsyncGenerator<ClusterRun> {
+  const { options, hosts } = harness;
+  if (!supportsHandovers(harness) || !hosts.canCrash || options.isLate()) return;
+  if (options.crashes === 0 || options.schedules === 0 || options.values < 2) return;
+  const cluster = await harness.createCluster();
+  const network = createPlainNetwork(harness, cluster);
+  network.maxSteps = MAX_STEPS;
+
+  async function leadUntilProposal(value: unknown, keepsReplies: boolean): Promise<void> {
+    const queue = network.release(() => true);
+    const heldCount = queue.length;
+    const leadership = { hasProposed: false };
+    network.onStep((step) => {
+      leadership.hasProposed ||= network.hasReported(step, ['accept']);
+      // The leader's own acceptor could remind it of the ballot.
+      queue.push(...step.sent.filter(({ from, to }) => from !== to));
+    });
+    await network.perform({ do: 'propose', node: LEADER, value });
+    if (queue.length === heldCount) await network.waitFor('campaign', LEADER);
+    for (const message of queue) {
+      if (leadership.hasProposed || network.isOver()) return;
+      if (!cluster.inFlightMessages.includes(message) || !network.clearWayFor(message)) continue;
+      // An acceptor need not promise the same ballot twice, but its promise can arrive twice.
+      const copy = keepsReplies && message.to === LEADER ? network.copy(message) : undefined;
+      if (copy !== undefined) network.hold(copy);
+      await network.deliver(message);
+    }
+  }
+
+  await leadUntilProposal(clientValueAt(0), true);
+  await network.reboot(LEADER);
+  await leadUntilProposal(clientValueAt(1), false);
+  if (cluster.recorder.firstViolation !== undefined) yield harness.finishRun(cluster, null);
+}
