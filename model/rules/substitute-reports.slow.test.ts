@@ -1,6 +1,6 @@
 /**
- * Model-checks the exceptions to rule S2. The engine's acceptors see only their own state, so this
- * test enumerates the states itself, and lets every node know every message.
+ * Model-checks the exceptions to rules S1 and S2. The engine's acceptors see only their own state,
+ * so this test enumerates the states itself, and lets every node know every message.
  */
 import { describe, expect, it } from 'vitest';
 import type { Guard } from '../guard.js';
@@ -15,7 +15,8 @@ import { flexible, includesQuorum, majorities, setOf } from '../quorum.js';
 import type { Ballot, Reply, Vote } from '../types.js';
 import { sameVote } from '../types.js';
 import { range } from '../util/lists.js';
-import { promiseReportsHighestVote } from './acceptor-rules.js';
+import type { CopyContext } from './acceptor-rules.js';
+import { copiesChosenEntry, promiseReportsHighestVote } from './acceptor-rules.js';
 import { NO_KNOWLEDGE, usingKnownValues } from './known-values.js';
 import { endingPhase1Early, isConclusive } from './report-rules.js';
 import type { SubstituteContext } from './substitute-reports.js';
@@ -26,6 +27,7 @@ interface Design {
   readonly ballots: number;
   readonly leader: Leader;
   readonly exceptions: readonly Guard<SubstituteContext>[];
+  readonly mayCopy: (context: CopyContext) => boolean;
   readonly countsAsVote: (history: History, vote: Vote) => boolean;
 }
 
@@ -34,20 +36,27 @@ interface State {
   readonly histories: readonly History[];
 }
 
-/** Visits every reachable state, and counts the exceptions that allowed a report which S2 forbids. */
-function modelCheck({ quorums, ballots, leader, exceptions, countsAsVote }: Design) {
+/** Visits every reachable state, and counts the exceptions that allowed an otherwise forbidden reply. */
+function modelCheck({ quorums, ballots, leader, exceptions, mayCopy, countsAsVote }: Design) {
   const allVotes = range(1, ballots).flatMap((ballot) =>
     [0, 1].map((value) => ({ ballot, value })),
   );
-  const usedExceptions = new Set<Guard<SubstituteContext>>();
+  const usedExceptions = new Set<Guard<SubstituteContext> | Design['mayCopy']>();
 
   function repliesOf(history: History, proposals: readonly Vote[], choices: Vote[]): Reply[] {
+    const chosenIn = (vote: Vote): Ballot =>
+      choices.find(({ value }) => value === vote.value)?.ballot ?? Infinity;
+    const isCopy = (vote: Vote): boolean => {
+      const isAllowed = mayCopy({ vote, chosenIn: chosenIn(vote) });
+      if (isAllowed) usedExceptions.add(mayCopy);
+      return isAllowed;
+    };
     const isSubstitute = (ballot: Ballot, vote: Vote): boolean => {
       const context: SubstituteContext = {
         history,
         promise: { kind: 'promise', ballot, vote },
         proposals,
-        chosenIn: choices.find(({ value }) => value === vote.value)?.ballot ?? Infinity,
+        chosenIn: chosenIn(vote),
         ledBallot: Infinity,
         hasDecided: true,
       };
@@ -63,7 +72,9 @@ function modelCheck({ quorums, ballots, leader, exceptions, countsAsVote }: Desi
         ),
       ),
       ...proposals
-        .filter((vote) => vote.ballot >= maxBal(history) && !hasVote(history, vote))
+        .filter(
+          (vote) => !hasVote(history, vote) && (vote.ballot >= maxBal(history) || isCopy(vote)),
+        )
         .map((vote): Reply => ({ kind: 'accepted', ...vote })),
     ];
   }
@@ -131,6 +142,7 @@ const DESIGN: Design = {
   ballots: 3,
   leader: lenientLeader,
   exceptions: [passesOnProposal, keepsChosenVote],
+  mayCopy: () => false,
   countsAsVote: hasVote,
 };
 const INFORMED_LEADER = usingKnownValues(
@@ -153,6 +165,22 @@ describe.each([
       usedExceptions: 2,
     });
   });
+});
+
+it.each([
+  ['majorities (A=3 B=3 V=2)', majorities(3)],
+  ['phase 2 quorums of one (A=2 B=3 V=2)', flexible(2, 2, 1)],
+])('copies of chosen entries keep agreement beside all other exceptions, with %s', (_, quorums) => {
+  const mayCopy: Design['mayCopy'] = (context) => allows(copiesChosenEntry, context);
+  expect(modelCheck({ ...DESIGN, quorums, leader: INFORMED_LEADER, mayCopy })).toEqual({
+    isSafe: true,
+    usedExceptions: 3,
+  });
+});
+
+it('copies of entries that are not chosen lose agreement (A=3 B=2 V=2)', () => {
+  const design = { ...DESIGN, ballots: 2, exceptions: [], mayCopy: () => true };
+  expect(modelCheck(design).isSafe).toBe(false);
 });
 
 describe('substitute reports lose agreement', () => {

@@ -41,6 +41,20 @@ export const RULE_EXAMPLES: readonly RuleExample[] = [
       'promises for ballot 2 let its leader choose y',
   },
   {
+    rule: 'promise-kept',
+    name: 'copied-entry',
+    header: {
+      nodes: SYNOD_HEADER.nodes.map((node) =>
+        node.id === 'a3' ? { ...node, roles: ['acceptor', 'leader'] } : node,
+      ),
+    },
+    keeps: [...CHOSEN_X, 'p2 prepare 2', 'a3 promise 2', 'a3 accepted 1 x'],
+    breaks: [...VOTED_X, ...OPEN_2_FREE, 'a3 accepted 1 x'],
+    line: 10,
+    verdict: 'unsafe',
+    because: 'x was not chosen before a3 copied it, so the leader of ballot 2 can choose y',
+  },
+  {
     rule: 'promise-reports-highest-vote',
     keeps: [...CHOSEN_X, 'p2 prepare 2', 'a2 promise 2 1:x', 'a3 promise 2'],
     breaks: [...CHOSEN_X, 'p2 prepare 2', 'a2 promise 2', 'a3 promise 2'],

@@ -3,7 +3,8 @@
  * guards to the acceptor's `history`, the replies that it sent before.
  *
  * This file has the textbook case. The others are in trimmed-promises.ts (compacted slots),
- * promise-reports.ts (reports besides the highest vote) and revealed-votes.ts (unlogged votes).
+ * promise-reports.ts (reports besides the highest vote), revealed-votes.ts (unlogged votes) and
+ * copied-votes.ts (entries copied from a peer).
  */
 import { highestPromise, highestVote, highestVoteBelow } from '../../../model/history.js';
 import {
@@ -24,8 +25,10 @@ import {
 } from './acceptor-prerequisites.js';
 import type { CheckerContext, EventSite } from './context.js';
 import { checkRule, highestPromiseLine, isComplete, voteLine } from './context.js';
+import { isCopy, prerequisitesOfCopy } from './copied-votes.js';
 import { floorAdvice } from './forgotten-votes.js';
 import { hiddenVoteContext, mayBeUnloggedVote } from './hidden-votes.js';
+import type { Prerequisite } from './prerequisites.js';
 import { leaderMessage, ownEvent } from './prerequisites.js';
 import type { ParsedPromise } from './promise-reports.js';
 import { checkOtherReports, parsePromise } from './promise-reports.js';
@@ -55,6 +58,15 @@ export function onAccepted(checker: CheckerContext, event: AcceptedEvent, line: 
   const { history } = state.acceptors[acceptor]!;
   const vote = { ballot: symbols.rankOf(event.ballot), value: symbols.valueOf(event.value) };
   const eventSite: EventSite = { line, at, got: () => `a vote for ${showVote(vote, names)}` };
+  if (isCopy(checker, at, vote)) {
+    checkVoteValue(checker, acceptor, vote, eventSite);
+    state.recordReply(acceptor, { kind: 'accepted', ...vote }, line);
+    return;
+  }
+  const needs = (): Prerequisite[] => [
+    ...earlierVotePrerequisite(checker, acceptor, vote),
+    ...prerequisitesOfCopy(checker, at, vote),
+  ];
   // If the trace can lack votes, this event may repeat one that was cast before the latest promise.
   const isCastNow = !mayBeUnloggedVote(checker, acceptor, vote);
   checkRule(checker, {
@@ -67,7 +79,7 @@ export function onAccepted(checker: CheckerContext, event: AcceptedEvent, line: 
       at,
       got: eventSite.got(),
       expected: `no new vote below ballot ${names.ballot(highestPromise(history))}`,
-      needs: () => earlierVotePrerequisite(checker, acceptor, vote),
+      needs,
       because: [highestPromiseLine(checker, acceptor)],
     }),
   });
@@ -85,7 +97,7 @@ export function onAccepted(checker: CheckerContext, event: AcceptedEvent, line: 
           at,
           got: eventSite.got(),
           expected: `ballot ${names.ballot(highestCastVote?.ballot ?? 0)} or higher`,
-          needs: () => earlierVotePrerequisite(checker, acceptor, vote),
+          needs,
           because: [voteLine(checker, acceptor, highestCastVote)],
         };
       },

@@ -13,7 +13,7 @@ import type { Decision } from '../../../model/leader.js';
 import type { Tally } from '../../../model/learner.js';
 import type { AcceptorSet, Quorums } from '../../../model/quorum.js';
 import { includesQuorum, quorumsIn, setOf } from '../../../model/quorum.js';
-import { promiseReportsHighestVote } from '../../../model/rules/acceptor-rules.js';
+import { promiseMonotone, promiseReportsHighestVote } from '../../../model/rules/acceptor-rules.js';
 import type { Cluster } from '../../../model/synod.js';
 import type { Ballot, PromiseMessage, Reply, Value, Vote } from '../../../model/types.js';
 import { sameVote } from '../../../model/types.js';
@@ -36,6 +36,8 @@ export interface AcceptorRecord {
    */
   isDown: boolean;
   crashLostVotes: CrashLostVotes;
+  /** Set once the acceptor has violated `promiseMonotone`. */
+  hasLoweredPromise?: true;
 }
 
 /**
@@ -283,6 +285,7 @@ export class CheckState {
     const record = this.acceptors[acceptor]!;
     const { state, history } = record;
     if (reply.kind === 'promise') {
+      if (!allows(promiseMonotone, { history, promise: reply })) record.hasLoweredPromise = true;
       const isReportCorrect = allows(promiseReportsHighestVote, { history, promise: reply });
       record.state = {
         promised: Math.max(state.promised, reply.ballot),

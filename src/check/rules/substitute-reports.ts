@@ -118,7 +118,7 @@ export function substituteContextOf(
 }
 
 /** Unlogged votes count only for a decided value. The search for unlogged events must supply them. */
-function lowestChoosingBallot(
+export function lowestChoosingBallot(
   checker: CheckerContext,
   { value }: Vote,
   isDecided: boolean,

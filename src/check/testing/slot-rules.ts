@@ -96,7 +96,7 @@ export class SlotRules implements CompletionRules<SlotState> {
         return values.flatMap((value) =>
           state.acceptors[at].votes[ballot] === value
             ? [announce(state, at, ballot)]
-            : this.vote(state, at, ballot, value),
+            : this.voteOrCopy(state, at, ballot, value),
         );
       case 'chosen':
       case 'decided':
@@ -322,6 +322,20 @@ export class SlotRules implements CompletionRules<SlotState> {
       (node) => (acceptors[node].votes[highestReportedBallot] ?? firstValue) !== firstValue,
     );
     return firstValue !== secondValue || isRuledOut || firstValue === value;
+  }
+
+  /** Applies a logged vote, which may also copy a chosen entry (S1 in spec/synod.md). */
+  private voteOrCopy(state: SlotState, at: NodeId, ballot: number, value: string): SlotState[] {
+    const isCopy =
+      this.log.profile !== 'fast' &&
+      state.proposals[ballot] === value &&
+      this.ballots.some(
+        (lower) =>
+          lower <= ballot && this.isChosen(state, { at, kind: 'chosen', ballot: lower, value }),
+      );
+    return isCopy
+      ? [withAcceptor(state, at, { votes: { ...state.acceptors[at].votes, [ballot]: value } })]
+      : this.vote(state, at, ballot, value);
   }
 
   /** Applies a new vote, if the voting rules allow it (S1 and S4 to S6 in spec/synod.md). */

@@ -20,7 +20,7 @@ import type { Leniency } from './choices.js';
 import type { TraceFacts } from './facts.js';
 import { extractFacts } from './facts.js';
 import { searchHiddenSteps } from './search.js';
-import { substituteReadings } from './substitutes.js';
+import { substituteReadings, withoutCopies } from './substitutes.js';
 import type { Witness } from './witness.js';
 import { violationsInWitness, buildWitness } from './witness.js';
 import type { EvidenceGap } from '../../evidence/types.js';
@@ -114,7 +114,10 @@ export function findExplanation(
     );
     if (outcome.kind !== 'contradiction') return outcome;
   }
-  return { kind: 'contradiction' };
+  const otherEvents = withoutCopies(compiledTrace, events);
+  return otherEvents.length < events.length
+    ? findExplanation(compiledTrace, otherEvents, budget, leniency)
+    : { kind: 'contradiction' };
 }
 
 /** If votes are unlogged, a proposal that a node passed on looks like a vote that broke a promise. */
