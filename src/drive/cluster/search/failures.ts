@@ -110,7 +110,8 @@ export function targetFor(failure: Failure): ShrinkTarget {
   const rule = findingOf(originalRun)?.rule;
   if (failureKind === 'error')
     return {
-      stopCondition: 'consensus',
+      // An assertion that follows a disagreement would otherwise seem not to recur.
+      stopCondition: classifyFailure(originalRun) === 'consensus' ? 'none' : 'consensus',
       findingOf,
       hasSameFailure: ({ error }) =>
         error !== undefined && signatureOf(error) === signatureOf(originalRun.error!),

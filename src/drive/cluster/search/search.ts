@@ -14,6 +14,7 @@ import type { DrivenCluster } from '../cluster.js';
 import type { NodeHosts } from '../hosts.js';
 import type { ClusterRun } from '../harness.js';
 import { ClusterHarness } from '../harness.js';
+import { isAssertion } from '../node-failure.js';
 import type { ClusterOptions, SimulationBounds } from '../options.js';
 import { CLUSTER_DEFAULTS, simulationBoundsFor } from '../options.js';
 import { learnTraits } from './probes.js';
@@ -124,7 +125,7 @@ class ClusterSuite {
   private async search(): Promise<void> {
     const { harness, split, triage } = this;
     harness.traits = await learnTraits(harness, split.run, async (run) => {
-      if (!this.isOver && split.run === undefined) await triage.examine(run);
+      if (!this.isOver && split.run === undefined) await this.examineFailedProbe(run);
     });
     await this.examineAll(splitClusterRuns(harness));
     if (!this.isOver && split.run === undefined && (split.shard?.number ?? 1) === 1) {
@@ -139,6 +140,18 @@ class ClusterSuite {
     await triage.reportLateViolation();
     await this.examineSuspects();
     await triage.reportMilderFailures();
+  }
+
+  /** A probe's events are not checked, so it is repeated to see whether a violation came first. */
+  private async examineFailedProbe(run: ClusterRun): Promise<void> {
+    if (isAssertion(run.error!)) {
+      const checked = await this.harness.run(run.actions, 'none');
+      const failureKind = classifyFailure(checked);
+      if (failureKind === 'consensus') return this.triage.examine(checked);
+      // This violation may be harmless, so it must not hide the assertion either.
+      if (failureKind === 'safety') await this.triage.examine(checked);
+    }
+    await this.triage.examine(run);
   }
 
   private reportFindings(): void {
