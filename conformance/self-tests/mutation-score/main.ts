@@ -2,7 +2,7 @@
  * `npm run mutation-score [-- suites or ids]`: prints the mutation score of the test suites. Exits
  * with 1 if any implementation gets an unexpected verdict. These implementations have handwritten
  * bugs; with the first argument `source`, source/ generates the bugs mechanically. With `models`,
- * models/ does the same for the vectors of node models. `timers` runs timers.ts.
+ * models/ does the same for the vectors of node models. `timers` runs timers.ts, and `harm` harm.ts.
  */
 import {
   SUITES,
@@ -14,6 +14,7 @@ import {
 import type { Score } from './mutation-score.js';
 import { clusterEntries, roleEntries } from './roles.js';
 import type { SuiteEntry } from './roles.js';
+import { printHarmScores } from './harm.js';
 import { printTimerScores } from './timers.js';
 
 const isJson = process.argv.includes('--json');
@@ -28,6 +29,10 @@ if (requestedNames[0] === 'models') {
   process.exit(await printModelScores(requestedNames.slice(1), isJson));
 }
 if (requestedNames[0] === 'timers') process.exit(await printTimerScores());
+if (requestedNames[0] === 'harm') {
+  await printHarmScores();
+  process.exit(0);
+}
 const acceptorEntries = entries().map((entry): SuiteEntry => ({
   suite: 'acceptor',
   id: entry.id,

@@ -34,7 +34,7 @@ const plant = <Bug extends string>(
     .filter((bug) => bug !== 'right')
     .map((bug) => ({ name: `${family} ${bug}`, create: () => create(bug) }));
 
-const PLANTED_BUGS = [
+export const PLANTED_BUGS = [
   ...plant('single-decree', NODE_BUGS, nodeModule),
   ...plant('Multi-Paxos', ['ignores-floor'], (bug) =>
     logModule({ bug, trimsOwnDecisions: true, trimInterval: 8 }),

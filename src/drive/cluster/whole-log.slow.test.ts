@@ -4,6 +4,7 @@ import { raftModule } from '../../../conformance/subjects/nodes/raft.js';
 import type { NodeEvent } from '../../trace/wire/wire.js';
 import { singleRoleProfileOf } from '../adapter/profiles.js';
 import type { Effects, NodeModule } from '../adapter/module/node.js';
+import { recordedScheduleOf } from './report/recorded-schedule.js';
 import type { DriveClusterOptions } from './search/drive.js';
 import { driveClusterModule } from './search/drive.js';
 import type { NodeAction } from '../../report/schedule/schedule.js';
@@ -82,14 +83,14 @@ describe('whole-log clusters', () => {
   });
 
   test('a truncated vote is unsafe, and its schedule replays', async () => {
-    const failure = { verdict: 'unsafe', findings: [{ rule: 'vote-keeps-log' }] };
+    const failure = { verdict: 'unsafe', findings: [{ rule: 'vote-keeps-log', harm: { observed: true } }] };
     const report = await search(wholeLogRaft('truncates-on-append'), {
       runs: 200,
       shrinkRuns: 300,
     });
     expect(report).toMatchObject(failure);
     expect(
-      await replay(wholeLogRaft('truncates-on-append'), report.findings[0]!.actions),
+      await search(wholeLogRaft('truncates-on-append'), { replay: recordedScheduleOf(report.findings[0]!, report) }),
     ).toMatchObject(failure);
   });
 

@@ -14,6 +14,14 @@ describe('the playback of a schedule', () => {
     expect([3, 6, 9].map((index) => run.rows[index]!.causeStepIndexes)).toEqual([[0], [1], [0]]);
   });
 
+  it('says whether the nodes disagreed, and marks that step', () => {
+    const harm = { text: 'Confirmed.', rule: 'read-is-fresh', step: 1 };
+    const shown = playbackOfSchedule({ ...GOSSIP, failure: { ...GOSSIP.failure!, harm } }, 's.json');
+    expect(shown.summary).toContain(harm.text);
+    expect(shown.rows[1]!.violations).toEqual([harm.rule]);
+    expect(shown.describeStep(2).paragraphs).toEqual([harm.text]);
+  });
+
   it('shows crashes and partitions until they end', () => {
     const faultsAt = (cursor: number) =>
       run.sceneAt(cursor).groups[0]!.nodes.map(({ fault }) => fault);

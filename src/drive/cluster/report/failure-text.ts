@@ -126,7 +126,7 @@ export function describeHarm(finding: ClusterFinding): string[] {
   const { harm, line, events } = finding;
   if (harm === undefined) return [];
   if (harm.observed)
-    return harm.line === line
+    return harm.line === line && harm.rule === finding.rule
       ? []
       : [
           `Confirmed: the nodes themselves violate ${harm.rule} in step ${stepOf(finding, harm.line) + 1}.`,

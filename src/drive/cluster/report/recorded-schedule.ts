@@ -31,7 +31,7 @@ export function recordedScheduleOf(
   const { step, cited } = marksOf(finding);
   const { harm } = finding;
   const harmText = describeHarm(finding).join(' ');
-  const isContinued = harm?.observed === true && cause === undefined && harm.line !== finding.line;
+  const isContinued = harm?.observed === true && cause === undefined && harmText !== '';
   return {
     format: 'paxcheck-schedule',
     version: 1,

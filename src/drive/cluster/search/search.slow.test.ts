@@ -7,6 +7,7 @@ import { reportingOnlyDecisions } from '../../../../conformance/subjects/nodes/t
 import type { DriveClusterOptions } from './drive.js';
 import { driveClusterModule } from './drive.js';
 import type { Effects, LocalNode, NodeModule } from '../../adapter/module/node.js';
+import { recordedScheduleOf } from '../report/recorded-schedule.js';
 import { describeClusterReport } from '../report/report-text.js';
 import type { ClusterReport } from '../report/report.js';
 import { CLUSTER_DEFAULTS } from '../options.js';
@@ -20,13 +21,7 @@ const driveNodes = (
 ): Promise<ClusterReport> =>
   driveClusterModule(module, 'subject', { schedules: 60, runs: 60, shrinkRuns: 400, ...options });
 
-const scheduleOf = ({ findings, bounds }: ClusterReport): Schedule => ({
-  format: 'paxcheck-schedule',
-  version: 1,
-  nodes: bounds.nodes,
-  seed: bounds.seed,
-  actions: findings[0]!.actions,
-});
+const scheduleOf = (report: ClusterReport): Schedule => recordedScheduleOf(report.findings[0]!, report);
 
 describe('cluster suite: a correct node', () => {
   test(
@@ -133,12 +128,14 @@ describe('cluster suite: nodes with a bug', () => {
       findings: [{ rule, verdict: 'unsafe' }],
     });
     const [finding] = report.findings;
-    expect(finding!.actions.length).toBeLessThanOrEqual(14);
+    const { harm, line, events, actions } = finding!;
+    // Two decisions take two whole ballots of nine actions each.
+    expect(actions.length).toBeLessThanOrEqual(harm?.observed ? 30 : 14);
     expect(finding).not.toHaveProperty('differs');
     expect(finding!.check.join('\n')).toContain(`[${rule}] at ${finding!.at}`);
     expect(report.rules.find(({ id }) => id === rule)?.result).toBe('broken');
-    // The last action must be the one that causes the violating event.
-    expect(finding!.events[finding!.line! - 1]!.action).toBe(finding!.actions.length - 1);
+    // The last action must be the one that does the harm, or else causes the violating event.
+    expect(events[(harm?.observed ? harm.line : line!) - 1]!.action).toBe(actions.length - 1);
   });
 
   test('keeps searching past harmless violations until nodes that share ballots decide two values [agreement]', async () => {
@@ -213,10 +210,11 @@ describe('cluster suite: nodes with a bug', () => {
       verdict: 'unsafe',
       findings: [{ rule: 'promise-reports-highest-vote', verdict: 'unsafe' }],
     });
-    // Shrinking only removes actions, so the bound holds for a run that needs only two proposals.
+    // Shrinking only removes actions, so the bound holds for a run that needs few proposals.
     const { findings } = await driveNodes(nodeModule('overwrites'), { run: 2_000_000_007 });
     expect(findings).toMatchObject([{ rule: 'promise-reports-highest-vote', verdict: 'unsafe' }]);
-    expect(findings[0]!.actions.length).toBeLessThanOrEqual(16);
+    expect(findings[0]!.harm).toMatchObject({ observed: true });
+    expect(findings[0]!.actions.length).toBeLessThanOrEqual(30);
   });
 
   test.each(['decision-on-disk', 'decision-told-on'])(
@@ -734,7 +732,7 @@ describe('cluster suite: configuration, adapter errors and reports', () => {
       expect(text).toMatch(/\n {2}1\. propose "[xyz]" at n\d\n/);
       expect(text).toMatch(/\n {7}event \d+: n\d promise \d+, no vote\n/);
       expect(text).toMatch(
-        /Cause: .*\[accept-takes-highest-vote\] at n\d\n[^]*Expected: [^]*Actual: [^]*Consequence[^]*two values can be chosen/,
+        /Cause: .*\[accept-takes-highest-vote\] at n\d\n[^]*Expected: [^]*Actual: [^]*Consequence[^]*Confirmed: the nodes themselves violate agreement/,
       );
       expect(text).toMatch(/\nChecked: +3 nodes[^]*systematic schedules?: /);
     },

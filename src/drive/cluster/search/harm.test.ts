@@ -1,0 +1,79 @@
+import { expect, test } from 'vitest';
+import { nodeModule } from '../../../../conformance/subjects/node.js';
+import type { Schedule } from '../../../report/schedule/schedule.js';
+import { readSchedule } from '../../../report/schedule/schedule-file.js';
+import type { NodeEvent } from '../../../trace/wire/wire.js';
+import type { NodeModule } from '../../adapter/module/node.js';
+import { recordedScheduleOf } from '../report/recorded-schedule.js';
+import { describeClusterReport } from '../report/report-text.js';
+import type { DriveClusterOptions } from './drive.js';
+import { driveClusterModule } from './drive.js';
+
+const drive = (module: NodeModule, options: DriveClusterOptions = {}) =>
+  driveClusterModule(module, 'nodes', { schedules: 20, runs: 0, shrinkRuns: 100, ...options });
+
+/** Correct nodes whose adapter misreports their events. */
+function misreporting(distort: (event: NodeEvent) => NodeEvent): NodeModule {
+  const module = nodeModule('right');
+  return {
+    ...module,
+    createNode: async (init) => {
+      const node = await module.createNode(init);
+      const deliver = node.deliver.bind(node);
+      return Object.assign(node, {
+        deliver: async (message: unknown, from: string) => {
+          const effects = await deliver(message, from);
+          if (effects === undefined || 'skip' in effects) return effects;
+          return { ...effects, events: (effects.events ?? []).map(distort) };
+        },
+      });
+    },
+  };
+}
+
+test('a real bug ends in two decisions, and keeps its rule in a replay', { tags: 'long' }, async () => {
+  const report = await drive(nodeModule('own-value'));
+  const finding = report.findings[0]!;
+  const expected = { rule: 'accept-takes-highest-vote', harm: { observed: true, rule: 'agreement' } };
+  expect(finding).toMatchObject(expected);
+  const decisions = finding.events.flatMap(({ action, event }) =>
+    event.kind === 'decided' ? [{ action, value: event.value }] : [],
+  );
+  expect(new Set(decisions.map(({ value }) => value)).size).toBe(2);
+  expect(decisions.at(-1)!.action).toBe(finding.actions.length - 1);
+  expect(describeClusterReport(report).join('\n')).toMatch(/\nCause: [^]*\nConfirmed: /);
+
+  const saved = recordedScheduleOf(finding, report);
+  expect(saved.failure!.harm!.step).toBe(finding.actions.length - 1);
+  const replay = readSchedule(JSON.stringify(saved)) as Schedule;
+  expect((await drive(nodeModule('own-value'), { replay })).findings).toMatchObject([expected]);
+
+  // A fix may make every action after the violation impossible.
+  const timeouts = replay.actions.map(() => ({ do: 'fire', node: 'n1', timer: 'gone' }) as const);
+  const actions = [...replay.actions, ...timeouts];
+  expect((await drive(nodeModule('right'), { replay: { ...replay, actions } })).verdict).toBe('conforms');
+});
+
+test('a slip of the adapter stays unsafe, but is not confirmed', { tags: 'long' }, async () => {
+  const report = await drive(
+    misreporting((event) => (event.kind === 'promise' ? { ...event, vote: null } : event)),
+  );
+  const { harm, line } = report.findings[0]!;
+  expect(report.verdict).toBe('unsafe');
+  expect(harm).toMatchObject({ observed: false, restsOn: expect.arrayContaining([line]) });
+  expect(describeClusterReport(report)[2]).toMatch(/not seen to disagree .* \d+ longer runs/);
+});
+
+test('two values that are chosen only by the reported votes are no harm', async () => {
+  const voting: NodeModule = {
+    createNode: () => ({
+      propose: (value) => ({ events: [{ kind: 'accepted', ballot: value === 'x' ? 1 : 2, value }] }),
+      deliver: () => undefined,
+    }),
+  };
+  const actions = ['x', 'y'].flatMap((value) => ['n1', 'n2'].map((node) => ({ do: 'propose', node, value }) as const));
+  const { findings } = await drive(voting, {
+    replay: { format: 'paxcheck-schedule', version: 1, nodes: 3, seed: 1, actions },
+  });
+  expect(findings).toMatchObject([{ rule: 'agreement', harm: { observed: false, trials: 0 } }]);
+});
