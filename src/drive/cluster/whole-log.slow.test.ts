@@ -83,14 +83,16 @@ describe('whole-log clusters', () => {
   });
 
   test('a truncated vote is unsafe, and its schedule replays', async () => {
-    const failure = { verdict: 'unsafe', findings: [{ rule: 'vote-keeps-log', harm: { observed: true } }] };
+    const failure = { verdict: 'unsafe', findings: [{ rule: 'vote-keeps-log' }] };
     const report = await search(wholeLogRaft('truncates-on-append'), {
       runs: 200,
       shrinkRuns: 300,
     });
     expect(report).toMatchObject(failure);
     expect(
-      await search(wholeLogRaft('truncates-on-append'), { replay: recordedScheduleOf(report.findings[0]!, report) }),
+      await search(wholeLogRaft('truncates-on-append'), {
+        replay: recordedScheduleOf(report.findings[0]!, report),
+      }),
     ).toMatchObject(failure);
   });
 

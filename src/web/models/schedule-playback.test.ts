@@ -16,7 +16,10 @@ describe('the playback of a schedule', () => {
 
   it('says whether the nodes disagreed, and marks that step', () => {
     const harm = { text: 'Confirmed.', rule: 'read-is-fresh', step: 1 };
-    const shown = playbackOfSchedule({ ...GOSSIP, failure: { ...GOSSIP.failure!, harm } }, 's.json');
+    const shown = playbackOfSchedule(
+      { ...GOSSIP, failure: { ...GOSSIP.failure!, harm } },
+      's.json',
+    );
     expect(shown.summary).toContain(harm.text);
     expect(shown.rows[1]!.violations).toEqual([harm.rule]);
     expect(shown.describeStep(2).paragraphs).toEqual([harm.text]);

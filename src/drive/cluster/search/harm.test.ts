@@ -31,32 +31,41 @@ function misreporting(distort: (event: NodeEvent) => NodeEvent): NodeModule {
   };
 }
 
-test('a real bug ends in two decisions, and keeps its rule in a replay', { tags: 'long' }, async () => {
-  const report = await drive(nodeModule('own-value'));
-  const finding = report.findings[0]!;
-  const expected = { rule: 'accept-takes-highest-vote', harm: { observed: true, rule: 'agreement' } };
-  expect(finding).toMatchObject(expected);
-  const decisions = finding.events.flatMap(({ action, event }) =>
-    event.kind === 'decided' ? [{ action, value: event.value }] : [],
-  );
-  expect(new Set(decisions.map(({ value }) => value)).size).toBe(2);
-  expect(decisions.at(-1)!.action).toBe(finding.actions.length - 1);
-  expect(describeClusterReport(report).join('\n')).toMatch(/\nCause: [^]*\nConfirmed: /);
+test(
+  'a real bug ends in two decisions, and keeps its rule in a replay',
+  { tags: 'long' },
+  async () => {
+    const report = await drive(nodeModule('own-value'));
+    const finding = report.findings[0]!;
+    const expected = {
+      rule: 'accept-takes-highest-vote',
+      harm: { observed: true, rule: 'agreement' },
+    };
+    expect(finding).toMatchObject(expected);
+    const decisions = finding.events.flatMap(({ action, event }) =>
+      event.kind === 'decided' ? [{ action, value: event.value }] : [],
+    );
+    expect(new Set(decisions.map(({ value }) => value)).size).toBe(2);
+    expect(decisions.at(-1)!.action).toBe(finding.actions.length - 1);
+    expect(describeClusterReport(report).join('\n')).toMatch(/\nCause: [^]*\nConfirmed: /);
 
-  const saved = recordedScheduleOf(finding, report);
-  expect(saved.failure!.harm!.step).toBe(finding.actions.length - 1);
-  const replay = readSchedule(JSON.stringify(saved)) as Schedule;
-  expect((await drive(nodeModule('own-value'), { replay })).findings).toMatchObject([expected]);
+    const saved = recordedScheduleOf(finding, report);
+    expect(saved.failure!.harm!.step).toBe(finding.actions.length - 1);
+    const replay = readSchedule(JSON.stringify(saved)) as Schedule;
+    expect((await drive(nodeModule('own-value'), { replay })).findings).toMatchObject([expected]);
 
-  // A fix may make every action after the violation impossible.
-  const timeouts = replay.actions.map(() => ({ do: 'fire', node: 'n1', timer: 'gone' }) as const);
-  const actions = [...replay.actions, ...timeouts];
-  expect((await drive(nodeModule('right'), { replay: { ...replay, actions } })).verdict).toBe('conforms');
-});
+    // A fix may make every action after the violation impossible.
+    const timeouts = replay.actions.map(() => ({ do: 'fire', node: 'n1', timer: 'gone' }) as const);
+    const actions = [...replay.actions, ...timeouts];
+    expect((await drive(nodeModule('right'), { replay: { ...replay, actions } })).verdict).toBe(
+      'conforms',
+    );
+  },
+);
 
 test('a slip of the adapter stays unsafe, but is not confirmed', { tags: 'long' }, async () => {
   const report = await drive(
-    misreporting((event) => (event.kind === 'promise' ? { ...event, vote: null } : event)),
+    misreporting((event) => (event.kind === 'promise' ? { ...event, votes: [] } : event)),
   );
   const { harm, line } = report.findings[0]!;
   expect(report.verdict).toBe('unsafe');
@@ -67,11 +76,15 @@ test('a slip of the adapter stays unsafe, but is not confirmed', { tags: 'long' 
 test('two values that are chosen only by the reported votes are no harm', async () => {
   const voting: NodeModule = {
     createNode: () => ({
-      propose: (value) => ({ events: [{ kind: 'accepted', ballot: value === 'x' ? 1 : 2, value }] }),
+      propose: (value) => ({
+        events: [{ kind: 'accepted', ballot: value === 'x' ? 1 : 2, value }],
+      }),
       deliver: () => undefined,
     }),
   };
-  const actions = ['x', 'y'].flatMap((value) => ['n1', 'n2'].map((node) => ({ do: 'propose', node, value }) as const));
+  const actions = ['x', 'y'].flatMap((value) =>
+    ['n1', 'n2'].map((node) => ({ do: 'propose', node, value }) as const),
+  );
   const { findings } = await drive(voting, {
     replay: { format: 'paxcheck-schedule', version: 1, nodes: 3, seed: 1, actions },
   });

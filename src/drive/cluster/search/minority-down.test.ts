@@ -45,15 +45,19 @@ test.each([3, 4, 5])(
 );
 
 test(
-  'a node that waits for all is stuck, which is shown before the simulated runs',
+  'a node that waits for all is stuck, which is shown after one round of simulated runs',
   { tags: 'long' },
   async () => {
     const lines: string[] = [];
     const log = (text: string) => void lines.push(text);
-    const report = await drive(ALL, { nodes: 3, notify: log, progress: log });
-    expect(report).toMatchObject({ verdict: 'deviates', bounds: { random: { runs: 5 } } });
+    const report = await drive(ALL, { nodes: 3, runs: 101, notify: log, progress: log });
+    expect(report).toMatchObject({ verdict: 'deviates', bounds: { random: { runs: 101 } } });
     expect(report.summary).toMatch(/while n\d is unreachable/);
-    expect(lines.find((line) => /unreachable|simulated runs/.test(line))).toContain('unreachable');
+    expect(lines.flatMap((line) => /unreachable|^10[01] of/.exec(line) ?? [])).toEqual([
+      '100 of',
+      'unreachable',
+      '101 of',
+    ]);
     const { actions } = report.findings[0]!;
     const replay = { format: 'paxcheck-schedule', version: 1, seed: 1, nodes: 3, actions } as const;
     expect((await drive(ALL, { replay })).findings).toMatchObject([{ rule: 'stuck' }]);

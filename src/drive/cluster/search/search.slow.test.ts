@@ -21,7 +21,8 @@ const driveNodes = (
 ): Promise<ClusterReport> =>
   driveClusterModule(module, 'subject', { schedules: 60, runs: 60, shrinkRuns: 400, ...options });
 
-const scheduleOf = (report: ClusterReport): Schedule => recordedScheduleOf(report.findings[0]!, report);
+const scheduleOf = (report: ClusterReport): Schedule =>
+  recordedScheduleOf(report.findings[0]!, report);
 
 describe('cluster suite: a correct node', () => {
   test(

@@ -251,26 +251,38 @@ describe('a rule violation without impact in its run', () => {
   test.each([
     ['own-value', 'unsafe'],
     ['right', 'deviates'],
-  ] as const)('is judged before a later assertion ends the search (%s)', { tags: 'long' }, async (bug, verdict) => {
-    const module = impatient(bug);
-    const harness = await createThreeNodeHarness({
-      ...module,
-      createNode: async (init) => {
-        const node = await module.createNode(init);
-        const propose = node.propose.bind(node);
-        return Object.assign(node, {
-          propose: (value: unknown) => {
-            if (value === 'poison') throw new Error('poisoned');
-            return propose(value);
+  ] as const)(
+    'is judged before a later assertion ends the search (%s)',
+    { tags: 'long' },
+    async (bug, verdict) => {
+      const module = impatient(bug);
+      const harness = await createThreeNodeHarness(
+        {
+          ...module,
+          createNode: async (init) => {
+            const node = await module.createNode(init);
+            const propose = node.propose.bind(node);
+            return Object.assign(node, {
+              propose: (value: unknown) => {
+                if (value === 'poison') throw new Error('poisoned');
+                return propose(value);
+              },
+            });
           },
-        });
-      },
-    }, { shrinkRuns: 0 });
-    const triage = new FailureTriage(harness, () => undefined);
-    await triage.examine(await afterRequests(2)(harness), RUN_NUMBER);
-    await triage.examine(await harness.run([{ do: 'propose', node: 'n1', value: 'poison' }], 'none'));
-    expect(triage.reportedFailures).toMatchObject([{ failureKind: 'error' }, { result: { verdict } }]);
-  });
+        },
+        { shrinkRuns: 0 },
+      );
+      const triage = new FailureTriage(harness, () => undefined);
+      await triage.examine(await afterRequests(2)(harness), RUN_NUMBER);
+      await triage.examine(
+        await harness.run([{ do: 'propose', node: 'n1', value: 'poison' }], 'none'),
+      );
+      expect(triage.reportedFailures).toMatchObject([
+        { failureKind: 'error' },
+        { result: { verdict } },
+      ]);
+    },
+  );
 
   test.each(['shrinking', 'onwards'])(
     'has an unknown impact if the deadline passes at "%s"',
