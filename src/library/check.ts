@@ -125,11 +125,9 @@ export async function checkAll(
     .filter((trace) => !isPerNode(trace))
     .map((trace) => withSlips(checkTrace(trace, 'log', omitUndefined(options)), trace, 'log'));
   for (const run of groupParts(validTraces.filter(isPerNode))) {
-    {
-      const logs = toNodeLogs(run);
-      const result = await checkNodeLogs(logs, 'log', omitUndefined(options));
-      results.push(await withSlipsInLogs(result, logs, 'log'));
-    }
+    const logs = toNodeLogs(run);
+    const result = await checkNodeLogs(logs, 'log', omitUndefined(options));
+    results.push(await withSlipsInLogs(result, logs, 'log'));
   }
   return results.map(markResultValidated);
 }

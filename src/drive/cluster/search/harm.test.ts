@@ -90,3 +90,32 @@ test('two values that are chosen only by the reported votes are no harm', async 
   });
   expect(findings).toMatchObject([{ rule: 'agreement', harm: { observed: false, trials: 0 } }]);
 });
+
+const replayOf = (...actions: Schedule['actions']): DriveClusterOptions => ({
+  replay: { format: 'paxcheck-schedule', version: 1, nodes: 3, seed: 1, actions },
+});
+const REQUEST = { do: 'propose', node: 'n1', value: 'x' } as const;
+
+test.each([
+  ['reuses-ballot', 'inconclusive'],
+  ['right', 'conforms'],
+] as const)('a schedule that ends at the second prepare of %s is %s', async (habit, verdict) => {
+  const reboot = [
+    { do: 'crash', node: 'n1' },
+    { do: 'restart', node: 'n1' },
+  ] as const;
+  expect((await drive(nodeModule(habit), replayOf(REQUEST, ...reboot, REQUEST))).verdict).toBe(
+    verdict,
+  );
+});
+
+test('a second decision is harm even if nobody has proposed it', async () => {
+  const module: NodeModule = {
+    createNode: ({ node }) => ({
+      propose: (value) => ({ events: [{ kind: 'decided', value: node === 'n1' ? value : null }] }),
+      deliver: () => undefined,
+    }),
+  };
+  const { findings } = await drive(module, replayOf(REQUEST, { ...REQUEST, node: 'n2' }));
+  expect(findings[0]!.harm).toMatchObject({ observed: true, rule: 'agreement' });
+});

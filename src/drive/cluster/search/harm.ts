@@ -8,10 +8,9 @@ import type { Finding } from '../../../check/rules/finding.js';
 import type { TraceEvent } from '../../../trace/wire/wire.js';
 import type { ClusterRun } from '../harness.js';
 
-/** `validity` is not among them, because an undeclared no-op or batch violates it too. */
+/** A slip in reporting can violate `validity` and `applied-in-order`, so they are not among them. */
 const RULES_ON_OUTCOMES = new Set([
   'decision-stable',
-  'applied-in-order',
   'read-is-fresh',
   'linearizable',
   'failed-has-no-effect',
@@ -29,9 +28,11 @@ export function findHarm({ cluster: { recorder, profile } }: ClusterRun): Findin
   // A whole-log decision names no value, so only the checker can compare two of them.
   if (profile.adoptsWholeLog)
     harms.push(...disagreements.filter(({ line }) => isDecision(events[line - 1]!)));
-  if (disagreements[0] !== undefined && !profile.hasMutableValue) {
+  // A decision that is invalid as well is reported only under `validity`.
+  const violation = recorder.consensusViolation;
+  if (violation !== undefined && !profile.hasMutableValue) {
     const conflict = findConflictingDecision(events);
-    if (conflict !== undefined) harms.unshift({ ...disagreements[0], ...conflict });
+    if (conflict !== undefined) harms.unshift({ ...violation, rule: 'agreement', ...conflict });
   }
   return harms.sort((a, b) => a.line - b.line)[0];
 }

@@ -8,6 +8,7 @@ import { DriverError } from '../../adapter/error.js';
 import { isSameJson } from '../../../base/objects.js';
 import { driveProfileOf } from '../../adapter/profiles.js';
 import type { Disks } from '../../adapter/temp-folder.js';
+import type { StepAnswer } from '../cut-steps.js';
 import type { ClusterRun } from '../harness.js';
 import { ClusterHarness } from '../harness.js';
 import type { NodeHosts } from '../hosts.js';
@@ -80,6 +81,8 @@ export async function replaySchedule(
       : undefined;
   if (run.cluster.cutSteps.hasRefusedPlan && !hasFailed)
     mismatch ??= 'it has a crash within a step that now reports too many events to be cut';
+  if (!hasFailed && endsInResumedBallot(run))
+    mismatch ??= 'it ends as a restarted leader prepares its ballot again, which shows no bug yet';
   const report = composeClusterReport({
     harness,
     coverage: { systematicResult: null, handoverRuns: null, randomRuns: null },
@@ -95,6 +98,17 @@ export async function replaySchedule(
     options.keepGoing === true || options.knownFailures?.includes(ASSERTION) === true;
   if (error === undefined || (toleratesAssertions && isAssertion(error))) return report;
   throw endingIn(error, harness.latestSchedule, report);
+}
+
+/** Earlier releases reported a reused ballot at that step, so the schedule cannot show a fix. */
+function endsInResumedBallot({ cluster: { recorder, lastAnswer } }: ClusterRun): boolean {
+  const prepare = (lastAnswer as StepAnswer | undefined)?.events?.find(
+    ({ kind }) => kind === 'prepare',
+  );
+  const own = recorder.events.filter(({ at }) => at === prepare?.at);
+  return own
+    .slice(0, own.map(({ kind }) => kind).lastIndexOf('restart') + 1)
+    .some((event) => event.kind === 'prepare' && isSameJson(event.ballot, prepare?.ballot));
 }
 
 async function performWithoutFaults(harness: ClusterHarness): Promise<ClusterRun> {

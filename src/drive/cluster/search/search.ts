@@ -23,7 +23,7 @@ import { reusedBallotRuns } from './reused-ballot.js';
 import { KnownViolations } from './known-violations.js';
 import { splitClusterRuns } from './split-cluster.js';
 import { edgeValuesFor, valueAdoptionRuns } from './edge-values.js';
-import { CRASH_FREE_OFFSET, kindOf } from '../simulation/run-numbers.js';
+import { CRASH_FREE_OFFSET, FIRST_VARIED_RUN, kindOf } from '../simulation/run-numbers.js';
 import { simulateRun } from '../simulation/simulator.js';
 import type { WorkSplit } from './simulated-runs.js';
 import { SimulatedRuns } from './simulated-runs.js';
@@ -64,6 +64,7 @@ export async function runClusterSuite(
 ): Promise<ClusterReport> {
   const harness = new ClusterHarness(hosts, disks, { ...CLUSTER_DEFAULTS, ...options });
   harness.postponesConfirmation = true;
+  harness.followsSavedRun = (options.run ?? Infinity) < FIRST_VARIED_RUN;
   const budget = { ...startBudget(harness.options, Infinity), ...options };
   return new ClusterSuite(harness, bounds, options, budget, progress, options.onFindings).run();
 }

@@ -10,9 +10,11 @@ export const FIRST_OVERTAKING_RUN = 6_000_000_000;
 export const FIRST_EVEN_RUN = 10_000_000_000;
 /** A run with this much added to its number is the same run without crashes. */
 export const CRASH_FREE_OFFSET = 100_000_000_000;
-/** From here on all of the above repeat, and know what the timers do. Searches use these. */
+/** From here on all of the above repeat, and know what the timers do. */
 export const FIRST_WATCHED_RUN = 200_000_000_000;
-export const MAX_RUN_NUMBER = FIRST_WATCHED_RUN + CRASH_FREE_OFFSET + 15_000_000_000;
+/** From here on they repeat once more, with every later addition. Searches use these. */
+export const FIRST_VARIED_RUN = 400_000_000_000;
+export const MAX_RUN_NUMBER = FIRST_VARIED_RUN + CRASH_FREE_OFFSET + 15_000_000_000;
 
 /** One general run in this many is timed. Two of the other four are aimed. */
 const TIMED_RUN_INTERVAL = 5;
@@ -48,9 +50,9 @@ function locate(index: number, groupSize: number): { group: number; place: numbe
 /** Numbers the *general* runs, which follow no script and draw their own cluster size. */
 export function generalRunNumberOf(index: number): number {
   const { group, place } = locate(index, TIMED_RUN_INTERVAL);
-  if (place === 0) return FIRST_WATCHED_RUN + group;
+  if (place === 0) return FIRST_VARIED_RUN + group;
   const firstRun = place % 2 === 1 ? FIRST_LEADERSHIP_RUN : FIRST_AIMED_RUN;
-  return FIRST_WATCHED_RUN + firstRun + 2 * group + Math.floor((place - 1) / 2);
+  return FIRST_VARIED_RUN + firstRun + 2 * group + Math.floor((place - 1) / 2);
 }
 
 /** The runs of each kind in a group. docs/internals/suites.md has the scores behind these shares. */
@@ -77,7 +79,7 @@ export function runNumberOf(index: number): number {
   const earlierRuns = group * MIX[kind] + turn;
   return kind === 'even'
     ? FIRST_EVEN_RUN + generalRunNumberOf(earlierRuns)
-    : FIRST_WATCHED_RUN + FIRST_RUNS[kind] + earlierRuns;
+    : FIRST_VARIED_RUN + FIRST_RUNS[kind] + earlierRuns;
 }
 
 /** A fault that draws from a random stream of its own leaves the other choices of a run as they are. */

@@ -13,7 +13,7 @@ import {
   FIRST_AIMED_RUN,
   FIRST_EVEN_RUN,
   FIRST_LEADERSHIP_RUN,
-  FIRST_WATCHED_RUN,
+  FIRST_VARIED_RUN,
   kindOf,
   runNumberOf,
 } from './run-numbers.js';
@@ -87,7 +87,7 @@ const range = (first: number, length: number): number[] =>
 it('gives a search each run once', () => {
   expect(
     range(0, 160)
-      .map((index) => runNumberOf(index) - FIRST_WATCHED_RUN)
+      .map((index) => runNumberOf(index) - FIRST_VARIED_RUN)
       .sort((a, b) => a - b),
   ).toEqual([
     ...range(0, 25),
