@@ -28,7 +28,7 @@ export async function simulateCluster(
     quietSteps: 0,
   });
   const bounds = { runs: 1, sizes: CLUSTER_SIZES, actions };
-  const { cluster } = await simulateRun(harness, bounds, seed, () => false);
+  const { cluster } = await simulateRun(harness, bounds, seed, { stopsAt: () => false });
   return { cluster, hosts };
 }
 

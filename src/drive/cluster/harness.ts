@@ -117,9 +117,6 @@ export class ClusterHarness {
   followsSavedRun = false;
   /** Is told of every run in which a node fails, including the trials for another failure. */
   onNodeFailure: ((run: ClusterRun) => void) | undefined;
-  onRunStart: ((cluster: DrivenCluster) => void) | undefined;
-  /** Returns true if the first violation of a run is in the report already. */
-  isViolationKnown: ((cluster: DrivenCluster) => boolean) | undefined;
   traits: NodeTraits = { catchesUp: false, timers: UNWATCHED };
   private latestCluster: DrivenCluster | null = null;
   private readonly recorderFactories = new Map<string, ReturnType<typeof createRecorderFactory>>();
@@ -153,7 +150,6 @@ export class ClusterHarness {
       this.sortsOutput,
     );
     this.latestCluster.followsSavedRun = this.followsSavedRun;
-    this.onRunStart?.(this.latestCluster);
     return this.latestCluster;
   }
 
@@ -306,7 +302,7 @@ export class ClusterHarness {
       ...this.livenessPhaseAt(node, cluster, this.postponesConfirmation ? steps : Infinity),
       ...quiet,
     });
-    cluster.settle(this.isViolationKnown);
+    cluster.settle();
     // A stall may be the consequence of a rule violation, which is then the better report.
     const isStuck = stuckNode !== null && cluster.recorder.firstViolation === undefined;
     return this.recordStatistics({ ...runOf(cluster), ...(isStuck && { stuckNode, actions }) });
@@ -369,7 +365,7 @@ export class ClusterHarness {
 
   private recordStatistics(run: ClusterRun): ClusterRun {
     const { cluster } = run;
-    cluster.settle(this.isViolationKnown);
+    cluster.settle();
     const { exercised, tested, lost } = cluster.recorder.summary();
     for (const [rule, count] of Object.entries(exercised))
       increment(this.exercisedCounts, rule, count);

@@ -25,7 +25,7 @@ import {
   listUncheckedValues,
 } from '../event-advice.js';
 import type { ClusterHarness, ClusterRun } from '../harness.js';
-import { adviseHostUpdate, isHostTooOldForSyncs, listUntestedByHost } from '../host-version.js';
+import { adviseHostUpdate, listUntestedByHost } from '../host-version.js';
 import type { Schedule } from '../../../report/schedule/schedule.js';
 import { ASSERTION, isAssertion } from '../node-failure.js';
 import { describeStall } from '../search/distinct-failures.js';
@@ -36,6 +36,7 @@ import type { SearchCoverage, ReportedFailure } from '../search/failures.js';
 import { SEARCH_TIME_SHARE, missingRuns } from '../search/budget.js';
 import { findingFor } from '../search/failures.js';
 import { hasNodesDown } from '../search/minority-down.js';
+import { listUntestedFaults } from '../simulation/fault-list.js';
 import { listUntestedCommands } from '../commands.js';
 import { adviseWeakSearch, describeWeakSearch } from './weak-search.js';
 import { KILL_SHARES, reportsEachFailure } from '../options.js';
@@ -477,7 +478,7 @@ function listUnchecked(results: ClusterSuiteResults, reached: ClusterCoverage): 
   return [
     'schedules beyond these bounds, and other cluster sizes',
     ...(canCrash
-      ? [describeUntestedCrashes(harness, reached)]
+      ? listUntestedFaults(hello, reached)
       : ['restarts (the adapter declares neither caps.crash nor caps.restart)']),
     ...(incompleteKinds.length > 0
       ? [
@@ -507,15 +508,6 @@ function listUnchecked(results: ClusterSuiteResults, reached: ClusterCoverage): 
         : 'liveness during faults or on a slow network',
     ...(wasCutShort(results) ? ['the schedules that remained when the time ran out'] : []),
   ];
-}
-
-function describeUntestedCrashes({ hosts }: ClusterHarness, { faults }: ClusterCoverage): string {
-  // For an old host, listUntestedByHost names the crashes within a step, with the remedy.
-  if ('crashesWithinSteps' in faults || isHostTooOldForSyncs(hosts.hello))
-    return 'torn writes and wiped disks';
-  return hosts.caps.syncs === true
-    ? 'crashes within a step (none was made; one needs a sync of host.disk after an output or another sync, and no real files)'
-    : 'crashes within a step (the adapter does not declare caps.syncs)';
 }
 
 function listUncheckedCatchUp({ harness, replayed }: ClusterSuiteResults): string[] {

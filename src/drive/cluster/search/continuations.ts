@@ -53,7 +53,7 @@ function continueRun(
     new ContinuingHarness(harness, cluster),
     { ...bounds, actions },
     generalRunNumberOf(index),
-    () => false,
+    { stopsAt: () => false },
   );
 }
 

@@ -294,12 +294,17 @@ class ClusterSuite {
           (!harness.options.keepGoing && this.triage.hasUnsafeViolationOf(rule)))
       );
     };
-    // With tolerated failures, a second bug at the same site would change the exit code.
-    if ((harness.options.knownFailures ?? []).length === 0)
-      harness.onRunStart = (cluster) => this.knownViolations.watch(cluster);
-    harness.isViolationKnown = (cluster) => this.triage.knowsViolationOf(cluster);
-    const run = await harness.attempt(() => simulateRun(harness, this.bounds, runNumber, stopsAt));
-    harness.onRunStart = harness.isViolationKnown = undefined;
+    const run = await harness.attempt(() =>
+      simulateRun(harness, this.bounds, runNumber, {
+        stopsAt,
+        isViolationKnown: (cluster) => this.triage.knowsViolationOf(cluster),
+        onRunStart: (cluster) => {
+          // With tolerated failures, a second bug at the same site would change the exit code.
+          if ((harness.options.knownFailures ?? []).length === 0)
+            this.knownViolations.watch(cluster);
+        },
+      }),
+    );
     this.knownViolations.learn(run.cluster, this.triage.knowsViolationOf(run.cluster));
     if (run.error !== undefined) harness.countFailedRun(run, kindOf(runNumber));
     const rule = run.cluster.recorder.firstViolation?.rule;

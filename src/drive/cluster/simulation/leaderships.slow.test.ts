@@ -14,7 +14,9 @@ async function findConsensusViolation(module: NodeModule, runs: number) {
   const harness = await createThreeNodeHarness(module, { quietSteps: 0 });
   for (let index = 0; index < runs; index++) {
     const runNumber = FIRST_LEADERSHIP_RUN + index;
-    const { cluster } = await simulateRun(harness, { runs, sizes: [3] }, runNumber, () => false);
+    const { cluster } = await simulateRun(harness, { runs, sizes: [3] }, runNumber, {
+      stopsAt: () => false,
+    });
     if (cluster.recorder.consensusViolation) return cluster.recorder.consensusViolation.rule;
   }
   return undefined;

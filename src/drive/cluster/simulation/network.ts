@@ -24,6 +24,9 @@ export interface NodeStep {
   readonly timers: PendingTimer[];
 }
 
+/** Unlike an observer, this may perform further steps. */
+type Reaction = (step: NodeStep) => Promise<void> | undefined;
+
 /** A method that calls a node returns a promise only if it must wait, because awaiting is slow. */
 export class Network {
   /** The number of steps so far, in each of which a node handled one input. */
@@ -43,12 +46,11 @@ export class Network {
     delays: 0,
     earlyTimers: 0,
   };
-  /** Unlike an observer, this may perform further steps. */
-  afterStep: ((step: NodeStep) => Promise<void> | undefined) | undefined;
   readonly pausedNodes = new Set<string>();
   readonly droppedMessages = new Set<InFlightMessage>();
   private heldMessages: InFlightMessage[] = [];
   private readonly observers: ((step: NodeStep) => void)[] = [];
+  private readonly reactions: Reaction[] = [];
   private latestStep: NodeStep | undefined;
   /** Includes what a restart or an operator command sends right after a timer. */
   private sentInWait: InFlightMessage[] | undefined;
@@ -68,6 +70,10 @@ export class Network {
 
   onStep(observer: (step: NodeStep) => void): void {
     this.observers.push(observer);
+  }
+
+  afterStep(reaction: Reaction): void {
+    this.reactions.push(reaction);
   }
 
   isOver(): boolean {
@@ -235,6 +241,13 @@ export class Network {
     // A node that has crashed within the step restarts at once, so no policy needs to know.
     return this.cluster.crashedNodes.has(node)
       ? this.perform({ do: 'restart', node })
-      : this.afterStep?.(step);
+      : this.react(step);
+  }
+
+  private react(step: NodeStep, index = 0): Promise<void> | undefined {
+    const reaction = this.reactions[index];
+    if (reaction === undefined) return undefined;
+    const next = () => this.react(step, index + 1);
+    return reaction(step)?.then(next) ?? next();
   }
 }

@@ -83,7 +83,9 @@ export function runNumberOf(index: number): number {
 }
 
 /** A fault that draws from a random stream of its own leaves the other choices of a run as they are. */
-const STREAMS = { stepCrashes: 1, catchUp: 2, operator: 3, time: 4 };
+const STREAMS = { crashesWithinSteps: 1, catchUp: 2, operator: 3, time: 4 };
 
-export const streamOf = (name: keyof typeof STREAMS, runNumber: number): number =>
+export type StreamName = keyof typeof STREAMS;
+
+export const streamOf = (name: StreamName, runNumber: number): number =>
   STREAMS[name] * 2 ** 40 + runNumber;

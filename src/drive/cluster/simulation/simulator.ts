@@ -12,6 +12,7 @@ import { RandomChoices } from '../../../base/random-choices.js';
 import { NodeTime, drawTimeFaults } from './node-time.js';
 import { UNWATCHED } from '../timer-roles.js';
 import { Clients } from './clients.js';
+import { startFaults } from './fault-list.js';
 import { Network } from './network.js';
 import { OPERATED_SHARE, Operator } from './operator.js';
 import { PLANNERS } from './run-kinds.js';
@@ -24,7 +25,6 @@ import {
   kindOf,
   streamOf,
 } from './run-numbers.js';
-import { crashWithinSteps } from './step-crashes.js';
 import { Stage } from './stage.js';
 import { commandLaggard } from './successions.js';
 
@@ -68,6 +68,12 @@ function sizeOf({ sizes, evenSize }: SimulationBounds, runNumber: number, drawn:
   return sizes.includes(size) || size === evenSize ? size : sizes[0]!;
 }
 
+interface RunHooks {
+  readonly stopsAt?: (violation: Finding, cluster: DrivenCluster) => boolean;
+  readonly onRunStart?: (cluster: DrivenCluster) => void;
+  readonly isViolationKnown?: DrivenCluster['isViolationKnown'];
+}
+
 /**
  * Performs one simulated run, which depends only on the seed, its number, the bounds and the nodes.
  * The run stops at a consensus violation, and at its first rule violation if `stopsAt` returns true
@@ -77,7 +83,7 @@ export async function simulateRun(
   harness: ClusterHarness,
   bounds: SimulationBounds,
   fullRunNumber: number,
-  stopsAt: (violation: Finding, cluster: DrivenCluster) => boolean = () => true,
+  { stopsAt = () => true, onRunStart, isViolationKnown }: RunHooks = {},
 ): Promise<ClusterRun> {
   const { seed } = harness.options;
   const runNumber = fullRunNumber % CRASH_FREE_OFFSET;
@@ -96,6 +102,8 @@ export async function simulateRun(
     ? Math.max(plan.nodeCount, operatorRandom.pick([3, 4, 5]))
     : plan.nodeCount;
   const cluster = await harness.createCluster(sizeOf(bounds, runNumber, nodeCount));
+  cluster.isViolationKnown = isViolationKnown;
+  onRunStart?.(cluster);
   let endsAtViolation: boolean | undefined;
   const cannotContinue = (): boolean => {
     const { recorder } = cluster;
@@ -119,15 +127,14 @@ export async function simulateRun(
   );
   const network = new Network(cluster, random, time, mustStop, maxCrashes);
   const clients = new Clients(harness, network, plan, { proposals, values });
-  crashWithinSteps(network, new RandomChoices(seed, streamOf('stepCrashes', runNumber)));
+  startFaults(network, seed, fullRunNumber);
   const isScripted = isOperated && operatorRandom.chance(SCRIPTED_COMMAND_SHARE);
-  if (isOperated && !isScripted)
-    network.afterStep = new Operator(network, operatorRandom).afterStep;
+  if (isOperated && !isScripted) network.afterStep(new Operator(network, operatorRandom).afterStep);
   const play = isScripted
     ? commandLaggard(new Stage(network, clients, harness.traits))
     : plan.play(network, clients, harness.traits);
   const virtualMs = (await play) ?? cluster.nowMs;
-  cluster.listener = cluster.chooseCut = undefined;
+  cluster.endFaults();
   const catchUpRate = harness.traits.catchesUp || isOperated ? CATCH_UP_RATE : 0;
   const checksLiveness =
     !cannotContinue() &&

@@ -5,6 +5,8 @@
 import { existsSync, readdirSync } from 'node:fs';
 import type { RandomChoices } from '../../../base/random-choices.js';
 import type { NodeSync } from '../../../trace/wire/wire.js';
+import { isHostTooOldForSyncs } from '../host-version.js';
+import type { Fault } from './fault.js';
 import type { Network } from './network.js';
 
 const SHARE_OF_RUNS = 0.5;
@@ -18,11 +20,11 @@ const nameOf = (sync: NodeSync | undefined): string =>
 /** The writes to real files cannot be undone, so they would be ahead of the simulated disk. */
 const hasFiles = (folder: string): boolean => existsSync(folder) && readdirSync(folder).length > 0;
 
-export function crashWithinSteps(network: Network, random: RandomChoices): void {
+function crashWithinSteps(network: Network, random: RandomChoices): void {
   const { cluster } = network;
   if (!cluster.canCutSteps || !random.chance(SHARE_OF_RUNS)) return;
   const ratesByPlace = new Map<string, number>();
-  cluster.chooseCut = (node, syncs) => {
+  const chooseCut = (node: string, syncs: readonly NodeSync[]): number | undefined => {
     if (!network.mayCrash() || cluster.recorder.firstViolation !== undefined) return undefined;
     for (const [index, sync] of syncs.entries()) {
       // A crash before anything has happened is one between two steps.
@@ -35,4 +37,20 @@ export function crashWithinSteps(network: Network, random: RandomChoices): void 
     }
     return undefined;
   };
+  cluster.faultHooks.push({ chooseCut });
 }
+
+export const CRASHES_WITHIN_STEPS: Fault = {
+  name: 'crashesWithinSteps',
+  firstRun: 0,
+  start: crashWithinSteps,
+  listUntested(hello, hasOccurred) {
+    // For an old host, listUntestedByHost names the crashes within a step, with the remedy.
+    if (hasOccurred || isHostTooOldForSyncs(hello)) return ['torn writes and wiped disks'];
+    return [
+      hello.caps?.syncs === true
+        ? 'crashes within a step (none was made; one needs a sync of host.disk after an output or another sync, and no real files)'
+        : 'crashes within a step (the adapter does not declare caps.syncs)',
+    ];
+  },
+};

@@ -1,0 +1,20 @@
+/** The faults that come on top of a run's policy. */
+import { RandomChoices } from '../../../base/random-choices.js';
+import type { HelloAnswer } from '../../../trace/wire/wire.js';
+import type { ClusterCoverage } from '../coverage.js';
+import type { Fault } from './fault.js';
+import type { Network } from './network.js';
+import { CRASH_FREE_OFFSET, streamOf } from './run-numbers.js';
+import { CRASHES_WITHIN_STEPS } from './step-crashes.js';
+
+const FAULTS: readonly Fault[] = [CRASHES_WITHIN_STEPS];
+
+export function startFaults(network: Network, seed: number, fullRunNumber: number): void {
+  const runNumber = fullRunNumber % CRASH_FREE_OFFSET;
+  for (const fault of FAULTS)
+    if (fullRunNumber >= fault.firstRun)
+      fault.start(network, new RandomChoices(seed, streamOf(fault.name, runNumber)));
+}
+
+export const listUntestedFaults = (hello: HelloAnswer, { faults }: ClusterCoverage): string[] =>
+  FAULTS.flatMap((fault) => fault.listUntested(hello, fault.name in faults));
