@@ -488,7 +488,18 @@ export const ISOLATED_SCENARIOS: Scenarios = {
   async 'hello asks for one process per node'({ hello }) {
     deepEqual(
       [hello.hostVersion, hello.caps],
-      [4, { cluster: false, crash: true, display: true, syncs: true, clock: true }],
+      [
+        5,
+        {
+          cluster: false,
+          crash: true,
+          display: true,
+          syncs: true,
+          clock: true,
+          settings: true,
+          unsynced: true,
+        },
+      ],
     );
   },
   async 'a restart resets globals, and keeps the disk and the clock'({ n1 }) {

@@ -6,7 +6,7 @@ import { serve } from './paxos-cluster/host.mjs';
  * Each kind of step has some of these fields.
  * @typedef {Record<'do' | 'to' | 'name' | 'kind' | 'text' | 'key', string> & {
  *   body: unknown, value: unknown, fields: object, ms: number, slot?: number,
- *   steps: Step[], cleanup: Step[], branches: Step[][],
+ *   steps: Step[], cleanup: Step[], branches: Step[][], choices: unknown[],
  * }} Step
  */
 
@@ -28,6 +28,7 @@ await serve({ name: 'probe', caps }, (host) => {
     propose: ({ value }) => host.report.propose(value),
     now: () => note(new Date().getTime()),
     random: () => note(Math.random()),
+    choose: ({ name, choices }) => note(host.choose(name, choices)),
     setTimer: ({ name, ms, steps }) => host.setTimer(name, ms, () => run(steps)),
     cancelTimer: ({ name }) => host.cancelTimer(name),
     report({ slot }) {

@@ -54,6 +54,10 @@ impl Probe {
             "request" => note(self.last_request.clone(), host),
             "now" => note(json!(host.now()), host),
             "random" => note(json!(host.random()), host),
+            "choose" => {
+                let choices = step["choices"].as_array().unwrap();
+                note(host.choose(text("name"), choices), host);
+            }
             "setTimer" => {
                 self.timer_steps
                     .insert(text("name").into(), step["steps"].clone());

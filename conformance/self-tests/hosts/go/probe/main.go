@@ -13,6 +13,7 @@ import (
 type step struct {
 	Do, To, Name, Kind, Text, Key string
 	Body, Value                   json.RawMessage
+	Choices                       []json.RawMessage
 	Ms                            int
 	Slot                          *int
 	Fields                        Fields
@@ -50,6 +51,8 @@ func (p *probe) perform(s step) {
 		p.note(p.Now().UnixMilli())
 	case "random":
 		p.note(p.Random.Uint32())
+	case "choose":
+		p.note(Choose(p.Host, s.Name, s.Choices...))
 	case "setTimer":
 		p.SetTimer(s.Name, delay, func() { p.run(s.Steps) })
 	case "cancelTimer":

@@ -55,6 +55,8 @@ class Probe:
                 self.note(host.now())
             case "random":
                 self.note(host.random.random())
+            case "choose":
+                self.note(host.choose(step["name"], step["choices"]))
             case "setTimer":
                 host.set_timer(
                     step["name"], step["ms"], lambda: self.run(step["steps"])

@@ -47,7 +47,7 @@ import (
 )
 
 // hostVersion tells paxcheck which release of this file you have copied.
-const hostVersion = 4
+const hostVersion = 5
 
 // Fields is a JSON object.
 type Fields = map[string]any
@@ -113,6 +113,7 @@ type Host struct {
 	started     chan struct{} // closed once node is set
 	incarnation int
 	seed        uint64
+	settings    runSettings
 	isFirst     bool // whether no node was created in this process before
 	crashedAt   time.Time
 	commands    chan *driverCommand
@@ -133,6 +134,9 @@ type Host struct {
 	calls     map[string]*pendingCall
 	callCount int
 	waiters   int // goroutines that are blocked in Call or Sleep
+
+	askedSettings map[string]bool
+	newSettings   []Fields
 }
 
 // Go starts a goroutine whose panic is reported as a failed assertion.
@@ -162,6 +166,55 @@ func (h *Host) output(record func()) {
 	case h.activity <- struct{}{}:
 	default:
 	}
+}
+
+// Settings
+
+type runSettings struct {
+	Chosen map[string]json.RawMessage
+	Seed   *int64
+}
+
+// Choose returns this run's choice for a setting, such as a batch size. It is the same for all nodes
+// and restarts. The choices are JSON values, and the first is the default.
+func Choose[T any](host *Host, name string, choices ...T) T {
+	if len(choices) == 0 {
+		panic(fmt.Sprintf("The setting %q has no choices. List at least its default.", name))
+	}
+	index := -1
+	if chosen, found := host.settings.Chosen[name]; found {
+		wanted := canonicalJSON(chosen)
+		index = slices.IndexFunc(choices, func(choice T) bool { return canonicalJSON(choice) == wanted })
+	}
+	if index < 0 {
+		index = host.settings.draw(name, len(choices))
+	}
+	host.locked(func() {
+		if !host.askedSettings[name] {
+			host.askedSettings[name] = true
+			setting := Fields{"name": name, "value": encodeJSON(choices[index]), "index": index}
+			host.newSettings = append(host.newSettings, setting)
+		}
+	})
+	return choices[index]
+}
+
+func (s runSettings) draw(name string, count int) int {
+	if s.Seed == nil {
+		return 0
+	}
+	hash := fnv.New32a()
+	fmt.Fprintf(hash, "%d %s %d", *s.Seed, name, *s.Seed)
+	return int(hash.Sum32()>>16) % count
+}
+
+// canonicalJSON sorts the fields of structs, and keeps wide integers exact.
+func canonicalJSON(value any) string {
+	decoder := json.NewDecoder(bytes.NewReader(encodeJSON(value)))
+	decoder.UseNumber()
+	var plain any
+	panicOnError(decoder.Decode(&plain))
+	return string(encodeJSON(plain))
 }
 
 // Messages and calls
@@ -509,7 +562,7 @@ func (h *Host) addEvent(event json.RawMessage) {
 
 // Disk stores JSON values. A crash keeps what was synced before the node's last message or event,
 // as if the node had crashed just after that output. A crash within a step keeps the syncs before
-// it instead.
+// it instead, and some crashes keep every write, as when a process is killed.
 type Disk struct {
 	mu                    sync.Mutex
 	written, synced, kept diskLayer
@@ -616,6 +669,8 @@ type driverCommand struct {
 	Nodes, Members                  []string
 	isRefused                       bool
 	BeforeSync                      int
+	KeepsWrites                     bool
+	Settings                        runSettings
 	Elapsed                         *int64
 	Message                         json.RawMessage
 }
@@ -698,13 +753,19 @@ func (h *Host) dispatch(command *driverCommand, createNode func(*Host) Node) {
 
 func (h *Host) takeAnswer(command *driverCommand) []byte {
 	defer func() { h.outbox, h.events, h.newTimers, h.failure = h.outbox[:0], h.events[:0], h.newTimers[:0], "" }()
+	settings := h.newSettings
+	h.newSettings = nil
 	if h.failure != "" {
 		// With an empty disk and no input, what sets this start apart is the state of the process.
 		if command.Command == "init" && h.incarnation == 0 && !h.isFirst {
 			return command.limitAnswer(fmt.Sprintf("%s cannot start in a process that has created a node before. "+
 				"Move any setup that works only once into main. %s\n%s", h.ID, packageVariableAdvice, h.failure))
 		}
-		return encodeJSON(Fields{"id": command.ID, "error": Fields{"message": h.failure}})
+		answer := Fields{"id": command.ID, "error": Fields{"message": h.failure}}
+		if settings != nil {
+			answer["settings"] = settings
+		}
+		return encodeJSON(answer)
 	}
 	sorted := 0
 	for _, record := range h.Disk.syncs {
@@ -735,6 +796,12 @@ func (h *Host) takeAnswer(command *driverCommand) []byte {
 	}
 	if command.Command == "init" {
 		answer = append(answer, `,"ok":true`...)
+	}
+	if settings != nil {
+		answer = append(append(answer, `,"settings":`...), encodeJSON(settings)...)
+	}
+	if len(h.Disk.written)+len(h.Disk.synced) > 0 {
+		answer = append(answer, `,"unsynced":true`...)
 	}
 	if command.isRefused {
 		answer = append(answer, `,"refused":true`...)
@@ -845,9 +912,13 @@ func (c *hostedCluster) answer(command *driverCommand) []byte {
 	case "hello":
 		return encodeJSON(c.options.hello(command.ID))
 	case "crash":
-		c.hosts[command.Node].crash()
+		host := c.hosts[command.Node]
+		host.crash()
 		if command.BeforeSync > 0 {
-			c.hosts[command.Node].Disk.crashBeforeSync(command.BeforeSync)
+			host.Disk.crashBeforeSync(command.BeforeSync)
+		} else if command.KeepsWrites {
+			host.Disk.Sync()
+			host.Disk.keep()
 		}
 		return encodeJSON(Fields{"id": command.ID, "ok": true})
 	case "state":
@@ -875,7 +946,10 @@ func stateAnswer(id int64, display func() any) (answer []byte) {
 }
 
 func (o Options) hello(id int64) Fields {
-	caps := Fields{"cluster": true, "crash": true, "display": true, "syncs": true, "clock": true}
+	caps := Fields{}
+	for _, name := range []string{"cluster", "crash", "display", "syncs", "clock", "settings", "unsynced"} {
+		caps[name] = true
+	}
 	maps.Copy(caps, o.Caps)
 	if o.Complete == nil {
 		o.Complete = []string{"prepare", "promise", "accept", "accepted", "decided"}
@@ -912,6 +986,9 @@ func (c *hostedCluster) start(command *driverCommand) {
 		answers:  make(chan []byte),
 		timers:   map[string]pendingTimer{},
 		calls:    map[string]*pendingCall{},
+
+		settings:      command.Settings,
+		askedSettings: map[string]bool{},
 	}
 	if host.Members == nil {
 		host.Members = host.Nodes

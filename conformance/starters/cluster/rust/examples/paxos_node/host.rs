@@ -14,7 +14,7 @@
 use serde_json::{json, Value};
 use std::backtrace::Backtrace;
 use std::cell::Cell;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::io::{self, Write};
 #[allow(unused_imports)] // The prelude of edition 2018 lacks it.
 use std::iter::FromIterator;
@@ -23,7 +23,7 @@ use std::panic::{self, AssertUnwindSafe};
 use std::path::PathBuf;
 
 /// Tells paxcheck which release of this file you have copied.
-const HOST_VERSION: u32 = 4;
+const HOST_VERSION: u32 = 5;
 
 /// A panic in a handler fails the test.
 pub trait Node {
@@ -65,6 +65,7 @@ pub struct Host {
     now_ms: u64,
     random_state: u64,
     deadlines_ms: BTreeMap<String, u64>,
+    settings: Settings,
     outputs: Outputs,
 }
 
@@ -76,6 +77,14 @@ struct Outputs {
 }
 
 impl Host {
+    /// Returns this run's choice for a setting, such as a batch size. It is the same for all nodes
+    /// and restarts. The first choice is the default.
+    pub fn choose<T: Clone + Into<Value>>(&mut self, name: &str, choices: impl AsRef<[T]>) -> T {
+        let choices = choices.as_ref();
+        let values: Vec<Value> = choices.iter().cloned().map(T::into).collect();
+        choices[self.settings.choose(name, &values)].clone()
+    }
+
     /// The message may be lost, delayed or duplicated, even if the node sends it to itself.
     pub fn send(&mut self, to: &str, body: Value) {
         self.disk.keep_synced();
@@ -137,6 +146,10 @@ impl Host {
                 ..Host::default()
             };
         }
+        self.settings = Settings {
+            run: init["settings"].clone(),
+            ..Settings::default()
+        };
         self.random_state = 0;
         for byte in format!("{} {} {}", init["seed"], self.id, self.incarnation).bytes() {
             self.random_state = self.random() ^ u64::from(byte);
@@ -154,18 +167,83 @@ impl Host {
         let outputs = mem::take(&mut self.outputs);
         let delays = outputs.timer_delays_ms.into_iter();
         let timers = delays.map(|(name, delay_ms)| json!({"id": name, "after": delay_ms}));
-        Value::from_iter([
+        let mut answer = Value::from_iter([
             ("out", outputs.messages),
             ("events", outputs.events),
             ("timers", timers.collect()),
             ("syncs", mem::take(&mut self.disk.step.syncs)),
-        ])
+        ]);
+        if !self.disk.written.is_empty() || !self.disk.synced.is_empty() {
+            answer["unsynced"] = true.into();
+        }
+        self.settings.report_in(&mut answer);
+        answer
+    }
+}
+
+#[derive(Default)]
+struct Settings {
+    run: Value,
+    asked: BTreeSet<String>,
+    unreported: Vec<Value>,
+}
+
+impl Settings {
+    fn choose(&mut self, name: &str, choices: &[Value]) -> usize {
+        assert!(
+            !choices.is_empty(),
+            "The setting {:?} has no choices. List at least its default.",
+            name
+        );
+        let index = self.run["chosen"]
+            .get(name)
+            .and_then(|chosen| choices.iter().position(|c| is_same_json(c, chosen)))
+            .unwrap_or_else(|| self.draw(name, choices.len()));
+        if self.asked.insert(name.into()) {
+            let setting = json!({"name": name, "value": choices[index], "index": index});
+            self.unreported.push(setting);
+        }
+        index
+    }
+
+    fn draw(&self, name: &str, count: usize) -> usize {
+        let Some(seed) = self.run.get("seed") else {
+            return 0;
+        };
+        let mut hash: u32 = 0x811c_9dc5; // FNV-1a
+        for byte in format!("{seed} {name} {seed}").bytes() {
+            hash = (hash ^ u32::from(byte)).wrapping_mul(0x0100_0193);
+        }
+        (hash >> 16) as usize % count
+    }
+
+    fn report_in(&mut self, answer: &mut Value) {
+        if !self.unreported.is_empty() {
+            answer["settings"] = mem::take(&mut self.unreported).into();
+        }
+    }
+}
+
+/// Unlike `==`, it takes 1.0 for 1, as paxcheck does.
+fn is_same_json(own: &Value, parsed: &Value) -> bool {
+    match (own, parsed) {
+        (Value::Array(a), Value::Array(b)) => {
+            a.len() == b.len() && a.iter().zip(b).all(|(a, b)| is_same_json(a, b))
+        }
+        (Value::Object(a), Value::Object(b)) => {
+            let is_same = |key| b.contains_key(key) && is_same_json(&a[key], &b[key]);
+            a.len() == b.len() && a.keys().all(is_same)
+        }
+        // serde_json may change the last digit of a float that it parses.
+        _ if own.is_f64() => serde_json::from_str(&own.to_string()).ok() == parsed.as_f64(),
+        _ => own == parsed,
     }
 }
 
 /// A crash keeps what was synced before the node's last message or event. That is always a
 /// possible crash: the node stopped just after that output, and its later inputs were lost.
-/// A crash within a step keeps the syncs before it instead.
+/// A crash within a step keeps the syncs before it instead, and some crashes keep every write, as
+/// when a process is killed.
 #[derive(Default)]
 pub struct Disk {
     written: BTreeMap<String, Value>,
@@ -388,7 +466,9 @@ fn hello(options: &Value) -> Value {
         let is_missing = has("applied") && !has("snapshot");
         kinds.extend(is_missing.then(|| "snapshot".into()));
     }
-    for cap in ["cluster", "crash", "display", "syncs", "clock"] {
+    for cap in [
+        "cluster", "crash", "display", "syncs", "clock", "settings", "unsynced",
+    ] {
         hello["caps"][cap] = (options["caps"][cap] != false).into();
     }
     hello
@@ -407,7 +487,8 @@ struct Cluster<N, F> {
 
 impl<N: Node, F: FnMut(&mut Host) -> N> Cluster<N, F> {
     fn answer(&mut self, command: Value) -> Value {
-        let previous = self.members.get(text(&command["node"]));
+        let name = text(&command["node"]).to_owned();
+        let previous = self.members.get(&name);
         let is_restart =
             previous.is_some_and(|(host, _)| host.dir.to_str() == command["dir"].as_str());
         let is_later_start = command["command"] == "init" && !self.members.is_empty();
@@ -420,7 +501,11 @@ impl<N: Node, F: FnMut(&mut Host) -> N> Cluster<N, F> {
             let message = format!("{SECOND_START_ADVICE}\n{failure}");
             return json!({"error": {"message": message, "hostLimit": true}});
         }
-        json!({"error": {"message": failure}})
+        let mut answer = json!({"error": {"message": failure}});
+        if let Some((host, _)) = self.members.get_mut(&name) {
+            host.settings.report_in(&mut answer);
+        }
+        answer
     }
 
     fn step(&mut self, command: Value) -> Value {
@@ -447,6 +532,9 @@ impl<N: Node, F: FnMut(&mut Host) -> N> Cluster<N, F> {
                 *node = None;
                 if let Some(number) = command["beforeSync"].as_u64() {
                     host.disk.crash_before_sync(number as usize);
+                } else if command["keepsWrites"] == true {
+                    host.disk.sync();
+                    host.disk.keep_synced();
                 }
                 host.crash();
                 json!({"ok": true})
