@@ -89,7 +89,7 @@ export function listUntestedCommands(
     reportsMembers &&
       changes > 0 &&
       !hasOutageAfterChange &&
-      'a minority down after a change (it needs a run in which every member catches up and reports the change)',
+      'a minority down after a change (it needs a run in which a quorum of the members learns later decisions)',
     !reportsMembers &&
       'catching up and a minority down, after a command (the membership is unknown, because ' +
         '"configure" is not listed under "complete")',

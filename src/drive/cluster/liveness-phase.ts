@@ -1,18 +1,22 @@
 /**
  * The liveness phase (a `quiet` action in schedules): all faults end, except that some nodes may
- * stay unreachable, and a client sends new requests until one completes, and then, with `catchUp`,
- * until every reachable replica has come as far.
+ * stay unreachable, and a client sends new requests until one completes, and then until
+ * the other properties hold (liveness-properties.ts).
  *
  * Paxos promises progress only on a network that is fast compared with the timeouts. Messages
  * therefore arrive before the next timer fires, which also ends duels between equal timeouts. The
  * phase uses no randomness, so a `quiet` action replays.
  */
+import type { LivenessCheck } from '../../report/schedule/schedule.js';
 import type { TraceEvent } from '../../trace/wire/wire.js';
 import type { ClientRequest } from '../../trace/client-request.js';
 import type { DrivenCluster } from './cluster.js';
 import { MAX_MESSAGES_IN_FLIGHT } from './cluster.js';
 import type { InFlightMessage } from './in-flight.js';
+import type { LivenessProperty } from './liveness-properties.js';
+import { LIVENESS_PROPERTIES } from './liveness-properties.js';
 import { LongTimers } from './long-timers.js';
+import { mustProgress } from './outages.js';
 import type { Laggard } from './replica-positions.js';
 import { ReplicaPositions } from './replica-positions.js';
 import { RequestProgress } from './request-progress.js';
@@ -22,6 +26,7 @@ import { MAX_EVENTS_PER_RUN } from './trace-recorder.js';
 
 /** A liveness failure. `node` received the first request. */
 export interface StuckNode {
+  readonly property: LivenessProperty;
   readonly node: string;
   readonly steps: number;
   readonly reason: string;
@@ -31,15 +36,8 @@ export interface StuckNode {
   readonly isUnconfirmed?: true;
 }
 
-export interface LivenessPhase {
-  /** The node that the client asks first. */
-  readonly node: string;
-  /** The nodes that stay unreachable. */
-  readonly down?: readonly string[] | undefined;
-  readonly catchUp?: boolean | undefined;
-  readonly witnesses?: readonly string[];
-  /** The steps that a healthy cluster is expected to need; see `CONFIRMATION_FACTOR`. */
-  readonly steps: number;
+/** `steps` are those that a healthy cluster is expected to need; see `CONFIRMATION_FACTOR`. */
+export interface LivenessPhase extends Omit<LivenessCheck, 'do'> {
   /** The requests that the client cycles through. A value that is not new is replaced. */
   readonly requests: readonly [ClientRequest, ...ClientRequest[]];
   /** Given the steps so far, returns true if the phase must end without a result. */
@@ -51,10 +49,6 @@ export interface LivenessPhase {
  * thousands of runs must not fail a correct node, and a healthy cluster never uses the extra steps.
  */
 export const CONFIRMATION_FACTOR = 40;
-
-/** A longer run leaves more queued requests and lagging nodes, so it adds to the step limit. */
-const RECOVERY_STEPS_PER_ACTION = 20;
-const CATCH_UP_STEPS_PER_ACTION = 2;
 
 /** An idle cluster is stuck once every node that the client asks has ignored this many requests. */
 const MAX_IGNORED_REQUESTS = 4;
@@ -91,7 +85,7 @@ export async function runLivenessPhase(
   await cluster.apply({ do: 'synchronize' });
   const { down = [] } = phase;
   const others = cluster.nodes.filter((node) => !down.includes(node));
-  const followsCommands = down.length > 0 && cluster.takenCommands.length > 0;
+  const followsCommands = down.length > 0 && !phase.sudden && cluster.takenCommands.length > 0;
   if (
     followsCommands &&
     !((await finishChanges(cluster, phase)) && cluster.membership.tolerates(down))
@@ -101,13 +95,16 @@ export async function runLivenessPhase(
   if (down.length > 0) await cluster.apply({ do: 'partition', groups: [others, down] });
   const healed = new HealedCluster(cluster, others, phase, stopCondition);
   const stuckNode = await healed.findStuckNode();
-  if (stuckNode === null) cluster.doubtfulSkip ??= healed.longTimers.doubtfulSkip;
-  if (stuckNode === null || down.length === 0 || cluster.commandNames.length === 0)
-    return stuckNode;
+  const { doubtfulSkip } = healed.longTimers;
+  if (stuckNode === null && doubtfulSkip === undefined) return null;
   // The shrinker may have removed the command after which these nodes were a minority.
-  return cluster.membership.changeCount === changeCount && cluster.membership.tolerates(down)
-    ? stuckNode
-    : null;
+  const isBinding = phase.sudden
+    ? mustProgress(cluster, down, phase.restartsAlone)
+    : cluster.commandNames.length === 0 ||
+      (cluster.membership.changeCount === changeCount && cluster.membership.tolerates(down));
+  if (down.length > 0 && !isBinding) return null;
+  if (stuckNode === null) cluster.doubtfulSkip ??= doubtfulSkip;
+  return stuckNode;
 }
 
 /**
@@ -123,7 +120,7 @@ export async function finishChanges(
   const positions = new ReplicaPositions(cluster, cluster.nodes);
   for (let round = 0; round < MAX_ROUNDS_PER_CHANGE && cluster.knowsMembers; round++) {
     const { changeCount } = membership;
-    if ((await runLivenessPhase(cluster, { ...phase, down: undefined, isCutOff })) !== null) break;
+    if ((await runLivenessPhase(cluster, { ...phase, down: [], isCutOff })) !== null) break;
     if (membership.changeCount > changeCount) continue;
     if (changeCount === 0 || positions.findLaggard(membership.position) === undefined) return true;
   }
@@ -138,10 +135,11 @@ class HealedCluster {
   /** The number of timers without a delay that have fired since the clock last advanced. */
   private untimedFiringCount = 0;
   readonly longTimers: LongTimers;
-  private readonly positions: ReplicaPositions | undefined;
-  /** The cluster's position when the first request completed. */
-  private goal: number | undefined;
-  private stepsToGoal = 0;
+  /** The properties that do not hold yet. The phase waits for the first. */
+  private readonly properties: LivenessProperty[];
+  private findPending: (() => Laggard | undefined) | undefined;
+  /** The steps that the earlier properties took. */
+  private earlierSteps = 0;
   private laggard: Laggard | undefined;
 
   constructor(
@@ -155,8 +153,7 @@ class HealedCluster {
     this.firstEventIndex = cluster.recorder.events.length;
     this.longTimers = new LongTimers(cluster);
     this.progress = cluster.profile.isSingleDecree ? null : new RequestProgress(cluster);
-    if (phase.catchUp && cluster.profile.hasSlots && cluster.knowsMembers)
-      this.positions = new ReplicaPositions(cluster, nodes);
+    this.properties = LIVENESS_PROPERTIES.filter(({ appliesTo }) => appliesTo(phase, cluster));
   }
 
   async findStuckNode(): Promise<StuckNode | null> {
@@ -208,9 +205,9 @@ class HealedCluster {
   }
 
   private get stepLimit(): number {
-    const stepsPerAction = this.laggard ? CATCH_UP_STEPS_PER_ACTION : RECOVERY_STEPS_PER_ACTION;
+    const { stepsPerAction } = this.properties[0]!;
     return (
-      CONFIRMATION_FACTOR * this.phase.steps + stepsPerAction * this.firstStep + this.stepsToGoal
+      CONFIRMATION_FACTOR * this.phase.steps + stepsPerAction * this.firstStep + this.earlierSteps
     );
   }
 
@@ -232,7 +229,13 @@ class HealedCluster {
 
   private stuck(reason: string): StuckNode {
     const { laggard } = this;
-    return { node: this.phase.node, steps: this.steps, reason, ...(laggard && { laggard }) };
+    return {
+      property: this.properties[0]!,
+      node: this.phase.node,
+      steps: this.steps,
+      reason,
+      ...(laggard && { laggard }),
+    };
   }
 
   private newRequest(index: number): ClientRequest {
@@ -305,7 +308,8 @@ class HealedCluster {
    */
   private nextTimer(favouredNode: string | null): PendingTimer | undefined {
     const { cluster } = this;
-    const earliest = this.phase.down === undefined ? cluster.earliestTimer() : this.timers[0];
+    const earliest =
+      this.nodes.length === cluster.nodes.length ? cluster.earliestTimer() : this.timers[0];
     if (earliest === undefined || earliest.afterMs > 0) return earliest;
     if (this.untimedFiringCount >= UNTIMED_FIRINGS_PER_NODE * cluster.nodes.length) {
       this.untimedFiringCount = 0;
@@ -328,9 +332,14 @@ class HealedCluster {
 
   private isServing(): boolean {
     if (this.progress?.hasCompletedRequest() !== true) return false;
-    if (this.goal === undefined) this.stepsToGoal = this.steps;
-    this.goal ??= this.positions?.goal ?? -1;
-    this.laggard = this.positions?.findLaggard(this.goal, this.phase.witnesses);
+    const { properties, phase, cluster, nodes } = this;
+    this.laggard = this.findPending?.();
+    while (this.laggard === undefined && properties.length > 1) {
+      properties.shift();
+      this.earlierSteps = this.steps;
+      this.findPending = properties[0]!.watch?.(phase, cluster, nodes);
+      this.laggard = this.findPending?.();
+    }
     return this.laggard === undefined;
   }
 

@@ -39,6 +39,7 @@ export class Membership {
   private readonly views = new Map<string, NodeView>();
   private readEventCount = 0;
   private settledCount = 0;
+  private settledAt = 0;
 
   constructor(
     private readonly recorder: Pick<TraceRecorder, 'events' | 'header' | 'profile'>,
@@ -51,6 +52,12 @@ export class Membership {
   get changeCount(): number {
     this.readEvents();
     return this.settledCount;
+  }
+
+  /** The number of events by which the current configuration was decided. */
+  get eventCountAtChange(): number {
+    this.readEvents();
+    return this.settledAt;
   }
 
   /** The position from which the current configuration holds. */
@@ -68,19 +75,20 @@ export class Membership {
 
   /** Returns true if the other nodes still have quorums, and know of their configuration. */
   tolerates(down: readonly string[]): boolean {
-    const majority = { kind: 'majority' } as const;
-    const { candidates, settled } = this;
+    const settled = this.candidates[0]!;
     // A whole-log node that has caught up holds every change, and need not report it.
     const isKnown =
       this.recorder.profile.adoptsWholeLog ||
       settled.members.every((node) => this.viewOf(node).rank >= settled.rank);
-    return (
-      isKnown &&
-      candidates.every(
-        ({ members, outgoing = [], quorums = majority }) =>
-          hasQuorums(members, quorums, down) &&
-          (outgoing.length === 0 || hasQuorums(outgoing, majority, down)),
-      )
+    return isKnown && this.hasQuorumsWithout(down);
+  }
+
+  hasQuorumsWithout(down: readonly string[]): boolean {
+    const majority = { kind: 'majority' } as const;
+    return this.candidates.every(
+      ({ members, outgoing = [], quorums = majority }) =>
+        hasQuorums(members, quorums, down) &&
+        (outgoing.length === 0 || hasQuorums(outgoing, majority, down)),
     );
   }
 
@@ -156,6 +164,7 @@ export class Membership {
       !isSameJson(votersOf(configuration).sort(), votersOf(this.settled).sort())
     )
       this.settledCount++;
+    if (rank > this.settled.rank) this.settledAt = this.readEventCount;
     this.settled = configuration;
     this.open = this.open.filter((other) => other.rank > rank);
   }

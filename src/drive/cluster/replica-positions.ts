@@ -46,11 +46,13 @@ export class ReplicaPositions {
     return first && { node: first[0], position: first[1] };
   }
 
-  membersBelow(goal: number): string[] {
+  nodesBelow(goal: number): string[] {
     this.readEvents();
-    return this.nodes.filter(
-      (id) => (this.positions.get(id) ?? -1) < goal && this.cluster.membership.isMember(id),
-    );
+    return this.nodes.filter((id) => (this.positions.get(id) ?? -1) < goal);
+  }
+
+  membersBelow(goal: number): string[] {
+    return this.nodesBelow(goal).filter((id) => this.cluster.membership.isMember(id));
   }
 
   /** If one of the `witnesses` keeps up, its role may have passed to another replica. */

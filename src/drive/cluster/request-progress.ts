@@ -27,7 +27,7 @@ const STAGE_BY_KIND: Readonly<Partial<Record<TraceEvent['kind'], Stage>>> = {
 };
 
 /**
- * Tracks the requests to a replicated log or a register that are sent after its creation. Earlier
+ * Tracks the requests to a replicated log or a register that are sent after the old events. Earlier
  * requests, no-ops and decisions that a restarted node reports again are not progress.
  */
 export class RequestProgress {
@@ -41,14 +41,17 @@ export class RequestProgress {
   private nextValueIndex = 0;
   private readonly entries: RequestEntries | undefined;
 
-  constructor(private readonly cluster: DrivenCluster) {
+  constructor(
+    private readonly cluster: DrivenCluster,
+    oldEventCount = cluster.recorder.events.length,
+  ) {
     // A missing event proves nothing unless its kind is complete.
     const servingKinds = cluster.profile.hasSlots
       ? ['applied', 'executed', 'returned']
       : ['returned'];
     this.reportsServing = servingKinds.some((kind) => cluster.completeKinds.includes(kind));
     if (cluster.profile.adoptsWholeLog) this.entries = new RequestEntries(cluster.completeKinds);
-    this.readEvents(false);
+    this.readEvents(false, oldEventCount);
     this.entries?.restartCount();
   }
 
@@ -62,9 +65,16 @@ export class RequestProgress {
   }
 
   /** Returns true if a new request is decided, and also served if the nodes report that. */
-  hasCompletedRequest(): boolean {
-    this.readEvents(true);
+  hasCompletedRequest(eventCount = this.cluster.recorder.events.length): boolean {
+    this.readEvents(true, eventCount);
     return this.reportsServing ? this.stagesOfNewRequests.has('served') : this.hasDecidedRequest;
+  }
+
+  /** Returns the number of events by which the first new request has completed. */
+  findCompletion(): number | undefined {
+    for (let count = this.readEventCount; count <= this.cluster.recorder.events.length; count++)
+      if (this.hasCompletedRequest(count)) return count;
+    return undefined;
   }
 
   /** True if a new request is decided, even if no node has applied or answered it. */
@@ -72,10 +82,10 @@ export class RequestProgress {
     return this.stagesOfNewRequests.has('decided') || (this.entries?.decidedCount ?? 0) > 0;
   }
 
-  private readEvents(areNew: boolean): void {
+  private readEvents(areNew: boolean, end: number): void {
     const { recorder, profile } = this.cluster;
     const { events } = recorder;
-    for (; this.readEventCount < events.length; this.readEventCount++) {
+    for (; this.readEventCount < end; this.readEventCount++) {
       const event = events[this.readEventCount]!;
       const stage = STAGE_BY_KIND[event.kind];
       this.entries?.observe(event);

@@ -146,7 +146,15 @@ export const ACTIONS: { readonly [Do in NodeAction['do']]: ActionKind<NodeAction
     faults: unchanged,
   },
   quiet: {
-    fields: { node: 'node', steps: 'steps', down: 'down', catchUp: 'flag', witnesses: 'nodes' },
+    fields: {
+      node: 'node',
+      steps: 'steps',
+      down: 'down',
+      sudden: 'flag',
+      restartsAlone: 'flag',
+      catchUp: 'flag',
+      witnesses: 'nodes',
+    },
     role: 'check',
     noun: 'liveness check',
     countedAs: null,

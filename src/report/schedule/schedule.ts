@@ -40,21 +40,27 @@ export type NodeAction =
   | { readonly do: 'heal' }
   /** From here on, all clocks follow the simulated time. Needs `caps.clock`. */
   | { readonly do: 'synchronize' }
-  /**
-   * The liveness phase: heals the network, restarts all nodes and sends requests to one node until
-   * a value is decided, for at most `steps` steps.
-   */
-  | {
-      readonly do: 'quiet';
-      readonly node: string;
-      readonly steps: number;
-      /** The nodes that stay unreachable during the phase. */
-      readonly down?: readonly string[];
-      /** If true, every reachable replica must then catch up. */
-      readonly catchUp?: boolean;
-      /** The replicas that need not. */
-      readonly witnesses?: readonly string[];
-    };
+  | LivenessCheck;
+
+/**
+ * The liveness phase: heals the network, restarts all nodes and sends requests to one node until
+ * a value is decided, for at most `steps` steps.
+ */
+export type LivenessCheck = Readonly<{
+  do: 'quiet';
+  node: string;
+  steps: number;
+  /** The nodes that stay unreachable during the phase. */
+  down?: readonly string[];
+  /** If true, they go down at once. Otherwise a change of members is finished first. */
+  sudden?: boolean;
+  /** True if a restarted node was seen to need no help from a running quorum. */
+  restartsAlone?: boolean;
+  /** If true, every reachable replica must then catch up. */
+  catchUp?: boolean;
+  /** The replicas that need not. */
+  witnesses?: readonly string[];
+}>;
 
 /** What a crash within a step has kept from happening. */
 export interface RecordedCut {

@@ -15,7 +15,7 @@ import type { NodeAction } from '../../../report/schedule/schedule.js';
 import { cutOf } from '../../../report/schedule/schedule.js';
 import { formatNodeAction, formatWholeAction } from '../../../report/schedule/action-text.js';
 import { ASSERTION } from '../node-failure.js';
-import { describeStall } from '../search/distinct-failures.js';
+import { describeStall, livenessPropertyNamed } from '../liveness-properties.js';
 import type { ClusterFinding } from './finding.js';
 import type { NodeFailure } from './node-failure.js';
 import type { Shrinking } from '../shrink/shrink.js';
@@ -109,8 +109,7 @@ export const describeSchedule = (finding: ClusterFinding, verbose = false): stri
 /** Summarizes a failing schedule in one line. */
 export function describeScheduleFailure(finding: ClusterFinding): string {
   const { actions, rule, at = 'a node', severity, line, firstViolation: first } = finding;
-  if (severity === 'liveness')
-    return `${describeStall(actions, finding.laggard)} (step ${actions.length})`;
+  if (severity === 'liveness') return `${describeStall(finding)} (step ${actions.length})`;
   const timeOf = (event: number | undefined): string => {
     const step = stepOf(finding, event);
     return step < 0 ? 'at the start' : `in step ${step + 1}`;
@@ -183,7 +182,7 @@ export function explainFinding(finding: ClusterFinding, verbose: boolean): strin
           ...indent(labelledLines('Output', stackTrace)),
           ...indent(
             labelledLines(
-              finding.laggard ? 'Repeats' : 'Ends in',
+              livenessPropertyNamed(finding.trigger).stepsLabel,
               lastActions.map(verbose ? formatWholeAction : formatNodeAction),
             ),
           ),

@@ -28,14 +28,13 @@ import type { ClusterHarness, ClusterRun } from '../harness.js';
 import { adviseHostUpdate, listUntestedByHost } from '../host-version.js';
 import type { Schedule } from '../../../report/schedule/schedule.js';
 import { ASSERTION, isAssertion } from '../node-failure.js';
-import { describeStall } from '../search/distinct-failures.js';
+import { LIVENESS_PROPERTIES, describeStall } from '../liveness-properties.js';
 import { listCaveats } from './caveats.js';
 import type { ClusterFinding } from './finding.js';
 import { buildFinding, worstFirst } from './finding.js';
 import type { SearchCoverage, ReportedFailure } from '../search/failures.js';
 import { SEARCH_TIME_SHARE, missingRuns } from '../search/budget.js';
 import { findingFor } from '../search/failures.js';
-import { hasNodesDown } from '../search/minority-down.js';
 import { listUntestedFaults } from '../simulation/fault-list.js';
 import { listUntestedCommands } from '../commands.js';
 import { adviseWeakSearch, describeWeakSearch } from './weak-search.js';
@@ -337,7 +336,7 @@ function summarize(
       if (failures.some(({ result }) => result.usedQuorums?.kind === 'unsafe-sizes'))
         return `the nodes use quorums whose sizes need not intersect, although no tested run ${failureWording.actual}`;
       return primaryFinding!.severity === 'liveness'
-        ? describeStall(primaryFinding!.actions, primaryFinding!.laggard)
+        ? describeStall(primaryFinding!)
         : `a node violates ${primaryFinding!.rule}; no tested run ` +
             `${failureWording.actual} as a result, but other runs might`;
     case 'inconclusive':
@@ -426,13 +425,12 @@ function summarizeRules(
 }
 
 function describeBounds(
-  {
-    harness,
-    coverage: { systematicResult, handoverRuns, randomRuns, minorityDownRuns = 0 },
-    replayed,
-  }: ClusterSuiteResults,
+  results: ClusterSuiteResults,
   failingSize: number | undefined,
 ): ClusterReport['bounds'] {
+  const { harness, replayed } = results;
+  const { systematicResult, handoverRuns, randomRuns } = results.coverage;
+  const minorityDown = countOutages(results);
   const { options, hosts, livenessPhaseCount, runCount, stepCount } = harness;
   const { nodes, values, actions, proposals, crashes, seed, quietSteps } = options;
   return {
@@ -458,7 +456,7 @@ function describeBounds(
     quiet: {
       steps: quietSteps,
       phases: livenessPhaseCount,
-      ...(minorityDownRuns > 0 && { minorityDown: minorityDownRuns }),
+      ...(minorityDown > 0 && { minorityDown }),
     },
     runs: runCount,
     steps: stepCount,
@@ -494,36 +492,31 @@ function listUnchecked(results: ClusterSuiteResults, reached: ClusterCoverage): 
     ...(failure === undefined
       ? []
       : [`the value ${JSON.stringify(failure.value)}: ${failure.reason}`]),
-    ...listUncheckedCatchUp(results),
     ...(replayed === undefined
-      ? listUntestedCommands(hello, reached, coverage.hasOutageAfterChange)
+      ? listUntestedCommands(hello, reached, 'outagesAfterChanges' in reached.faults)
       : []),
     ...listUntestedByHost(hello),
     ...listUncheckedValues(hello),
     ...listUncheckedReads(hello, reached),
-    reached.livenessChecks === 0 && replayed === undefined
-      ? 'liveness'
-      : (coverage.minorityDownRuns ?? 0) > 0
-        ? 'liveness on a slow or lossy network'
-        : 'liveness during faults or on a slow network',
+    ...listUncheckedLiveness(results),
     ...(wasCutShort(results) ? ['the schedules that remained when the time ran out'] : []),
   ];
 }
 
-function listUncheckedCatchUp({ harness, replayed }: ClusterSuiteResults): string[] {
-  const { hosts, traits, options } = harness;
-  if (
-    traits.catchesUp ||
-    replayed ||
-    options.quietSteps === 0 ||
-    !driveProfileOf(hosts.hello).hasSlots
-  )
-    return [];
-  const reason =
-    hosts.caps.catchUp === false
-      ? 'the adapter declares caps.catchUp false'
-      : 'followers were not seen to learn decisions unasked; declare caps.catchUp to require it';
-  return [`whether replicas catch up (${reason})`];
+const countOutages = ({ harness, coverage }: ClusterSuiteResults): number =>
+  (coverage.minorityDownRuns ?? 0) + (harness.reached.faults.outages ?? 0);
+
+function listUncheckedLiveness(results: ClusterSuiteResults): string[] {
+  const { hosts, traits, options, reached } = results.harness;
+  const isReplay = results.replayed !== undefined;
+  const hasReplicas = !isReplay && options.quietSteps > 0 && driveProfileOf(hosts.hello).hasSlots;
+  const excuse = hosts.caps.catchUp === false ? 'declared' : 'observed';
+  const facts = {
+    hasChecks: isReplay || reached.livenessChecks > 0,
+    hasOutages: countOutages(results) > 0,
+    excusesReplicas: hasReplicas && !traits.catchesUp ? excuse : undefined,
+  } as const;
+  return LIVENESS_PROPERTIES.flatMap(({ untested }) => untested(facts) || []);
 }
 
 function suggestNextSteps(
@@ -553,37 +546,15 @@ function suggestNextSteps(
         'threads), so that schedules can be replayed.',
     ];
   const { harness, failures } = results;
-  // Nodes that decided in an earlier run, but are idle in a new one, may remember the earlier run.
-  const staleStateHints = failures.some(
-    ({ run: { stuckNode, actions } }) =>
-      stuckNode !== null &&
-      !stuckNode.laggard &&
-      stuckNode.steps < harness.options.quietSteps &&
-      actions.length === 1 &&
-      !hasNodesDown(actions),
-  )
-    ? [
-        'A new cluster fell idle without any fault. If your nodes work outside this test, check ' +
-          'that init resets all in-memory state: one adapter process serves many runs.',
-      ]
-    : [];
+  const stallAdvice = failures.flatMap(({ run: { stuckNode, actions } }) => {
+    if (stuckNode === null) return [];
+    const isIdle = stuckNode.steps < harness.options.quietSteps;
+    return stuckNode.property.advice(isIdle && actions.length === 1) || [];
+  });
   if (findings.length > 0)
     return [
       ...(findings[0]!.verbatim === undefined ? [] : [DAMAGED_COMMAND_ADVICE]),
-      ...staleStateHints,
-      ...(findings.some(({ laggard }) => laggard)
-        ? [
-            'Check how a replica gets the entries or the snapshot that it has missed, also if those ' +
-              'are lost. If replicas need not catch up by design, declare "caps": {"catchUp": false}.',
-          ]
-        : []),
-      ...(findings.some(({ actions, laggard }) => hasNodesDown(actions) && !laggard)
-        ? [
-            'Check that a node waits only for a quorum, that its calls time out, and that another ' +
-              'node can take over from the leader. If the protocol needs more nodes by design, ' +
-              'declare its "quorums" in the answer to hello.',
-          ]
-        : []),
+      ...new Set(stallAdvice),
       'To inspect the events, write them with --save-trace ' +
         'FILE and run "paxcheck check FILE".',
     ];

@@ -3,7 +3,6 @@ import type { ClusterRun } from '../harness.js';
 import { ASSERTION, signatureOf } from '../node-failure.js';
 import { kindOfAction } from '../../../report/schedule/actions.js';
 import type { NodeAction } from '../../../report/schedule/schedule.js';
-import type { Laggard } from '../replica-positions.js';
 import { kindOf } from '../shrink/message-format.js';
 import type { Failure } from './failures.js';
 import { classifyFailure, findingFor } from './failures.js';
@@ -48,11 +47,7 @@ interface Origin {
 export function originOf(failure: Failure): Origin {
   const { failureKind, run } = failure;
   const { recorder, performedActions } = run.cluster;
-  if (failureKind === 'stuck')
-    return {
-      rule: 'stuck',
-      trigger: run.stuckNode?.laggard ? 'catch-up check' : triggerOf(run.actions.at(-1)),
-    };
+  if (failureKind === 'stuck') return { rule: 'stuck', trigger: run.stuckNode!.property.name };
   if (failureKind === 'error')
     return { rule: ASSERTION, trigger: triggerOf(performedActions.at(-1)) };
   const finding = failureKind === 'deviation' ? findingFor(failure)! : recorder.firstViolation!;
@@ -66,24 +61,9 @@ export function identityOf(failure: Failure): string {
   return `${rule} ${trigger} ${assertion}`;
 }
 
-/** Describes the stall in the liveness phase that ends a schedule. */
-export function describeStall(
-  actions: readonly NodeAction[],
-  laggard: Laggard | undefined,
-): string {
-  const problem = laggard
-    ? `replica ${laggard.node} does not catch up`
-    : 'the cluster completes no request';
-  const last = actions.at(-1);
-  const down = last?.do === 'quiet' ? (last.down ?? []) : [];
-  return down.length === 0
-    ? `${problem} after all faults are healed`
-    : `${problem} while ${down.join(' and ')} ${down.length === 1 ? 'is' : 'are'} unreachable`;
-}
-
 export function triggerOf(action: NodeAction | undefined): string {
   if (action === undefined) return 'start';
   const { noun } = kindOfAction(action);
   if (action.do === 'deliver') return kindOf(action.message) ?? noun;
-  return 'down' in action ? `${noun} with nodes down` : noun;
+  return noun;
 }

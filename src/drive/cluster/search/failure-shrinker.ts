@@ -25,12 +25,6 @@ import {
 } from './failures.js';
 import { findHarm } from './harm.js';
 
-/** While a busy, stuck cluster is shrunk, its liveness phase has this share of the usual steps. */
-const TRIAL_LIVENESS_SHARE = { stall: 0.05, lag: 0.02 };
-
-/** Every trial for a stall has a liveness phase, and few succeed, so it gets only this much work. */
-const MAX_STALL_SHRINKING_STEPS = 30_000;
-
 /** The cause has had the whole budget already. */
 const MAX_HARM_SHRINKING_STEPS = 30_000;
 
@@ -138,10 +132,7 @@ export class FailureShrinker {
   /** Throws DriverError if a node hangs in a trial run, and that is the more severe finding. */
   private async shrinkUnjudged(failure: Failure): Promise<Failure> {
     const isMild = failure.failureKind !== 'error';
-    const work =
-      failure.failureKind === 'stuck' && !failure.run.stuckNode!.laggard
-        ? MAX_STALL_SHRINKING_STEPS
-        : Infinity;
+    const work = failure.run.stuckNode?.property.shrinking.maxSteps ?? Infinity;
     const budget = new UserShrinkBudget(this.harness.options, this.progress, work);
     const { shrunk, error } = await shrinkFailure(
       this.harness,
@@ -163,7 +154,7 @@ export class FailureShrinker {
       ...failure,
       run: withLivenessSteps(
         run,
-        Math.ceil(TRIAL_LIVENESS_SHARE[run.stuckNode!.laggard ? 'lag' : 'stall'] * quietSteps),
+        Math.ceil(run.stuckNode!.property.shrinking.phaseShare * quietSteps),
       ),
     });
     const { actions } = withLivenessSteps(shrunk.run, quietSteps);

@@ -55,7 +55,6 @@ export interface SearchCoverage {
   readonly randomRuns: number | null;
   /** The number of liveness checks with a minority down (minority-down.ts). */
   readonly minorityDownRuns?: number;
-  readonly hasOutageAfterChange?: boolean;
   readonly values?: EdgeValueCoverage;
   /** The failure of a node or its adapter that ended the test. */
   readonly endedBy?: DriverError | undefined;
@@ -123,7 +122,8 @@ export function targetFor(failure: Failure): ShrinkTarget {
     hasSameFailure: (run) =>
       (failureKind === 'safety' || classifyFailure(run) === failureKind) &&
       findingOf(run)?.rule === rule &&
-      (failureKind !== 'stuck' || !run.stuckNode?.laggard === !originalRun.stuckNode?.laggard),
+      (failureKind !== 'stuck' ||
+        run.stuckNode?.property.group === originalRun.stuckNode?.property.group),
   };
 }
 

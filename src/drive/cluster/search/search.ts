@@ -14,6 +14,7 @@ import type { DrivenCluster } from '../cluster.js';
 import type { NodeHosts } from '../hosts.js';
 import type { ClusterRun } from '../harness.js';
 import { ClusterHarness } from '../harness.js';
+import { FAULT_TOLERANCE } from '../liveness-properties.js';
 import { isAssertion } from '../node-failure.js';
 import type { ClusterOptions, SimulationBounds } from '../options.js';
 import { CLUSTER_DEFAULTS, simulationBoundsFor } from '../options.js';
@@ -69,7 +70,7 @@ export async function runClusterSuite(
   return new ClusterSuite(harness, bounds, options, budget, progress, options.onFindings).run();
 }
 
-/** So many first schedules are repeated with a minority down, and then one in so many. */
+/** So many first schedules are repeated with a minority down. */
 const MINORITY_DOWN_SCHEDULES = 20;
 
 const MAX_STOPPED_RUNS_PER_RULE = 3;
@@ -85,7 +86,6 @@ class ClusterSuite {
   private handoverRuns: number | null = null;
   private hasSimulated = false;
   private minorityDownCount = 0;
-  private hasOutageAfterChange = false;
   private wasCutShort = false;
 
   constructor(
@@ -173,7 +173,6 @@ class ClusterSuite {
         handoverRuns: this.handoverRuns,
         randomRuns: this.hasSimulated ? this.simulatedRuns.performedCount : null,
         minorityDownRuns: this.minorityDownCount,
-        hasOutageAfterChange: this.hasOutageAfterChange,
         wasCutShort: this.wasCutShort,
       },
       requiredRuns: this.simulatedRuns.requiredCount,
@@ -253,7 +252,7 @@ class ClusterSuite {
       if (run.error !== undefined) this.schedules = search.runs(this.progress);
       await this.examine(run);
       const { scheduleCount } = search.result;
-      if (scheduleCount < MINORITY_DOWN_SCHEDULES || scheduleCount % MINORITY_DOWN_SCHEDULES === 0)
+      if (scheduleCount < MINORITY_DOWN_SCHEDULES)
         await this.repeatWithMinorityDown(run, scheduleCount);
       if (this.mustStop()) return false;
     }
@@ -269,9 +268,10 @@ class ClusterSuite {
       if (runs.performedCount === planned || this.mustStop()) return false;
       const next = await runs.next((runNumber) => this.simulate(runNumber));
       if (next !== null) {
-        const { run, runNumber, isSample } = next;
+        const { run, runNumber } = next;
         await this.examine(run, runNumber);
-        if (isSample) await this.repeatWithMinorityDown(run, runNumber, runNumber);
+        if (this.harness.followsSavedRun)
+          await this.repeatWithMinorityDown(run, runNumber, runNumber);
         await this.repeatWithoutCrashes(run, runNumber);
       }
       this.progress(
@@ -329,13 +329,12 @@ class ClusterSuite {
     simulatedRun?: number,
   ): Promise<void> {
     const { harness } = this;
-    if (this.isOver || harness.options.quietSteps === 0 || this.suspects.hasStall) return;
+    if (this.isOver || harness.options.quietSteps === 0 || this.suspects.covers(FAULT_TOLERANCE))
+      return;
     if (this.triage.knowsViolationOf(original.cluster)) return;
     const run = await runWithMinorityDown(harness, original, variant);
     if (run === null) return;
     this.minorityDownCount++;
-    this.hasOutageAfterChange ||=
-      run.cluster.isPartitioned && run.cluster.membership.changeCount > 0;
     if (classifyFailure(run) !== null) await this.examine(run, simulatedRun);
   }
 

@@ -34,8 +34,6 @@ const ONLY_SHARD: Shard = { number: 1, shardCount: 1 };
  * number is prime, so that the samples include every kind of run.
  */
 const SAMPLE_INTERVAL = 41;
-/** Only some runs change the members. */
-const SAMPLE_INTERVAL_WITH_COMMANDS = 11;
 /** The time spent on the main thread before its speed is used for an estimate. */
 const MEASURING_MS = 500;
 /** A worker must load and optimize the code anew, so each needs this much work to be worthwhile. */
@@ -72,7 +70,6 @@ export class SimulatedRuns {
   async next(simulate: (runNumber: number) => Promise<ClusterRun>): Promise<{
     readonly run: ClusterRun;
     readonly runNumber: number;
-    readonly isSample: boolean;
   } | null> {
     const { harness } = this;
     if (!this.isClosed) this.pool ??= this.startPoolIfUseful();
@@ -80,10 +77,7 @@ export class SimulatedRuns {
     if (this.sharesWork) this.pool?.claimRuns();
     const result = await this.pool?.resultAt(position, harness.options.isLate);
     const isUsable = result?.operationTypes === [...harness.hosts.operationTypes].join();
-    const isSample =
-      position %
-        (harness.hosts.hello.commands?.length ? SAMPLE_INTERVAL_WITH_COMMANDS : SAMPLE_INTERVAL) ===
-      0;
+    const isSample = position % SAMPLE_INTERVAL === 0;
     if (isUsable && result.failingSchedule === null && !isSample) {
       addStatistics(harness, result.statistics);
       return null;
@@ -100,7 +94,7 @@ export class SimulatedRuns {
         await this.close();
       }
     }
-    return classifyFailure(run) !== null || isSample ? { run, runNumber, isSample } : null;
+    return classifyFailure(run) !== null || isSample ? { run, runNumber } : null;
   }
 
   /** Ends the workers. Any later runs are performed on the main thread. */

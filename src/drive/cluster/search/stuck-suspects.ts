@@ -1,7 +1,7 @@
 /** The runs whose liveness phase was cut off, kept until the search has time to finish it. */
 import type { ClusterHarness, ClusterRun } from '../harness.js';
 import type { NodeAction } from '../../../report/schedule/schedule.js';
-import { hasNodesDown } from './minority-down.js';
+import type { LivenessProperty } from '../liveness-properties.js';
 
 interface Suspect {
   /** The last action is the liveness phase. */
@@ -13,12 +13,6 @@ interface Suspect {
 
 /** Bounds the memory of a very long search. */
 const MAX_SUSPECTS = 2000;
-
-const LAG_RANK = -2;
-
-/** A stall is worse than a lagging replica, and either is worse if all nodes are reachable. */
-export const stallRankOf = ({ actions, stuckNode }: ClusterRun): number =>
-  (stuckNode?.laggard ? LAG_RANK : 0) - Number(hasNodesDown(actions));
 
 export class StuckSuspects {
   private pending: Suspect[] = [];
@@ -38,8 +32,9 @@ export class StuckSuspects {
     return this.worstRank > -Infinity;
   }
 
-  get hasStall(): boolean {
-    return this.worstRank > LAG_RANK;
+  /** Returns true if a failure of this property would add nothing to the report. */
+  covers({ rank }: LivenessProperty): boolean {
+    return this.worstRank >= rank;
   }
 
   get isFull(): boolean {
@@ -51,8 +46,8 @@ export class StuckSuspects {
     const { stuckNode, actions, cluster } = run;
     if (stuckNode === null) return false;
     const isSuspect = stuckNode.isUnconfirmed === true;
-    const rank = stallRankOf(run);
-    if (rank <= this.worstRank) return isSuspect;
+    const { rank } = stuckNode.property;
+    if (this.covers(stuckNode.property)) return isSuspect;
     if (isSuspect)
       this.pending.push({ actions, rank, nodeCount: cluster.nodes.length, simulatedRun });
     else {

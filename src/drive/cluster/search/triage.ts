@@ -6,14 +6,14 @@
 import type { DrivenCluster } from '../cluster.js';
 import type { ClusterHarness, ClusterRun } from '../harness.js';
 import { runOf } from '../harness.js';
+import { describeStall } from '../liveness-properties.js';
 import { isAssertion } from '../node-failure.js';
 import { reportsEachFailure, simulationBoundsFor } from '../options.js';
 import { DeterminismCheck } from './determinism.js';
-import { describeStall, identityOf, listFailures, originOf } from './distinct-failures.js';
+import { identityOf, listFailures, originOf } from './distinct-failures.js';
 import { FailureShrinker } from './failure-shrinker.js';
 import type { Failure, GroupOf, JudgedFailure, ReportedFailure } from './failures.js';
 import { findingIdOf, isUnsafe, judgeFailure } from './failures.js';
-import { stallRankOf } from './stuck-suspects.js';
 import { ViolationJudge } from './violation-judge.js';
 
 /** More groups than this mean that messages or assertions differ by their data alone. */
@@ -38,11 +38,11 @@ function rankOf(failure: Candidate): number {
   )
     return 1;
   if ('isUnfinished' in failure) return 1;
-  return stallRankOf(failure.run);
+  return failure.run.stuckNode?.property.rank ?? 0;
 }
 
 const groupByKind: GroupOf = ({ failureKind, run }) => {
-  if (failureKind === 'stuck' && run.stuckNode?.laggard) return 'lag';
+  if (failureKind === 'stuck') return run.stuckNode!.property.group;
   return failureKind === 'consensus' ? 'safety' : failureKind;
 };
 
@@ -246,7 +246,7 @@ function announce(failure: Failure): string {
   const { simulatedRun, run } = failure;
   const found =
     failure.failureKind === 'stuck'
-      ? describeStall(run.actions, run.stuckNode?.laggard)
+      ? describeStall({ ...run.stuckNode, trigger, actions: run.actions })
       : `failure at ${trigger}`;
   const place = simulatedRun === undefined ? '' : `, in simulated run ${simulatedRun}`;
   return `${found} [${rule}]${place}; the search continues`;

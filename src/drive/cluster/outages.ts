@@ -1,0 +1,100 @@
+/** Says which nodes a cluster must be able to do without. */
+import { includesQuorum, membersOf, setOf, sizeOf } from '../../../model/quorum.js';
+import { quorumsOf } from '../../check/rules/compile.js';
+import type { DrivenCluster } from './cluster.js';
+import { ReplicaPositions } from './replica-positions.js';
+import { RequestProgress } from './request-progress.js';
+
+/** Without events that name a leader, it is the node that sent most of this many last messages. */
+const RECENT_DELIVERIES = 20;
+
+/** A command may wait in a queue while the first request after it overtakes it. */
+const REQUESTS_AFTER_CHANGE = 2;
+
+/**
+ * Returns true if every correct protocol must make progress while these nodes are down. The others
+ * must then include quorums of nodes that have recovered from their last restart, and that have
+ * got past the last change of members.
+ */
+export function mustProgress(
+  cluster: DrivenCluster,
+  down: readonly string[],
+  restartsAlone = false,
+): boolean {
+  if (!cluster.knowsMembers || changesMembersUnasked(cluster)) return false;
+  const recovering = restartsAlone ? [] : listRecovering(cluster);
+  return hasQuorumsWithout(cluster, [...down, ...recovering, ...listUninformed(cluster)]);
+}
+
+/** Such nodes may begin a change at any time. */
+export const changesMembersUnasked = ({ recorder, commandNames }: DrivenCluster): boolean =>
+  commandNames.length === 0 && recorder.events.some(({ kind }) => kind === 'configure');
+
+/** A restarted node may need a quorum of others to recover. A vote shows that it has. */
+function listRecovering({ recorder }: DrivenCluster): string[] {
+  const recovering = new Set<string>();
+  for (const { at, kind } of recorder.events)
+    if (kind === 'crash') recovering.add(at);
+    else if (kind === 'accepted') recovering.delete(at);
+  return [...recovering];
+}
+
+/** A node may hold an unfinished change, or lack a finished one, until it has learned later requests. */
+function listUninformed(cluster: DrivenCluster): readonly string[] {
+  const { nodes, recorder, membership, lastCommandEventCount } = cluster;
+  if (lastCommandEventCount === undefined) return [];
+  let eventCount: number | undefined = Math.max(
+    lastCommandEventCount,
+    membership.eventCountAtChange,
+  );
+  for (let count = 0; count < REQUESTS_AFTER_CHANGE && eventCount !== undefined; count++)
+    eventCount = new RequestProgress(cluster, eventCount).findCompletion();
+  if (eventCount === undefined) return nodes;
+  const { slot, upto = slot } = recorder.events[eventCount - 1] as {
+    slot?: unknown;
+    upto?: unknown;
+  };
+  const goal = Math.max(Number(upto ?? Infinity), membership.position);
+  return new ReplicaPositions(cluster, nodes).nodesBelow(goal);
+}
+
+function hasQuorumsWithout(
+  { nodes, membership, recorder }: DrivenCluster,
+  absent: readonly string[],
+): boolean {
+  const { fastQuorums } = recorder.header;
+  const fast = fastQuorums && quorumsOf(fastQuorums, nodes);
+  const present = ~setOf(absent.map((node) => nodes.indexOf(node)));
+  return (
+    membership.hasQuorumsWithout(absent) &&
+    (fast === undefined ||
+      [fast.phase1, fast.phase2].every((sets) => includesQuorum(sets, present)))
+  );
+}
+
+/** Lists the largest sets of members that leave a quorum, if possible only those that are wanted. */
+export function listOutages(
+  cluster: DrivenCluster,
+  isWanted: (down: readonly string[]) => boolean,
+): string[][] {
+  const { nodes, membership } = cluster;
+  const outages = Array.from({ length: 2 ** nodes.length - 1 }, (_, index) => index + 1)
+    .sort((a, b) => sizeOf(b) - sizeOf(a))
+    .map((down) => membersOf(down).map((index) => nodes[index]!))
+    .filter(
+      (down) =>
+        down.every((node) => membership.mayBeMember(node)) && hasQuorumsWithout(cluster, down),
+    );
+  const candidates = outages.some(isWanted) ? outages.filter(isWanted) : outages;
+  return candidates.filter(({ length }) => length === candidates[0]!.length);
+}
+
+export function findLeader({ recorder, performedActions }: DrivenCluster): string | undefined {
+  const proposals = recorder.events.filter(({ kind }) => kind === 'accept');
+  if (proposals.length > 0) return proposals.at(-1)!.at;
+  const senders = performedActions
+    .flatMap((action) => (action.do === 'deliver' ? [action.from] : []))
+    .slice(-RECENT_DELIVERIES);
+  const countOf = (node: string): number => senders.filter((sender) => sender === node).length;
+  return [...senders].sort((a, b) => countOf(b) - countOf(a))[0];
+}
