@@ -26,10 +26,10 @@ import { UNWATCHED } from './timer-roles.js';
 import type { StopCondition } from './trace-recorder.js';
 import { createRecorderFactory } from './trace-recorder.js';
 import type { ClusterOptions } from './options.js';
-import { clientValueAt } from './options.js';
+import { CLUSTER_DEFAULTS, clientValueAt } from './options.js';
 import type { LivenessPhase, StuckNode } from './liveness-phase.js';
 import { runLivenessPhase } from './liveness-phase.js';
-import type { NodeAction, Schedule } from '../../report/schedule/schedule.js';
+import type { LivenessCheck, NodeAction, Schedule } from '../../report/schedule/schedule.js';
 import { nodeIds } from '../../report/schedule/schedule.js';
 
 /** What search/probes.ts has learned of the nodes. */
@@ -42,6 +42,8 @@ export interface NodeTraits {
   readonly verbatim?: TraceHeader['verbatim'];
   /** Set if nothing compares the decided values with the clients' commands. */
   readonly hidesValues?: true;
+  /** Set if a bare quorum of restarted nodes was seen to serve. */
+  readonly restartsAlone?: true;
   readonly elections?: ElectionStyle;
   readonly timers: TimerRoles;
 }
@@ -67,6 +69,12 @@ export interface ClusterRun {
   /** Set if a node or its adapter failed in the last action. */
   readonly error?: DriverError;
 }
+
+/** The node that the client of a liveness phase asks first, and those that stay unreachable. */
+export type Outage = Pick<LivenessCheck, 'node' | 'down' | 'sudden' | 'restartsAlone'>;
+
+/** A failed liveness phase, and the schedule that ends with it. */
+export type Stall = Pick<ClusterRun, 'stuckNode' | 'actions'>;
 
 /**
  * The cycle of register operations. Reads alternate with updates, so that they reveal lost updates.
@@ -244,20 +252,20 @@ export class ClusterHarness {
   }
 
   /**
-   * Ends a run and updates the statistics. If `node` is not null and consensus has not been
-   * violated, first runs the liveness phase, starting at this node. `simulated` has the faults and
+   * Ends a run and updates the statistics. Unless consensus has been violated, the `ending` may be a
+   * liveness phase, given by its first node or its outage. `simulated` has the faults and
    * the time that only a simulator knows of.
    */
   async finishRun(
     cluster: DrivenCluster,
-    node: string | null,
+    ending: string | Outage | Stall | null,
     simulated?: SimulatedCoverage,
   ): Promise<ClusterRun> {
     const measured = coverageOfRun(cluster);
     const checksLiveness =
-      node !== null && this.options.quietSteps > 0 && !cluster.recorder.shouldStop('consensus');
+      ending !== null && this.options.quietSteps > 0 && !cluster.recorder.shouldStop('consensus');
     const run = checksLiveness
-      ? await this.checkLiveness(cluster, node)
+      ? await this.checkLiveness(cluster, typeof ending === 'string' ? { node: ending } : ending)
       : this.recordStatistics(runOf(cluster));
     this.reached = mergeCoverage(this.reached, {
       ...(simulated === undefined ? measured : asSimulatedRun(measured, simulated)),
@@ -282,30 +290,35 @@ export class ClusterHarness {
     return catchesUp && nodes.length === this.nodes.length ? { catchUp: true, witnesses } : {};
   }
 
-  /** Ends a run with the liveness phase, in which the nodes `down` stay unreachable. */
-  async checkLiveness(
-    cluster: DrivenCluster,
-    node: string,
-    down?: readonly string[],
-  ): Promise<ClusterRun> {
-    const { quietSteps: steps } = this.options;
-    const quiet = {
-      do: 'quiet',
-      node,
-      steps,
-      ...(down && { down }),
-      ...this.catchUpIn(cluster),
-    } as const;
-    const actions = [...cluster.performedActions, quiet];
-    this.livenessPhaseCount++;
-    const stuckNode = await runLivenessPhase(cluster, {
-      ...this.livenessPhaseAt(node, cluster, this.postponesConfirmation ? steps : Infinity),
-      ...quiet,
-    });
+  /** Ends a run with a liveness phase, unless one has failed already. */
+  async checkLiveness(cluster: DrivenCluster, ending: Outage | Stall): Promise<ClusterRun> {
+    const stall =
+      'stuckNode' in ending
+        ? ending
+        : await this.findStall(cluster, { ...ending, ...this.catchUpIn(cluster) });
     cluster.settle();
     // A stall may be the consequence of a rule violation, which is then the better report.
-    const isStuck = stuckNode !== null && cluster.recorder.firstViolation === undefined;
-    return this.recordStatistics({ ...runOf(cluster), ...(isStuck && { stuckNode, actions }) });
+    const isOnlyStuck = cluster.recorder.firstViolation === undefined;
+    return this.recordStatistics({ ...runOf(cluster), ...(isOnlyStuck && stall) });
+  }
+
+  /** Runs a liveness phase, after which the run may continue. */
+  async findStall(
+    cluster: DrivenCluster,
+    { node, ...outage }: Outage,
+    mustStop = (): boolean => false,
+  ): Promise<Stall | undefined> {
+    // Rolling outages need their phases even if no stall counts.
+    const steps = this.options.quietSteps || CLUSTER_DEFAULTS.quietSteps;
+    const quiet = { do: 'quiet', node, steps, ...outage } as const;
+    const firstStep = cluster.performedActions.length;
+    const mayCutOff = this.postponesConfirmation || this.options.quietSteps === 0;
+    const phase = this.livenessPhaseAt(node, cluster, mayCutOff ? steps : Infinity);
+    const isCutOff = (stepCount: number): boolean => phase.isCutOff(stepCount) || mustStop();
+    if (this.options.quietSteps > 0) this.livenessPhaseCount++;
+    const stuckNode = await runLivenessPhase(cluster, { ...phase, ...quiet, isCutOff });
+    if (stuckNode === null) return undefined;
+    return { stuckNode, actions: [...cluster.performedActions.slice(0, firstStep), quiet] };
   }
 
   /**

@@ -3,7 +3,9 @@ import { RandomChoices } from '../../../base/random-choices.js';
 import { driveProfileOf } from '../../adapter/profiles.js';
 import { firstMembersOf } from '../commands.js';
 import type { ClusterHarness, ClusterRun, NodeTraits } from '../harness.js';
+import { runLivenessPhase } from '../liveness-phase.js';
 import { clientValueAt } from '../options.js';
+import { listOutages } from '../outages.js';
 import { ReplicaPositions } from '../replica-positions.js';
 import { Elections } from '../simulation/elections.js';
 import { Network } from '../simulation/network.js';
@@ -44,7 +46,14 @@ export async function learnTraits(
     !driveProfileOf(harness.hosts.hello).hasMutableValue &&
     (await probe(() => watchValues(harness, timers)));
   const elections = runs > 0 && (await probe(() => watchElection(harness, timers)));
-  return { timers, ...catchUp, ...values, ...(elections && { elections: elections.style }) };
+  const restartsAlone = runs > 0 && (await probe(() => watchRestart(harness, timers)));
+  return {
+    timers,
+    ...catchUp,
+    ...values,
+    ...(restartsAlone && { restartsAlone }),
+    ...(elections && { elections: elections.style }),
+  };
 }
 
 async function watchElection(harness: ClusterHarness, timers: TimerRoles): Promise<Elections> {
@@ -62,6 +71,20 @@ async function watchElection(harness: ClusterHarness, timers: TimerRoles): Promi
   const elections = new Elections(new Waves(network), { sendRequestTo });
   await elections.electWithoutFaults(firstMembersOf(harness.hosts.hello, cluster.nodes).at(-1)!);
   return elections;
+}
+
+/** Nodes that recover from their peers cannot serve once all have restarted and a minority is gone. */
+async function watchRestart(harness: ClusterHarness, timers: TimerRoles): Promise<boolean> {
+  const { crashes, quietSteps, isLate } = harness.options;
+  if (harness.hosts.caps.crash !== true || crashes === 0 || quietSteps === 0) return false;
+  const cluster = await harness.createCluster();
+  const run = new WatchedRun(cluster, timers, () => isLate());
+  if (!cluster.profile.isSingleDecree && !(await serve(harness, run))) return false;
+  for (const node of cluster.nodes) await cluster.apply({ do: 'crash', node });
+  const down = listOutages(cluster, () => true).at(-1) ?? [];
+  const node = cluster.nodes.find((id) => !down.includes(id))!;
+  const phase = { ...harness.livenessPhaseAt(node, cluster, quietSteps), down };
+  return (await runLivenessPhase(cluster, phase)) === null;
 }
 
 /** Paxos lets followers stay ignorant, so they must catch up only if they learn decisions unasked. */

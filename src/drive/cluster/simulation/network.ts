@@ -45,6 +45,8 @@ export class Network {
     pauses: 0,
     delays: 0,
     earlyTimers: 0,
+    outages: 0,
+    outagesAfterChanges: 0,
   };
   readonly pausedNodes = new Set<string>();
   readonly droppedMessages = new Set<InFlightMessage>();

@@ -58,7 +58,7 @@ export class Operator {
     return network.hasReported(step, ['snapshot', 'trim']) ? 'compaction' : undefined;
   }
 
-  private async command(node: string): Promise<void> {
+  async command(node: string): Promise<void> {
     const { network, random } = this;
     const { nodes, takenCommands } = network.cluster;
     for (let tries = 0; tries < MAX_TRIES; tries++) {

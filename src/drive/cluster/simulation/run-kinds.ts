@@ -1,7 +1,7 @@
 /** The kinds of simulated run. Each draws its settings, and then plays its policy on the network. */
 import type { RandomChoices } from '../../../base/random-choices.js';
 import type { DriveProfile } from '../../adapter/profiles.js';
-import type { NodeTraits } from '../harness.js';
+import type { ClusterHarness, Stall } from '../harness.js';
 import type { SimulationBounds } from '../options.js';
 import { AimedWaves } from './aimed-waves.js';
 import type { Clients, ClientSettings } from './clients.js';
@@ -10,7 +10,9 @@ import { TimedRun } from './faults.js';
 import { drawAimedSettings, drawLeadershipSettings } from './leadership-settings.js';
 import { Leaderships } from './leaderships.js';
 import type { Network } from './network.js';
+import type { Operator } from './operator.js';
 import { OVERTAKING_CHOICES, overtake } from './overtaking.js';
+import { RollingOutages } from './rolling.js';
 import type { RunKind } from './run-numbers.js';
 import { Stage } from './stage.js';
 import { deposeLeader, electLaggard, splitBetweenRivals } from './successions.js';
@@ -21,12 +23,13 @@ interface RunPlan extends ClientSettings {
   readonly nodeCount: number;
   /** The probability that the run ends with a liveness phase. */
   readonly livenessRate?: number;
-  /** A policy with a clock of its own returns the milliseconds that have passed. */
+  /** A policy with a clock of its own returns the milliseconds that have passed, and one with liveness phases its stall. */
   readonly play: (
     network: Network,
     clients: Clients,
-    traits: NodeTraits,
-  ) => Promise<number> | Promise<void>;
+    harness: ClusterHarness,
+    operator: Operator | undefined,
+  ) => Promise<number | Stall | undefined> | Promise<void>;
 }
 
 type Planner = (random: RandomChoices, profile: DriveProfile, bounds: SimulationBounds) => RunPlan;
@@ -35,7 +38,7 @@ const scripted =
   (script: (stage: Stage) => Promise<void>, nodeCount: readonly number[]): Planner =>
   (random) => ({
     ...random.pickEach({ ...SCRIPTED_CLIENTS, nodeCount }),
-    play: (network, clients, traits) => script(new Stage(network, clients, traits)),
+    play: (network, clients, { traits }) => script(new Stage(network, clients, traits)),
   });
 
 export const PLANNERS: Readonly<Record<RunKind, Planner>> = {
@@ -67,6 +70,12 @@ export const PLANNERS: Readonly<Record<RunKind, Planner>> = {
     const settings = random.pickEach(OVERTAKING_CHOICES);
     return { ...settings, play: (network, clients) => overtake(network, clients, settings) };
   },
+  rolling: (random) => ({
+    ...random.pickEach({ ...SCRIPTED_CLIENTS, nodeCount: [3, 3, 3, 5] }),
+    livenessRate: 1,
+    play: (network, clients, harness, operator) =>
+      new RollingOutages(harness, network, clients, operator).run(),
+  }),
   deposed: scripted(deposeLeader, [3, 3, 3, 5]),
   laggard: scripted(electLaggard, [3, 5]),
   rivals: scripted(splitBetweenRivals, [3, 4, 4, 4, 5]),

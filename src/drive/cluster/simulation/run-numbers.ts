@@ -30,6 +30,7 @@ const FIRST_RUNS = {
   overtaking: FIRST_OVERTAKING_RUN,
   aimed: FIRST_AIMED_RUN,
   leaderships: FIRST_LEADERSHIP_RUN,
+  rolling: 1_000_000_000,
   timed: 0,
 };
 
@@ -37,7 +38,9 @@ export type RunKind = keyof typeof FIRST_RUNS;
 
 export const kindOf = (runNumber: number): RunKind =>
   (Object.keys(FIRST_RUNS) as RunKind[]).find(
-    (kind) => runNumber % FIRST_EVEN_RUN >= FIRST_RUNS[kind],
+    (kind) =>
+      runNumber % FIRST_EVEN_RUN >= FIRST_RUNS[kind] &&
+      (kind !== 'rolling' || runNumber >= FIRST_VARIED_RUN),
   )!;
 
 /** Each group is rotated differently, or one shard could get all runs of a kind. */
@@ -59,7 +62,8 @@ export function generalRunNumberOf(index: number): number {
 const MIX: Readonly<Record<RunKind | 'even', number>> = {
   timed: 5,
   aimed: 12,
-  leaderships: 4,
+  rolling: 5,
+  leaderships: 2,
   even: 3,
   rivals: 2,
   deposed: 2,

@@ -2,7 +2,7 @@
  * A deterministic simulator for clusters, in the manner of FoundationDB and TigerBeetle. It only
  * chooses schedule actions, so a failing run is replayed and shrunk like any other schedule.
  */
-import type { ClusterHarness, ClusterRun } from '../harness.js';
+import type { ClusterHarness, ClusterRun, Outage } from '../harness.js';
 import type { SimulationBounds } from '../options.js';
 import type { DrivenCluster } from '../cluster.js';
 import { KILL_SHARES } from '../options.js';
@@ -15,12 +15,14 @@ import { Clients } from './clients.js';
 import { startFaults } from './fault-list.js';
 import { Network } from './network.js';
 import { OPERATED_SHARE, Operator } from './operator.js';
+import { drawOutage } from './rolling.js';
 import { PLANNERS } from './run-kinds.js';
 import {
   CRASH_FREE_OFFSET,
   FIRST_AIMED_RUN,
   FIRST_EVEN_RUN,
   FIRST_LEADERSHIP_RUN,
+  FIRST_VARIED_RUN,
   FIRST_WATCHED_RUN,
   kindOf,
   streamOf,
@@ -45,6 +47,9 @@ const KILLS_PER_RUN = 2;
 
 /** With commands or catching up, this share of the runs without a liveness phase gets one too. */
 const CATCH_UP_RATE = 0.5;
+
+/** Of the remaining runs, this share ends with a minority down. */
+const OUTAGE_RATE = 0.4;
 
 /** Of the runs with commands, this share plays a script for them instead of its own policy. */
 const SCRIPTED_COMMAND_SHARE = 0.15;
@@ -93,7 +98,8 @@ export async function simulateRun(
   const { actions = Infinity, crashes = Infinity, values = Infinity } = bounds;
   const { proposals = profile.isSingleDecree ? MAX_SINGLE_DECREE_REQUESTS : Infinity } = bounds;
   const maxCrashes = isCrashFree ? 0 : Math.min(crashes, killAllowance(harness, runNumber));
-  const plan = PLANNERS[kindOf(runNumber)](random, profile, bounds);
+  const kind = kindOf(fullRunNumber);
+  const plan = PLANNERS[kind](random, profile, bounds);
   const operatorRandom = new RandomChoices(seed, streamOf('operator', runNumber));
   const isOperated =
     Boolean(harness.hosts.hello.commands?.length) && operatorRandom.chance(OPERATED_SHARE);
@@ -128,20 +134,29 @@ export async function simulateRun(
   const network = new Network(cluster, random, time, mustStop, maxCrashes);
   const clients = new Clients(harness, network, plan, { proposals, values });
   startFaults(network, seed, fullRunNumber);
-  const isScripted = isOperated && operatorRandom.chance(SCRIPTED_COMMAND_SHARE);
-  if (isOperated && !isScripted) network.afterStep(new Operator(network, operatorRandom).afterStep);
+  const isScripted =
+    isOperated && kind !== 'rolling' && operatorRandom.chance(SCRIPTED_COMMAND_SHARE);
+  const operator = isOperated && !isScripted ? new Operator(network, operatorRandom) : undefined;
+  if (operator !== undefined) network.afterStep(operator.afterStep);
   const play = isScripted
     ? commandLaggard(new Stage(network, clients, harness.traits))
-    : plan.play(network, clients, harness.traits);
-  const virtualMs = (await play) ?? cluster.nowMs;
+    : plan.play(network, clients, harness, operator);
+  const outcome = await play;
+  const virtualMs = typeof outcome === 'number' ? outcome : cluster.nowMs;
   cluster.endFaults();
   const catchUpRate = harness.traits.catchesUp || isOperated ? CATCH_UP_RATE : 0;
-  const checksLiveness =
-    !cannotContinue() &&
-    (random.chance(plan.livenessRate ?? 0) ||
-      new RandomChoices(seed, streamOf('catchUp', runNumber)).chance(catchUpRate));
-  const run = await harness.finishRun(cluster, checksLiveness ? random.pick(cluster.nodes) : null, {
-    kind: kindOf(runNumber),
+  const drawEnding = (): string | Outage | null => {
+    if (cannotContinue()) return null;
+    const endingRandom = new RandomChoices(seed, streamOf('catchUp', runNumber));
+    if (random.chance(plan.livenessRate ?? 0) || endingRandom.chance(catchUpRate))
+      return random.pick(cluster.nodes);
+    if (fullRunNumber < FIRST_VARIED_RUN || !endingRandom.chance(OUTAGE_RATE)) return null;
+    const { outage, isBinding } = drawOutage(harness, network, endingRandom);
+    return isBinding ? outage : null;
+  };
+  const ending = typeof outcome === 'object' ? outcome : drawEnding();
+  const run = await harness.finishRun(cluster, ending, {
+    kind,
     faults: network.faultCounts,
     virtualMs,
   });
