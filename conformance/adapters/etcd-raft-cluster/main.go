@@ -9,8 +9,6 @@ import (
 	"encoding/json"
 	"flag"
 	"fmt"
-	"io"
-	"log"
 	"math/rand"
 	"slices"
 	"time"
@@ -21,7 +19,7 @@ import (
 
 var (
 	operated = flag.Bool("commands", false, "change members, transfer leadership, compact the log, and apply entries late")
-	advised  = flag.Bool("advised", false, "set PreVote, CheckQuorum and StepDownOnRemoval")
+	advised  = flag.Bool("advised", false, "set StepDownOnRemoval, and by default PreVote and CheckQuorum")
 )
 
 type object = map[string]any
@@ -68,6 +66,8 @@ type node struct {
 	waiting, executed map[string]bool
 	reads             []raft.ReadState
 	snapshotsSent     []uint64
+	snapshotInterval  uint64
+	trailingEntries   uint64
 }
 
 // useRandom sets the source of the library's election timeouts.
@@ -77,7 +77,6 @@ var useRandom = func(source *rand.Rand) { cryptorand.Reader = source }
 var latest = map[string]*node{}
 
 func start(host *Host) Node {
-	id := number(host.ID)
 	n := &node{host: host, disk: raft.NewMemoryStorage(), random: rand.New(rand.NewSource(host.Random.Int64())),
 		waiting: map[string]bool{}, executed: map[string]bool{}}
 	// Only the data folder tells a new run from a restart.
@@ -93,16 +92,13 @@ func start(host *Host) Node {
 	}
 	n.restore(convert[snapshot](must(n.disk.Snapshot())))
 	useRandom(n.random)
-	config := &raft.Config{ID: id, ElectionTick: 5, HeartbeatTick: 1, Storage: n.disk, Applied: n.applied,
-		MaxSizePerMsg: 32, MaxInflightMsgs: 8, Logger: &raft.DefaultLogger{Logger: log.New(io.Discard, "", 0)}}
-	if *operated {
-		// Entries can then arrive faster than they are applied.
-		config.MaxSizePerMsg, config.MaxCommittedSizePerReady = 1024, 1
-	}
-	if *advised {
-		must(0, json.Unmarshal([]byte(`{"PreVote": true, "CheckQuorum": true, "StepDownOnRemoval": true}`), config))
-	}
+	config := configFor(host)
+	config.Storage, config.Applied = n.disk, n.applied
 	n.raft = must(raft.NewRawNode(config))
+	if *operated {
+		n.snapshotInterval = Choose[uint64](host, "snapshot interval", 6, 1, 3)
+		n.trailingEntries = Choose[uint64](host, "trailing entries", 8, 0, 2)
+	}
 	latest[host.ID] = n
 	n.tick()
 	return Node{OnRequest: n.onRequest, OnMessage: n.onMessage, OnCommand: n.onCommand, OnDisplay: n.onDisplay}
@@ -211,7 +207,7 @@ func (n *node) apply(ready raft.Ready) {
 			n.reply("returned", op, "slot")
 		}
 		// A new member accepts only a snapshot that lists it.
-		if *operated && (entry.isChange() || entry.Index%snapshotInterval == 0) {
+		if *operated && (entry.isChange() || entry.Index%n.snapshotInterval == 0) {
 			n.compact()
 		}
 	}

@@ -10,11 +10,7 @@ import (
 	"google.golang.org/protobuf/protoadapt"
 )
 
-const (
-	snapshotInterval = 6
-	trailingEntries  = 8
-	minVoters        = 2
-)
+const minVoters = 2
 
 // "joint" adds or removes its target through a joint configuration.
 var commands = []string{"add", "remove", "demote", "joint", "transfer"}
@@ -78,7 +74,7 @@ type snapshot struct {
 
 func (n *node) compact() {
 	must(n.disk.CreateSnapshot(n.applied, n.members, encodeJSON(n.executed)))
-	_ = n.disk.Compact(n.applied - min(n.applied, trailingEntries)) // Those entries may be gone already.
+	_ = n.disk.Compact(n.applied - min(n.applied, n.trailingEntries)) // Those entries may be gone already.
 	n.host.Report.Event("snapshot", object{"upto": n.applied - 1})
 }
 

@@ -17,6 +17,7 @@ var (
 	verifyLeader   = flag.Bool("verify-leader", false, "confirm reads with VerifyLeader, after one Barrier in each term")
 	compacts       = flag.Bool("compact", false, "trim the log, so that lagging followers install snapshots")
 	operated       = flag.Bool("commands", false, "change members and transfer leadership")
+	hastyRemovals  = flag.Bool("hasty-removals", false, "with -commands, remove or demote a voter even while another one lags")
 	showsLog       = flag.Bool("log", false, "print the library's log")
 )
 
@@ -48,12 +49,16 @@ func configFor(host *Host) *raft.Config {
 	}
 	config.ShutdownOnRemove = false // A removed leader may be added again.
 	// With these sizes, short runs reach partial appends and snapshots.
-	config.MaxAppendEntries = 2
-	config.SnapshotThreshold = 6
+	config.MaxAppendEntries = Choose(host, "MaxAppendEntries", 2, 1, 64)
+	config.SnapshotThreshold = Choose[uint64](host, "SnapshotThreshold", 6, 1, 3)
 	config.SnapshotInterval = 500 * time.Millisecond
 	if *compacts {
-		config.TrailingLogs = 2
+		config.TrailingLogs = Choose[uint64](host, "TrailingLogs", 2, 0)
 	}
+	config.BatchApplyCh = Choose(host, "BatchApplyCh", false, true)
+	config.PreVoteDisabled = Choose(host, "PreVoteDisabled of "+host.ID, false, true) // Nodes differ during an upgrade.
+	config.CommitTimeout = Choose[time.Duration](host, "CommitTimeout in ms", 50, 500) * time.Millisecond
+	config.LeaderLeaseTimeout = Choose[time.Duration](host, "LeaderLeaseTimeout in ms", 500, 1000) * time.Millisecond
 	return config
 }
 
@@ -61,6 +66,7 @@ type server struct {
 	report      Reporter
 	raft        *raft.Raft
 	replica     *replica
+	network     *transport
 	barrierTerm uint64
 }
 
@@ -75,7 +81,7 @@ func startServer(host *Host) Node {
 		}
 		panicOnError(raft.BootstrapCluster(config, disk, disk, disk, network, members))
 	}
-	s := &server{report: host.Report, replica: newReplica(host, disk)}
+	s := &server{report: host.Report, replica: newReplica(host, disk), network: network}
 	s.raft, err = raft.NewRaft(config, s.replica, disk, disk, disk, network)
 	panicOnError(err)
 	return Node{OnCall: network.answer, OnRequest: s.serve, OnCommand: s.operate, OnDisplay: s.display}

@@ -29,13 +29,27 @@ func (s *server) operate(command, target string) bool {
 		return s.raft.AddVoter(id, address, 0, 0).Error() == nil
 	case command == "transfer":
 		return s.raft.LeadershipTransferToServer(id, address).Error() == nil
-	case len(voters) <= minVoters:
+	case len(voters) <= minVoters, !*hastyRemovals && s.leavesLaggingVoter(voters, target):
 		return false
 	case command == "demote":
 		return s.raft.DemoteVoter(id, 0, 0).Error() == nil
 	default:
 		return s.raft.RemoveServer(id, 0, 0).Error() == nil
 	}
+}
+
+// leavesLaggingVoter tells whether a voter other than the target may have an older configuration.
+// It would refuse its vote to nodes that are no voters there, which can deadlock the cluster.
+func (s *server) leavesLaggingVoter(voters []string, target string) bool {
+	// Find the latest change, or the entry with which this leader began its term.
+	index := s.raft.LastIndex()
+	var entry raft.Log
+	for s.replica.log.GetLog(index, &entry) == nil && entry.Type != raft.LogConfiguration && entry.Type != raft.LogNoop {
+		index--
+	}
+	return slices.ContainsFunc(voters, func(voter string) bool {
+		return voter != target && voter != s.network.host.ID && !s.network.hasAcknowledged(voter, s.raft.CurrentTerm(), index)
+	})
 }
 
 // StoreConfiguration makes the replica a raft.ConfigurationStore. Entry 1 has the first members.

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"io"
+	"sync"
 	"time"
 
 	"github.com/hashicorp/raft"
@@ -17,7 +18,11 @@ type transport struct {
 	host        *Host
 	inbox       chan raft.RPC
 	onHeartbeat func(raft.RPC)
+	matches     sync.Map // each peer's latest match
 }
+
+// match says how far a peer has acknowledged the log of a term's leader.
+type match struct{ term, index uint64 }
 
 type packet struct {
 	Type     string          `json:"type"`
@@ -78,7 +83,16 @@ func (t *transport) AppendEntries(
 	if request.PrevLogEntry == 0 && request.LeaderCommitIndex == 0 && len(request.Entries) == 0 {
 		return t.call(to, packet{Type: "Heartbeat"}, request, response)
 	}
-	return t.call(to, packet{Type: "Append"}, request, response)
+	err := t.call(to, packet{Type: "Append"}, request, response)
+	if err == nil && response.Success {
+		t.matches.Store(string(to), match{request.Term, request.PrevLogEntry + uint64(len(request.Entries))})
+	}
+	return err
+}
+
+func (t *transport) hasAcknowledged(peer string, term, index uint64) bool {
+	latest, found := t.matches.Load(peer)
+	return found && latest.(match).term == term && latest.(match).index >= index
 }
 
 func (t *transport) RequestPreVote(
