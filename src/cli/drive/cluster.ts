@@ -219,12 +219,17 @@ export function reportFailedSchedule(
     replay,
     format,
     verbose,
-  }: Pick<ClusterCommandOptions, 'save' | 'replay'> & {
+    seed = CLUSTER_DEFAULTS.seed,
+  }: Pick<ClusterCommandOptions, 'save' | 'replay' | 'seed'> & {
     readonly format: string;
     readonly verbose?: boolean | undefined;
   },
 ): void {
-  if (!(error instanceof NodeFailure) || error.schedule.actions.length === 0) return;
+  if (!(error instanceof NodeFailure)) return;
+  const { actions, settings, failure } = error.schedule;
+  // Nodes may fail to start only with certain settings or seeds.
+  const isVaried = settings !== undefined || error.schedule.seed !== seed;
+  if (actions.length === 0 && (!isVaried || failure !== undefined)) return;
   const file = save && numberedFile(save, error.report?.findings.length ?? 0);
   const isSaved = file !== undefined && saveResult(file, serializeSchedule(error.schedule));
   if (format !== 'text') return;

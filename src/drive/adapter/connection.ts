@@ -113,6 +113,7 @@ export function validateAnswer(
   const reported = validAnswer.error.message.slice(0, MAX_ERROR_CHARS);
   const error = fail('ADAPTER_ERROR', `answered ${command.command} with an error: ${reported}`);
   error.reported = reported;
+  if (validAnswer.settings !== undefined) error.settings = validAnswer.settings;
   if (validAnswer.error.hostLimit === true) error.blameHost();
   throw error;
 }

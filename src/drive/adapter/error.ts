@@ -1,5 +1,6 @@
 /** Failures of an adapter, or of the implementation behind it. They give exit code 4. */
 import { HOST_LIMIT_HINT } from './host-limits.js';
+import type { NodeSetting } from '../../trace/wire/wire.js';
 
 export type DriverErrorCode =
   | 'ADAPTER_NOT_FOUND'
@@ -53,6 +54,8 @@ export class DriverError extends Error {
   readonly stderr: readonly string[];
   readonly exitStatus?: string | number | undefined;
   reported: string | undefined;
+  /** The settings that the adapter's `error` answer lists. */
+  declare settings?: readonly NodeSetting[];
   isHostLimit?: boolean | undefined;
 
   constructor(

@@ -15,7 +15,7 @@ export function withExactNumbers(rounded: unknown, json: string, role?: Answerin
   if (role !== 'node')
     return 'snapshot' in rounded ? keepExact(rounded, json, ['snapshot']) : rounded;
   if (!mayHaveUnusualNumber(json)) return rounded;
-  const answer = keepExact(rounded, json, ['out', 'state']);
+  const answer = keepExact(rounded, json, ['out', 'state', 'settings']);
   const quotedJson = quoteUnsafeNumbers(json);
   const { events, noop } = quotedJson === json ? rounded : (JSON.parse(quotedJson) as Fields);
   if (events !== undefined) answer.events = quoteWideBallots(events);

@@ -130,7 +130,7 @@ describe('the liveness check after a change', () => {
     const harness = await createHarnessOf(4, module);
     const serve = { ...check, catchUp: false };
     const command = { do: 'operate', node: 'n1', name, target } as const;
-    return harness.run([serve, command, serve, last], 'consensus', false, 4);
+    return harness.run([serve, command, serve, last], 'consensus', false, { nodes: 4 });
   }
 
   test('waits for an added node, but for no spare or removed one', async () => {

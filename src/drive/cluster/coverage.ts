@@ -1,5 +1,6 @@
 /** Counts what the runs of a cluster search reached, and decides whether that can support a pass. */
 import { count, plural } from '../../base/base.js';
+import { stringifyExactJson } from '../../base/exact-json.js';
 import { canonicalJson } from '../../trace/wire/values.js';
 import type { DecisionFields } from '../adapter/profiles.js';
 import type { DrivenCluster } from './cluster.js';
@@ -56,6 +57,8 @@ export interface ClusterCoverage {
   /** The operator's commands, if there were any. */
   readonly commands?: CommandCoverage;
   readonly wholeLog?: WholeLogCoverage;
+  /** For each setting that the nodes asked for, the runs by the JSON text of its value. */
+  readonly settings?: Readonly<Record<string, Counts>>;
 }
 
 /** How far the events of whole-log nodes could be judged, including those of liveness phases. */
@@ -135,6 +138,23 @@ const mergeWholeLog = ({ wholeLog: a }: ClusterCoverage, { wholeLog: b }: Cluste
     },
   };
 
+function mergeSettings({ settings: a }: ClusterCoverage, { settings: b }: ClusterCoverage) {
+  if (a === undefined || b === undefined) return undefined;
+  const names = Object.keys({ ...a, ...b }).sort();
+  return {
+    settings: Object.fromEntries(
+      names.map((name) => [name, addCounts(a[name] ?? {}, b[name] ?? {})]),
+    ),
+  };
+}
+
+const settingsOf = ({ settings: { all } }: DrivenCluster) =>
+  all.length > 0 && {
+    settings: Object.fromEntries(
+      all.map(({ name, value }) => [name, { [stringifyExactJson(value)]: 1 }]),
+    ),
+  };
+
 export const mergeCoverage = (a: ClusterCoverage, b: ClusterCoverage): ClusterCoverage => ({
   // These supply the optional fields that only one side has.
   ...a,
@@ -147,6 +167,7 @@ export const mergeCoverage = (a: ClusterCoverage, b: ClusterCoverage): ClusterCo
   ...mergeReads(a, b),
   ...mergeCommands(a, b),
   ...mergeWholeLog(a, b),
+  ...mergeSettings(a, b),
   ...(a.requiredKinds &&
     b.requiredKinds && { requiredKinds: mergeRequiredKinds(a.requiredKinds, b.requiredKinds) }),
   runs: a.runs + b.runs,
@@ -284,6 +305,7 @@ export function coverageOfRun(cluster: DrivenCluster): ClusterCoverage {
     faults,
     restarts,
     requests: proposalCount,
+    ...settingsOf(cluster),
     ballots: ifReported(tally.ballots.size, 'prepare'),
     elections: ifReported(tally.elections.size, 'accept'),
     decisions: ifReported(

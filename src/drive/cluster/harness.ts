@@ -6,7 +6,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { increment } from '../../base/counts.js';
 import type { ClientDeed, TraceHeader } from '../../trace/wire/wire.js';
 import type { ClientRequest } from '../../trace/client-request.js';
-import type { DriverError } from '../adapter/error.js';
+import { DriverError } from '../adapter/error.js';
 import type { Disks } from '../adapter/temp-folder.js';
 import { DrivenCluster } from './cluster.js';
 import type { ClusterCoverage, SimulatedCoverage } from './coverage.js';
@@ -29,7 +29,12 @@ import type { ClusterOptions } from './options.js';
 import { CLUSTER_DEFAULTS, clientValueAt } from './options.js';
 import type { LivenessPhase, StuckNode } from './liveness-phase.js';
 import { runLivenessPhase } from './liveness-phase.js';
-import type { LivenessCheck, NodeAction, Schedule } from '../../report/schedule/schedule.js';
+import type {
+  LivenessCheck,
+  NodeAction,
+  RunSetup,
+  Schedule,
+} from '../../report/schedule/schedule.js';
 import { nodeIds } from '../../report/schedule/schedule.js';
 
 /** What search/probes.ts has learned of the nodes. */
@@ -137,26 +142,31 @@ export class ClusterHarness {
     this.nodes = nodeIds(options.nodes);
   }
 
-  /** Starts a run. The hosts must have been opened for at least `nodeCount` nodes. */
-  async createCluster(nodeCount = this.nodes.length): Promise<DrivenCluster> {
+  private get defaultSetup(): RunSetup {
+    return { nodes: this.nodes.length, seed: this.options.seed };
+  }
+
+  /** Starts a run. The hosts must have been opened for at least as many nodes. */
+  async createCluster(changes: Partial<RunSetup> = {}): Promise<DrivenCluster> {
     // Nodes that answer at once never wait, so Ctrl-C would otherwise not be handled.
     await nextTurn();
-    const nodes = nodeIds(nodeCount);
+    const setup = { ...this.defaultSetup, ...changes };
+    const nodes = nodeIds(setup.nodes);
     const { verbatim } = this.traits;
-    const key = JSON.stringify([nodeCount, verbatim]);
+    const key = JSON.stringify([setup.nodes, verbatim]);
     const createRecorder =
       this.recorderFactories.get(key) ?? createRecorderFactory(this.hosts.hello, nodes, verbatim);
     this.recorderFactories.set(key, createRecorder);
     this.runCount++;
-    this.latestCluster = null;
-    this.latestCluster = await DrivenCluster.create(
+    this.latestCluster = new DrivenCluster(
       this.hosts,
       nodes,
-      this.disks,
-      this.options.seed,
+      this.disks.next(nodes),
+      setup,
       createRecorder(this.hosts.operationTypes.size > 0, this.usesPrecheck),
       this.sortsOutput,
     );
+    await this.latestCluster.start();
     this.latestCluster.followsSavedRun = this.followsSavedRun;
     return this.latestCluster;
   }
@@ -170,6 +180,7 @@ export class ClusterHarness {
       return await performRun();
     } catch (error) {
       const cluster = this.latestCluster;
+      if (error instanceof DriverError) cluster?.settings.noteFailure(error);
       if (!isRepeatable(error) || cluster === null || cluster.performedActions.length === 0)
         throw error;
       const { node } = failedCommandOf(error);
@@ -186,8 +197,7 @@ export class ClusterHarness {
     return {
       format: 'paxcheck-schedule',
       version: 1,
-      nodes: (this.latestCluster ?? this).nodes.length,
-      seed: this.options.seed,
+      ...(this.latestCluster?.settings.pinnedSetup ?? this.defaultSetup),
       actions: this.latestCluster?.performedActions ?? [],
     };
   }
@@ -335,9 +345,9 @@ export class ClusterHarness {
     actions: readonly NodeAction[] | ((cluster: DrivenCluster) => Iterable<NodeAction>),
     stopCondition: StopCondition,
     skipImpossible = false,
-    nodeCount = this.nodes.length,
+    setup: Partial<RunSetup> = {},
   ): Promise<ClusterRun> {
-    const cluster = await this.createCluster(nodeCount);
+    const cluster = await this.createCluster(setup);
     cluster.recorder.endsAtFirstViolation = stopCondition === 'rule';
     const completedActions: NodeAction[] = [];
     let [stuckNode, impossibleActionIndex]: [StuckNode | null, number | null] = [null, null];

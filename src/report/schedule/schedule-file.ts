@@ -41,6 +41,8 @@ export function readSchedule(text: string): Schedule | string {
   if (!isCount(data.nodes, MAX_NODES) || data.nodes < 1)
     return `"nodes" must be a number from 1 to ${MAX_NODES}`;
   if (!isCount(data.seed, 2 ** 31 - 1)) return '"seed" must be a number from 0 to 2147483647';
+  if (!isSettings('settings' in data ? data.settings : {}))
+    return '"settings" may have only the object "chosen", and a "seed" from 0 to 2147483647';
   if (!Array.isArray(data.actions)) return '"actions" must be a list';
   if (!isVerbatim(data.verbatim ?? true))
     return '"verbatim" must be true, or a list of keys and indexes';
@@ -53,6 +55,12 @@ export function readSchedule(text: string): Schedule | string {
   }
   return withExactMessages(data as unknown as Schedule, text);
 }
+
+const isSettings = (settings: unknown): boolean =>
+  isObject(settings) &&
+  Object.entries(settings).every(([key, value]) =>
+    key === 'seed' ? isCount(value, 2 ** 31 - 1) : key === 'chosen' && isObject(value),
+  );
 
 const isVerbatim = (path: unknown): boolean =>
   path === true ||
@@ -71,6 +79,9 @@ function withExactMessages(rounded: Schedule, text: string): Schedule {
     version,
     nodes,
     seed,
+    ...(exact.settings && {
+      settings: { ...rounded.settings, chosen: exact.settings.chosen ?? {} },
+    }),
     ...(sortsOutput === true && { sortsOutput }),
     ...(verbatim && { verbatim }),
     ...(typeof continuedAfter === 'number' && { continuedAfter }),

@@ -3,7 +3,13 @@
  * identifies messages by their content, so that it can be shrunk and replayed.
  */
 import type { ClientRequest } from '../../trace/client-request.js';
-import type { NodeTimer, SentMessage, TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
+import type {
+  InitSettings,
+  NodeTimer,
+  SentMessage,
+  TraceEvent,
+  TraceHeader,
+} from '../../trace/wire/wire.js';
 
 /** A message with its sender and recipient. */
 export interface Envelope {
@@ -113,11 +119,24 @@ export interface Recording {
   readonly trace?: string;
 }
 
-export interface Schedule extends Recording {
+/** All that a run depends on besides its actions. */
+export interface RunSetup {
+  /** The size of the cluster. */
+  readonly nodes: number;
+  /** The seed of the first node. */
+  readonly seed: number;
+  readonly settings?: InitSettings;
+}
+
+export const setupOf = ({ nodes, seed, settings }: RunSetup): RunSetup => ({
+  nodes,
+  seed,
+  ...(settings && { settings }),
+});
+
+export interface Schedule extends Recording, RunSetup {
   readonly format: 'paxcheck-schedule';
   readonly version: 1;
-  readonly nodes: number;
-  readonly seed: number;
   /** Set if each step's messages were queued by recipient, because the nodes vary their order. */
   readonly sortsOutput?: true;
   /** As in a trace header, if the failure is a damaged command. */

@@ -17,6 +17,7 @@ import type { Moment, NodeStatus } from '../../report/schedule/schedule-history.
 import { describeOrigin, hasMessage, historyOf } from '../../report/schedule/schedule-history.js';
 import { actionText, eventText, messageName, messageText, sendClauses } from './schedule-text.js';
 import { changesBetween, factsOf, valueText } from './state-changes.js';
+import { describeSettings } from '../../report/schedule/setting-text.js';
 
 interface ScheduleRun extends Schedule {
   readonly history: readonly Moment[];
@@ -49,7 +50,10 @@ export function playbackOfSchedule(
       ? `${failure.verdict.toUpperCase()}: ${failure.title}`
       : `Schedule of ${length}`,
     subject: schedule.implementation ?? fileName,
-    summary: summary ?? (steps === undefined ? UNRECORDED_TEXT : ''),
+    summary: [
+      summary ?? (steps === undefined ? UNRECORDED_TEXT : ''),
+      ...describeSettings(schedule.settings),
+    ].join(' '),
     isFailure: failure !== undefined,
     openingStep: failure === undefined ? 0 : failure.step + 1,
     describeStep: (cursor) => describeStep(run, cursor),

@@ -5,6 +5,7 @@ import type {
   DriveClusterOptions,
 } from '../../../../src/drive/drive.js';
 import { CLUSTER_DEFAULTS, driveClusterModule, DriverError } from '../../../../src/drive/drive.js';
+import { setupOf } from '../../../../src/report/schedule/schedule.js';
 
 export interface SearchResult {
   /**
@@ -38,9 +39,8 @@ async function classify(
   if (verdict === 'unsafe') {
     const { rule, simulatedRun, actions } = finding!;
     const detail = `${rule}, ${simulatedRun === undefined ? 'not simulated' : `run ${simulatedRun}`}`;
-    const { nodes, seed } = bounds;
     const replayed = await driveClusterModule(module, 'subject', {
-      replay: { format: 'paxcheck-schedule', version: 1, nodes, seed, actions },
+      replay: { format: 'paxcheck-schedule', version: 1, ...setupOf(finding!), actions },
     });
     return replayed.verdict === 'unsafe'
       ? { outcome: 'unsafe', detail }

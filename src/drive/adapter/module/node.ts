@@ -1,5 +1,6 @@
 /** Serves the driver protocol for an in-process module that exports `createNode`. */
 import type {
+  DriveAnswer,
   DriveCaps,
   DriveCommand,
   HelloAnswer,
@@ -15,6 +16,7 @@ import { cloneJson, copyJson } from '../json.js';
 import { copyUsualEffects } from './effects.js';
 import type { ClientOperation } from './in-process.js';
 import { InProcessConnection, buildAnswer, operationOf, Responder } from './in-process.js';
+import { SettingChooser } from './setting-chooser.js';
 
 /**
  * The messages that a node sends, the events that it reports and the timers that it sets; undefined
@@ -63,6 +65,11 @@ export interface LocalNodeInit extends InitCommand {
    * paxcheck always sets it.
    */
   readonly memory?: Record<string, unknown>;
+  /**
+   * Returns this run's choice for a setting, such as a batch size. The choices are JSON values, the
+   * default first. paxcheck always sets it.
+   */
+  readonly choose?: <Choice>(name: string, choices: readonly Choice[]) => Choice;
 }
 
 /** The exports of a module that its answer to `hello` repeats. */
@@ -102,13 +109,39 @@ export class NodeResponder extends Responder<NodeModule> {
   /** Every node that has been started; undefined while it is down. */
   readonly nodes = new Map<string, LocalNode | undefined>();
   private readonly memories = new Map<string, { dir: string; memory: Record<string, unknown> }>();
+  private readonly choosers = new Map<string, SettingChooser>();
+
+  override async answer(command: DriveCommand): Promise<DriveAnswer> {
+    const answer = await super.answer(command);
+    const isStep = 'node' in command && command.command !== 'state' && command.command !== 'crash';
+    return isStep ? this.withSettings(command.node!, answer) : answer;
+  }
+
+  /** Adds the settings that a node has just asked for. An error also says if there are none. */
+  withSettings(node: string, answer: DriveAnswer): DriveAnswer {
+    if (!this.hasNewSettings(node) && !('error' in answer)) return answer;
+    return {
+      ...answer,
+      settings: this.choosers.get(node)?.unreported.splice(0) ?? [],
+    } as DriveAnswer;
+  }
+
+  hasNewSettings(node: string): boolean {
+    return Boolean(this.choosers.get(node)?.unreported.length);
+  }
 
   protected override async answerBody(command: DriveCommand): Promise<object> {
     switch (command.command) {
       case 'hello':
         return this.hello();
       case 'init': {
-        const node = await this.module.createNode({ ...command, memory: this.memoryFor(command) });
+        const chooser = new SettingChooser(command.settings);
+        this.choosers.set(command.node, chooser);
+        const node = await this.module.createNode({
+          ...command,
+          choose: chooser.choose,
+          memory: this.memoryFor(command),
+        });
         this.nodes.set(command.node, node);
         return { ok: true, ...(await node.start?.()) };
       }
@@ -169,7 +202,7 @@ export class NodeResponder extends Responder<NodeModule> {
       version: 1,
       implementation,
       roles: ['node'],
-      caps: { ...capabilities, cluster: true, restart: false },
+      caps: { ...capabilities, cluster: true, restart: false, settings: true },
       ...declaredFields,
     };
   }
@@ -201,7 +234,8 @@ export class LocalClusterConnection extends InProcessConnection<NodeResponder> {
         );
       else return undefined;
       const answer = copyUsualEffects(this.id + 1, effects, this.responder.nodes);
-      if (answer === undefined) return this.answerBySchema(name, request, () => effects);
+      if (answer === undefined || this.responder.hasNewSettings(name))
+        return this.answerBySchema(name, request, () => effects);
       this.id++;
       return answer;
     } catch (error) {
@@ -217,8 +251,11 @@ export class LocalClusterConnection extends InProcessConnection<NodeResponder> {
     request: NodeRequest,
     outcome: () => Effects | Promise<Effects>,
   ): Promise<NodeAnswer> {
-    return this.exchange({ id: ++this.id, ...request, node }, ({ id }) =>
-      buildAnswer(id, async () => toAnswerBody(await outcome())),
+    return this.exchange({ id: ++this.id, ...request, node }, async ({ id }) =>
+      this.responder.withSettings(
+        node,
+        await buildAnswer(id, async () => toAnswerBody(await outcome())),
+      ),
     ) as unknown as Promise<NodeAnswer>;
   }
 }

@@ -28,6 +28,12 @@ const describeCommands = ({ sent, taken, changes }: CommandCoverage): string =>
   `commands: sent ${count(sent)}; not refused: ${listCounts(Object.entries(taken)) || 'none'}; ` +
   `membership changes completed ${count(changes)}`;
 
+const describeSetting = ([name, runsByValue]: [string, Readonly<Record<string, number>>]): string =>
+  `setting ${name}: ` +
+  Object.entries(runsByValue)
+    .map(([value, runs]) => `${value} in ${plural(runs, 'run')}`)
+    .join(', ');
+
 export function coverageLines({ reached, rules }: CoveredReport): string[] {
   const sizes = Object.entries(reached.runsByClusterSize).map(
     ([size, runs]) => `${count(runs)} with ${plural(Number(size), 'node')}`,
@@ -48,6 +54,7 @@ export function coverageLines({ reached, rules }: CoveredReport): string[] {
     listCounts([['requests', reached.requests], ...reported, ['restarts', reached.restarts]]),
     ...(reached.reads === undefined ? [] : [`reads: ${listCounts(Object.entries(reached.reads))}`]),
     ...(reached.commands === undefined ? [] : [describeCommands(reached.commands)]),
+    ...Object.entries(reached.settings ?? {}).map(describeSetting),
     ...(unreported.length === 0
       ? []
       : [`not reported by the adapter: ${unreported.map(([, label]) => label).join(', ')}`]),

@@ -20,6 +20,7 @@ import type { ClusterFinding } from './finding.js';
 import type { NodeFailure } from './node-failure.js';
 import type { Shrinking } from '../shrink/shrink.js';
 import type { ClusterReport } from './report.js';
+import { describeSettings } from '../../../report/schedule/setting-text.js';
 
 /** Names the file of the finding with this index: `bug.json`, `bug-2.json` and so on. */
 export function numberedFile(file: string, index: number): string {
@@ -203,6 +204,7 @@ export function describeFinding(finding: ClusterFinding, verbose: boolean): stri
     // A doubt comes first, because it changes how the cause is to be read.
     ...(finding.harm?.observed ? [...explanation, ...harmLines] : [...harmLines, ...explanation]),
     '',
+    ...describeSettings(finding.settings, finding.defaultSettings),
     check.length === 0
       ? 'Schedule:'
       : `Schedule (${MARKS_LEGEND}): ${describeScheduleFailure(finding)}`,
@@ -213,7 +215,7 @@ export function describeFinding(finding: ClusterFinding, verbose: boolean): stri
 
 /** Formats the schedule that made a node fail. `scheduleFile` is where it was saved. */
 export function describeNodeFailure(
-  { schedule: { nodes, actions }, shrinking }: NodeFailure,
+  { schedule: { nodes, actions, seed, settings }, shrinking }: NodeFailure,
   scheduleFile: string | undefined,
   verbose: boolean,
 ): string[] {
@@ -221,9 +223,12 @@ export function describeNodeFailure(
   const marks = { step, cited: cutStepsBefore(actions, step), events: new Set<number>() };
   const originalCount = shrinking?.originalActions ?? actions.length;
   return [
-    `The failure occurred in step ${actions.length} of this schedule` +
-      (originalCount > actions.length ? `, shrunk from ${plural(originalCount, 'action')}` : '') +
-      ':',
+    ...describeSettings(settings),
+    actions.length === 0
+      ? `The failure occurred as the nodes started, with node seed ${seed}.`
+      : `The failure occurred in step ${actions.length} of this schedule` +
+        (originalCount > actions.length ? `, shrunk from ${plural(originalCount, 'action')}` : '') +
+        ':',
     ...describeSteps({ nodes, actions }, marks, verbose),
     ...describeEarlyStop(actions, shrinking),
     scheduleFile === undefined

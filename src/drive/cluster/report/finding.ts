@@ -17,7 +17,7 @@ import {
   failedCommandOf,
   failureOutputOf,
 } from '../node-failure.js';
-import type { NodeAction } from '../../../report/schedule/schedule.js';
+import type { NodeAction, RunSetup } from '../../../report/schedule/schedule.js';
 import { originOf } from '../search/distinct-failures.js';
 import type { ReportedFailure } from '../search/failures.js';
 import { findingFor } from '../search/failures.js';
@@ -44,15 +44,15 @@ type Harm =
     };
 
 /** A failing schedule with the checker's explanation. */
-export interface ClusterFinding extends Partial<RunSteps> {
+export interface ClusterFinding extends RunSetup, Partial<RunSteps> {
   /** The id of the violated rule, such as `agreement`, or else `stuck` or `assertion`. */
   readonly rule: string;
   /** The rule that the run violates first, if that is another. */
   readonly cause?: string;
   /** The type of the message, or the other input, at which the failure begins. */
   readonly trigger: string;
-  /** The size of the cluster. */
-  readonly nodes: number;
+  /** The names of the settings that have their first choice. */
+  readonly defaultSettings?: readonly string[];
   readonly severity: Severity | 'liveness';
   readonly verdict: Verdict;
   readonly sentence: string;
@@ -125,9 +125,11 @@ export function buildFinding(
     event,
   }));
   const actions = failureKind === 'stuck' ? run.actions : performedActions;
+  const { pinnedSetup, defaults } = run.cluster.settings;
   const commonFields = {
     trigger,
-    nodes: run.cluster.nodes.length,
+    ...pinnedSetup,
+    ...(defaults.length > 0 && { defaultSettings: defaults }),
     actions,
     ...stepsOf(run.cluster, actions),
     events,

@@ -1,5 +1,6 @@
 /** Turns a finding into a schedule file that explains itself without the adapter. */
 import type { Schedule } from '../../../report/schedule/schedule.js';
+import { setupOf } from '../../../report/schedule/schedule.js';
 import {
   describeHarm,
   describeScheduleFailure,
@@ -12,22 +13,10 @@ import type { ClusterReport } from './report.js';
 
 export function recordedScheduleOf(
   finding: ClusterFinding,
-  { implementation: { name, version }, bounds: { seed } }: ClusterReport,
+  { implementation: { name, version } }: ClusterReport,
 ): Schedule {
-  const {
-    nodes,
-    actions,
-    start,
-    steps,
-    trace,
-    rule,
-    cause,
-    trigger,
-    verdict,
-    sentence,
-    expected,
-    got,
-  } = finding;
+  const { actions, start, steps, trace, rule, cause, trigger, verdict, sentence, expected, got } =
+    finding;
   const { step, cited } = marksOf(finding);
   const { harm } = finding;
   const harmText = describeHarm(finding).join(' ');
@@ -35,8 +24,7 @@ export function recordedScheduleOf(
   return {
     format: 'paxcheck-schedule',
     version: 1,
-    nodes,
-    seed,
+    ...setupOf(finding),
     ...(finding.sortsOutput && { sortsOutput: true }),
     ...(finding.verbatim && { verbatim: finding.verbatim }),
     ...(isContinued && { continuedAfter: step + 1 }),

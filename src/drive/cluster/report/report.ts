@@ -526,8 +526,8 @@ function suggestNextSteps(
 ): string[] {
   if (describeReplayMismatch(results) !== undefined)
     return [
-      'Check that the schedule belongs to this implementation. If its messages or timers were ' +
-        'renamed, rename them in the file too, or save a new schedule with --save.',
+      'Check that the schedule belongs to this implementation. If its messages, timers or settings were ' +
+        'changed, change them in the file too, or save a new schedule with --save.',
     ];
   if (typeof results.unrepeatedRunNumber === 'number' && verdict === 'inconclusive')
     return [
@@ -564,11 +564,11 @@ function suggestNextSteps(
       'Also search without --replay, because a changed node can have the same bug on another schedule.',
     ];
   return [
-    ...(driveProfileOf(results.harness.hosts.hello).isSingleDecree
+    ...(driveProfileOf(results.harness.hosts.hello).isSingleDecree || harness.reached.settings
       ? []
       : [
-          'If the node batches entries or takes snapshots, also test it with a batch size of 1 or 2 ' +
-            'and a snapshot every few entries. Short runs then reach the bugs in that code.',
+          'If the node batches entries or takes snapshots, let each run choose those settings, with ' +
+            'small values among the choices: see docs/guides/fault-injection.md#vary-the-settings.',
         ]),
     'To test more schedules, raise --random-runs, --max-schedules or --delay-bound, or change --seed.',
   ];

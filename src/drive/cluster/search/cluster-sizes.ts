@@ -106,7 +106,7 @@ export class ClusterSizes {
     await this.trySize(LARGE_CLUSTER_NODES, async (hosts) => {
       const harness = new ClusterHarness(hosts, disks, { ...CLUSTER_DEFAULTS, ...options });
       harness.postponesConfirmation = true;
-      const cluster = await harness.createCluster(LARGE_CLUSTER_NODES);
+      const cluster = await harness.createCluster({ nodes: LARGE_CLUSTER_NODES });
       await harness.finishRun(cluster, cluster.nodes.at(-1)!);
     });
     if (errorsBySize.has(LARGE_CLUSTER_NODES)) return { sizes: [nodes] };

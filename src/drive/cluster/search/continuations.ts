@@ -29,8 +29,8 @@ class ContinuingHarness extends ClusterHarness {
   }
 
   override async createCluster(): Promise<DrivenCluster> {
-    const { nodes, performedActions } = this.start;
-    const { cluster } = await this.parent.perform(performedActions, 'none', true, nodes.length);
+    const { nodes, performedActions, setup } = this.start;
+    const { cluster } = await this.parent.perform(performedActions, 'none', true, setup);
     // The simulator ends only the faults that it has injected itself.
     await cluster.apply({ do: 'heal' });
     for (const node of nodes) await cluster.apply({ do: 'restart', node });
@@ -113,9 +113,9 @@ const violatesConsensus = ({ cluster }: ClusterRun): boolean =>
 
 /** Repeats a run, and adds the steps of a short liveness phase. */
 function endWithoutFaults(harness: ClusterHarness, start: ClusterRun): Promise<ClusterRun> {
-  const { nodes, performedActions } = start.cluster;
+  const { nodes, performedActions, setup } = start.cluster;
   return harness.attempt(async () => {
-    const { cluster } = await harness.perform(performedActions, 'none', true, nodes.length);
+    const { cluster } = await harness.perform(performedActions, 'none', true, setup);
     const phase = harness.livenessPhaseAt(nodes[0]!, cluster, MAX_ADDED_ACTIONS);
     await runLivenessPhase(cluster, { ...phase, steps: MAX_ADDED_ACTIONS }, 'none');
     cluster.settle();

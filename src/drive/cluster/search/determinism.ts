@@ -37,7 +37,7 @@ export async function findRerunDifference(
 ): Promise<string | null> {
   const { isLate } = harness.options;
   if (isLate()) return null;
-  const secondCluster = await harness.createCluster(cluster.nodes.length);
+  const secondCluster = await harness.createCluster(cluster.setup);
   secondCluster.recorder.stopChecking();
   const failedRun = await harness.attempt(async () => {
     // An action is impossible only after a different answer, which is the better explanation.

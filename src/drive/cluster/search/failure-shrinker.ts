@@ -159,7 +159,7 @@ export class FailureShrinker {
     });
     const { actions } = withLivenessSteps(shrunk.run, quietSteps);
     if (actions.length < run.actions.length) {
-      const confirmed = await harness.run(actions, 'consensus', true, run.cluster.nodes.length);
+      const confirmed = await harness.run(actions, 'consensus', true, shrunk.run.cluster.setup);
       if (classifyFailure(confirmed) === 'stuck') return { ...shrunk, run: confirmed };
     }
     return { ...failure, shrinking: shrunk.shrinking };

@@ -17,8 +17,8 @@ import { withSortedOutput } from '../output-order.js';
 import type { ClusterFinding } from '../report/finding.js';
 import type { ClusterReport } from '../report/report.js';
 import { stepsOf } from '../report/steps.js';
-import type { RecordedStep } from '../../../report/schedule/schedule.js';
-import { actingNode, nodeIds } from '../../../report/schedule/schedule.js';
+import type { RecordedStep, RunSetup } from '../../../report/schedule/schedule.js';
+import { actingNode, nodeIds, setupOf } from '../../../report/schedule/schedule.js';
 
 /** Connects to a node whose stderr goes to `printed`. */
 export type ConnectPrinting = (printed: PrintedLines) => Connection;
@@ -36,21 +36,13 @@ export async function withFinalReplays(
 ): Promise<ClusterReport> {
   const findings: ClusterFinding[] = [];
   for (const finding of report.findings)
-    findings.push(
-      await withFinalReplay(finding, {
-        connect,
-        disks,
-        seed: report.bounds.seed,
-        asksForState: true,
-      }),
-    );
+    findings.push(await withFinalReplay(finding, { connect, disks, asksForState: true }));
   return { ...report, findings };
 }
 
 interface ReplaySetup {
   readonly connect: ConnectPrinting;
   readonly disks: Disks;
-  readonly seed: number;
   readonly asksForState: boolean;
 }
 
@@ -103,7 +95,7 @@ class FinalReplay {
   /** Returns undefined if the nodes answer otherwise than in the finding. Throws DriverError. */
   async record(finding: ClusterFinding): Promise<ClusterFinding | undefined> {
     const { actions, nodes, start = [], steps = [] } = finding;
-    const cluster = await this.startCluster(nodes);
+    const cluster = await this.startCluster(setupOf(finding));
     cluster.followsSavedRun = true;
     const deadlineMs = performance.now() + MAX_REPLAY_MS;
     let notRecorded = finding.notRecorded;
@@ -142,8 +134,8 @@ class FinalReplay {
     };
   }
 
-  private async startCluster(nodes: number): Promise<DrivenCluster> {
-    const { disks, seed } = this.setup;
+  private async startCluster(runSetup: RunSetup): Promise<DrivenCluster> {
+    const { nodes } = runSetup;
     const hosts: NodeHosts = {
       ...delegateTo(this.hosts),
       // Nodes that start in parallel would mix their output.
@@ -156,7 +148,7 @@ class FinalReplay {
     };
     // Discard the output of launchers and build tools.
     await this.printed.take();
-    return new ClusterHarness(hosts, disks, { ...CLUSTER_DEFAULTS, nodes, seed }).createCluster();
+    return new ClusterHarness(hosts, this.setup.disks, CLUSTER_DEFAULTS).createCluster(runSetup);
   }
 
   /** Ends a step. `node` is null unless a node has acted and is still running. */

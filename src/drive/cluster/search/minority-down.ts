@@ -28,7 +28,7 @@ export async function runWithMinorityDown(
   const start = performedActions.slice(0, MAX_REPEATED_ACTIONS);
   const length = random.pick([...start.keys(), start.length]);
   const run = await harness.attempt(async () => {
-    const cluster = await harness.createCluster(nodes.length);
+    const cluster = await harness.createCluster(original.setup);
     // After a change, the whole cluster recovers first, so the run may have any faults.
     const hasChanged = original.takenCommands.length > 0 && original.membership.changeCount > 0;
     for (const action of hasChanged ? performedActions : start.slice(0, length)) {

@@ -16,7 +16,7 @@ import type { ClusterOptions } from '../options.js';
 import { CLUSTER_DEFAULTS, reportsEachFailure } from '../options.js';
 import { wantsReads } from '../request-ids.js';
 import type { NodeAction, Schedule } from '../../../report/schedule/schedule.js';
-import { cutOf } from '../../../report/schedule/schedule.js';
+import { cutOf, setupOf } from '../../../report/schedule/schedule.js';
 import type { Step } from '../shrink/adapted-run.js';
 import { AdaptedRun } from '../shrink/adapted-run.js';
 import { findFormatMismatch } from '../shrink/message-format.js';
@@ -27,6 +27,7 @@ import type { ReportedFailure } from './failures.js';
 import { judgeFailure } from './failures.js';
 import type { ClusterReport, ReplayFit } from '../report/report.js';
 import { composeClusterReport } from '../report/report.js';
+import { formatSetting } from '../../../report/schedule/setting-text.js';
 
 /** A fix can prevent everything after the bug, but not the messages that lead up to it. */
 const MIN_MATCHED_SHARE = 0.25;
@@ -53,7 +54,7 @@ export async function replaySchedule(
     requestMismatch === undefined ? schedule.actions.map((action, id) => ({ id, action })) : [],
     'saved',
   );
-  const run = await perform(harness, (cluster) => adaptedRun.actionsFor(cluster));
+  const run = await perform(harness, schedule, (cluster) => adaptedRun.actionsFor(cluster));
   const counterparts = counterpartsOf(schedule, adaptedRun.performedSteps);
   const counts = countMatches(schedule, counterparts);
   const hasDiverged = counts.changed + counts.skipped > 0;
@@ -73,12 +74,11 @@ export async function replaySchedule(
   const probe = new ClusterHarness(hosts, disks, harness.options);
   const hasFailed = error !== undefined || failures[0]?.result.verdict === 'unsafe';
   const runs = [run];
-  if (!hasFailed && schedule.actions.length > 0 && (hasDiverged || !harness.hasDecided))
-    runs.push(await performWithoutFaults(probe));
-  let mismatch =
-    hasDiverged && !hasFailed
-      ? (requestMismatch ?? findMismatch(schedule, counterparts, runs))
-      : undefined;
+  const isEmpty = schedule.actions.length === 0 && schedule.settings === undefined;
+  if (!hasFailed && !isEmpty && (hasDiverged || !harness.hasDecided))
+    runs.push(await performWithoutFaults(probe, schedule));
+  let mismatch = hasDiverged && !hasFailed ? findMismatch(schedule, counterparts, runs) : undefined;
+  if (!hasFailed) mismatch = requestMismatch ?? findSettingMismatch(schedule, runs) ?? mismatch;
   if (run.cluster.cutSteps.hasRefusedPlan && !hasFailed)
     mismatch ??= 'it has a crash within a step that now reports too many events to be cut';
   if (!hasFailed && endsInResumedBallot(run))
@@ -111,8 +111,11 @@ function endsInResumedBallot({ cluster: { recorder, lastAnswer } }: ClusterRun):
     .some((event) => event.kind === 'prepare' && isSameJson(event.ballot, prepare?.ballot));
 }
 
-async function performWithoutFaults(harness: ClusterHarness): Promise<ClusterRun> {
-  const run = await perform(harness, [
+async function performWithoutFaults(
+  harness: ClusterHarness,
+  schedule: Schedule,
+): Promise<ClusterRun> {
+  const run = await perform(harness, schedule, [
     { do: 'quiet', node: harness.nodes[0]!, steps: CLUSTER_DEFAULTS.quietSteps },
   ]);
   if (run.error !== undefined) throw new NodeFailure(run.error, harness.latestSchedule);
@@ -136,12 +139,32 @@ function findRequestMismatch({ actions }: Schedule, { hello }: NodeHosts): strin
   );
 }
 
+/** A node falls back to another choice, with which its bug may not show. */
+function findSettingMismatch(
+  { settings }: Schedule,
+  runs: readonly ClusterRun[],
+): string | undefined {
+  const asked = runs.flatMap(({ cluster }) => cluster.settings.all);
+  for (const [name, value] of Object.entries(settings?.chosen ?? {})) {
+    const actual = asked.find((setting) => setting.name === name);
+    if (!isSameJson(actual?.value, value))
+      return `it has the setting ${formatSetting(name, value)}, which the nodes no longer ${actual ? 'offer' : 'ask for'}`;
+  }
+  if (settings?.seed === undefined) return undefined;
+  const drawn = asked.find(({ name }) => !Object.hasOwn(settings.chosen ?? {}, name));
+  return (
+    drawn &&
+    `the node failed before it reported a setting; if that was ${formatSetting(drawn.name, drawn.value)}, add it to "settings.chosen"`
+  );
+}
+
 async function perform(
   harness: ClusterHarness,
+  schedule: Schedule,
   actions: Parameters<ClusterHarness['run']>[0],
 ): Promise<ClusterRun> {
   try {
-    return await harness.run(actions, 'none', true);
+    return await harness.run(actions, 'none', true, setupOf(schedule));
   } catch (error) {
     throw error instanceof DriverError ? new NodeFailure(error, harness.latestSchedule) : error;
   }

@@ -117,7 +117,7 @@ class ClusterSuite {
     const { error, cluster, actions } = failure.run;
     throw endingIn(
       error!,
-      { ...harness.latestSchedule, nodes: cluster.nodes.length, actions },
+      { format: 'paxcheck-schedule', version: 1, ...cluster.settings.pinnedSetup, actions },
       this.composeReport({ endedBy: error }, triage.failuresSoFar),
       failure.hasRecurred === true ? failure.shrinking : undefined,
     );

@@ -86,8 +86,8 @@ export class SimulatedRuns {
     let run = await simulate(runNumber);
     if (isUsable && result.failingSchedule !== null && classifyFailure(run) === null) {
       // Nodes that vary the order of their recipients repeat a schedule, but not a run number.
-      const { actions, nodes } = result.failingSchedule;
-      run = await harness.run(actions, 'consensus', false, nodes);
+      const { actions, ...setup } = result.failingSchedule;
+      run = await harness.run(actions, 'consensus', false, setup);
       const wasOnlySlow = run.actions.at(-1)?.do === 'quiet' && harness.sortsOutput;
       if (classifyFailure(run) === null && !wasOnlySlow) {
         this.unrepeatedRunNumber = runNumber;

@@ -1,13 +1,13 @@
 /** The runs whose liveness phase was cut off, kept until the search has time to finish it. */
 import type { ClusterHarness, ClusterRun } from '../harness.js';
-import type { NodeAction } from '../../../report/schedule/schedule.js';
+import type { NodeAction, RunSetup } from '../../../report/schedule/schedule.js';
 import type { LivenessProperty } from '../liveness-properties.js';
 
 interface Suspect {
   /** The last action is the liveness phase. */
   readonly actions: readonly NodeAction[];
   readonly rank: number;
-  readonly nodeCount: number;
+  readonly setup: RunSetup;
   readonly simulatedRun: number | undefined;
 }
 
@@ -48,8 +48,7 @@ export class StuckSuspects {
     const isSuspect = stuckNode.isUnconfirmed === true;
     const { rank } = stuckNode.property;
     if (this.covers(stuckNode.property)) return isSuspect;
-    if (isSuspect)
-      this.pending.push({ actions, rank, nodeCount: cluster.nodes.length, simulatedRun });
+    if (isSuspect) this.pending.push({ actions, rank, setup: cluster.setup, simulatedRun });
     else {
       this.worstRank = rank;
       this.pending = this.pending.filter((suspect) => suspect.rank > rank);
@@ -65,10 +64,10 @@ export class StuckSuspects {
     timeShare: number,
   ): Promise<{ run: ClusterRun; simulatedRun: number | undefined }> {
     const { harness, pending } = this;
-    const { actions, nodeCount, simulatedRun } = pending[0]!;
+    const { actions, setup, simulatedRun } = pending[0]!;
     this.progress(`checking whether a busy cluster is stuck, in up to ${pending.length} more runs`);
     harness.livenessTimeShare = timeShare;
-    const run = await harness.run(actions, 'consensus', true, nodeCount);
+    const run = await harness.run(actions, 'consensus', true, setup);
     harness.livenessTimeShare = 1;
     if (!harness.options.isLate(timeShare)) pending.shift();
     const { recorder, performedActions } = run.cluster;

@@ -42,9 +42,7 @@ async function performRun(harness: ClusterHarness, position: number): Promise<Wo
   return {
     position,
     failingSchedule:
-      classifyFailure(run) === null
-        ? null
-        : { nodes: run.cluster.nodes.length, actions: run.actions },
+      classifyFailure(run) === null ? null : { ...run.cluster.setup, actions: run.actions },
     statistics: statisticsOf(harness),
     operationTypes: typesBefore.length === hosts.operationTypes.size ? typesBefore.join() : null,
   };

@@ -82,12 +82,12 @@ async function shrinkAnnouncements(options: Partial<ClusterOptions>) {
     { do: 'deliver', from: node, to, message: node },
   ];
   const actions = [...announce('n5', 'n2'), ...announce('n4', 'n3')];
-  const run = await harness.run(actions, 'consensus', false, 5);
+  const run = await harness.run(actions, 'consensus', false, { nodes: 5 });
   const target = targetFor({ failureKind: 'consensus', run });
   const budget = new UserShrinkBudget(harness.options, () => {});
   const shrunk = await shrinkSchedule(harness, run, target, budget);
   const nodeCount = shrunk.run.cluster.nodes.length;
-  const replayed = await harness.run(shrunk.run.actions, 'consensus', false, nodeCount);
+  const replayed = await harness.run(shrunk.run.actions, 'consensus', false, { nodes: nodeCount });
   expect(target.hasSameFailure(replayed)).toBe(true);
   return shrunk;
 }

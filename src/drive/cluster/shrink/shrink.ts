@@ -10,7 +10,7 @@ import type { Finding } from '../../../check/rules/finding.js';
 import { DriverError } from '../../adapter/error.js';
 import type { ClusterHarness, ClusterRun } from '../harness.js';
 import { kindOfAction } from '../../../report/schedule/actions.js';
-import type { NodeAction } from '../../../report/schedule/schedule.js';
+import type { NodeAction, RunSetup } from '../../../report/schedule/schedule.js';
 import { actingNode, cutOf } from '../../../report/schedule/schedule.js';
 import type { StopCondition } from '../trace-recorder.js';
 import type { Matching, Step } from './adapted-run.js';
@@ -137,6 +137,7 @@ class Shrinker {
   async shrink(): Promise<void> {
     if (!(await this.findOrigins())) return;
     await this.keepCausalPast();
+    await this.resetSettings();
     await this.trySteps(without(this.steps, isNetworkFault), 'origin');
     await this.moveCrashesOutOfSteps();
     await this.removeNodes();
@@ -150,7 +151,28 @@ class Shrinker {
       await this.removeChunks(FIRST_PATIENCE);
       await this.removeSingleSteps();
       await this.useSmallerCluster(listMerges);
+      await this.resetSettings();
       if (this.cost === costBefore) await this.removeChunks(Infinity);
+    }
+  }
+
+  private get setup(): RunSetup {
+    return this.run.cluster.settings.pinnedSetup;
+  }
+
+  /** Tries the defaults for all settings, then for those that are still drawn, and then for each. */
+  private async resetSettings(): Promise<void> {
+    const { settings: { chosen = {}, seed } = {}, ...plainSetup } = this.setup;
+    const { defaults } = this.run.cluster.settings;
+    const names = Object.keys(chosen).filter((name) => !defaults.includes(name));
+    if (names.length === 0 && seed === undefined) return;
+    const trySetup = async (setup: RunSetup): Promise<boolean> =>
+      this.claimTrial() && this.runSteps(this.steps, 'substitute', setup, this.cost + 1);
+    if (await trySetup(plainSetup)) return;
+    if (seed !== undefined && !(await trySetup({ ...plainSetup, settings: { chosen } }))) return;
+    for (const name of names) {
+      const { [name]: _, ...others } = this.setup.settings?.chosen ?? {};
+      await trySetup({ ...plainSetup, settings: { chosen: others } });
     }
   }
 
@@ -290,20 +312,25 @@ class Shrinker {
       steps.length === this.steps.length && nodeCount === this.run.cluster.nodes.length;
     if (isSamePlan || this.failedTrials.has(key)) return false;
     this.failedTrials.add(key);
+    return this.claimTrial() && this.runSteps(steps, matching, { ...this.setup, nodes: nodeCount });
+  }
+
+  private claimTrial(): boolean {
     this.isStopped ||= this.budget.isLate() || !this.budget.claimRun(this.spentWork);
     if (this.isStopped) return false;
     this.runCount++;
     this.budget.progress(
       `shrinking the schedule: ${this.run.actions.length} actions, trial ${this.runCount}`,
     );
-    return this.runSteps(steps, matching, nodeCount);
+    return true;
   }
 
-  /** Runs the steps, and keeps the run if it is shorter and has the same failure. */
+  /** Runs the steps, and keeps the run if it costs less than the limit and has the same failure. */
   private async runSteps(
     steps: readonly Step[],
     matching: Matching,
-    nodeCount = this.run.cluster.nodes.length,
+    setup = this.setup,
+    costLimit = this.cost,
   ): Promise<boolean> {
     const { isLate } = this.budget;
     if (isLate()) return false;
@@ -312,11 +339,11 @@ class Shrinker {
       (cluster) => takeUntil(isLate, adaptedRun.actionsFor(cluster)),
       this.target.stopCondition,
       true,
-      nodeCount,
+      setup,
     );
     this.spentWork += workOf(run, this.harness.hosts);
-    const cost = costOf(adaptedRun.performedSteps) + nodeCount;
-    if (isLate() || cost >= this.cost) return false;
+    const cost = costOf(adaptedRun.performedSteps) + setup.nodes;
+    if (isLate() || cost >= costLimit) return false;
     const hasSameFailure = this.target.hasSameFailure(run);
     if (this.hasRecurred !== true) this.hasRecurred = hasSameFailure;
     if (!hasSameFailure || this.target.confirms?.(run) === false) return false;

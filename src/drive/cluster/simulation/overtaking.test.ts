@@ -35,7 +35,7 @@ async function findViolation(
   for (const runNumber of RUNS_OF_A_PASS) {
     const { actions, cluster } = await simulateRun(harness, bounds, runNumber);
     if (cluster.recorder.consensusViolation === undefined) continue;
-    const replay = await harness.run(actions, 'none', false, cluster.nodes.length);
+    const replay = await harness.run(actions, 'none', false, cluster.setup);
     return replay.cluster.recorder.consensusViolation?.rule ?? 'not replayed';
   }
   return undefined;

@@ -158,7 +158,7 @@ describe.each([
           firstRun + runNumber,
         );
         const harness = await createHarness(chatteringNodes({ links }));
-        const replay = await harness.run(run.actions, 'none', false, run.cluster.nodes.length);
+        const replay = await harness.run(run.actions, 'none', false, run.cluster.setup);
         expect(replay.impossibleActionIndex).toBeNull();
         expect(replay.cluster.answers).toEqual(run.cluster.answers);
       }

@@ -9,6 +9,7 @@ import { KILL_SHARES } from '../options.js';
 import type { Finding } from '../../../check/rules/finding.js';
 import { driveProfileOf } from '../../adapter/profiles.js';
 import { RandomChoices } from '../../../base/random-choices.js';
+import { drawNodeSetup } from './node-setup.js';
 import { NodeTime, drawTimeFaults } from './node-time.js';
 import { UNWATCHED } from '../timer-roles.js';
 import { Clients } from './clients.js';
@@ -107,7 +108,10 @@ export async function simulateRun(
   const nodeCount = isOperated
     ? Math.max(plan.nodeCount, operatorRandom.pick([3, 4, 5]))
     : plan.nodeCount;
-  const cluster = await harness.createCluster(sizeOf(bounds, runNumber, nodeCount));
+  const cluster = await harness.createCluster({
+    nodes: sizeOf(bounds, runNumber, nodeCount),
+    ...drawNodeSetup(harness, fullRunNumber),
+  });
   cluster.isViolationKnown = isViolationKnown;
   onRunStart?.(cluster);
   let endsAtViolation: boolean | undefined;

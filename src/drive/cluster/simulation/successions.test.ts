@@ -21,7 +21,7 @@ async function findViolation(module: NodeModule, kind: RunKind, seed: number) {
   for (const runNumber of runNumbers.filter((number) => kindOf(number) === kind)) {
     const { actions, cluster } = await simulateRun(harness, BOUNDS, runNumber);
     if (cluster.recorder.firstViolation === undefined) continue;
-    const replay = await harness.run(actions, 'none', false, cluster.nodes.length);
+    const replay = await harness.run(actions, 'none', false, cluster.setup);
     return replay.cluster.recorder.firstViolation?.rule ?? 'not replayed';
   }
   return undefined;

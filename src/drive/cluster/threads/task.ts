@@ -1,7 +1,7 @@
 /** The data that the main thread and the simulation workers exchange. */
 import type { ClientDeed, HelloAnswer } from '../../../trace/wire/wire.js';
 import type { Shard } from '../../../base/shard.js';
-import type { Schedule } from '../../../report/schedule/schedule.js';
+import type { RunSetup, Schedule } from '../../../report/schedule/schedule.js';
 import type { DriverOptions } from '../../adapter/driver.js';
 import type { NodeTraits } from '../harness.js';
 import type { ClusterOptions, SimulationBounds } from '../options.js';
@@ -44,7 +44,7 @@ export const STOPPED = -1;
 export interface WorkerResult {
   readonly position: number;
   /** Null if the run passed. */
-  readonly failingSchedule: Pick<Schedule, 'nodes' | 'actions'> | null;
+  readonly failingSchedule: Pick<Schedule, keyof RunSetup | 'actions'> | null;
   readonly statistics: RunStatistics;
   /** The register operations that the worker used; null if one proved unsupported in this run. */
   readonly operationTypes: string | null;
