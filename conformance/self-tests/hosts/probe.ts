@@ -15,6 +15,8 @@ export interface Answer {
   id: number;
   ok?: boolean;
   refused?: boolean;
+  unsynced?: boolean;
+  settings?: { name: string; value: unknown; index: number }[];
   unsupported?: boolean;
   error?: { message: string; hostLimit?: boolean };
   out: { to: string; message: unknown }[];
@@ -54,11 +56,11 @@ export class Probe {
     return readFileSync(join(this.folder, 'stderr'), 'utf8');
   }
 
-  /** Sends a command, in which a bigint is written as a number. */
+  /** Sends a command, in which a bigint or a string such as 'number:1.0' is written as a number. */
   async ask(command: object): Promise<Answer> {
     const text = JSON.stringify({ id: ++this.lastId, ...command }, (_key, value: unknown) =>
-      typeof value === 'bigint' ? `bigint:${value}` : value,
-    ).replaceAll(/"bigint:(-?\d+)"/g, '$1');
+      typeof value === 'bigint' ? `number:${value}` : value,
+    ).replaceAll(/"number:(-?[\d.]+)"/g, '$1');
     this.child.stdin!.write(`${text}\n`);
     const watchdog = setTimeout(() => this.stop(), HANG_MS);
     const line = await this.lines.next();
@@ -134,8 +136,8 @@ export class ProbeNode {
     assert.deepEqual({ ok, out, events }, { ok: true, out: [], events: [] });
   }
 
-  async crash(): Promise<void> {
-    const { id } = await this.ask('crash');
+  async crash(fields: object = {}): Promise<void> {
+    const { id } = await this.ask('crash', fields);
     assert.deepEqual(JSON.parse(this.probe.lastLine), { id, ok: true });
   }
 

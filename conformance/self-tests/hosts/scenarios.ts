@@ -19,6 +19,7 @@ const read = (key: string): Step => ({ do: 'read', key });
 const sleep = (ms: number): Step => ({ do: 'sleep', ms });
 const call = (body: unknown, ms = 100): Step => ({ do: 'call', to: 'n2', body, ms });
 const parallel = (...branches: Step[][]): Step => ({ do: 'parallel', branches });
+const choose = (name: string, ...choices: unknown[]): Step => ({ do: 'choose', name, choices });
 const SYNC: Step = { do: 'sync' };
 const NOW: Step = { do: 'now' };
 const RANDOM: Step = { do: 'random' };
@@ -86,6 +87,49 @@ async function awaitDeadline(node: ProbeNode, ...noteTimeAfter300Ms: Step[]): Pr
   deepEqual(await node.wait(199), []);
   deepEqual(since(start, await node.wait(1)), [300]);
   deepEqual(await node.fireAll(), []);
+}
+
+async function keepWrites({ n1, hello }: Probe): Promise<void> {
+  equal((hello.caps as Record<string, unknown>).unsynced, true);
+  await n1.run(write('a', 1), SYNC, note('reply'), write('b', 2), write('c', 2), SYNC);
+  await n1.run(write('c', 3), write('d', 4));
+  await n1.crash({ keepsWrites: true });
+  await n1.init();
+  await n1.run(write('d', 5));
+  deepEqual(await readAfterRestart(n1, 'a', 'b', 'c', 'd'), [1, 2, 3, 4]);
+}
+
+async function startWithSettings(probe: Probe, settings?: object): Promise<void> {
+  await probe.newRun(1, []);
+  await probe.n1.init({ settings });
+}
+
+async function listSettings(probe: Probe): Promise<void> {
+  const { n1, hello } = probe;
+  equal((hello.caps as Record<string, unknown>).settings, true);
+  const settings = { chosen: { batch: 1 } };
+  const listedBy = async (...value: Step[]) => (await n1.ask('propose', { value })).settings;
+  const batch = choose('batch', 64, 1);
+  const listed = [{ name: 'batch', value: 1, index: 1 }];
+  await startWithSettings(probe, settings);
+  deepEqual(await listedBy(batch, batch), listed);
+  equal(await listedBy(batch), undefined);
+  deepEqual(await listedBy(choose('limit', null, 1)), [{ name: 'limit', value: null, index: 0 }]);
+  await n1.crash();
+  await n1.init({ settings });
+  const failed = await probe.ask({ command: 'propose', node: 'n1', value: [batch, FAIL] });
+  ok(failed.error);
+  deepEqual(failed.settings, listed);
+  await startWithSettings(probe);
+  deepEqual(await n1.run(batch), [64]);
+}
+
+/** The index that spec/driver-protocol.md prescribes. */
+function drawnIndex(seed: number, name: string, count: number): number {
+  let hash = 2_166_136_261n;
+  for (const byte of Buffer.from(`${seed} ${name} ${seed}`))
+    hash = BigInt.asUintN(32, (hash ^ BigInt(byte)) * 16_777_619n);
+  return Number(hash >> 16n) % count;
 }
 
 export const SCENARIOS: Scenarios = {
@@ -217,6 +261,40 @@ export const SCENARIOS: Scenarios = {
     equal(new Set(numbers).size, 5);
   },
 
+  'a setting is listed once in each incarnation, also by a step that fails': listSettings,
+  async 'a chosen setting is compared as JSON, and overrides the seed'(probe) {
+    const pairs: [choice: unknown, chosen: unknown][] = [
+      ...['1', true, false, 0, null, [], {}, 0.1, '<é>', 2n ** 53n, 2n ** 53n + 1n].map(
+        (value): [unknown, unknown] => [value, value],
+      ),
+      ['number:1.0', 1],
+      [
+        { b: ['number:2.0'], a: 1 },
+        { a: 1, b: [2] },
+      ],
+    ];
+    const step = choose('a', ...pairs.map(([choice]) => choice));
+    for (const [index, [, a]] of pairs.entries()) {
+      await startWithSettings(probe, { chosen: { a }, seed: 1 });
+      const { settings } = await probe.n1.ask('propose', { value: [step] });
+      equal(settings?.[0]?.index, index);
+    }
+  },
+  async 'a setting that is not chosen from its list follows the seed, or is the default'(probe) {
+    const names = ['batch', 'stale', 'é😀', 'constructor', '__proto__'];
+    const indexes = [0, 1, 2, 3, 4, 5, 6];
+    for (const seed of [0, 1, 77, 2 ** 31 - 1, undefined]) {
+      await startWithSettings(probe, { chosen: { stale: 99 }, seed });
+      deepEqual(
+        await probe.n1.run(...names.map((name) => choose(name, ...indexes))),
+        names.map((name) => (seed === undefined ? 0 : drawnIndex(seed, name, indexes.length))),
+      );
+    }
+  },
+  async 'a setting needs a choice'({ n1 }) {
+    await rejects(n1.run(choose('batch')), /"batch" has no choices. List at least its default/);
+  },
+
   async 'events have a slot only if one is given'({ n1 }) {
     for (const slot of [{}, { slot: 0 }, { slot: 7 }]) {
       deepEqual((await n1.ask('propose', { value: [{ do: 'report', ...slot }] })).events, [
@@ -326,6 +404,19 @@ export const SCENARIOS: Scenarios = {
     await n1.fireAll();
     await n2.run(note('from another node'));
     deepEqual(await readAfterRestart(n1, 'a'), [null]);
+  },
+  'the disk keeps unsynced writes if the crash says so': keepWrites,
+  async 'every answer says whether the disk would lose a write'({ n1, n2 }) {
+    const unsyncedAfter = async (...value: Step[]) => (await n1.ask('propose', { value })).unsynced;
+    equal(await unsyncedAfter(write('a', 1), note('reply')), true);
+    equal((await n1.ask('fire', { timer: 'unknown' })).unsynced, true);
+    equal((await n1.ask('operate', { name: 'remove', target: 'n2' })).unsynced, true);
+    equal((await n2.ask('propose', { value: [] })).unsynced, undefined);
+    equal(await unsyncedAfter(SYNC), true);
+    equal(await unsyncedAfter(note('reply')), undefined);
+    await n1.run(write('a', 2));
+    await n1.restart();
+    equal(await unsyncedAfter(), undefined);
   },
   async 'the disk keeps a group commit'({ n1 }) {
     await n1.run(write('a', 1), timer('commit', 10, SYNC, note('replies')));
@@ -485,6 +576,8 @@ const COUNT: Step = { do: 'count' };
 export const ISOLATED_SCENARIOS: Scenarios = {
   'a crash within a step also undoes syncs in a process of its own': crashWithinStep,
   'a synchronized clock also survives the process': followClock,
+  'unsynced writes can also survive the process': keepWrites,
+  'settings also reach a process of its own': listSettings,
   async 'hello asks for one process per node'({ hello }) {
     deepEqual(
       [hello.hostVersion, hello.caps],

@@ -17,14 +17,15 @@ test('a host without a version is told what it leaves untested, and how to updat
   expect(adviseHostUpdate(FIRST_JAVA_HOST).join()).toContain('paxcheck init --template cluster');
 });
 
-test('a host with clocks of its own is told that they may hide a stall', () => {
+test('an old host is told what each later version tests', () => {
   expect(listUntestedByHost({ ...FIRST_JAVA_HOST, hostVersion: 3 })).toEqual([
     expect.stringMatching(/stalls.*clock.*version 4/),
+    expect.stringMatching(/unsynced writes.*version 5/),
   ]);
 });
 
 test.each([
-  ['the shipped host', { hostVersion: 4 }],
+  ['the shipped host', { hostVersion: 5 }],
   ['a newer host', { hostVersion: 99 }],
   ['an adapter without a host', { caps: { crash: true } }],
 ])('%s gets no advice', (_, fields) => {
@@ -46,7 +47,7 @@ test.each([
     'idle',
     { replay: { format: 'paxcheck-schedule', version: 1, nodes: 3, seed: 1, actions: [] } },
   );
-  expect(notChecked.filter((text) => text.startsWith('crashes'))).toEqual([
+  expect(notChecked.filter((text) => /^crashes .* step/.test(text))).toEqual([
     expect.stringContaining(reason),
   ]);
 });

@@ -8,6 +8,7 @@ const ADDITIONS: readonly { version: number; language?: string; tests: string }[
   { version: 2, language: 'Java', tests: 'assert statements, unless java runs with -ea' },
   { version: FIRST_HOST_WITH_SYNCS, tests: 'crashes between the syncs of one step' },
   { version: 4, tests: "stalls that a jump of one node's clock ends" },
+  { version: 5, tests: 'crashes that keep unsynced writes' },
 ];
 
 /** The first hosts sent no version, but named these capabilities. Modules also name `restart`. */

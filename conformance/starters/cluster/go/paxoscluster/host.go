@@ -183,8 +183,7 @@ func Choose[T any](host *Host, name string, choices ...T) T {
 	}
 	index := -1
 	if chosen, found := host.settings.Chosen[name]; found {
-		wanted := canonicalJSON(chosen)
-		index = slices.IndexFunc(choices, func(choice T) bool { return canonicalJSON(choice) == wanted })
+		index = slices.IndexFunc(choices, func(choice T) bool { return isSameJSON(encodeJSON(choice), chosen) })
 	}
 	if index < 0 {
 		index = host.settings.draw(name, len(choices))
@@ -208,13 +207,19 @@ func (s runSettings) draw(name string, count int) int {
 	return int(hash.Sum32()>>16) % count
 }
 
-// canonicalJSON sorts the fields of structs, and keeps wide integers exact.
-func canonicalJSON(value any) string {
-	decoder := json.NewDecoder(bytes.NewReader(encodeJSON(value)))
-	decoder.UseNumber()
-	var plain any
-	panicOnError(decoder.Decode(&plain))
-	return string(encodeJSON(plain))
+// isSameJSON ignores the order of fields and the spelling of numbers, and keeps wide integers exact.
+func isSameJSON(a, b json.RawMessage) bool {
+	type object = map[string]json.RawMessage
+	type array = []json.RawMessage
+	switch {
+	case a[0] == '{' && b[0] == '{':
+		return maps.EqualFunc(Decode[object](a), Decode[object](b), isSameJSON)
+	case a[0] == '[' && b[0] == '[':
+		return slices.EqualFunc(Decode[array](a), Decode[array](b), isSameJSON)
+	case bytes.ContainsAny(a, `".eE`):
+		return Decode[any](a) == Decode[any](b)
+	}
+	return bytes.Equal(a, b)
 }
 
 // Messages and calls

@@ -9,8 +9,6 @@ import (
 	"time"
 )
 
-const callTimeout = 100 * time.Millisecond
-
 type message struct {
 	Type   string `json:"type"`
 	Ballot int    `json:"ballot,omitempty"`
@@ -99,12 +97,14 @@ func (n *node) nextBallot() int {
 
 // askQuorum asks all acceptors in parallel, and returns the first quorum that agrees, or nil.
 func (n *node) askQuorum(request message) []reply {
+	// Each run draws one of these. The first is the default.
+	timeout := time.Duration(Choose(n.host, "timeout", 100, 400)) * time.Millisecond
 	replies := make(chan reply, len(n.host.Nodes))
 	replies <- n.answer(request)
 	for _, peer := range n.peers() {
 		n.host.Go(func() {
 			var r reply
-			_ = n.host.Call(peer, request, &r, callTimeout) // A timeout counts as a refusal.
+			_ = n.host.Call(peer, request, &r, timeout) // A timeout counts as a refusal.
 			replies <- r
 		})
 	}

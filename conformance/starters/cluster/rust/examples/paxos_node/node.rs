@@ -3,8 +3,6 @@ use crate::host::{Host, Node, Request, Vote};
 use serde_json::{json, Value};
 use std::collections::{BTreeMap, BTreeSet};
 
-const RETRY_MS: u64 = 100;
-
 /// The volatile state. The disk holds the last own "ballot", the "promised" one and the "vote".
 #[derive(Default)]
 pub struct PaxosNode {
@@ -72,7 +70,9 @@ impl PaxosNode {
         };
         host.report().prepare(ballot);
         broadcast(host, json!({"type": "prepare", "ballot": ballot}));
-        let delay_ms = RETRY_MS + host.random() % RETRY_MS;
+        // Each run draws one of these. The first is the default.
+        let timeout_ms: u64 = host.choose("timeout", [100, 400]);
+        let delay_ms = timeout_ms + host.random() % timeout_ms;
         host.set_timer("retry", delay_ms);
     }
 

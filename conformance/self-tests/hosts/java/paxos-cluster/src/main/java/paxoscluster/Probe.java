@@ -71,6 +71,7 @@ final class Probe implements Host.Node {
       case "propose" -> host.report.propose(step.get("value"));
       case "now" -> note(host.now());
       case "random" -> note(host.random.nextInt());
+      case "choose" -> choose(step.get("name").asText(), step.get("choices"));
       case "setTimer" ->
           host.setTimer(step.get("name").asText(), millis, () -> run(step.get("steps")));
       case "cancelTimer" -> host.cancelTimer(step.get("name").asText());
@@ -124,6 +125,10 @@ final class Probe implements Host.Node {
       host.report.accepted(slot, 2, "x");
       host.report.decided(slot, "x");
     }
+  }
+
+  private void choose(String name, JsonNode choices) {
+    note(host.choose(name, Arrays.asList(Host.decode(choices, Object[].class))));
   }
 
   private void mutate(String key) {

@@ -17,15 +17,18 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadInfo;
+import java.math.BigDecimal;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -60,7 +63,7 @@ import java.util.stream.Stream;
  * </ul>
  */
 public final class Host {
-  private static final int HOST_VERSION = 4;
+  private static final int HOST_VERSION = 5;
 
   /** A node's handlers. Each may wait, and an exception fails the test. */
   public interface Node {
@@ -160,6 +163,7 @@ public final class Host {
   private record Timer(long deadline, Action callback) {}
 
   private final int incarnation;
+  private final Settings settings;
   private final List<Task> tasks = new ArrayList<>();
   private final Map<String, Timer> timers = new HashMap<>();
   private final Map<String, Long> newTimerDelays = new LinkedHashMap<>();
@@ -177,6 +181,7 @@ public final class Host {
     nodes = List.of(decode(init.get("nodes"), String[].class));
     members = init.has("members") ? List.of(decode(init.get("members"), String[].class)) : nodes;
     dir = Path.of(init.get("dir").asText());
+    settings = new Settings(init.path("settings"));
     // Each run has its own folder.
     boolean isRestart = previous != null && previous.dir.equals(dir);
     incarnation = isRestart ? previous.incarnation + 1 : 0;
@@ -233,6 +238,8 @@ public final class Host {
               hosts.get(id).crash();
               if (command.has("beforeSync")) {
                 hosts.get(id).disk.crashBeforeSync(command.get("beforeSync").asInt());
+              } else if (command.path("keepsWrites").asBoolean()) {
+                hosts.get(id).disk.keepWrites();
               }
               yield object("ok", true);
             }
@@ -252,6 +259,9 @@ public final class Host {
         if (error instanceof Limit) {
           answer.withObjectProperty("error").put("hostLimit", true);
         }
+      }
+      if (hosts.containsKey(id)) {
+        hosts.get(id).completeAnswer(answer);
       }
       answer.set("id", command.get("id"));
       System.err.flush();
@@ -300,6 +310,15 @@ public final class Host {
 
   private static JsonNode encode(Object value) {
     return value instanceof JsonNode json ? json.deepCopy() : JSON.valueToTree(value);
+  }
+
+  /**
+   * Returns this run's choice for a setting, such as a batch size. It is the same for all nodes and
+   * restarts. The choices are JSON values, and the first is the default.
+   */
+  public <T> T choose(String name, List<T> choices) {
+    requireTask();
+    return choices.get(settings.choose(name, choices));
   }
 
   /** Returns the virtual time in milliseconds, which stands still while the node runs. */
@@ -415,10 +434,59 @@ public final class Host {
     }
   }
 
+  private static final class Settings {
+    private final JsonNode run;
+    private final Set<String> asked = new HashSet<>();
+    private final List<JsonNode> unreported = new ArrayList<>();
+
+    Settings(JsonNode run) {
+      this.run = run;
+    }
+
+    int choose(String name, List<?> choices) {
+      if (choices.isEmpty()) {
+        throw new IndexOutOfBoundsException(
+            "The setting \"" + name + "\" has no choices. List at least its default.");
+      }
+      int index = pick(name, choices);
+      if (asked.add(name)) {
+        unreported.add(object("name", name, "value", choices.get(index), "index", index));
+      }
+      return index;
+    }
+
+    private int pick(String name, List<?> choices) {
+      JsonNode chosen = run.path("chosen").get(name);
+      for (int index = 0; chosen != null && index < choices.size(); index++) {
+        if (chosen.equals(Settings::compareLeaves, encode(choices.get(index)))) {
+          return index;
+        }
+      }
+      JsonNode seed = run.get("seed");
+      if (seed == null) {
+        return 0;
+      }
+      int hash = 0x811c9dc5; // FNV-1a
+      for (byte next : (seed + " " + name + " " + seed).getBytes(UTF_8)) {
+        hash = (hash ^ Byte.toUnsignedInt(next)) * 0x01000193;
+      }
+      return (hash >>> 16) % choices.size();
+    }
+
+    /** As JSON, 1, 1L and 1.0 are equal. */
+    private static int compareLeaves(JsonNode a, JsonNode b) {
+      if (a.isNumber() && b.isNumber()) {
+        return new BigDecimal(a.asText()).compareTo(new BigDecimal(b.asText()));
+      }
+      return a.toString().compareTo(b.toString());
+    }
+  }
+
   /**
    * A store of JSON values. A crash keeps what was synced before the node's last message or event,
    * as if the node had crashed just after that output, and its later inputs were lost. A crash
-   * within a step keeps the syncs before it instead.
+   * within a step keeps the syncs before it instead, and some crashes keep every write, as when a
+   * process is killed.
    */
   public final class Disk {
     // Each layer holds only the changes to the next one.
@@ -465,6 +533,11 @@ public final class Host {
       for (int index = replaced.size() - 1; index >= number - 1; index--) {
         kept.putAll(replaced.get(index));
       }
+    }
+
+    private void keepWrites() {
+      keepSynced();
+      kept.putAll(written);
     }
 
     private void keepSynced() {
@@ -582,7 +655,8 @@ public final class Host {
     if (complete.contains("applied") && !complete.contains("snapshot")) {
       hello.withArrayProperty("complete").add("snapshot");
     }
-    for (String capability : List.of("cluster", "crash", "display", "syncs", "clock")) {
+    for (String capability :
+        List.of("cluster", "crash", "display", "syncs", "clock", "settings", "unsynced")) {
       hello.withObjectProperty("caps").putIfAbsent(capability, encode(true));
     }
     return hello;
@@ -688,6 +762,17 @@ public final class Host {
             answer.withArrayProperty("timers").addObject().put("id", name).put("after", delay));
     newTimerDelays.clear();
     return answer;
+  }
+
+  private void completeAnswer(ObjectNode result) {
+    boolean isStep = result.has("out");
+    if (isStep && disk.written.size() + disk.synced.size() > 0) {
+      result.put("unsynced", true);
+    }
+    if ((isStep || result.has("error")) && !settings.unreported.isEmpty()) {
+      result.putArray("settings").addAll(settings.unreported);
+      settings.unreported.clear();
+    }
   }
 
   private Task firstReadyTask() {

@@ -11,8 +11,6 @@ import java.util.concurrent.CompletableFuture;
 
 /** Single-decree Paxos. Replace it with your own node. */
 public final class PaxosNode implements Host.Node {
-  private static final int TIMEOUT_MILLIS = 100;
-
   record Vote(long ballot, JsonNode value) {}
 
   record Acceptor(long promised, Vote vote) {}
@@ -23,6 +21,7 @@ public final class PaxosNode implements Host.Node {
 
   private final Host host;
   private final int quorum;
+  private final int timeoutMillis;
   private Acceptor acceptor;
   private long highestBallot;
   private boolean isLeading;
@@ -36,6 +35,8 @@ public final class PaxosNode implements Host.Node {
   PaxosNode(Host host) {
     this.host = host;
     quorum = host.nodes.size() / 2 + 1;
+    // Each run draws one of these. The first is the default.
+    timeoutMillis = host.choose("timeout", List.of(100, 400));
     acceptor = host.disk.read("acceptor", Acceptor.class).orElse(new Acceptor(0, null));
     highestBallot = host.disk.read("ballot", Long.class).orElse(0L);
   }
@@ -49,7 +50,7 @@ public final class PaxosNode implements Host.Node {
     while (!hasDecided) {
       lead(nextBallot(), request.value());
       if (!hasDecided) {
-        host.sleep(TIMEOUT_MILLIS + host.random.nextInt(2 * TIMEOUT_MILLIS));
+        host.sleep(timeoutMillis + host.random.nextInt(2 * timeoutMillis));
       }
     }
   }
@@ -124,7 +125,7 @@ public final class PaxosNode implements Host.Node {
   /** Calls all nodes in parallel, and returns the first majority of replies without its nacks. */
   private List<Reply> askAll(Message message) {
     List<CompletableFuture<JsonNode>> calls =
-        host.nodes.stream().map(peer -> host.callAsync(peer, message, TIMEOUT_MILLIS)).toList();
+        host.nodes.stream().map(peer -> host.callAsync(peer, message, timeoutMillis)).toList();
     host.awaitUntil(
         () ->
             replies(calls).size() >= quorum || calls.stream().allMatch(CompletableFuture::isDone));
