@@ -152,6 +152,17 @@ describe('a search', { tags: 'long' }, () => {
     expect((await drive(withHook(step, ask), { replay })).verdict).toBe('conforms');
   });
 
+  test('confirms a busy stall with the settings of its run', async () => {
+    const module = logModule();
+    const spin = () => ({ timers: [{ id: 'retry', after: 10 }] });
+    const createNode = (init: LocalNodeInit) =>
+      init.choose!('window', [8, 0]) > 0
+        ? module.createNode(init)
+        : { propose: spin, deliver: spin, fire: spin, state: () => null };
+    const { findings } = await drive({ ...module, createNode }, { runs: 20, quietSteps: 200 });
+    expect(findings).toMatchObject([{ rule: 'stuck', settings: { chosen: { window: 0 } } }]);
+  });
+
   test('saves the node seed that a failure needs', async () => {
     const module = withHook('propose', ({ seed }) => expect(seed).toBeLessThan(100));
     const report = (await failureOf(module)).report!;
