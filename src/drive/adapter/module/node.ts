@@ -123,7 +123,7 @@ export class NodeResponder extends Responder<NodeModule> {
     return {
       ...answer,
       settings: this.choosers.get(node)?.unreported.splice(0) ?? [],
-    } as DriveAnswer;
+    };
   }
 
   hasNewSettings(node: string): boolean {
