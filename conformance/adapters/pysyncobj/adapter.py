@@ -20,7 +20,8 @@ sys.path.append(
 from paxos_host import Host, Json, Request, serve
 
 TICK_MS = 101  # just over the heartbeat period
-BATCH_BYTES = 40  # two entries per message, so that short runs have several batches
+# The default is two entries per message, so that short runs have several batches.
+BATCH_BYTES = [40, 80, 65536]
 # A failed assertion ends its run, and so can hide the other one.
 CHECKS_NEXT_INDEX = "--one-assertion" not in sys.argv
 
@@ -63,7 +64,8 @@ class Adapter(Transport):  # type: ignore[misc]
             autoTick=False,
             journalFile=host.dir + "/journal",
             logCompactionMinTime=1e9,
-            appendEntriesBatchSizeBytes=BATCH_BYTES,
+            appendEntriesBatchSizeBytes=host.choose("batch bytes", BATCH_BYTES),
+            commandsWaitLeader=host.choose("commandsWaitLeader", [True, False]),
         )
         self.raft = Service(
             Node(self.name), self.peers, conf, nodeClass=Node, transport=self

@@ -1,5 +1,5 @@
 //! A cluster adapter for the crate `omnipaxos`, 0.2.0 to 0.2.4. Options:
-//!   --snapshots  take a snapshot after every four decided entries
+//!   --snapshots  take a snapshot after every few decided entries
 //!   --stop-sign  add and remove members, through stop-signs
 //!   --may-lag    do not check that followers catch up, which a known bug prevents
 //!
@@ -77,6 +77,9 @@ struct Node {
     paxos: OmniPaxos<Command, Disk>,
     disk: Disk,
     electors: BTreeSet<String>,
+    snapshot_interval: Index,
+    /// The log's length before this step.
+    earlier_length: Index,
     // What has been reported so far.
     own_ballot: Option<Ballot>,
     proposed: Option<Index>,
@@ -123,11 +126,16 @@ impl host::Node for Node {
 }
 
 impl Node {
-    fn start(id: u64, configuration: Configuration, disk: Disk) -> Self {
+    fn start(id: u64, configuration: Configuration, disk: Disk, host: &mut Host) -> Self {
         let server = ServerConfig {
             pid: id,
-            election_tick_timeout: 1,
-            resend_message_tick_timeout: 4,
+            election_tick_timeout: host.choose("election_tick_timeout", [1, 2]),
+            resend_message_tick_timeout: host.choose("resend_message_tick_timeout", [4, 1]),
+            // Earlier releases never flush a partial batch.
+            #[cfg(not(feature = "old-api"))]
+            batch_size: host.choose("batch_size", [1, 2, 3]),
+            #[cfg(not(feature = "old-api"))]
+            flush_batch_tick_timeout: 1,
             buffer_size: 16,
             ..Default::default()
         };
@@ -139,6 +147,8 @@ impl Node {
             id,
             configuration,
             paxos,
+            snapshot_interval: host.choose("snapshot interval", [4, 1, 8]),
+            earlier_length: disk.length(),
             disk,
             electors: BTreeSet::new(),
             own_ballot: None,
@@ -153,7 +163,8 @@ impl Node {
         self.report_snapshot(false, host);
         self.send(host);
         self.report_log(host);
-        if self.decided >= self.compacted + 4 && option("--snapshots") {
+        self.earlier_length = self.disk.length();
+        if option("--snapshots") && self.decided >= self.compacted + self.snapshot_interval {
             self.paxos.snapshot(None, true).unwrap();
             self.report_snapshot(false, host);
         }
@@ -164,6 +175,14 @@ impl Node {
     }
 
     fn report_promise(&self, host: &mut Host, ballot: Ballot, round: Ballot, length: Index) {
+        // Before it promises, a node writes its partial batch, and tells nobody of that vote.
+        if self.disk.length() > self.earlier_length {
+            let vote = json!({"ballot": pair(round), "upto": self.position(length)});
+            if round.pid == self.id {
+                host.report().event("accept", vote.clone());
+            }
+            host.report().event("accepted", vote);
+        }
         let mut fields = json!({"ballot": pair(ballot), "to": name(ballot.pid)});
         // A new instance knows nothing of the entries of earlier ones.
         if round.pid != 0 || self.configuration.offset == 0 {

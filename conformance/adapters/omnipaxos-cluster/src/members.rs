@@ -57,7 +57,7 @@ impl Server {
         });
         let id = number(&host.id);
         let node = configuration.nodes.contains(&id).then(|| {
-            let mut node = Node::start(id, configuration.clone(), disk.clone());
+            let mut node = Node::start(id, configuration.clone(), disk.clone(), host);
             host.set_timer("tick", TICK_MS);
             node.flush(host);
             node
