@@ -1,5 +1,7 @@
 /** The known bugs of the releases, and the failures that count as finding them. */
 import type { Failure } from './failure.js';
+import type { Fix } from './fixes.js';
+import { FIXES, LIBRARIES } from './fixes.js';
 import type { ReleaseName } from './releases.js';
 import {
   copiesCommitIndex,
@@ -16,16 +18,16 @@ export interface Bug {
   readonly source: string;
   readonly faulty: ReleaseName;
   readonly fixed?: ReleaseName;
-  /** The search is known to miss the bug. The table says so, but the benchmark does not fail. */
-  readonly isKnownMiss?: true;
-  /** A failure shows the bug if it has one of the rules and triggers, and the signature. */
-  readonly rules: readonly string[];
+  /** The search may miss the bug. The table says so, but the benchmark does not fail. */
+  readonly isKnownMiss?: boolean;
+  /** A failure shows the bug if it has one of the rules and triggers, and the signature, if given. */
+  readonly rules?: readonly string[];
   readonly triggers?: readonly string[];
   readonly signature?: (failure: Failure) => boolean;
 }
 
 export const shows = (failure: Failure, { rules, triggers, signature }: Bug): boolean =>
-  rules.includes(failure.rule) &&
+  (rules?.includes(failure.rule) ?? true) &&
   (triggers?.some((trigger) => trigger === failure.trigger) ?? true) &&
   (signature?.(failure) ?? true);
 
@@ -34,6 +36,15 @@ const UNREPORTED = 'no report found';
 const thread = (repository: string, number: number): string =>
   `[${repository}#${number}](https://github.com/${repository}/issues/${number})`;
 const pySyncObjIssue = (number: number): string => thread('bakwc/PySyncObj', number);
+
+/** The release conforms with the fix, so any failure counts, unless its replay fails there too. */
+const bugBefore = ({ library, commit, title, mustBeFound }: Fix): Bug => ({
+  title,
+  source: `[${LIBRARIES[library].repository}@${commit}](https://github.com/${LIBRARIES[library].repository}/commit/${commit})`,
+  faulty: `undo-${commit}`,
+  fixed: LIBRARIES[library].release,
+  isKnownMiss: !mustBeFound,
+});
 
 export const BUGS: readonly Bug[] = [
   {
@@ -100,6 +111,13 @@ export const BUGS: readonly Bug[] = [
     source: `rohanpadhye, ${thread('hashicorp/raft', 697)}`,
     faulty: 'hashicorp-raft@1.8.0+compact',
     rules: ['stuck'],
+  },
+  {
+    title: 'interrupted demotions or removals leave no node that can win an election',
+    source: UNREPORTED,
+    faulty: 'hashicorp-raft@1.8.0+hasty-removals',
+    rules: ['stuck'],
+    isKnownMiss: true,
   },
   {
     title: 'a repeated read request allows a stale read',
@@ -219,4 +237,11 @@ export const BUGS: readonly Bug[] = [
     faulty: 'pypi-paxos@0.1',
     rules: ['promise-reports-highest-vote'],
   },
+  ...FIXES.map(bugBefore),
 ];
+
+/** A bug without rules matches every failure, and so explains none of its fixed release. */
+export const bugsToLookFor = (release: ReleaseName): Bug[] =>
+  BUGS.filter(
+    ({ faulty, fixed, rules }) => faulty === release || (fixed === release && rules !== undefined),
+  );

@@ -8,27 +8,31 @@ import { log, print, withStopwatch } from '../../../src/tools/bench/script.js';
 import { install } from '../installers.mjs';
 import { BUGS } from './bugs.js';
 import type { ReleaseName } from './releases.js';
-import { RELEASES } from './releases.js';
+import { RELEASE_NAMES, releaseOf } from './releases.js';
 import { missedGoals, scoresOf } from './score.js';
 import type { Search } from './search.js';
 import { searchRelease } from './search.js';
-import { describeSearch, markdownTable } from './text.js';
+import { describeSearch, markdownTables } from './text.js';
 
 const MAX_SEARCH_SECONDS = 3600;
-const NAMES = Object.keys(RELEASES) as ReleaseName[];
 
-/** A release is selected by its own name or by its library's. */
-const selectorsOf = (name: ReleaseName): string[] => [name.split('@')[0]!, name];
+/** A release is selected by its own name or by its library's, but an undone fix by its group's. */
+const selectorsOf = (name: ReleaseName): string[] => [
+  releaseOf(name).undoneFix?.group ?? name.split('@')[0]!,
+  name,
+];
 
-const installErrors = new Map<ReleaseName, string | null>();
+const installErrors = new Map<string, string | null>();
 
 /** Installs the release and those that replay its failures. Returns the reason if that fails. */
 function installWithFixes(release: ReleaseName): string | undefined {
   const fixes = BUGS.filter(({ faulty }) => faulty === release).flatMap(({ fixed }) => fixed ?? []);
-  for (const name of [release, ...fixes]) {
-    const { folder, installer } = RELEASES[name];
-    if (!installErrors.has(name)) installErrors.set(name, install(folder, installer));
-    const reason = installErrors.get(name);
+  // The published releases come first, because their build may empty the folder.
+  for (const name of [...fixes, release]) {
+    const { folder, installer } = releaseOf(name);
+    const key = [folder, ...installer.command].join(' ');
+    if (!installErrors.has(key)) installErrors.set(key, install(folder, installer));
+    const reason = installErrors.get(key);
     if (reason !== null) return reason;
   }
   return undefined;
@@ -42,17 +46,19 @@ function fail(reason: string): void {
 const command = new Command('npm run bench:libraries --')
   .argument('[drive-options...]', 'more options for each cluster test, after a second --')
   .addOption(
-    new Option('--only <names...>', 'libraries or releases').choices([
-      ...new Set(NAMES.flatMap(selectorsOf)),
+    new Option('--only <names...>', 'libraries, releases or undone fixes').choices([
+      ...new Set(RELEASE_NAMES.flatMap(selectorsOf)),
     ]),
   )
   .option('--seeds <numbers...>', 'the seeds', ['1', '2', '3', '4', '5'])
   .option('--out <folder>', 'keep the reports and schedules')
   .parse();
-const { only = NAMES, seeds, out } = command.opts();
+const { only = RELEASE_NAMES, seeds, out } = command.opts();
 if (!seeds.every((seed) => /^\d+$/.test(seed)))
   command.error('error: --seeds takes whole numbers, as in --seeds 1 2');
-const selected = NAMES.filter((name) => only.some((word) => selectorsOf(name).includes(word)));
+const selected = RELEASE_NAMES.filter((name) =>
+  only.some((word) => selectorsOf(name).includes(word)),
+);
 
 const searches: Search[] = [];
 await withStopwatch(MAX_SEARCH_SECONDS, async (stopwatch, { newFolder }) => {
@@ -78,5 +84,5 @@ await withStopwatch(MAX_SEARCH_SECONDS, async (stopwatch, { newFolder }) => {
     }
   }
 });
-print(`\n${markdownTable(scoresOf(searches)).join('\n')}\n`);
+print(`\n${markdownTables(scoresOf(searches)).join('\n')}`);
 for (const goal of missedGoals(searches)) fail(goal);

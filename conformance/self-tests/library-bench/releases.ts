@@ -1,7 +1,10 @@
 /** The releases that the benchmark installs, each with one configuration of its adapter. */
 import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import type { Installer } from '../installers.mjs';
 import { ADAPTERS, SUBJECTS, cargoBuild, goBuild, pipInstall } from '../installers.mjs';
+import type { Fix } from './fixes.js';
+import { FIXES, LIBRARIES, SWITCH } from './fixes.js';
 
 export interface Release {
   /** The adapter's folder in conformance/adapters. */
@@ -11,6 +14,7 @@ export interface Release {
   readonly command: readonly string[];
   readonly driveOptions?: readonly string[];
   readonly mustConform?: boolean;
+  readonly undoneFix?: Fix;
 }
 
 const omnipaxos = (version: string, ...flags: string[]): Release => ({
@@ -54,7 +58,7 @@ const pythonSubject = (folder: keyof typeof SUBJECTS, role: Release['role']): Re
   command: ['python3', join(ADAPTERS, folder, 'adapter.py')],
 });
 
-export const RELEASES = {
+const PUBLISHED = {
   'omnipaxos@0.2.0': omnipaxos('0.2.0', '--may-lag'),
   'omnipaxos@0.2.1': omnipaxos('0.2.1', '--may-lag'),
   'omnipaxos@0.2.2': omnipaxos('0.2.2', '--may-lag'),
@@ -72,6 +76,7 @@ export const RELEASES = {
   'hashicorp-raft@1.8.0+fast-heartbeats': hashicorpRaft('-fast-heartbeats'),
   'hashicorp-raft@1.8.0+verify-leader': hashicorpRaft('-verify-leader'),
   'hashicorp-raft@1.8.0+compact': hashicorpRaft('-compact'),
+  'hashicorp-raft@1.8.0+hasty-removals': hashicorpRaft('-commands', '-hasty-removals'),
   'pysyncobj@0.3.11': pySyncObj('0.3.11'),
   'pysyncobj@0.3.11+one-assertion': pySyncObj('0.3.11', '--one-assertion'),
   'pysyncobj@0.3.12': pySyncObj('0.3.12'),
@@ -84,4 +89,31 @@ export const RELEASES = {
   'pypi-paxos@0.1': pythonSubject('pypi-paxos', 'acceptor'),
 } as const satisfies Record<string, Release>;
 
-export type ReleaseName = keyof typeof RELEASES;
+export type ReleaseName = keyof typeof PUBLISHED | `undo-${string}`;
+
+const LOADER = new URL('../../../src/cli/loader/register.mjs', import.meta.url).href;
+const BUILD_UNDONE = fileURLToPath(new URL('build-undone.ts', import.meta.url));
+
+function withoutFix(fix: Fix): Release {
+  const { folder, installer, role, command } = PUBLISHED[LIBRARIES[fix.library].release];
+  const program = join(ADAPTERS, folder, 'build/undone/node');
+  return {
+    folder,
+    installer: {
+      ...installer,
+      command: [process.execPath, '--import', LOADER, BUILD_UNDONE, fix.library],
+    },
+    role,
+    command: ['env', `${SWITCH}=${fix.commit}`, program, ...command.slice(1)],
+    undoneFix: fix,
+  };
+}
+
+const RELEASES: Readonly<Record<string, Release>> = {
+  ...PUBLISHED,
+  ...Object.fromEntries(FIXES.map((fix) => [`undo-${fix.commit}`, withoutFix(fix)])),
+};
+
+export const RELEASE_NAMES = Object.keys(RELEASES) as ReleaseName[];
+
+export const releaseOf = (name: ReleaseName): Release => RELEASES[name]!;

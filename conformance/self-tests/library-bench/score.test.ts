@@ -1,9 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import { BUGS, shows } from './bugs.js';
+import { BUGS, bugsToLookFor, shows } from './bugs.js';
 import type { Delivery, Failure } from './failure.js';
 import type { ReleaseName } from './releases.js';
 import { missedGoals, scoresOf } from './score.js';
 import type { AttributedFailure, Search } from './search.js';
+import { markdownTables } from './text.js';
 
 const EMPTY: Failure = { rule: '', got: '', node: 'n1', length: 1, deliveries: [], events: [] };
 
@@ -71,6 +72,23 @@ describe('goals', () => {
   it('do not count a failure that the fixed release repeats', () => {
     const repeated = search(bug.faulty, { ...EMPTY, bug, replay: 'still fails' });
     expect(scoresOf([repeated])).toMatchObject([{ detections: [] }]);
+  });
+
+  it('count any failure for an undone fix, but none of the release that has the fix', () => {
+    const [undone] = bugsToLookFor('undo-9d2a465');
+    expect(shows(EMPTY, undone!)).toBe(true);
+    expect(bugsToLookFor(undone!.fixed!)).not.toContain(undone);
+  });
+
+  it('allow an untuned fix to be missed, and count it apart', () => {
+    const tuned = search('undo-9d2a465', { ...EMPTY, bug: bugsToLookFor('undo-9d2a465')[0] });
+    const searches = [tuned, search('undo-4b52854')];
+    expect([...missedGoals(searches)]).toEqual([]);
+    expect([...missedGoals([search('undo-9d2a465')])]).toHaveLength(1);
+    const text = markdownTables(scoresOf(searches)).join('\n');
+    expect(text).toMatch(
+      /were used for tuning: 1 of 1.*9d2a465.*not used for tuning: 0 of 1.*4b52854/s,
+    );
   });
 
   it('are missed if the fixed release reports the bug', () => {

@@ -1,8 +1,7 @@
 /** Decides which searches found a bug, and whether the benchmark meets its goals. */
 import type { Bug } from './bugs.js';
 import { BUGS } from './bugs.js';
-import type { Release } from './releases.js';
-import { RELEASES } from './releases.js';
+import { releaseOf } from './releases.js';
 import type { AttributedFailure, Search } from './search.js';
 
 const REQUIRED_SHARE_OF_SEEDS = 4 / 5;
@@ -34,7 +33,7 @@ export function* missedGoals(allSearches: readonly Search[]): Generator<string> 
     if (!bug.isKnownMiss && detections.length / searches.length < REQUIRED_SHARE_OF_SEEDS)
       yield `${bug.faulty}: ${detections.length} of ${searches.length} seeds find that ${bug.title}`;
   for (const { release, seed, verdict, failures } of allSearches) {
-    const { mustConform = false }: Release = RELEASES[release];
+    const { mustConform = false } = releaseOf(release);
     if (mustConform && verdict !== 'conforms')
       yield `${release}, seed ${seed}: expected conforms, got ${verdict}`;
     for (const { bug, replay } of failures)

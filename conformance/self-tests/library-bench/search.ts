@@ -1,15 +1,17 @@
 /** Searches one release with one seed, and attributes the failures to known bugs. */
-import { writeFileSync } from 'node:fs';
+import { existsSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { AcceptorReport, ClusterReport } from '../../../src/drive/drive.js';
 import { ToolError } from '../../../src/tools/bench/peers/tools.js';
 import type { Stopwatch } from '../../../src/tools/bench/stopwatch.js';
 import type { Bug } from './bugs.js';
-import { BUGS, shows } from './bugs.js';
+import { bugsToLookFor, shows } from './bugs.js';
 import type { Failure } from './failure.js';
 import { failuresOf } from './failure.js';
-import type { Release, ReleaseName } from './releases.js';
-import { RELEASES } from './releases.js';
+import type { ReleaseName } from './releases.js';
+import { releaseOf } from './releases.js';
+
+const POLL_MS = 1000;
 
 export interface Setup {
   readonly cli: string;
@@ -42,7 +44,7 @@ async function drive(
   options: readonly string[],
   reportFile: string,
 ): Promise<{ report: ClusterReport | AcceptorReport; cpuSeconds: number | undefined }> {
-  const { role, command, driveOptions = [] }: Release = RELEASES[name];
+  const { role, command, driveOptions = [] } = releaseOf(name);
   const { output, stderrTail, cpuSeconds } = await stopwatch.run({
     command: process.execPath,
     // On a busy machine, a slow answer must not count as a failure.
@@ -72,9 +74,7 @@ async function attribute(
   failure: Failure,
   scheduleStem: string,
 ): Promise<AttributedFailure> {
-  const bug = BUGS.find(
-    (known) => [known.faulty, known.fixed].includes(release) && shows(failure, known),
-  );
+  const bug = bugsToLookFor(release).find((known) => shows(failure, known));
   if (bug?.fixed === undefined || bug.fixed === release) return { ...failure, bug };
   const options = ['--keep-going', `--replay=${scheduleStem}.json`];
   const { report } = await drive(setup, bug.fixed, options, `${scheduleStem}.fixed.json`);
@@ -85,6 +85,21 @@ async function attribute(
   return { ...failure, bug, replay: passes ? 'fixed' : 'inconclusive' };
 }
 
+/** After a stall, `drive` searches on for something worse. Interrupted, it reports what it has. */
+function interruptOnceSaved(stopwatch: Stopwatch, schedule: string): NodeJS.Timeout {
+  rmSync(schedule, { force: true });
+  let wasSaved = false;
+  const timer = setInterval(() => {
+    if (wasSaved) {
+      clearInterval(timer);
+      stopwatch.stop('SIGINT');
+    }
+    // One more interval lets a search that is ending anyway print its report.
+    wasSaved = existsSync(schedule);
+  }, POLL_MS);
+  return timer;
+}
+
 export async function searchRelease(
   setup: Setup,
   release: ReleaseName,
@@ -92,9 +107,21 @@ export async function searchRelease(
 ): Promise<Search> {
   const stem = join(setup.folder, `${release}.seed${seed}`);
   const options = [`--seed=${seed}`];
-  if (RELEASES[release].role === 'cluster')
-    options.push('--keep-going', `--save=${stem}.schedule.json`, ...setup.clusterOptions);
-  const { report, cpuSeconds } = await drive(setup, release, options, `${stem}.report.json`);
+  const schedule = `${stem}.schedule.json`;
+  const { role, undoneFix } = releaseOf(release);
+  if (role === 'cluster')
+    options.push(
+      undoneFix ? '--shrink-runs=0' : '--keep-going',
+      `--save=${schedule}`,
+      ...setup.clusterOptions,
+    );
+  const timer = undoneFix && interruptOnceSaved(setup.stopwatch, schedule);
+  const { report, cpuSeconds } = await drive(
+    setup,
+    release,
+    options,
+    `${stem}.report.json`,
+  ).finally(() => clearInterval(timer));
 
   const failures: AttributedFailure[] = [];
   for (const [index, failure] of (await failuresOf(report)).entries()) {

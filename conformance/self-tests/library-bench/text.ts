@@ -1,5 +1,6 @@
-/** The benchmark's progress lines and its Markdown table. */
+/** The benchmark's progress lines and its Markdown tables. */
 import { median } from '../../../src/tools/bench/statistics.js';
+import { releaseOf } from './releases.js';
 import type { Score } from './score.js';
 import type { AttributedFailure, Search } from './search.js';
 
@@ -49,8 +50,29 @@ const COLUMNS: Readonly<Record<string, (score: Score) => string>> = {
   'fix (confirming replays)': fixCell,
 };
 
-export function markdownTable(scores: readonly Score[]): string[] {
+function markdownTable(scores: readonly Score[]): string[] {
   const headings = Object.keys(COLUMNS);
   const rows = scores.map((score) => Object.values(COLUMNS).map((cell) => cell(score)));
   return [headings, headings.map(() => '---'), ...rows].map((cells) => `| ${cells.join(' | ')} |`);
 }
+
+const CAPTIONS = {
+  published: 'Bugs of published releases',
+  tuned: 'Undone fixes that were used for tuning',
+  untuned: 'Undone fixes that were not used for tuning',
+};
+
+const groupOf = ({ bug }: Score): string => releaseOf(bug.faulty).undoneFix?.group ?? 'published';
+
+export const markdownTables = (allScores: readonly Score[]): string[] =>
+  Object.entries(CAPTIONS).flatMap(([group, caption]) => {
+    const scores = allScores.filter((score) => groupOf(score) === group);
+    if (scores.length === 0) return [];
+    const found = scores.filter(({ detections }) => detections.length > 0);
+    return [
+      `${caption}: ${found.length} of ${scores.length} found with some seed`,
+      '',
+      ...markdownTable(scores),
+      '',
+    ];
+  });

@@ -100,10 +100,10 @@ export class Stopwatch {
   }
 
   /** Kills the running program, if there is one. */
-  stop(): void {
+  stop(signal: NodeJS.Signals = 'SIGKILL'): void {
     if (this.#runningProcess?.pid === undefined) return;
     try {
-      process.kill(-this.#runningProcess.pid, 'SIGKILL');
+      process.kill(-this.#runningProcess.pid, signal);
     } catch {
       // The process has already exited.
     }
