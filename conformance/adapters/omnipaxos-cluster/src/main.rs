@@ -77,7 +77,6 @@ struct Node {
     paxos: OmniPaxos<Command, Disk>,
     disk: Disk,
     electors: BTreeSet<String>,
-    snapshot_interval: Index,
     /// The log's length before this step.
     earlier_length: Index,
     // What has been reported so far.
@@ -147,7 +146,6 @@ impl Node {
             id,
             configuration,
             paxos,
-            snapshot_interval: host.choose("snapshot interval", [4, 1, 8]),
             earlier_length: disk.length(),
             disk,
             electors: BTreeSet::new(),
@@ -164,7 +162,9 @@ impl Node {
         self.send(host);
         self.report_log(host);
         self.earlier_length = self.disk.length();
-        if option("--snapshots") && self.decided >= self.compacted + self.snapshot_interval {
+        if option("--snapshots")
+            && self.decided >= self.compacted + host.choose("snapshot interval", [4, 1, 8])
+        {
             self.paxos.snapshot(None, true).unwrap();
             self.report_snapshot(false, host);
         }
