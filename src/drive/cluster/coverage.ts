@@ -9,7 +9,8 @@ import { RequestEntries } from './request-entries.js';
 import type { RequiredKinds } from './required-kinds.js';
 import { describeUnreportedKinds, mergeRequiredKinds, requiredKindsOf } from './required-kinds.js';
 import { ACTIONS } from '../../report/schedule/actions.js';
-import { cutOf } from '../../report/schedule/schedule.js';
+import type { NodeAction } from '../../report/schedule/schedule.js';
+import { cutOf, keepsWrites } from '../../report/schedule/schedule.js';
 import { ReplicaJumps } from '../../check/evidence/replica-jumps.js';
 
 type Counts = Readonly<Record<string, number>>;
@@ -266,6 +267,11 @@ function tallyEvents({ recorder, profile }: DrivenCluster) {
   return tally;
 }
 
+function faultOf(action: NodeAction, step: number, { cutSteps }: DrivenCluster): string | null {
+  if (cutOf(action) !== undefined) return cutSteps.has(step) ? 'crashesWithinSteps' : 'crashes';
+  return keepsWrites(action) ? 'crashesKeepingWrites' : ACTIONS[action.do].countedAs;
+}
+
 /** Measures a run before its liveness phase, where nothing goes wrong and progress proves little. */
 export function coverageOfRun(cluster: DrivenCluster): ClusterCoverage {
   const { recorder, performedActions, profile, nodes, nowMs, proposalCount, completeKinds } =
@@ -279,15 +285,9 @@ export function coverageOfRun(cluster: DrivenCluster): ClusterCoverage {
   let restarts = 0;
   for (let step = 0; step < performedActions.length; step++) {
     const action = performedActions[step]!;
-    const kind = action.do;
-    const fault =
-      cutOf(action) === undefined
-        ? ACTIONS[kind].countedAs
-        : cluster.cutSteps.has(step)
-          ? 'crashesWithinSteps'
-          : 'crashes';
+    const fault = faultOf(action, step, cluster);
     if (fault !== null) faults[fault] = (faults[fault] ?? 0) + 1;
-    if (kind === 'restart') restarts++;
+    if (action.do === 'restart') restarts++;
   }
   const completed = Math.max(
     tally.decidedRequests.size,

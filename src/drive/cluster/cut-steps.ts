@@ -4,6 +4,7 @@
  *
  * Messages and syncs are facts, but a node may report an event before or after it takes effect. A
  * cut step therefore has several *readings*, and a run fails only if it fails in all of them.
+ * So has a crash that keeps unsynced writes, because their reports may have waited for the sync.
  */
 import { TraceError } from '../../trace/parse/errors.js';
 import type { NodeOkAnswer, NodeOutAnswer, NodeSync, TraceEvent } from '../../trace/wire/wire.js';
@@ -89,6 +90,13 @@ const keysOf = (syncs: readonly NodeSync[]): string[] => [
 const changesLog = (event: TraceEvent): boolean =>
   event.kind === 'accepted' || (event.kind === 'snapshot' && event.installed === true);
 
+/** An empty list of votes speaks for the untrimmed slots, and a gap may hide a trim. */
+function withoutEmptyVotes(event: TraceEvent): TraceEvent {
+  if (event.kind !== 'restart' && event.kind !== 'state') return event;
+  const { votes, ...rest } = event;
+  return votes?.length === 0 ? rest : event;
+}
+
 const hasGap = ({ events }: TraceRecorder): boolean => events.some(({ kind }) => kind === 'lost');
 
 /** A run with a lower score is closer to a correct one. */
@@ -106,6 +114,8 @@ interface CutStep {
   /** The literal reading lies in the recorder from this index on. */
   readonly start: number;
   readonly readings: readonly (readonly TraceEvent[])[];
+  /** Stands for the reports of the writes that a crash has kept. */
+  readonly gap?: TraceEvent;
 }
 
 interface KeptSyncs {
@@ -172,6 +182,13 @@ export class CutSteps {
     return kept;
   }
 
+  /** Notes that the node crashes now with unsynced writes, which it may not have reported. */
+  noteKeptWrites(node: string, step: number): void {
+    this.recorder.stopChecking();
+    const gap = { at: node, kind: 'lost', count: 1 } as const;
+    this.steps.push({ step, start: this.recorder.events.length, readings: [[]], gap });
+  }
+
   /** Logs the step's events, and returns what remains of the rest of the answer. */
   cut(node: string, answer: StepAnswer, syncNumber: number, step: number): StepAnswer {
     const { recorder } = this;
@@ -216,7 +233,8 @@ export class CutSteps {
     }
     let best = { number: 0, score: Infinity, step: 0 };
     let firstError: TraceError | undefined;
-    for (let number = 0; number < this.readingCount; number++) {
+    const count = this.readingCount * (this.steps.some(({ gap }) => gap) ? 2 : 1);
+    for (let number = 0; number < count; number++) {
       try {
         const recorder = this.read(number);
         const score = scoreOf(recorder, this.adoptsWholeLog);
@@ -238,18 +256,25 @@ export class CutSteps {
     );
   }
 
-  /** Checks the run with one combination of readings. */
+  /** Checks the run with one combination of readings. From `readingCount` on, they repeat with gaps. */
   private read(number: number, onlyPrechecks = false): TraceRecorder {
     const copy = this.recorder.createEmptyCopy();
     copy.onlyPrechecks = onlyPrechecks;
+    const nodesWithGap = new Set<string>();
+    const rewrite = (event: TraceEvent): TraceEvent =>
+      copy.profile.hasSlots && nodesWithGap.has(event.at) ? withoutEmptyVotes(event) : event;
     let [next, rest] = [0, number];
-    for (const { step, start, readings } of this.steps) {
-      this.recorder.copyTo(copy, next, start);
+    for (const { step, start, readings, gap } of this.steps) {
+      this.recorder.copyTo(copy, next, start, rewrite);
       for (const event of readings[rest % readings.length]!) copy.log(event, step);
+      if (gap && number >= this.readingCount) {
+        copy.log(gap, step);
+        nodesWithGap.add(gap.at);
+      }
       rest = Math.floor(rest / readings.length);
       next = start + readings[0]!.length;
     }
-    this.recorder.copyTo(copy, next);
+    this.recorder.copyTo(copy, next, this.recorder.events.length, rewrite);
     copy.hasOwnGap = hasGap(copy) && !hasGap(this.recorder);
     return copy;
   }

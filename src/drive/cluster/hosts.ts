@@ -12,6 +12,9 @@ import { requireRole } from '../adapter/roles.js';
 import { driveProfileOf } from '../adapter/profiles.js';
 import { failureOutputOf, withoutValues } from './node-failure.js';
 
+/** What a crash leaves of the disk. These need `caps.syncs` and `caps.unsynced` respectively. */
+export type DiskAtCrash = { readonly beforeSync: number } | { readonly keepsWrites: true };
+
 export type { NodeRequest };
 
 /** The fields of a node's `init` command. */
@@ -31,8 +34,8 @@ export interface NodeHosts {
   init(body: NodeInit): Promise<NodeAnswer>;
   /** Returns a promise unless the node answers at once. */
   callNode(node: string, body: NodeRequest): NodeAnswer | Promise<NodeAnswer>;
-  /** Crashes the node abruptly, without letting it clean up. `beforeSync` needs `caps.syncs`. */
-  crash(node: string, beforeSync?: number): Promise<void>;
+  /** Crashes the node abruptly, without letting it clean up. */
+  crash(node: string, disk?: DiskAtCrash): Promise<void>;
   /** Replaces the node's failed process, so that another run can start. */
   recover(node: string): Promise<void>;
   close(): Promise<void>;
@@ -54,7 +57,7 @@ export const delegateTo = (hosts: NodeHosts): NodeHosts => ({
   pipelineInit: (body) => hosts.pipelineInit?.(body),
   init: (body) => hosts.init(body),
   callNode: (node, body) => hosts.callNode(node, body),
-  crash: (node, beforeSync) => hosts.crash(node, beforeSync),
+  crash: (node, disk) => hosts.crash(node, disk),
   recover: (node) => hosts.recover(node),
   close: () => hosts.close(),
 });
@@ -109,11 +112,11 @@ class SingleProcessHosts implements NodeHosts {
     return sendRequest(this.connection, node, body);
   }
 
-  async crash(node: string, beforeSync?: number): Promise<void> {
+  async crash(node: string, disk?: DiskAtCrash): Promise<void> {
     await callExpectingOk(this.connection, {
       command: 'crash',
       node,
-      ...(beforeSync !== undefined && { beforeSync }),
+      ...disk,
     });
   }
 
@@ -158,13 +161,13 @@ class ProcessPerNodeHosts implements NodeHosts {
     return sendRequest(this.connections.get(node)!, node, body);
   }
 
-  async crash(node: string, beforeSync?: number): Promise<void> {
+  async crash(node: string, disk?: DiskAtCrash): Promise<void> {
     const connection = this.connections.get(node)!;
     if (this.caps.crash === true) {
       await callExpectingOk(connection, {
         command: 'crash',
         node,
-        ...(beforeSync !== undefined && { beforeSync }),
+        ...disk,
       });
       return;
     }

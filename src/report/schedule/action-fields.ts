@@ -70,7 +70,7 @@ const CHECKS: Readonly<Record<FieldType, Check>> = {
   ),
   steps: mustBe('a number of steps', ({ value }) => isCount(value, 1_000_000)),
   flag: optional(mustBe('true or false', ({ value }) => typeof value === 'boolean')),
-  keeps: optional((field) => oneOf(field, ['syncs'])),
+  keeps: optional((field) => oneOf(field, ['syncs', 'writes'])),
   nodes: optional(mustBe('a list of nodes', ({ value, nodes }) => isListOf(value, nodes))),
   down: optional((field) =>
     isListOf(field.value, field.nodes) && !field.value.includes(field.action.node)

@@ -103,7 +103,8 @@ export const ACTIONS: { readonly [Do in NodeAction['do']]: ActionKind<NodeAction
     noun: 'crash',
     countedAs: 'crashes',
     shape: 'crash',
-    text: ({ node }) => `crash ${node}`,
+    text: ({ node, keeps }) =>
+      `crash ${node}${keeps === 'writes' ? ', keeping its unsynced writes' : ''}`,
     faults: (action, node) => (action.node === node ? { isDown: true } : {}),
   },
   restart: {

@@ -38,8 +38,11 @@ export type NodeAction =
   | ({
       readonly do: 'crash';
       readonly node: string;
-      /** With `syncs`, a promise or vote that was reported ahead of its sync always survives. */
-      readonly keeps?: 'syncs';
+      /**
+       * With `syncs`, a promise or vote that was reported ahead of its sync always survives. With
+       * `writes`, so does every write, synced or not, as when a process is killed.
+       */
+      readonly keeps?: 'syncs' | 'writes';
     } & Input)
   | ({ readonly do: 'restart'; readonly node: string } & Input)
   | { readonly do: 'partition'; readonly groups: readonly (readonly string[])[] }
@@ -162,3 +165,6 @@ export const nodeIds = (count: number): string[] =>
 
 /** V8 compares literals by address, but computed strings by content. */
 const LITERAL_IDS = ['n1', 'n2', 'n3', 'n4', 'n5'];
+
+export const keepsWrites = (action: NodeAction): boolean =>
+  action.do === 'crash' && action.keeps === 'writes';

@@ -29,6 +29,8 @@ export type Effects =
       readonly timers?: readonly NodeTimer[];
       /** With `capabilities.syncs`. */
       readonly syncs?: readonly NodeSync[];
+      /** With `capabilities.unsynced`: true if a plain crash after this step would lose a write. */
+      readonly unsynced?: boolean;
       /** True if the node refuses an operator's command. */
       readonly refused?: boolean;
     }
@@ -55,6 +57,8 @@ export interface LocalNode {
   state?(): unknown;
   /** With `capabilities.syncs`, undoes this sync of the latest step, counted from 1, and later ones. */
   crashBeforeSync?(sync: number): void;
+  /** With `capabilities.unsynced`, makes every write so far durable, just before a crash. */
+  keepWrites?(): void;
 }
 
 /** The argument of `createNode`. */
@@ -148,6 +152,11 @@ export class NodeResponder extends Responder<NodeModule> {
       case 'crash': {
         const node = this.nodes.get(command.node!);
         this.nodes.set(command.node!, undefined);
+        if (command.keepsWrites === true) {
+          if (node?.keepWrites === undefined)
+            return { skip: { reason: 'capabilities.unsynced needs the method keepWrites' } };
+          node.keepWrites();
+        }
         if (command.beforeSync === undefined) return { ok: true };
         if (node?.crashBeforeSync === undefined)
           return { skip: { reason: 'capabilities.syncs needs the method crashBeforeSync' } };

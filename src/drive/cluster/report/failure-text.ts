@@ -12,7 +12,7 @@ import type { FailureMarks } from '../../../report/schedule/schedule-text.js';
 import { MARKS_LEGEND, describeSteps } from '../../../report/schedule/schedule-text.js';
 import { indent, truncateText } from '../../../report/text/lines.js';
 import type { NodeAction } from '../../../report/schedule/schedule.js';
-import { cutOf } from '../../../report/schedule/schedule.js';
+import { cutOf, keepsWrites } from '../../../report/schedule/schedule.js';
 import { formatNodeAction, formatWholeAction } from '../../../report/schedule/action-text.js';
 import { ASSERTION } from '../node-failure.js';
 import { describeStall, livenessPropertyNamed } from '../liveness-properties.js';
@@ -86,9 +86,11 @@ export function stepOf({ actions, start = [], events }: ClusterFinding, event = 
   return events[event - 1]?.action ?? actions.length - 1;
 }
 
-/** A crash within a step may hold the storage bug, although no event shows the writes that it lost. */
-const cutStepsBefore = (actions: readonly NodeAction[], step: number): number[] =>
-  [...actions.keys()].filter((index) => index < step && cutOf(actions[index]!) !== undefined);
+/** Such a crash may hold the storage bug, although no event shows the writes that it lost or kept. */
+const unusualCrashesBefore = (actions: readonly NodeAction[], step: number): number[] =>
+  actions.flatMap((action, index) =>
+    index < step && (cutOf(action) !== undefined || keepsWrites(action)) ? [index] : [],
+  );
 
 /** Finds the step at which a finding fails, and the steps that explain it or its cause. */
 export function marksOf(finding: ClusterFinding): FailureMarks {
@@ -97,7 +99,7 @@ export function marksOf(finding: ClusterFinding): FailureMarks {
   if (harm?.observed) events.push(harm.line, ...harm.because);
   const step = stepOf(finding, line);
   const eventSteps = events.map((event) => stepOf(finding, event));
-  const cited = [...new Set([...eventSteps, ...cutStepsBefore(finding.actions, step)])]
+  const cited = [...new Set([...eventSteps, ...unusualCrashesBefore(finding.actions, step)])]
     .filter((index) => index >= 0 && index !== step)
     .sort((a, b) => a - b);
   return { step, cited, events: new Set(events) };
@@ -220,7 +222,7 @@ export function describeNodeFailure(
   verbose: boolean,
 ): string[] {
   const step = actions.length - 1;
-  const marks = { step, cited: cutStepsBefore(actions, step), events: new Set<number>() };
+  const marks = { step, cited: unusualCrashesBefore(actions, step), events: new Set<number>() };
   const originalCount = shrinking?.originalActions ?? actions.length;
   return [
     ...describeSettings(settings),

@@ -16,7 +16,7 @@ import type { ClusterOptions } from '../options.js';
 import { CLUSTER_DEFAULTS, reportsEachFailure } from '../options.js';
 import { wantsReads } from '../request-ids.js';
 import type { NodeAction, Schedule } from '../../../report/schedule/schedule.js';
-import { cutOf, setupOf } from '../../../report/schedule/schedule.js';
+import { cutOf, keepsWrites, setupOf } from '../../../report/schedule/schedule.js';
 import type { Step } from '../shrink/adapted-run.js';
 import { AdaptedRun } from '../shrink/adapted-run.js';
 import { findFormatMismatch } from '../shrink/message-format.js';
@@ -126,6 +126,8 @@ async function performWithoutFaults(
 function findRequestMismatch({ actions }: Schedule, { hello }: NodeHosts): string | undefined {
   if (actions.some(cutOf) && !(hello.caps?.syncs && hello.caps.crash))
     return 'it has a crash within a step, which needs caps.syncs or version 3 of the host';
+  if (actions.some(keepsWrites) && !(hello.caps?.unsynced && hello.caps.crash))
+    return 'it has a crash that keeps unsynced writes, which needs caps.unsynced or version 5 of the host';
   for (const action of actions)
     if (action.do === 'operate' && hello.commands?.includes(action.name) !== true)
       return `it has the command ${JSON.stringify(action.name)}, which the adapter does not declare`;

@@ -107,3 +107,32 @@ test('the ticks of a timeout do not each cost a trial', { tags: 'long' }, async 
   const { run, runCount } = await shrinkAnnouncements({ nodes: 5 });
   expect(runCount).toBeLessThan(run.actions.length);
 });
+
+test('a crash becomes a plain one if the failure needs no unsynced write', async () => {
+  // A node decides the first request after each start.
+  const harness = await createThreeNodeHarness({
+    capabilities: { crash: true, unsynced: true },
+    disks: 'names',
+    createNode: () => {
+      let first: unknown;
+      return {
+        propose: (value) => ({ events: [{ kind: 'decided', value: (first ??= value) }] }),
+        deliver: () => undefined,
+        keepWrites: () => undefined,
+      };
+    },
+  });
+  const run = await harness.run(
+    [
+      { do: 'propose', node: 'n1', value: 'x' },
+      { do: 'crash', node: 'n1', keeps: 'writes' },
+      { do: 'restart', node: 'n1' },
+      { do: 'propose', node: 'n1', value: 'y' },
+    ],
+    'consensus',
+  );
+  const target = targetFor({ failureKind: 'consensus', run });
+  const budget = new UserShrinkBudget(harness.options, () => {});
+  const shrunk = await shrinkSchedule(harness, run, target, budget);
+  expect(shrunk.run.actions).toContainEqual({ do: 'crash', node: 'n1' });
+});

@@ -11,7 +11,7 @@ import { DriverError } from '../../adapter/error.js';
 import type { ClusterHarness, ClusterRun } from '../harness.js';
 import { kindOfAction } from '../../../report/schedule/actions.js';
 import type { NodeAction, RunSetup } from '../../../report/schedule/schedule.js';
-import { actingNode, cutOf } from '../../../report/schedule/schedule.js';
+import { actingNode, cutOf, keepsWrites } from '../../../report/schedule/schedule.js';
 import type { StopCondition } from '../trace-recorder.js';
 import type { Matching, Step } from './adapted-run.js';
 import { AdaptedRun } from './adapted-run.js';
@@ -88,9 +88,12 @@ const isNetworkFault = ({ action }: Step): boolean => kindOfAction(action).role 
 const without = (steps: readonly Step[], isRemoved: (step: Step) => boolean): Step[] =>
   steps.filter((step) => step.action.do === 'quiet' || !isRemoved(step));
 
-/** On a FIFO link a loss may replace a delivery, and a plain crash may replace one within a step. */
-const costOfAction = (action: NodeAction): number =>
-  cutOf(action) !== undefined ? 2.5 : action.do === 'drop' ? 0.5 : 1;
+/** On a FIFO link a loss may replace a delivery, and a plain crash may replace any other. */
+function costOfAction(action: NodeAction): number {
+  if (cutOf(action) !== undefined) return 2.5;
+  if (keepsWrites(action)) return 1.25;
+  return action.do === 'drop' ? 0.5 : 1;
+}
 
 const costOf = (steps: readonly Step[]): number =>
   steps.reduce((cost, { action }) => cost + costOfAction(action), 0);
@@ -147,6 +150,7 @@ class Shrinker {
       costBefore = this.cost;
       await this.removeNodes();
       await this.moveCrashesOutOfSteps();
+      await this.loseKeptWrites();
       await this.removeDeadEnds();
       await this.removeChunks(FIRST_PATIENCE);
       await this.removeSingleSteps();
@@ -284,6 +288,15 @@ class Shrinker {
         ];
       });
       await this.trySteps(steps, 'substitute');
+    }
+  }
+
+  /** A crash keeps unsynced writes only if the failure needs them. */
+  private async loseKeptWrites(): Promise<void> {
+    for (const { id, action } of this.steps.filter((step) => keepsWrites(step.action))) {
+      const plain: Step = { id, action: { do: 'crash', node: actingNode(action)! } };
+      const steps = this.steps.map((step) => (step.id === id ? plain : step));
+      if (this.claimTrial()) await this.runSteps(steps, 'substitute');
     }
   }
 

@@ -1,4 +1,5 @@
 /** The clients of a simulated run, which send a steady stream of requests. */
+import type { RandomChoices } from '../../../base/random-choices.js';
 import type { ClientRequest } from '../../../trace/client-request.js';
 import type { ClusterHarness } from '../harness.js';
 import { clientValueAt } from '../options.js';
@@ -8,6 +9,10 @@ import type { RunSettings } from './swarm.js';
 
 /** The probability that a request repeats a recent value, as a client does when it retries. */
 const RETRY_RATE = 0.1;
+const RECENT_REQUESTS = 4;
+
+/** Each run draws the probability that a request repeats an older one. */
+const OLD_RETRY_RATES = [0, 0, 0.1, 0.3];
 
 const ANSWER_KINDS: ReadonlySet<string> = new Set(['returned', 'unknown', 'failed']);
 
@@ -30,6 +35,7 @@ export class Clients {
   /** The steps in which the unanswered register operations began, oldest first. */
   private readonly openOperationsByNode = new Map<string, number[]>();
   private readCount = 0;
+  private oldRetries: { readonly rate: number; readonly random: RandomChoices } | undefined;
 
   constructor(
     private readonly harness: ClusterHarness,
@@ -39,6 +45,11 @@ export class Clients {
     private readonly random = network.random,
   ) {
     network.onStep((step) => this.observe(step));
+  }
+
+  /** Lets the clients also retry requests that a node's table of duplicates may have dropped. */
+  retryOldRequests(random: RandomChoices): void {
+    this.oldRetries = { rate: random.pick(OLD_RETRY_RATES), random };
   }
 
   private observe({ node, input, firstEventIndex }: NodeStep): void {
@@ -122,8 +133,15 @@ export class Clients {
         cluster,
       );
     const index = random.chance(RETRY_RATE)
-      ? Math.max(0, proposalCount - 1 - random.below(4))
+      ? Math.max(0, proposalCount - 1 - random.below(RECENT_REQUESTS))
       : proposalCount;
-    return { value: clientValueAt(index % this.limits.values) };
+    return { value: clientValueAt((this.pickOldRequest() ?? index) % this.limits.values) };
+  }
+
+  private pickOldRequest(): number | undefined {
+    const oldCount = this.network.cluster.proposalCount - RECENT_REQUESTS;
+    if (this.oldRetries === undefined || oldCount <= 0) return undefined;
+    const { rate, random } = this.oldRetries;
+    return random.chance(rate) ? random.below(oldCount) : undefined;
   }
 }

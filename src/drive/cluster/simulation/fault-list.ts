@@ -3,11 +3,12 @@ import { RandomChoices } from '../../../base/random-choices.js';
 import type { HelloAnswer } from '../../../trace/wire/wire.js';
 import type { ClusterCoverage } from '../coverage.js';
 import type { Fault } from './fault.js';
+import { CRASHES_KEEPING_WRITES } from './kept-writes.js';
 import type { Network } from './network.js';
 import { CRASH_FREE_OFFSET, streamOf } from './run-numbers.js';
 import { CRASHES_WITHIN_STEPS } from './step-crashes.js';
 
-const FAULTS: readonly Fault[] = [CRASHES_WITHIN_STEPS];
+const FAULTS: readonly Fault[] = [CRASHES_WITHIN_STEPS, CRASHES_KEEPING_WRITES];
 
 export function startFaults(network: Network, seed: number, fullRunNumber: number): void {
   const runNumber = fullRunNumber % CRASH_FREE_OFFSET;

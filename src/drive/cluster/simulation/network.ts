@@ -161,8 +161,8 @@ export class Network {
     return this.endStep(step, !this.isOver() && this.cluster.applyAtOnce(action));
   }
 
-  async reboot(node: string): Promise<void> {
-    await this.perform({ do: 'crash', node });
+  async reboot(node: string, keeps?: 'writes'): Promise<void> {
+    await this.perform({ do: 'crash', node, ...(keeps && { keeps }) });
     await this.perform({ do: 'restart', node });
   }
 

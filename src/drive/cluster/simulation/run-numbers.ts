@@ -87,7 +87,15 @@ export function runNumberOf(index: number): number {
 }
 
 /** A fault that draws from a random stream of its own leaves the other choices of a run as they are. */
-const STREAMS = { crashesWithinSteps: 1, catchUp: 2, operator: 3, time: 4, nodeSetup: 9 };
+const STREAMS = {
+  crashesWithinSteps: 1,
+  catchUp: 2,
+  operator: 3,
+  time: 4,
+  nodeSetup: 9,
+  crashesKeepingWrites: 10,
+  oldRetries: 11,
+};
 
 export type StreamName = keyof typeof STREAMS;
 

@@ -137,6 +137,8 @@ export async function simulateRun(
   );
   const network = new Network(cluster, random, time, mustStop, maxCrashes);
   const clients = new Clients(harness, network, plan, { proposals, values });
+  if (fullRunNumber >= FIRST_VARIED_RUN)
+    clients.retryOldRequests(new RandomChoices(seed, streamOf('oldRetries', runNumber)));
   startFaults(network, seed, fullRunNumber);
   const isScripted =
     isOperated && kind !== 'rolling' && operatorRandom.chance(SCRIPTED_COMMAND_SHARE);
