@@ -58,12 +58,12 @@ export class Operator {
     return network.hasReported(step, ['snapshot', 'trim']) ? 'compaction' : undefined;
   }
 
-  async command(node: string): Promise<void> {
+  async command(node: string, maxCommands = this.maxCommands): Promise<void> {
     const { network, random } = this;
     const { nodes, takenCommands } = network.cluster;
     for (let tries = 0; tries < MAX_TRIES; tries++) {
       const takenCount = takenCommands.length;
-      if (takenCount >= this.maxCommands || !network.isRunning(node)) return;
+      if (takenCount >= maxCommands || !network.isRunning(node)) return;
       const target = random.chance(SELF_RATE) ? node : random.pick(nodes);
       await network.perform({ do: 'operate', node, name: random.pick(this.names), target });
       if (takenCommands.length > takenCount && !random.chance(this.rates.command)) return;

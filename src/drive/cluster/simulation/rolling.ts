@@ -21,7 +21,7 @@ const RATES = {
   reboot: [0, 0.3],
 };
 
-const PHASES = [3, 5, 8];
+const PHASES = [4, 8, 12];
 const MISSED_REQUESTS = [0, 1, 3, 10];
 const INTERRUPTED_REQUESTS = [0, 1, 3, 8];
 const INTERRUPTED_DELIVERIES = [0, 3, 10, 30];
@@ -107,7 +107,7 @@ export class RollingOutages {
 
   private async serveWithoutMinority(): Promise<void> {
     const { network, random, leader } = this;
-    if (random.chance(this.rates.command)) await this.operator?.command(leader);
+    if (random.chance(this.rates.command)) await this.operator?.command(leader, Infinity);
     for (let count = random.pick(MISSED_REQUESTS); count > 0; count--) {
       await this.clients.sendRequestTo(leader);
       await network.deliverOldest(DELIVERIES_PER_REQUEST);
