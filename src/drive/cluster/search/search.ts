@@ -234,8 +234,8 @@ class ClusterSuite {
         const hasMoreRuns = await this.runSimulation();
         hasMore = (await this.runSchedules()) || hasMoreRuns;
         // Confirming a stall costs as much as a round, in which an unsafe run may end the search.
-        if (hasMore && !this.suspects.hasStuckRun)
-          await this.examineSuspect(EARLY_CONFIRMATION_TIME_SHARE);
+        while (hasMore && !this.suspects.hasStuckRun)
+          if (!(await this.examineSuspect(EARLY_CONFIRMATION_TIME_SHARE))) break;
         if (this.suspects.isFull) await this.examineSuspects();
       }
     } finally {

@@ -12,10 +12,12 @@ import type { Network } from './network.js';
 import type { Operator } from './operator.js';
 
 const RATES = {
+  /** The leader, or the node that is campaigning. */
   leaderDown: [0.1, 0.4, 0.8],
   /** A node that stays down falls far enough behind to need a snapshot. */
   sameDown: [0, 0.4],
   command: [0.2, 0.5, 0.9],
+  lateness: [0, 0.3],
   timeout: [0, 0.3, 0.7],
   loss: [0, 0.5, 1],
   reboot: [0, 0.3],
@@ -23,8 +25,8 @@ const RATES = {
 
 const PHASES = [4, 8, 12];
 const MISSED_REQUESTS = [0, 1, 3, 10];
-const INTERRUPTED_REQUESTS = [0, 1, 3, 8];
-const INTERRUPTED_DELIVERIES = [0, 3, 10, 30];
+const INTERRUPTED_REQUESTS = [1, 3, 8];
+const INTERRUPTED_WAVES = [0, 1, 2, 3];
 const DELIVERIES_PER_REQUEST = 40;
 
 /** Draws an outage, and counts it if the cluster must get through it. */
@@ -52,6 +54,7 @@ export function drawOutage(
 export class RollingOutages {
   private readonly rates: Readonly<Record<keyof typeof RATES, number>>;
   private down: readonly string[] = [];
+  private candidate: string | undefined;
 
   constructor(
     private readonly harness: ClusterHarness,
@@ -95,7 +98,8 @@ export class RollingOutages {
   }
 
   private nextOutage(): Outage {
-    const { harness, network, random, rates, leader, down: earlier } = this;
+    const { harness, network, random, rates, down: earlier } = this;
+    const leader = this.candidate ?? this.leader;
     const hitsLeader = random.chance(rates.leaderDown);
     const lasts = random.chance(rates.sameDown);
     const { outage } = drawOutage(harness, network, random, (down) =>
@@ -114,20 +118,22 @@ export class RollingOutages {
     }
   }
 
-  /** Leaves requests, and perhaps an election, for the next outage to interrupt. */
+  /** Leaves requests or an election for the next outage to interrupt. */
   private async startWork(): Promise<void> {
     const { network, random, rates, leader } = this;
     const { cluster } = network;
     for (const message of cluster.inFlightMessages)
       if (!network.isOver() && random.chance(rates.loss)) network.drop(message);
     if (!network.isOver() && random.chance(0.5)) await cluster.apply({ do: 'heal' });
-    for (let count = random.pick(INTERRUPTED_REQUESTS); count > 0; count--)
-      await this.clients.sendRequestTo(leader);
-    if (random.chance(rates.timeout)) await network.waitFor('campaign', random.pick(cluster.nodes));
-    for (let count = random.pick(INTERRUPTED_DELIVERIES); count > 0; count--) {
-      const messages = cluster.inFlightMessages.filter((message) => cluster.canDeliver(message));
-      if (messages.length > 0) await network.deliver(network.nextInLine(random.pick(messages)));
-    }
+    this.candidate = random.chance(rates.timeout) ? random.pick(cluster.nodes) : undefined;
+    if (this.candidate !== undefined) await network.waitFor('campaign', this.candidate);
+    else
+      for (let count = random.pick(INTERRUPTED_REQUESTS); count > 0; count--)
+        await this.clients.sendRequestTo(leader);
+    for (let count = random.pick(INTERRUPTED_WAVES); count > 0; count--)
+      for (const message of random.shuffled(cluster.inFlightMessages))
+        if (cluster.canDeliver(message) && !random.chance(rates.lateness))
+          await network.deliver(message);
     if (random.chance(rates.reboot) && network.mayCrash())
       await network.reboot(random.pick(cluster.nodes));
   }
