@@ -47,38 +47,39 @@ describe('merging per-node Multi-Paxos traces into a total order', () => {
     multiPaxosTraces.map(
       ([storedTrace, trace]) => [storedTrace.file, storedTrace.rule, trace] as const,
     ),
-  )(
-    'keeps the violated rule of %s, also after minimization',
-    async (_file, rule, { header, events }) => {
-      const nodeTraces = splitByNode(
-        header,
-        events.map(({ event }) => event),
-      );
-      const { trace, isExplained } = await mergeIntoTotalOrder(nodeTraces);
-      for (const { event, line } of trace.events)
-        expect(
-          nodeTraces
-            .find(({ file }) => file === positionInTrace(trace, line).file)!
-            .events.find((tracedEvent) => tracedEvent.line === positionInTrace(trace, line).line)!
-            .event,
-        ).toEqual(event);
-      const minimizedTrace = shrink(trace);
-      // The corpus manifest names no violated rule for a trace whose verdict is `deviates`.
-      if (rule !== undefined) expect(minimizedTrace?.finding.rule).toBe(rule);
-      if (minimizedTrace === null) {
-        expect(isExplained).toBe(true);
-        return;
-      }
-      expect(minimizedTrace.events.length).toBeLessThan(events.length);
-      const twiceMinimizedTrace = shrink(
-        traceIn(writeTrace(minimizedTrace.header, minimizedTrace.events)),
-      )!;
-      expect([twiceMinimizedTrace.finding.rule, twiceMinimizedTrace.events]).toEqual([
-        minimizedTrace.finding.rule,
-        minimizedTrace.events,
-      ]);
-    },
-  );
+  )('keeps the violated rule of %s, also after minimization', async (_file, rule, original) => {
+    const { header, events } = original;
+    // Per-node traces cannot declare `verbatim`.
+    const nodeTraces = header.verbatim
+      ? ([original] as const)
+      : splitByNode(
+          header,
+          events.map(({ event }) => event),
+        );
+    const { trace, isExplained } = await mergeIntoTotalOrder(nodeTraces);
+    for (const { event, line } of trace.events)
+      expect(
+        nodeTraces
+          .find(({ file }) => file === positionInTrace(trace, line).file)!
+          .events.find((tracedEvent) => tracedEvent.line === positionInTrace(trace, line).line)!
+          .event,
+      ).toEqual(event);
+    const minimizedTrace = shrink(trace);
+    // The corpus manifest names no violated rule for a trace whose verdict is `deviates`.
+    if (rule !== undefined) expect(minimizedTrace?.finding.rule).toBe(rule);
+    if (minimizedTrace === null) {
+      expect(isExplained).toBe(true);
+      return;
+    }
+    expect(minimizedTrace.events.length).toBeLessThan(events.length);
+    const twiceMinimizedTrace = shrink(
+      traceIn(writeTrace(minimizedTrace.header, minimizedTrace.events)),
+    )!;
+    expect([twiceMinimizedTrace.finding.rule, twiceMinimizedTrace.events]).toEqual([
+      minimizedTrace.finding.rule,
+      minimizedTrace.events,
+    ]);
+  });
 
   it('minimizes buggy runs to a readable trace that violates the same rule in its last line (10 bugs)', async () => {
     let violatingRuns = 0;

@@ -1,8 +1,12 @@
 import { expect, test } from 'vitest';
+import { traceIn } from '../../testing/stored.nodejs.js';
+import { writeTrace } from '../../trace/write.js';
 import type { TraceEvent } from '../../trace/wire/wire.js';
 import type { CheckerHeader } from '../checker.js';
 import { createChecker, withHeaderDefaults } from '../checker.js';
 import { Precheck } from '../precheck/precheck.js';
+import { shrink } from '../shrink.js';
+import { check } from '../testing/harness.js';
 
 function violatedRules(fields: Partial<CheckerHeader>, events: object[]) {
   const checker = createChecker({
@@ -89,6 +93,26 @@ test.each([
   expect(precheck.accepts({ at: 'n1', kind: 'decided', slot: 1, value: { command } })).toBe(
     isAccepted,
   );
+});
+
+test.each([
+  [{ profile: 'multi', verbatim: true, complete: [] }, { ops: ['rx'] }],
+  [{ ...WHOLE_LOG, verbatim: true, complete: [] }, { ops: ['rx'] }],
+  [{ ...WHOLE_LOG, verbatim: [], complete: ['propose'] }, {}],
+])('a minimized trace with %j still shows the damaged command', (fields, entry) => {
+  const header = withHeaderDefaults({
+    nodes: [{ id: 'n1', roles: ['acceptor', 'leader', 'learner'] }],
+    ...(fields as Partial<CheckerHeader>),
+  });
+  const events: TraceEvent[] = [
+    { at: 'n1', kind: 'propose', op: 'rx', value: 'x' },
+    { at: 'n1', kind: 'propose', op: 'ry', value: 'y' },
+    { at: 'n1', kind: 'applied', slot: 1, value: ['x?'], ...entry },
+  ];
+  const minimized = shrink(traceIn(writeTrace(header, events)))!;
+  expect(minimized.events).toHaveLength(2);
+  const { verdict, first } = check(traceIn(writeTrace(minimized.header, minimized.events)));
+  expect([verdict, first?.rule]).toEqual(['unsafe', 'validity']);
 });
 
 test.each([{ linearized: true }, { profile: 'register' }] as const)('%j is refused', (fields) => {

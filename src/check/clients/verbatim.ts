@@ -11,6 +11,7 @@ import type {
   TraceEvent,
   TraceHeader,
 } from '../../trace/wire/wire.js';
+import type { Finding } from '../rules/finding.js';
 import { RecentMap } from './recent-map.js';
 import type { ClientViolation } from './violation.js';
 import { createViolation, showValue } from './violation.js';
@@ -173,6 +174,19 @@ export class VerbatimCommands {
     });
     return request === undefined ? { ...violation, effect: site } : violation;
   }
+}
+
+/** Checks events in memory, and takes the header's `complete` at its word. */
+export function findDamagedCommands(
+  header: TraceHeader,
+  events: readonly TracedEvent[],
+): Finding[] {
+  if (header.verbatim === undefined) return [];
+  const commands = new VerbatimCommands(header, Infinity);
+  for (const { event, line } of events) commands.push(event, line);
+  return [...commands.violations.values()]
+    .filter(({ effect }) => effect === undefined || header.complete.includes('propose'))
+    .map(({ finding }) => finding);
 }
 
 function keyOf({ event }: TracedEvent): string {

@@ -87,8 +87,8 @@ export interface CheckProfile {
    */
   readonly relabelsValues: boolean;
   /**
-   * Returns every finding of a totally ordered trace. It does not consider whether missing events
-   * could explain a finding, and does not search for its safety impact.
+   * Applies the profile's own rules to a totally ordered trace. It does not consider whether missing
+   * events could explain a finding, and does not search for its safety impact.
    */
   findViolations(trace: Trace): readonly Finding[];
   createMonitor(context: CheckContext, options: MonitorOptions): Monitor;
