@@ -8,6 +8,7 @@ import {
   highestVoteBelow,
   EMPTY_HISTORY,
   addReply,
+  maxBal,
 } from '../../model/history.js';
 import { distinct } from '../../model/learner.js';
 import { includesQuorum, setOf } from '../../model/quorum.js';
@@ -37,35 +38,48 @@ function checkBytes(bytes: Uint8Array): { trace: Trace; verdict: string }[] | nu
   }
 }
 
+const isLeader = ({ header }: CompiledTrace, node: string): boolean =>
+  header.nodes.some(({ id, roles }) => id === node && roles.includes('leader'));
+
+/** Returns true if the entry's value is chosen in its ballot or a lower one. */
+const isChosen = (trace: CompiledTrace, { accepts, acceptors }: Cluster, entry: Vote): boolean =>
+  accepts.some(
+    (vote) =>
+      vote.value === entry.value &&
+      vote.ballot <= entry.ballot &&
+      includesQuorum(
+        trace.quorums.phase2,
+        setOf(acceptors.flatMap(({ history }, index) => (hasVote(history, vote) ? index : []))),
+      ),
+  );
+
+/** Returns true if the node copies a chosen entry, which the reference acceptor would not vote for. */
+const isCopy = (trace: CompiledTrace, cluster: Cluster, node: string, entry: Vote): boolean =>
+  isLeader(trace, node) &&
+  entry.ballot < maxBal(cluster.acceptors[trace.acceptors.indexOf(node)]!.history) &&
+  cluster.accepts.some((vote) => sameVote(vote, entry)) &&
+  isChosen(trace, cluster, entry);
+
 /**
  * Returns the reported vote, or the node's own vote if the report is a safe substitute for it. The
  * invariants describe the reference acceptor, which reports no substitutes.
  */
 function voteBehindReport(
   trace: CompiledTrace,
-  { accepts, acceptors }: Cluster,
+  cluster: Cluster,
   { at, ballot, votes = [] }: PromiseEvent,
 ): Vote | null {
+  const { accepts, acceptors } = cluster;
   const report = highestVoteAmong(translateVotes(trace, votes));
-  const isLeader = trace.header.nodes.some(
-    ({ id, roles }) => id === at && roles.includes('leader'),
-  );
-  if (report === null || !isLeader || !accepts.some((vote) => sameVote(vote, report)))
+  if (report === null || !isLeader(trace, at) || !accepts.some((vote) => sameVote(vote, report)))
     return report;
   const ownVote = highestVoteBelow(
     acceptors[trace.acceptors.indexOf(at)]!.history,
     trace.rankOf(ballot),
   );
-  const isChosen = accepts.some(
-    (vote) =>
-      vote.value === report.value &&
-      vote.ballot <= report.ballot &&
-      includesQuorum(
-        trace.quorums.phase2,
-        setOf(acceptors.flatMap(({ history }, index) => (hasVote(history, vote) ? index : []))),
-      ),
-  );
-  return isChosen || report.ballot > (ownVote?.ballot ?? 0) ? ownVote : report;
+  return isChosen(trace, cluster, report) || report.ballot > (ownVote?.ballot ?? 0)
+    ? ownVote
+    : report;
 }
 
 /**
@@ -99,6 +113,7 @@ function violatedInvariants(trace: Trace): string[] {
     const clusterBefore = cluster;
     let transition: Transition | undefined;
     const sendReply = (reply: Reply): void => {
+      if (reply.kind === 'accepted' && isCopy(compiledTrace, cluster, event.at, reply)) return;
       const acceptor = compiledTrace.acceptors.indexOf((event as { at: string }).at);
       const acceptors = cluster.acceptors.map((acceptorState, index) =>
         index === acceptor

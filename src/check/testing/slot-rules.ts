@@ -5,7 +5,7 @@
 import type { OracleBlindSpots, Progress } from './blind-spots.js';
 import type { CompletionRules } from './completion-search.js';
 import type { GeneratedLog, LogEvent, NodeId, Vote } from './log.js';
-import { BALLOTS, coversSlot, MAJORITY, NODES, recoveredPromise } from './log.js';
+import { BALLOTS, coversSlot, isDecision, MAJORITY, NODES, recoveredPromise } from './log.js';
 
 /** The proposal that opens a fast ballot. */
 const ANY_VALUE = '(any)';
@@ -29,6 +29,8 @@ export interface SlotState {
   readonly leaders: ByBallot<NodeId>;
   readonly proposals: ByBallot<string>;
   readonly acceptors: Readonly<Record<NodeId, Acceptor>>;
+  /** The logged events so far that show a vote or a decision, as sorted indexes. */
+  readonly evidence: readonly number[];
 }
 
 const NEW_ACCEPTOR: Acceptor = { votes: {}, unloggedVoteBallot: 0, promises: {} };
@@ -54,6 +56,7 @@ export class SlotRules implements CompletionRules<SlotState> {
     leaders: {},
     proposals: {},
     acceptors: { n1: NEW_ACCEPTOR, n2: NEW_ACCEPTOR, n3: NEW_ACCEPTOR },
+    evidence: [],
   };
   private readonly events: readonly LogEvent[];
   /** The events and reported votes of this slot. */
@@ -80,6 +83,13 @@ export class SlotRules implements CompletionRules<SlotState> {
 
   applyLogged(state: SlotState, event: LogEvent): SlotState[] {
     if (!this.affectsSlot(event)) return [state];
+    const nextStates = this.applyInSlot(state, event);
+    if (!isDecision(event) && this.votesShownBy(event).length === 0) return nextStates;
+    const evidence = [...state.evidence, this.events.indexOf(event)].sort((a, b) => a - b);
+    return nextStates.map((nextState) => ({ ...nextState, evidence }));
+  }
+
+  private applyInSlot(state: SlotState, event: LogEvent): SlotState[] {
     const { at, ballot = 0 } = event;
     const loggedValue = event.any ? ANY_VALUE : event.value;
     const values = loggedValue === undefined ? this.valuesFor(ballot) : [loggedValue];
@@ -165,6 +175,10 @@ export class SlotRules implements CompletionRules<SlotState> {
 
   private reportedVotes({ votes = [] }: LogEvent): Vote[] {
     return votes.filter(({ slot }) => slot === this.slot);
+  }
+
+  private votesShownBy(event: LogEvent): Partial<Vote>[] {
+    return event.kind === 'accepted' ? [event] : this.reportedVotes(event);
   }
 
   private valuesFor(ballot: number): readonly string[] {
@@ -327,15 +341,26 @@ export class SlotRules implements CompletionRules<SlotState> {
   /** Applies a logged vote, which may also copy a chosen entry (S1 in spec/synod.md). */
   private voteOrCopy(state: SlotState, at: NodeId, ballot: number, value: string): SlotState[] {
     const isCopy =
-      this.log.profile !== 'fast' &&
+      (this.log.profile === 'synod' || this.log.profile === 'multi') &&
       state.proposals[ballot] === value &&
       this.ballots.some(
         (lower) =>
-          lower <= ballot && this.isChosen(state, { at, kind: 'chosen', ballot: lower, value }),
+          lower <= ballot &&
+          this.showsChoice(state, lower) &&
+          this.isChosen(state, { at, kind: 'chosen', ballot: lower, value }),
       );
     return isCopy
       ? [withAcceptor(state, at, { votes: { ...state.acceptors[at].votes, [ballot]: value } })]
       : this.vote(state, at, ballot, value);
+  }
+
+  /** Returns true if the log has shown a decision, or a quorum of votes in the ballot. */
+  private showsChoice({ evidence }: SlotState, ballot: number): boolean {
+    const events = evidence.map((index) => this.events[index]!);
+    const voters = events
+      .filter((event) => this.votesShownBy(event).some((vote) => vote.ballot === ballot))
+      .map(({ at }) => at);
+    return events.some(isDecision) || new Set(voters).size >= MAJORITY;
   }
 
   /** Applies a new vote, if the voting rules allow it (S1 and S4 to S6 in spec/synod.md). */
