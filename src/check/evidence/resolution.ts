@@ -355,8 +355,8 @@ const isAtMost = (a: OptionalBallot, b: OptionalBallot, { survey }: BlindSpots):
 const isLower = (a: OptionalBallot, b: OptionalBallot, { survey }: BlindSpots): boolean =>
   a !== undefined && b !== undefined && survey.compareBallots(a, b) < 0;
 
-function fitsInGap(
-  { after, before }: MissingEvents,
+export function fitsInGap(
+  { after, before }: Pick<MissingEvents, 'after' | 'before'>,
   node: string,
   gap: Gap,
   spots: BlindSpots,

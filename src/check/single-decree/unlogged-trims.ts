@@ -2,9 +2,11 @@
  * A Multi-Paxos node that restarts without a vote may have lost it, or may have trimmed its slot.
  * Only a complete record of the node's `trim` events tells which.
  */
-import type { Trace } from '../../trace/trace.js';
+import type { Trace, TracedEvent } from '../../trace/trace.js';
 import type { TraceEvent } from '../../trace/wire/wire.js';
 import type { BlindSpots } from '../evidence/blind-spots.js';
+import { fitsInGap } from '../evidence/resolution.js';
+import type { BlindSpot } from '../evidence/types.js';
 import type { Analysis } from '../types/analysis.js';
 
 const listsNoVote = (event: TraceEvent): boolean =>
@@ -26,17 +28,23 @@ export function allowingUnloggedTrims(
 ): Analysis {
   const { trace, first } = analysis;
   if (first === undefined) return analysis;
-  const mayBeTrimmed = (event: TraceEvent): boolean =>
-    listsNoVote(event) && spots.placesOfUnloggedTrim(event.at).length > 0;
-  const doubtfulEvent = trace.events.find(({ event }) => mayBeTrimmed(event))?.event;
+  const placesOfTrim = (before: TracedEvent): BlindSpot[] => {
+    const { at } = before.event;
+    const after = trace.events.find(({ event }) => event.kind === 'accepted' && event.at === at);
+    const gaps = spots.gapsOf(at).filter((gap) => fitsInGap({ after, before }, at, gap, spots));
+    return spots.placesOfUnloggedTrim(at, gaps);
+  };
+  const mayBeTrimmed = (traced: TracedEvent): boolean =>
+    listsNoVote(traced.event) && placesOfTrim(traced).length > 0;
+  const doubtfulEvent = trace.events.find(mayBeTrimmed);
   if (doubtfulEvent === undefined) return analysis;
   const events = trace.events.map(({ event, line }) => ({
-    event: mayBeTrimmed(event) ? withoutVotes(event) : event,
+    event: mayBeTrimmed({ event, line }) ? withoutVotes(event) : event,
     line,
   }));
   const lenientAnalysis = analyze({ ...trace, events });
   if (lenientAnalysis.first !== undefined) return analysis;
-  const resolution = { needs: ['trim'], blindSpots: spots.placesOfUnloggedTrim(doubtfulEvent.at) };
+  const resolution = { needs: ['trim'], blindSpots: placesOfTrim(doubtfulEvent) };
   return {
     ...lenientAnalysis,
     unresolved: [...lenientAnalysis.unresolved, { finding: first, resolution, count: 1 }],
