@@ -47,8 +47,8 @@ export interface NodeTraits {
   readonly verbatim?: TraceHeader['verbatim'];
   /** Set if nothing compares the decided values with the clients' commands. */
   readonly hidesValues?: true;
-  /** Set if a bare quorum of restarted nodes was seen to serve. */
-  readonly restartsAlone?: true;
+  /** Set once a run has failed only because its settings change one of these traits. */
+  readonly variesWithSettings?: true;
   readonly elections?: ElectionStyle;
   readonly timers: TimerRoles;
 }
@@ -76,7 +76,7 @@ export interface ClusterRun {
 }
 
 /** The node that the client of a liveness phase asks first, and those that stay unreachable. */
-export type Outage = Pick<LivenessCheck, 'node' | 'down' | 'sudden' | 'restartsAlone'>;
+export type Outage = Pick<LivenessCheck, 'node' | 'down' | 'sudden' | 'catchUp' | 'witnesses'>;
 
 /** A failed liveness phase, and the schedule that ends with it. */
 export type Stall = Pick<ClusterRun, 'stuckNode' | 'actions'>;

@@ -99,10 +99,13 @@ export async function runLivenessPhase(
   if (stuckNode === null && doubtfulSkip === undefined) return null;
   // The shrinker may have removed the command after which these nodes were a minority.
   const isBinding = phase.sudden
-    ? mustProgress(cluster, down, phase.restartsAlone)
+    ? mustProgress(cluster, down)
     : cluster.commandNames.length === 0 ||
       (cluster.membership.changeCount === changeCount && cluster.membership.tolerates(down));
-  if (down.length > 0 && !isBinding) return null;
+  if (down.length > 0 && !isBinding) {
+    cluster.hasExcusedStall = true;
+    return null;
+  }
   if (stuckNode === null) cluster.doubtfulSkip ??= doubtfulSkip;
   return stuckNode;
 }

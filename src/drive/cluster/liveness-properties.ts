@@ -72,7 +72,7 @@ export const FAULT_TOLERANCE: LivenessProperty = {
   untested: ({ hasChecks, hasOutages }) =>
     hasChecks &&
     (hasOutages
-      ? 'liveness on a slow or lossy network'
+      ? 'liveness on a slow or lossy network, or if a quorum needs a node that is recovering'
       : 'liveness during faults or on a slow network'),
 };
 

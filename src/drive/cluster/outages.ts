@@ -16,13 +16,9 @@ const REQUESTS_AFTER_CHANGE = 2;
  * must then include quorums of nodes that have recovered from their last restart, and that have
  * got past the last change of members.
  */
-export function mustProgress(
-  cluster: DrivenCluster,
-  down: readonly string[],
-  restartsAlone = false,
-): boolean {
+export function mustProgress(cluster: DrivenCluster, down: readonly string[]): boolean {
   if (!cluster.knowsMembers || changesMembersUnasked(cluster)) return false;
-  const recovering = restartsAlone ? [] : listRecovering(cluster);
+  const recovering = listRecovering(cluster);
   return hasQuorumsWithout(cluster, [...down, ...recovering, ...listUninformed(cluster)]);
 }
 
@@ -30,32 +26,38 @@ export function mustProgress(
 export const changesMembersUnasked = ({ recorder, commandNames }: DrivenCluster): boolean =>
   commandNames.length === 0 && recorder.events.some(({ kind }) => kind === 'configure');
 
-/** A restarted node may need a quorum of others to recover. A vote shows that it has. */
-function listRecovering({ recorder }: DrivenCluster): string[] {
-  const recovering = new Set<string>();
-  for (const { at, kind } of recorder.events)
-    if (kind === 'crash') recovering.add(at);
-    else if (kind === 'accepted') recovering.delete(at);
-  return [...recovering];
+/**
+ * A restarted node may need a quorum of others to recover. A vote shows that it has or, if votes are
+ * not reported, learning a later request.
+ */
+function listRecovering(cluster: DrivenCluster): string[] {
+  const crashes = new Map<string, number>();
+  for (const [index, { at, kind }] of cluster.recorder.events.entries())
+    if (kind === 'crash' || kind === 'restart') crashes.set(at, index);
+    else if (kind === 'accepted') crashes.delete(at);
+  const reportsVotes = cluster.completeKinds.includes('accepted');
+  return [...crashes]
+    .filter(([node, index]) => reportsVotes || listBehind(cluster, index, 1).includes(node))
+    .map(([node]) => node);
 }
 
 /** A node may hold an unfinished change, or lack a finished one, until it has learned later requests. */
 function listUninformed(cluster: DrivenCluster): readonly string[] {
-  const { nodes, recorder, membership, lastCommandEventCount } = cluster;
-  if (lastCommandEventCount === undefined) return [];
-  let eventCount: number | undefined = Math.max(
-    lastCommandEventCount,
-    membership.eventCountAtChange,
-  );
-  for (let count = 0; count < REQUESTS_AFTER_CHANGE && eventCount !== undefined; count++)
+  const { membership, lastCommandEventCount } = cluster;
+  if (lastCommandEventCount === undefined && membership.changeCount === 0) return [];
+  const eventCount = Math.max(lastCommandEventCount ?? 0, membership.eventCountAtChange);
+  return listBehind(cluster, eventCount, REQUESTS_AFTER_CHANGE);
+}
+
+/** Lists the nodes that have not learned so many successive requests since an event. */
+function listBehind(cluster: DrivenCluster, since: number, requests: number): readonly string[] {
+  const { nodes, membership, profile } = cluster;
+  let eventCount = profile.hasSlots ? since : undefined;
+  for (let count = 0; count < requests && eventCount !== undefined; count++)
     eventCount = new RequestProgress(cluster, eventCount).findCompletion();
   if (eventCount === undefined) return nodes;
-  const { slot, upto = slot } = recorder.events[eventCount - 1] as {
-    slot?: unknown;
-    upto?: unknown;
-  };
-  const goal = Math.max(Number(upto ?? Infinity), membership.position);
-  return new ReplicaPositions(cluster, nodes).nodesBelow(goal);
+  const positions = new ReplicaPositions(cluster, nodes);
+  return positions.nodesBelow(Math.max(positions.frontAfter(eventCount), membership.position));
 }
 
 function hasQuorumsWithout(

@@ -46,6 +46,12 @@ export class ReplicaPositions {
     return first && { node: first[0], position: first[1] };
   }
 
+  /** The highest position after so many events. Ask this first, because events are read only once. */
+  frontAfter(eventCount: number): number {
+    this.readEvents(eventCount);
+    return Math.max(0, ...this.positions.values());
+  }
+
   nodesBelow(goal: number): string[] {
     this.readEvents();
     return this.nodes.filter((id) => (this.positions.get(id) ?? -1) < goal);
@@ -65,9 +71,9 @@ export class ReplicaPositions {
       : { node, position: this.positions.get(node) ?? null, goal };
   }
 
-  private readEvents(): void {
+  private readEvents(end = this.cluster.recorder.events.length): void {
     const { events } = this.cluster.recorder;
-    while (this.readEventCount < events.length) this.observe(events[this.readEventCount++]!);
+    while (this.readEventCount < end) this.observe(events[this.readEventCount++]!);
   }
 
   private observe(event: TraceEvent): void {

@@ -152,7 +152,6 @@ export const ACTIONS: { readonly [Do in NodeAction['do']]: ActionKind<NodeAction
       steps: 'steps',
       down: 'down',
       sudden: 'flag',
-      restartsAlone: 'flag',
       catchUp: 'flag',
       witnesses: 'nodes',
     },

@@ -63,8 +63,6 @@ export type LivenessCheck = Readonly<{
   down?: readonly string[];
   /** If true, they go down at once. Otherwise a change of members is finished first. */
   sudden?: boolean;
-  /** True if a restarted node was seen to need no help from a running quorum. */
-  restartsAlone?: boolean;
   /** If true, every reachable replica must then catch up. */
   catchUp?: boolean;
   /** The replicas that need not. */

@@ -6,7 +6,7 @@ interface Caveat {
   readonly advice: string;
 }
 
-export function listCaveats({ hidesValues, witnesses }: NodeTraits): Caveat[] {
+export function listCaveats({ hidesValues, witnesses, variesWithSettings }: NodeTraits): Caveat[] {
   const caveats: Caveat[] = [];
   if (hidesValues)
     caveats.push({
@@ -22,6 +22,13 @@ export function listCaveats({ hidesValues, witnesses }: NodeTraits): Caveat[] {
         `If ${witnesses.join(' and ')} must catch up, declare "caps": {"catchUp": true}. For a ` +
         'witness, declare nothing, so that the other followers are still checked. If any replica ' +
         'may stay behind by design, declare false.',
+    });
+  if (variesWithSettings)
+    caveats.push({
+      headline: 'runs with some settings could not be judged',
+      advice:
+        'A setting changes how values hold their commands, or which replicas learn decisions. ' +
+        'Test such choices separately, each as the first choice.',
     });
   return caveats;
 }

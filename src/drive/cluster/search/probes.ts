@@ -1,11 +1,13 @@
 /** Learns how the nodes behave without faults, once for each search. */
+import { isSameJson } from '../../../base/objects.js';
 import { RandomChoices } from '../../../base/random-choices.js';
+import type { RunSetup } from '../../../report/schedule/schedule.js';
 import { driveProfileOf } from '../../adapter/profiles.js';
+import type { DrivenCluster } from '../cluster.js';
 import { firstMembersOf } from '../commands.js';
-import type { ClusterHarness, ClusterRun, NodeTraits } from '../harness.js';
-import { runLivenessPhase } from '../liveness-phase.js';
+import type { ClusterRun, NodeTraits } from '../harness.js';
+import { ClusterHarness } from '../harness.js';
 import { clientValueAt } from '../options.js';
-import { listOutages } from '../outages.js';
 import { ReplicaPositions } from '../replica-positions.js';
 import { Elections } from '../simulation/elections.js';
 import { Network } from '../simulation/network.js';
@@ -46,12 +48,10 @@ export async function learnTraits(
     !driveProfileOf(harness.hosts.hello).hasMutableValue &&
     (await probe(() => watchValues(harness, timers)));
   const elections = runs > 0 && (await probe(() => watchElection(harness, timers)));
-  const restartsAlone = runs > 0 && (await probe(() => watchRestart(harness, timers)));
   return {
     timers,
     ...catchUp,
     ...values,
-    ...(restartsAlone && { restartsAlone }),
     ...(elections && { elections: elections.style }),
   };
 }
@@ -73,18 +73,39 @@ async function watchElection(harness: ClusterHarness, timers: TimerRoles): Promi
   return elections;
 }
 
-/** Nodes that recover from their peers cannot serve once all have restarted and a minority is gone. */
-async function watchRestart(harness: ClusterHarness, timers: TimerRoles): Promise<boolean> {
-  const { crashes, quietSteps, isLate } = harness.options;
-  if (harness.hosts.caps.crash !== true || crashes === 0 || quietSteps === 0) return false;
-  const cluster = await harness.createCluster();
-  const run = new WatchedRun(cluster, timers, () => isLate());
-  if (!cluster.profile.isSingleDecree && !(await serve(harness, run))) return false;
-  for (const node of cluster.nodes) await cluster.apply({ do: 'crash', node });
-  const down = listOutages(cluster, () => true).at(-1) ?? [];
-  const node = cluster.nodes.find((id) => !down.includes(id))!;
-  const phase = { ...harness.livenessPhaseAt(node, cluster, quietSteps), down };
-  return (await runLivenessPhase(cluster, phase)) === null;
+/** Its runs have the settings of another run. */
+class ConfiguredHarness extends ClusterHarness {
+  constructor(
+    { hosts, disks, options }: ClusterHarness,
+    private readonly setup: RunSetup,
+  ) {
+    super(hosts, disks, options);
+  }
+
+  override createCluster(): Promise<DrivenCluster> {
+    return super.createCluster(this.setup);
+  }
+}
+
+/** Returns true if a run fails by a trait of the default settings that its own settings lack. */
+export async function failsByOtherTraits(
+  harness: ClusterHarness,
+  { cluster, stuckNode }: ClusterRun,
+): Promise<boolean> {
+  const { timers, verbatim, witnesses } = harness.traits;
+  const isDamaged = verbatim !== undefined && cluster.recorder.firstViolation?.rule === 'validity';
+  if (!(isDamaged || stuckNode?.laggard) || cluster.settings.all.every(({ index }) => index === 0))
+    return false;
+  const configured = new ConfiguredHarness(harness, {
+    ...cluster.setup,
+    nodes: harness.nodes.length,
+  });
+  const isSame = await configured.attempt(async () =>
+    isDamaged
+      ? isSameJson((await watchValues(configured, timers)).verbatim, verbatim)
+      : isSameJson(await expectsCatchUp(configured, timers), { catchesUp: true, witnesses }),
+  );
+  return isSame === false;
 }
 
 /** Paxos lets followers stay ignorant, so they must catch up only if they learn decisions unasked. */

@@ -81,6 +81,8 @@ export async function replaySchedule(
   if (!hasFailed) mismatch = requestMismatch ?? findSettingMismatch(schedule, runs) ?? mismatch;
   if (run.cluster.cutSteps.hasRefusedPlan && !hasFailed)
     mismatch ??= 'it has a crash within a step that now reports too many events to be cut';
+  if (!hasFailed && hasDiverged && run.cluster.hasExcusedStall)
+    mismatch ??= 'the cluster still stalls, but now in a state in which a correct one may';
   if (!hasFailed && endsInResumedBallot(run))
     mismatch ??= 'it ends as a restarted leader prepares its ballot again, which shows no bug yet';
   const report = composeClusterReport({

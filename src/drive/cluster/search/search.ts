@@ -18,7 +18,7 @@ import { FAULT_TOLERANCE } from '../liveness-properties.js';
 import { isAssertion } from '../node-failure.js';
 import type { ClusterOptions, SimulationBounds } from '../options.js';
 import { CLUSTER_DEFAULTS, simulationBoundsFor } from '../options.js';
-import { learnTraits } from './probes.js';
+import { failsByOtherTraits, learnTraits } from './probes.js';
 import { restartRuns } from './handovers.js';
 import { reusedBallotRuns } from './reused-ballot.js';
 import { KnownViolations } from './known-violations.js';
@@ -339,6 +339,10 @@ class ClusterSuite {
   }
 
   private async examine(run: ClusterRun, simulatedRun?: number): Promise<void> {
+    if (await failsByOtherTraits(this.harness, run)) {
+      this.harness.traits = { ...this.harness.traits, variesWithSettings: true };
+      return;
+    }
     if (!this.suspects.setAside(run, simulatedRun)) return this.triage.examine(run, simulatedRun);
     // The suspect may never be repeated, but its deviations are certain.
     const settledPart = { ...run, stuckNode: null, actions: run.cluster.performedActions };

@@ -5,7 +5,6 @@
  */
 import type { RandomChoices } from '../../../base/random-choices.js';
 import type { ClusterHarness, Outage, Stall } from '../harness.js';
-import { CLUSTER_DEFAULTS } from '../options.js';
 import { findLeader, listOutages, mustProgress } from '../outages.js';
 import type { Clients } from './clients.js';
 import type { Network } from './network.js';
@@ -31,22 +30,23 @@ const DELIVERIES_PER_REQUEST = 40;
 
 /** Draws an outage, and counts it if the cluster must get through it. */
 export function drawOutage(
-  { traits: { restartsAlone }, options }: ClusterHarness,
+  { traits, options }: ClusterHarness,
   { cluster, faultCounts }: Network,
   random: RandomChoices,
   isWanted: (down: readonly string[]) => boolean = () => true,
 ): { outage: Outage; isBinding: boolean } {
-  const outages = listOutages(cluster, isWanted);
+  // A witness may hold no entries with which to help a lagging replica.
+  const outages = traits.catchesUp && traits.witnesses ? [] : listOutages(cluster, isWanted);
   const down = outages.length === 0 ? [] : random.pick(outages);
   const others = cluster.nodes.filter((id) => !down.includes(id));
   const leader = findLeader(cluster);
   const node = others.find((id) => id === leader) ?? random.pick(others);
   if (down.length === 0) return { outage: { node }, isBinding: false };
-  const isBinding = options.quietSteps > 0 && mustProgress(cluster, down, restartsAlone);
+  const isBinding = options.quietSteps > 0 && mustProgress(cluster, down);
   if (isBinding) faultCounts.outages++;
   if (isBinding && cluster.membership.changeCount > 0) faultCounts.outagesAfterChanges++;
   return {
-    outage: { node, down, sudden: true, ...(restartsAlone && { restartsAlone }) },
+    outage: { node, down, sudden: true },
     isBinding,
   };
 }
@@ -78,14 +78,13 @@ export class RollingOutages {
       left > 0 && !network.isOver();
       left--
     ) {
-      const firstStep = cluster.performedActions.length;
       const outage = this.nextOutage();
       const stall = await cluster.withoutFaults(() =>
         harness.findStall(cluster, outage, () => network.isOver()),
       );
       if (stall !== undefined) return network.isOver() ? undefined : stall;
       // The stall did not count, but it must end with the outage.
-      if (cluster.performedActions.length - firstStep >= CLUSTER_DEFAULTS.quietSteps) break;
+      if (cluster.hasExcusedStall) break;
       await this.serveWithoutMinority();
       await this.startWork();
     }
