@@ -97,7 +97,7 @@ test.each([
   'if n2 never learns, a leader that %s, with %j, %s',
   { tags: 'long' },
   async (design, caps, verdict, isNamed, laggard) => {
-    const report = await drive(sequencer(design, caps, 'n2'));
+    const report = await drive(sequencer(design, caps, 'n2'), { runs: 0, shrinkRuns: 0 });
     expect([report.verdict, report.findings[0]?.laggard?.node]).toEqual([verdict, laggard]);
     expect(report.summary.includes('n2 learned no new decision')).toBe(isNamed);
   },

@@ -15,6 +15,8 @@ function sequenceNumberNodes(
 ): NodeModule {
   return {
     complete: ['decided'],
+    // Only n1 decides, so no node may be down.
+    quorums: { kind: 'flexible', phase1: 3, phase2: 1 },
     ...(links && { links }),
     createNode({ node, nodes }) {
       let [count, lastCount]: [number, number] = [0, 0];

@@ -60,3 +60,17 @@ describe.each(['ops', 'own values', 'whole-log'] as const)('with %s', (design) =
     expect(report.caveats?.join().includes('values were not compared') ?? false).toBe(isNamed);
   });
 });
+
+test.each([
+  ['encodes all commands', encode, same, []],
+  ['damages forwarded commands', wrap, damage, ['validity']],
+])('a setting that %s is judged by its own probe', async (_, entryOf, forward, rules) => {
+  const designs = [sequencer('ops', wrap, same), sequencer('ops', entryOf, forward)];
+  const module: NodeModule = {
+    ...designs[0]!,
+    createNode: (init) => designs[init.choose!('design', [0, 1])]!.createNode(init),
+  };
+  const report = await drive(module, { runs: 10, actions: 30, shrinkRuns: 0 });
+  expect(report.findings.map(({ rule }) => rule)).toEqual(rules);
+  expect(report.caveats?.length ?? 0).toBe(1 - rules.length);
+});

@@ -86,12 +86,13 @@ const range = (first: number, length: number): number[] =>
 
 it('gives a search each run once', () => {
   expect(
-    range(0, 160)
+    range(0, 175)
       .map((index) => runNumberOf(index) - FIRST_VARIED_RUN)
       .sort((a, b) => a - b),
   ).toEqual([
     ...range(0, 25),
-    ...range(FIRST_LEADERSHIP_RUN, 20),
+    ...range(1e9, 25),
+    ...range(FIRST_LEADERSHIP_RUN, 10),
     ...range(FIRST_AIMED_RUN, 60),
     ...[6e9, 7e9, 8e9, 9e9].flatMap((first) => range(first, 10)),
     ...range(FIRST_EVEN_RUN, 3),
@@ -102,7 +103,7 @@ it('gives a search each run once', () => {
 
 it.each([2, 4, 5, 8, 16])('gives each of %i shards every kind of run', (shardCount) => {
   const pairs = range(0, 600).map((index) => `${index % shardCount} ${kindOf(runNumberOf(index))}`);
-  expect(new Set(pairs).size).toBe(7 * shardCount);
+  expect(new Set(pairs).size).toBe(8 * shardCount);
 });
 
 it(
