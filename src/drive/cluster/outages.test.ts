@@ -15,7 +15,10 @@ function isBinding(down: string[], events: object[], fields: object = {}): boole
     nodes: NODES,
     profile,
     recorder,
-    membership: new Membership(recorder as TraceRecorder, NODES),
+    membership: new Membership(
+      recorder as Pick<TraceRecorder, 'events' | 'header' | 'profile'>,
+      NODES,
+    ),
     completeKinds: ['accepted', 'decided'],
     commandNames: ['add'],
     knowsMembers: true,

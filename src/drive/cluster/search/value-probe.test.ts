@@ -72,5 +72,5 @@ test.each([
   };
   const report = await drive(module, { runs: 10, actions: 30, shrinkRuns: 0 });
   expect(report.findings.map(({ rule }) => rule)).toEqual(rules);
-  expect(report.caveats?.length ?? 0).toBe(1 - rules.length);
+  expect(report.caveats?.join().includes('some settings')).toBe(rules.length === 0);
 });

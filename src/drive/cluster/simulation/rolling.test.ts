@@ -17,10 +17,12 @@ function givingUp(): NodeModule {
       const node = await module.createNode(init);
       const deliver = node.deliver.bind(node);
       let lastSlot = 0;
+      let hasGivenUp = false;
       return Object.assign(node, {
-        deliver(message: { type: string; slot: number }, from: string) {
-          if (message.type !== 'accept') return deliver(message, from);
-          if (message.slot > lastSlot + 5) return undefined;
+        deliver(message: { kind: string; slot: number }, from: string) {
+          if (message.kind !== 'accept') return deliver(message, from);
+          hasGivenUp ||= message.slot > lastSlot + 5;
+          if (hasGivenUp) return undefined;
           lastSlot = Math.max(lastSlot, message.slot);
           return deliver(message, from);
         },

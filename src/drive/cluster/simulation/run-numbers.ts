@@ -60,9 +60,9 @@ export function generalRunNumberOf(index: number): number {
 
 /** The runs of each kind in a group. docs/internals/suites.md has the scores behind these shares. */
 const MIX: Readonly<Record<RunKind | 'even', number>> = {
-  timed: 5,
-  aimed: 12,
-  rolling: 5,
+  timed: 4,
+  aimed: 11,
+  rolling: 4,
   leaderships: 2,
   even: 3,
   rivals: 2,

@@ -86,14 +86,14 @@ const range = (first: number, length: number): number[] =>
 
 it('gives a search each run once', () => {
   expect(
-    range(0, 175)
+    range(0, 160)
       .map((index) => runNumberOf(index) - FIRST_VARIED_RUN)
       .sort((a, b) => a - b),
   ).toEqual([
-    ...range(0, 25),
-    ...range(1e9, 25),
+    ...range(0, 20),
+    ...range(1e9, 20),
     ...range(FIRST_LEADERSHIP_RUN, 10),
-    ...range(FIRST_AIMED_RUN, 60),
+    ...range(FIRST_AIMED_RUN, 55),
     ...[6e9, 7e9, 8e9, 9e9].flatMap((first) => range(first, 10)),
     ...range(FIRST_EVEN_RUN, 3),
     ...range(FIRST_EVEN_RUN + FIRST_LEADERSHIP_RUN, 6),
