@@ -8,7 +8,7 @@ import { simulateRun } from './simulator.js';
 const FIRST_RUN = FIRST_VARIED_RUN + 1_000_000_000;
 const correct = () => logModule({ catchesUp: true, trimsOwnDecisions: true });
 
-/** An acceptor that has missed several slots never votes again, which two others can hide. */
+/** Once n3 has missed several slots, it never votes again, which two others can hide. */
 function givingUp(): NodeModule {
   const module = correct();
   return {
@@ -21,7 +21,7 @@ function givingUp(): NodeModule {
       return Object.assign(node, {
         deliver(message: { kind: string; slot: number }, from: string) {
           if (message.kind !== 'accept') return deliver(message, from);
-          hasGivenUp ||= message.slot > lastSlot + 5;
+          hasGivenUp ||= init.node === 'n3' && message.slot > lastSlot + 3;
           if (hasGivenUp) return undefined;
           lastSlot = Math.max(lastSlot, message.slot);
           return deliver(message, from);
