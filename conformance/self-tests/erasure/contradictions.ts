@@ -63,6 +63,25 @@ const voteViolatesPromise: PairTest = (promise, vote, { decides }) =>
   isVoteBelowPromise(vote, promise) &&
   (decides === 'prefixes' || reportedBallot(promise, vote.slot) < vote.ballot!);
 
+/** A leader that is also an acceptor may copy a value that others have chosen (spec/synod.md, S1). */
+const mayBeCopy: PairTest = (_, vote, { decides, hasFastBallots, nodes, events }) => {
+  const isEarlierVote = ({ slot, ballot, value }: Partial<RunEvent>): boolean =>
+    slot === vote.slot && value === vote.value && ballot! <= vote.ballot!;
+  const voters = events
+    .filter((event) =>
+      (event.kind === 'accepted' ? [event] : (event.votes ?? [])).some(isEarlierVote),
+    )
+    .flatMap(({ at }) => (at === vote.at ? [] : at));
+  return (
+    !(decides === 'prefixes' || decides === 'ballots' || hasFastBallots === true) &&
+    nodes.some(({ id, roles }) => id === vote.at && roles.includes('leader')) &&
+    (2 * new Set(voters).size > nodes.filter(({ roles }) => roles.includes('acceptor')).length ||
+      events.some((event) => showsDecision(event) && isEarlierVote({ ballot: 0, ...event })))
+  );
+};
+
+const breaksPromise: PairTest = (...pair) => voteViolatesPromise(...pair) && !mayBeCopy(...pair);
+
 /** An acceptor may drop its vote once it and every leader have decided the slot (spec/multi.md). */
 const mayFollowSilentTrim: PairTest = ({ slot }, promise, { decides, nodes, events }) => {
   const hasDecided = (node: string, lines: readonly RunEvent[]): boolean =>
@@ -114,7 +133,7 @@ function overwritesChosenEntries({ header, events }: Run): boolean {
 
 const RULE_VIOLATIONS = [
   twoValuesInBallot,
-  voteViolatesPromise,
+  breaksPromise,
   promiseHidesVote,
   restartForgetsPromise,
   losesChosenEntries,

@@ -31,7 +31,10 @@ const after = (from: string, code: string, file = 'node.go'): Edit => ({
   to: `${from}\n${code}`,
 });
 const imported = (path: string, file?: string) => after('package main', `import "${path}"`, file);
-const declared = (code: string) => after('100 * time.Millisecond', code);
+const declared = (code: string): Edit => ({
+  ...after('type message struct', ''),
+  to: `${code}\ntype message struct`,
+});
 const onStart = (code: string) => after('n := &node{host: host}', code);
 const onCall = (code: string) => after('answer(request message) reply {', code);
 
