@@ -7,6 +7,7 @@ import (
 	"io"
 	"os"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/hashicorp/raft"
@@ -18,6 +19,7 @@ var (
 	compacts       = flag.Bool("compact", false, "trim the log, so that lagging followers install snapshots")
 	operated       = flag.Bool("commands", false, "change members and transfer leadership")
 	hastyRemovals  = flag.Bool("hasty-removals", false, "with -commands, remove or demote a voter even while another one lags")
+	hastyTransfers = flag.Bool("hasty-transfers", false, "with -commands, retry a failed transfer of leadership in the same term")
 	showsLog       = flag.Bool("log", false, "print the library's log")
 )
 
@@ -68,6 +70,7 @@ type server struct {
 	replica     *replica
 	network     *transport
 	barrierTerm uint64
+	transfers   sync.Map // the term of the latest transfer to each peer
 }
 
 func startServer(host *Host) Node {

@@ -28,7 +28,7 @@ func (s *server) operate(command, target string) bool {
 	case command == "add":
 		return s.raft.AddVoter(id, address, 0, 0).Error() == nil
 	case command == "transfer":
-		return s.raft.LeadershipTransferToServer(id, address).Error() == nil
+		return s.transfer(id, address)
 	case len(voters) <= minVoters, !*hastyRemovals && s.leavesLaggingVoter(voters, target):
 		return false
 	case command == "demote":
@@ -36,6 +36,21 @@ func (s *server) operate(command, target string) bool {
 	default:
 		return s.raft.RemoveServer(id, 0, 0).Error() == nil
 	}
+}
+
+// transfer starts at most one transfer to each peer in a term. One that times out can leave its
+// request in the library's triggerDeferErrorCh. The next then blocks on that channel, for good if
+// the term ends first, and the node refuses all requests whenever it leads again.
+func (s *server) transfer(id raft.ServerID, address raft.ServerAddress) bool {
+	term := s.raft.CurrentTerm()
+	if previous, _ := s.transfers.Swap(id, term); previous == term && !*hastyTransfers {
+		return false
+	}
+	err := s.raft.LeadershipTransferToServer(id, address).Error()
+	if err == raft.ErrNotLeader || err == raft.ErrLeadershipTransferInProgress {
+		s.transfers.CompareAndDelete(id, term) // It never started.
+	}
+	return err == nil
 }
 
 // leavesLaggingVoter tells whether a voter other than the target may have an older configuration.

@@ -120,6 +120,13 @@ export const BUGS: readonly Bug[] = [
     isKnownMiss: true,
   },
   {
+    title: 'a retried transfer of leadership never ends, and the leader refuses every request',
+    source: `rohanpadhye, ${thread('hashicorp/raft', 696)}`,
+    faulty: 'hashicorp-raft@1.8.0+hasty-transfers',
+    rules: ['stuck'],
+    isKnownMiss: true,
+  },
+  {
     title: 'a repeated read request allows a stale read',
     source: `etcd's robustness tests, ${thread('etcd-io/etcd', 20418)}`,
     faulty: 'etcd-raft@3.6.0',

@@ -77,6 +77,7 @@ const PUBLISHED = {
   'hashicorp-raft@1.8.0+verify-leader': hashicorpRaft('-verify-leader'),
   'hashicorp-raft@1.8.0+compact': hashicorpRaft('-compact'),
   'hashicorp-raft@1.8.0+hasty-removals': hashicorpRaft('-commands', '-hasty-removals'),
+  'hashicorp-raft@1.8.0+hasty-transfers': hashicorpRaft('-commands', '-hasty-transfers'),
   'pysyncobj@0.3.11': pySyncObj('0.3.11'),
   'pysyncobj@0.3.11+one-assertion': pySyncObj('0.3.11', '--one-assertion'),
   'pysyncobj@0.3.12': pySyncObj('0.3.12'),
