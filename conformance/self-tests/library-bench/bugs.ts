@@ -95,6 +95,16 @@ export const BUGS: readonly Bug[] = [
     isKnownMiss: true,
   },
   {
+    title: 'the answer to an earlier promise fails a debug assertion of a restarted follower',
+    source: UNREPORTED,
+    faulty: 'omnipaxos@0.2.4+stale-sync',
+    rules: ['assertion'],
+    triggers: ['AcceptSync'],
+    signature: ({ got }) => got.includes('would overwrite decided entries'),
+    // A follower must restart twice in one ballot. Seed 2 shows it.
+    isKnownMiss: true,
+  },
+  {
     title: "a deposed leader appends an entry in its successor's term",
     source: `rohanpadhye, ${thread('hashicorp/raft', 695)}`,
     faulty: 'hashicorp-raft@1.8.0+fast-heartbeats',

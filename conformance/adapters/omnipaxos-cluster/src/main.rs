@@ -2,6 +2,7 @@
 //!   --snapshots  take a snapshot after every few decided entries
 //!   --stop-sign  add and remove members, through stop-signs
 //!   --may-lag    do not check that followers catch up, which a known bug prevents
+//!   --drop-stale lose each stale `AcceptSync` that would fail a debug assertion of 0.2.4
 //!
 //! `reconnected` is never called, because the driver protocol has no connections.
 mod disk;
@@ -99,6 +100,10 @@ impl host::Node for Node {
     fn on_message(&mut self, host: &mut Host, from: &str, body: Value) {
         let message = wire::decode(&body);
         if let Message::SequencePaxos(message) = &message {
+            #[cfg(not(feature = "old-api"))]
+            if self.is_stale_sync(&message.msg) && option("--drop-stale") {
+                return;
+            }
             if matches!(&message.msg, PaxosMsg::Promise(m) if Some(m.n) == self.own_ballot) {
                 self.electors.insert(from.into());
             }
@@ -155,6 +160,18 @@ impl Node {
             applied: 0,
             compacted: 0,
         }
+    }
+
+    /// Whether the message would synchronise this node again in its ballot, over decided entries.
+    #[cfg(not(feature = "old-api"))]
+    fn is_stale_sync(&self, message: &PaxosMsg<Command>) -> bool {
+        let PaxosMsg::AcceptSync(sync) = message else {
+            return false;
+        };
+        let state = self.disk.0.borrow();
+        state.promise == Some(sync.n)
+            && state.round == Some(sync.n)
+            && sync.log_sync.sync_idx < self.paxos.get_decided_idx()
     }
 
     fn flush(&mut self, host: &mut Host) {
