@@ -16,7 +16,7 @@ function isBinding(down: string[], events: object[], fields: object = {}): boole
     profile,
     recorder,
     membership: new Membership(
-      recorder as Pick<TraceRecorder, 'events' | 'header' | 'profile'>,
+      recorder as unknown as Pick<TraceRecorder, 'events' | 'header' | 'profile'>,
       NODES,
     ),
     completeKinds: ['accepted', 'decided'],
