@@ -66,7 +66,9 @@ const voteViolatesPromise: PairTest = (promise, vote, { decides }) =>
 /** A leader that is also an acceptor may copy a value that others have chosen (spec/synod.md, S1). */
 const mayBeCopy: PairTest = (_, vote, { decides, hasFastBallots, nodes, events }) => {
   const isEarlierVote = ({ slot, ballot, value }: Partial<RunEvent>): boolean =>
-    slot === vote.slot && value === vote.value && ballot! <= vote.ballot!;
+    slot === vote.slot &&
+    JSON.stringify(value) === JSON.stringify(vote.value) &&
+    ballot! <= vote.ballot!;
   const voters = events
     .filter((event) =>
       (event.kind === 'accepted' ? [event] : (event.votes ?? [])).some(isEarlierVote),

@@ -97,7 +97,7 @@ const replayOf = (...actions: Schedule['actions']): DriveClusterOptions => ({
 const REQUEST = { do: 'propose', node: 'n1', value: 'x' } as const;
 
 test.each([
-  ['reuses-ballot', 'inconclusive'],
+  ['reuses-ballot', 'unsafe'],
   ['right', 'conforms'],
 ] as const)('a schedule that ends at the second prepare of %s is %s', async (habit, verdict) => {
   const reboot = [

@@ -25,6 +25,7 @@ import { NodeFailure, endingIn } from '../report/node-failure.js';
 import { listFailures } from './distinct-failures.js';
 import type { ReportedFailure } from './failures.js';
 import { judgeFailure } from './failures.js';
+import { reusedBallotRuns } from './reused-ballot.js';
 import type { ClusterReport, ReplayFit } from '../report/report.js';
 import { composeClusterReport } from '../report/report.js';
 import { formatSetting } from '../../../report/schedule/setting-text.js';
@@ -60,6 +61,9 @@ export async function replaySchedule(
   const hasDiverged = counts.changed + counts.skipped > 0;
   const found = listFailures(run).slice(0, reportsEachFailure(options) ? undefined : 1);
   const { error } = run;
+  const isResumed = error === undefined && found.length === 0 && endsInResumedBallot(run);
+  if (isResumed)
+    for await (const longer of reusedBallotRuns(harness)) found.push(listFailures(longer)[0]!);
   if (error !== undefined && found[0]?.failureKind !== 'error')
     found.push({ failureKind: 'error', run });
   const failures = found.map((failure): ReportedFailure => ({
@@ -83,7 +87,7 @@ export async function replaySchedule(
     mismatch ??= 'it has a crash within a step that now reports too many events to be cut';
   if (!hasFailed && hasDiverged && run.cluster.hasExcusedStall)
     mismatch ??= 'the cluster still stalls, but now in a state in which a correct one may';
-  if (!hasFailed && endsInResumedBallot(run))
+  if (isResumed && found.length === 0)
     mismatch ??= 'it ends as a restarted leader prepares its ballot again, which shows no bug yet';
   const report = composeClusterReport({
     harness,
@@ -102,7 +106,7 @@ export async function replaySchedule(
   throw endingIn(error, harness.latestSchedule, report);
 }
 
-/** Earlier releases reported a reused ballot at that step, so the schedule cannot show a fix. */
+/** Earlier releases reported a reused ballot at that step, but only a second value shows the bug. */
 function endsInResumedBallot({ cluster: { recorder, lastAnswer } }: ClusterRun): boolean {
   const prepare = (lastAnswer as StepAnswer | undefined)?.events?.find(
     ({ kind }) => kind === 'prepare',
