@@ -49,6 +49,13 @@ describe('a copied entry [promise-kept]', () => {
     expect(rules).toEqual(['promise-kept']);
   });
 
+  it('is not assumed if the vote is only below another vote', async () => {
+    const election = ['n3 prepare 2', 'n3 promise 2 1:x', 'n2 promise 2 1:x', 'n3 accept 2 x'];
+    const run = [...DECIDED_X, ...election, 'n1 accepted 2 x', ...COPY];
+    const rules = await outcomesOf(run, [[]], ({ findings }) => findings.at(-1)!.rule);
+    expect(rules).toEqual(['vote-monotone']);
+  });
+
   it('is not blamed if the votes that chose it were lost', async () => {
     const run = [...VOTED_X, 'n3 lost', 'n2 decided x', ...CAMPAIGN, ...COPY];
     expect(await outcomesOf(run)).not.toContain('promise-kept');

@@ -1,6 +1,6 @@
 /** Applies `copiesChosenEntry` to the votes of nodes that are leader and acceptor in one. */
 import { allows } from '../../../model/guard.js';
-import { hasVote, maxBal } from '../../../model/history.js';
+import { hasVote, highestPromise } from '../../../model/history.js';
 import { copiesChosenEntry } from '../../../model/rules/acceptor-rules.js';
 import type { Vote } from '../../../model/types.js';
 import type { CheckerContext } from './context.js';
@@ -14,13 +14,16 @@ const mayCopy = ({ symbols, state }: CheckerContext, node: string): boolean =>
   mayReportSubstitutes(symbols.header, node) &&
   state.acceptors[symbols.acceptors.indexOf(node)]?.hasLoweredPromise !== true;
 
-/** Returns true if the node may copy entries, and the vote is new and below one of its replies. */
+/**
+ * Returns true if the node may copy entries, and the vote is new and below its promise. A vote that
+ * is only below another vote more likely shows that voting does not raise the promise.
+ */
 export function looksCopied(checker: CheckerContext, node: string, vote: Vote): boolean {
   const { symbols, state } = checker;
   const history = state.acceptors[symbols.acceptors.indexOf(node)]?.history;
   return (
     history !== undefined &&
-    vote.ballot < maxBal(history) &&
+    vote.ballot < highestPromise(history) &&
     !hasVote(history, vote) &&
     mayCopy(checker, node)
   );

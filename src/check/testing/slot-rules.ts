@@ -343,6 +343,7 @@ export class SlotRules implements CompletionRules<SlotState> {
     const isCopy =
       (this.log.profile === 'synod' || this.log.profile === 'multi') &&
       state.proposals[ballot] === value &&
+      ballot < highestBallotIn(state.acceptors[at].promises) &&
       this.ballots.some(
         (lower) =>
           lower <= ballot &&
