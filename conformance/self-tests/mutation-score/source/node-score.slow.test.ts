@@ -48,6 +48,13 @@ test.each([
   });
 });
 
+test.each([1, 2, 3])('seed %i exposes a candidate that votes for its rival too', async (seed) => {
+  const { mutants, load } = await mutateNode('raft-node');
+  const mutant = mutants.find(({ description }) => description.includes('{voteFor(host.id);}'));
+  const search = { seed, runs: 600, schedules: 0, maxSeconds: Infinity };
+  expect(await searchCluster(load(mutant), search)).toMatchObject({ outcome: 'unsafe' });
+});
+
 type Outcome = SearchResult['outcome'];
 
 const scoreOf = (...outcomes: [Outcome, Outcome?][]): NodeScore => ({

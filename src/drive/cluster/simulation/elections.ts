@@ -80,7 +80,7 @@ export class Elections {
     );
   }
 
-  private async campaign(candidate: string): Promise<void> {
+  async campaign(candidate: string): Promise<void> {
     const hasSent = await this.waves.waitFor('campaign', candidate);
     if (!hasSent || this.style.needsRequest) await this.clients.sendRequestTo(candidate);
     this.provenLeader = undefined;

@@ -14,8 +14,9 @@ import type { Operator } from './operator.js';
 import { OVERTAKING_CHOICES, overtake } from './overtaking.js';
 import { RollingOutages } from './rolling.js';
 import type { RunKind } from './run-numbers.js';
+import { FIRST_VARIED_RUN } from './run-numbers.js';
 import { Stage } from './stage.js';
-import { deposeLeader, electLaggard, splitBetweenRivals } from './successions.js';
+import { contestElection, deposeLeader, electLaggard, splitBetweenRivals } from './successions.js';
 import { drawSettings } from './swarm.js';
 import { Waves } from './waves.js';
 
@@ -32,13 +33,21 @@ interface RunPlan extends ClientSettings {
   ) => Promise<number | Stall | undefined> | Promise<void>;
 }
 
-type Planner = (random: RandomChoices, profile: DriveProfile, bounds: SimulationBounds) => RunPlan;
+type Planner = (
+  random: RandomChoices,
+  profile: DriveProfile,
+  bounds: SimulationBounds,
+  runNumber: number,
+) => RunPlan;
 
 const scripted =
-  (script: (stage: Stage) => Promise<void>, nodeCount: readonly number[]): Planner =>
-  (random) => ({
+  (
+    script: (stage: Stage, runNumber: number) => Promise<void>,
+    nodeCount: readonly number[],
+  ): Planner =>
+  (random, _profile, _bounds, runNumber) => ({
     ...random.pickEach({ ...SCRIPTED_CLIENTS, nodeCount }),
-    play: (network, clients, { traits }) => script(new Stage(network, clients, traits)),
+    play: (network, clients, { traits }) => script(new Stage(network, clients, traits), runNumber),
   });
 
 export const PLANNERS: Readonly<Record<RunKind, Planner>> = {
@@ -78,5 +87,11 @@ export const PLANNERS: Readonly<Record<RunKind, Planner>> = {
   }),
   deposed: scripted(deposeLeader, [3, 3, 3, 5]),
   laggard: scripted(electLaggard, [3, 5]),
-  rivals: scripted(splitBetweenRivals, [3, 4, 4, 4, 5]),
+  rivals: scripted(
+    async (stage, runNumber) => {
+      await splitBetweenRivals(stage);
+      if (runNumber >= FIRST_VARIED_RUN && stage.random.chance(0.5)) await contestElection(stage);
+    },
+    [3, 4, 4, 4, 5],
+  ),
 };

@@ -100,7 +100,7 @@ export async function simulateRun(
   const { proposals = profile.isSingleDecree ? MAX_SINGLE_DECREE_REQUESTS : Infinity } = bounds;
   const maxCrashes = isCrashFree ? 0 : Math.min(crashes, killAllowance(harness, runNumber));
   const kind = kindOf(fullRunNumber);
-  const plan = PLANNERS[kind](random, profile, bounds);
+  const plan = PLANNERS[kind](random, profile, bounds, fullRunNumber);
   const operatorRandom = new RandomChoices(seed, streamOf('operator', runNumber));
   const isOperated =
     Boolean(harness.hosts.hello.commands?.length) && operatorRandom.chance(OPERATED_SHARE);

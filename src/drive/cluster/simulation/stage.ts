@@ -54,6 +54,13 @@ export class Stage {
     return this.elections.elect(electors);
   }
 
+  /** Lets several nodes stand at once, so that their requests cross. Holds what any winner sends. */
+  async contest(candidates: readonly string[]): Promise<void> {
+    for (const node of candidates) await this.elections.campaign(node);
+    await this.waves.spread(this.nodes, 2 * this.elections.style.broadcastsToWin);
+    this.waves.holdAll();
+  }
+
   /** Completes requests within a group. Returns the node that has turned out to lead. */
   async serve(leader: string, group: readonly string[], requests = 1): Promise<string> {
     await this.waves.spread(group, ALL_WAVES);

@@ -133,3 +133,13 @@ export async function splitBetweenRivals(stage: Stage): Promise<void> {
     waves.endLeadership(leader);
   }
 }
+
+/** Two followers stand at once. Each then gets a request, out of the other's reach, as if it had won. */
+export async function contestElection(stage: Stage): Promise<void> {
+  const leader = await stage.reunite(stage.network.leaders[0] ?? stage.nodes[0]!);
+  const [first, second = leader] = stage.allBut(leader);
+  if (first === undefined) return;
+  await stage.contest([first, second]);
+  await stage.serve(first, stage.allBut(second));
+  await stage.serve(second, stage.allBut(first));
+}
