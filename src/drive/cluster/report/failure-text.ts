@@ -14,6 +14,7 @@ import { indent, truncateText } from '../../../report/text/lines.js';
 import type { NodeAction } from '../../../report/schedule/schedule.js';
 import { cutOf, keepsWrites } from '../../../report/schedule/schedule.js';
 import { formatNodeAction, formatWholeAction } from '../../../report/schedule/action-text.js';
+import { escapeControls } from '../../../trace/parse/show.js';
 import { ASSERTION } from '../node-failure.js';
 import { describeStall, livenessPropertyNamed } from '../liveness-properties.js';
 import type { ClusterFinding } from './finding.js';
@@ -76,10 +77,6 @@ export function reproduceCommands(
   ];
 }
 
-/** Escapes control characters, so that message contents from nodes cannot control the terminal. */
-const escapeControlCharacters = (line: string): string =>
-  line.replace(/[\p{Cc}\p{Cf}]/gu, (character) => `\\u{${character.codePointAt(0)!.toString(16)}}`);
-
 /** Returns the index of an event's action, or -1 for the nodes' start. */
 export function stepOf({ actions, start = [], events }: ClusterFinding, event = Infinity): number {
   if (event <= start.flatMap((step) => step.events ?? []).length) return -1;
@@ -107,7 +104,7 @@ export function marksOf(finding: ClusterFinding): FailureMarks {
 
 /** Formats a schedule step by step, with what the nodes did. */
 export const describeSchedule = (finding: ClusterFinding, verbose = false): string[] =>
-  describeSteps(finding, marksOf(finding), verbose).map(escapeControlCharacters);
+  describeSteps(finding, marksOf(finding), verbose).map(escapeControls);
 
 /** Summarizes a failing schedule in one line. */
 export function describeScheduleFailure(finding: ClusterFinding): string {
@@ -212,7 +209,7 @@ export function describeFinding(finding: ClusterFinding, verbose: boolean): stri
       : `Schedule (${MARKS_LEGEND}): ${describeScheduleFailure(finding)}`,
     ...describeSchedule(finding, verbose),
     ...indent(describeEarlyStop(actions, finding.shrinking)),
-  ].map(escapeControlCharacters);
+  ].map(escapeControls);
 }
 
 /** Formats the schedule that made a node fail. `scheduleFile` is where it was saved. */
@@ -236,7 +233,7 @@ export function describeNodeFailure(
     scheduleFile === undefined
       ? 'To reproduce the failure, save the schedule with --save FILE and run it with --replay FILE.'
       : `To reproduce the failure, use --replay ${formatCommand([scheduleFile])}`,
-  ].map(escapeControlCharacters);
+  ].map(escapeControls);
 }
 
 export const describeNondeterminism = ({ nondeterminism }: ClusterReport): string[] =>
@@ -244,7 +241,7 @@ export const describeNondeterminism = ({ nondeterminism }: ClusterReport): strin
     ? []
     : [
         '',
-        escapeControlCharacters(`The nodes are not deterministic: ${nondeterminism}`),
+        escapeControls(`The nodes are not deterministic: ${nondeterminism}`),
         '  The same seed or schedule may give another result. Draw random numbers from init.seed,',
         '  use timers instead of the clock, and reset all state in init. For Go and tokio,',
         '  docs/reference/hosts.md says how to seed the runtime.',
