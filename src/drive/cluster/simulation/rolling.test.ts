@@ -2,6 +2,7 @@ import { expect, test } from 'vitest';
 import { logModule } from '../../../../conformance/subjects/log-node.js';
 import { createHarnessOf } from '../../../../conformance/subjects/nodes/test-cluster.js';
 import type { NodeModule } from '../../adapter/module/node.js';
+import { FAULT_TOLERANCE } from '../liveness-properties.js';
 import { FIRST_VARIED_RUN, kindOf } from './run-numbers.js';
 import { simulateRun } from './simulator.js';
 
@@ -55,3 +56,20 @@ test('a bare quorum needs the node that the last outage has left behind', async 
 
 test('released run numbers keep their kind', () =>
   expect([FIRST_RUN, FIRST_RUN - FIRST_VARIED_RUN].map(kindOf)).toEqual(['rolling', 'timed']));
+
+test.each([
+  [{ steps: 5 }, true],
+  [{ steps: 30, isUnconfirmed: true }, true],
+  [{ steps: 29, isUnconfirmed: true }, false],
+] as const)('as a run reaches a limit, the stall %j is kept: %s', async (fields, isKept) => {
+  let isLate = false;
+  const harness = await createHarnessOf(3, correct(), { quietSteps: 30, isLate: () => isLate });
+  const stuckNode = { property: FAULT_TOLERANCE, node: 'n1', reason: '', ...fields };
+  harness.findStall = () => {
+    const stall = isLate ? undefined : { stuckNode, actions: [] };
+    isLate = true;
+    return Promise.resolve(stall);
+  };
+  const run = await simulateRun(harness, { runs: 1, sizes: [3] }, FIRST_RUN);
+  expect(run.stuckNode).toBe(isKept ? stuckNode : null);
+});

@@ -82,13 +82,18 @@ export class RollingOutages {
       const stall = await cluster.withoutFaults(() =>
         harness.findStall(cluster, outage, () => network.isOver()),
       );
-      if (stall !== undefined) return network.isOver() ? undefined : stall;
+      if (stall !== undefined) return this.wasCutShort(stall) ? undefined : stall;
       // The stall did not count, but it must end with the outage.
       if (cluster.hasExcusedStall) break;
       await this.serveWithoutMinority();
       await this.startWork();
     }
     return undefined;
+  }
+
+  /** Returns true if a limit of the run has ended the phase before the cluster was overdue. */
+  private wasCutShort({ stuckNode }: Stall): boolean {
+    return stuckNode?.isUnconfirmed === true && stuckNode.steps < this.harness.options.quietSteps;
   }
 
   private get leader(): string {
