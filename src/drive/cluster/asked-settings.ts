@@ -1,6 +1,7 @@
 /** Collects the settings that the nodes of one run ask for. */
 import { isSameJson } from '../../base/objects.js';
 import type { RunSetup } from '../../report/schedule/schedule.js';
+import { setupOf } from '../../report/schedule/schedule.js';
 import { formatSetting } from '../../report/schedule/setting-text.js';
 import type { NodeSetting } from '../../trace/wire/wire.js';
 import { DriverError } from '../adapter/error.js';
@@ -18,7 +19,7 @@ export class AskedSettings {
 
   /** Repeats the run with explicit values, which keep their meaning if the choices are edited. */
   get pinnedSetup(): RunSetup {
-    const { settings: given, ...setup } = this.setup;
+    const { settings: given, ...setup } = setupOf(this.setup);
     const unreported = this.isComplete ? undefined : given;
     const chosen = {
       ...unreported?.chosen,

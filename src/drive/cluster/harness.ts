@@ -47,7 +47,7 @@ export interface NodeTraits {
   readonly verbatim?: TraceHeader['verbatim'];
   /** Set if nothing compares the decided values with the clients' commands. */
   readonly hidesValues?: true;
-  /** Set once a run has failed only because its settings change one of these traits. */
+  /** Set once a run has been judged without one of these traits, which its settings change. */
   readonly variesWithSettings?: true;
   readonly elections?: ElectionStyle;
   readonly timers: TimerRoles;
@@ -58,6 +58,12 @@ export interface ElectionStyle {
   readonly broadcastsToWin: number;
   /** True if a new leader stays silent until it has a request. */
   readonly needsRequest: boolean;
+}
+
+/** A saved schedule needs no more than its `RunSetup`, because a replay probes no traits. */
+export interface SearchSetup extends RunSetup {
+  /** Set if the trait `verbatim` does not hold with these settings. */
+  readonly hidesValues?: true;
 }
 
 /** The result of running one schedule. */
@@ -147,12 +153,12 @@ export class ClusterHarness {
   }
 
   /** Starts a run. The hosts must have been opened for at least as many nodes. */
-  async createCluster(changes: Partial<RunSetup> = {}): Promise<DrivenCluster> {
+  async createCluster(changes: Partial<SearchSetup> = {}): Promise<DrivenCluster> {
     // Nodes that answer at once never wait, so Ctrl-C would otherwise not be handled.
     await nextTurn();
     const setup = { ...this.defaultSetup, ...changes };
     const nodes = nodeIds(setup.nodes);
-    const { verbatim } = this.traits;
+    const verbatim = setup.hidesValues ? undefined : this.traits.verbatim;
     const key = JSON.stringify([setup.nodes, verbatim]);
     const createRecorder =
       this.recorderFactories.get(key) ?? createRecorderFactory(this.hosts.hello, nodes, verbatim);

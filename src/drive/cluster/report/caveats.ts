@@ -25,7 +25,7 @@ export function listCaveats({ hidesValues, witnesses, variesWithSettings }: Node
     });
   if (variesWithSettings)
     caveats.push({
-      headline: 'runs with some settings could not be judged',
+      headline: 'with some settings, values or catching up were not checked',
       advice:
         'A setting changes how values hold their commands, or which replicas learn decisions. ' +
         'Test such choices separately, each as the first choice.',

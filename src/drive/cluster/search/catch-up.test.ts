@@ -102,3 +102,17 @@ test.each([
     expect(report.summary.includes('n2 learned no new decision')).toBe(isNamed);
   },
 );
+
+test.each([
+  ['keeps silent', 'conforms'],
+  ['never resends', 'deviates'],
+] as const)('a leader that %s only with a setting %s', async (design, verdict) => {
+  const module: NodeModule = {
+    ...sequencer('resends'),
+    createNode: (init) =>
+      sequencer(init.choose!<Design>('design', ['resends', design])).createNode(init),
+  };
+  const report = await drive(module, { schedules: 1, shrinkRuns: 0 });
+  expect(report.verdict).toBe(verdict);
+  expect(report.summary.includes('some settings')).toBe(verdict === 'conforms');
+});

@@ -2,6 +2,7 @@
 import { isSameJson } from '../../../base/objects.js';
 import { RandomChoices } from '../../../base/random-choices.js';
 import type { RunSetup } from '../../../report/schedule/schedule.js';
+import { canonicalJson } from '../../../trace/wire/values.js';
 import { driveProfileOf } from '../../adapter/profiles.js';
 import type { DrivenCluster } from '../cluster.js';
 import { firstMembersOf } from '../commands.js';
@@ -77,7 +78,7 @@ async function watchElection(harness: ClusterHarness, timers: TimerRoles): Promi
 class ConfiguredHarness extends ClusterHarness {
   constructor(
     { hosts, disks, options }: ClusterHarness,
-    private readonly setup: RunSetup,
+    private readonly setup: Partial<RunSetup>,
   ) {
     super(hosts, disks, options);
   }
@@ -87,25 +88,49 @@ class ConfiguredHarness extends ClusterHarness {
   }
 }
 
-/** Returns true if a run fails by a trait of the default settings that its own settings lack. */
-export async function failsByOtherTraits(
-  harness: ClusterHarness,
-  { cluster, stuckNode }: ClusterRun,
-): Promise<boolean> {
-  const { timers, verbatim, witnesses } = harness.traits;
-  const isDamaged = verbatim !== undefined && cluster.recorder.firstViolation?.rule === 'validity';
-  if (!(isDamaged || stuckNode?.laggard) || cluster.settings.all.every(({ index }) => index === 0))
-    return false;
-  const configured = new ConfiguredHarness(harness, {
-    ...cluster.setup,
-    nodes: harness.nodes.length,
-  });
-  const isSame = await configured.attempt(async () =>
-    isDamaged
-      ? isSameJson((await watchValues(configured, timers)).verbatim, verbatim)
-      : isSameJson(await expectsCatchUp(configured, timers), { catchesUp: true, witnesses }),
-  );
-  return isSame === false;
+/** Tells whether the settings of a failing run change a trait by which it was judged. */
+export class SettingProbes {
+  private readonly answers = new Map<string, boolean>();
+
+  constructor(private readonly harness: ClusterHarness) {}
+
+  /** Any violation counts, because its run is continued in search of harm. */
+  async changesValues({ cluster }: ClusterRun): Promise<boolean> {
+    const { header, firstViolation } = cluster.recorder;
+    if (header.verbatim === undefined || firstViolation === undefined) return false;
+    const { timers, verbatim } = this.harness.traits;
+    return this.changes('values', cluster, async (configured) =>
+      isSameJson((await watchValues(configured, timers)).verbatim, verbatim),
+    );
+  }
+
+  async changesCatchUp({ cluster, stuckNode }: ClusterRun): Promise<boolean> {
+    if (stuckNode?.laggard === undefined) return false;
+    const { timers, witnesses } = this.harness.traits;
+    return this.changes('catch-up', cluster, async (configured) => {
+      const own = await expectsCatchUp(configured, timers);
+      return own.catchesUp && isSameJson(own.witnesses ?? [], witnesses ?? []);
+    });
+  }
+
+  private async changes(
+    trait: string,
+    { settings }: DrivenCluster,
+    isSame: (configured: ClusterHarness) => Promise<boolean>,
+  ): Promise<boolean> {
+    const { harness, answers } = this;
+    const changed = settings.all.filter(({ index }) => index !== 0);
+    if (changed.length === 0) return false;
+    const chosen = Object.fromEntries(changed.map(({ name, value }) => [name, value]));
+    const key = canonicalJson([trait, chosen]);
+    if (!answers.has(key)) {
+      const configured = new ConfiguredHarness(harness, { settings: { chosen } });
+      answers.set(key, (await configured.attempt(() => isSame(configured))) === false);
+    }
+    const isChanged = answers.get(key)!;
+    if (isChanged) harness.traits = { ...harness.traits, variesWithSettings: true };
+    return isChanged;
+  }
 }
 
 /** Paxos lets followers stay ignorant, so they must catch up only if they learn decisions unasked. */

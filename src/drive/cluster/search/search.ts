@@ -12,13 +12,13 @@ import type { Disks } from '../../adapter/temp-folder.js';
 import { DriverError } from '../../adapter/error.js';
 import type { DrivenCluster } from '../cluster.js';
 import type { NodeHosts } from '../hosts.js';
-import type { ClusterRun } from '../harness.js';
-import { ClusterHarness } from '../harness.js';
+import type { ClusterRun, SearchSetup } from '../harness.js';
+import { ClusterHarness, runOf } from '../harness.js';
 import { FAULT_TOLERANCE } from '../liveness-properties.js';
 import { isAssertion } from '../node-failure.js';
 import type { ClusterOptions, SimulationBounds } from '../options.js';
 import { CLUSTER_DEFAULTS, simulationBoundsFor } from '../options.js';
-import { failsByOtherTraits, learnTraits } from './probes.js';
+import { SettingProbes, learnTraits } from './probes.js';
 import { restartRuns } from './handovers.js';
 import { reusedBallotRuns } from './reused-ballot.js';
 import { KnownViolations } from './known-violations.js';
@@ -79,6 +79,7 @@ class ClusterSuite {
   private readonly triage: FailureTriage;
   private readonly simulatedRuns: SimulatedRuns;
   private readonly suspects: StuckSuspects;
+  private readonly settingProbes: SettingProbes;
   private readonly stoppedRunsByRule = new Map<string, number>();
   private readonly knownViolations = new KnownViolations();
   private systematicSearch: DelayBoundedSearch | null = null;
@@ -98,6 +99,7 @@ class ClusterSuite {
   ) {
     this.simulatedRuns = new SimulatedRuns(harness, bounds, split);
     this.suspects = new StuckSuspects(harness, progress);
+    this.settingProbes = new SettingProbes(harness);
     this.triage = new FailureTriage(harness, progress, bounds, () => this.reportFindings());
   }
 
@@ -268,7 +270,8 @@ class ClusterSuite {
       if (runs.performedCount === planned || this.mustStop()) return false;
       const next = await runs.next((runNumber) => this.simulate(runNumber));
       if (next !== null) {
-        const { run, runNumber } = next;
+        const { runNumber } = next;
+        const run = await this.withOwnTraits(next.run, runNumber);
         await this.examine(run, runNumber);
         if (this.harness.followsSavedRun)
           await this.repeatWithMinorityDown(run, runNumber, runNumber);
@@ -281,7 +284,7 @@ class ClusterSuite {
     return true;
   }
 
-  private async simulate(runNumber: number): Promise<ClusterRun> {
+  private async simulate(runNumber: number, setup: Partial<SearchSetup> = {}): Promise<ClusterRun> {
     const { harness, stoppedRunsByRule } = this;
     // A frequent violation that is not known to be unsafe would end every run early and hide other
     // bugs, so later runs continue past it. A single run must get as far as it did in the search.
@@ -296,6 +299,7 @@ class ClusterSuite {
     };
     const run = await harness.attempt(() =>
       simulateRun(harness, this.bounds, runNumber, {
+        setup,
         stopsAt,
         isViolationKnown: (cluster) => this.triage.knowsViolationOf(cluster),
         onRunStart: (cluster) => {
@@ -338,11 +342,21 @@ class ClusterSuite {
     if (classifyFailure(run) !== null) await this.examine(run, simulatedRun);
   }
 
-  private async examine(run: ClusterRun, simulatedRun?: number): Promise<void> {
-    if (await failsByOtherTraits(this.harness, run)) {
-      this.harness.traits = { ...this.harness.traits, variesWithSettings: true };
-      return;
+  /** Judges a simulated run without the traits that its settings change. Others have the defaults. */
+  private async withOwnTraits(original: ClusterRun, runNumber?: number): Promise<ClusterRun> {
+    const { harness, settingProbes } = this;
+    let run = original;
+    if (runNumber !== undefined && (await settingProbes.changesValues(run))) {
+      // The run has ended at the first value that looked damaged. It must not count twice.
+      const { reached } = harness;
+      run = await this.simulate(runNumber, { hidesValues: true });
+      harness.reached = reached;
     }
+    return (await settingProbes.changesCatchUp(run)) ? runOf(run.cluster) : run;
+  }
+
+  private async examine(original: ClusterRun, simulatedRun?: number): Promise<void> {
+    const run = await this.withOwnTraits(original, simulatedRun);
     if (!this.suspects.setAside(run, simulatedRun)) return this.triage.examine(run, simulatedRun);
     // The suspect may never be repeated, but its deviations are certain.
     const settledPart = { ...run, stuckNode: null, actions: run.cluster.performedActions };

@@ -74,3 +74,28 @@ test.each([
   expect(report.findings.map(({ rule }) => rule)).toEqual(rules);
   expect(report.caveats?.join().includes('some settings')).toBe(rules.length === 0);
 });
+
+test('a setting that encodes commands hides no later failure, and is probed once', async () => {
+  let probeCount = 0;
+  const module: NodeModule = {
+    ...sequencer('ops', wrap, same),
+    createNode(init) {
+      if (!init.choose!('encodes', [false, true]))
+        return sequencer('ops', wrap, same).createNode(init);
+      // Simulated runs have their own seeds.
+      if (init.node === 'n1' && init.seed === 1) probeCount++;
+      let entryCount = 0;
+      const overflowing: Change = (command) => {
+        if (++entryCount > 5) throw new Error('the buffer is full');
+        return encode(command);
+      };
+      return sequencer('ops', overflowing, same).createNode(init);
+    },
+  };
+  const { findings } = await drive(module, { runs: 20, seed: 1, shrinkRuns: 30, keepGoing: true });
+  expect(new Set(findings.map(({ rule }) => rule))).toEqual(new Set(['assertion']));
+  expect(findings[0]).not.toHaveProperty('hidesValues');
+  expect(findings[0]!.differs).toBeUndefined();
+  // A probe that sees no command tries again at the leader.
+  expect(probeCount).toBe(2);
+});

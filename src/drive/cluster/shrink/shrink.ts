@@ -161,7 +161,9 @@ class Shrinker {
   }
 
   private get setup(): RunSetup {
-    return this.run.cluster.settings.pinnedSetup;
+    const { cluster } = this.run;
+    const { settings: _, ...searchSetup } = cluster.setup;
+    return { ...searchSetup, ...cluster.settings.pinnedSetup };
   }
 
   /** Tries the defaults for all settings, then for those that are still drawn, and then for each. */

@@ -2,7 +2,7 @@
  * A deterministic simulator for clusters, in the manner of FoundationDB and TigerBeetle. It only
  * chooses schedule actions, so a failing run is replayed and shrunk like any other schedule.
  */
-import type { ClusterHarness, ClusterRun, Outage } from '../harness.js';
+import type { ClusterHarness, ClusterRun, Outage, SearchSetup } from '../harness.js';
 import type { SimulationBounds } from '../options.js';
 import type { DrivenCluster } from '../cluster.js';
 import { KILL_SHARES } from '../options.js';
@@ -75,6 +75,7 @@ function sizeOf({ sizes, evenSize }: SimulationBounds, runNumber: number, drawn:
 }
 
 interface RunHooks {
+  readonly setup?: Partial<SearchSetup>;
   readonly stopsAt?: (violation: Finding, cluster: DrivenCluster) => boolean;
   readonly onRunStart?: (cluster: DrivenCluster) => void;
   readonly isViolationKnown?: DrivenCluster['isViolationKnown'];
@@ -89,7 +90,7 @@ export async function simulateRun(
   harness: ClusterHarness,
   bounds: SimulationBounds,
   fullRunNumber: number,
-  { stopsAt = () => true, onRunStart, isViolationKnown }: RunHooks = {},
+  { setup, stopsAt = () => true, onRunStart, isViolationKnown }: RunHooks = {},
 ): Promise<ClusterRun> {
   const { seed } = harness.options;
   const runNumber = fullRunNumber % CRASH_FREE_OFFSET;
@@ -111,6 +112,7 @@ export async function simulateRun(
   const cluster = await harness.createCluster({
     nodes: sizeOf(bounds, runNumber, nodeCount),
     ...drawNodeSetup(harness, fullRunNumber),
+    ...setup,
   });
   cluster.isViolationKnown = isViolationKnown;
   onRunStart?.(cluster);
