@@ -79,6 +79,7 @@ export async function runLivenessPhase(
   phase: LivenessPhase,
   stopCondition: StopCondition = 'consensus',
 ): Promise<StuckNode | null> {
+  if (cluster.isRunningOutOfTime) return null;
   await cluster.apply({ do: 'heal' });
   for (const node of cluster.nodes)
     if (cluster.crashedNodes.has(node)) await cluster.apply({ do: 'restart', node });

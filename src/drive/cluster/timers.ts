@@ -1,6 +1,7 @@
 /** The timers that the running nodes of a cluster have set. */
 import type { NodeTimer } from '../../trace/wire/wire.js';
 import { DriverError } from '../adapter/error.js';
+import type { DriftingClocks } from './drifting-clocks.js';
 
 /** A timer that a node has set, with its expiry time in simulated milliseconds. */
 export interface PendingTimer {
@@ -30,6 +31,13 @@ const MAX_SYNCHRONIZED_TIME_MS = 1e12;
 const MIN_BACK_OFF_MAGNITUDES = 5;
 const MIN_LONG_DELAY_MS = 1000;
 
+/**
+ * Time passes as timers fire, but a lease must also expire at a node that has none. With drifting
+ * clocks such a node gets this timer, of which it is never told. Its delay doubles each time.
+ */
+export const IDLE_TIMER = '(idle)';
+const IDLE_DELAYS_MS = { first: 50, last: 50_000 };
+
 export const NUMBER_MARK = '#';
 
 /** Many adapters number their timers. A timer's *name* is its id without the numbers. */
@@ -39,16 +47,30 @@ const compareExpiry = (a: PendingTimer, b: PendingTimer): number =>
   a.dueTimeMs - b.dueTimeMs || a.rank - b.rank;
 
 export class Timers {
-  /** The simulated time in milliseconds. It advances only when timers fire. */
+  /** The simulated time in milliseconds. It advances when timers fire, and in `takeReading`. */
   nowMs = 0;
   private readonly timersByNode: ReadonlyMap<string, Map<string, PendingTimer>>;
   private nextRank = 0;
   private readonly magnitudesByName = new Map<string, Set<number>>();
-  /** The time of each node's latest input, once the nodes' clocks follow the simulated time. */
-  private inputTimesMs: Map<string, number> | undefined;
+  /** Each node's clock at its latest input, once the clocks follow the simulated time. */
+  private readingsMs: Map<string, number> | undefined;
+  private readonly idleDelaysMs = new Map<string, number>();
 
-  constructor(nodes: readonly string[]) {
+  constructor(
+    nodes: readonly string[],
+    private readonly clocks?: DriftingClocks,
+  ) {
+    if (clocks !== undefined) this.readingsMs = new Map(nodes.map((node) => [node, 0]));
     this.timersByNode = new Map(nodes.map((node) => [node, new Map<string, PendingTimer>()]));
+  }
+
+  /** True if a recovery could need timers that `set` leaves out. */
+  get isRunningOut(): boolean {
+    return this.clocks !== undefined && this.nowMs > MAX_SYNCHRONIZED_TIME_MS / 100;
+  }
+
+  readingOf(node: string): number | undefined {
+    return this.readingsMs?.get(node);
   }
 
   /** Lists all timers, earliest first. */
@@ -81,13 +103,17 @@ export class Timers {
     const timer: PendingTimer = {
       node,
       timer: id,
-      dueTimeMs: this.nowMs + after,
+      dueTimeMs: this.nowMs + after / (this.clocks?.get(node)!.rate ?? 1),
       afterMs: after,
       rank: this.nextRank++,
       mayDeferReply,
       isBackOff: after >= MIN_LONG_DELAY_MS && this.noteLongDelay(node, id, after),
     };
-    if (this.timersByNode.get(node)!.set(id, timer).size > MAX_TIMERS_PER_NODE)
+    const timers = this.timersByNode.get(node)!;
+    if (this.clocks !== undefined) timers.delete(IDLE_TIMER);
+    // Drifting clocks must keep their bound, whereas a timer may be late for ever.
+    if (this.clocks !== undefined && timer.dueTimeMs > MAX_SYNCHRONIZED_TIME_MS) timers.delete(id);
+    else if (timers.set(id, timer).size > MAX_TIMERS_PER_NODE)
       throw new DriverError(
         'ADAPTER_FLOOD',
         `Node ${node} set more than ${MAX_TIMERS_PER_NODE} timers`,
@@ -95,6 +121,14 @@ export class Timers {
         "Reuse a timer's id when you reset the timer.",
       );
     return timer;
+  }
+
+  /** Sets and returns the node's `IDLE_TIMER`, if it needs one. */
+  setIfIdle(node: string): PendingTimer | undefined {
+    if (this.clocks === undefined || this.timersByNode.get(node)!.size > 0) return undefined;
+    const after = this.idleDelaysMs.get(node) ?? IDLE_DELAYS_MS.first;
+    this.idleDelaysMs.set(node, Math.min(2 * after, IDLE_DELAYS_MS.last));
+    return this.set(node, { id: IDLE_TIMER, after }, false);
   }
 
   /** Removes a timer and advances the time to its expiry. Returns false if it is not set. */
@@ -110,22 +144,36 @@ export class Timers {
    * node knows how much of a delay is left on its clock, so all timers become due, and it asks again.
    */
   synchronize(): boolean {
-    if (this.inputTimesMs !== undefined || this.nowMs > MAX_SYNCHRONIZED_TIME_MS) return false;
-    this.inputTimesMs = new Map();
+    if (this.readingsMs !== undefined || this.nowMs > MAX_SYNCHRONIZED_TIME_MS) return false;
+    this.readingsMs = new Map();
     for (const [node, timers] of this.timersByNode) {
-      this.inputTimesMs.set(node, this.nowMs);
+      this.readingsMs.set(node, this.takeReading(node));
       for (const [id, timer] of timers)
         if (timer.dueTimeMs > this.nowMs) timers.set(id, { ...timer, dueTimeMs: this.nowMs });
     }
     return true;
   }
 
-  /** After `synchronize`, adds the whole milliseconds since the node's previous input to this one. */
+  /** Once the clocks follow the simulated time, adds the milliseconds since the node's previous input. */
   stamp<Input extends object>(node: string, input: Input): Input {
-    if (this.inputTimesMs === undefined || this.nowMs > MAX_SYNCHRONIZED_TIME_MS) return input;
-    const elapsed = Math.floor(this.nowMs) - Math.floor(this.inputTimesMs.get(node)!);
-    this.inputTimesMs.set(node, this.nowMs);
-    return { ...input, elapsed };
+    if (this.readingsMs === undefined) return input;
+    if (this.clocks === undefined && this.nowMs > MAX_SYNCHRONIZED_TIME_MS) return input;
+    const previousMs = this.readingsMs.get(node)!;
+    const readingMs = this.takeReading(node);
+    this.readingsMs.set(node, readingMs);
+    return { ...input, elapsed: readingMs - previousMs };
+  }
+
+  /**
+   * Nodes count whole milliseconds. A rounded reading would exceed the bound on drift, and so fail a
+   * lease with an exact margin. An input therefore waits until the node's clock shows a whole one.
+   */
+  private takeReading(node: string): number {
+    const clock = this.clocks?.get(node);
+    if (clock === undefined) return Math.floor(this.nowMs);
+    const readingMs = clock.nextReading(this.nowMs);
+    this.nowMs = Math.max(this.nowMs, clock.timeOf(readingMs));
+    return readingMs;
   }
 
   clear(node: string): void {

@@ -46,6 +46,8 @@ export interface LocalNode {
   deliver(message: unknown, from: string): Effects | Promise<Effects>;
   /** Handles one of the module's `commands`. */
   operate?(name: string, target: string): Effects | Promise<Effects>;
+  /** With `clocks`, receives the node's clock in milliseconds before each input. `init.now` is its first reading. */
+  setTime?(now: number): void;
   /** Fires a timer that the node has set. */
   fire?(timer: string): Effects | Promise<Effects>;
   /** Returns the messages, events and timers that the node produces at start-up. */
@@ -90,6 +92,7 @@ const HELLO_FIELDS = [
   'links',
   'commands',
   'spares',
+  'clocks',
 ] as const;
 
 /**
@@ -114,6 +117,7 @@ export class NodeResponder extends Responder<NodeModule> {
   readonly nodes = new Map<string, LocalNode | undefined>();
   private readonly memories = new Map<string, { dir: string; memory: Record<string, unknown> }>();
   private readonly choosers = new Map<string, SettingChooser>();
+  private readonly clocksMs = new Map<string, number>();
 
   override async answer(command: DriveCommand): Promise<DriveAnswer> {
     const answer = await super.answer(command);
@@ -134,6 +138,13 @@ export class NodeResponder extends Responder<NodeModule> {
     return Boolean(this.choosers.get(node)?.unreported.length);
   }
 
+  advanceClock(node: string, input: NodeRequest): void {
+    if (this.module.clocks === undefined || !('elapsed' in input)) return;
+    const now = this.clocksMs.get(node)! + input.elapsed;
+    this.clocksMs.set(node, now);
+    this.nodes.get(node)?.setTime?.(now);
+  }
+
   protected override async answerBody(command: DriveCommand): Promise<object> {
     switch (command.command) {
       case 'hello':
@@ -147,6 +158,12 @@ export class NodeResponder extends Responder<NodeModule> {
           memory: this.memoryFor(command),
         });
         this.nodes.set(command.node, node);
+        if (command.now !== undefined) {
+          if (node.setTime === undefined)
+            return { skip: { reason: 'the export clocks needs the method setTime' } };
+          this.clocksMs.set(command.node, command.now);
+          node.setTime(command.now);
+        }
         return { ok: true, ...(await node.start?.()) };
       }
       case 'crash': {
@@ -170,6 +187,7 @@ export class NodeResponder extends Responder<NodeModule> {
       case 'fire':
       case 'operate':
       case 'state':
+        this.advanceClock(command.node!, command);
         return this.callNode(command, this.nodes.get(command.node!));
       default:
         return { unsupported: true };
@@ -230,18 +248,19 @@ export class LocalClusterConnection extends InProcessConnection<NodeResponder> {
   callNode(name: string, request: NodeRequest): NodeAnswer | Promise<NodeAnswer> | undefined {
     const node = this.responder.nodes.get(name);
     if (node === undefined || this.record !== undefined) return undefined;
+    if (request.command === 'operate' || request.command === 'state') return undefined;
+    if (request.command === 'fire' && node.fire === undefined) return undefined;
     try {
+      this.responder.advanceClock(name, request);
       let effects: Effects | Promise<Effects>;
       if (request.command === 'deliver')
         effects = node.deliver(cloneJson(request.message), request.from!);
-      else if (request.command === 'fire' && node.fire !== undefined)
-        effects = node.fire(request.timer);
-      else if (request.command === 'propose')
+      else if (request.command === 'fire') effects = node.fire!(request.timer);
+      else
         effects = node.propose(
           copyJson(request.value),
           copyJson(operationOf(request)) as ClientOperation,
         );
-      else return undefined;
       const answer = copyUsualEffects(this.id + 1, effects, this.responder.nodes);
       if (answer === undefined || this.responder.hasNewSettings(name))
         return this.answerBySchema(name, request, () => effects);

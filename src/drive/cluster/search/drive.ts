@@ -12,6 +12,7 @@ import { createTemporaryDisks } from '../../adapter/temp-folder.js';
 import type { NodeHosts } from '../hosts.js';
 import { openHosts } from '../hosts.js';
 import { validateCommands } from '../commands.js';
+import { validateClocks } from '../drifting-clocks.js';
 import { validateQuorums } from '../trace-recorder.js';
 import type { NodeModule } from '../../adapter/module/node.js';
 import { LocalClusterConnection } from '../../adapter/module/node.js';
@@ -170,6 +171,7 @@ async function withNodes<R>(
   const hosts = await openHosts(nodes, connect);
   try {
     validateCommands(hosts.hello);
+    validateClocks(hosts.hello);
     validateQuorums(hosts.hello, nodes);
     return await action(hosts);
   } finally {

@@ -423,6 +423,8 @@ async function digestOf({ cluster, time }: Network, deliversSelfLast: boolean): 
     timers.map(({ node, timer, dueTimeMs }) => [node, timer, Math.max(0, dueTimeMs - nowMs)]),
     proposalCount,
     crashCount,
+    // Equal states hold a lease at one time, and no longer at another.
+    cluster.clocks && nowMs,
   ];
   return createHash('sha256')
     .update(JSON.stringify([states, networkState, deliversSelfLast]))

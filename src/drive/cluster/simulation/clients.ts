@@ -76,17 +76,20 @@ export class Clients {
   }
 
   async sendRequestTo(node: string): Promise<boolean> {
-    const { network } = this;
     if (!this.canTakeRequest(node)) return false;
-    const request = this.nextRequest();
+    await this.send(node, this.nextRequest());
+    if (wantsReads(this.harness.hosts.hello)) await this.sendReads();
+    return true;
+  }
+
+  private send(node: string, request: ClientRequest): Promise<void> | undefined {
+    const { network } = this;
     if (request.does !== undefined)
       this.openOperationsByNode.set(node, [
         ...(this.openOperationsByNode.get(node) ?? []),
         network.stepCount,
       ]);
-    await network.perform({ do: 'propose', node, ...request });
-    if (wantsReads(this.harness.hosts.hello)) await this.sendReads();
-    return true;
+    return network.perform({ do: 'propose', node, ...request });
   }
 
   /** Sends a read and a request, whose answers would show that the node is out of date. */
@@ -106,7 +109,17 @@ export class Clients {
     }
   }
 
-  private sendRead(node: string): Promise<void> | undefined {
+  get canRead(): boolean {
+    const { hello, operationTypes } = this.harness.hosts;
+    return wantsReads(hello) || operationTypes.has('read');
+  }
+
+  sendRead(node: string): Promise<void> | undefined {
+    const { profile, proposalCount } = this.network.cluster;
+    if (profile.hasMutableValue)
+      return proposalCount < this.limits.proposals
+        ? this.send(node, { value: null, does: 'read' })
+        : undefined;
     const value = String(++this.readCount);
     return this.network.perform({ do: 'propose', node, does: 'read', value });
   }

@@ -95,6 +95,7 @@ const STREAMS = {
   nodeSetup: 9,
   crashesKeepingWrites: 10,
   oldRetries: 11,
+  promptReads: 12,
 };
 
 export type StreamName = keyof typeof STREAMS;

@@ -141,7 +141,7 @@ export async function simulateRun(
   const clients = new Clients(harness, network, plan, { proposals, values });
   if (fullRunNumber >= FIRST_VARIED_RUN)
     clients.retryOldRequests(new RandomChoices(seed, streamOf('oldRetries', runNumber)));
-  startFaults(network, seed, fullRunNumber);
+  startFaults(network, clients, seed, fullRunNumber);
   const isScripted =
     isOperated && kind !== 'rolling' && operatorRandom.chance(SCRIPTED_COMMAND_SHARE);
   const operator = isOperated && !isScripted ? new Operator(network, operatorRandom) : undefined;
