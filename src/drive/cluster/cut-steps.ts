@@ -110,6 +110,7 @@ function scoreOf(recorder: TraceRecorder, adoptsWholeLog: boolean): number {
 }
 
 interface CutStep {
+  readonly node: string;
   readonly step: number;
   /** The literal reading lies in the recorder from this index on. */
   readonly start: number;
@@ -140,6 +141,18 @@ export class CutSteps {
 
   has(step: number): boolean {
     return this.steps.some((cut) => cut.step === step);
+  }
+
+  /** Returns true if a crash from this step on may have cost the node its last report of a kind. */
+  mayHide(kind: TraceEvent['kind'], node: string, firstStep: number): boolean {
+    const isReport = (event: TraceEvent): boolean => event.kind === kind && event.at === node;
+    return this.steps
+      .filter((cut) => cut.node === node && cut.step >= firstStep)
+      .filter(({ gap, readings }) => gap !== undefined || readings.flat().some(isReport))
+      .some(
+        ({ start, readings }) =>
+          !this.recorder.events.slice(start + readings[0]!.length).some(isReport),
+      );
   }
 
   /** Returns false if the step has no such sync, or the run would have too many readings. */
@@ -186,7 +199,7 @@ export class CutSteps {
   noteKeptWrites(node: string, step: number): void {
     this.recorder.stopChecking();
     const gap = { at: node, kind: 'lost', count: 1 } as const;
-    this.steps.push({ step, start: this.recorder.events.length, readings: [[]], gap });
+    this.steps.push({ node, step, start: this.recorder.events.length, readings: [[]], gap });
   }
 
   /** Logs the step's events, and returns what remains of the rest of the answer. */
@@ -211,7 +224,7 @@ export class CutSteps {
         { at: node, kind: 'lost', count: 1 },
       ]);
     this.readingCount *= readings.length;
-    this.steps.push({ step, start, readings });
+    this.steps.push({ node, step, start, readings });
     const cut = {
       synced: keysOf(syncs.slice(0, syncNumber - 1)),
       lost: keysOf(syncs.slice(syncNumber - 1)),

@@ -16,7 +16,7 @@ import type { InFlightMessage } from './in-flight.js';
 import type { LivenessProperty } from './liveness-properties.js';
 import { LIVENESS_PROPERTIES } from './liveness-properties.js';
 import { LongTimers } from './long-timers.js';
-import { mustProgress } from './outages.js';
+import { isPreparedFor, stallCounts } from './outages.js';
 import type { Laggard } from './replica-positions.js';
 import { ReplicaPositions } from './replica-positions.js';
 import { RequestProgress } from './request-progress.js';
@@ -87,23 +87,16 @@ export async function runLivenessPhase(
   const { down = [] } = phase;
   const others = cluster.nodes.filter((node) => !down.includes(node));
   const followsCommands = down.length > 0 && !phase.sudden && cluster.takenCommands.length > 0;
-  if (
-    followsCommands &&
-    !((await finishChanges(cluster, phase)) && cluster.membership.tolerates(down))
-  )
-    return null;
-  const changeCount = followsCommands ? cluster.membership.changeCount : 0;
+  if (followsCommands && !(await finishChanges(cluster, phase))) return null;
+  const finishedChanges = followsCommands ? cluster.membership.changeCount : 0;
+  if (followsCommands && !isPreparedFor(cluster, down, finishedChanges)) return null;
   if (down.length > 0) await cluster.apply({ do: 'partition', groups: [others, down] });
   const healed = new HealedCluster(cluster, others, phase, stopCondition);
   const stuckNode = await healed.findStuckNode();
   const { doubtfulSkip } = healed.longTimers;
   if (stuckNode === null && doubtfulSkip === undefined) return null;
-  // The shrinker may have removed the command after which these nodes were a minority.
-  const isBinding = phase.sudden
-    ? mustProgress(cluster, down)
-    : cluster.commandNames.length === 0 ||
-      (cluster.membership.changeCount === changeCount && cluster.membership.tolerates(down));
-  if (down.length > 0 && !isBinding) {
+  const isLag = stuckNode?.laggard !== undefined;
+  if (!stallCounts(cluster, { ...phase, isLag, finishedChanges })) {
     cluster.hasExcusedStall = true;
     return null;
   }

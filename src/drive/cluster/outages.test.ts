@@ -2,15 +2,15 @@ import { expect, test } from 'vitest';
 import { driveProfileOf } from '../adapter/profiles.js';
 import type { DrivenCluster } from './cluster.js';
 import { Membership } from './membership.js';
-import { mustProgress } from './outages.js';
+import { actionsBeforeOutage, findLeader, listOutages, stallCounts } from './outages.js';
 import { OwnValues } from './own-values.js';
 import type { TraceRecorder } from './trace-recorder.js';
 
 const NODES = ['n1', 'n2', 'n3'];
 
-function isBinding(down: string[], events: object[], fields: object = {}): boolean {
+function clusterOf(events: object[], fields: object = {}, header = {}): DrivenCluster {
   const profile = driveProfileOf({ profiles: ['multi'] });
-  const recorder = { events, profile, header: {}, ownValues: new OwnValues() };
+  const recorder = { events, profile, header, ownValues: new OwnValues() };
   const cluster = {
     nodes: NODES,
     profile,
@@ -22,10 +22,16 @@ function isBinding(down: string[], events: object[], fields: object = {}): boole
     completeKinds: ['accepted', 'decided'],
     commandNames: ['add'],
     knowsMembers: true,
+    takenCommands: [],
     ...fields,
   };
-  return mustProgress(cluster as unknown as DrivenCluster, down);
+  return cluster as unknown as DrivenCluster;
 }
+
+const PHASE = { isLag: false, finishedChanges: 0 };
+
+const isBinding = (down: string[], ...run: Parameters<typeof clusterOf>): boolean =>
+  stallCounts(clusterOf(...run), { ...PHASE, down, sudden: true });
 
 const served = (slot: number, nodes = NODES): object[] => [
   { at: 'n1', kind: 'propose', value: slot },
@@ -65,4 +71,73 @@ test('a change is unfinished until its first slot is decided', () => {
   expect(isBinding(['n3'], events)).toBe(false);
   expect(isBinding(['n3'], [...events, ...served(3)])).toBe(true);
   expect(isBinding(['n3'], [...events, ...served(3)], { commandNames: [] })).toBe(false);
+});
+
+const changeTo = (members: string[], nodes = members): object[] =>
+  nodes.map((at) => ({ at, kind: 'configure', epoch: 1, from: 1, members }));
+
+test('requests before a change do not show that a node knows of it', () =>
+  expect(isBinding(['n3'], [...served(1), ...served(2), ...changeTo(['n1', 'n2'])])).toBe(false));
+
+test('a crashed node does not count', () =>
+  expect(isBinding(['n3'], [{ at: 'n2', kind: 'crash' }])).toBe(false));
+
+test('Fast Paxos may need a fast quorum', () => {
+  const fastQuorums = { kind: 'flexible', phase1: 2, phase2: 3 };
+  expect(isBinding(['n3'], [], {}, { fastQuorums })).toBe(false);
+});
+
+test('a prepared outage needs a quorum of members that know of the last change', () => {
+  const counts = (down: string[], finishedChanges: number, nodes?: string[], fields = {}) =>
+    stallCounts(clusterOf(changeTo(['n1', 'n2'], nodes), fields), {
+      ...PHASE,
+      down,
+      finishedChanges,
+    });
+  expect(counts(['n3'], 1)).toBe(true);
+  expect(counts(['n2'], 1)).toBe(false);
+  expect(counts(['n3'], 0)).toBe(false);
+  expect(counts(['n3'], 1, ['n1'])).toBe(false);
+  expect(counts(['n2'], 0, ['n1'], { commandNames: [] })).toBe(true);
+});
+
+test('a hidden change excuses every stall but that of the whole cluster', () => {
+  const fields = {
+    takenCommands: ['add'],
+    lastCommandEventCount: 0,
+    performedActions: [{ do: 'operate' }],
+  };
+  const hiding = clusterOf([], { ...fields, cutSteps: { mayHide: () => true } });
+  const reporting = clusterOf([], { ...fields, cutSteps: { mayHide: () => false } });
+  expect(stallCounts(hiding, PHASE)).toBe(true);
+  for (const phase of [{ isLag: true }, { down: ['n3'] }]) {
+    expect(stallCounts(hiding, { ...PHASE, ...phase })).toBe(false);
+    expect(stallCounts(reporting, { ...PHASE, ...phase })).toBe(true);
+  }
+});
+
+test.each([{ do: 'crash' }, { do: 'fire', crashBeforeSync: 1 }])(
+  '%j precedes a prepared outage only with a change',
+  (crash) => {
+    const performedActions = [{ do: 'fire' }, { do: 'operate' }, crash, { do: 'restart' }];
+    const fields = { performedActions, takenCommands: ['add'] };
+    expect(actionsBeforeOutage(clusterOf([], fields), 1)).toHaveLength(1);
+    expect(actionsBeforeOutage(clusterOf([], fields), 4)).toHaveLength(2);
+    expect(actionsBeforeOutage(clusterOf(changeTo(['n1']), fields), 1)).toHaveLength(4);
+  },
+);
+
+test('outages are the largest minorities of the members, if possible wanted ones', () => {
+  const nodes = [...NODES, 'n4', 'n5'];
+  const withSpares = clusterOf([], { nodes });
+  expect(listOutages(withSpares, () => false)).toEqual([['n1'], ['n2'], ['n3']]);
+  expect(listOutages(withSpares, (down) => down.includes('n2'))).toEqual([['n2']]);
+  expect(listOutages(clusterOf(changeTo(nodes), { nodes }), () => true)).toHaveLength(10);
+});
+
+test('the leader is the last proposer, or else the busiest sender', () => {
+  const performedActions = ['n1', 'n3', 'n3'].map((from) => ({ do: 'deliver', from }));
+  const proposals = ['n1', 'n2'].map((at) => ({ at, kind: 'accept' }));
+  expect(findLeader(clusterOf(proposals, { performedActions }))).toBe('n2');
+  expect(findLeader(clusterOf([], { performedActions }))).toBe('n3');
 });

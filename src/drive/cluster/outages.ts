@@ -1,6 +1,11 @@
-/** Says which nodes a cluster must be able to do without. */
+/**
+ * Says which nodes a cluster must be able to do without, and so whether a stall counts. A *sudden*
+ * outage strikes in any state. Any other is *prepared*: the whole cluster first finishes its changes.
+ */
 import { includesQuorum, membersOf, setOf, sizeOf } from '../../../model/quorum.js';
 import { quorumsOf } from '../../check/rules/compile.js';
+import type { LivenessCheck, NodeAction } from '../../report/schedule/schedule.js';
+import { cutOf } from '../../report/schedule/schedule.js';
 import type { DrivenCluster } from './cluster.js';
 import { ReplicaPositions } from './replica-positions.js';
 import { RequestProgress } from './request-progress.js';
@@ -11,13 +16,59 @@ const RECENT_DELIVERIES = 20;
 /** A command may wait in a queue while the first request after it overtakes it. */
 const REQUESTS_AFTER_CHANGE = 2;
 
+interface StalledPhase extends Pick<LivenessCheck, 'down' | 'sudden'> {
+  /** True if requests complete, but a replica does not catch up. */
+  readonly isLag: boolean;
+  /** The changes of members that were finished to prepare the outage. */
+  readonly finishedChanges: number;
+}
+
+/** Returns true if no correct protocol could have stalled in this liveness phase. */
+export function stallCounts(
+  cluster: DrivenCluster,
+  { down = [], sudden, isLag, finishedChanges }: StalledPhase,
+): boolean {
+  if (down.length === 0) return !(isLag && mayHideChange(cluster));
+  return sudden ? mustProgress(cluster, down) : isPreparedFor(cluster, down, finishedChanges);
+}
+
+/** The shrinker may have removed the command after which these nodes were a minority. */
+export function isPreparedFor(
+  cluster: DrivenCluster,
+  down: readonly string[],
+  finishedChanges: number,
+): boolean {
+  const { commandNames, membership } = cluster;
+  if (commandNames.length === 0) return true;
+  return (
+    membership.changeCount === finishedChanges &&
+    membership.tolerates(down) &&
+    !mayHideChange(cluster)
+  );
+}
+
+/**
+ * Returns the actions of a run that may precede a prepared outage, if possible only the first `length`.
+ * A restarted node may need a quorum of others to recover, which only finishing a change ensures.
+ */
+export function actionsBeforeOutage(
+  { performedActions, takenCommands, membership }: DrivenCluster,
+  length: number,
+): readonly NodeAction[] {
+  if (takenCommands.length > 0 && membership.changeCount > 0) return performedActions;
+  const start = performedActions.slice(0, length);
+  const crash = start.findIndex((action) => action.do === 'crash' || cutOf(action) !== undefined);
+  return crash < 0 ? start : start.slice(0, crash);
+}
+
 /**
  * Returns true if every correct protocol must make progress while these nodes are down. The others
  * must then include quorums of nodes that have recovered from their last restart, and that have
  * got past the last change of members.
  */
 export function mustProgress(cluster: DrivenCluster, down: readonly string[]): boolean {
-  if (!cluster.knowsMembers || changesMembersUnasked(cluster)) return false;
+  if (!cluster.knowsMembers || changesMembersUnasked(cluster) || mayHideChange(cluster))
+    return false;
   const recovering = listRecovering(cluster);
   return hasQuorumsWithout(cluster, [...down, ...recovering, ...listUninformed(cluster)]);
 }
@@ -25,6 +76,20 @@ export function mustProgress(cluster: DrivenCluster, down: readonly string[]): b
 /** Such nodes may begin a change at any time. */
 export const changesMembersUnasked = ({ recorder, commandNames }: DrivenCluster): boolean =>
   commandNames.length === 0 && recorder.events.some(({ kind }) => kind === 'configure');
+
+/**
+ * A crash may keep a change and lose its report. The members are then known only from another node
+ * that has got past the change.
+ */
+function mayHideChange(cluster: DrivenCluster): boolean {
+  const { nodes, cutSteps, performedActions, takenCommands } = cluster;
+  if (takenCommands.length === 0) return false;
+  const firstCommand = performedActions.findIndex((action) => action.do === 'operate');
+  const reliable = nodes.filter((node) => !cutSteps.mayHide('configure', node, firstCommand));
+  if (reliable.length === nodes.length) return false;
+  const uninformed = listUninformed(cluster);
+  return reliable.every((node) => uninformed.includes(node));
+}
 
 /**
  * A restarted node may need a quorum of others to recover. A vote shows that it has or, if votes are

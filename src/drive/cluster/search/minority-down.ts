@@ -5,8 +5,7 @@
 import { RandomChoices } from '../../../base/random-choices.js';
 import type { ClusterHarness, ClusterRun } from '../harness.js';
 import { finishChanges } from '../liveness-phase.js';
-import { changesMembersUnasked, findLeader, listOutages } from '../outages.js';
-import { cutOf } from '../../../report/schedule/schedule.js';
+import { actionsBeforeOutage, changesMembersUnasked, findLeader, listOutages } from '../outages.js';
 
 const MAX_REPEATED_ACTIONS = 200;
 
@@ -29,14 +28,8 @@ export async function runWithMinorityDown(
   const length = random.pick([...start.keys(), start.length]);
   const run = await harness.attempt(async () => {
     const cluster = await harness.createCluster(original.setup);
-    // After a change, the whole cluster recovers first, so the run may have any faults.
-    const hasChanged = original.takenCommands.length > 0 && original.membership.changeCount > 0;
-    for (const action of hasChanged ? performedActions : start.slice(0, length)) {
-      if (action.do === 'quiet') break;
-      // A restarted node may need a quorum of others to recover, and counts as failed until then.
-      if (!hasChanged && (action.do === 'crash' || cutOf(action) !== undefined)) break;
-      await cluster.apply(action);
-    }
+    for (const action of actionsBeforeOutage(original, length))
+      if (action.do !== 'quiet') await cluster.apply(action);
     const phase = {
       ...harness.livenessPhaseAt(nodes[0]!, cluster),
       ...harness.catchUpIn(cluster),
