@@ -1,6 +1,7 @@
 /** Follows the configurations that the nodes of a run report, for the liveness check. */
 import { includesQuorum, setOf } from '../../../model/quorum.js';
 import { isSameJson } from '../../base/objects.js';
+import { isDecisionKind } from '../../check/clients/verbatim.js';
 import { quorumsOf } from '../../check/rules/compile.js';
 import type { ConfigureEvent, QuorumRule, TraceEvent } from '../../trace/wire/wire.js';
 import type { TraceRecorder } from './trace-recorder.js';
@@ -124,7 +125,7 @@ export class Membership {
     if (upto === undefined || kind === 'trim' || kind === 'read') return;
     view.position = Number(upto);
     if (
-      ['chosen', 'decided', 'applied'].includes(kind) &&
+      isDecisionKind(kind) &&
       view.change &&
       view.change.position <= view.position &&
       (view.ballot !== undefined || this.isHeldByQuorum(view.change))

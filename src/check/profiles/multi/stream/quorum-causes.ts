@@ -1,6 +1,7 @@
 /** Recognises the slots that only repeat the use of an undeclared quorum. */
 import { setOf } from '../../../../../model/quorum.js';
 import type { TraceEvent } from '../../../../trace/wire/wire.js';
+import { isDecisionKind } from '../../../clients/verbatim.js';
 import type { CheckState } from '../../../rules/state.js';
 
 /** Undeclared quorums violate these rules in every slot, so such slots are examined in groups. */
@@ -19,7 +20,7 @@ export function extendQuorumCause(
   if (accepts.length !== 1 || isTrimmed || 'quorum' in event) return undefined;
   const { ballot, value } = accepts[0]!;
   if (decided.some((other) => other !== value)) return undefined;
-  const isDecision = ['chosen', 'decided', 'applied'].includes(event.kind);
+  const isDecision = isDecisionKind(event.kind);
   if (!isDecision && event.kind !== 'accept') return undefined;
   // A later step of the same phase has at least the answers of the first.
   const phase = isDecision ? 'votes' : 'promises';
