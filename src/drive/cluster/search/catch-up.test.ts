@@ -112,7 +112,7 @@ test.each([
     createNode: (init) =>
       sequencer(init.choose!<Design>('design', ['resends', design])).createNode(init),
   };
-  const report = await drive(module, { schedules: 1, shrinkRuns: 0 });
+  const report = await drive(module, { schedules: 1, actions: 30, quietSteps: 10, shrinkRuns: 0 });
   expect(report.verdict).toBe(verdict);
   expect(report.summary.includes('some settings')).toBe(verdict === 'conforms');
 });

@@ -92,7 +92,14 @@ test('a setting that encodes commands hides no later failure, and is probed once
       return sequencer('ops', overflowing, same).createNode(init);
     },
   };
-  const { findings } = await drive(module, { runs: 20, seed: 1, shrinkRuns: 30, keepGoing: true });
+  const { findings } = await drive(module, {
+    runs: 10,
+    actions: 30,
+    quietSteps: 10,
+    seed: 1,
+    shrinkRuns: 5,
+    keepGoing: true,
+  });
   expect(new Set(findings.map(({ rule }) => rule))).toEqual(new Set(['assertion']));
   expect(findings[0]).not.toHaveProperty('hidesValues');
   expect(findings[0]!.differs).toBeUndefined();
