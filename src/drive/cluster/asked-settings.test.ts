@@ -172,3 +172,14 @@ describe('a search', { tags: 'long' }, () => {
     await expect(drive(module, { replay })).rejects.toThrow('less than 100');
   });
 });
+
+test('a replay needs a default value only while the nodes ask for its setting', async () => {
+  const failing = withHook('propose', ({ choose }) => expect(choose!('batch', [8, 1])).toBe(1));
+  const replay = throughFile((await failureOf(failing)).schedule);
+  expect((await drive(logModule(), { replay })).verdict).toBe('conforms');
+  const changed = withHook('propose', ({ choose }) => choose!('batch', [1]));
+  expect((await drive(changed, { replay })).summary).toContain('no longer offer');
+  expect(readSchedule(JSON.stringify({ ...replay, defaultSettings: 1 }))).toContain(
+    'list of names',
+  );
+});

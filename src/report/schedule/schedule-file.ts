@@ -43,6 +43,9 @@ export function readSchedule(text: string): Schedule | string {
   if (!isCount(data.seed, 2 ** 31 - 1)) return '"seed" must be a number from 0 to 2147483647';
   if (!isSettings('settings' in data ? data.settings : {}))
     return '"settings" may have only the object "chosen", and a "seed" from 0 to 2147483647';
+  const { defaultSettings: names = [] } = data;
+  if (!Array.isArray(names) || names.some((name) => typeof name !== 'string'))
+    return '"defaultSettings" must be a list of names';
   if (!Array.isArray(data.actions)) return '"actions" must be a list';
   if (!isVerbatim(data.verbatim ?? true))
     return '"verbatim" must be true, or a list of keys and indexes';
@@ -82,6 +85,7 @@ function withExactMessages(rounded: Schedule, text: string): Schedule {
     ...(exact.settings && {
       settings: { ...rounded.settings, chosen: exact.settings.chosen ?? {} },
     }),
+    ...(rounded.defaultSettings && { defaultSettings: rounded.defaultSettings }),
     ...(sortsOutput === true && { sortsOutput }),
     ...(verbatim && { verbatim }),
     ...(typeof continuedAfter === 'number' && { continuedAfter }),

@@ -138,6 +138,8 @@ export const setupOf = ({ nodes, seed, settings }: RunSetup): RunSetup => ({
 export interface Schedule extends Recording, RunSetup {
   readonly format: 'paxcheck-schedule';
   readonly version: 1;
+  /** The names of the settings that had their first choice. */
+  readonly defaultSettings?: readonly string[];
   /** Set if each step's messages were queued by recipient, because the nodes vary their order. */
   readonly sortsOutput?: true;
   /** As in a trace header, if the failure is a damaged command. */

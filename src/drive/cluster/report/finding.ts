@@ -125,11 +125,9 @@ export function buildFinding(
     event,
   }));
   const actions = failureKind === 'stuck' ? run.actions : performedActions;
-  const { pinnedSetup, defaults } = run.cluster.settings;
   const commonFields = {
     trigger,
-    ...pinnedSetup,
-    ...(defaults.length > 0 && { defaultSettings: defaults }),
+    ...run.cluster.settings.savedSetup,
     actions,
     ...stepsOf(run.cluster, actions),
     events,

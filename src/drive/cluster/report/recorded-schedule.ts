@@ -25,6 +25,7 @@ export function recordedScheduleOf(
     format: 'paxcheck-schedule',
     version: 1,
     ...setupOf(finding),
+    ...(finding.defaultSettings && { defaultSettings: finding.defaultSettings }),
     ...(finding.sortsOutput && { sortsOutput: true }),
     ...(finding.verbatim && { verbatim: finding.verbatim }),
     ...(isContinued && { continuedAfter: step + 1 }),

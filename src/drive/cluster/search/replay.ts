@@ -149,12 +149,13 @@ function findRequestMismatch({ actions }: Schedule, { hello }: NodeHosts): strin
 
 /** A node falls back to another choice, with which its bug may not show. */
 function findSettingMismatch(
-  { settings }: Schedule,
+  { settings, defaultSettings = [] }: Schedule,
   runs: readonly ClusterRun[],
 ): string | undefined {
   const asked = runs.flatMap(({ cluster }) => cluster.settings.all);
   for (const [name, value] of Object.entries(settings?.chosen ?? {})) {
     const actual = asked.find((setting) => setting.name === name);
+    if (actual === undefined && defaultSettings.includes(name)) continue;
     if (!isSameJson(actual?.value, value))
       return `it has the setting ${formatSetting(name, value)}, which the nodes no longer ${actual ? 'offer' : 'ask for'}`;
   }

@@ -119,7 +119,7 @@ class ClusterSuite {
     const { error, cluster, actions } = failure.run;
     throw endingIn(
       error!,
-      { format: 'paxcheck-schedule', version: 1, ...cluster.settings.pinnedSetup, actions },
+      { format: 'paxcheck-schedule', version: 1, ...cluster.settings.savedSetup, actions },
       this.composeReport({ endedBy: error }, triage.failuresSoFar),
       failure.hasRecurred === true ? failure.shrinking : undefined,
     );
