@@ -20,17 +20,25 @@ import { contestElection, deposeLeader, electLaggard, splitBetweenRivals } from 
 import { drawSettings } from './swarm.js';
 import { Waves } from './waves.js';
 
+interface PlayResult {
+  /** The time that has passed, if the policy has a clock of its own. */
+  readonly virtualMs?: number;
+  /** Set if one of the policy's own liveness phases has failed. */
+  readonly stall?: Stall | undefined;
+}
+
+export const withoutResult = (play: Promise<void>): Promise<PlayResult> => play.then(() => ({}));
+
 interface RunPlan extends ClientSettings {
   readonly nodeCount: number;
   /** The probability that the run ends with a liveness phase. */
   readonly livenessRate?: number;
-  /** A policy with a clock of its own returns the milliseconds that have passed, and one with liveness phases its stall. */
   readonly play: (
     network: Network,
     clients: Clients,
     harness: ClusterHarness,
     operator: Operator | undefined,
-  ) => Promise<number | Stall | undefined> | Promise<void>;
+  ) => Promise<PlayResult>;
 }
 
 type Planner = (
@@ -47,7 +55,8 @@ const scripted =
   ): Planner =>
   (random, _profile, _bounds, runNumber) => ({
     ...random.pickEach({ ...SCRIPTED_CLIENTS, nodeCount }),
-    play: (network, clients, { traits }) => script(new Stage(network, clients, traits), runNumber),
+    play: (network, clients, { traits }) =>
+      withoutResult(script(new Stage(network, clients, traits), runNumber)),
   });
 
 export const PLANNERS: Readonly<Record<RunKind, Planner>> = {
@@ -56,7 +65,9 @@ export const PLANNERS: Readonly<Record<RunKind, Planner>> = {
     const settings = { ...drawn, steps: actions ?? drawn.steps, nodeCount: random.pick(sizes) };
     return {
       ...settings,
-      play: (network, clients) => new TimedRun(network, clients, settings).run(),
+      play: async (network, clients) => ({
+        virtualMs: await new TimedRun(network, clients, settings).run(),
+      }),
     };
   },
   leaderships(random, profile) {
@@ -64,7 +75,7 @@ export const PLANNERS: Readonly<Record<RunKind, Planner>> = {
     return {
       ...settings,
       play: (network, clients) =>
-        new Leaderships(new Waves(network, settings), clients, settings).run(),
+        withoutResult(new Leaderships(new Waves(network, settings), clients, settings).run()),
     };
   },
   aimed(random, profile) {
@@ -72,18 +83,22 @@ export const PLANNERS: Readonly<Record<RunKind, Planner>> = {
     return {
       ...settings,
       play: (network, clients) =>
-        new Leaderships(new AimedWaves(network, settings), clients, settings).run(),
+        withoutResult(new Leaderships(new AimedWaves(network, settings), clients, settings).run()),
     };
   },
   overtaking(random) {
     const settings = random.pickEach(OVERTAKING_CHOICES);
-    return { ...settings, play: (network, clients) => overtake(network, clients, settings) };
+    return {
+      ...settings,
+      play: (network, clients) => withoutResult(overtake(network, clients, settings)),
+    };
   },
   rolling: (random) => ({
     ...random.pickEach({ ...SCRIPTED_CLIENTS, nodeCount: [3, 3, 3, 5] }),
     livenessRate: 1,
-    play: (network, clients, harness, operator) =>
-      new RollingOutages(harness, network, clients, operator).run(),
+    play: async (network, clients, harness, operator) => ({
+      stall: await new RollingOutages(harness, network, clients, operator).run(),
+    }),
   }),
   deposed: scripted(deposeLeader, [3, 3, 3, 5]),
   laggard: scripted(electLaggard, [3, 5]),

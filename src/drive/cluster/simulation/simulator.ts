@@ -17,7 +17,7 @@ import { startFaults } from './fault-list.js';
 import { Network } from './network.js';
 import { OPERATED_SHARE, Operator } from './operator.js';
 import { drawOutage } from './rolling.js';
-import { PLANNERS } from './run-kinds.js';
+import { PLANNERS, withoutResult } from './run-kinds.js';
 import {
   CRASH_FREE_OFFSET,
   FIRST_AIMED_RUN,
@@ -147,10 +147,9 @@ export async function simulateRun(
   const operator = isOperated && !isScripted ? new Operator(network, operatorRandom) : undefined;
   if (operator !== undefined) network.afterStep(operator.afterStep);
   const play = isScripted
-    ? commandLaggard(new Stage(network, clients, harness.traits))
+    ? withoutResult(commandLaggard(new Stage(network, clients, harness.traits)))
     : plan.play(network, clients, harness, operator);
-  const outcome = await play;
-  const virtualMs = typeof outcome === 'number' ? outcome : cluster.nowMs;
+  const { stall, virtualMs = cluster.nowMs } = await play;
   cluster.endFaults();
   const catchUpRate = harness.traits.catchesUp || isOperated ? CATCH_UP_RATE : 0;
   const drawEnding = (): string | Outage | null => {
@@ -162,7 +161,7 @@ export async function simulateRun(
     const { outage, isBinding } = drawOutage(harness, network, endingRandom);
     return isBinding ? outage : null;
   };
-  const ending = typeof outcome === 'object' ? outcome : drawEnding();
+  const ending = stall ?? drawEnding();
   const run = await harness.finishRun(cluster, ending, {
     kind,
     faults: network.faultCounts,
