@@ -29,11 +29,12 @@ export async function watchValues(
   const traits = readValues(first);
   if (!traits.hidesValues) return traits;
   // The first request may have been damaged on its way to the leader.
-  const direct = await runRequests(harness, timers, [leaderOf(first)]);
+  const direct = await runRequests(harness, timers, [firstDeciderOf(first)]);
   return readValues(direct);
 }
 
-const leaderOf = ({ recorder, nodes }: DrivenCluster): string =>
+/** Without `accept` events, `findLeader` could name the very node that forwarded the request. */
+const firstDeciderOf = ({ recorder, nodes }: DrivenCluster): string =>
   recorder.events.find(({ kind }) => kind === 'executed' || isDecisionKind(kind))?.at ?? nodes[0]!;
 
 async function runRequests(
@@ -46,7 +47,7 @@ async function runRequests(
   await serve(harness, run, nodes);
   if (!cluster.profile.hasSlots) return cluster;
   for (let index = 0; index < BURST_REQUESTS; index++)
-    await run.request(leaderOf(cluster), { value: clientValueAt(FIRST_BURST_VALUE + index) });
+    await run.request(firstDeciderOf(cluster), { value: clientValueAt(FIRST_BURST_VALUE + index) });
   await run.runFor(BURST_EFFORT);
   return cluster;
 }
