@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { createHarnessOf } from '../../../conformance/subjects/nodes/test-cluster.js';
 import type { NodeAction } from '../../report/schedule/schedule.js';
+import type { NodeEvent } from '../../trace/wire/wire.js';
 import type { NodeModule } from '../adapter/module/node.js';
 
 const NODES = ['n1', 'n2', 'n3'];
@@ -11,7 +12,7 @@ const CHANGE = { kind: 'configure', epoch: 1, from: 1, members: ['n1'], quorums:
  * n1 orders the requests and tells the `learners`, which is correct once it is the only member.
  * Each node stores that change, and would report it after its last sync.
  */
-const sequencer = (learners: string[], atRestart: object[] = []): NodeModule => ({
+const sequencer = (learners: string[], atRestart: NodeEvent[] = []): NodeModule => ({
   profiles: ['multi'],
   complete: ['decided', 'configure'],
   commands: ['write', 'sync twice'],
@@ -30,7 +31,7 @@ const sequencer = (learners: string[], atRestart: object[] = []): NodeModule => 
         const message = { kind: 'decided', slot: ++slot, value };
         return { events: [message], out: learners.map((to) => ({ to, message })) };
       },
-      deliver: (message) => ({ events: [message] }),
+      deliver: (message) => ({ events: [message as NodeEvent] }),
       crashBeforeSync: () => undefined,
       keepWrites: () => undefined,
     };

@@ -141,3 +141,20 @@ test('the leader is the last proposer, or else the busiest sender', () => {
   expect(findLeader(clusterOf(proposals, { performedActions }))).toBe('n2');
   expect(findLeader(clusterOf([], { performedActions }))).toBe('n3');
 });
+
+test('one informed node with no doubtful crash since the first command shows the members', () => {
+  const events = [...served(1), ...served(2, ['n1', 'n2'])];
+  const afterCrashes = (crashed: string[], step: number) =>
+    isBinding(['n3'], events, {
+      takenCommands: ['add'],
+      lastCommandEventCount: 0,
+      performedActions: [{ do: 'crash' }, { do: 'operate' }, { do: 'crash' }],
+      cutSteps: {
+        mayHide: (_: string, node: string, first: number) =>
+          crashed.includes(node) && step >= first,
+      },
+    });
+  expect(afterCrashes(['n1', 'n2'], 2)).toBe(false);
+  expect(afterCrashes(['n1', 'n3'], 2)).toBe(true);
+  expect(afterCrashes(NODES, 0)).toBe(true);
+});
