@@ -2,6 +2,7 @@
  * Prepares a failure for the report: shrinks it, continues it to its harm, and checks that it can be
  * replayed. It has its verdict before, and only a run with the same verdict replaces it.
  */
+import type { LivenessCheck } from '../../../report/schedule/schedule.js';
 import { DriverError } from '../../adapter/error.js';
 import type { ClusterHarness, ClusterRun } from '../harness.js';
 import type { SimulationBounds } from '../options.js';
@@ -45,7 +46,7 @@ export class FailureShrinker {
           : failure,
       );
     const shrunk = await (failure.failureKind === 'stuck'
-      ? this.shrinkStuck(failure)
+      ? this.shrinkStuck(await this.withoutNeedlessOutage(failure))
       : this.shrinkUnjudged(failure));
     return this.checkRecurrence(judgeFailure(shrunk, this.harness.options));
   }
@@ -142,6 +143,23 @@ export class FailureShrinker {
     );
     if (error !== undefined && isMild) throw error;
     return shrunk;
+  }
+
+  /** A stall is blamed on unreachable nodes only if the whole cluster would get through. */
+  private async withoutNeedlessOutage(failure: Failure): Promise<Failure> {
+    const { harness } = this;
+    const { actions, cluster } = failure.run;
+    const { down = [], sudden: _, ...check } = actions.at(-1) as LivenessCheck;
+    if (down.length === 0 || harness.options.shrinkRuns === 0 || harness.options.isLate())
+      return failure;
+    const run = await harness.run(
+      [...actions.slice(0, -1), check],
+      'consensus',
+      true,
+      cluster.setup,
+    );
+    const target = withinGroup(targetFor(failure), failure, this.groupOf);
+    return target.hasSameFailure(run) ? { ...failure, run } : failure;
   }
 
   /** Confirming that a busy cluster is stuck is slow, so only the shortest schedule is confirmed. */
