@@ -181,9 +181,9 @@ export async function driveCluster(
   const options: DriveClusterOptions = {
     ...clusterOptions,
     ...(replay && { replay }),
-    onFindings: (report) => {
+    onFindings: (report, refresh) => {
       found.report = report;
-      keep(() => finish(report));
+      keep(() => finish(refresh()));
       files.save(report, 'interim');
     },
   };

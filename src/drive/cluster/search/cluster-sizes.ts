@@ -15,7 +15,7 @@ import type { ClusterReport } from '../report/report.js';
 import { quorumsFor } from '../trace-recorder.js';
 import type { TimeBudget } from './budget.js';
 import type { FindingsListener } from './search.js';
-import { runClusterSuite } from './search.js';
+import { changingReports, runClusterSuite } from './search.js';
 import type { WorkSplit } from './simulated-runs.js';
 import { withRegisterAdvice } from './undeclared-register.js';
 
@@ -154,14 +154,14 @@ export class ClusterSizes {
       this.earlierReport === undefined ? report : withFindingsOf(this.earlierReport, report, false);
     const options = {
       ...this.options,
-      onFindings: onFindings && ((report: ClusterReport) => onFindings(withEarlier(report))),
+      onFindings: changingReports(this.options, withEarlier),
       ...overrides,
     };
     const bounds = { ...simulationBoundsFor(options), ...sizes };
     const report = await runClusterSuite(hosts, this.disks, options, this.progress, bounds);
     if (report.findings.length > 0) {
       this.earlierReport = withEarlier(report);
-      onFindings?.(this.earlierReport);
+      onFindings?.(this.earlierReport, () => this.earlierReport!);
     }
     return report;
   }

@@ -28,6 +28,7 @@ import type { ConnectPrinting } from './final-replay.js';
 import { withFinalReplays } from './final-replay.js';
 import { replaySchedule } from './replay.js';
 import type { FindingsListener } from './search.js';
+import { changingReports } from './search.js';
 import { ClusterSizes } from './cluster-sizes.js';
 
 export interface DriveClusterOptions
@@ -127,13 +128,13 @@ async function replayOrSearch(
   usualSeconds: number,
   subject: WorkerSubject | undefined,
 ): Promise<ClusterReport> {
-  const { replay, shard, onFindings } = options;
+  const { replay, shard } = options;
   const withShard = (report: ClusterReport): ClusterReport =>
     shard === undefined ? report : asShardReport(report, shard, options);
   const searchOptions = {
     ...options,
     ...startBudget(options, usualSeconds),
-    onFindings: onFindings && ((report: ClusterReport) => onFindings(withShard(report))),
+    onFindings: changingReports(options, withShard),
     // A transcript must contain every run, in order.
     subject: options.transcript === undefined ? subject : undefined,
   };

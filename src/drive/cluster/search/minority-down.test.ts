@@ -1,5 +1,7 @@
 import { expect, test } from 'vitest';
 import type { NodeModule } from '../../adapter/module/node.js';
+import type { ClusterReport } from '../report/report.js';
+import { FIRST_VARIED_RUN } from '../simulation/run-numbers.js';
 import type { DriveClusterOptions } from './drive.js';
 import { driveClusterModule } from './drive.js';
 
@@ -87,4 +89,21 @@ test.each(['n1', 'n2', 'n3'])(
 test('a node may wait for all if it declares such quorums', { tags: 'long' }, async () => {
   const report = await drive({ ...ALL, quorums: { kind: 'flexible', phase1: 1, phase2: 3 } });
   expect(report.verdict).toBe('conforms');
+});
+
+test.each([
+  [4, 'liveness check'],
+  [3, 'liveness check with nodes down'],
+])('in a rolling outage, waiting for %i of 3 nodes fails the %s', async (needed, trigger) => {
+  const module = waitingFor((answered) => answered.size >= needed);
+  const run = FIRST_VARIED_RUN + 1_000_000_000;
+  const { findings } = await drive(module, { nodes: 3, run, quietSteps: 10 });
+  expect(findings).toMatchObject([{ trigger }]);
+});
+
+test('an interim report can count the runs since its last finding', async () => {
+  let refresh: (() => ClusterReport) | undefined;
+  const stuck: NodeModule = { createNode: () => ({ propose: () => ({}), deliver: () => ({}) }) };
+  await drive(stuck, { nodes: 3, onFindings: (_, given) => (refresh ??= given) });
+  expect(refresh?.().bounds.random?.runs).toBe(5);
 });

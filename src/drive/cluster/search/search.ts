@@ -50,10 +50,17 @@ import { FailureTriage } from './triage.js';
 export interface FindingsListener {
   /**
    * Receives a report of all findings so far, whenever one is found or has been shrunk, so that an
-   * interrupted search loses none.
+   * interrupted search loses none. `refresh` repeats it with the runs that have followed.
    */
-  readonly onFindings?: ((report: ClusterReport) => void) | undefined;
+  readonly onFindings?: ((report: ClusterReport, refresh: () => ClusterReport) => void) | undefined;
 }
+
+/** Returns a listener that passes each report on after this change. */
+export const changingReports = (
+  { onFindings }: FindingsListener,
+  change: (report: ClusterReport) => ClusterReport,
+): FindingsListener['onFindings'] =>
+  onFindings && ((report, refresh) => onFindings(change(report), () => change(refresh())));
 
 /** Runs the suite. Throws NodeFailure if a node or its adapter ends it. Does not close the hosts. */
 export async function runClusterSuite(
@@ -159,8 +166,10 @@ class ClusterSuite {
 
   private reportFindings(): void {
     if (this.onFindings === undefined) return;
-    const report = this.composeReport({}, this.triage.failuresSoFar);
-    if (report.findings.length > 0) this.onFindings(report);
+    const failures = this.triage.failuresSoFar;
+    const compose = (): ClusterReport => this.composeReport({}, failures);
+    const report = compose();
+    if (report.findings.length > 0) this.onFindings(report, compose);
   }
 
   private composeReport(
