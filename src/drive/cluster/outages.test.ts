@@ -158,3 +158,18 @@ test('one informed node with no doubtful crash since the first command shows the
   expect(afterCrashes(['n1', 'n3'], 2)).toBe(true);
   expect(afterCrashes(NODES, 0)).toBe(true);
 });
+
+test('requests before a command do not show that a node has got past it', () => {
+  const events = [...served(1), ...served(2)];
+  expect(isBinding(['n3'], events, { lastCommandEventCount: events.length })).toBe(false);
+});
+
+test('without slots, only a vote shows that a node has recovered', () => {
+  const profile = { ...driveProfileOf({ profiles: ['multi'] }), hasSlots: false };
+  expect(isBinding(['n3'], [RESTART, ...served(1)], { profile, completeKinds: [] })).toBe(false);
+});
+
+test('no crash precedes a prepared outage after a change that no command has caused', () => {
+  const cluster = clusterOf(changeTo(['n1']), { performedActions: [{ do: 'crash' }] });
+  expect(actionsBeforeOutage(cluster, 1)).toEqual([]);
+});
