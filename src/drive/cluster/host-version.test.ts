@@ -25,7 +25,8 @@ test('an old host is told what each later version tests', () => {
 });
 
 test.each([
-  ['the shipped host', { hostVersion: 5 }],
+  ['a host that only lacks clock drift', { hostVersion: 5 }],
+  ['the shipped host', { hostVersion: 6 }],
   ['a newer host', { hostVersion: 99 }],
   ['an adapter without a host', { caps: { crash: true } }],
 ])('%s gets no advice', (_, fields) => {

@@ -2,8 +2,12 @@
 import type { HelloAnswer } from '../../trace/wire/wire.js';
 
 const FIRST_HOST_WITH_SYNCS = 3;
+const SHIPPED_VERSION = 6;
 
-/** What each version of the hosts made testable, in every language unless it names one. */
+/**
+ * What each version of the hosts made testable, in every language unless it names one. Version 6
+ * only added a declaration, which `validateClocks` refuses from older hosts.
+ */
 const ADDITIONS: readonly { version: number; language?: string; tests: string }[] = [
   { version: 2, language: 'Java', tests: 'assert statements, unless java runs with -ea' },
   { version: FIRST_HOST_WITH_SYNCS, tests: 'crashes between the syncs of one step' },
@@ -31,10 +35,9 @@ export function listUntestedByHost(hello: HelloAnswer): string[] {
 
 export function adviseHostUpdate(hello: HelloAnswer): string[] {
   const version = hostVersionOf(hello) ?? Infinity;
-  const latest = ADDITIONS.at(-1)!.version;
-  return version < latest
+  return version < ADDITIONS.at(-1)!.version
     ? [
-        `${hello.hostVersion === undefined ? 'If the nodes run in a copied host, it' : 'The host'} is version ${version}, and this paxcheck ships version ${latest}. ` +
+        `${hello.hostVersion === undefined ? 'If the nodes run in a copied host, it' : 'The host'} is version ${version}, and this paxcheck ships version ${SHIPPED_VERSION}. ` +
           'Run "paxcheck init --template cluster", which says how to replace it.',
       ]
     : [];
