@@ -24,6 +24,8 @@ interface Description {
   probe: { build?: string; start: string };
   /** The command that starts a probe, for each kind of timer that the host cannot see. */
   hiddenTimers?: Record<string, string>;
+  /** The commands that start the lease nodes, by title. The probe's `build` builds them too. */
+  leases?: Record<string, string>;
   /** Runs in such a copy too. Here `requires` may install the tools. `npm run lint` covers JavaScript. */
   lint?: { requires?: string; run: string };
   /** Runs in an empty folder after `paxcheck init`. Here `requires` may install the test runner. */

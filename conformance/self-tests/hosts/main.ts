@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { inspect, parseArgs } from 'node:util';
 import { findLanguages } from './languages.js';
+import { testLease } from './leases.js';
 import { Probe } from './probe.js';
 import {
   HIDDEN_TIMER_SCENARIOS,
@@ -16,7 +17,7 @@ import {
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
-  options: { only: { type: 'string', default: '' } },
+  options: { only: { type: 'string', default: '' }, leases: { type: 'boolean' } },
 });
 const print = (line: string) => process.stdout.write(`${line}\n`);
 
@@ -56,6 +57,11 @@ for (const language of findLanguages(positionals)) {
     cpSync(language.probeFolder, folder, { recursive: true });
     execFileSync('bash', ['-ec', language.probe.build ?? ''], { cwd: folder, stdio: 'inherit' });
     const { name, probe, canWait, resetsGlobals } = language;
+    if (values.leases) {
+      for (const [title, start] of Object.entries(language.leases ?? {}))
+        if (title.includes(values.only)) testLease(title, start, folder);
+      continue;
+    }
     await runScenarios(name, probe.start, folder, {
       ...SCENARIOS,
       ...(canWait && WAITING_SCENARIOS),

@@ -1,0 +1,24 @@
+// Runs a host's lease node under paxcheck itself; see README.md.
+import { runPaxcheck } from '../../../src/testing/cli.js';
+
+const SEARCH = 'drive --role cluster --strict --threads 1 --max-schedules 3 --shrink-runs 0';
+const SEEDS = [1, 2, 3];
+const VARIANTS = [
+  { argument: 'correct', runs: 30, verdict: /^CONFORMS/ },
+  { argument: 'from-reply', runs: 300, verdict: /^UNSAFE.*read-is-fresh/ },
+];
+
+export function testLease(name: string, start: string, cwd: string): void {
+  for (const seed of SEEDS)
+    for (const { argument, runs, verdict } of VARIANTS) {
+      const search = `${SEARCH} --seed ${seed} --random-runs ${runs}`.split(' ');
+      const node = ['bash', '-c', `${start} ${argument}`];
+      const { stdout, stderr } = runPaxcheck([...search, '--', ...node], { cwd });
+      const title = `${name}, ${argument}, seed ${seed}`;
+      if (verdict.test(stdout)) process.stdout.write(`${title}: ${stdout.split('\n')[0]}\n`);
+      else {
+        process.stdout.write(`FAIL ${title}: expected ${verdict}\n${stdout}${stderr}`);
+        process.exitCode = 1;
+      }
+    }
+}
