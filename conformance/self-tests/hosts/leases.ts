@@ -1,6 +1,8 @@
 // Runs a host's lease node under paxcheck itself; see README.md.
+import { fileURLToPath } from 'node:url';
 import { runPaxcheck } from '../../../src/testing/cli.js';
 
+const MAIN = fileURLToPath(new URL('../../../dist/src/cli/main.js', import.meta.url));
 const SEARCH = 'drive --role cluster --strict --threads 1 --max-schedules 3 --shrink-runs 0';
 const SEEDS = [1, 2, 3];
 const VARIANTS = [
@@ -13,7 +15,7 @@ export function testLease(name: string, start: string, cwd: string): void {
     for (const { argument, runs, verdict } of VARIANTS) {
       const search = `${SEARCH} --seed ${seed} --random-runs ${runs}`.split(' ');
       const node = ['bash', '-c', `${start} ${argument}`];
-      const { stdout, stderr } = runPaxcheck([...search, '--', ...node], { cwd });
+      const { stdout, stderr } = runPaxcheck([...search, '--', ...node], { cwd, nodeArgs: [MAIN] });
       const title = `${name}, ${argument}, seed ${seed}`;
       if (verdict.test(stdout)) process.stdout.write(`${title}: ${stdout.split('\n')[0]}\n`);
       else {
