@@ -89,6 +89,31 @@ async function awaitDeadline(node: ProbeNode, ...noteTimeAfter300Ms: Step[]): Pr
   deepEqual(await node.fireAll(), []);
 }
 
+/** Starts a run as for nodes that declare a bound on drift, and returns the node's time. */
+async function startWithDrift(probe: Probe, now: number): Promise<unknown[]> {
+  await probe.newRun(1, []);
+  probe.n1.setSynchronized(true);
+  await probe.n1.init({ now, elapsed: now });
+  return probe.n1.run(NOW);
+}
+
+const exactlySince = ([start]: unknown[], times: unknown[]) =>
+  times.map((time) => Number(time) - Number(start));
+
+async function keepExactTime(probe: Probe, ...noteTimeAfter300Ms: Step[]): Promise<void> {
+  const { n1 } = probe;
+  const start = await startWithDrift(probe, 300_000);
+  deepEqual(exactlySince(start, await startWithDrift(probe, 100_000)), [-200_000]);
+  await n1.crash();
+  n1.nowMs += 200_000;
+  await n1.init({ now: 300_000 });
+  deepEqual(await n1.run(NOW, ...noteTimeAfter300Ms), start);
+  n1.nowMs += 299;
+  for (const id of n1.timers.keys()) deepEqual((await n1.ask('fire', { timer: id })).out, []);
+  equal((await n1.wait(100)).length, 1);
+  deepEqual(exactlySince(start, await n1.run(NOW)), [399]);
+}
+
 async function keepWrites({ n1, hello }: Probe): Promise<void> {
   equal((hello.caps as Record<string, unknown>).unsynced, true);
   await n1.run(write('a', 1), SYNC, note('reply'), write('b', 2), write('c', 2), SYNC);
@@ -240,6 +265,7 @@ export const SCENARIOS: Scenarios = {
   'a synchronized clock follows every kind of input': followClock,
   'a synchronized clock does not jump to a timer': ({ n1 }) =>
     awaitDeadline(n1, timer('a', 300, NOW)),
+  'a drifting clock is exact, and no timer is early': (probe) => keepExactTime(probe, timer('a', 300, NOW)),
   async 'the clock never goes back'({ n1 }) {
     await n1.run(timer('a', 100, NOW), timer('b', 300, NOW));
     const times = await n1.fireAll('latest');
@@ -448,6 +474,7 @@ export const WAITING_SCENARIOS: Scenarios = {
   },
   'a synchronized clock does not jump to the end of a sleep': ({ n1 }) =>
     awaitDeadline(n1, sleep(300), NOW),
+  'a drifting clock is exact after a sleep': (probe) => keepExactTime(probe, sleep(300), NOW),
   async 'a call reaches its handler, which may wait before it replies'({ n1, n2 }) {
     const { out, messages } = await n1.ask('propose', { value: [call([sleep(10)])] });
     const { rpc } = messages[0] as { rpc: string };
@@ -562,6 +589,17 @@ export const HIDDEN_TIMER_SCENARIOS: Scenarios = {
     n1.nowMs += 10;
     equal((await n1.run(NOW)).length, 1);
   },
+  async 'a drifting clock neither lags nor leads'(probe) {
+    const { n1 } = probe;
+    const start = await startWithDrift(probe, 100_000);
+    await n1.run(beat(700));
+    deepEqual(await n1.wait(699), []);
+    equal((await n1.wait(301)).length, 1);
+    n1.nowMs += 20_000;
+    await n1.run();
+    for (let input = 0; input < 3; input++)
+      deepEqual(exactlySince(start, await n1.run(NOW)), [21_000]);
+  },
   async 'a synchronized clock does not leap'({ n1 }) {
     await n1.run(beat(5000));
     n1.setSynchronized(true);
@@ -576,13 +614,14 @@ const COUNT: Step = { do: 'count' };
 export const ISOLATED_SCENARIOS: Scenarios = {
   'a crash within a step also undoes syncs in a process of its own': crashWithinStep,
   'a synchronized clock also survives the process': followClock,
+  'a drifting clock is also exact in a process of its own': (probe) => keepExactTime(probe, timer('a', 300, NOW)),
   'unsynced writes can also survive the process': keepWrites,
   'settings also reach a process of its own': listSettings,
   async 'hello asks for one process per node'({ hello }) {
     deepEqual(
       [hello.hostVersion, hello.caps],
       [
-        5,
+        6,
         {
           cluster: false,
           crash: true,

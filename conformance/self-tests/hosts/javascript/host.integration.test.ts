@@ -45,6 +45,14 @@ test.each([
   expect([await node.run(), await node.fireAll()]).toEqual([[], times]);
 });
 
+test('with a bound on drift, neither a fractional nor a very long timer is early', async () => {
+  const node = await nodeThatRuns("setTimeout(note, 1.2); host.setTimer('a', 3e9, note);");
+  node.setSynchronized(true);
+  await node.init({ now: 100 });
+  await node.run();
+  expect(await node.fireAll()).toEqual([102, 3e9 + 100]);
+});
+
 test('a timer does not overtake an older one that is due no later', async () => {
   const node = await nodeThatRuns('[20, 10, 20].forEach((ms, i) => setTimeout(note, ms, i));');
   await node.run();

@@ -67,7 +67,7 @@ describe.skipIf(!isInstalled)('the Rust host', { timeout: 300_000 }, () => {
 });
 
 describe.skipIf(!isInstalled)('a node with tokio tasks', { timeout: 300_000 }, () => {
-  function driveAsync(...edits: Omit<Edit, 'file'>[]) {
+  function driveAsync(...edits: (Omit<Edit, 'file'> & Partial<Edit>)[]) {
     cpSync(rust.probeFolder, folder, { recursive: true });
     return driveEditedStarter(
       rust,
@@ -104,6 +104,25 @@ describe.skipIf(!isInstalled)('a node with tokio tasks', { timeout: 300_000 }, (
     expect(stderr).toContain(advice);
     expect(stdout).not.toContain('FAILED');
     expect(status).toBe(4);
+  });
+
+  const DRIFT = { from: '"name"', to: '"clocks": {"drift": 0.1}, "name"' };
+
+  test('with a bound on drift, ends a blocking task within its step', () => {
+    const { stdout } = driveAsync(DRIFT, {
+      from: 'let mut votes',
+      to: `let start = tokio::time::Instant::now();
+        tokio::task::spawn_blocking(|| std::thread::sleep(Duration::from_millis(2))).await.unwrap();
+        assert!(start.elapsed().is_zero());
+        let mut votes`,
+    });
+    expect(stdout).toMatch(/^CONFORMS/);
+  });
+
+  test('with a bound on drift, is refused if only host.rs was updated', () => {
+    const file = 'examples/paxos_node/tasks.rs';
+    const { stderr } = driveAsync(DRIFT, { file, from: 'host.has_exact_tasks = true;', to: '' });
+    expect(stderr).toMatch(/tasks.rs\s+is\s+too\s+old/);
   });
 
   test('fails if a task panics that nobody awaits', () => {

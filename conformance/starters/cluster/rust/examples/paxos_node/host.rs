@@ -23,7 +23,7 @@ use std::panic::{self, AssertUnwindSafe};
 use std::path::PathBuf;
 
 /// Tells paxcheck which release of this file you have copied.
-const HOST_VERSION: u32 = 5;
+const HOST_VERSION: u32 = 6;
 
 /// A panic in a handler fails the test.
 pub trait Node {
@@ -62,6 +62,10 @@ pub struct Host {
     pub disk: Disk,
     /// Whether the clock follows the simulator's, as it does in a liveness check.
     pub is_synchronized: bool,
+    /// Whether it does so throughout the run, because the options declare `clocks`.
+    pub has_bounded_drift: bool,
+    /// Is set by tasks.rs, unless that copy is too old to keep such a bound.
+    pub has_exact_tasks: bool,
     now_ms: u64,
     random_state: u64,
     deadlines_ms: BTreeMap<String, u64>,
@@ -145,6 +149,11 @@ impl Host {
                 dir,
                 ..Host::default()
             };
+        }
+        if let Some(now_ms) = init["now"].as_u64() {
+            self.now_ms = now_ms;
+            self.is_synchronized = true;
+            self.has_bounded_drift = true;
         }
         self.settings = Settings {
             run: init["settings"].clone(),
@@ -418,7 +427,8 @@ impl Report<'_> {
 /// Answers paxcheck's commands until it stops. `create_node` runs at each start and restart.
 ///
 /// `options` holds a `name`, and any fields of the answer to `hello` in spec/driver-protocol.md.
-/// A node without a disk passes `"caps": {"crash": false}`.
+/// A node without a disk passes `"caps": {"crash": false}`. One with a lease passes
+/// `"clocks": {"drift": 0.1}`, and its clock then runs up to 10% fast or slow.
 pub fn serve<N: Node>(options: Value, create_node: impl FnMut(&mut Host) -> N) -> io::Result<()> {
     let mut answers = take_stdout()?;
     let mut cluster = Cluster {
@@ -479,6 +489,9 @@ const SECOND_START_ADVICE: &str = "The node cannot start in a process that has c
     \"caps\": {\"cluster\": false} to the options of serve, which gives each node its own process. \
     That process outlives crashes and runs, so reset the statics whenever the node is created.";
 
+const OLD_TASKS_ADVICE: &str = "This copy of tasks.rs is too old to keep a bound on clock drift. \
+    Delete it, and run \"paxcheck init --template cluster\".";
+
 struct Cluster<N, F> {
     create_node: F,
     /// A crashed member has no node.
@@ -524,6 +537,10 @@ impl<N: Node, F: FnMut(&mut Host) -> N> Cluster<N, F> {
                 *node = None;
                 host.start(&command);
                 *node = Some((self.create_node)(host));
+                let has_tasks = host.deadlines_ms.contains_key("clock:tick");
+                if host.has_bounded_drift && has_tasks && !host.has_exact_tasks {
+                    return json!({"error": {"message": OLD_TASKS_ADVICE, "hostLimit": true}});
+                }
                 let mut answer = host.take_answer();
                 answer["ok"] = true.into();
                 answer

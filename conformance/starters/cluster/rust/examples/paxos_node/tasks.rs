@@ -14,11 +14,12 @@ use std::cell::Cell;
 use std::collections::BTreeMap;
 use std::future::{self, Future};
 use std::rc::Rc;
+use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, Once, PoisonError};
 use std::time::Duration;
 use std::{mem, panic, process, thread};
 use tokio::runtime::{Builder, Runtime};
-use tokio::sync::{oneshot, OnceCell};
+use tokio::sync::{oneshot, Notify, OnceCell};
 use tokio::task::LocalSet;
 use tokio::time::{self, error::Elapsed};
 
@@ -100,6 +101,10 @@ const LEAP_MS: u64 = 10_000;
 // have only just left. Beyond this lag, ticks start at 1 ms, to keep up with frequent outputs.
 const TOLERATED_LAG_MS: u64 = 100;
 
+// With a bound on drift, tokio's clock must neither lag nor lead. It jumps to the host's before each
+// input, so its timers are late by up to a tick. A tick is then the node's silence divided by this.
+const TICKS_PER_SILENCE: u64 = 4;
+
 pub struct Tasks<N> {
     node: Rc<OnceCell<N>>,
     handle: Handle,
@@ -108,6 +113,8 @@ pub struct Tasks<N> {
     stepped_at_ms: u64,
     active_at_ms: u64,
     lag_ms: u64,
+    /// Is set if the drift is bounded.
+    idleness: Option<Arc<Idleness>>,
     handlers: LocalSet,
     runtime: Runtime,
 }
@@ -120,7 +127,9 @@ pub fn start<N: AsyncNode, F: Future<Output = N> + 'static>(
     notice_panics();
     let mut builder = Builder::new_current_thread();
     builder.enable_time().start_paused(true);
-    watch_clock(&mut builder);
+    host.has_exact_tasks = true;
+    let idleness = host.has_bounded_drift.then(|| Idleness::new(&mut builder));
+    watch_clock(&mut builder, idleness.clone());
     let _seed = host.random().to_le_bytes();
     #[cfg(tokio_unstable)]
     builder.rng_seed(tokio::runtime::RngSeed::from_bytes(&_seed));
@@ -128,9 +137,10 @@ pub fn start<N: AsyncNode, F: Future<Output = N> + 'static>(
         node: Rc::default(),
         handle: Handle::default(),
         tick_ms: 0,
-        stepped_at_ms: 0,
+        stepped_at_ms: host.now(),
         active_at_ms: 0,
         lag_ms: 0,
+        idleness,
         handlers: LocalSet::new(),
         runtime: builder.build().expect("tokio cannot start"),
     };
@@ -168,14 +178,20 @@ impl<N> Tasks<N> {
         self.lag_ms + self.tick_ms.min(host.now() - self.stepped_at_ms)
     }
 
-    fn step(&mut self, host: &mut Host, input: impl Future) {
+    fn step(&mut self, host: &mut Host, pass_time: impl Future) {
         HAS_PANICKED.set(false);
+        let elapsed = Duration::from_millis(host.now() - self.stepped_at_ms);
         mem::swap(host, &mut self.handle.lock().host);
         let passed_ms = self.handlers.block_on(&self.runtime, async {
             let start = time::Instant::now();
-            input.await;
-            // A paused clock advances only when every task is idle.
-            time::sleep(Duration::from_millis(1)).await;
+            if let Some(idleness) = &self.idleness {
+                time::advance(elapsed).await;
+                idleness.wait().await;
+            } else {
+                pass_time.await;
+                // A paused clock advances only when every task is idle.
+                time::sleep(Duration::from_millis(1)).await;
+            }
             start.elapsed().as_millis() as u64
         });
         mem::swap(host, &mut self.handle.lock().host);
@@ -259,8 +275,13 @@ impl<N: AsyncNode> Node for Tasks<N> {
             self.active_at_ms = host.now();
         }
         if host.is_synchronized {
-            let silent_ms = (host.now() - self.active_at_ms).min(2 * self.tick_ms);
-            return self.set_tick(host, silent_ms.max(self.shortest_tick_ms()));
+            let silent_ms = host.now() - self.active_at_ms;
+            let tick_ms = if host.has_bounded_drift {
+                silent_ms / TICKS_PER_SILENCE
+            } else {
+                silent_ms.min(2 * self.tick_ms)
+            };
+            return self.set_tick(host, tick_ms.max(self.shortest_tick_ms()));
         }
         let silent_ms = if host.has_output() { 0 } else { self.tick_ms };
         self.set_tick(host, SHORTEST_TICK_MS + silent_ms * 3 / 2);
@@ -269,6 +290,50 @@ impl<N: AsyncNode> Node for Tasks<N> {
     fn on_display(&self, host: &Host) -> Value {
         let node = self.node.get();
         node.map_or(Value::Null, |node| node.on_display(host))
+    }
+}
+
+/// Finds the end of a step without a sleep, which would move the clock.
+#[derive(Default)]
+struct Idleness {
+    parked: Notify,
+    /// These count the threads of `spawn_blocking`.
+    started: AtomicUsize,
+    stopped: AtomicUsize,
+}
+
+impl Idleness {
+    fn new(builder: &mut Builder) -> Arc<Self> {
+        let idleness = Arc::new(Self::default());
+        let (at_start, at_stop) = (idleness.clone(), idleness.clone());
+        builder.thread_keep_alive(Duration::ZERO);
+        // Unlike `on_thread_start`, this runs before `spawn_blocking` returns.
+        builder.thread_name_fn(move || {
+            at_start.started.fetch_add(1, Ordering::SeqCst);
+            "blocking".into()
+        });
+        builder.on_thread_stop(move || {
+            at_stop.stopped.fetch_add(1, Ordering::SeqCst);
+        });
+        idleness
+    }
+
+    /// Waking a task keeps the runtime from advancing its clock.
+    fn on_park(&self) {
+        if self.started.load(Ordering::SeqCst) > self.stopped.load(Ordering::SeqCst) {
+            thread::sleep(Duration::from_micros(200));
+        }
+        self.parked.notify_waiters();
+    }
+
+    async fn wait(&self) {
+        loop {
+            let stopped = self.stopped.load(Ordering::SeqCst);
+            self.parked.notified().await;
+            if self.started.load(Ordering::SeqCst) == stopped {
+                return;
+            }
+        }
     }
 }
 
@@ -316,8 +381,13 @@ const MAX_IDLE_POLLS: u32 = 15;
 static IDLE_AT: Mutex<Option<time::Instant>> = Mutex::new(None);
 
 /// An idle runtime advances its paused clock at once, unless a `spawn_blocking` task is running.
-fn watch_clock(builder: &mut Builder) {
-    builder.on_thread_park(|| *IDLE_AT.lock().unwrap() = Some(time::Instant::now()));
+fn watch_clock(builder: &mut Builder, idleness: Option<Arc<Idleness>>) {
+    builder.on_thread_park(move || {
+        *IDLE_AT.lock().unwrap() = Some(time::Instant::now());
+        if let Some(idleness) = &idleness {
+            idleness.on_park();
+        }
+    });
     builder.on_thread_unpark(|| *IDLE_AT.lock().unwrap() = None);
     static START: Once = Once::new();
     START.call_once(|| drop(thread::spawn(stop_when_clock_stands)));

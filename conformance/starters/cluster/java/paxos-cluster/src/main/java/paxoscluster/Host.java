@@ -63,7 +63,7 @@ import java.util.stream.Stream;
  * </ul>
  */
 public final class Host {
-  private static final int HOST_VERSION = 5;
+  private static final int HOST_VERSION = 6;
 
   /** A node's handlers. Each may wait, and an exception fails the test. */
   public interface Node {
@@ -189,6 +189,7 @@ public final class Host {
       now = previous.now;
       disk.kept = previous.disk.kept;
     }
+    now = init.path("now").asLong(now);
     // Random alone starts with similar numbers for similar seeds.
     long seed = (init.get("seed").asLong() << 32) + Objects.hash(id, incarnation);
     random = new Random(new SplittableRandom(seed).nextLong());
@@ -199,6 +200,9 @@ public final class Host {
    * of the driver protocol's {@code hello}. For a node without a disk, include {@code "caps",
    * Map.of("crash", false)}. For one with state in static fields, include {@code "caps",
    * Map.of("cluster", false)}: each start then loads your classes anew, and runs main again.
+   *
+   * <p>For a lease, include {@code "clocks", Map.of("drift", 0.1)}: {@link #now} then runs up to
+   * 10% fast or slow.
    */
   public static void serve(Map<String, ?> options, NodeFactory createNode)
       throws IOException, InterruptedException {
