@@ -106,7 +106,7 @@ describe.skipIf(!isInstalled)('a node with tokio tasks', { timeout: 300_000 }, (
     expect(status).toBe(4);
   });
 
-  const DRIFT = { from: '"name"', to: '"clocks": {"drift": 0.1}, "name"' };
+  const DRIFT = { from: '"complete"', to: '"clocks": {"drift": 0.1}, "complete"' };
 
   test('with a bound on drift, ends a blocking task within its step', () => {
     const { stdout } = driveAsync(DRIFT, {
