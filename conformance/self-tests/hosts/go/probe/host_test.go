@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 )
 
 func TestMain(m *testing.M) {
@@ -42,7 +43,7 @@ func play(commands ...Fields) (result outcome) {
 	output, _ := process.Output()
 	for line := range bytes.Lines(output) {
 		answer := Decode[struct {
-			Out    []struct{ Message int64 }
+			Out    []struct{ Message any }
 			Timers []timerRequest
 			Error  struct {
 				Message   string
@@ -53,7 +54,8 @@ func play(commands ...Fields) (result outcome) {
 			result.limit = answer.Error.Message
 		}
 		for _, sent := range answer.Out {
-			result.notes = append(result.notes, sent.Message)
+			number, _ := sent.Message.(float64)
+			result.notes = append(result.notes, int64(number))
 		}
 		for _, timer := range answer.Timers {
 			result.timers = append(result.timers, timer.ID)
@@ -130,5 +132,58 @@ func TestFrozenGoroutinesDoNotPileUp(t *testing.T) {
 	}
 	if most := slices.Max(got.notes); most > runs/2 {
 		t.Errorf("%d goroutines exist at once", most)
+	}
+}
+
+var (
+	bubbleStartMs = time.Date(2000, 1, 1, 0, 0, 0, 0, time.UTC).UnixMilli()
+	noteTime      = step{Do: "now"}
+)
+
+func initAt(nowMs int) Fields { return Fields{"command": "init", "now": nowMs, "elapsed": 1} }
+
+func after(elapsed time.Duration, command Fields) Fields {
+	command["elapsed"] = elapsed.Milliseconds()
+	return command
+}
+
+func every100Ms(steps ...step) Fields {
+	return after(0, propose(step{Do: "time.Tick", Ms: 100, Steps: steps}))
+}
+
+func TestDriftingClockIsExactAndNamedTimersAreLate(t *testing.T) {
+	got := play(initAt(5000), every100Ms(noteTime),
+		after(0, propose(step{Do: "setTimer", Name: "a", Ms: 50, Steps: []step{noteTime}})),
+		after(250*time.Millisecond, propose(noteTime)),
+		after(0, fire(leapTimer)),
+		after(7*time.Millisecond, fire("a")),
+		Fields{"command": "crash"}, initAt(9000), after(0, propose(noteTime)))
+	for index := range got.notes {
+		got.notes[index] -= bubbleStartMs
+	}
+	if want := []int64{5100, 5200, 5250, 5257, 9000}; !slices.Equal(got.notes, want) {
+		t.Errorf("expected the times %v, got %+v", want, got)
+	}
+}
+
+func TestLongJumpLosesMessages(t *testing.T) {
+	const jump = 10 * time.Minute
+	for _, work := range []step{noteTime, {Do: "call", To: "n2", Ms: 50}} {
+		got := play(initAt(0), every100Ms(work), after(jump, propose(noteTime)))
+		if !slices.Contains(got.notes, bubbleStartMs+jump.Milliseconds()) || len(got.notes)+len(got.timers) > 2*maxBacklog {
+			t.Errorf("%s: %d messages and %d timers. %s", work.Do, len(got.notes), len(got.timers), got.limit)
+		}
+	}
+}
+
+func TestImpossibleJumpIsExplained(t *testing.T) {
+	for jump, work := range map[time.Duration][]step{
+		100_000 * time.Hour: nil,
+		time.Minute:         {{Do: "event", Kind: strings.Repeat("long", 500)}},
+	} {
+		got := play(initAt(0), every100Ms(work...), after(jump, propose()))
+		if !strings.Contains(got.limit, "n1 cannot follow a jump of its clock by "+jump.String()) {
+			t.Errorf("expected advice on a jump by %v, got %+v", jump, got)
+		}
 	}
 }

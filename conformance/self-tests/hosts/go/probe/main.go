@@ -113,6 +113,10 @@ func (p *probe) perform(s step) {
 	// The remaining steps are for host_test.go.
 	case "go":
 		go p.run(s.Steps)
+	case "time.Tick":
+		for range time.Tick(delay) {
+			go p.run(s.Steps)
+		}
 	case "time.Sleep":
 		time.Sleep(delay)
 	case "time.AfterFunc":

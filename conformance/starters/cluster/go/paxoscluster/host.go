@@ -47,7 +47,7 @@ import (
 )
 
 // hostVersion tells paxcheck which release of this file you have copied.
-const hostVersion = 5
+const hostVersion = 6
 
 // Fields is a JSON object.
 type Fields = map[string]any
@@ -58,6 +58,7 @@ type Options struct {
 	Profiles []string // by default, single-decree Paxos
 	Complete []string // the events that are always reported; by default, the five of Paxos
 	Caps     Fields   // {"crash": false} without durable state; {"cluster": false} for a process per node
+	Clocks   Fields   // {"drift": 0.1} if a lease assumes clocks that run at most 10% fast or slow
 	Hello    Fields   // further fields of the answer to hello, such as noop, ballots and commands
 }
 
@@ -123,6 +124,7 @@ type Host struct {
 	lag         time.Duration // how far the clock is behind the simulator's, while it follows that
 	silence     time.Duration // the ticks since the latest other input or output, likewise
 	hasWoken    bool          // whether a timer of package time has caused an output
+	isExact     bool          // whether the clock must keep a declared bound on drift
 
 	mu        sync.Mutex
 	outbox    []outgoingMessage
@@ -348,8 +350,12 @@ func (h *Host) setTimer(id string, delay time.Duration, callback func()) {
 	h.requestTimer(id, delay)
 }
 
-func (h *Host) requestTimer(id string, delay time.Duration) {
+func (h *Host) withdrawRequest(id string) {
 	h.newTimers = slices.DeleteFunc(h.newTimers, func(t timerRequest) bool { return t.ID == id })
+}
+
+func (h *Host) requestTimer(id string, delay time.Duration) {
+	h.withdrawRequest(id)
 	h.newTimers = append(h.newTimers, timerRequest{id, max(0, delay.Milliseconds())})
 }
 
@@ -406,12 +412,16 @@ func (h *Host) keepClockRunning(fired string) {
 // an equal timeout. That clock lags, because it stops at each output. It catches up at twice the
 // speed, since a jump would expire calls that have only just left.
 
-func (h *Host) needsTicks() bool { return h.hasWoken || h.goroutines > h.waiters }
+func (h *Host) needsTicks() bool {
+	return h.hasWoken || h.goroutines > h.waiters || h.isExact && len(h.timers) == 0
+}
 
 // followClock moves the clock before an input, and reports whether the input is a timer to be run.
 func (h *Host) followClock(elapsed time.Duration, fired string) bool {
 	timer, pending := h.timers[fired]
 	switch {
+	case h.isExact:
+		h.advanceExactly(elapsed)
 	case !h.needsTicks():
 		h.lag += elapsed
 		h.catchUp(h.lag)
@@ -465,10 +475,56 @@ func (h *Host) keepFollowing(elapsed time.Duration, fired string) {
 	if h.lag > toleratedLag {
 		shortest = time.Millisecond // Outputs may be more frequent than ticks.
 	}
-	if tick := min(max(shortest, h.silence), longestLeap); fired == tickTimer || h.tick == 0 || tick < h.tick {
+	longest := h.silence
+	if h.isExact {
+		longest /= 4 // An output waits for the end of its tick, while its timeout is already running.
+	}
+	if tick := min(max(shortest, longest), longestLeap); fired == tickTimer || h.tick == 0 || tick < h.tick {
 		h.tick = tick
 		h.requestTimer(tickTimer, tick)
 	}
+}
+
+// With a bound on drift, the clock must neither lag nor lead, so it runs through all outputs. To the
+// other nodes, those were merely delayed.
+
+const (
+	maxBacklog     = 100 // messages
+	longJump       = time.Minute
+	maxAnswerBytes = 1 << 20
+	maxJumpChecks  = 3 // by the watchdog, which must answer before paxcheck times out
+)
+
+// advanceExactly leaves the host's own timers pending, so that they can be late. Only a full backlog
+// changes that: further messages are then lost, and calls must time out instead of piling up.
+func (h *Host) advanceExactly(elapsed time.Duration) {
+	for end := time.Now().Add(elapsed); time.Now().Before(end); {
+		backlog := len(h.outbox)
+		h.advanceClock(time.Until(end))
+		synctest.Wait()
+		h.hasWoken = h.hasWoken || len(h.activity) > 0
+		if backlog >= maxBacklog && time.Until(end) > shortestTick {
+			h.runDueTimers()
+			// The records of syncs count messages, so no crash can fall before this point.
+			h.outbox, h.Disk.syncs = h.outbox[:backlog], h.Disk.syncs[:0]
+		}
+	}
+}
+
+func (h *Host) runDueTimers() {
+	for _, id := range slices.Sorted(maps.Keys(h.timers)) {
+		if timer, pending := h.timers[id]; pending && !timer.due.After(time.Now()) {
+			h.withdrawRequest(id)
+			h.fire(id)
+			synctest.Wait()
+		}
+	}
+}
+
+func (c *driverCommand) jumpLimitAnswer() []byte {
+	return c.limitAnswer(fmt.Sprintf("%s cannot follow a jump of its clock by %v, because Go runs every timer "+
+		"of package time on the way. Shorten the nodes' longest timer for this test, "+
+		"or use Host.Sleep or Host.SetTimer for periodic work.", c.Node, c.elapsed()))
 }
 
 // Events
@@ -676,8 +732,14 @@ type driverCommand struct {
 	BeforeSync                      int
 	KeepsWrites                     bool
 	Settings                        runSettings
-	Elapsed                         *int64
+	isLongJump                      atomic.Bool
+	Elapsed, Now                    *int64
 	Message                         json.RawMessage
+}
+
+// elapsed is how far the bubble's clock must move. A new bubble has all of Now ahead of it.
+func (c *driverCommand) elapsed() time.Duration {
+	return time.Duration(*cmp.Or(c.Now, c.Elapsed, new(int64))) * time.Millisecond
 }
 
 const packageVariableAdvice = `If the node keeps state in package variables, set Caps: Fields{"cluster": false} ` +
@@ -700,7 +762,9 @@ func (h *Host) live(t *testing.T, createNode func(*Host) Node) {
 		}
 	}()
 	synctest.Test(t, func(*testing.T) {
-		time.Sleep(time.Until(h.crashedAt)) // Every bubble begins at the same time.
+		if !h.isExact {
+			time.Sleep(time.Until(h.crashedAt)) // Every bubble begins at the same time.
+		}
 		h.started = make(chan struct{})
 		numbers := rand.NewPCG(h.seed, 0)
 		for command := range h.commands {
@@ -710,10 +774,7 @@ func (h *Host) live(t *testing.T, createNode func(*Host) Node) {
 			}
 			before := runtime.NumGoroutine()
 			h.Disk.syncs = h.Disk.syncs[:0]
-			var elapsed time.Duration
-			if command.Elapsed != nil {
-				elapsed = time.Duration(*command.Elapsed) * time.Millisecond
-			}
+			elapsed := command.elapsed()
 			if command.Elapsed == nil || h.followClock(elapsed, command.Timer) || command.Command != "fire" {
 				h.dispatch(command, createNode)
 			}
@@ -935,8 +996,13 @@ func (c *hostedCluster) answer(command *driverCommand) []byte {
 		fallthrough
 	case "propose", "deliver", "fire", "operate":
 		host := c.hosts[command.Node]
+		command.isLongJump.Store(host.isExact && command.Now == nil && command.elapsed() >= longJump)
 		host.commands <- command
-		return <-host.answers
+		answer := <-host.answers
+		if len(answer) >= maxAnswerBytes && command.isLongJump.Load() {
+			return command.jumpLimitAnswer()
+		}
+		return answer
 	}
 	return encodeJSON(Fields{"id": command.ID, "unsupported": true})
 }
@@ -975,6 +1041,9 @@ func (o Options) hello(id int64) Fields {
 	if o.Profiles != nil {
 		hello["profiles"] = o.Profiles
 	}
+	if o.Clocks != nil {
+		hello["clocks"] = o.Clocks
+	}
 	maps.Copy(hello, o.Hello)
 	return hello
 }
@@ -986,6 +1055,7 @@ func (c *hostedCluster) start(command *driverCommand) {
 		Members:  command.Members,
 		Dir:      command.Dir,
 		Disk:     &Disk{written: diskLayer{}, synced: diskLayer{}, kept: diskLayer{}},
+		isExact:  command.Now != nil,
 		isFirst:  len(c.hosts) == 0,
 		commands: make(chan *driverCommand),
 		answers:  make(chan []byte),
@@ -1053,6 +1123,7 @@ func (c *hostedCluster) endRun(next *driverCommand) {
 // watchForEndlessWait answers in place of a node that synctest will never find idle.
 func (c *hostedCluster) watchForEndlessWait() {
 	var previous *driverCommand
+	checks := 0
 	for range c.watchdog.C {
 		command := c.running.Load()
 		if command != nil && command == previous {
@@ -1062,6 +1133,12 @@ func (c *hostedCluster) watchForEndlessWait() {
 				fmt.Fprintf(driverOutput, "%s\n", command.limitAnswer(command.Node+" "+wait))
 				os.Exit(1)
 			}
+			if checks++; checks >= maxJumpChecks && command.isLongJump.Load() {
+				fmt.Fprintf(driverOutput, "%s\n", command.jumpLimitAnswer())
+				os.Exit(1)
+			}
+		} else {
+			checks = 0
 		}
 		previous = command
 	}
