@@ -265,7 +265,8 @@ export const SCENARIOS: Scenarios = {
   'a synchronized clock follows every kind of input': followClock,
   'a synchronized clock does not jump to a timer': ({ n1 }) =>
     awaitDeadline(n1, timer('a', 300, NOW)),
-  'a drifting clock is exact, and no timer is early': (probe) => keepExactTime(probe, timer('a', 300, NOW)),
+  'a drifting clock is exact, and no timer is early': (probe) =>
+    keepExactTime(probe, timer('a', 300, NOW)),
   async 'the clock never goes back'({ n1 }) {
     await n1.run(timer('a', 100, NOW), timer('b', 300, NOW));
     const times = await n1.fireAll('latest');
@@ -614,7 +615,8 @@ const COUNT: Step = { do: 'count' };
 export const ISOLATED_SCENARIOS: Scenarios = {
   'a crash within a step also undoes syncs in a process of its own': crashWithinStep,
   'a synchronized clock also survives the process': followClock,
-  'a drifting clock is also exact in a process of its own': (probe) => keepExactTime(probe, timer('a', 300, NOW)),
+  'a drifting clock is also exact in a process of its own': (probe) =>
+    keepExactTime(probe, timer('a', 300, NOW)),
   'unsynced writes can also survive the process': keepWrites,
   'settings also reach a process of its own': listSettings,
   async 'hello asks for one process per node'({ hello }) {

@@ -46,19 +46,19 @@ serve({}, Node)`,
 
 describe.runIf(spawnSync('bash', ['-c', python.requires]).status === 0)('the Python host', () => {
   test('with a bound on drift, fractional delays end on a later, whole millisecond', async () => {
-  const node = await nodeThatRuns(
-    'self.host.set_timer("a", 1.0001, lambda: self.note(self.host.now()))',
-    'for seconds in [0.0032, 1e-15]:',
-    '    await asyncio.sleep(seconds)',
-    '    self.note(time.monotonic())',
-  );
-  node.setSynchronized(true);
-  await node.init({ now: 100 });
-  await node.run();
-  expect(await node.fireAll()).toEqual([102, 0.104, 0.105]);
-});
+    const node = await nodeThatRuns(
+      'self.host.set_timer("a", 1.0001, lambda: self.note(self.host.now()))',
+      'for seconds in [0.0032, 1e-15]:',
+      '    await asyncio.sleep(seconds)',
+      '    self.note(time.monotonic())',
+    );
+    node.setSynchronized(true);
+    await node.init({ now: 100 });
+    await node.run();
+    expect(await node.fireAll()).toEqual([102, 0.104, 0.105]);
+  });
 
-test('a timer does not overtake an older one that is due no later', async () => {
+  test('a timer does not overtake an older one that is due no later', async () => {
     const node = await nodeThatRuns(
       'for i, seconds in enumerate([2, 1, 2]):',
       '    asyncio.get_running_loop().call_later(seconds, self.note, i)',
