@@ -1,6 +1,6 @@
 /** Collects the settings that the nodes of one run ask for. */
 import { isSameJson } from '../../base/objects.js';
-import type { RunSetup, Schedule } from '../../report/schedule/schedule.js';
+import type { RunSetup } from '../../report/schedule/schedule.js';
 import { setupOf } from '../../report/schedule/schedule.js';
 import { formatSetting } from '../../report/schedule/setting-text.js';
 import type { NodeSetting } from '../../trace/wire/wire.js';
@@ -28,12 +28,6 @@ export class AskedSettings {
     return this.byName.size === 0 && unreported === undefined
       ? setup
       : { ...setup, settings: { ...unreported, chosen } };
-  }
-
-  /** The setup as a schedule file has it. */
-  get savedSetup(): RunSetup & Pick<Schedule, 'defaultSettings'> {
-    const { pinnedSetup, defaults } = this;
-    return { ...pinnedSetup, ...(defaults.length > 0 && { defaultSettings: defaults }) };
   }
 
   /** The names of the settings that have their first choice. */

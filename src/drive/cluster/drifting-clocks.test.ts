@@ -1,11 +1,12 @@
 import { describe, expect, test } from 'vitest';
 import { createThreeNodeHarness } from '../../../conformance/subjects/nodes/test-cluster.js';
 import type { NodeAction } from '../../report/schedule/schedule.js';
+import { IDLE_TIMER } from '../../report/schedule/schedule.js';
 import type { HelloAnswer } from '../../trace/wire/wire.js';
 import type { LocalNode, NodeModule } from '../adapter/module/node.js';
 import { DriftingClock, drawClocks, validateClocks } from './drifting-clocks.js';
 import { driveClusterModule } from './search/drive.js';
-import { IDLE_TIMER, Timers } from './timers.js';
+import { Timers } from './timers.js';
 
 const NODES = ['n1', 'n2', 'n3'];
 const QUIET: NodeAction = { do: 'quiet', node: 'n1', steps: 50 };

@@ -203,7 +203,7 @@ export class ClusterHarness {
     return {
       format: 'paxcheck-schedule',
       version: 1,
-      ...(this.latestCluster?.settings.savedSetup ?? this.defaultSetup),
+      ...(this.latestCluster?.savedSetup ?? this.defaultSetup),
       actions: this.latestCluster?.performedActions ?? [],
     };
   }

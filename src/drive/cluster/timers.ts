@@ -1,4 +1,5 @@
 /** The timers that the running nodes of a cluster have set. */
+import { IDLE_TIMER } from '../../report/schedule/schedule.js';
 import type { NodeTimer } from '../../trace/wire/wire.js';
 import { DriverError } from '../adapter/error.js';
 import type { DriftingClocks } from './drifting-clocks.js';
@@ -31,11 +32,7 @@ const MAX_SYNCHRONIZED_TIME_MS = 1e12;
 const MIN_BACK_OFF_MAGNITUDES = 5;
 const MIN_LONG_DELAY_MS = 1000;
 
-/**
- * Time passes as timers fire, but a lease must also expire at a node that has none. With drifting
- * clocks such a node gets this timer, of which it is never told. Its delay doubles each time.
- */
-export const IDLE_TIMER = '(idle)';
+/** The delay of a node's `IDLE_TIMER` doubles each time. */
 const IDLE_DELAYS_MS = { first: 50, last: 50_000 };
 
 export const NUMBER_MARK = '#';

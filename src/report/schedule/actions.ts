@@ -4,6 +4,7 @@
  */
 import { formatClientRequest } from '../../trace/client-request.js';
 import type { Envelope, NodeAction } from './schedule.js';
+import { IDLE_TIMER } from './schedule.js';
 
 /** action-fields.ts checks each type. The shrinker renames the fields of type `node`. */
 export type FieldType =
@@ -84,7 +85,10 @@ export const ACTIONS: { readonly [Do in NodeAction['do']]: ActionKind<NodeAction
     noun: 'timer',
     countedAs: null,
     shape: 'timer',
-    text: ({ timer, node }, format) => `fire timer ${format.value(timer)} of ${node}`,
+    text: ({ timer, node }, format) =>
+      timer === IDLE_TIMER
+        ? `time passes while ${node} is idle`
+        : `fire timer ${format.value(timer)} of ${node}`,
     faults: unchanged,
   },
   operate: {

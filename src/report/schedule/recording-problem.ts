@@ -49,6 +49,7 @@ export function findRecordingProblem(
   );
   const step = objectOf({
     node: optional(node),
+    clockMs: optional(integer),
     out: optional(listOf(objectOf({ to: node }))),
     events: optional(listOf(objectOf({ number: integer, event: objectOf({ kind: text }) }))),
     timers: optional(listOf(objectOf({ id: text }))),
@@ -69,7 +70,14 @@ export function findRecordingProblem(
     harm: optional(objectOf({ text, rule: optional(text), step: optional(actionIndex) })),
     explanation: listOf(text),
   });
+  const clock = objectOf({
+    rate: must('a positive number', (value) => typeof value === 'number' && value > 0),
+    offsetMs: integer,
+  });
+  const clockOfEachNode: Check = (value, path) =>
+    objectOf(Object.fromEntries(Object.keys(value ?? {}).map((id) => [id, clock])))(value, path);
   const recording = objectOf({
+    clocks: optional(objectOf({ nodes: optional(clockOfEachNode) })),
     implementation: optional(text),
     start: optional(listOf(step, nodes)),
     steps: optional(listOf(step, actions.length)),

@@ -46,6 +46,8 @@ export function readSchedule(text: string): Schedule | string {
   const { defaultSettings: names = [] } = data;
   if (!Array.isArray(names) || names.some((name) => typeof name !== 'string'))
     return '"defaultSettings" must be a list of names';
+  if ('clocks' in data && !isClocks(data.clocks))
+    return '"clocks" must have a "drift" of at least 0 and less than 1';
   if (!Array.isArray(data.actions)) return '"actions" must be a list';
   if (!isVerbatim(data.verbatim ?? true))
     return '"verbatim" must be true, or a list of keys and indexes';
@@ -64,6 +66,9 @@ const isSettings = (settings: unknown): boolean =>
   Object.entries(settings).every(([key, value]) =>
     key === 'seed' ? isCount(value, 2 ** 31 - 1) : key === 'chosen' && isObject(value),
   );
+
+const isClocks = (clocks: unknown): boolean =>
+  isObject(clocks) && typeof clocks.drift === 'number' && clocks.drift >= 0 && clocks.drift < 1;
 
 const isVerbatim = (path: unknown): boolean =>
   path === true ||
@@ -86,6 +91,7 @@ function withExactMessages(rounded: Schedule, text: string): Schedule {
       settings: { ...rounded.settings, chosen: exact.settings.chosen ?? {} },
     }),
     ...(rounded.defaultSettings && { defaultSettings: rounded.defaultSettings }),
+    ...(rounded.clocks && { clocks: rounded.clocks }),
     ...(sortsOutput === true && { sortsOutput }),
     ...(verbatim && { verbatim }),
     ...(typeof continuedAfter === 'number' && { continuedAfter }),

@@ -2,6 +2,7 @@
 import { literalOf } from '../../../model/nodes/text.js';
 import type { NodeFaults } from './actions.js';
 import { kindOfAction } from './actions.js';
+import { timeOfStep } from './clock-text.js';
 import type { Envelope, NodeAction, RecordedStep, Schedule } from './schedule.js';
 import { actingNode, cutOf, nodeIds } from './schedule.js';
 import type { TraceEvent } from '../../trace/wire/wire.js';
@@ -31,6 +32,8 @@ export interface Moment {
   readonly origin: MessageOrigin | undefined;
   readonly nodes: ReadonlyMap<string, NodeStatus>;
   readonly lastEventNumber: number;
+  /** The simulated time, if the schedule has clocks. */
+  readonly timeMs: number;
 }
 
 export const hasMessage = (action: NodeAction): action is Extract<NodeAction, Envelope> =>
@@ -47,7 +50,8 @@ export function historyOf({
   actions,
   start = [],
   steps = [],
-}: Pick<Schedule, 'nodes' | 'actions' | 'start' | 'steps'>): Moment[] {
+  clocks,
+}: Pick<Schedule, 'nodes' | 'actions' | 'start' | 'steps' | 'clocks'>): Moment[] {
   const ids = nodeIds(nodes);
   const history: Moment[] = [];
   /** For each message, its copies in flight, oldest first. */
@@ -87,6 +91,7 @@ export function historyOf({
       sent,
       origin,
       nodes: new Map(ids.map((id) => [id, statusOf(id)])),
+      timeMs: timeOfStep(records[0] ?? {}, clocks) ?? previous?.timeMs ?? 0,
       lastEventNumber: events.at(-1)?.number ?? previous?.lastEventNumber ?? 0,
     });
   };

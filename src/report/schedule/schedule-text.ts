@@ -5,6 +5,7 @@ import type { TraceHeader } from '../../trace/wire/wire.js';
 import { describeEvent } from '../text/event.js';
 import { truncateText } from '../text/lines.js';
 import { formatNodeAction, formatWholeAction } from './action-text.js';
+import { describeStepClock } from './clock-text.js';
 import { describeCut } from './cut-text.js';
 import type { JsonChange } from './json-changes.js';
 import { listChanges } from './json-changes.js';
@@ -28,7 +29,7 @@ export interface FailureMarks extends Pick<RecordedFailure, 'step' | 'cited'> {
 export const MARKS_LEGEND = '! fails, * is cited';
 
 export function describeSteps(
-  schedule: Pick<Schedule, 'nodes' | 'actions' | 'start' | 'steps' | 'trace'>,
+  schedule: Pick<Schedule, 'nodes' | 'actions' | 'start' | 'steps' | 'trace' | 'clocks'>,
   marks: FailureMarks,
   verbose: boolean,
 ): string[] {
@@ -46,9 +47,11 @@ export function describeSteps(
     const mark = index === marks.step ? '!' : cited.has(index) ? '*' : ' ';
     const { origin } = history[index + 1]!;
     const isDelayed = action.do === 'deliver' && origin !== undefined && origin.sentIn < index;
+    const [clock] = describeStepClock(step, schedule.clocks);
     return [
       `${mark} ${index + 1}. ${verbose ? formatWholeAction(action) : formatNodeAction(action)}` +
-        (isDelayed ? ` (${describeOrigin(origin)})` : ''),
+        (isDelayed ? ` (${describeOrigin(origin)})` : '') +
+        (clock === undefined ? '' : ` [${clock}]`),
       ...describeEffects(step, changes.map(describeChange), marks, verbose, header),
       ...describeCut(action, step).map((line) => EFFECT_INDENT + line),
     ];

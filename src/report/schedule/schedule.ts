@@ -18,6 +18,12 @@ export interface Envelope {
   readonly message: unknown;
 }
 
+/**
+ * Time passes as timers fire, but a lease must also expire at a node that has none. With drifting
+ * clocks such a node gets this timer, of which it is never told.
+ */
+export const IDLE_TIMER = '(idle)';
+
 /** An action that a node answers. */
 interface Input {
   /** The node crashes just before this sync of the step, counted from 1, or else after the step. */
@@ -80,6 +86,8 @@ export interface RecordedCut {
 /** What a node did in one action, or when it started. */
 export interface RecordedStep {
   readonly node?: string;
+  /** The node's clock, if it declares a bound on drift. */
+  readonly clockMs?: number;
   readonly out?: readonly SentMessage[];
   /** `number` counts the run's events from 1. */
   readonly events?: readonly { readonly number: number; readonly event: TraceEvent }[];
@@ -135,11 +143,19 @@ export const setupOf = ({ nodes, seed, settings }: RunSetup): RunSetup => ({
   ...(settings && { settings }),
 });
 
+export interface RunClocks {
+  /** The bound that the nodes declared. */
+  readonly drift: number;
+  /** Only for readers, since a replay draws the same clocks from the seed. */
+  readonly nodes?: Readonly<Record<string, { readonly rate: number; readonly offsetMs: number }>>;
+}
+
 export interface Schedule extends Recording, RunSetup {
   readonly format: 'paxcheck-schedule';
   readonly version: 1;
   /** The names of the settings that had their first choice. */
   readonly defaultSettings?: readonly string[];
+  readonly clocks?: RunClocks;
   /** Set if each step's messages were queued by recipient, because the nodes vary their order. */
   readonly sortsOutput?: true;
   /** As in a trace header, if the failure is a damaged command. */

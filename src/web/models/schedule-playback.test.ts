@@ -14,6 +14,18 @@ describe('the playback of a schedule', () => {
     expect([3, 6, 9].map((index) => run.rows[index]!.causeStepIndexes)).toEqual([[0], [1], [0]]);
   });
 
+  it('shows all clocks at the time of a step', () => {
+    const nodes = { n1: { rate: 0.9, offsetMs: 1000 }, n2: { rate: 1.1, offsetMs: 2000 } };
+    const steps = [{ node: 'n1', clockMs: 1090 }];
+    const shown = playbackOfSchedule({ ...GOSSIP, clocks: { drift: 0.1, nodes }, steps }, 's.json');
+    expect(shown.summary).toContain('n1 10% slow, n2 10% fast');
+    expect(shown.describeStep(1).lists).toContainEqual({
+      title: 'Clock',
+      items: ["time 100 ms, n1's clock 1090"],
+    });
+    expect(JSON.stringify(shown.sceneAt(1))).toContain('2110 (10% fast)');
+  });
+
   it('says whether the nodes disagreed, and marks that step', () => {
     const harm = { text: 'Confirmed.', rule: 'read-is-fresh', step: 1 };
     const shown = playbackOfSchedule(

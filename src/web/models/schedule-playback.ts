@@ -3,6 +3,11 @@ import { plural } from '../../base/base.js';
 import { kindOfAction } from '../../report/schedule/actions.js';
 import type { Envelope, Schedule } from '../../report/schedule/schedule.js';
 import { actingNode, cutOf, nodeIds } from '../../report/schedule/schedule.js';
+import {
+  describeClockAt,
+  describeClocks,
+  describeStepClock,
+} from '../../report/schedule/clock-text.js';
 import { describeCut } from '../../report/schedule/cut-text.js';
 import { truncateText } from '../../report/text/lines.js';
 import type { TraceHeader } from '../../trace/wire/wire.js';
@@ -53,6 +58,7 @@ export function playbackOfSchedule(
     summary: [
       summary ?? (steps === undefined ? UNRECORDED_TEXT : ''),
       ...describeSettings(schedule.settings),
+      ...describeClocks(schedule.clocks),
     ].join(' '),
     isFailure: failure !== undefined,
     openingStep: failure === undefined ? 0 : failure.step + 1,
@@ -137,7 +143,7 @@ function describeStep(run: ScheduleRun, cursor: number): StepDescription {
   };
 }
 
-function listsOf({ history, header }: ScheduleRun, cursor: number): StepList[] {
+function listsOf({ history, header, clocks }: ScheduleRun, cursor: number): StepList[] {
   const { action, records, sent, origin } = history[cursor]!;
   const prefixOf = (node: string | undefined): string => (cursor === 0 ? `${node}: ` : '');
   return [
@@ -145,6 +151,7 @@ function listsOf({ history, header }: ScheduleRun, cursor: number): StepList[] {
       title: 'Message',
       items: action && hasMessage(action) ? [valueText(action.message)] : [],
     },
+    { title: 'Clock', items: records.flatMap((record) => describeStepClock(record, clocks)) },
     { title: 'Crash', items: action ? describeCut(action, records[0]) : [] },
     { title: 'Origin', items: origin ? [describeOrigin(origin)] : [] },
     {
@@ -176,8 +183,8 @@ function listsOf({ history, header }: ScheduleRun, cursor: number): StepList[] {
 }
 
 /** Shows only the step's own messages, because a shrunk schedule leaves most others in flight. */
-function sceneOf({ history, header }: ScheduleRun, cursor: number): Scene {
-  const { action, nodes, sent } = history[cursor]!;
+function sceneOf({ history, header, clocks, steps }: ScheduleRun, cursor: number): Scene {
+  const { action, nodes, sent, timeMs } = history[cursor]!;
   const oldNodes = history[Math.max(0, cursor - 1)]!.nodes;
   const chipOf = (envelope: Envelope, status: SceneMessage['status']): SceneMessage => {
     const { from, to } = envelope;
@@ -187,9 +194,15 @@ function sceneOf({ history, header }: ScheduleRun, cursor: number): Scene {
   if (action?.do === 'duplicate') chips.push(chipOf(action, 'in flight'));
   if (action?.do === 'deliver') chips.push(chipOf(action, 'delivered'));
   if (action?.do === 'drop') chips.push(chipOf(action, 'lost'));
+  const clockFactsOf = (id: string): SceneFact[] =>
+    describeClockAt(timeMs, id, steps && clocks).map((text) => ({
+      label: 'clock',
+      text,
+      isChanged: false,
+    }));
   const cards = [...nodes].map(([id, status]) => ({
     id,
-    facts: factsOfNode(status, oldNodes.get(id)!, header).map((fact) => ({
+    facts: [...clockFactsOf(id), ...factsOfNode(status, oldNodes.get(id)!, header)].map((fact) => ({
       ...fact,
       text: truncateText(fact.text, MAX_FACT_CHARS),
     })),

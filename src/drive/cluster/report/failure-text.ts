@@ -21,6 +21,7 @@ import type { ClusterFinding } from './finding.js';
 import type { NodeFailure } from './node-failure.js';
 import type { Shrinking } from '../shrink/shrink.js';
 import type { ClusterReport } from './report.js';
+import { describeClocks } from '../../../report/schedule/clock-text.js';
 import { describeSettings } from '../../../report/schedule/setting-text.js';
 
 /** Names the file of the finding with this index: `bug.json`, `bug-2.json` and so on. */
@@ -204,6 +205,7 @@ export function describeFinding(finding: ClusterFinding, verbose: boolean): stri
     ...(finding.harm?.observed ? [...explanation, ...harmLines] : [...harmLines, ...explanation]),
     '',
     ...describeSettings(finding.settings, finding.defaultSettings),
+    ...describeClocks(finding.clocks),
     check.length === 0
       ? 'Schedule:'
       : `Schedule (${MARKS_LEGEND}): ${describeScheduleFailure(finding)}`,
@@ -214,7 +216,7 @@ export function describeFinding(finding: ClusterFinding, verbose: boolean): stri
 
 /** Formats the schedule that made a node fail. `scheduleFile` is where it was saved. */
 export function describeNodeFailure(
-  { schedule: { nodes, actions, seed, settings }, shrinking }: NodeFailure,
+  { schedule: { nodes, actions, seed, settings, clocks }, shrinking }: NodeFailure,
   scheduleFile: string | undefined,
   verbose: boolean,
 ): string[] {
@@ -223,6 +225,7 @@ export function describeNodeFailure(
   const originalCount = shrinking?.originalActions ?? actions.length;
   return [
     ...describeSettings(settings),
+    ...describeClocks(clocks),
     actions.length === 0
       ? `The failure occurred as the nodes started, with node seed ${seed}.`
       : `The failure occurred in step ${actions.length} of this schedule` +

@@ -17,7 +17,7 @@ import {
   failedCommandOf,
   failureOutputOf,
 } from '../node-failure.js';
-import type { NodeAction, RunSetup } from '../../../report/schedule/schedule.js';
+import type { NodeAction, RunClocks, RunSetup } from '../../../report/schedule/schedule.js';
 import { originOf } from '../search/distinct-failures.js';
 import type { ReportedFailure } from '../search/failures.js';
 import { findingFor } from '../search/failures.js';
@@ -53,6 +53,7 @@ export interface ClusterFinding extends RunSetup, Partial<RunSteps> {
   readonly trigger: string;
   /** The names of the settings that have their first choice. */
   readonly defaultSettings?: readonly string[];
+  readonly clocks?: RunClocks;
   readonly severity: Severity | 'liveness';
   readonly verdict: Verdict;
   readonly sentence: string;
@@ -127,7 +128,7 @@ export function buildFinding(
   const actions = failureKind === 'stuck' ? run.actions : performedActions;
   const commonFields = {
     trigger,
-    ...run.cluster.settings.savedSetup,
+    ...run.cluster.savedSetup,
     actions,
     ...stepsOf(run.cluster, actions),
     events,

@@ -26,6 +26,7 @@ export function recordedScheduleOf(
     version: 1,
     ...setupOf(finding),
     ...(finding.defaultSettings && { defaultSettings: finding.defaultSettings }),
+    ...(finding.clocks && { clocks: finding.clocks }),
     ...(finding.sortsOutput && { sortsOutput: true }),
     ...(finding.verbatim && { verbatim: finding.verbatim }),
     ...(isContinued && { continuedAfter: step + 1 }),

@@ -29,6 +29,8 @@ import { adviseHostUpdate, listUntestedByHost } from '../host-version.js';
 import type { Schedule } from '../../../report/schedule/schedule.js';
 import { ASSERTION, isAssertion } from '../node-failure.js';
 import { LIVENESS_PROPERTIES, describeStall } from '../liveness-properties.js';
+import { formatDrift } from '../../../report/schedule/clock-text.js';
+import { adviseClocks } from './lease-advice.js';
 import { listCaveats } from './caveats.js';
 import type { ClusterFinding } from './finding.js';
 import { buildFinding, worstFirst } from './finding.js';
@@ -49,6 +51,8 @@ export interface ReplayFit {
   readonly skipped: number;
   /** Why the schedule does not fit the nodes. The replay then cannot pass. */
   readonly mismatch?: string;
+  /** Set if the schedule was saved with another bound on drift than the nodes declare. */
+  readonly changedClocks?: string;
 }
 
 export interface ClusterReport extends CommonReport<'cluster'> {
@@ -73,6 +77,8 @@ export interface ClusterReport extends CommonReport<'cluster'> {
      */
     readonly kills?: number;
     readonly seed: number;
+    /** The bound on clock drift that the nodes declare. */
+    readonly drift?: number;
     readonly systematic: {
       readonly schedules: number;
       readonly departures: number;
@@ -186,6 +192,7 @@ export function composeClusterReport(results: ClusterSuiteResults): ClusterRepor
       (verdict === 'conforms' ? describeJumps(reached.replicaJumps) : '') +
       (mayPass(verdict) ? caveats.map(({ headline }) => `; ${headline}`).join('') : '') +
       (mayPass(verdict) ? describeWeakSearch(reached) : '') +
+      describeChangedClocks(replayed?.fit) +
       (nondeterminism === null ? '' : '; the nodes are not deterministic'),
   );
   const { verdict } = common;
@@ -207,7 +214,7 @@ export function composeClusterReport(results: ClusterSuiteResults): ClusterRepor
     ...(needsTime && lackOfTime !== null && { requiredRuns }),
     ...(caveats.length > 0 && { caveats: caveats.map(({ headline }) => headline) }),
     assumptions: [
-      ...describeLinkGuarantees(harness).map(
+      ...describeGuarantees(harness).map(
         (guarantee) => `The adapter declares that ${guarantee}, so only such schedules were run.`,
       ),
       ...(harness.hosts.hello.caps?.matchedReplies === true
@@ -256,6 +263,12 @@ function describeReplayMismatch({ replayed }: ClusterSuiteResults): string | und
     : `the schedule cannot be replayed on these nodes: ${mismatch}`;
 }
 
+/** A failure within the nodes' own bound counts, but it may not be the one that was saved. */
+const describeChangedClocks = ({ changedClocks, mismatch }: Partial<ReplayFit> = {}): string =>
+  changedClocks === undefined || mismatch !== undefined
+    ? ''
+    : `; the schedule ran on other clocks: ${changedClocks}`;
+
 /** A confirmed stall settles the question, whatever the trials that shrank it have needed. */
 function describeDoubtfulSkip({
   harness: { doubtfulSkip: timer },
@@ -289,14 +302,15 @@ function listGaps(results: ClusterSuiteResults): string[] {
 const wasCutShort = ({ coverage, harness, replayed }: ClusterSuiteResults): boolean =>
   replayed === undefined && (coverage.wasCutShort === true || harness.options.isLate());
 
-/** Describes the transport guarantees that the adapter declares and the verdict assumes. */
-const describeLinkGuarantees = ({
+/** Describes the guarantees of links and clocks that the adapter declares and the verdict assumes. */
+const describeGuarantees = ({
   hosts: {
-    hello: { links },
+    hello: { links, clocks },
   },
 }: ClusterHarness): string[] => [
   ...(links?.fifo === true ? ['links deliver messages in order'] : []),
   ...(links?.once === true ? ['no message arrives twice'] : []),
+  ...(clocks ? [`clocks drift by at most ${formatDrift(clocks.drift)}`] : []),
 ];
 
 /** Names the rule violation that preceded the consensus violation, as a suffix for the summary. */
@@ -323,6 +337,8 @@ function summarize(
   const [primaryFinding] = findings;
   if (primaryFinding?.rule === ASSERTION)
     return `a node in a ${nodes}-node cluster fails an assertion: ${primaryFinding.got}`;
+  const guarantees = describeGuarantees(harness).join(' and ');
+  const assumed = guarantees && `, assuming that ${guarantees}`;
   switch (verdict) {
     case 'unsafe':
       return primaryFinding!.severity === 'consensus'
@@ -349,10 +365,8 @@ function summarize(
       return replayed === undefined
         ? 'no violations in the tested schedules' +
             (comparesOnlyDecisions(summarizeRules(harness, failures)) ? ONLY_DECISIONS : '') +
-            (describeLinkGuarantees(harness).length > 0
-              ? `, assuming that ${describeLinkGuarantees(harness).join(' and ')}`
-              : '')
-        : 'no violations in the replayed schedule';
+            assumed
+        : 'no violations in the replayed schedule' + (harness.hosts.hello.clocks ? assumed : '');
   }
 }
 
@@ -440,6 +454,7 @@ function describeBounds(
     proposals,
     crashes,
     seed,
+    ...(hosts.hello.clocks && { drift: hosts.hello.clocks.drift }),
     restarts: !hosts.canCrash ? 'none' : hosts.caps.crash === true ? 'crash' : 'kill',
     ...(replayed === undefined &&
       !harness.mayKill(KILL_SHARES.systematic) && { kills: harness.crashCount }),
@@ -495,6 +510,9 @@ function listUnchecked(results: ClusterSuiteResults, reached: ClusterCoverage): 
     ...(replayed === undefined
       ? listUntestedCommands(hello, reached, 'outagesAfterChanges' in reached.faults)
       : []),
+    ...(hello.clocks
+      ? ['clocks that jump, change their rate or stand still while a node is down']
+      : []),
     ...listUntestedByHost(hello),
     ...listUncheckedValues(hello),
     ...listUncheckedReads(hello, reached),
@@ -524,7 +542,16 @@ function suggestNextSteps(
   findings: readonly ClusterFinding[],
   results: ClusterSuiteResults,
 ): string[] {
-  if (describeReplayMismatch(results) !== undefined)
+  const { clocks } = results.harness.hosts.hello;
+  const { mismatch, changedClocks } = results.replayed?.fit ?? {};
+  if (mismatch !== undefined && mismatch === changedClocks)
+    return [
+      'Search again without --replay, because the schedule may not reach its bug on other clocks. To replay it anyway, ' +
+        (clocks
+          ? `set "clocks": {"drift": ${clocks.drift}} in the file.`
+          : 'remove "clocks" from the file.'),
+    ];
+  if (mismatch !== undefined)
     return [
       'Check that the schedule belongs to this implementation. If its messages, timers or settings were ' +
         'changed, change them in the file too, or save a new schedule with --save.',
@@ -554,6 +581,7 @@ function suggestNextSteps(
   if (findings.length > 0)
     return [
       ...(findings[0]!.verbatim === undefined ? [] : [DAMAGED_COMMAND_ADVICE]),
+      ...adviseClocks(findings),
       ...new Set(stallAdvice),
       'To inspect the events, write them with --save-trace ' +
         'FILE and run "paxcheck check FILE".',

@@ -16,8 +16,10 @@ const toStep = (
   node: string,
   { out = [], timers = [], cut }: RecordedStep = {},
   events: RecordedStep['events'] = [],
+  clockMs?: number,
 ): RecordedStep => ({
   node,
+  ...(clockMs !== undefined && { clockMs }),
   ...(out.length > 0 && { out }),
   ...(events.length > 0 && { events }),
   ...(timers.length > 0 && { timers }),
@@ -48,6 +50,7 @@ export function stepsOf(cluster: DrivenCluster, actions: readonly NodeAction[]):
       node,
       kindOfAction(action).role === 'input' ? answers[answerIndex++] : {},
       eventsByStep[index],
+      cluster.readingsByStep.get(index),
     );
   });
 

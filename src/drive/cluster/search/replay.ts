@@ -28,6 +28,7 @@ import { judgeFailure } from './failures.js';
 import { reusedBallotRuns } from './reused-ballot.js';
 import type { ClusterReport, ReplayFit } from '../report/report.js';
 import { composeClusterReport } from '../report/report.js';
+import { formatDrift } from '../../../report/schedule/clock-text.js';
 import { formatSetting } from '../../../report/schedule/setting-text.js';
 
 /** A fix can prevent everything after the bug, but not the messages that lead up to it. */
@@ -50,9 +51,12 @@ export async function replaySchedule(
   harness.followsSavedRun = true;
   harness.sortsOutput = schedule.sortsOutput === true;
   harness.traits = { ...harness.traits, verbatim: schedule.verbatim };
-  const requestMismatch = findRequestMismatch(schedule, hosts);
+  const changedClocks = findClockMismatch(schedule, hosts);
+  // On arbitrary clocks, even a lease that has been fixed would fail.
+  const refusal =
+    findRequestMismatch(schedule, hosts) ?? (hosts.hello.clocks ? undefined : changedClocks);
   const adaptedRun = new AdaptedRun(
-    requestMismatch === undefined ? schedule.actions.map((action, id) => ({ id, action })) : [],
+    refusal === undefined ? schedule.actions.map((action, id) => ({ id, action })) : [],
     'saved',
   );
   const run = await perform(harness, schedule, (cluster) => adaptedRun.actionsFor(cluster));
@@ -82,7 +86,8 @@ export async function replaySchedule(
   if (!hasFailed && !isEmpty && (hasDiverged || !harness.hasDecided))
     runs.push(await performWithoutFaults(probe, schedule));
   let mismatch = hasDiverged && !hasFailed ? findMismatch(schedule, counterparts, runs) : undefined;
-  if (!hasFailed) mismatch = requestMismatch ?? findSettingMismatch(schedule, runs) ?? mismatch;
+  if (!hasFailed)
+    mismatch = refusal ?? changedClocks ?? findSettingMismatch(schedule, runs) ?? mismatch;
   if (run.cluster.cutSteps.hasRefusedPlan && !hasFailed)
     mismatch ??= 'it has a crash within a step that now reports too many events to be cut';
   if (!hasFailed && hasDiverged && run.cluster.hasExcusedStall)
@@ -96,7 +101,11 @@ export async function replaySchedule(
     replayed: {
       schedule,
       run,
-      fit: { ...counts, ...(mismatch !== undefined && { mismatch }) },
+      fit: {
+        ...counts,
+        ...(mismatch !== undefined && { mismatch }),
+        ...(changedClocks !== undefined && { changedClocks }),
+      },
       decidesWithoutFaults: probe.hasDecided,
     },
   });
@@ -145,6 +154,14 @@ function findRequestMismatch({ actions }: Schedule, { hello }: NodeHosts): strin
   return (
     operation && `it has a ${operation} request, which the adapter does not declare support for`
   );
+}
+
+function findClockMismatch({ clocks }: Schedule, { hello }: NodeHosts): string | undefined {
+  if (clocks?.drift === hello.clocks?.drift) return undefined;
+  const saved = clocks
+    ? `a clock drift of ${formatDrift(clocks.drift)}`
+    : 'no bound on clock drift';
+  return `it was saved with ${saved}, but the nodes declare ${hello.clocks ? formatDrift(hello.clocks.drift) : 'no bound'}`;
 }
 
 /** A node falls back to another choice, with which its bug may not show. */

@@ -126,7 +126,7 @@ class ClusterSuite {
     const { error, cluster, actions } = failure.run;
     throw endingIn(
       error!,
-      { format: 'paxcheck-schedule', version: 1, ...cluster.settings.savedSetup, actions },
+      { format: 'paxcheck-schedule', version: 1, ...cluster.savedSetup, actions },
       this.composeReport({ endedBy: error }, triage.failuresSoFar),
       failure.hasRecurred === true ? failure.shrinking : undefined,
     );

@@ -1,0 +1,41 @@
+/** Recognizes a failure that a correct lease also has, as long as clocks are arbitrary. */
+import { LINEARIZABILITY_RULE } from '../../../../model/rules/rules.js';
+import { isSameJson } from '../../../base/objects.js';
+import type { ClusterFinding } from './finding.js';
+
+function isStaleLocalRead(finding: ClusterFinding): boolean {
+  const { rule, line = 0, at, events, actions, steps = [] } = finding;
+  const answer = events[line - 1];
+  if (answer === undefined || !('op' in answer.event)) return false;
+  const { op, value = null } = answer.event as { op: unknown; value?: unknown };
+  const read = events.find(
+    ({ event }) =>
+      (event.kind === 'read' || (event.kind === 'propose' && event.does === 'read')) &&
+      event.op === op,
+  );
+  // No clock explains a value that nobody wrote.
+  const isOldValue =
+    value === null ||
+    events.some(({ event }) => event.kind === 'propose' && isSameJson(event.value, value));
+  const isStale = rule === 'read-is-fresh' || (rule === LINEARIZABILITY_RULE.id && isOldValue);
+  if (read === undefined || !isStale) return false;
+  const hasAsked = steps
+    .slice(read.action, answer.action)
+    .some(({ node, out = [] }) => node === at && out.some(({ to }) => to !== at));
+  const hasHeard = actions
+    .slice(read.action, answer.action + 1)
+    .some((action) => action.do === 'deliver' && action.to === at && action.from !== at);
+  return !(hasAsked && hasHeard);
+}
+
+export const adviseClocks = (findings: readonly ClusterFinding[]): string[] =>
+  findings
+    .filter(({ clocks, cause }) => clocks === undefined && cause === undefined)
+    .filter(isStaleLocalRead)
+    .slice(0, 1)
+    .map(
+      ({ at }) =>
+        `${at} answered the read without asking a peer. If it relies on a lease, declare the drift ` +
+        'that the lease allows for, such as "clocks": {"drift": 0.1}, and search again. Until then, ' +
+        'clocks are arbitrary, and no lease is safe. See docs/guides/leases.md.',
+    );
