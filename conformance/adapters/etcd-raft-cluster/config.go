@@ -22,10 +22,13 @@ func configFor(host *Host) *raft.Config {
 		MaxCommittedSizePerReady:  Choose(host, "MaxCommittedSizePerReady", readySizes...),
 		MaxUncommittedEntriesSize: Choose[uint64](host, "MaxUncommittedEntriesSize", 0, 16, 64),
 		MaxInflightMsgs:           Choose(host, "MaxInflightMsgs", 8, 1, 2),
-		CheckQuorum:               Choose(host, "CheckQuorum", *advised, !*advised),
+		CheckQuorum:               *leased || Choose(host, "CheckQuorum", *advised, !*advised),
 		PreVote:                   Choose(host, "PreVote of "+host.ID, *advised, !*advised), // Nodes differ during an upgrade.
 		DisableProposalForwarding: Choose(host, "DisableProposalForwarding", false, true),
 		Logger:                    &raft.DefaultLogger{Logger: log.New(io.Discard, "", 0)},
+	}
+	if *leased {
+		config.ReadOnlyOption = raft.ReadOnlyLeaseBased
 	}
 	// Release 3.4 lacks these fields, and ignores them.
 	must(0, json.Unmarshal(encodeJSON(object{

@@ -20,6 +20,7 @@ import (
 var (
 	operated = flag.Bool("commands", false, "change members, transfer leadership, compact the log, and apply entries late")
 	advised  = flag.Bool("advised", false, "set StepDownOnRemoval, and by default PreVote and CheckQuorum")
+	leased   = flag.Bool("lease-reads", false, "set ReadOnlyLeaseBased and CheckQuorum, and declare a clock drift of 1%")
 )
 
 type object = map[string]any
@@ -233,6 +234,9 @@ func main() {
 	if *operated {
 		options.Complete = append(options.Complete, "snapshot", "configure")
 		options.Hello = object{"activation": "commit", "commands": commands, "spares": 1}
+	}
+	if *leased {
+		options.Clocks = object{"drift": 0.01}
 	}
 	Serve(options, start)
 }

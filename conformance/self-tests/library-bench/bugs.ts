@@ -144,6 +144,12 @@ export const BUGS: readonly Bug[] = [
     rules: ['read-is-fresh'],
   },
   {
+    title: 'with `ReadOnlyLeaseBased`, a paused or isolated leader answers a stale read',
+    source: `its documentation, for pauses; boringhello, ${thread('etcd-io/raft', 166)}`,
+    faulty: 'etcd-raft@3.7.0+lease-reads',
+    rules: ['read-is-fresh'],
+  },
+  {
     title: 'a leader leaves a joint configuration several times',
     source: 'its authors, [bd3c759](https://github.com/etcd-io/raft/commit/bd3c759)',
     faulty: 'etcd-raft@3.4.3',

@@ -73,6 +73,7 @@ const PUBLISHED = {
   'etcd-raft@3.7.0': { ...etcdRaft('3.7.0', '-advised'), mustConform: true },
   // Without a pre-vote, the schedules of 3.6.0 can be replayed.
   'etcd-raft@3.7.0+defaults': etcdRaft('3.7.0'),
+  'etcd-raft@3.7.0+lease-reads': etcdRaft('3.7.0', '-advised', '-lease-reads'),
   'hashicorp-raft@1.8.0': { ...hashicorpRaft('-commands'), mustConform: true },
   'hashicorp-raft@1.8.0+fast-heartbeats': hashicorpRaft('-fast-heartbeats'),
   'hashicorp-raft@1.8.0+verify-leader': hashicorpRaft('-verify-leader'),
