@@ -1,7 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { createThreeNodeHarness } from '../../../conformance/subjects/nodes/test-cluster.js';
 import type { NodeAction } from '../../report/schedule/schedule.js';
-import { IDLE_TIMER } from '../../report/schedule/schedule.js';
 import type { HelloAnswer } from '../../trace/wire/wire.js';
 import type { LocalNode, NodeModule } from '../adapter/module/node.js';
 import { DriftingClock, drawClocks, validateClocks } from './drifting-clocks.js';
@@ -71,12 +70,10 @@ describe('with a slow and a fast clock', () => {
   test('a timer that would overflow the clocks never fires', () =>
     expect(start().wait('slow', 2 ** 53)).toBe(false));
 
-  test('only a node without timers has the idle timer', () => {
-    const { timers } = start();
-    expect(timers.setIfIdle('slow')?.timer).toBe(IDLE_TIMER);
-    timers.set('slow', { id: 'own', after: 5 }, false);
-    expect(timers.setIfIdle('slow')).toBeUndefined();
-    expect(timers.list().map(({ timer }) => timer)).toEqual(['own']);
+  test("a wait counts on one node's clock, and never overflows", () => {
+    const { timers, elapsedAt } = start();
+    expect([timers.wait('slow', 90), timers.wait('slow', 1e12)]).toEqual([90, undefined]);
+    expect(elapsedAt('fast')).toBe(110);
   });
 });
 
@@ -121,7 +118,6 @@ test.each([
         propose: (value) => ({
           events: now() < endMs ? [] : [{ kind: 'decided', slot: 1, value }],
         }),
-        fire: () => expect.unreachable(),
       };
     }),
   );

@@ -21,6 +21,7 @@ import type { Laggard } from './replica-positions.js';
 import { ReplicaPositions } from './replica-positions.js';
 import { RequestProgress } from './request-progress.js';
 import type { PendingTimer } from './timers.js';
+import { IDLE_WAITS_MS } from './timers.js';
 import type { StopCondition } from './trace-recorder.js';
 import { MAX_EVENTS_PER_RUN } from './trace-recorder.js';
 
@@ -257,7 +258,14 @@ class HealedCluster {
       const timer = this.nextTimer(favouredNode);
       const { inFlightCount } = cluster;
       if (timer !== undefined) await this.fire(timer);
-      else if (inFlightCount === 0) break;
+      else if (inFlightCount === 0) {
+        await cluster.apply({
+          do: 'wait',
+          node,
+          ms: IDLE_WAITS_MS[attempt] ?? IDLE_WAITS_MS.at(-1)!,
+        });
+        break;
+      }
       // What a timer sends soon after a request may be only that request, leaving an outbox.
       if (cluster.inFlightCount > inFlightCount && waits <= patience / 2)
         this.longTimers.noteHeartbeat(this.steps);

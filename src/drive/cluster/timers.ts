@@ -1,5 +1,4 @@
 /** The timers that the running nodes of a cluster have set. */
-import { IDLE_TIMER } from '../../report/schedule/schedule.js';
 import type { NodeTimer } from '../../trace/wire/wire.js';
 import { DriverError } from '../adapter/error.js';
 import type { DriftingClocks } from './drifting-clocks.js';
@@ -32,8 +31,8 @@ const MAX_SYNCHRONIZED_TIME_MS = 1e12;
 const MIN_BACK_OFF_MAGNITUDES = 5;
 const MIN_LONG_DELAY_MS = 1000;
 
-/** The delay of a node's `IDLE_TIMER` doubles each time. */
-const IDLE_DELAYS_MS = { first: 50, last: 50_000 };
+/** Time passes as timers fire, but a lease must also end if nodes have none. Runs then wait this long. */
+export const IDLE_WAITS_MS: readonly number[] = [50, 500, 5000, 50_000];
 
 export const NUMBER_MARK = '#';
 
@@ -44,14 +43,13 @@ const compareExpiry = (a: PendingTimer, b: PendingTimer): number =>
   a.dueTimeMs - b.dueTimeMs || a.rank - b.rank;
 
 export class Timers {
-  /** The simulated time in milliseconds. It advances when timers fire, and in `takeReading`. */
+  /** The simulated time in milliseconds. Without drifting clocks, only timers advance it. */
   nowMs = 0;
   private readonly timersByNode: ReadonlyMap<string, Map<string, PendingTimer>>;
   private nextRank = 0;
   private readonly magnitudesByName = new Map<string, Set<number>>();
   /** Each node's clock at its latest input, once the clocks follow the simulated time. */
   private readingsMs: Map<string, number> | undefined;
-  private readonly idleDelaysMs = new Map<string, number>();
 
   constructor(
     nodes: readonly string[],
@@ -107,7 +105,6 @@ export class Timers {
       isBackOff: after >= MIN_LONG_DELAY_MS && this.noteLongDelay(node, id, after),
     };
     const timers = this.timersByNode.get(node)!;
-    if (this.clocks !== undefined) timers.delete(IDLE_TIMER);
     // Drifting clocks must keep their bound, whereas a timer may be late for ever.
     if (this.clocks !== undefined && timer.dueTimeMs > MAX_SYNCHRONIZED_TIME_MS) timers.delete(id);
     else if (timers.set(id, timer).size > MAX_TIMERS_PER_NODE)
@@ -120,12 +117,13 @@ export class Timers {
     return timer;
   }
 
-  /** Sets and returns the node's `IDLE_TIMER`, if it needs one. */
-  setIfIdle(node: string): PendingTimer | undefined {
-    if (this.clocks === undefined || this.timersByNode.get(node)!.size > 0) return undefined;
-    const after = this.idleDelaysMs.get(node) ?? IDLE_DELAYS_MS.first;
-    this.idleDelaysMs.set(node, Math.min(2 * after, IDLE_DELAYS_MS.last));
-    return this.set(node, { id: IDLE_TIMER, after }, false);
+  /** Lets time pass on a drifting clock, and returns its reading. Returns undefined if it cannot. */
+  wait(node: string, ms: number): number | undefined {
+    const clock = this.clocks?.get(node);
+    if (clock === undefined || this.nowMs + ms / clock.rate > MAX_SYNCHRONIZED_TIME_MS)
+      return undefined;
+    this.nowMs += ms / clock.rate;
+    return this.takeReading(node);
   }
 
   /** Removes a timer and advances the time to its expiry. Returns false if it is not set. */

@@ -69,6 +69,7 @@ const CHECKS: Readonly<Record<FieldType, Check>> = {
     ({ value, nodes }) => Array.isArray(value) && value.every((group) => isListOf(group, nodes)),
   ),
   steps: mustBe('a number of steps', ({ value }) => isCount(value, 1_000_000)),
+  ms: mustBe('a number of milliseconds', ({ value }) => isCount(value, 1e12)),
   flag: optional(mustBe('true or false', ({ value }) => typeof value === 'boolean')),
   keeps: optional((field) => oneOf(field, ['syncs', 'writes'])),
   nodes: optional(mustBe('a list of nodes', ({ value, nodes }) => isListOf(value, nodes))),

@@ -4,7 +4,6 @@
  */
 import { formatClientRequest } from '../../trace/client-request.js';
 import type { Envelope, NodeAction } from './schedule.js';
-import { IDLE_TIMER } from './schedule.js';
 
 /** action-fields.ts checks each type. The shrinker renames the fields of type `node`. */
 export type FieldType =
@@ -16,6 +15,7 @@ export type FieldType =
   | 'operation'
   | 'groups'
   | 'steps'
+  | 'ms'
   | 'flag'
   | 'keeps'
   | 'nodes'
@@ -85,10 +85,7 @@ export const ACTIONS: { readonly [Do in NodeAction['do']]: ActionKind<NodeAction
     noun: 'timer',
     countedAs: null,
     shape: 'timer',
-    text: ({ timer, node }, format) =>
-      timer === IDLE_TIMER
-        ? `time passes while ${node} is idle`
-        : `fire timer ${format.value(timer)} of ${node}`,
+    text: ({ timer, node }, format) => `fire timer ${format.value(timer)} of ${node}`,
     faults: unchanged,
   },
   operate: {
@@ -148,6 +145,15 @@ export const ACTIONS: { readonly [Do in NodeAction['do']]: ActionKind<NodeAction
     countedAs: null,
     shape: 'network',
     text: () => 'all clocks run together from here on',
+    faults: unchanged,
+  },
+  wait: {
+    fields: { node: 'node', ms: 'ms' },
+    role: 'fault',
+    noun: 'wait',
+    countedAs: null,
+    shape: 'timer',
+    text: ({ node, ms }) => `${ms} ms pass on ${node}'s clock`,
     faults: unchanged,
   },
   quiet: {

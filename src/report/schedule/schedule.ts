@@ -18,12 +18,6 @@ export interface Envelope {
   readonly message: unknown;
 }
 
-/**
- * Time passes as timers fire, but a lease must also expire at a node that has none. With drifting
- * clocks such a node gets this timer, of which it is never told.
- */
-export const IDLE_TIMER = '(idle)';
-
 /** An action that a node answers. */
 interface Input {
   /** The node crashes just before this sync of the step, counted from 1, or else after the step. */
@@ -55,6 +49,8 @@ export type NodeAction =
   | { readonly do: 'heal' }
   /** From here on, all clocks follow the simulated time. Needs `caps.clock`. */
   | { readonly do: 'synchronize' }
+  /** Time passes, until this node's clock has advanced by `ms`. Needs a bound on drift. */
+  | { readonly do: 'wait'; readonly node: string; readonly ms: number }
   | LivenessCheck;
 
 /**

@@ -7,7 +7,6 @@ import {
 } from '../../../report/schedule/schedule-file.js';
 import { describeSteps } from '../../../report/schedule/schedule-text.js';
 import type { NodeAction, Schedule } from '../../../report/schedule/schedule.js';
-import { IDLE_TIMER } from '../../../report/schedule/schedule.js';
 import type { NodeModule } from '../../adapter/module/node.js';
 import { driveClusterModule } from '../search/drive.js';
 import { recordedScheduleOf } from './recorded-schedule.js';
@@ -68,7 +67,7 @@ const nodesOf = ({
   },
 });
 
-const WAIT: NodeAction = { do: 'fire', node: 'n2', timer: IDLE_TIMER };
+const WAIT: NodeAction = { do: 'wait', node: 'n2', ms: 50 };
 
 const scheduleFor = ({ drift, profile, asksPeer }: Design): Schedule => ({
   format: 'paxcheck-schedule',
@@ -98,7 +97,7 @@ test('a step shows its clock and the simulated time', () => {
   const clocks = { drift: 0.2, nodes: { n2: { rate: 0.8, offsetMs: 1000 } } };
   const schedule = { nodes: 3, clocks, actions: [WAIT], steps: [{ node: 'n2', clockMs: 1080 }] };
   expect(describeSteps(schedule, { step: 0, cited: [], events: new Set() }, false)).toEqual([
-    "! 1. time passes while n2 is idle [time 100 ms, n2's clock 1080]",
+    "! 1. 50 ms pass on n2's clock [time 100 ms, n2's clock 1080]",
   ]);
 });
 

@@ -61,10 +61,9 @@ test.concurrent.each([
 ])('%s gives a short schedule, which passes after the fix', async (heading) => {
   const project = copyExample();
   const section = GUIDE.split('\n### ').find((text) => text.startsWith(heading))!;
-  const limit = /--actions \d+/.exec(section) ?? [];
   const [, before, after] = /^-(.*)\n\+(.*)$/m.exec(section)!;
   edit(project, before!, after!);
-  const [finding] = (await drive(project, [LONG_SEARCH, ...limit].join(' '))).findings;
+  const [finding] = (await drive(project, LONG_SEARCH!)).findings;
   expect(finding).toMatchObject({ rule: 'read-is-fresh', verdict: 'unsafe' });
   expect(finding!.actions.length).toBeLessThan(40);
   expect((await drive(project, '--replay stale.json')).verdict).toBe('unsafe');

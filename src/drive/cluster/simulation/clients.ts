@@ -109,9 +109,10 @@ export class Clients {
     }
   }
 
-  get canRead(): boolean {
+  /** True if the nodes answer reads and bound their drift. */
+  get mayMeetLease(): boolean {
     const { hello, operationTypes } = this.harness.hosts;
-    return wantsReads(hello) || operationTypes.has('read');
+    return hello.clocks !== undefined && (wantsReads(hello) || operationTypes.has('read'));
   }
 
   sendRead(node: string): Promise<void> | undefined {

@@ -5,9 +5,13 @@
 import type { RandomChoices } from '../../../base/random-choices.js';
 import type { NodeAction } from '../../../report/schedule/schedule.js';
 import type { DrivenCluster, InFlightMessage, PendingTimer } from '../cluster.js';
+import { IDLE_WAITS_MS } from '../timers.js';
 import type { NodeTime, TimeGoal } from './node-time.js';
 
-type ActionAtNode = Exclude<Extract<NodeAction, { node: string }>, { do: 'quiet' | 'fire' }>;
+type ActionAtNode = Exclude<
+  Extract<NodeAction, { node: string }>,
+  { do: 'quiet' | 'fire' | 'wait' }
+>;
 
 /**
  * What a node did in one step, as far as can be seen without reading its messages. A step includes
@@ -171,6 +175,18 @@ export class Network {
     return this.endStep(step, this.expire(timer));
   }
 
+  /** Lets time pass on drifting clocks, without a step of any node. */
+  async wait(node: string, ms: number): Promise<void> {
+    if (!this.isOver()) await this.cluster.apply({ do: 'wait', node, ms });
+  }
+
+  /** Fires the node's timers for which no time need pass. */
+  async fireDue(node: string): Promise<void> {
+    const { cluster } = this;
+    for (const timer of cluster.timersAt(node))
+      if (timer.dueTimeMs <= cluster.nowMs && cluster.isPending(timer)) await this.fire(timer);
+  }
+
   /** Lets nodes finish the work that the run has held back. Returns false if they have none. */
   async finishWork(nodes: readonly string[]): Promise<boolean> {
     const { stepCount } = this;
@@ -188,7 +204,9 @@ export class Network {
     await this.finishWork([node]);
     const timers = this.time.until(goal, node, this.random);
     let next = timers.next();
-    if (!next.done) this.faultCounts.earlyTimers++;
+    if (this.cluster.clocks === undefined) this.faultCounts.earlyTimers += Number(!next.done);
+    else if (next.done && goal === 'campaign')
+      await this.wait(node, this.random.pick(IDLE_WAITS_MS));
     const sent: InFlightMessage[] = (this.sentInWait = []);
     while (!next.done) {
       const step = this.beginStep(node, 'fire', undefined, next.value);

@@ -19,7 +19,7 @@ const LATER_RATE = 0.2;
 
 function readPromptly(network: Network, random: RandomChoices, clients: Clients): void {
   const { cluster } = network;
-  if (cluster.clocks === undefined || !clients.canRead || !random.chance(SHARE_OF_RUNS)) return;
+  if (!clients.mayMeetLease || !random.chance(SHARE_OF_RUNS)) return;
   const { events } = cluster.recorder;
   const readOps = new Set<unknown>();
   const readsOwed = new Map<string, number>();

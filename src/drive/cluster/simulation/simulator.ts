@@ -14,6 +14,7 @@ import { NodeTime, drawTimeFaults } from './node-time.js';
 import { UNWATCHED } from '../timer-roles.js';
 import { Clients } from './clients.js';
 import { startFaults } from './fault-list.js';
+import { raceLease } from './lease-race.js';
 import { Network } from './network.js';
 import { OPERATED_SHARE, Operator } from './operator.js';
 import { drawOutage } from './rolling.js';
@@ -54,6 +55,9 @@ const OUTAGE_RATE = 0.4;
 
 /** Of the runs with commands, this share plays a script for them instead of its own policy. */
 const SCRIPTED_COMMAND_SHARE = 0.15;
+
+/** Likewise for nodes that may hold a lease. */
+const LEASE_RACE_SHARE = 0.2;
 
 /** One run in this many goes to the checker even if the precheck passes it. The seed says which. */
 const AUDIT_INTERVAL = 200;
@@ -142,12 +146,16 @@ export async function simulateRun(
   if (fullRunNumber >= FIRST_VARIED_RUN)
     clients.retryOldRequests(new RandomChoices(seed, streamOf('oldRetries', runNumber)));
   startFaults(network, clients, seed, fullRunNumber);
-  const isScripted =
-    isOperated && kind !== 'rolling' && operatorRandom.chance(SCRIPTED_COMMAND_SHARE);
-  const operator = isOperated && !isScripted ? new Operator(network, operatorRandom) : undefined;
+  const drawScript = (): ((stage: Stage) => Promise<void>) | undefined => {
+    if (kind === 'rolling') return undefined;
+    if (isOperated && operatorRandom.chance(SCRIPTED_COMMAND_SHARE)) return commandLaggard;
+    return clients.mayMeetLease && random.chance(LEASE_RACE_SHARE) ? raceLease : undefined;
+  };
+  const script = drawScript();
+  const operator = isOperated && !script ? new Operator(network, operatorRandom) : undefined;
   if (operator !== undefined) network.afterStep(operator.afterStep);
-  const play = isScripted
-    ? withoutResult(commandLaggard(new Stage(network, clients, harness.traits)))
+  const play = script
+    ? withoutResult(script(new Stage(network, clients, harness.traits)))
     : plan.play(network, clients, harness, operator);
   const { stall, virtualMs = cluster.nowMs } = await play;
   cluster.endFaults();

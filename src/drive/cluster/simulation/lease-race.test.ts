@@ -1,0 +1,90 @@
+import { describe, expect, test } from 'vitest';
+import { createThreeNodeHarness } from '../../../../conformance/subjects/nodes/test-cluster.js';
+import { RandomChoices } from '../../../base/random-choices.js';
+import type { NodeModule } from '../../adapter/module/node.js';
+import { UNWATCHED } from '../timer-roles.js';
+import { Clients, SCRIPTED_CLIENTS } from './clients.js';
+import { raceLease } from './lease-race.js';
+import { Network } from './network.js';
+import { NodeTime } from './node-time.js';
+import { Stage } from './stage.js';
+
+const DRIFT = 0.05;
+const BUGS = ['no margin', 'from the reply', 'forgets its grant'] as const;
+
+/**
+ * Only a lease, around a log that the nodes share. Their one timer is much longer than a grant, so
+ * none is due while two leases overlap.
+ */
+function leaseOf(grantMs: number, bug?: (typeof BUGS)[number]): NodeModule {
+  const leaseMs = bug === 'no margin' ? grantMs : (grantMs * (1 - DRIFT)) / (1 + DRIFT);
+  const timers = [{ id: 'ask', after: 3 * grantMs }];
+  let lastSlot = 0;
+  return {
+    profiles: ['multi'],
+    capabilities: { crash: true, reads: true },
+    clocks: { drift: DRIFT },
+    disks: 'names',
+    createNode({ node, nodes, now = 0 }) {
+      let given = { to: '', until: bug === 'forgets its grant' ? 0 : now + grantMs };
+      let [endMs, upto] = [0, 0];
+      const grant = (to: string): boolean => {
+        if (to !== given.to && now < given.until) return false;
+        given = { to, until: now + grantMs };
+        return true;
+      };
+      const ask = () =>
+        grant(node)
+          ? nodes.filter((to) => to !== node).map((to) => ({ to, message: ['ask', now] }))
+          : [];
+      return {
+        setTime: (time) => void (now = time),
+        start: () => ({ timers }),
+        fire: () => ({ out: ask(), timers }),
+        deliver(message, from) {
+          const [type, askedAt] = message as [string, number];
+          if (type === 'ask')
+            return { out: grant(from) ? [{ to: from, message: ['grant', askedAt] }] : [] };
+          [endMs, upto] = [(bug === 'from the reply' ? now : askedAt) + leaseMs, lastSlot];
+          return undefined;
+        },
+        propose(value, { op, does } = {}) {
+          if (now >= endMs) return { out: does === 'read' ? [] : ask() };
+          if (does === 'read') return { events: [{ kind: 'read', op, upto }] };
+          const slot = (upto = ++lastSlot);
+          return {
+            events: [
+              { kind: 'decided', slot, value, ops: [op] },
+              { kind: 'returned', op, slot },
+            ],
+          };
+        },
+      };
+    },
+  };
+}
+
+async function findViolation(module: NodeModule): Promise<string | undefined> {
+  const harness = await createThreeNodeHarness(module);
+  for (let seed = 1; seed <= 10; seed++) {
+    const cluster = await harness.createCluster({ seed });
+    const random = new RandomChoices(seed, 1);
+    const network = new Network(cluster, random, new NodeTime(cluster, UNWATCHED), () => false);
+    const limits = { proposals: Infinity, values: Infinity };
+    const clients = new Clients(harness, network, random.pickEach(SCRIPTED_CLIENTS), limits);
+    await raceLease(new Stage(network, clients, harness.traits));
+    if (cluster.recorder.firstViolation === undefined) continue;
+    const replay = await harness.run(cluster.performedActions, 'rule', false, cluster.setup);
+    return replay.cluster.recorder.firstViolation?.rule ?? 'not replayed';
+  }
+  return undefined;
+}
+
+describe.each([300, 10_000])('with grants of %i ms', (grantMs) => {
+  test.each(BUGS)('a lease fails: %s', async (bug) =>
+    expect(await findViolation(leaseOf(grantMs, bug))).toBe('read-is-fresh'),
+  );
+
+  test('a lease with the exact margin passes', async () =>
+    expect(await findViolation(leaseOf(grantMs))).toBeUndefined());
+});
