@@ -123,7 +123,7 @@ test.each([
   );
   const { stuckNode, error } = await harness.run([QUIET], 'consensus');
   expect(error).toBeUndefined();
-  expect(stuckNode !== null).toBe(isStuck);
+  expect(stuckNode?.reason).toEqual(isStuck ? expect.stringContaining('no node sends') : undefined);
 });
 
 test('a stall does not count once the clocks are about to run out', async () => {

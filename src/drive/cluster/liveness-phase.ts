@@ -170,12 +170,16 @@ class HealedCluster {
       if (this.knowsDecisionSilently(node, eventsBefore)) return null;
       const staysAtNode = this.owesDecision(node);
       ignoredCount = this.steps === stepsBefore + 1 ? ignoredCount + 1 : 0;
-      if (ignoredCount >= MAX_IGNORED_REQUESTS * (staysAtNode ? 1 : nodes.length))
+      if (
+        ignoredCount >=
+        MAX_IGNORED_REQUESTS * (staysAtNode && !cluster.clocks ? 1 : nodes.length)
+      )
         return this.stuck(
           staysAtNode
             ? `${node} started a ballot, but sends no message and sets no timer, although its client retries`
             : 'no node sends a message or sets a timer, although the client retries at each',
         );
+      await this.waitIfIdle(node, attempt);
       if (!staysAtNode) node = this.firstMemberFrom(nodes.indexOf(node) + 1);
     }
     if (recorder.shouldStop(this.stopCondition)) return null;
@@ -188,6 +192,13 @@ class HealedCluster {
         ? 'a new request was decided, but no node applied or answered it'
         : 'the nodes stay busy, but complete none of the requests that the client keeps sending',
     );
+  }
+
+  /** Only timers would otherwise let a lease end. */
+  private async waitIfIdle(node: string, attempt: number): Promise<void> {
+    const { cluster } = this;
+    if (cluster.clocks === undefined || cluster.inFlightCount > 0 || this.timers.length > 0) return;
+    await cluster.apply({ do: 'wait', node, ms: IDLE_WAITS_MS[attempt] ?? IDLE_WAITS_MS.at(-1)! });
   }
 
   /** The client follows the changes that an operator has made, if they are known. */
@@ -258,14 +269,7 @@ class HealedCluster {
       const timer = this.nextTimer(favouredNode);
       const { inFlightCount } = cluster;
       if (timer !== undefined) await this.fire(timer);
-      else if (inFlightCount === 0) {
-        await cluster.apply({
-          do: 'wait',
-          node,
-          ms: IDLE_WAITS_MS[attempt] ?? IDLE_WAITS_MS.at(-1)!,
-        });
-        break;
-      }
+      else if (inFlightCount === 0) break;
       // What a timer sends soon after a request may be only that request, leaving an outbox.
       if (cluster.inFlightCount > inFlightCount && waits <= patience / 2)
         this.longTimers.noteHeartbeat(this.steps);

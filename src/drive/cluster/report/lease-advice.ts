@@ -1,8 +1,20 @@
-/** Recognizes a failure that a correct lease also has, as long as clocks are arbitrary. */
+/** What a report says about leases. */
 import { LINEARIZABILITY_RULE } from '../../../../model/rules/rules.js';
 import { isSameJson } from '../../../base/objects.js';
+import type { HelloAnswer } from '../../../trace/wire/wire.js';
 import type { ClusterFinding } from './finding.js';
 
+export function listUntestedClocks({ clocks }: HelloAnswer, hasTakenOver: boolean): string[] {
+  if (clocks === undefined) return [];
+  return [
+    'clocks that jump, change their rate or stand still while a node is down',
+    ...(hasTakenOver
+      ? []
+      : ['a takeover as a lease ends (no run found a leader that answers reads by itself)']),
+  ];
+}
+
+/** A correct lease also fails like this, as long as clocks are arbitrary. */
 function isStaleLocalRead(finding: ClusterFinding): boolean {
   const { rule, line = 0, at, events, actions, steps = [] } = finding;
   const answer = events[line - 1];

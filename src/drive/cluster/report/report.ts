@@ -30,7 +30,7 @@ import type { Schedule } from '../../../report/schedule/schedule.js';
 import { ASSERTION, isAssertion } from '../node-failure.js';
 import { LIVENESS_PROPERTIES, describeStall } from '../liveness-properties.js';
 import { formatDrift } from '../../../report/schedule/clock-text.js';
-import { adviseClocks } from './lease-advice.js';
+import { adviseClocks, listUntestedClocks } from './lease-advice.js';
 import { listCaveats } from './caveats.js';
 import type { ClusterFinding } from './finding.js';
 import { buildFinding, worstFirst } from './finding.js';
@@ -510,9 +510,7 @@ function listUnchecked(results: ClusterSuiteResults, reached: ClusterCoverage): 
     ...(replayed === undefined
       ? listUntestedCommands(hello, reached, 'outagesAfterChanges' in reached.faults)
       : []),
-    ...(hello.clocks
-      ? ['clocks that jump, change their rate or stand still while a node is down']
-      : []),
+    ...listUntestedClocks(hello, replayed !== undefined || 'leaseTakeovers' in reached.faults),
     ...listUntestedByHost(hello),
     ...listUncheckedValues(hello),
     ...listUncheckedReads(hello, reached),

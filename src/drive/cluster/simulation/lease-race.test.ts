@@ -66,7 +66,7 @@ function leaseOf(grantMs: number, bug?: (typeof BUGS)[number]): NodeModule {
 
 async function findViolation(module: NodeModule): Promise<string | undefined> {
   const harness = await createThreeNodeHarness(module);
-  for (let seed = 1; seed <= 10; seed++) {
+  for (let seed = 1; seed <= 20; seed++) {
     const cluster = await harness.createCluster({ seed });
     const random = new RandomChoices(seed, 1);
     const network = new Network(cluster, random, new NodeTime(cluster, UNWATCHED), () => false);
@@ -88,3 +88,65 @@ describe.each([300, 10_000])('with grants of %i ms', (grantMs) => {
   test('a lease with the exact margin passes', async () =>
     expect(await findViolation(leaseOf(grantMs))).toBeUndefined());
 });
+
+/** n1 leads after a wait, and grants leases to its followers. A write waits for each, or for its lease. */
+function followerLeasesOf(bug?: (typeof BUGS)[number]): NodeModule {
+  const grantMs = bug === 'no margin' ? 1000 : (1000 * (1 + DRIFT)) / (1 - DRIFT);
+  const timers = [{ id: 'beat', after: 400 }];
+  /** Shared, to spare the messages that announce a commit. */
+  let committed = 0;
+  return {
+    profiles: ['multi'],
+    capabilities: { reads: true },
+    clocks: { drift: DRIFT },
+    createNode({ node, nodes, now = 0 }) {
+      const readyMs = now + 3000;
+      const holders = new Map<string, { slot: number; until: number }>();
+      const ops: unknown[] = [];
+      let [slot, endMs] = [0, 0];
+      committed = 0;
+      const beat = () => ({ out: nodes.map((to) => ({ to, message: ['beat', ops.length] })) });
+      function commit() {
+        const known = [...holders.values()].map((held) =>
+          now < held.until ? held.slot : Infinity,
+        );
+        return ops.slice(committed, Math.min(...known)).flatMap((op) => [
+          { kind: 'decided' as const, slot: ++committed, value: 'x', ops: [op] },
+          { kind: 'returned' as const, slot: committed, op },
+        ]);
+      }
+      return {
+        setTime: (time) => void (now = time),
+        start: () => ({ timers: node === 'n1' ? timers : [] }),
+        fire: () => ({ ...beat(), timers }),
+        deliver(message, from) {
+          const [type, upto, askedAt] = message as [string, number, number];
+          const reply = (...body: unknown[]) => ({ out: [{ to: from, message: body }] });
+          slot = Math.max(slot, upto);
+          if (type === 'beat') return reply('ask', slot, now);
+          if (type === 'grant') endMs = (bug === 'from the reply' ? now : askedAt) + 1000;
+          if (type === 'grant' || now < readyMs) return undefined;
+          holders.set(from, { slot: upto, until: now + grantMs });
+          return { ...reply('grant', ops.length, askedAt), events: commit() };
+        },
+        propose(_, { op, does } = {}) {
+          if (does === 'read')
+            return {
+              events: now < endMs && slot <= committed ? [{ kind: 'read', op, upto: slot }] : [],
+            };
+          if (node !== 'n1') return undefined;
+          ops.push(op);
+          return beat();
+        },
+      };
+    },
+  };
+}
+
+test.each([
+  ['no margin', 'read-is-fresh'],
+  ['from the reply', 'read-is-fresh'],
+  [undefined, undefined],
+] as const)("a follower's lease with the bug %s violates %s", async (bug, rule) =>
+  expect(await findViolation(followerLeasesOf(bug))).toBe(rule),
+);

@@ -1,5 +1,5 @@
 /**
- * Lets a rival take over at the last moment of a leader's lease. Two leases may overlap only between
+ * Lets the other nodes write at the last moment of a lease. Two leases may overlap only between
  * two timers, or only for a candidate that has missed the last renewal, so other runs seldom see it.
  * Reads tell how long the lease lasts, whatever its messages mean.
  */
@@ -7,45 +7,56 @@ import type { Stage } from './stage.js';
 import { ALL_WAVES } from './waves.js';
 
 const TAKEOVERS_PER_RUN = 3;
+const FAST_LEADER_SHARE = 0.3;
 
 /** Leases are first measured on this coarse scale, from 8 ms to 40 s, and then in finer steps. */
 const GROWTH = 1.5;
 const COARSE_TIMES_MS = Array.from({ length: 22 }, (_, index) => 8 * GROWTH ** index);
 const FINE_STEPS = 16;
 
+/** While a group waits, each step of time is at least this long, so that fast ticks cost few steps. */
+const WAITING_STEPS_MS = Array.from({ length: 30 }, (_, index) => 10 * 1.25 ** index);
+
 const TAKEOVER_CHOICES = {
   /** A candidate's first ballots may be too low. */
   campaigns: [1, 1, 3],
-  /** How long the replies to the last renewal take, as a share of the lease. */
-  delay: [0, 0, 0, 0.5, 0.9],
-  /** The share of the lease that passes. The takeover needs a little time itself. */
-  wait: [0.99, 0.97, 0.9],
+  /** How long the last renewal is held up, as a share of the lease. It may outlast the takeover. */
+  delay: [0, 0, 0, 0.5, 0.9, Infinity, Infinity],
+  /** The share of the lease that passes first. The others may need the time to wait it out. */
+  wait: [0.99, 0.97, 0.9, 0],
   rebootRate: [0, 0, 1],
 };
 
+/** Any hop of a renewal may bring the grant, but mostly the first reply does. */
+const HOPS_BEFORE_DELAY = [0, 1, 1, 1, 2, 2, 3, 3];
+
 export async function raceLease(stage: Stage): Promise<void> {
   const { clocks, membership } = stage.network.cluster;
-  const slowestFirst = stage
+  const byRate = stage
     .allBut()
     .filter((node) => membership.isMember(node))
     .sort((a, b) => clocks!.get(a)!.rate - clocks!.get(b)!.rate);
-  const race = new LeaseRace(
-    stage,
-    await stage.serve(await stage.elect(slowestFirst), stage.nodes),
-  );
+  // The holder with the slowest clock is the last to stop, and may be a follower.
+  const leader = byRate.at(stage.random.chance(FAST_LEADER_SHARE) ? -1 : 0)!;
+  await stage.waves.waitFor('campaign', leader);
+  await stage.waves.spread(stage.nodes, ALL_WAVES);
+  const race = new LeaseRace(stage, leader, byRate);
   const coarseMs = await race.measure(COARSE_TIMES_MS);
-  if (coarseMs === undefined || slowestFirst.length < 3) return;
+  if (coarseMs === undefined || byRate.length < 3) return;
   const stepMs = ((GROWTH - 1) * coarseMs) / FINE_STEPS;
   const fineMs = await race.measure(
     Array.from({ length: FINE_STEPS }, (_, index) => coarseMs + index * stepMs),
   );
-  for (let count = 0; count < TAKEOVERS_PER_RUN; count++) await race.takeOver(fineMs ?? coarseMs);
+  for (let count = 0; count < TAKEOVERS_PER_RUN && !stage.network.isOver(); count++)
+    await race.takeOver(fineMs ?? coarseMs);
 }
 
 class LeaseRace {
   constructor(
     private readonly stage: Stage,
     private leader: string,
+    /** Slowest clock first. */
+    private readonly members: readonly string[],
   ) {}
 
   /** Returns the last of these times after a renewal at which the leader still answers by itself. */
@@ -64,46 +75,95 @@ class LeaseRace {
     const { stage } = this;
     const { network, waves, random } = stage;
     const { campaigns, delay, wait, rebootRate } = random.pickEach(TAKEOVER_CHOICES);
-    const rival = stage.allBut(this.leader)[0]!;
-    for (let count = 0; count < campaigns; count++) await waves.waitFor('campaign', rival);
-    const requests = stage.intercept(({ from }) => from === rival);
-
-    const group = stage.allBut(rival);
+    network.faultCounts.leaseTakeovers++;
+    await this.regainLease(stage.nodes);
+    const followers = this.members.filter((node) => node !== this.leader);
+    const cutsFollower = random.chance(0.5) && (await this.answersAlone(followers[0]));
+    // A rival must have timed out already, so it misses the last renewal.
+    const rivals = cutsFollower ? [] : [random.pick(followers)];
+    for (const rival of rivals)
+      for (let count = 0; count < campaigns; count++) await waves.waitFor('campaign', rival);
+    const requests = stage.intercept(({ from }) => rivals.includes(from));
+    const group = stage.allBut(...rivals);
     await this.regainLease(group);
-    if (delay > 0) {
-      await this.startRenewal();
-      await waves.spread(group, 1);
-      await this.wait(delay * leaseMs);
-      await waves.spread(group, 1);
-    }
-    const { leader } = this;
-    const others = [rival, ...stage.allBut(leader, rival)];
-    waves.endLeadership(leader);
-    for (const node of others.slice(1))
+
+    const holder = cutsFollower ? followers[0]! : this.leader;
+    if (delay > 0) await this.delayRenewal(group, delay * leaseMs);
+    const lateMessages = stage.intercept(({ to }) => to === holder);
+    waves.endLeadership(holder);
+    const grantors = stage.allBut(holder, ...rivals);
+    for (const node of grantors)
       if (random.chance(rebootRate) && network.mayCrash()) await network.reboot(node);
-    await this.wait(wait * leaseMs);
+    await this.wait(wait * leaseMs, holder);
 
     waves.nextWave.push(...requests);
-    for (const node of [...others, ...others]) {
-      await waves.spread(others, ALL_WAVES);
-      await network.fireDue(node);
-      this.leader = await stage.serve(node, others);
-      if (stage.hasCompleted) break;
+    await this.writeWithin([...rivals, ...grantors]);
+    await stage.clients.sendRead(holder);
+    for (const message of lateMessages) {
+      await waves.deliverLate([message]);
+      await stage.clients.sendRead(holder);
     }
-    await stage.clients.sendRead(leader);
-    this.leader = await stage.reunite(stage.hasCompleted ? this.leader : leader);
+    this.leader = await stage.reunite(this.leader);
   }
 
-  /** A leader whose lease has run out may have stepped down. */
+  private async delayRenewal(group: readonly string[], delayMs: number): Promise<void> {
+    const { waves, random } = this.stage;
+    await this.startRenewal();
+    await waves.spread(group, random.pick(HOPS_BEFORE_DELAY));
+    if (delayMs === Infinity) return;
+    await this.wait(delayMs);
+    // Further waves may renew the lease afresh.
+    await waves.spread(group, random.pick([1, 1, ALL_WAVES]));
+  }
+
+  /** Completes a write, if possible before more time passes. */
+  private async writeWithin(group: readonly string[]): Promise<void> {
+    const { stage } = this;
+    const writeAt = async (node: string): Promise<boolean> => {
+      const completer = await stage.serve(node, group);
+      if (stage.hasCompleted) this.leader = completer;
+      return stage.hasCompleted;
+    };
+    const keepsLeader = group.includes(this.leader);
+    for (const node of keepsLeader ? [this.leader] : [...group, ...group]) {
+      await stage.waves.spread(group, ALL_WAVES);
+      await stage.network.fireDue(node);
+      if (await writeAt(node)) return;
+    }
+    await this.runUntil(group, async () => stage.hasCompleted || writeAt(stage.random.pick(group)));
+  }
+
+  /** Lets the timers of a group run, and asks `isDone` after each that has caused a message. */
+  private async runUntil(group: readonly string[], isDone: () => Promise<boolean>): Promise<void> {
+    const { network, waves } = this.stage;
+    const { cluster } = network;
+    for (const stepMs of WAITING_STEPS_MS) {
+      const timer = cluster.timers.find(({ node }) => group.includes(node));
+      if (timer !== undefined && timer.dueTimeMs > cluster.nowMs + stepMs)
+        await network.fire(timer);
+      else await this.wait(stepMs);
+      for (const node of group) await network.fireDue(node);
+      if (timer !== undefined && waves.nextWave.length === 0) continue;
+      await waves.spread(group, ALL_WAVES);
+      if (await isDone()) return;
+    }
+  }
+
+  /** A leader whose lease has run out may have stepped down, and a new one may have to wait. */
   private async regainLease(group: readonly string[]): Promise<void> {
     const { stage } = this;
-    await this.startRenewal();
-    await stage.waves.spread(group, ALL_WAVES);
-    if (await this.answersAlone()) return;
-    const electors = [...new Set([this.leader, ...group])];
-    this.leader = await stage.serve(await stage.elect(electors), group);
-    await this.startRenewal();
-    await stage.waves.spread(group, ALL_WAVES);
+    const renew = async (): Promise<boolean> => {
+      await this.startRenewal();
+      await stage.waves.spread(group, ALL_WAVES);
+      return this.answersAlone();
+    };
+    if (await renew()) return;
+    await this.runUntil(group, async () => {
+      const likely = stage.network.leaders.find((node) => group.includes(node));
+      this.leader = await stage.serve(likely ?? this.leader, group);
+      return this.answersAlone();
+    });
+    await renew();
   }
 
   /** Some leases are renewed by heartbeats, and others by writes. */
@@ -112,11 +172,11 @@ class LeaseRace {
     await this.stage.clients.sendRequestTo(this.leader);
   }
 
-  private async answersAlone(): Promise<boolean> {
+  private async answersAlone(node = this.leader): Promise<boolean> {
     const { events } = this.stage.network.cluster.recorder;
     const { length } = events;
-    await this.stage.clients.sendRead(this.leader);
-    await this.stage.network.finishWork([this.leader]);
+    await this.stage.clients.sendRead(node);
+    await this.stage.network.finishWork([node]);
     return events
       .slice(length)
       .some(
@@ -124,7 +184,7 @@ class LeaseRace {
       );
   }
 
-  private wait(ms: number): Promise<void> {
-    return this.stage.network.wait(this.leader, Math.floor(ms));
+  private wait(ms: number, node = this.leader): Promise<void> {
+    return this.stage.network.wait(node, Math.floor(ms));
   }
 }

@@ -49,6 +49,7 @@ export class Network {
     pauses: 0,
     delays: 0,
     earlyTimers: 0,
+    leaseTakeovers: 0,
     outages: 0,
     outagesAfterChanges: 0,
   };

@@ -41,6 +41,14 @@ test.each([
   expect(workIn(steps, stages[stage])).toMatchObject(isWork ? [{ isDeferredWork: true }] : []);
 });
 
+test("a new leader's wait for old leases is no deferred work", () => {
+  const promise = inputOf('deliver');
+  const steps = [promise, firingOf(promise, SENDS)];
+  const healthy = { steps, timers: [steps[1]!.fired!], start: steps, idle: [], requests: [[]] };
+  const seen = new Observations(healthy, { steps: [], timers: [] });
+  expect([findDeferredWork(seen).length, findDeferredWork(seen, true).length]).toEqual([1, 0]);
+});
+
 const REQUEST = inputOf('propose');
 const SERVED = [REQUEST, firingOf(REQUEST, SENDS)];
 

@@ -7,8 +7,12 @@ import type { WatchedStep } from './watched-run.js';
 /** No request waits for a follower to report these, but a violation does. */
 const LEARNING_KINDS = ['decided', 'applied', 'executed'];
 
-export function findDeferredWork(seen: Observations): (TimerKind & TimerRole)[] {
-  const setForWork = findTimersSetForWork(seen);
+/** With leases, a new leader may wait out the old ones. Skipping that wait would time out its followers. */
+export function findDeferredWork(
+  seen: Observations,
+  mayHaveLeases = false,
+): (TimerKind & TimerRole)[] {
+  const setForWork = findTimersSetForWork(seen, mayHaveLeases);
   return seen.kinds.flatMap((kind): (TimerKind & TimerRole)[] => {
     if (setForWork.has(kind)) return [{ ...kind, isDeferredWork: true, maxSilentSteps: 0 }];
     const polls = seen.periodicKinds.has(kind) && findPolling(seen, kind);
@@ -16,7 +20,10 @@ export function findDeferredWork(seen: Observations): (TimerKind & TimerRole)[] 
   });
 }
 
-function findTimersSetForWork(seen: Observations): Set<TimerKind | undefined> {
+function findTimersSetForWork(
+  seen: Observations,
+  mayHaveLeases: boolean,
+): Set<TimerKind | undefined> {
   const { steps, start, requests } = seen.healthy;
   const [served, starting] = [new Set(requests.flat()), new Set(start)];
   const firesOnce = (step: WatchedStep): boolean =>
@@ -28,7 +35,7 @@ function findTimersSetForWork(seen: Observations): Set<TimerKind | undefined> {
     // Before there is a leader, a request may set a timer that gives up on it.
     const isAwaited =
       (served.has(origin) && served.has(step)) ||
-      (origin.input === 'deliver' && starting.has(step));
+      (origin.input === 'deliver' && starting.has(step) && !mayHaveLeases);
     const isWork =
       (isAwaited && step.sentShapes.length > 0) ||
       (served.has(origin) && served.has(step) && step.eventKinds.length > 0) ||

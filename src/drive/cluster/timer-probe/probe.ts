@@ -27,7 +27,7 @@ const MAX_FIRINGS = { news: CAMPAIGNS_IN_ORDER + 1, routine: 300, silence: 1200 
 export async function watchTimers(harness: ClusterHarness): Promise<TimerRoles | undefined> {
   const plain = await observe(harness, UNWATCHED);
   if (plain === undefined) return undefined;
-  const work = findDeferredWork(plain);
+  const work = findDeferredWork(plain, harness.hosts.hello.clocks !== undefined);
   // Behind an outbox, what a timeout sends shows only if the deferred work is part of its step.
   const prompt = work.length > 0 && (await observe(harness, { ...UNWATCHED, kinds: work }));
   return prompt ? findTimeouts(prompt, work) : findTimeouts(plain, []);
