@@ -142,9 +142,9 @@ function losesVotedEntries(vote: RunEvent, { ballot, promised, last, log }: RunE
 /** Comparing all pairs of a long run is slow, and only those of one acceptor or slot add a proof. */
 function hasContradictingPair(run: Run): boolean {
   const acceptors = groupsOf(ofKind(run, 'promise', 'accepted', 'restart'), 'at');
-  return [...acceptors, ...groupsOf(run.events, 'slot')].some((events) =>
-    isContradictory({ ...run, events }),
-  );
+  const groups = [...acceptors, ...groupsOf(run.events, 'slot')];
+  // Only the whole run shows that a late vote is the copy of a chosen value.
+  return groups.some((events) => isContradictory({ ...run, events })) && isContradictory(run);
 }
 
 const COMMON_PROOFS: Proofs = {

@@ -19,6 +19,7 @@ import { Network } from './network.js';
 import { OPERATED_SHARE, Operator } from './operator.js';
 import { drawOutage } from './rolling.js';
 import { PLANNERS, withoutResult } from './run-kinds.js';
+import type { RunKind } from './run-numbers.js';
 import {
   CRASH_FREE_OFFSET,
   FIRST_AIMED_RUN,
@@ -73,6 +74,12 @@ function killAllowance({ hosts, options }: ClusterHarness, runNumber: number): n
   return Math.min(KILLS_PER_RUN, Math.floor(options.kills * share) - KILLS_PER_RUN * earlierRuns);
 }
 
+/** The phases of a rolling run need new values, but only a liveness check may exceed the user's bounds. */
+function kindWithin({ options }: ClusterHarness, bounds: SimulationBounds, kind: RunKind): RunKind {
+  const limitsRequests = bounds.values !== undefined || bounds.proposals !== undefined;
+  return kind === 'rolling' && options.quietSteps === 0 && limitsRequests ? 'timed' : kind;
+}
+
 function sizeOf({ sizes, evenSize }: SimulationBounds, runNumber: number, drawn: number): number {
   const size = runNumber >= FIRST_EVEN_RUN ? (evenSize ?? drawn) : drawn;
   return sizes.includes(size) || size === evenSize ? size : sizes[0]!;
@@ -104,7 +111,7 @@ export async function simulateRun(
   const { actions = Infinity, crashes = Infinity, values = Infinity } = bounds;
   const { proposals = profile.isSingleDecree ? MAX_SINGLE_DECREE_REQUESTS : Infinity } = bounds;
   const maxCrashes = isCrashFree ? 0 : Math.min(crashes, killAllowance(harness, runNumber));
-  const kind = kindOf(fullRunNumber);
+  const kind = kindWithin(harness, bounds, kindOf(fullRunNumber));
   const plan = PLANNERS[kind](random, profile, bounds, fullRunNumber);
   const operatorRandom = new RandomChoices(seed, streamOf('operator', runNumber));
   const isOperated =
