@@ -55,7 +55,9 @@ test.each([
 
 describe('a search with commands', { tags: 'long' }, () => {
   test('passes the correct node, and says what it reached', async () => {
-    const report = await drive(reconfiguringModule(), { runs: 130 });
+    const report = await drive(reconfiguringModule(), {
+      runs: process.env.PAXCHECK_SLOW ? 130 : 64,
+    });
     expect(describeClusterReport(report).join('\n')).toMatch(
       /^CONFORMS.*commands: sent [\d,]+; not refused: add \d+, remove \d+; membership changes completed [1-9]/s,
     );
@@ -82,7 +84,7 @@ describe('a search with commands', { tags: 'long' }, () => {
     expect(violation?.rule).toMatch(pattern);
   });
 
-  test('shrinks, shows, saves and replays a command', async () => {
+  test.runIf(process.env.PAXCHECK_SLOW)('shrinks, shows, saves and replays a command', async () => {
     const faulty = () => reconfiguringModule('counts-removed-votes');
     const report = await drive(faulty(), { shrinkRuns: 1000 });
     expect(report.findings[0]!.actions.length).toBeLessThan(60);

@@ -95,8 +95,10 @@ describe.each([
   test('spare a node that reports before it syncs', () =>
     expectPass(withStorage(subject, { first: 'reports' })));
 
-  test('spare a node that has synced what it could not report', () =>
-    expectPass(withStorage(subject, { halfway: (_before, after) => after })));
+  test.runIf(process.env.PAXCHECK_SLOW || subject === singleDecree)(
+    'spare a node that has synced what it could not report',
+    () => expectPass(withStorage(subject, { halfway: (_before, after) => after })),
+  );
 
   test('spare a node that stores its promise one sync before its vote', () =>
     expectPass(
@@ -119,7 +121,7 @@ describe.each([
   });
 });
 
-test.each([0, 1])(
+test.each(process.env.PAXCHECK_SLOW ? [0, 1] : [1])(
   'a Raft follower may truncate its log and store %i entries before the rest',
   { tags: 'long' },
   (count) =>
