@@ -95,7 +95,7 @@ describe.each([
   test('spare a node that reports before it syncs', () =>
     expectPass(withStorage(subject, { first: 'reports' })));
 
-  test.runIf(process.env.PAXCHECK_SLOW || subject === singleDecree)(
+  test.runIf(process.env.PAXCHECK_SLOW !== undefined || subject === singleDecree)(
     'spare a node that has synced what it could not report',
     () => expectPass(withStorage(subject, { halfway: (_before, after) => after })),
   );

@@ -8,6 +8,7 @@ import { ALL_WAVES } from './waves.js';
 
 const TAKEOVERS_PER_RUN = 3;
 const FAST_LEADER_SHARE = 0.3;
+const MINORITY_RENEWAL_RATE = 0.35;
 
 /** Leases are first measured on this coarse scale, from 8 ms to 40 s, and then in finer steps. */
 const GROWTH = 1.5;
@@ -89,6 +90,7 @@ class LeaseRace {
 
     const holder = cutsFollower ? followers[0]! : this.leader;
     if (delay > 0) await this.delayRenewal(group, delay * leaseMs);
+    else if (random.chance(MINORITY_RENEWAL_RATE)) await this.renewInMinority(group, leaseMs / 2);
     const lateMessages = stage.intercept(({ to }) => to === holder);
     waves.endLeadership(holder);
     const grantors = stage.allBut(holder, ...rivals);
@@ -114,6 +116,14 @@ class LeaseRace {
     await this.wait(delayMs);
     // Further waves may renew the lease afresh.
     await waves.spread(group, random.pick([1, 1, ALL_WAVES]));
+  }
+
+  /** Such a renewal must not extend the lease. */
+  private async renewInMinority(group: readonly string[], afterMs: number): Promise<void> {
+    const { waves, majority } = this.stage;
+    await this.wait(afterMs);
+    await this.startRenewal();
+    await waves.spread([...new Set([this.leader, ...group])].slice(0, majority - 1), ALL_WAVES);
   }
 
   /** Completes a write, if possible before more time passes. */

@@ -40,12 +40,12 @@ describe.each(['multi', 'register'] as const)('under the profile %s', (profile) 
       new Clients(harness, network, random.pickEach(SCRIPTED_CLIENTS), limits),
     );
     return {
-      async write(node: string) {
+      write: async (node: string) => {
         const does = profile === 'register' && { does: 'write' as const };
         await network.perform({ do: 'propose', node, value: cluster.proposalCount, ...does });
         return asked.splice(0);
       },
-      async tick(node: string) {
+      tick: async (node: string) => {
         await network.fire(cluster.timersAt(node)[0]!);
         return asked.splice(0);
       },
