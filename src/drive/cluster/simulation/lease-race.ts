@@ -6,9 +6,8 @@
 import type { Stage } from './stage.js';
 import { ALL_WAVES } from './waves.js';
 
-const TAKEOVERS_PER_RUN = 3;
+const TAKEOVERS_PER_RUN = 5;
 const FAST_LEADER_SHARE = 0.3;
-const MINORITY_RENEWAL_RATE = 0.35;
 
 /** Leases are first measured on this coarse scale, from 8 ms to 40 s, and then in finer steps. */
 const GROWTH = 1.5;
@@ -18,18 +17,20 @@ const FINE_STEPS = 16;
 /** While a group waits, each step of time is at least this long, so that fast ticks cost few steps. */
 const WAITING_STEPS_MS = Array.from({ length: 30 }, (_, index) => 10 * 1.25 ** index);
 
+/** Each takeover has one of these, because a second would mostly hide what the first reveals. */
+const TWISTS = ['none', 'restart', 'minority', 'delay', 'delay', 'delay', 'hold', 'hold'] as const;
+
 const TAKEOVER_CHOICES = {
   /** A candidate's first ballots may be too low. */
-  campaigns: [1, 1, 3],
-  /** How long the last renewal is held up, as a share of the lease. It may outlast the takeover. */
-  delay: [0, 0, 0, 0.5, 0.9, Infinity, Infinity],
+  campaigns: [1, 3, 5],
+  /** As a share of the lease. A leader may give up on a renewal that takes too long. */
+  delay: [0.3, 0.5, 0.5, 0.9],
   /** The share of the lease that passes first. The others may need the time to wait it out. */
-  wait: [0.99, 0.97, 0.9, 0],
-  rebootRate: [0, 0, 1],
+  wait: [0.99, 0.97, 0.97, 0.9, 0],
 };
 
 /** Any hop of a renewal may bring the grant, but mostly the first reply does. */
-const HOPS_BEFORE_DELAY = [0, 1, 1, 1, 2, 2, 3, 3];
+const HOPS_BEFORE_DELAY = [0, 1, 1, 1, 1, 2, 2, 3, 3];
 
 export async function raceLease(stage: Stage): Promise<void> {
   const { clocks, membership } = stage.network.cluster;
@@ -75,7 +76,8 @@ class LeaseRace {
   async takeOver(leaseMs: number): Promise<void> {
     const { stage } = this;
     const { network, waves, random } = stage;
-    const { campaigns, delay, wait, rebootRate } = random.pickEach(TAKEOVER_CHOICES);
+    const twist = random.pick(TWISTS);
+    const { campaigns, delay, wait } = random.pickEach(TAKEOVER_CHOICES);
     network.faultCounts.leaseTakeovers++;
     await this.regainLease(stage.nodes);
     const followers = this.members.filter((node) => node !== this.leader);
@@ -89,13 +91,14 @@ class LeaseRace {
     await this.regainLease(group);
 
     const holder = cutsFollower ? followers[0]! : this.leader;
-    if (delay > 0) await this.delayRenewal(group, delay * leaseMs);
-    else if (random.chance(MINORITY_RENEWAL_RATE)) await this.renewInMinority(group, leaseMs / 2);
+    if (twist === 'delay') await this.delayRenewal(group, delay * leaseMs);
+    if (twist === 'hold') await this.delayRenewal(group, Infinity);
+    if (twist === 'minority') await this.renewInMinority(group, leaseMs / 2);
     const lateMessages = stage.intercept(({ to }) => to === holder);
     waves.endLeadership(holder);
     const grantors = stage.allBut(holder, ...rivals);
     for (const node of grantors)
-      if (random.chance(rebootRate) && network.mayCrash()) await network.reboot(node);
+      if (twist === 'restart' && network.mayCrash()) await network.reboot(node);
     await this.wait(wait * leaseMs, holder);
 
     waves.nextWave.push(...requests);
