@@ -73,6 +73,13 @@ function sampleLogs(order: Order): GeneratedLog[] {
     .map((log, index) => ({ ...log, id: `run-${index}` }));
 }
 
+/** The nodes of a written log are leaders too, so they may copy a chosen value below their promise. */
+function contradictsItself(log: GeneratedLog): boolean {
+  const { header, events } = asRun(log);
+  const nodes = header.nodes.map(({ id }) => ({ id, roles: ['acceptor', 'leader'] }));
+  return isContradictory({ header: { ...header, nodes }, events });
+}
+
 /** Writes the files to a new folder, and returns their paths. */
 function writeFiles(folder: string, files: readonly LogFile[]): string[] {
   mkdirSync(join(root, folder));
@@ -152,12 +159,11 @@ describe.each(ORDERS)('every profile in %s order', (order) => {
         branches.add('pass');
         expect(rotatedOutcome?.verdict, message).toBe('conforms');
       }
-      if (isContradictory(asRun(log)) && !coversOnlyDecisions(unrotatedOutcome)) {
+      if (contradictsItself(log) && !coversOnlyDecisions(unrotatedOutcome)) {
         branches.add('contradiction');
         expect(rotatedOutcome?.findings.length ?? 0, message).toBeGreaterThan(0);
       }
-      if (isContradictory(asRun(log)))
-        expect(rotatedOutcome?.verdict, message).not.toBe('conforms');
+      if (contradictsItself(log)) expect(rotatedOutcome?.verdict, message).not.toBe('conforms');
       if (hasDisagreement(asRun(log)))
         expect(rotatedOutcome?.verdict, message).toBe(unrotatedOutcome.verdict);
     }

@@ -131,6 +131,8 @@ test('a stall does not count once the clocks are about to run out', async () => 
   const harness = await createThreeNodeHarness(logOf(() => ({ start: backOff, fire: backOff })));
   const run = await harness.run([{ do: 'fire', node: 'n1', timer: 'retry' }, QUIET], 'consensus');
   expect(run.stuckNode).toBeNull();
+  await harness.finishRun(run.cluster, 'n1');
+  expect([harness.livenessPhaseCount, harness.reached.livenessChecks]).toEqual([0, 0]);
 });
 
 describe('a declaration is refused', () => {

@@ -278,6 +278,7 @@ export class ClusterHarness {
     simulated?: SimulatedCoverage,
   ): Promise<ClusterRun> {
     const measured = coverageOfRun(cluster);
+    const { isRunningOutOfTime } = cluster;
     const checksLiveness =
       ending !== null && this.options.quietSteps > 0 && !cluster.recorder.shouldStop('consensus');
     const run = checksLiveness
@@ -285,7 +286,7 @@ export class ClusterHarness {
       : this.recordStatistics(runOf(cluster));
     this.reached = mergeCoverage(this.reached, {
       ...(simulated === undefined ? measured : asSimulatedRun(measured, simulated)),
-      livenessChecks: Number(checksLiveness),
+      livenessChecks: Number(checksLiveness && !isRunningOutOfTime),
       ...(checksLiveness && requiredKindsOf(cluster)),
       ...replicaJumpsOf(cluster),
       ...wholeLogCoverageOf(cluster),
@@ -331,7 +332,7 @@ export class ClusterHarness {
     const mayCutOff = this.postponesConfirmation || this.options.quietSteps === 0;
     const phase = this.livenessPhaseAt(node, cluster, mayCutOff ? steps : Infinity);
     const isCutOff = (stepCount: number): boolean => phase.isCutOff(stepCount) || mustStop();
-    if (this.options.quietSteps > 0) this.livenessPhaseCount++;
+    if (this.options.quietSteps > 0 && !cluster.isRunningOutOfTime) this.livenessPhaseCount++;
     const stuckNode = await runLivenessPhase(cluster, { ...phase, ...quiet, isCutOff });
     if (stuckNode === null) return undefined;
     return { stuckNode, actions: [...cluster.performedActions.slice(0, firstStep), quiet] };
