@@ -27,9 +27,9 @@ interface ComparisonOptions {
   readonly roundCount: number;
 }
 
-const ROUND_CPU_SECONDS = 0.5;
+const ROUND_CPU_SECONDS = 2;
 
-/** These rounds let the compiler finish, and do not count. */
+/** These rounds do not count. They let the compiler finish, which takes about 8 CPU seconds. */
 const WARM_UP_ROUNDS = 4;
 
 const CLUSTER_SIZES = [3, 5];
