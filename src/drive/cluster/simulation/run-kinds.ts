@@ -78,8 +78,8 @@ export const PLANNERS: Readonly<Record<RunKind, Planner>> = {
         withoutResult(new Leaderships(new Waves(network, settings), clients, settings).run()),
     };
   },
-  aimed(random, profile) {
-    const settings = drawAimedSettings(random, profile);
+  aimed(random, profile, _bounds, runNumber) {
+    const settings = drawAimedSettings(random, profile, runNumber);
     return {
       ...settings,
       play: (network, clients) =>
