@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { createThreeNodeHarness } from '../../../../conformance/subjects/nodes/test-cluster.js';
+import { createHarnessOf } from '../../../../conformance/subjects/nodes/test-cluster.js';
 import { RandomChoices } from '../../../base/random-choices.js';
 import type { NodeModule } from '../../adapter/module/node.js';
 import { UNWATCHED } from '../timer-roles.js';
@@ -13,12 +13,16 @@ const DRIFT = 0.05;
 const BUGS = ['no margin', 'from the reply', 'forgets its grant'] as const;
 
 /**
- * Only a lease, around a log that the nodes share. Their one timer is much longer than a grant, so
- * none is due while two leases overlap.
+ * Only a lease, around a log that the nodes share. By default their one timer is much longer than a
+ * grant, so none is due while two leases overlap.
  */
-function leaseOf(grantMs: number, bug?: (typeof BUGS)[number]): NodeModule {
+function leaseOf(
+  grantMs: number,
+  bug?: (typeof BUGS)[number] | 'one grant renews',
+  timerMs = 3 * grantMs,
+): NodeModule {
   const leaseMs = bug === 'no margin' ? grantMs : (grantMs * (1 - DRIFT)) / (1 + DRIFT);
-  const timers = [{ id: 'ask', after: 3 * grantMs }];
+  const timers = [{ id: 'ask', after: timerMs }];
   let lastSlot = 0;
   return {
     profiles: ['multi'],
@@ -28,6 +32,7 @@ function leaseOf(grantMs: number, bug?: (typeof BUGS)[number]): NodeModule {
     createNode({ node, nodes, now = 0 }) {
       let given = { to: '', until: bug === 'forgets its grant' ? 0 : now + grantMs };
       let [endMs, upto] = [0, 0];
+      const lastAsked = new Map<string, number>();
       const grant = (to: string): boolean => {
         if (to !== given.to && now < given.until) return false;
         given = { to, until: now + grantMs };
@@ -45,6 +50,9 @@ function leaseOf(grantMs: number, bug?: (typeof BUGS)[number]): NodeModule {
           const [type, askedAt] = message as [string, number];
           if (type === 'ask')
             return { out: grant(from) ? [{ to: from, message: ['grant', askedAt] }] : [] };
+          const grants = [...lastAsked.set(from, askedAt).values()].filter((at) => at >= askedAt);
+          const isQuorum = 1 + grants.length > nodes.length / 2;
+          if (!isQuorum && !(bug === 'one grant renews' && now < endMs)) return undefined;
           [endMs, upto] = [(bug === 'from the reply' ? now : askedAt) + leaseMs, lastSlot];
           return undefined;
         },
@@ -64,10 +72,10 @@ function leaseOf(grantMs: number, bug?: (typeof BUGS)[number]): NodeModule {
   };
 }
 
-async function findViolation(module: NodeModule): Promise<string | undefined> {
-  const harness = await createThreeNodeHarness(module);
+async function findViolation(module: NodeModule, nodes = 3): Promise<string | undefined> {
+  const harness = await createHarnessOf(nodes, module);
   for (let seed = 1; seed <= 20; seed++) {
-    const cluster = await harness.createCluster({ seed });
+    const cluster = await harness.createCluster({ seed, nodes });
     const random = new RandomChoices(seed, 1);
     const network = new Network(cluster, random, new NodeTime(cluster, UNWATCHED), () => false);
     const limits = { proposals: Infinity, values: Infinity };
@@ -87,6 +95,11 @@ describe.each([300, 10_000])('with grants of %i ms', (grantMs) => {
 
   test('a lease with the exact margin passes', async () =>
     expect(await findViolation(leaseOf(grantMs))).toBeUndefined());
+});
+
+test('a renewal that reaches two of five nodes must not count', async () => {
+  expect(await findViolation(leaseOf(300, 'one grant renews', 100), 5)).toBe('read-is-fresh');
+  expect(await findViolation(leaseOf(300, undefined, 100), 5)).toBeUndefined();
 });
 
 /** n1 leads after a wait, and grants leases to its followers. A write waits for each, or for its lease. */

@@ -132,18 +132,20 @@ class LeaseRace {
   /** Completes a write, if possible before more time passes. */
   private async writeWithin(group: readonly string[]): Promise<void> {
     const { stage } = this;
-    const writeAt = async (node: string): Promise<boolean> => {
-      const completer = await stage.serve(node, group);
-      if (stage.hasCompleted) this.leader = completer;
-      return stage.hasCompleted;
+    const writeAtAny = async (nodes: readonly string[]): Promise<boolean> => {
+      for (const node of nodes) {
+        await stage.waves.spread(group, ALL_WAVES);
+        await stage.network.fireDue(node);
+        const completer = await stage.serve(node, group);
+        if (!stage.hasCompleted) continue;
+        this.leader = completer;
+        return true;
+      }
+      return false;
     };
-    const keepsLeader = group.includes(this.leader);
-    for (const node of keepsLeader ? [this.leader] : [...group, ...group]) {
-      await stage.waves.spread(group, ALL_WAVES);
-      await stage.network.fireDue(node);
-      if (await writeAt(node)) return;
-    }
-    await this.runUntil(group, async () => stage.hasCompleted || writeAt(stage.random.pick(group)));
+    if (await writeAtAny(group.includes(this.leader) ? [this.leader] : [...group, ...group]))
+      return;
+    await this.runUntil(group, async () => stage.hasCompleted || writeAtAny(group));
   }
 
   /** Lets the timers of a group run, and asks `isDone` after each that has caused a message. */
