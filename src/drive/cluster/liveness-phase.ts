@@ -54,6 +54,9 @@ export const CONFIRMATION_FACTOR = 40;
 /** An idle cluster is stuck once every node that the client asks has ignored this many requests. */
 const MAX_IGNORED_REQUESTS = 4;
 
+/** Nodes without timers get this long at each later retry, so that any real lease ends. */
+const LONGEST_IDLE_WAIT_MS = 3_600_000;
+
 /** The message delays that fit between two timers at first. Each retry of the client adds one. */
 const MIN_HOPS_BETWEEN_TIMERS = 12;
 
@@ -170,10 +173,9 @@ class HealedCluster {
       if (this.knowsDecisionSilently(node, eventsBefore)) return null;
       const staysAtNode = this.owesDecision(node);
       ignoredCount = this.steps === stepsBefore + 1 ? ignoredCount + 1 : 0;
-      if (
-        ignoredCount >=
-        MAX_IGNORED_REQUESTS * (staysAtNode && !cluster.clocks ? 1 : nodes.length)
-      )
+      // Time passes between retries only on drifting clocks, and a lease may need all of it.
+      const turns = staysAtNode && !cluster.clocks ? 1 : nodes.length;
+      if (ignoredCount >= MAX_IGNORED_REQUESTS * turns)
         return this.stuck(
           staysAtNode
             ? `${node} started a ballot, but sends no message and sets no timer, although its client retries`
@@ -198,7 +200,7 @@ class HealedCluster {
   private async waitIfIdle(node: string, attempt: number): Promise<void> {
     const { cluster } = this;
     if (cluster.clocks === undefined || cluster.inFlightCount > 0 || this.timers.length > 0) return;
-    await cluster.apply({ do: 'wait', node, ms: IDLE_WAITS_MS[attempt] ?? IDLE_WAITS_MS.at(-1)! });
+    await cluster.apply({ do: 'wait', node, ms: IDLE_WAITS_MS[attempt] ?? LONGEST_IDLE_WAIT_MS });
   }
 
   /** The client follows the changes that an operator has made, if they are known. */
