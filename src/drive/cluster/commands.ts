@@ -1,6 +1,5 @@
 /** What an adapter declares about an operator's commands, and what they have left untested. */
 import type { HelloAnswer, QuorumRule } from '../../trace/wire/wire.js';
-import { DriverError } from '../adapter/error.js';
 import { driveProfileOf } from '../adapter/profiles.js';
 
 /** No spare takes the place of one of these, so a small cluster has none. */
@@ -28,7 +27,9 @@ export function firstQuorumsOf(hello: HelloAnswer, nodes: readonly string[]): Qu
   return { kind: 'weighted', weights, phase1: majority, phase2: majority };
 }
 
-function findProblem(hello: HelloAnswer): [declared: string, advice: string] | undefined {
+export function findCommandProblem(
+  hello: HelloAnswer,
+): [declared: string, advice: string] | undefined {
   const { commands = [], spares = 0, complete = [], quorums } = hello;
   const { hasSlots } = driveProfileOf(hello);
   const badName = commands.find(
@@ -60,12 +61,6 @@ function findProblem(hello: HelloAnswer): [declared: string, advice: string] | u
         'If you cannot, report no promises and votes, so that only decisions are compared.',
     ];
   return undefined;
-}
-
-export function validateCommands(hello: HelloAnswer): void {
-  const [declared, advice] = findProblem(hello) ?? [];
-  if (declared !== undefined)
-    throw new DriverError('ADAPTER_INVALID_ANSWER', `The adapter declares ${declared}`, {}, advice);
 }
 
 export function listUntestedCommands(

@@ -3,7 +3,7 @@ import { createThreeNodeHarness } from '../../../conformance/subjects/nodes/test
 import type { NodeAction } from '../../report/schedule/schedule.js';
 import type { HelloAnswer } from '../../trace/wire/wire.js';
 import type { LocalNode, NodeModule } from '../adapter/module/node.js';
-import { DriftingClock, drawClocks, validateClocks } from './drifting-clocks.js';
+import { DriftingClock, drawClocks, findClockProblem } from './drifting-clocks.js';
 import { driveClusterModule } from './search/drive.js';
 import { Timers } from './timers.js';
 
@@ -109,6 +109,7 @@ test('a module sees the time in every input, and after it was down', async () =>
 
 test.each([
   [30_000, false],
+  [3_600_000, false],
   [Infinity, true],
 ])('nodes without timers that wait %d ms are stuck: %s', async (waitMs, isStuck) => {
   const harness = await createThreeNodeHarness(
@@ -160,9 +161,9 @@ describe('a declaration is refused', () => {
   });
 
   test('on a host whose clock may lag', () => {
-    const on = (hostVersion: number) => () =>
-      validateClocks({ clocks: { drift: 0 }, hostVersion } as HelloAnswer);
-    expect(on(5)).toThrow(/too old/);
-    expect(on(6)).not.toThrow();
+    const on = (hostVersion: number) =>
+      findClockProblem({ clocks: { drift: 0 }, hostVersion } as HelloAnswer);
+    expect(on(5)?.[0]).toMatch(/too old/);
+    expect(on(6)).toBeUndefined();
   });
 });

@@ -4,7 +4,6 @@
  */
 import { RandomChoices } from '../../base/random-choices.js';
 import type { HelloAnswer } from '../../trace/wire/wire.js';
-import { DriverError } from '../adapter/error.js';
 
 const FIRST_HOST_WITH_DRIFT = 6;
 
@@ -50,7 +49,7 @@ export function drawClocks(nodes: readonly string[], seed: number, drift: number
   );
 }
 
-function findProblem({
+export function findClockProblem({
   clocks,
   hostVersion = Infinity,
 }: HelloAnswer): [declared: string, advice: string] | undefined {
@@ -66,10 +65,4 @@ function findProblem({
       'Run "paxcheck init --template cluster", which says how to replace the host.',
     ];
   return undefined;
-}
-
-export function validateClocks(hello: HelloAnswer): void {
-  const [declared, advice] = findProblem(hello) ?? [];
-  if (declared !== undefined)
-    throw new DriverError('ADAPTER_INVALID_ANSWER', `The adapter declares ${declared}`, {}, advice);
 }

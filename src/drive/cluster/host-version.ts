@@ -6,7 +6,7 @@ const SHIPPED_VERSION = 6;
 
 /**
  * What each version of the hosts made testable, in every language unless it names one. Version 6
- * only added a declaration, which `validateClocks` refuses from older hosts.
+ * only added a declaration, which `findClockProblem` refuses from older hosts.
  */
 const ADDITIONS: readonly { version: number; language?: string; tests: string }[] = [
   { version: 2, language: 'Java', tests: 'assert statements, unless java runs with -ea' },

@@ -10,7 +10,9 @@ export function listUntestedClocks({ clocks }: HelloAnswer, hasTakenOver: boolea
     'clocks that jump, change their rate or stand still while a node is down',
     ...(hasTakenOver
       ? []
-      : ['a takeover as a lease ends (no run found a leader that answers reads by itself)']),
+      : [
+          'a takeover as a lease ends (it needs three members, and a leader that answers reads by itself)',
+        ]),
   ];
 }
 

@@ -337,7 +337,7 @@ function summarize(
   const [primaryFinding] = findings;
   if (primaryFinding?.rule === ASSERTION)
     return `a node in a ${nodes}-node cluster fails an assertion: ${primaryFinding.got}`;
-  const guarantees = describeGuarantees(harness).join(' and ');
+  const guarantees = new Intl.ListFormat('en-GB').format(describeGuarantees(harness));
   const assumed = guarantees && `, assuming that ${guarantees}`;
   switch (verdict) {
     case 'unsafe':

@@ -11,8 +11,9 @@ import type { Disks } from '../../adapter/temp-folder.js';
 import { createTemporaryDisks } from '../../adapter/temp-folder.js';
 import type { NodeHosts } from '../hosts.js';
 import { openHosts } from '../hosts.js';
-import { validateCommands } from '../commands.js';
-import { validateClocks } from '../drifting-clocks.js';
+import { DriverError } from '../../adapter/error.js';
+import { findCommandProblem } from '../commands.js';
+import { findClockProblem } from '../drifting-clocks.js';
 import { validateQuorums } from '../trace-recorder.js';
 import type { NodeModule } from '../../adapter/module/node.js';
 import { LocalClusterConnection } from '../../adapter/module/node.js';
@@ -162,6 +163,12 @@ async function replayOrSearch(
   return withShard(report);
 }
 
+function validateDeclarations({ hello }: NodeHosts): void {
+  const [declared, advice] = findCommandProblem(hello) ?? findClockProblem(hello) ?? [];
+  if (declared !== undefined)
+    throw new DriverError('ADAPTER_INVALID_ANSWER', `The adapter declares ${declared}`, {}, advice);
+}
+
 /** Starts hosts for `nodeCount` nodes, runs `action` on them and closes them. */
 async function withNodes<R>(
   connect: ConnectToNode,
@@ -171,8 +178,7 @@ async function withNodes<R>(
   const nodes = nodeIds(nodeCount);
   const hosts = await openHosts(nodes, connect);
   try {
-    validateCommands(hosts.hello);
-    validateClocks(hosts.hello);
+    validateDeclarations(hosts);
     validateQuorums(hosts.hello, nodes);
     return await action(hosts);
   } finally {

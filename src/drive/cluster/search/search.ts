@@ -280,8 +280,7 @@ class ClusterSuite {
       const next = await runs.next((runNumber) => this.simulate(runNumber));
       if (next !== null) {
         const { runNumber } = next;
-        const run = await this.withOwnTraits(next.run, runNumber);
-        await this.examine(run, runNumber);
+        const run = await this.examine(next.run, runNumber);
         if (this.harness.followsSavedRun)
           await this.repeatWithMinorityDown(run, runNumber, runNumber);
         await this.repeatWithoutCrashes(run, runNumber);
@@ -364,12 +363,16 @@ class ClusterSuite {
     return (await settingProbes.changesCatchUp(run)) ? runOf(run.cluster) : run;
   }
 
-  private async examine(original: ClusterRun, simulatedRun?: number): Promise<void> {
+  /** Returns the run as it was judged. */
+  private async examine(original: ClusterRun, simulatedRun?: number): Promise<ClusterRun> {
+    const { triage } = this;
     const run = await this.withOwnTraits(original, simulatedRun);
-    if (!this.suspects.setAside(run, simulatedRun)) return this.triage.examine(run, simulatedRun);
-    // The suspect may never be repeated, but its deviations are certain.
-    const settledPart = { ...run, stuckNode: null, actions: run.cluster.performedActions };
-    if (classifyFailure(settledPart) !== null) await this.triage.examine(settledPart, simulatedRun);
+    if (this.suspects.setAside(run, simulatedRun)) {
+      // The suspect may never be repeated, but its deviations are certain.
+      const settledPart = { ...run, stuckNode: null, actions: run.cluster.performedActions };
+      if (classifyFailure(settledPart) !== null) await triage.examine(settledPart, simulatedRun);
+    } else await triage.examine(run, simulatedRun);
+    return run;
   }
 
   private async examineSuspects(): Promise<void> {
