@@ -90,6 +90,16 @@ export const readIsFresh: Guard<{
   },
 };
 
+/** Returns the last slot in (after, upto] that a read shows to its client, who cannot see a no-op. */
+export function lastVisibleSlot(
+  after: number,
+  upto: number,
+  isNoOp: (slot: number) => boolean,
+): number | undefined {
+  for (let slot = upto; slot > after; slot--) if (!isNoOp(slot)) return slot;
+  return undefined;
+}
+
 /**
  * A snapshot or a local read stands for the values of all slots up to its last one, so each of
  * them must be chosen by then.

@@ -29,14 +29,15 @@ export class ServiceRules {
     const window = limitOf(undefined, 'client-window');
     this.values = new ProposedValues(header);
     this.context = createCheckerContext(new StreamingSymbols(header, this.values.wasProposed));
-    this.commands = new CommandMonitor(this.context, this.createChosenLog(), undefined);
+    const log = this.createChosenLog();
+    this.commands = new CommandMonitor(this.context, log, undefined);
     this.clients = new ClientMonitor(header, {
       window,
       keyOf: keyOfValue,
       isKnownValue: this.values.wasProposedAlone,
       loggedOpsOf: (slot) => this.commands.loggedRequestsIn(slot),
     });
-    this.reads = new ReadChecker(this.context, true, this.clients.passedOver);
+    this.reads = new ReadChecker(this.context, true, this.clients.passedOver, log);
     this.snapshotStates = new SnapshotStates(this.context, this.clients.passedOver, window);
   }
 

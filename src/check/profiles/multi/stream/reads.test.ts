@@ -24,7 +24,7 @@ function findStaleReads(
 ): { line: number; because: readonly number[] }[] {
   const trace: Trace = {
     file: 'run',
-    header: { ...logHeader('reads', []), version: '1.1', linearized: !isInOrder },
+    header: { ...logHeader('reads', []), version: '1.1', linearized: !isInOrder, noop: 'none' },
     headerLine: 1,
     events: events.map((event, at) => ({ event, line: at + 2 })),
     warnings: [],
@@ -57,6 +57,37 @@ describe('local reads [read-is-fresh]', () => {
     expect(
       findStaleReads([readStart('l1'), readEnd('l1', 7), readStart('l2'), readEnd('l2', 6)]),
     ).toEqual([{ line: 5, because: [3, 4] }]);
+  });
+
+  it.each([
+    [['none', 'none'], []],
+    [['x', 'none'], [7]],
+    [['none', 'x'], [7]],
+  ])(
+    'a read that lacks the entries %j of an earlier read is stale on lines %j',
+    (values, lines) => {
+      const stale = findStaleReads([
+        ...values.map((value, index): TraceEvent => ({
+          at: 'l1',
+          kind: 'decided',
+          slot: 6 + index,
+          value,
+        })),
+        ...[readStart('l1'), readEnd('l1', 7), readStart('l2'), readEnd('l2', 5)],
+      ]);
+      expect(stale.map(({ line }) => line)).toEqual(lines);
+    },
+  );
+
+  it('remembers a write after a read that has seen only further no-ops', () => {
+    expect(
+      findStaleReads([
+        readEnd('l1', 6),
+        { at: 'l1', kind: 'decided', slot: 7, value: 'none' },
+        readEnd('l1', 7),
+        ...[readStart('l2'), readEnd('l2', 6), readStart('l2'), readEnd('l2', 5)],
+      ]),
+    ).toEqual([{ line: 8, because: [2, 7] }]);
   });
 
   it('matches the start and end of a read by operation id, and skips reads without a start', () => {

@@ -2,11 +2,12 @@
  * Checks local reads for staleness. A read must include every slot that a client had observed
  * before the read began.
  */
-import { readIsFresh } from '../../../../../model/rules/log-rules.js';
+import { lastVisibleSlot, readIsFresh } from '../../../../../model/rules/log-rules.js';
 import type { ReadEvent, ReturnedEvent } from '../../../../trace/wire/wire.js';
 import type { CheckerContext } from '../../../rules/context.js';
 import { checkRule } from '../../../rules/context.js';
 import type { PassedOverLines } from '../../../evidence/passed-over.js';
+import type { ChosenLog } from '../commands/chosen-log.js';
 
 /** The highest slot that a client has observed, and the line that shows it. */
 interface ObservedSlot {
@@ -22,6 +23,8 @@ export class ReadChecker {
    * ordered traces have a single entry under the empty string.
    */
   private readonly highestObservedSlots = new Map<string, ObservedSlot>();
+  /** The highest `upto` under the same keys, so that no run of no-ops is scanned twice. */
+  private readonly highestReadSlots = new Map<string, number>();
   private readonly pendingReads = new Map<
     string,
     { readonly line: number; readonly highestObservedSlots: ObservedSlot }
@@ -32,6 +35,7 @@ export class ReadChecker {
     private readonly checkerContext: CheckerContext,
     private readonly isInOrder: boolean,
     private readonly passedOver: PassedOverLines,
+    private readonly log: ChosenLog,
   ) {}
 
   checkEvent(event: ReadEvent | ReturnedEvent, line: number): void {
@@ -70,7 +74,10 @@ export class ReadChecker {
       });
     }
     // Record the slot that this read observed, because later reads must not return an older state.
-    this.recordObserved(scope, { slot: upto, line });
+    const readBefore = this.highestReadSlots.get(scope) ?? -1;
+    this.highestReadSlots.set(scope, Math.max(readBefore, upto));
+    const seen = lastVisibleSlot(readBefore, upto, (slot) => this.log.statusOf(slot) === 'no-op');
+    if (seen !== undefined) this.recordObserved(scope, { slot: seen, line });
   }
 
   private recordObserved(scope: string, observedSlot: ObservedSlot): void {

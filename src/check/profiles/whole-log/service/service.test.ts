@@ -28,6 +28,19 @@ function checkCases(cases: readonly Case[], fields: Partial<TraceHeader> = {}): 
     });
 }
 
+describe('a read behind an earlier read', () => {
+  const behind = (value: string): string =>
+    `${TWO_CHOSEN} n1 applied slot=1 value="x"; n1 applied slot=2 value=${value}
+     n1 read; n1 read 2; n1 read; n1 read 1`;
+  checkCases(
+    [
+      ['may lack a no-op', behind('"none"'), 'conforms'],
+      ['must not lack a write', behind('"y"'), 'unsafe read-is-fresh n1'],
+    ],
+    { noop: 'none' },
+  );
+});
+
 describe('taking a snapshot and trimming', () => {
   checkCases([
     ['accepts chosen entries', `${TWO_CHOSEN} n2 snapshot 2; n2 trim 2; n3 trim 1`, 'conforms'],
