@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { createHarnessOf } from '../../../../conformance/subjects/nodes/test-cluster.js';
 import { RandomChoices } from '../../../base/random-choices.js';
-import type { NodeModule } from '../../adapter/module/node.js';
+import type { LocalNode, NodeModule } from '../../adapter/module/node.js';
 import { UNWATCHED } from '../timer-roles.js';
 import { Clients, SCRIPTED_CLIENTS } from './clients.js';
 import { raceLease } from './lease-race.js';
@@ -95,6 +95,20 @@ describe.each([300, 10_000])('with grants of %i ms', (grantMs) => {
 
   test('a lease with the exact margin passes', async () =>
     expect(await findViolation(leaseOf(grantMs))).toBeUndefined());
+});
+
+test('a decision of a node does not pass for the write of a takeover', async () => {
+  const module = leaseOf(300, 'no margin');
+  let slot = 1000;
+  const createNode: NodeModule['createNode'] = (init) => {
+    const node = module.createNode(init);
+    const propose: LocalNode['propose'] = (...request) => ({
+      events: [{ kind: 'decided', slot: slot++, value: null, ops: [] }],
+      ...node.propose(...request),
+    });
+    return { ...node, propose };
+  };
+  expect(await findViolation({ ...module, noop: null, createNode })).toBe('read-is-fresh');
 });
 
 test('a renewal that reaches two of five nodes must not count', async () => {

@@ -3,6 +3,7 @@
  * two timers, or only for a candidate that has missed the last renewal, so other runs seldom see it.
  * Reads tell how long the lease lasts, whatever its messages mean.
  */
+import { RequestProgress } from '../request-progress.js';
 import type { Stage } from './stage.js';
 import { ALL_WAVES } from './waves.js';
 
@@ -78,7 +79,6 @@ class LeaseRace {
     const { network, waves, random } = stage;
     const twist = random.pick(TWISTS);
     const { campaigns, delay, wait } = random.pickEach(TAKEOVER_CHOICES);
-    network.faultCounts.leaseTakeovers++;
     await this.regainLease(stage.nodes);
     const followers = this.members.filter((node) => node !== this.leader);
     const cutsFollower = random.chance(0.5) && (await this.answersAlone(followers[0]));
@@ -103,6 +103,7 @@ class LeaseRace {
 
     waves.nextWave.push(...requests);
     await this.writeWithin([...rivals, ...grantors]);
+    if (!network.isOver()) network.faultCounts.leaseTakeovers++;
     await stage.clients.sendRead(holder);
     for (const message of lateMessages) {
       await waves.deliverLate([message]);
@@ -132,12 +133,14 @@ class LeaseRace {
   /** Completes a write, if possible before more time passes. */
   private async writeWithin(group: readonly string[]): Promise<void> {
     const { stage } = this;
+    // A decision is not enough, because it may be a no-op or the new lease itself.
+    const progress = new RequestProgress(stage.network.cluster);
     const writeAtAny = async (nodes: readonly string[]): Promise<boolean> => {
       for (const node of nodes) {
         await stage.waves.spread(group, ALL_WAVES);
         await stage.network.fireDue(node);
         const completer = await stage.serve(node, group);
-        if (!stage.hasCompleted) continue;
+        if (!progress.hasCompletedRequest()) continue;
         this.leader = completer;
         return true;
       }
@@ -145,7 +148,7 @@ class LeaseRace {
     };
     if (await writeAtAny(group.includes(this.leader) ? [this.leader] : [...group, ...group]))
       return;
-    await this.runUntil(group, async () => stage.hasCompleted || writeAtAny(group));
+    await this.runUntil(group, () => writeAtAny(group));
   }
 
   /** Lets the timers of a group run, and asks `isDone` after each that has caused a message. */
