@@ -1,6 +1,5 @@
 import { describe, expect, test } from 'vitest';
 import { createThreeNodeHarness } from '../../../conformance/subjects/nodes/test-cluster.js';
-import type { NodeAction } from '../../report/schedule/schedule.js';
 import type { HelloAnswer } from '../../trace/wire/wire.js';
 import type { LocalNode, NodeModule } from '../adapter/module/node.js';
 import { DriftingClock, drawClocks, findClockProblem } from './drifting-clocks.js';
@@ -8,7 +7,9 @@ import { driveClusterModule } from './search/drive.js';
 import { Timers } from './timers.js';
 
 const NODES = ['n1', 'n2', 'n3'];
-const QUIET: NodeAction = { do: 'quiet', node: 'n1', steps: 50 };
+const QUIET = { do: 'quiet', node: 'n1', steps: 50 } as const;
+
+const decisionOf = (value: unknown) => ({ events: [{ kind: 'decided' as const, slot: 1, value }] });
 
 const logOf = (create: (now: () => number) => Partial<LocalNode>, drift = 0): NodeModule => ({
   profiles: ['multi'],
@@ -115,16 +116,89 @@ test.each([
   const harness = await createThreeNodeHarness(
     logOf((now) => {
       const endMs = now() + waitMs;
-      return {
-        propose: (value) => ({
-          events: now() < endMs ? [] : [{ kind: 'decided', slot: 1, value }],
-        }),
-      };
+      return { propose: (value) => (now() < endMs ? {} : decisionOf(value)) };
     }),
   );
   const { stuckNode, error } = await harness.run([QUIET], 'consensus');
   expect(error).toBeUndefined();
   expect(stuckNode?.reason).toEqual(isStuck ? expect.stringContaining('no node sends') : undefined);
+});
+
+test.each([
+  ['a message, beside an hourly timer', { out: [{ to: 'n2', message: 'claim' }] }, [3_600_000]],
+  ['a short timer', { timers: [{ id: 'sync', after: 1 }] }, []],
+])('a node is not stuck if a request only gets it a lease, with %s', async (_, claim, periods) => {
+  const tick = () => ({ timers: periods.map((after) => ({ id: 'tick', after })) });
+  const harness = await createThreeNodeHarness(
+    logOf((now) => {
+      let endMs = 0;
+      return {
+        start: tick,
+        fire: tick,
+        propose(value) {
+          if (now() < endMs) return decisionOf(value);
+          endMs = now() + 100;
+          return claim;
+        },
+      };
+    }),
+  );
+  const { stuckNode, error } = await harness.run([QUIET], 'consensus');
+  expect([stuckNode, error]).toEqual([null, undefined]);
+});
+
+test.each([
+  [30_000, 20, false],
+  [90_000, 20, true],
+  [90_000, 60, false],
+])(
+  'ticking nodes that wait %d ms, with %d steps, are stuck: %s',
+  async (waitMs, steps, isStuck) => {
+    const tick = () => ({ timers: [{ id: 'tick', after: 50 }] });
+    const module = logOf((now) => {
+      const endMs = now() + waitMs;
+      return {
+        start: tick,
+        fire: tick,
+        propose: (value) => (now() < endMs ? {} : decisionOf(value)),
+      };
+    });
+    const { findings, next } = await driveClusterModule(module, 'nodes', {
+      replay: {
+        format: 'paxcheck-schedule',
+        version: 1,
+        nodes: 3,
+        seed: 1,
+        clocks: { drift: 0 },
+        actions: [{ ...QUIET, steps }],
+      },
+    });
+    expect(findings.map(({ rule }) => rule)).toEqual(isStuck ? ['stuck'] : []);
+    expect(next.join().includes('--liveness-steps')).toBe(isStuck);
+  },
+);
+
+test('skips to an hourly timer do not take each new lease from the client', async () => {
+  const timers = [
+    { id: 'tick', after: 10 },
+    { id: 'hourly', after: 3_600_000 },
+  ];
+  const harness = await createThreeNodeHarness(
+    logOf((now) => {
+      const readyMs = now() + 60_000;
+      let endMs = 0;
+      return {
+        start: () => ({ timers }),
+        fire(timer) {
+          if (timer === 'tick' && now() >= readyMs) endMs = now() + 100;
+          return { timers: timers.filter(({ id }) => id === timer) };
+        },
+        propose: (value) => (now() < endMs ? decisionOf(value) : {}),
+      };
+    }),
+  );
+  const { stuckNode, error } = await harness.run([QUIET], 'consensus');
+  expect([stuckNode, error]).toEqual([null, undefined]);
 });
 
 test('a stall does not count once the clocks are about to run out', async () => {

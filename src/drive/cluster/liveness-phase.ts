@@ -21,7 +21,6 @@ import type { Laggard } from './replica-positions.js';
 import { ReplicaPositions } from './replica-positions.js';
 import { RequestProgress } from './request-progress.js';
 import type { PendingTimer } from './timers.js';
-import { IDLE_WAITS_MS } from './timers.js';
 import type { StopCondition } from './trace-recorder.js';
 import { MAX_EVENTS_PER_RUN } from './trace-recorder.js';
 
@@ -54,8 +53,11 @@ export const CONFIRMATION_FACTOR = 40;
 /** An idle cluster is stuck once every node that the client asks has ignored this many requests. */
 const MAX_IGNORED_REQUESTS = 4;
 
-/** Nodes without timers get this long at each later retry, so that any real lease ends. */
-const LONGEST_IDLE_WAIT_MS = 3_600_000;
+/** No timer need announce the end of a lease, so the first minutes may take some further step limits. */
+const LEASE_GRACE = { ms: 180_000, stepLimits: 3 };
+
+/** Nodes without timers get this long for a lease to end. */
+const IDLE_WAIT_MS = 3_600_000;
 
 /** The message delays that fit between two timers at first. Each retry of the client adds one. */
 const MIN_HOPS_BETWEEN_TIMERS = 12;
@@ -141,6 +143,8 @@ class HealedCluster {
   private findPending: (() => Laggard | undefined) | undefined;
   /** The steps that the earlier properties took. */
   private earlierSteps = 0;
+  private readonly graceEndMs: number;
+  private graceSteps = 0;
   private laggard: Laggard | undefined;
 
   constructor(
@@ -153,6 +157,7 @@ class HealedCluster {
     this.firstStep = cluster.performedActions.length;
     this.firstEventIndex = cluster.recorder.events.length;
     this.longTimers = new LongTimers(cluster);
+    this.graceEndMs = cluster.clocks === undefined ? 0 : cluster.nowMs + LEASE_GRACE.ms;
     this.progress = cluster.profile.isSingleDecree ? null : new RequestProgress(cluster);
     this.properties = LIVENESS_PROPERTIES.filter(({ appliesTo }) => appliesTo(phase, cluster));
   }
@@ -164,6 +169,7 @@ class HealedCluster {
     let [request] = phase.requests;
     let ignoredCount = 0;
     for (let attempt = 0; this.mayContinue; attempt++) {
+      if (cluster.nowMs < this.graceEndMs) this.graceSteps = this.steps;
       // A log receives each request twice, to test retries. Each write to a register is unique.
       if (attempt % 2 === 0 || cluster.profile.hasMutableValue) request = this.newRequest(attempt);
       const [stepsBefore, eventsBefore] = [this.steps, recorder.events.length];
@@ -173,15 +179,13 @@ class HealedCluster {
       if (this.knowsDecisionSilently(node, eventsBefore)) return null;
       const staysAtNode = this.owesDecision(node);
       ignoredCount = this.steps === stepsBefore + 1 ? ignoredCount + 1 : 0;
-      // Time passes between retries only on drifting clocks, and a lease may need all of it.
-      const turns = staysAtNode && !cluster.clocks ? 1 : nodes.length;
-      if (ignoredCount >= MAX_IGNORED_REQUESTS * turns)
+      if (ignoredCount >= MAX_IGNORED_REQUESTS * (staysAtNode ? 1 : nodes.length))
         return this.stuck(
           staysAtNode
             ? `${node} started a ballot, but sends no message and sets no timer, although its client retries`
             : 'no node sends a message or sets a timer, although the client retries at each',
         );
-      await this.waitIfIdle(node, attempt);
+      if (await this.waitIfIdle(node)) return null;
       if (!staysAtNode) node = this.firstMemberFrom(nodes.indexOf(node) + 1);
     }
     if (recorder.shouldStop(this.stopCondition)) return null;
@@ -196,11 +200,26 @@ class HealedCluster {
     );
   }
 
-  /** Only timers would otherwise let a lease end. */
-  private async waitIfIdle(node: string, attempt: number): Promise<void> {
+  /** Only timers would otherwise let a lease end. Returns true if a request completed first. */
+  private async waitIfIdle(node: string): Promise<boolean> {
     const { cluster } = this;
-    if (cluster.clocks === undefined || cluster.inFlightCount > 0 || this.timers.length > 0) return;
-    await cluster.apply({ do: 'wait', node, ms: IDLE_WAITS_MS[attempt] ?? LONGEST_IDLE_WAIT_MS });
+    if (cluster.clocks === undefined || cluster.inFlightCount > 0 || this.timers.length > 0)
+      return false;
+    if (await this.tryLeases(this.nodes)) return true;
+    await cluster.apply({ do: 'wait', node, ms: IDLE_WAIT_MS });
+    return false;
+  }
+
+  /** Asks nodes that may have just acquired a lease, before time ends it. Returns true if one served. */
+  private async tryLeases(nodes: readonly string[]): Promise<boolean> {
+    if (this.cluster.clocks === undefined || this.progress === null) return false;
+    for (const node of nodes) {
+      if (!this.mayContinue) break;
+      await this.cluster.apply({ do: 'propose', node, ...this.newRequest(0) });
+      await this.deliverMessages(MIN_HOPS_BETWEEN_TIMERS, null);
+      if (this.isComplete(node)) return true;
+    }
+    return false;
   }
 
   /** The client follows the changes that an operator has made, if they are known. */
@@ -217,8 +236,9 @@ class HealedCluster {
 
   private get stepLimit(): number {
     const { stepsPerAction } = this.properties[0]!;
+    const limit = CONFIRMATION_FACTOR * this.phase.steps + stepsPerAction * this.firstStep;
     return (
-      CONFIRMATION_FACTOR * this.phase.steps + stepsPerAction * this.firstStep + this.earlierSteps
+      limit + Math.max(this.earlierSteps, Math.min(this.graceSteps, LEASE_GRACE.stepLimits * limit))
     );
   }
 
@@ -264,9 +284,11 @@ class HealedCluster {
     const favouredNode = isFavoured ? node : null;
     const timersAtStart = this.timers;
     const patience = nodeCount * (MIN_TIMERS_PER_REQUEST + attempt);
+    const hasSent = cluster.inFlightCount > 0;
     for (let waits = patience; ; waits--) {
       await this.deliverMessages(MIN_HOPS_BETWEEN_TIMERS + attempt, favouredNode);
       if (this.isComplete(node)) return true;
+      if (waits === patience && hasSent && (await this.tryLeases([node]))) return true;
       if (waits === 0 || !this.mayContinue) break;
       const timer = this.nextTimer(favouredNode);
       const { inFlightCount } = cluster;
@@ -280,7 +302,9 @@ class HealedCluster {
       // A timer is long if it has neither fired nor been reset during a whole attempt.
       const timers = timersAtStart.filter((timer) => cluster.isPending(timer));
       const longTimer = this.longTimers.chooseSkip(timers, this.steps, this.stepLimit);
-      if (longTimer !== undefined) await this.fire(longTimer);
+      if (longTimer === undefined) return false;
+      if (await this.tryLeases(this.nodes)) return true;
+      await this.fire(longTimer);
     }
     return false;
   }

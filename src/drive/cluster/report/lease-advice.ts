@@ -4,6 +4,10 @@ import { isSameJson } from '../../../base/objects.js';
 import type { HelloAnswer } from '../../../trace/wire/wire.js';
 import type { ClusterFinding } from './finding.js';
 
+export const LONG_LEASE_ADVICE =
+  'If a lease lasts for thousands of ticks or heartbeats, the check may have ended before it. ' +
+  'Shorten the lease, or search again with a higher --liveness-steps.';
+
 export function listUntestedClocks({ clocks }: HelloAnswer, hasTakenOver: boolean): string[] {
   if (clocks === undefined) return [];
   return [

@@ -30,7 +30,7 @@ import type { Schedule } from '../../../report/schedule/schedule.js';
 import { ASSERTION, isAssertion } from '../node-failure.js';
 import { LIVENESS_PROPERTIES, describeStall } from '../liveness-properties.js';
 import { formatDrift } from '../../../report/schedule/clock-text.js';
-import { adviseClocks, listUntestedClocks } from './lease-advice.js';
+import { LONG_LEASE_ADVICE, adviseClocks, listUntestedClocks } from './lease-advice.js';
 import { listCaveats } from './caveats.js';
 import type { ClusterFinding } from './finding.js';
 import { buildFinding, worstFirst } from './finding.js';
@@ -574,7 +574,10 @@ function suggestNextSteps(
   const stallAdvice = failures.flatMap(({ run: { stuckNode, actions } }) => {
     if (stuckNode === null) return [];
     const isIdle = stuckNode.steps < harness.options.quietSteps;
-    return stuckNode.property.advice(isIdle && actions.length === 1) || [];
+    return [
+      stuckNode.property.advice(isIdle && actions.length === 1),
+      !isIdle && harness.hosts.hello.clocks !== undefined && LONG_LEASE_ADVICE,
+    ].filter((advice) => advice !== false);
   });
   if (findings.length > 0)
     return [
