@@ -117,7 +117,7 @@ test('a renewal that reaches two of five nodes must not count', async () => {
 });
 
 /** n1 leads after a wait, and grants leases to its followers. A write waits for each, or for its lease. */
-function followerLeasesOf(bug?: (typeof BUGS)[number]): NodeModule {
+function followerLeasesOf(bug?: (typeof BUGS)[number] | 'renews alone'): NodeModule {
   const grantMs = bug === 'no margin' ? 1000 : (1000 * (1 + DRIFT)) / (1 - DRIFT);
   const timers = [{ id: 'beat', after: 400 }];
   /** Shared, to spare the messages that announce a commit. */
@@ -144,8 +144,11 @@ function followerLeasesOf(bug?: (typeof BUGS)[number]): NodeModule {
       }
       return {
         setTime: (time) => void (now = time),
-        start: () => ({ timers: node === 'n1' ? timers : [] }),
-        fire: () => ({ ...beat(), timers }),
+        start: () => ({ timers: node === 'n1' || bug === 'renews alone' ? timers : [] }),
+        fire: () =>
+          node === 'n1'
+            ? { ...beat(), timers }
+            : { out: [{ to: node, message: ['grant', slot, now] }], timers },
         deliver(message, from) {
           const [type, upto, askedAt] = message as [string, number, number];
           const reply = (...body: unknown[]) => ({ out: [{ to: from, message: body }] });
@@ -173,6 +176,7 @@ function followerLeasesOf(bug?: (typeof BUGS)[number]): NodeModule {
 test.each([
   ['no margin', 'read-is-fresh'],
   ['from the reply', 'read-is-fresh'],
+  ['renews alone', 'read-is-fresh'],
   [undefined, undefined],
 ] as const)("a follower's lease with the bug %s violates %s", async (bug, rule) =>
   expect(await findViolation(followerLeasesOf(bug))).toBe(rule),

@@ -109,6 +109,10 @@ class LeaseRace {
       await waves.deliverLate([message]);
       await stage.clients.sendRead(holder);
     }
+    // A takeover may last for many leases, so the holder gets to renew its own once more, alone.
+    await waves.waitFor('heartbeat', holder);
+    await waves.spread([holder], ALL_WAVES);
+    await stage.clients.sendRead(holder);
     this.leader = await stage.reunite(this.leader);
   }
 
