@@ -12,7 +12,7 @@ const SOURCES = [
   'testdata',
 ];
 const SEARCH =
-  'drive --role cluster --strict --threads 1 --timeout 20 --random-runs 30 --max-schedules 1 --shrink-runs 0';
+  'drive --role cluster --strict --threads 1 --timeout 20 --max-schedules 1 --shrink-runs 0';
 
 const isInstalled = existsSync(
   new URL('../../adapters/hashicorp-raft/build/node', import.meta.url),
@@ -34,8 +34,11 @@ describe.skipIf(process.env.PAXCHECK_SUBJECTS === undefined || !isInstalled)(
       return () => rmSync(cwd, { recursive: true });
     }, 300_000);
 
-    const drive = (variant: string) =>
-      runPaxcheck([...SEARCH.split(' '), '--', './node.exe'], { cwd, env: { VARIANT: variant } });
+    const drive = (variant: string, runs: number) =>
+      runPaxcheck([...SEARCH.split(' '), `--random-runs=${runs}`, '--', './node.exe'], {
+        cwd,
+        env: { VARIANT: variant },
+      });
 
     it('has its results compared by content', () => {
       const command = 'go run ./repeatable test -vet=off -v -run TestResultContent .';
@@ -43,7 +46,7 @@ describe.skipIf(process.env.PAXCHECK_SUBJECTS === undefined || !isInstalled)(
     });
 
     it.each(['correct', 'Snapshot is put off'])('conforms: %s', (variant) => {
-      const result = drive(variant);
+      const result = drive(variant, 30);
       expect(result).toMatchObject({ status: 0 });
       expect(result.stdout).not.toContain('not deterministic');
     });
@@ -59,7 +62,8 @@ describe.skipIf(process.env.PAXCHECK_SUBJECTS === undefined || !isInstalled)(
       ['Restore keeps old keys', /\[snapshots-agree\]/, 1],
       ['Restore keeps a cache', /\[same-commands\]/, 1],
     ])('fails: %s', (variant, cause, exitCode) => {
-      const { status, stdout } = drive(variant);
+      // The search ends at its first failure.
+      const { status, stdout } = drive(variant, 100);
       expect(stdout.replaceAll(/\s+/g, ' ')).toMatch(cause);
       expect(status).toBe(exitCode);
     });
