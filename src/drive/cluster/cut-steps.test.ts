@@ -92,15 +92,16 @@ describe.each([
   ['Multi-Paxos', trimmingLog],
   ['Raft', raft],
 ])('crashes within the steps of %s', { tags: 'long' }, (_, subject) => {
+  const isAffordable = process.env.PAXCHECK_SLOW !== undefined || subject === singleDecree;
+
   test('spare a node that reports before it syncs', () =>
     expectPass(withStorage(subject, { first: 'reports' })));
 
-  test.runIf(process.env.PAXCHECK_SLOW !== undefined || subject === singleDecree)(
-    'spare a node that has synced what it could not report',
-    () => expectPass(withStorage(subject, { halfway: (_before, after) => after })),
+  test.runIf(isAffordable)('spare a node that has synced what it could not report', () =>
+    expectPass(withStorage(subject, { halfway: (_before, after) => after })),
   );
 
-  test('spare a node that stores its promise one sync before its vote', () =>
+  test.runIf(isAffordable)('spare a node that stores its promise one sync before its vote', () =>
     expectPass(
       withStorage(subject, {
         halfway: (before, { promised, term, votedFor }) => ({
@@ -110,9 +111,10 @@ describe.each([
           votedFor,
         }),
       }),
-    ));
+    ),
+  );
 
-  test('expose a node that replies, syncs and then reports', async () => {
+  test.runIf(isAffordable)('expose a node that replies, syncs and then reports', async () => {
     const report = await drive(withStorage(subject, { first: 'messages' }), {
       shrinkRuns: 0,
       runs: 300,
@@ -146,7 +148,10 @@ test(
       withStorage(trimmingLog, {
         halfway: (before, after) => ({ ...after, trimmedUpto: before.trimmedUpto }),
       });
-    const report = await drive(trimsFirst());
+    const report = await drive(
+      trimsFirst(),
+      process.env.PAXCHECK_SLOW ? {} : { actions: 500, quietSteps: 0 },
+    );
     const finding = report.findings[0]!;
     expect(report.verdict).toBe('unsafe');
     expect(finding.actions.flatMap((action) => cutOf(action) ?? [])).toEqual([2]);
