@@ -37,6 +37,11 @@ test('rates reach the bound but never leave it, and no two clocks start alike', 
   for (const clocks of draws) expect(new Set(clocks.map(({ offsetMs }) => offsetMs)).size).toBe(3);
 });
 
+test('each run has a clock at the slowest rate', () => {
+  for (let seed = 0; seed < 20; seed++)
+    expect([...drawClocks(NODES, seed, 0.25).values()].map(({ rate }) => rate)).toContain(0.75);
+});
+
 describe('with a slow and a fast clock', () => {
   function start() {
     const clocks = new Map([

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { createHarnessOf } from '../../../../conformance/subjects/nodes/test-cluster.js';
 import { RandomChoices } from '../../../base/random-choices.js';
-import type { LocalNode, NodeModule } from '../../adapter/module/node.js';
+import type { NodeModule } from '../../adapter/module/node.js';
 import { UNWATCHED } from '../timer-roles.js';
 import { Clients, SCRIPTED_CLIENTS } from './clients.js';
 import { raceLease } from './lease-race.js';
@@ -97,18 +97,21 @@ describe.each([300, 10_000])('with grants of %i ms', (grantMs) => {
     expect(await findViolation(leaseOf(grantMs))).toBeUndefined());
 });
 
-test('a decision of a node does not pass for the write of a takeover', async () => {
-  const module = leaseOf(300, 'no margin');
-  let slot = 1000;
-  const createNode: NodeModule['createNode'] = (init) => {
-    const node = module.createNode(init);
-    const propose: LocalNode['propose'] = (...request) => ({
-      events: [{ kind: 'decided', slot: slot++, value: null, ops: [] }],
-      ...node.propose(...request),
-    });
-    return { ...node, propose };
+test('a lease from the reply fails even if it ignores replies that outlast it', async () => {
+  const module = leaseOf(300, 'from the reply');
+  const createNode: NodeModule['createNode'] = async (init) => {
+    const node = await module.createNode(init);
+    let now = 0;
+    return {
+      ...node,
+      setTime: (time) => node.setTime!((now = time)),
+      deliver(message, from) {
+        const [type, askedAt] = message as [string, number];
+        return type === 'ask' || now - askedAt < 200 ? node.deliver(message, from) : undefined;
+      },
+    };
   };
-  expect(await findViolation({ ...module, noop: null, createNode })).toBe('read-is-fresh');
+  expect(await findViolation({ ...module, createNode })).toBe('read-is-fresh');
 });
 
 test('a renewal that reaches two of five nodes must not count', async () => {
@@ -117,7 +120,7 @@ test('a renewal that reaches two of five nodes must not count', async () => {
 });
 
 /** n1 leads after a wait, and grants leases to its followers. A write waits for each, or for its lease. */
-function followerLeasesOf(bug?: (typeof BUGS)[number] | 'renews alone'): NodeModule {
+function followerLeasesOf(bug?: (typeof BUGS)[number]): NodeModule {
   const grantMs = bug === 'no margin' ? 1000 : (1000 * (1 + DRIFT)) / (1 - DRIFT);
   const timers = [{ id: 'beat', after: 400 }];
   /** Shared, to spare the messages that announce a commit. */
@@ -144,11 +147,8 @@ function followerLeasesOf(bug?: (typeof BUGS)[number] | 'renews alone'): NodeMod
       }
       return {
         setTime: (time) => void (now = time),
-        start: () => ({ timers: node === 'n1' || bug === 'renews alone' ? timers : [] }),
-        fire: () =>
-          node === 'n1'
-            ? { ...beat(), timers }
-            : { out: [{ to: node, message: ['grant', slot, now] }], timers },
+        start: () => ({ timers: node === 'n1' ? timers : [] }),
+        fire: () => ({ ...beat(), timers }),
         deliver(message, from) {
           const [type, upto, askedAt] = message as [string, number, number];
           const reply = (...body: unknown[]) => ({ out: [{ to: from, message: body }] });
@@ -176,8 +176,67 @@ function followerLeasesOf(bug?: (typeof BUGS)[number] | 'renews alone'): NodeMod
 test.each([
   ['no margin', 'read-is-fresh'],
   ['from the reply', 'read-is-fresh'],
-  ['renews alone', 'read-is-fresh'],
   [undefined, undefined],
 ] as const)("a follower's lease with the bug %s violates %s", async (bug, rule) =>
   expect(await findViolation(followerLeasesOf(bug))).toBe(rule),
+);
+
+/** A successor waits for ten leases, and only decides no-ops meanwhile. The nodes share their log. */
+function patientLeaseOf(bug?: 'renews alone' | 'from the reply'): NodeModule {
+  const timers = [{ id: 'beat', after: 400 }];
+  let [lastBallot, lastSlot] = [0, 0];
+  return {
+    profiles: ['multi'],
+    noop: null,
+    capabilities: { reads: true },
+    clocks: { drift: DRIFT },
+    createNode({ node, nodes, now = 0 }) {
+      let [leader, ballot, heardMs, endMs, upto] = ['', 0, now, 0, 0];
+      [lastBallot, lastSlot] = [0, 0];
+      return {
+        setTime: (time) => void (now = time),
+        start: () => ({ timers }),
+        fire() {
+          if (leader !== node && (lastBallot === 0 || now > heardMs + 10_000))
+            [leader, ballot, endMs] = [node, ++lastBallot, 0];
+          const message = ['beat', ballot, now];
+          return { timers, out: leader === node ? nodes.map((to) => ({ to, message })) : [] };
+        },
+        deliver(message, from) {
+          const [type, itsBallot, sentMs, slot] = message as [string, number, number, number];
+          if (itsBallot < ballot) return undefined;
+          if (type === 'beat') {
+            if (!['', node, from].includes(leader) && now < heardMs + 2000) return undefined;
+            [leader, ballot, heardMs] = [from, itsBallot, now];
+            return { out: [{ to: from, message: ['ack', ballot, sentMs, lastSlot] }] };
+          }
+          if (from !== node) upto = Math.max(upto, slot);
+          if (from !== node || (bug === 'renews alone' && endMs > 0))
+            endMs = (bug === 'from the reply' ? now : sentMs) + 1000;
+          return undefined;
+        },
+        propose(value, { op, does } = {}) {
+          const holds = leader === node && now < endMs;
+          if (does === 'read') return { events: holds ? [{ kind: 'read', op, upto }] : [] };
+          const slot = ++lastSlot;
+          if (!holds) return { events: [{ kind: 'decided', slot, value: null, ops: [] }] };
+          upto = slot;
+          return {
+            events: [
+              { kind: 'decided', slot, value, ops: [op] },
+              { kind: 'returned', op, slot },
+            ],
+          };
+        },
+      };
+    },
+  };
+}
+
+test.each([
+  ['renews alone', 'read-is-fresh'],
+  ['from the reply', 'read-is-fresh'],
+  [undefined, undefined],
+] as const)('with a patient successor, the bug %s violates %s', async (bug, rule) =>
+  expect(await findViolation(patientLeaseOf(bug))).toBe(rule),
 );

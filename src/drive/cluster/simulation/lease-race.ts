@@ -101,9 +101,9 @@ class LeaseRace {
       if (twist === 'restart' && network.mayCrash()) await network.reboot(node);
     await this.wait(wait * leaseMs, holder);
 
+    if (!network.isOver()) network.faultCounts.leaseTakeovers++;
     waves.nextWave.push(...requests);
     await this.writeWithin([...rivals, ...grantors]);
-    if (!network.isOver()) network.faultCounts.leaseTakeovers++;
     await stage.clients.sendRead(holder);
     for (const message of lateMessages) {
       await waves.deliverLate([message]);
