@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { commandsAreIntact } from '../../model/rules/entry-contents.js';
 import { mayDeleteVote } from '../../model/deletion/guard.js';
 import { storedCorpus, traceIn } from '../testing/stored.nodejs.js';
 import type { Trace, TracedEvent } from '../trace/trace.js';
@@ -150,7 +151,8 @@ describe('the causes of a finding (`because`)', () => {
       // Skip whole-log and linearizability findings, which `findViolations` does not check.
       if (trace.header.profile === 'whole-log' || result.first?.rule === 'linearizable') return;
       for (const finding of result.findings.filter(isSerious)) {
-        if (SERVICE_RULES.includes(finding.rule)) {
+        const isDamage = finding.blocked.some(({ conjunct }) => conjunct in commandsAreIntact);
+        if (SERVICE_RULES.includes(finding.rule) || isDamage) {
           expectCausesOfServiceFinding(trace, finding);
           continue;
         }
