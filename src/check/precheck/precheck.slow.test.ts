@@ -17,6 +17,7 @@ interface Setup {
   /** The event kinds that the nodes do not report. */
   omitted: string[];
   hasPairs?: true;
+  sizes?: { phase1: number; phase2: number };
   /** Nodes report their promise and votes on restart. */
   reportsState?: true;
   /** Nodes report commands, replies, reads and snapshot states, and the `ops` of values or not. */
@@ -106,8 +107,9 @@ const SETUPS: Record<string, Setup> = {
   },
 };
 
-const headerOf = ({ profile, complete, hasPairs }: Setup): CheckerHeader => ({
+const headerOf = ({ profile, complete, hasPairs, sizes }: Setup): CheckerHeader => ({
   profile,
+  ...(sizes && { quorums: { kind: 'flexible', ...sizes } }),
   nodes: NODES.map((id) => ({ id, roles: ['acceptor', 'leader', 'learner'] })),
   complete: ['propose', ...complete],
   ...(hasPairs && { ballots: { kind: 'pair', owners: NODES } }),
@@ -124,6 +126,7 @@ function createRandom(seed: number): (bound: number) => number {
 /** Runs Paxos with a network that loses, reorders and repeats messages, and returns its events. */
 function correctRun(setup: Setup, below: (bound: number) => number): Fields[] {
   const isLog = setup.profile === 'multi';
+  const { phase1 = 2, phase2 = 2 } = setup.sizes ?? {};
   const events: Fields[] = [];
   const messages: (() => void)[] = [];
   const chosen = new Map<number, unknown>();
@@ -164,7 +167,7 @@ function correctRun(setup: Setup, below: (bound: number) => number): Fields[] {
       node.promised = vote.ballot;
       node.votes.set(vote.slot, vote);
       log(node, 'accepted', fieldsOf(vote));
-      if (!voters.has(node) && voters.add(node).size === 2) onChosen();
+      if (!voters.has(node) && voters.add(node).size === phase2) onChosen();
     });
   }
 
@@ -232,7 +235,7 @@ function correctRun(setup: Setup, below: (bound: number) => number): Fields[] {
       });
       if (
         replies.has(node) ||
-        replies.set(node, { votes, floor }).size !== 2 ||
+        replies.set(node, { votes, floor }).size !== phase1 ||
         leader.life !== life
       )
         return;
@@ -406,7 +409,48 @@ test.each([2, 3])('a promise needs no floor only if all 3 nodes decided (%i did)
   expect(isAccepted && precheck.summary()).toEqual(count === 3 && checkFully(header, events));
 });
 
-describe.each(Object.entries(SETUPS))('the precheck of %s', (_, setup) => {
+const SIZES = [1, 2, 3].flatMap((phase1) => [1, 2, 3].map((phase2) => ({ phase1, phase2 })));
+const SAFE_SIZES = SIZES.filter(({ phase1, phase2 }) => phase1 + phase2 > NODES.length);
+
+describe.each(['a log', 'a register'])('%s with flexible quorums', (name) => {
+  test.each(SIZES.filter((sizes) => !SAFE_SIZES.includes(sizes)))(
+    'leaves the sizes %j to the checker [quorums-intersect]',
+    (sizes) => {
+      const header = headerOf({ ...SETUPS[name]!, sizes });
+      expect(checkFully(header, []).findings).toMatchObject([{ rule: 'quorums-intersect' }]);
+      expect(precheckFactoryFor(header)).toBeUndefined();
+    },
+  );
+
+  test.each(SAFE_SIZES)(
+    'agrees with the checker if nodes declare %j and use any sizes',
+    (sizes) => {
+      const header = headerOf({ ...SETUPS[name]!, sizes });
+      const createPrecheck = precheckFactoryFor(header)!;
+      for (const [index, used] of SIZES.entries()) {
+        const events = correctRun({ ...SETUPS[name]!, sizes: used }, createRandom(index + 1));
+        const precheck = createPrecheck();
+        const isAccepted = events.every((event) => precheck.accepts(event as TraceEvent));
+        const summary = checkFully(header, events);
+        expect(isAccepted ? precheck.summary() : undefined, JSON.stringify(used)).toEqual(
+          summary.findings.length === 0 ? summary : undefined,
+        );
+      }
+    },
+  );
+});
+
+const FLEXIBLE_SETUPS = ['a log with state on restart', 'a register'].flatMap((name) =>
+  [
+    { phase1: 3, phase2: 1 },
+    { phase1: 1, phase2: 3 },
+  ].map((sizes): [string, Setup] => [
+    `${name} and quorums of ${sizes.phase1} and ${sizes.phase2}`,
+    { ...SETUPS[name]!, sizes },
+  ]),
+);
+
+describe.each([...Object.entries(SETUPS), ...FLEXIBLE_SETUPS])('the precheck of %s', (_, setup) => {
   const header = headerOf(setup);
   const createPrecheck = precheckFactoryFor(header)!;
 

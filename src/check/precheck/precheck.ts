@@ -33,7 +33,7 @@ import {
 import type { RuleCounts } from './rule-counts.js';
 import { addReportableCounts, createRuleCounts } from './rule-counts.js';
 import { ServiceRules } from './service-rules.js';
-import type { Report } from './textbook-paxos.js';
+import type { QuorumSizes, Report } from './textbook-paxos.js';
 import { TextbookPaxos } from './textbook-paxos.js';
 
 /** The part of a check result that the precheck can give. */
@@ -55,14 +55,23 @@ export function createPrecheckFactory(
   zeroCounts: CheckResult['exercised'],
 ): (() => Precheck) | undefined {
   const isComplete = (kind: string): boolean => header.complete.includes(kind);
+  const quorumSizes = safeQuorumSizesOf(header);
   const isSupported =
     (isMultiPaxos(header) || isRegister(header)) &&
-    header.quorums.kind === 'majority' &&
+    quorumSizes !== undefined &&
     header.ballots.kind !== 'list' &&
     isComplete('propose') &&
     (REQUIRED_KINDS.every(isComplete) || !PROTOCOL_KINDS.some(isComplete)) &&
     header.complete.every((kind) => KNOWN_KINDS.has(kind));
-  return isSupported ? () => new Precheck(header, zeroCounts) : undefined;
+  return isSupported ? () => new Precheck(header, quorumSizes, zeroCounts) : undefined;
+}
+
+/** Sizes that need not intersect violate a rule before the first event, so they go to the checker. */
+function safeQuorumSizesOf({ quorums, nodes }: TraceHeader): QuorumSizes | undefined {
+  if (quorums.kind === 'flexible')
+    return quorums.phase1 + quorums.phase2 > nodes.length ? quorums : undefined;
+  const majority = Math.floor(nodes.length / 2) + 1;
+  return quorums.kind === 'majority' ? { phase1: majority, phase2: majority } : undefined;
 }
 
 interface NodeState {
@@ -117,6 +126,7 @@ export class Precheck {
 
   constructor(
     private readonly header: TraceHeader,
+    quorumSizes: QuorumSizes,
     private readonly zeroCounts: CheckResult['exercised'],
   ) {
     const { nodes, noop } = header;
@@ -136,7 +146,13 @@ export class Precheck {
       ]),
     );
     const logsPrepares = this.isComplete('prepare');
-    this.paxos = new TextbookPaxos(nodes.length, this.isRegister, logsPrepares, this.exercised);
+    this.paxos = new TextbookPaxos(
+      nodes.length,
+      quorumSizes,
+      this.isRegister,
+      logsPrepares,
+      this.exercised,
+    );
     this.showsBallots = this.isComplete('accepted');
     if (noop !== undefined) this.validValues.add(this.identityOf(noop));
   }

@@ -1,13 +1,19 @@
 /**
- * The state of textbook Multi-Paxos with majorities, in which an acceptor has one promise for all
- * slots. Each method takes one step, or returns false if the textbook does not allow it. Nodes are
- * indexes, ballots are positive numbers, and values are compared by identity. Each step also counts
- * the rules that the checker would count as exercised.
+ * The state of textbook Multi-Paxos with quorums by size, in which an acceptor has one promise for
+ * all slots. Each method takes one step, or returns false if the textbook does not allow it. Nodes
+ * are indexes, ballots are positive numbers, and values are compared by identity. Each step also
+ * counts the rules that the checker would count as exercised.
  */
 
 import { allows } from '../../../model/guard.js';
+import { sizeOf } from '../../../model/quorum.js';
 import { mayForgetVote } from '../../../model/trimming/guard.js';
 import type { RuleCounts } from './rule-counts.js';
+
+export interface QuorumSizes {
+  readonly phase1: number;
+  readonly phase2: number;
+}
 
 interface Proposal {
   readonly ballot: number;
@@ -82,6 +88,7 @@ export class TextbookPaxos {
    */
   constructor(
     nodeCount: number,
+    private readonly quorumSizes: QuorumSizes,
     private readonly isRegister: boolean,
     private readonly logsPrepares: boolean,
     private readonly exercised: RuleCounts,
@@ -192,9 +199,9 @@ export class TextbookPaxos {
     if (state.votes[slot] === proposal) exercised['one-vote-per-ballot']++;
     state.highestBallot = ballot;
     state.votes[slot] = proposal;
-    const wasChosen = this.isQuorum(proposal.voters);
+    const wasChosen = this.isChosen(proposal);
     proposal.voters |= 1 << acceptor;
-    if (wasChosen || !this.isQuorum(proposal.voters)) return true;
+    if (wasChosen || !this.isChosen(proposal)) return true;
     this.choiceCount++;
     const earlierValue = this.chosen[slot];
     this.chosen[slot] = value;
@@ -248,7 +255,7 @@ export class TextbookPaxos {
 
   isChosenIn(ballot: number, slot: number, value: unknown): boolean {
     const proposal = this.ballots.get(ballot)?.proposals.get(slot);
-    return proposal !== undefined && proposal.value === value && this.isQuorum(proposal.voters);
+    return proposal !== undefined && proposal.value === value && this.isChosen(proposal);
   }
 
   /** Returns each ballot's proposal in a register. */
@@ -291,13 +298,11 @@ export class TextbookPaxos {
       if (report === undefined ? covers(promise, slot) : report.ballot <= highestAdopted)
         supporters |= 1 << promise.acceptor;
     }
-    return this.isQuorum(supporters);
+    return sizeOf(supporters) >= this.quorumSizes.phase1;
   }
 
-  private isQuorum(members: number): boolean {
-    let size = 0;
-    for (let rest = members; rest !== 0; rest &= rest - 1) size++;
-    return 2 * size > this.acceptors.length;
+  private isChosen({ voters }: Proposal): boolean {
+    return sizeOf(voters) >= this.quorumSizes.phase2;
   }
 }
 
