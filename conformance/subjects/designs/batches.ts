@@ -42,7 +42,14 @@ export function batches(options: Options = {}): NodeModule {
     disks: 'names',
     complete,
     ...(hasLease && { clocks: { drift: CLOCK_DRIFT } }),
-    capabilities: { crash: true, syncs: true, unsynced: true, requests: true, reads: hasLease },
+    capabilities: {
+      crash: true,
+      syncs: true,
+      requests: true,
+      reads: hasLease,
+      // Older builds reject this capability, and only group commit leaves writes unsynced.
+      ...(options.hasGroupCommit && { unsynced: true }),
+    },
     createNode: (init) =>
       new Host<Message>(init, [...complete, 'read'], (host) => new BatchingReplica(host, options)),
   };
