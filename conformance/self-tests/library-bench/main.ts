@@ -5,38 +5,22 @@ import { createBuiltCopy } from '../../../src/tools/bench/peers/dist.js';
 import { resolveUserPath } from '../../../src/tools/bench/peers/files.js';
 import { ToolError } from '../../../src/tools/bench/peers/tools.js';
 import { log, print, withStopwatch } from '../../../src/tools/bench/script.js';
-import { install } from '../installers.mjs';
-import { BUGS } from './bugs.js';
+import { installWithFixes } from './install.js';
 import type { ReleaseName } from './releases.js';
 import { RELEASE_NAMES, releaseOf } from './releases.js';
+import type { Check } from './replay.js';
+import { checkRelease, hasChecks, summarizeChecks } from './replay.js';
+import { recordSchedules } from './schedules.js';
 import { missedGoals, scoresOf } from './score.js';
-import type { Search } from './search.js';
-import { searchRelease } from './search.js';
+import type { Search, Setup } from './search.js';
+import { MAX_SEARCH_SECONDS, searchRelease } from './search.js';
 import { describeSearch, markdownTables } from './text.js';
-
-const MAX_SEARCH_SECONDS = 3600;
 
 /** A release is selected by its own name or by its library's, but an undone fix by its group's. */
 const selectorsOf = (name: ReleaseName): string[] => [
   releaseOf(name).undoneFix?.group ?? name.split('@')[0]!,
   name,
 ];
-
-const installErrors = new Map<string, string | null>();
-
-/** Installs the release and those that replay its failures. Returns the reason if that fails. */
-function installWithFixes(release: ReleaseName): string | undefined {
-  const fixes = BUGS.filter(({ faulty }) => faulty === release).flatMap(({ fixed }) => fixed ?? []);
-  // The published releases come first, because their build may empty the folder.
-  for (const name of [...fixes, release]) {
-    const { folder, installer } = releaseOf(name);
-    const key = [folder, ...installer.command].join(' ');
-    if (!installErrors.has(key)) installErrors.set(key, install(folder, installer));
-    const reason = installErrors.get(key);
-    if (reason !== null) return reason;
-  }
-  return undefined;
-}
 
 function fail(reason: string): void {
   print(`FAIL ${reason}`);
@@ -52,26 +36,35 @@ const command = new Command('npm run bench:libraries --')
   )
   .option('--seeds <numbers...>', 'the seeds', ['1', '2', '3', '4', '5'])
   .option('--out <folder>', 'keep the reports and schedules')
+  .option('--record', 'replace the saved schedule of each bug that is found')
+  .addOption(
+    new Option('--replay', 'replay the saved schedules instead of searching').conflicts([
+      'seeds',
+      'record',
+    ]),
+  )
   .parse();
-const { only = RELEASE_NAMES, seeds, out } = command.opts();
+const { only = RELEASE_NAMES, seeds, out, record, replay } = command.opts();
 if (!seeds.every((seed) => /^\d+$/.test(seed)))
   command.error('error: --seeds takes whole numbers, as in --seeds 1 2');
 const selected = RELEASE_NAMES.filter((name) =>
   only.some((word) => selectorsOf(name).includes(word)),
 );
 
-const searches: Search[] = [];
-await withStopwatch(MAX_SEARCH_SECONDS, async (stopwatch, { newFolder }) => {
-  const folder = out === undefined ? newFolder() : resolveUserPath(out);
-  mkdirSync(folder, { recursive: true });
-  const cli = createBuiltCopy(newFolder(), log);
-  const setup = { cli, stopwatch, folder, clusterOptions: command.args };
-  for (const release of selected) {
+if (replay && !selected.some(hasChecks))
+  command.error('error: none of these releases has a saved schedule; save one with --record');
+
+function* installed(releases: readonly ReleaseName[]): Generator<ReleaseName> {
+  for (const release of releases) {
     const reason = installWithFixes(release);
-    if (reason !== undefined) {
-      print(`skipped: ${release}: ${reason}`);
-      continue;
-    }
+    if (reason === undefined) yield release;
+    else print(`skipped: ${release}: ${reason}`);
+  }
+}
+
+async function searchAll(setup: Setup): Promise<void> {
+  const searches: Search[] = [];
+  for (const release of installed(selected))
     for (const seed of seeds) {
       try {
         const search = await searchRelease(setup, release, Number(seed));
@@ -82,7 +75,32 @@ await withStopwatch(MAX_SEARCH_SECONDS, async (stopwatch, { newFolder }) => {
         fail(`seed ${seed}: ${error.message}`);
       }
     }
+  print(`\n${markdownTables(scoresOf(searches)).join('\n')}`);
+  if (record) for (const file of recordSchedules(searches)) print(`recorded ${file}`);
+  for (const goal of missedGoals(searches)) fail(goal);
+}
+
+async function replayAll(setup: Setup): Promise<void> {
+  const checks: Check[] = [];
+  for (const release of installed(selected.filter(hasChecks))) {
+    try {
+      for await (const check of checkRelease(setup, release)) {
+        checks.push(check);
+        if (check.outcome === 'FAIL') fail(check.text);
+        else print(`${check.outcome} ${check.text}`);
+      }
+    } catch (error) {
+      if (!(error instanceof ToolError)) throw error;
+      fail(error.message);
+    }
   }
+  print(`\n${summarizeChecks(checks)}`);
+}
+
+await withStopwatch(MAX_SEARCH_SECONDS, async (stopwatch, { newFolder }) => {
+  const folder = out === undefined ? newFolder() : resolveUserPath(out);
+  mkdirSync(folder, { recursive: true });
+  const cli = createBuiltCopy(newFolder(), log);
+  const setup = { cli, stopwatch, folder, clusterOptions: command.args };
+  await (replay ? replayAll(setup) : searchAll(setup));
 });
-print(`\n${markdownTables(scoresOf(searches)).join('\n')}`);
-for (const goal of missedGoals(searches)) fail(goal);

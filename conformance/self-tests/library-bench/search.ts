@@ -11,6 +11,7 @@ import { failuresOf } from './failure.js';
 import type { ReleaseName } from './releases.js';
 import { releaseOf } from './releases.js';
 
+export const MAX_SEARCH_SECONDS = 3600;
 const POLL_MS = 1000;
 
 export interface Setup {
@@ -25,7 +26,18 @@ export interface AttributedFailure extends Failure {
   /** Only the bugs of which this is the faulty or the fixed release are considered. */
   readonly bug?: Bug | undefined;
   /** The result of the same schedule on the fixed release. */
-  readonly replay?: 'fixed' | 'still fails' | 'inconclusive';
+  readonly replay?: EffectOfFix;
+  /** Only the failures of a cluster have one. */
+  readonly scheduleFile?: string | undefined;
+}
+
+type EffectOfFix = 'fixed' | 'still fails' | 'inconclusive';
+
+export interface Replay {
+  readonly verdict: string;
+  readonly failures: readonly Failure[];
+  /** Why the schedule does not fit the release. */
+  readonly mismatch?: string | undefined;
 }
 
 export interface Search {
@@ -68,6 +80,25 @@ async function drive(
   return { report, cpuSeconds };
 }
 
+export async function replayOn(
+  setup: Setup,
+  release: ReleaseName,
+  scheduleFile: string,
+  reportFile: string,
+): Promise<Replay> {
+  const options = ['--keep-going', `--replay=${scheduleFile}`];
+  const { report } = await drive(setup, release, options, reportFile);
+  const mismatch = report.role === 'cluster' ? report.replay?.mismatch : undefined;
+  return { verdict: report.verdict, failures: await failuresOf(report), mismatch };
+}
+
+export function effectOfFix(bug: Bug, { verdict, failures, mismatch }: Replay): EffectOfFix {
+  if (failures.some((failure) => shows(failure, bug))) return 'still fails';
+  // A schedule that no longer fits, or that ends at another bug, confirms nothing.
+  const passes = mismatch === undefined && ['conforms', 'deviates'].includes(verdict);
+  return passes ? 'fixed' : 'inconclusive';
+}
+
 async function attribute(
   setup: Setup,
   release: ReleaseName,
@@ -75,14 +106,11 @@ async function attribute(
   scheduleStem: string,
 ): Promise<AttributedFailure> {
   const bug = bugsToLookFor(release).find((known) => shows(failure, known));
-  if (bug?.fixed === undefined || bug.fixed === release) return { ...failure, bug };
-  const options = ['--keep-going', `--replay=${scheduleStem}.json`];
-  const { report } = await drive(setup, bug.fixed, options, `${scheduleStem}.fixed.json`);
-  if ((await failuresOf(report)).some((again) => shows(again, bug)))
-    return { ...failure, bug, replay: 'still fails' };
-  // A schedule that no longer fits, or that ends at another bug, confirms nothing.
-  const passes = ['conforms', 'deviates'].includes(report.verdict);
-  return { ...failure, bug, replay: passes ? 'fixed' : 'inconclusive' };
+  if (releaseOf(release).role === 'acceptor') return { ...failure, bug };
+  const scheduleFile = `${scheduleStem}.json`;
+  if (bug?.fixed === undefined || bug.fixed === release) return { ...failure, bug, scheduleFile };
+  const replay = await replayOn(setup, bug.fixed, scheduleFile, `${scheduleStem}.fixed.json`);
+  return { ...failure, bug, scheduleFile, replay: effectOfFix(bug, replay) };
 }
 
 /** After a stall, `drive` searches on for something worse. Interrupted, it reports what it has. */
