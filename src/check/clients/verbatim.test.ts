@@ -88,7 +88,7 @@ test.each([
     profile: 'multi',
     verbatim: ['command'],
   });
-  const precheck = new Precheck(header, {});
+  const precheck = new Precheck(header, { phase1: 1, phase2: 1 }, {});
   for (const value of ['x', { command }]) precheck.accepts({ at: 'n1', kind: 'propose', value });
   expect(precheck.accepts({ at: 'n1', kind: 'decided', slot: 1, value: { command } })).toBe(
     isAccepted,

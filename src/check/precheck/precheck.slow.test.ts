@@ -430,7 +430,9 @@ describe.each(['a log', 'a register'])('%s with flexible quorums', (name) => {
       for (const [index, used] of SIZES.entries()) {
         const events = correctRun({ ...SETUPS[name]!, sizes: used }, createRandom(index + 1));
         const precheck = createPrecheck();
-        const isAccepted = events.every((event) => precheck.accepts(event as TraceEvent));
+        const isAccepted = events.every((event) =>
+          precheck.accepts(event as unknown as TraceEvent),
+        );
         const summary = checkFully(header, events);
         expect(isAccepted ? precheck.summary() : undefined, JSON.stringify(used)).toEqual(
           summary.findings.length === 0 ? summary : undefined,
