@@ -2,7 +2,9 @@
 import { fileURLToPath } from 'node:url';
 import { defaultExclude, defineConfig } from 'vitest/config';
 import { bundled } from './src/testing/bundled.mjs';
+import { fileTimesReporter } from './src/testing/file-times-reporter.mjs';
 import { QuickReporter } from './src/testing/quick-reporter.mjs';
+import { v8FlagsForShortTests } from './src/testing/v8-flags.mjs';
 
 const root = fileURLToPath(new URL('.', import.meta.url));
 const filesEndingIn = (suffix) => `{model,src,conformance}/**/*${suffix}`;
@@ -43,6 +45,7 @@ const sharedSettings = {
 // Unit tests start no programs, so they do not wait for the bundle.
 const unitProject = {
   name: 'unit',
+  execArgv: [...v8FlagsForShortTests(), ...sharedSettings.execArgv],
   ...(process.env.PAXCHECK_SLOW === undefined && { testTimeout: 180_000 }),
   include: [filesEndingIn('.test.ts')],
   exclude: [...defaultExclude, ...SLOW_TESTS, ...INTEGRATION_TESTS],
@@ -64,10 +67,15 @@ const projects = selectsTests
   ? [unitProject, longProject('integration', INTEGRATION_TESTS), longProject('slow', SLOW_TESTS)]
   : [unitProject];
 
+const timesFile = process.env.TEST_FILE_TIMES;
+
 export default defineConfig({
   test: {
     root,
-    reporters: [selectsTests ? 'dot' : new QuickReporter()],
+    reporters: [
+      selectsTests ? 'dot' : new QuickReporter(),
+      ...(timesFile ? [fileTimesReporter(timesFile)] : []),
+    ],
     projects: projects.map((project) => ({ test: { ...sharedSettings, ...project } })),
     coverage: {
       provider: 'v8',

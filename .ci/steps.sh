@@ -7,6 +7,8 @@ mkdir -p "$HOME" "$work/packed" "$work/user"
 # One line per step: passed, failed or skipped. A file, because steps also run in a subshell.
 outcomes=$work/outcomes
 : >"$outcomes"
+export TEST_FILE_TIMES=$work/test-file-times
+source .ci/record.sh
 
 # The tests start thousands of short Node and Python processes, so start-up time matters.
 # Node 20 parses these certificates at each start, in 0.1 s. Only npm needs certificates, and npm
@@ -25,14 +27,25 @@ with_timeout=()
 if command -v timeout >/dev/null; then with_timeout=(timeout --kill-after=10 1500); fi
 
 # step NAME COMMAND: runs the command and reports the outcome. A failure does not stop later steps.
+# The command prints "skipped: REASON" for each part that it skips.
 step() {
-  local started=$SECONDS status=0 log
+  local started=$SECONDS status=0 result=passed log seconds reason
+  if seconds=$(recorded_seconds "$1"); then
+    echo 'passed earlier' >>"$outcomes"
+    echo "ok      $1 ($seconds s, in an earlier run)"
+    return
+  fi
   log=$(mktemp "$work/log.XXXXXX")
   ${with_timeout[@]+"${with_timeout[@]}"} bash -euo pipefail -c "$2" >"$log" 2>&1 </dev/null || status=$?
+  while read -r reason; do
+    result=skipped
+    skip "$1" "$reason"
+  done < <(sed -n 's/^skipped: //p' "$log")
   if [ "$status" -eq 0 ]; then
     echo passed >>"$outcomes"
     echo "ok      $1 ($((SECONDS - started)) s)"
   else
+    result=failed
     echo "failed  $1" >>"$outcomes"
     echo "FAILED  $1 (exit code $status, $((SECONDS - started)) s): $2"
     # List the failures first, because the end of a long log may show only passing tests.
@@ -42,6 +55,7 @@ step() {
       tail -n 60 "$log"
     } | sed 's/^/        /'
   fi
+  record_step "$1" "$result" $((SECONDS - started))
 }
 
 # skip NAME REASON: the reason names the command that installs the missing program.
@@ -49,20 +63,10 @@ skip() {
   echo "skipped $1: $2" | tee -a "$outcomes"
 }
 
-# step_with_skips NAME COMMAND: a step whose command prints "skipped: REASON" for each part that it skips.
-step_with_skips() {
-  local output outcome reason
-  output=$(mktemp "$work/output.XXXXXX")
-  step "$1" "$2 | tee '$output'"
-  while read -r outcome reason; do
-    if [ "$outcome" = skipped: ]; then skip "$1" "$reason"; fi
-  done <"$output"
-}
-
 # copy_checkout FOLDER: copies the working tree, without what was installed or built in it.
 copy_checkout() {
   mkdir "$1" &&
-    tar -cf - --exclude=node_modules --exclude=./dist --exclude='./dist-tests-*' \
+    tar -cf - --exclude=node_modules --exclude=./.git/paxcheck --exclude=./dist --exclude='./dist-tests-*' \
       --exclude='./conformance/adapters/*/build' --exclude='./conformance/vectors/*/target' . |
     tar -xf - --no-same-owner -C "$1"
 }
@@ -99,7 +103,14 @@ in_background() {
 summarize() {
   local failed
   failed=$(grep -c '^failed' "$outcomes")
+  if [ -f "$TEST_FILE_TIMES" ]; then
+    printf '\nThe slowest test files:\n'
+    sort -rn "$TEST_FILE_TIMES" | sed -n '1,10s/^/  /p'
+  fi
   printf '\nFinished in %d s.\n' "$SECONDS"
+  if grep -q '^passed earlier' "$outcomes"; then
+    echo "Some steps had passed on the same files before. To repeat them, delete $record"
+  fi
   grep -v '^passed' "$outcomes"
   echo "$(grep -c '^passed' "$outcomes") passed, $failed failed, $(grep -c '^skipped' "$outcomes") skipped"
   [ "$failed" -eq 0 ]

@@ -1,0 +1,68 @@
+import { execFileSync, spawnSync } from 'node:child_process';
+import { cpSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterEach, beforeEach, expect, test } from 'vitest';
+
+let cwd: string;
+beforeEach(() => {
+  cwd = mkdtempSync(join(tmpdir(), 'paxcheck ci-'));
+  cpSync(new URL('../../.ci', import.meta.url), join(cwd, '.ci'), { recursive: true });
+  execFileSync('git', ['init', '--quiet'], { cwd });
+  execFileSync('git', ['add', '.'], { cwd });
+});
+afterEach(() => rmSync(cwd, { recursive: true }));
+
+const RESUME = 'open_record --resume';
+
+/** A step shows that it ran by writing its name to descriptor 3. */
+function run(...lines: string[]) {
+  const script = ['set -uo pipefail', 'source .ci/steps.sh', ...lines, 'summarize'].join('\n');
+  const { status, stdout, output } = spawnSync('bash', ['-c', script], {
+    cwd,
+    encoding: 'utf8',
+    stdio: ['ignore', 'pipe', 'inherit', 'pipe'],
+  });
+  return { status, stdout, ran: output[3]!.split('\n').filter(Boolean) };
+}
+
+const step = (name: string, command = 'true') => `step ${name} 'echo ${name} >&3; ${command}'`;
+
+test('resumes with the steps that failed, skipped a part, or prepare others', () => {
+  const steps = [
+    step('passes'),
+    step('fails', 'false'),
+    step('skips', 'echo skipped: no go'),
+    `always ${step('builds')}`,
+  ];
+  expect(run('open_record', ...steps).ran).toEqual(['passes', 'fails', 'skips', 'builds']);
+  const { ran, status, stdout } = run(RESUME, ...steps);
+  expect(ran).toEqual(['fails', 'skips', 'builds']);
+  expect(status).toBe(1);
+  expect(stdout).toContain('skipped skips: no go');
+  expect(stdout).toContain('3 passed, 1 failed, 1 skipped');
+});
+
+test('a plain run neither writes nor reads the record, and --only does not read it', () => {
+  for (const opening of ['', RESUME, '', 'open_record'])
+    expect(run(opening, step('a')).ran).toEqual(['a']);
+});
+
+test('starts over with other files or another seed', () => {
+  run(RESUME, step('a'));
+  expect(run('export PAXCHECK_SEED=77', RESUME, step('a')).ran).toEqual(['a']);
+  writeFileSync(join(cwd, 'untracked.ts'), '');
+  expect(run(RESUME, step('a')).ran).toEqual(['a']);
+});
+
+test('does not record a step during which the files changed', () => {
+  run(RESUME, step('a', 'touch edited.ts'));
+  rmSync(join(cwd, 'edited.ts'));
+  expect(run(RESUME, step('a')).ran).toEqual(['a']);
+});
+
+test('repeats a step that has failed since it passed', () => {
+  run(RESUME, step('a'));
+  run('open_record', step('a', 'false'));
+  expect(run(RESUME, step('a')).ran).toEqual(['a']);
+});
