@@ -14,7 +14,6 @@ import type { Outcome } from './late-starts.js';
 import { LATE_START_MEASURES, LAYOUTS, measureLateStarts } from './late-starts.js';
 import { checkCase } from './properties.js';
 import { ORDERS } from './run.js';
-import { conformingPercent } from './shares.js';
 import { shrink } from './shrink.js';
 import { LATE_START_SOURCES, SOURCES } from './sources.js';
 import type { Failure } from './survey.js';
@@ -31,7 +30,6 @@ const { values: options } = parseArgs({
     order: { type: 'string' },
     cases: { type: 'string', default: '200' },
     seed: { type: 'string', default: '1' },
-    shares: { type: 'boolean', default: false },
     windows: { type: 'boolean', default: false },
     late: { type: 'string' },
     out: { type: 'string' },
@@ -111,11 +109,6 @@ async function printSurveys(): Promise<void> {
   for (const source of SOURCES.filter(({ name }) => name.includes(options.source)))
     for (const order of ORDERS.filter((each) => each === (options.order ?? each))) {
       const surveyOptions = { order, ...sample, followsAdvice: true };
-      if (options.shares) {
-        const percent = await conformingPercent(checker, source, surveyOptions);
-        print(`${source.name}, ${order}: ${percent}% of the healthy cut traces conform`);
-        continue;
-      }
       const { failures } = await survey(checker, source, surveyOptions);
       print(`${source.name}, ${order}: ${failures.length} failures`);
       for (const problem of new Set(failures.map((failure) => failure.problem))) {

@@ -57,7 +57,7 @@ const BUSY_BUGS = [
 ] as const;
 
 /** Returns a run with queued requests, pipelining, reads and late messages. */
-const busyStoreRun = (seed: number, stretch: number, bug?: Bug): Run =>
+export const busyStoreRun = (seed: number, stretch: number, bug?: Bug): Run =>
   storeRun(seed, bug, stretch, {
     clientCount: 5,
     maxBatchSize: pick([1, 2, 3], seed >> 2),

@@ -2,7 +2,7 @@
  * `npm run mutation-score [-- suites or ids]`: prints the mutation score of the test suites. Exits
  * with 1 if any implementation gets an unexpected verdict. These implementations have handwritten
  * bugs; with the first argument `source`, source/ generates the bugs mechanically. With `models`,
- * models/ does the same for the vectors of node models. `timers` runs timers.ts, and `harm` harm.ts.
+ * models/ does the same for the vectors of node models. Whole nodes are scored by ../compare.
  */
 import {
   SUITES,
@@ -12,10 +12,8 @@ import {
   scoreOf,
 } from './mutation-score.js';
 import type { Score } from './mutation-score.js';
-import { clusterEntries, roleEntries } from './roles.js';
+import { roleEntries } from './roles.js';
 import type { SuiteEntry } from './roles.js';
-import { printHarmScores } from './harm.js';
-import { printTimerScores } from './timers.js';
 
 const isJson = process.argv.includes('--json');
 const requestedNames = process.argv.slice(2).filter((argument) => argument !== '--json');
@@ -28,11 +26,6 @@ if (requestedNames[0] === 'models') {
   const { printModelScores } = await import('./models/command.js');
   process.exit(await printModelScores(requestedNames.slice(1), isJson));
 }
-if (requestedNames[0] === 'timers') process.exit(await printTimerScores());
-if (requestedNames[0] === 'harm') {
-  await printHarmScores();
-  process.exit(0);
-}
 const acceptorEntries = entries().map((entry): SuiteEntry => ({
   suite: 'acceptor',
   id: entry.id,
@@ -40,12 +33,7 @@ const acceptorEntries = entries().map((entry): SuiteEntry => ({
   expected: entry.expected,
   score: () => scoreOf(entry),
 }));
-const allEntries = [
-  ...acceptorEntries,
-  ...roleEntries('leader'),
-  ...roleEntries('learner'),
-  ...clusterEntries(),
-];
+const allEntries = [...acceptorEntries, ...roleEntries('leader'), ...roleEntries('learner')];
 const suites = SUITES.filter((suite) => requestedNames.includes(suite));
 const ids = requestedNames.filter((argument) => !SUITES.some((suite) => suite === argument));
 const unknownIds = ids.filter((id) => !allEntries.some((entry) => entry.id === id));

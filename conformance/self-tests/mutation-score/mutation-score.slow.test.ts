@@ -3,9 +3,15 @@ import { describe, expect, test } from 'vitest';
 import type { AcceptorModule } from '../../../src/drive/drive.js';
 import { MUTANTS } from '../../../model/mutants/mutants.js';
 import { driveClusterModule, driveModule } from '../../../src/drive/drive.js';
-import { describeScores, describeSummary, acceptorEntries, scoreOf } from './mutation-score.js';
+import {
+  describeScores,
+  describeSummary,
+  acceptorEntries,
+  scoreOf,
+  titleOf,
+} from './mutation-score.js';
 import type { Score } from './mutation-score.js';
-import { clusterEntries, roleEntries } from './roles.js';
+import { roleEntries } from './roles.js';
 import { mutantModule } from '../../subjects/mutant.js';
 import { NODE_VARIANTS } from '../../subjects/node-habits.js';
 import { ENCODING_ACCEPTORS } from '../../subjects/ordinary.js';
@@ -109,18 +115,17 @@ describe('the mutation score of the acceptor suite', () => {
   });
 });
 
-describe('the mutation score of leaders, learners and clusters', () => {
+describe('the mutation score of leaders and learners', () => {
   const counts = (suiteEntries: readonly { readonly expected: string }[]): number[] =>
     ['unsafe', 'wrong', 'hidden', 'legitimate'].map(
       (expected) => suiteEntries.filter((entry) => entry.expected === expected).length,
     );
-  const suites = [roleEntries('leader'), roleEntries('learner'), clusterEntries()];
+  const suites = [roleEntries('leader'), roleEntries('learner')];
 
   test('includes every detectable mutant, and lists the undetectable ones with a reason', () => {
     expect(suites.map(counts)).toEqual([
       [54, 0, 0, 25],
       [15, 0, 1, 6],
-      [28, 1, 0, 14],
     ]);
     for (const entries of suites)
       expect(new Set(entries.map(({ id }) => id)).size).toBe(entries.length);
@@ -139,7 +144,10 @@ describe('the mutation score of leaders, learners and clusters', () => {
     const legitimateEntries = [...allEntries, ...suites.flat()].filter(
       ({ expected }) => expected === 'legitimate',
     );
-    expect(differencesIn(legitimateEntries)).toEqual(
+    const nodes = NODE_VARIANTS.map(({ title, difference }) => ({
+      title: titleOf(title, difference),
+    }));
+    expect(differencesIn([...legitimateEntries, ...nodes])).toEqual(
       tableRows.map((row) => Number(row.slice(2, -2))),
     );
   });

@@ -1,7 +1,7 @@
 /**
  * Measures the test suites by mutation score: every detectable mutant must fail, and every
  * legitimate variant must pass. This file covers acceptors and formats the scores. roles.ts covers
- * leaders, learners and clusters, and main.ts is the command.
+ * leaders and learners, and main.ts is the command.
  */
 import { MUTANTS } from '../../../model/mutants/mutants.js';
 import type { AcceptorReport, AcceptorModule, DriveOptions } from '../../../src/drive/drive.js';
@@ -38,7 +38,7 @@ export interface AcceptorEntry {
 export const titleOf = (title: string, difference?: number): string =>
   difference === undefined ? title : `difference ${difference}: ${title}`;
 
-export const SUITES = ['acceptor', 'leader', 'learner', 'cluster'] as const;
+export const SUITES = ['acceptor', 'leader', 'learner'] as const;
 export type SuiteName = (typeof SUITES)[number];
 
 /**
@@ -50,9 +50,8 @@ export interface Score extends Omit<AcceptorEntry, 'module' | 'options'> {
   readonly verdict: AcceptorReport['verdict'];
   readonly nondeterministic: boolean;
   /**
-   * The number of inputs in the shortest sequence that makes the implementation violate a rule. For
-   * a cluster test, it is the number of steps in the failing schedule. It is null if no violation
-   * was found.
+   * The number of inputs in the shortest sequence that makes the implementation violate a rule. It is
+   * null if no violation was found.
    */
   readonly sequence: number | null;
   /**

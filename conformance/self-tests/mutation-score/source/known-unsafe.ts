@@ -30,6 +30,3 @@ export const KNOWN_UNSAFE: Readonly<
     ],
   },
 };
-
-export const isKnownUnsafe = (subject: string, id: string): boolean =>
-  KNOWN_UNSAFE[subject]?.ids.includes(Number(id)) === true;

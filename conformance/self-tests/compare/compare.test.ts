@@ -1,0 +1,116 @@
+import { appendFileSync, mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
+import { openCache } from './cache.js';
+import type { Runner } from './compare.js';
+import { compareOn } from './compare.js';
+import { judge } from './judge.js';
+import { composeReport } from './report.js';
+import type { Outcome, Subject } from './subject.js';
+
+const NODE: Subject = { group: 'nodes', name: 'a node' };
+const FAULTY_NODE: Subject = { ...NODE, bug: 'safety' };
+const TRACE: Subject = { group: 'traces', name: 'a trace', files: [''] };
+const FAULTY_TRACE: Subject = { ...TRACE, bug: 'safety' };
+const MISS = { verdict: 'conforms', runs: 300 } as const;
+
+/** Gives each seed its outcome, and the last one to all further seeds. */
+const build =
+  (...outcomes: Partial<Outcome>[]): Runner =>
+  (_, seed) =>
+    Promise.resolve({
+      verdict: 'unsafe',
+      cpuSeconds: 1,
+      ...(outcomes[seed - 1] ?? outcomes.at(-1)),
+    });
+
+const changesOf = async (subject: Subject, earlier: Runner, later: Runner) =>
+  judge(await compareOn(subject, earlier, later)).map((each) => `${each.direction} ${each.aspect}`);
+
+describe('a trace', () => {
+  test.each([
+    [FAULTY_TRACE, 'unsafe', 'deviates'],
+    [FAULTY_TRACE, 'deviates', 'inconclusive'],
+    [FAULTY_TRACE, 'inconclusive', 'conforms'],
+    [FAULTY_TRACE, 'conforms', 'error'],
+    [TRACE, 'conforms', 'inconclusive'],
+    [TRACE, 'inconclusive', 'deviates'],
+    [TRACE, 'deviates', 'unsafe'],
+    [TRACE, 'unsafe', 'error'],
+  ] as const)('%j is better off with %s than with %s', async (subject, good, bad) => {
+    const [better, worse] = [build({ verdict: good }), build({ verdict: bad })];
+    expect(await changesOf(subject, better, worse)).toEqual(['worse verdict']);
+    expect(await changesOf(subject, worse, better)).toEqual(['better verdict']);
+    expect(await changesOf(subject, worse, worse)).toEqual([]);
+  });
+
+  test.each([
+    [{ rule: 'promise-kept' }, { rule: 'agreement' }, ['different first rule']],
+    [{ isHarmObserved: true }, { isHarmObserved: false }, ['worse harm']],
+    [{}, { isHarmObserved: true }, []],
+    [{ cpuSeconds: 0.7 }, { cpuSeconds: 9 }, ['worse CPU time']],
+    [{ cpuSeconds: 0.01 }, { cpuSeconds: 0.2 }, []],
+    [{ cpuSeconds: 20 }, { cpuSeconds: 25 }, []],
+  ])('that goes from %j to %j has %j', async (before, after, changes) => {
+    expect(await changesOf(FAULTY_TRACE, build(before), build(after))).toEqual(changes);
+  });
+
+  test('is timed again, without the cache, before it counts as slower', async () => {
+    const earlier: Runner = (subject, seed, isFresh) =>
+      build({ cpuSeconds: isFresh ? 9 : 1 })(subject, seed, isFresh);
+    expect(await changesOf(FAULTY_TRACE, earlier, build({ cpuSeconds: 9 }))).toEqual([]);
+  });
+});
+
+describe('a search', () => {
+  test.each([
+    ['loses its bug', build(MISS), ['worse verdict', 'worse runs']],
+    ['is slower on all seeds', build({ runs: 150 }), ['worse runs']],
+    ['is slower on the first seeds', build({ runs: 150 }, { runs: 150 }, { runs: 50 }), []],
+    ['misses once', build(MISS, { runs: 50 }), []],
+    ['is faster', build({ runs: 5 }), ['better runs']],
+  ])('that %s', async (_, later, changes) => {
+    expect(await changesOf(FAULTY_NODE, build({ runs: 50 }), later)).toEqual(changes);
+  });
+
+  test('is worse after one wrong verdict on a correct node', async () => {
+    const later = build({ verdict: 'inconclusive' }, MISS);
+    expect(await changesOf(NODE, build(MISS), later)).toEqual(['worse verdict']);
+  });
+
+  test('is retried if one seed loses the bug, and listed even if that was chance', async () => {
+    const comparison = await compareOn(FAULTY_NODE, build({}, MISS, {}), build(MISS, {}));
+    const { lines, isWorse } = composeReport([comparison], 'old', 'new');
+    expect(isWorse).toBe(false);
+    expect(lines).toContain('    found 7 of 8 times in 300 runs -> found 7 of 8 times in 300 runs');
+  });
+
+  test('fails the comparison if many bugs each take a little longer', async () => {
+    const comparison = await compareOn(FAULTY_NODE, build({ runs: 20 }), build({ runs: 35 }));
+    expect(composeReport([comparison], 'old', 'new').isWorse).toBe(false);
+    const { lines, isWorse } = composeReport(
+      Array.from({ length: 20 }, () => comparison),
+      'old',
+      'new',
+    );
+    expect(isWorse).toBe(true);
+    expect(lines).toContain('    runs: 400 for each seed -> 700 for each seed');
+  });
+});
+
+test('the cache answers only for the same code, subject and seed', async () => {
+  const folder = mkdtempSync(join(tmpdir(), 'paxcheck-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const file = join(folder, 'outcomes');
+  async function isCached(subject: Subject, { code = 'a', seed = 1, isFresh = false } = {}) {
+    const run = vi.fn(build(MISS));
+    expect(await openCache(file, () => code)(run)(subject, seed, isFresh)).toMatchObject(MISS);
+    return run.mock.calls.length === 0;
+  }
+  appendFileSync(file, '["half a line');
+  for (const subject of [NODE, { ...NODE, name: 'other' }, TRACE, { ...TRACE, files: ['other'] }])
+    expect([await isCached(subject), await isCached(subject)]).toEqual([false, true]);
+  for (const change of [{ code: 'b' }, { seed: 2 }, { isFresh: true }])
+    expect(await isCached(NODE, change)).toBe(false);
+});

@@ -1,0 +1,160 @@
+/** Decides what got better or worse, from the planted bug and the outcomes of two builds. */
+import type { Bug, Outcome, Subject } from './subject.js';
+
+/** Each build has one outcome for each seed. */
+export interface Comparison {
+  readonly subject: Subject;
+  readonly before: readonly Outcome[];
+  readonly after: readonly Outcome[];
+}
+
+export interface Change {
+  readonly aspect: 'verdict' | 'first rule' | 'harm' | 'runs' | 'CPU time';
+  readonly direction: 'worse' | 'better' | 'different';
+  readonly before: string;
+  readonly after: string;
+}
+
+/** From the right verdict to the worst. A stall is reported as a deviation. */
+const RANKINGS: Readonly<Record<Bug | 'none', readonly Outcome['verdict'][]>> = {
+  none: ['conforms', 'inconclusive', 'deviates', 'unsafe', 'error'],
+  safety: ['unsafe', 'deviates', 'inconclusive', 'conforms', 'error'],
+  liveness: ['deviates', 'inconclusive', 'conforms', 'unsafe', 'error'],
+  known: ['found', 'missed', 'error'],
+};
+
+/** A cost has changed if it differs by both the factor and the amount. */
+const MARGINS = {
+  runs: { factor: 2, amount: 30 },
+  groupRuns: { factor: 1.5, amount: 200 },
+  cpuSeconds: { factor: 3, amount: 1.5 },
+};
+
+export const sum = (numbers: readonly number[]): number => numbers.reduce((a, b) => a + b, 0);
+export const mean = (numbers: readonly number[]): number => sum(numbers) / numbers.length;
+
+const rankOf = ({ bug }: Subject, { verdict }: Outcome): number =>
+  RANKINGS[bug ?? 'none'].indexOf(verdict);
+
+export const rightOnes = (subject: Subject, outcomes: readonly Outcome[]): Outcome[] =>
+  outcomes.filter((outcome) => rankOf(subject, outcome) === 0);
+
+export const meanRuns = (outcomes: readonly Outcome[]): number =>
+  mean(outcomes.map(({ runs = 0 }) => runs));
+
+export const meanCpuSeconds = (outcomes: readonly Outcome[]): number =>
+  mean(outcomes.map(({ cpuSeconds }) => cpuSeconds));
+
+/** The builds' costs, where less is better, and their descriptions. */
+interface Measure {
+  readonly cost: number;
+  readonly text: string;
+}
+
+function changeOf(
+  aspect: Change['aspect'],
+  before: Measure,
+  after: Measure,
+  { factor = 1, amount = 1 } = {},
+): Change[] {
+  const [low, high] = [Math.min(before.cost, after.cost), Math.max(before.cost, after.cost)];
+  if (high < factor * low || high - low < amount) return [];
+  const direction = after.cost > before.cost ? 'worse' : 'better';
+  return [{ aspect, direction, before: before.text, after: after.text }];
+}
+
+function tally(labels: readonly string[]): string {
+  if (labels.length === 1) return labels[0]!;
+  return [...new Set(labels)]
+    .map((label) => `${labels.filter((other) => other === label).length} ${label}`)
+    .join(', ');
+}
+
+/** One false alarm is certain, but a bug may be missed by chance. */
+function measureVerdicts(subject: Subject, outcomes: readonly Outcome[]): Measure {
+  const ranks = outcomes.map((outcome) => rankOf(subject, outcome));
+  return {
+    cost: subject.bug ? mean(ranks) : Math.max(...ranks),
+    text: tally(outcomes.map(({ verdict, rule }) => (rule ? `${verdict} [${rule}]` : verdict))),
+  };
+}
+
+/** The runs of a search that missed the bug count towards the others' finds. */
+function measureRuns(subject: Subject, outcomes: readonly Outcome[]): Measure {
+  const total = sum(outcomes.map(({ runs = 0 }) => runs));
+  const found = rightOnes(subject, outcomes).length;
+  return {
+    cost: total / Math.max(1, found),
+    text: `found ${found} of ${outcomes.length} times in ${total} runs`,
+  };
+}
+
+function measureHarm(outcomes: readonly Outcome[]): Measure {
+  return {
+    cost: mean(outcomes.map(({ isHarmObserved }) => (isHarmObserved ? 0 : 1))),
+    text: tally(
+      outcomes.map(({ isHarmObserved }) => (isHarmObserved ? 'observed' : 'not observed')),
+    ),
+  };
+}
+
+function measureCpu(outcomes: readonly Outcome[]): Measure {
+  const cost = meanCpuSeconds(outcomes);
+  return { cost, text: `${cost.toFixed(1)} s` };
+}
+
+function judgeHarm({ subject, before, after }: Comparison): Change[] {
+  const reporting = (outcomes: readonly Outcome[]): Outcome[] =>
+    rightOnes(subject, outcomes).filter(({ isHarmObserved }) => isHarmObserved !== undefined);
+  const [earlier, later] = [reporting(before), reporting(after)];
+  if (earlier.length === 0 || later.length === 0) return [];
+  return changeOf('harm', measureHarm(earlier), measureHarm(later), { amount: 0.5 });
+}
+
+/** The planted bug does not say which rule is the right one, so another is neither better nor worse. */
+function judgeRule({ before, after }: Comparison): Change[] {
+  const rulesOf = (outcomes: readonly Outcome[]): string[] =>
+    outcomes.map(({ verdict, rule = 'none' }) => (verdict === 'error' ? 'none' : rule));
+  const [earlier, later] = [rulesOf(before), rulesOf(after)];
+  if (earlier.some((rule) => later.includes(rule))) return [];
+  return [
+    { aspect: 'first rule', direction: 'different', before: tally(earlier), after: tally(later) },
+  ];
+}
+
+export function judge(comparison: Comparison): Change[] {
+  const { subject, before, after } = comparison;
+  const verdict = changeOf(
+    'verdict',
+    measureVerdicts(subject, before),
+    measureVerdicts(subject, after),
+  );
+  const runs = subject.bug
+    ? changeOf('runs', measureRuns(subject, before), measureRuns(subject, after), MARGINS.runs)
+    : [];
+  if (verdict.length > 0)
+    return [...verdict, ...runs.filter(({ direction }) => direction === verdict[0]!.direction)];
+  // More runs explain more time.
+  const cost =
+    runs.length > 0
+      ? runs
+      : changeOf('CPU time', measureCpu(before), measureCpu(after), MARGINS.cpuSeconds);
+  return [...judgeRule(comparison), ...judgeHarm(comparison), ...cost];
+}
+
+/** Returns true if some seed has a worse verdict than before, which may be chance. */
+export const hasWorseSeed = ({ subject, before, after }: Comparison): boolean =>
+  before.some((outcome, index) => rankOf(subject, after[index]!) > rankOf(subject, outcome));
+
+export const describeSearches = ({ subject, before, after }: Comparison): string =>
+  `${measureRuns(subject, before).text} -> ${measureRuns(subject, after).text}`;
+
+/** Many bugs can each become a little harder to find. */
+export function judgeGroup(comparisons: readonly Comparison[]): Change[] {
+  const faulty = comparisons.filter(({ subject }) => subject.bug);
+  function measure(side: 'before' | 'after'): Measure {
+    const cost = sum(faulty.map((comparison) => meanRuns(comparison[side])));
+    return { cost, text: `${Math.round(cost)} for each seed` };
+  }
+  return changeOf('runs', measure('before'), measure('after'), MARGINS.groupRuns);
+}

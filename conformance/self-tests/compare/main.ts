@@ -1,0 +1,147 @@
+/** `npm run compare`: runs two builds on the same subjects, and exits with 1 if anything got worse. */
+import type { ChildProcess } from 'node:child_process';
+import { fork } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
+import { availableParallelism } from 'node:os';
+import { join } from 'node:path';
+import { Command } from '@commander-js/extra-typings';
+import { KNOWN_UNSAFE } from '../mutation-score/source/known-unsafe.js';
+import type { Build } from './builds.js';
+import { buildCheckout, buildCommit, cacheFolder, findCommit, stateOf } from './builds.js';
+import { digestOfCode, openCache } from './cache.js';
+import type { Runner } from './compare.js';
+import { compareOn } from './compare.js';
+import type { Comparison } from './judge.js';
+import { judge } from './judge.js';
+import { LIBRARIES } from './libraries.js';
+import { NODES } from './nodes.js';
+import { composeReport } from './report.js';
+import type { Outcome, Subject } from './subject.js';
+import { titleOf } from './subject.js';
+import { listTraces } from './traces.js';
+import type { Job } from './worker.js';
+
+const LAST_RELEASE = 'be50adb';
+const PROGRESS_INTERVAL_MS = 15_000;
+
+const command = new Command('npm run compare --')
+  .description('Lists what got better and worse since an earlier commit.')
+  .argument('[earlier]', 'the commit to compare with', LAST_RELEASE)
+  .argument('[later]', 'a commit to use in place of the checkout')
+  .option('--only <text...>', 'run every subject whose group or name has one of these texts')
+  .exitOverride(({ exitCode }) => process.exit(exitCode === 0 ? 0 : 64))
+  .parse();
+
+const beside = (file: string): URL => new URL(file, import.meta.url);
+
+function build(name: string | undefined): Build {
+  if (name === undefined) return buildCheckout();
+  return buildCommit(
+    findCommit(name) ??
+      command.error(
+        `error: There is no commit ${name}. In a shallow clone, run git fetch --unshallow.`,
+      ),
+  );
+}
+
+function select(subjects: readonly Subject[]): Subject[] {
+  const { only } = command.opts();
+  if (only === undefined) return subjects.filter(({ isOptional }) => !isOptional);
+  const groups = [...new Set(subjects.map(({ group }) => group))].join(', ');
+  for (const text of only)
+    if (!subjects.some((subject) => titleOf(subject).includes(text)))
+      command.error(`error: No subject matches "${text}". The groups are ${groups}.`);
+  return subjects.filter((subject) => only.some((text) => titleOf(subject).includes(text)));
+}
+
+function isInstalled(subject: Subject): boolean {
+  const reason = subject.install?.();
+  if (reason !== undefined) process.stdout.write(`skipped: ${titleOf(subject)}: ${reason}\n`);
+  return reason === undefined;
+}
+
+async function identifyCode(): Promise<(subject: Subject) => string> {
+  const mutatedFiles = Object.keys(KNOWN_UNSAFE).map(
+    (name) => `../mutation-score/source/subjects/${name}.ts`,
+  );
+  const nodeCode = await digestOfCode(['nodes.ts', ...mutatedFiles].map(beside));
+  const traceCode = await digestOfCode([beside('observe.ts')]);
+  const libraryCode =
+    (await digestOfCode([beside('libraries.ts')])) +
+    stateOf('conformance/adapters', 'conformance/starters/cluster');
+  return ({ files, install }) => (files ? traceCode : install ? libraryCode : nodeCode);
+}
+
+const runnerOf =
+  (worker: ChildProcess, { dist }: Build): Runner =>
+  async (subject, seed) => {
+    worker.send({ dist, subject, seed } satisfies Job);
+    return ((await once(worker, 'message')) as [Outcome])[0];
+  };
+
+async function compareAll(
+  subjects: readonly Subject[],
+  builds: readonly Build[],
+): Promise<Comparison[]> {
+  const codeOf = await identifyCode();
+  const caches = builds.map(({ cacheFile }) =>
+    cacheFile === undefined ? undefined : openCache(cacheFile, codeOf),
+  );
+  const comparisons: Comparison[] = [];
+  const queue = subjects.entries();
+  const running = new Map<ChildProcess, string>();
+
+  async function work(): Promise<void> {
+    const worker = fork(beside('worker.ts')).once('exit', () => {
+      if (running.has(worker)) throw new Error(`A worker ended during ${running.get(worker)}`);
+    });
+    process.once('exit', () => worker.kill());
+    const [earlier, later] = builds.map((each, side) => {
+      const runner = runnerOf(worker, each);
+      return caches[side]?.(runner) ?? runner;
+    });
+    for (const [index, subject] of queue) {
+      running.set(worker, titleOf(subject));
+      comparisons[index] = await compareOn(subject, earlier!, later!);
+    }
+    running.delete(worker);
+    worker.kill();
+  }
+
+  const progress = setInterval(() => {
+    const done = `${comparisons.filter(Boolean).length} of ${subjects.length}`;
+    process.stderr.write(`${done} compared; now ${[...running.values()].join('; ')}\n`);
+  }, PROGRESS_INTERVAL_MS);
+  await Promise.all(
+    Array.from({ length: Math.min(availableParallelism(), subjects.length) }, work),
+  );
+  clearInterval(progress);
+  return comparisons;
+}
+
+/** Returns the line that says where they are. */
+function saveChangedTraces(comparisons: readonly Comparison[]): string[] {
+  const folder = join(cacheFolder(), 'traces');
+  rmSync(folder, { recursive: true, force: true });
+  const changed = comparisons.filter((each) => each.subject.files && judge(each).length > 0);
+  for (const { subject } of changed) {
+    const traceFolder = join(folder, titleOf(subject).replace(/\W+/g, '-'));
+    mkdirSync(traceFolder, { recursive: true });
+    for (const [index, text] of subject.files!.entries())
+      writeFileSync(join(traceFolder, `${index + 1}.ndjson`), text);
+  }
+  return changed.length === 0 ? [] : [`The listed traces are in ${folder}`];
+}
+
+process.once('SIGINT', () => process.exit(130));
+process.stderr.write('Building, and simulating the traces\n');
+const [earlier, later] = [build(command.processedArgs[0]), build(command.processedArgs[1])];
+const subjects = select([...LIBRARIES, ...NODES, ...(await listTraces())]).filter(isInstalled);
+if (subjects.length === 0) command.error('error: None of these subjects could be installed.');
+const comparisons = await compareAll(subjects, [earlier, later]);
+const { lines, isWorse } = composeReport(comparisons, earlier.name, later.name);
+lines.push('', ...saveChangedTraces(comparisons));
+if (isWorse) lines.push('To repeat one subject, add --only with its name in quotes.');
+process.stdout.write(`${lines.join('\n').trimEnd()}\n`);
+process.exitCode = isWorse ? 1 : 0;
