@@ -3,6 +3,7 @@ import { openHosts } from '../../../src/drive/cluster/hosts.js';
 import { ClusterHarness } from '../../../src/drive/cluster/harness.js';
 import type { ClusterOptions } from '../../../src/drive/cluster/options.js';
 import { CLUSTER_DEFAULTS } from '../../../src/drive/cluster/options.js';
+import type { DriveClusterOptions } from '../../../src/drive/cluster/search/drive.js';
 import { nodeIds } from '../../../src/report/schedule/schedule.js';
 import type { Effects, NodeModule } from '../../../src/drive/adapter/module/node.js';
 import { LocalClusterConnection } from '../../../src/drive/adapter/module/node.js';
@@ -58,5 +59,17 @@ export function reportingOnlyDecisions(module: NodeModule): NodeModule {
         state: () => node.state!(),
       };
     },
+  };
+}
+
+/**
+ * Options that end a test where it would search onwards from a rule violation. That search can
+ * take far longer than the rest, and cannot change a verdict that is already `unsafe`.
+ */
+export function withoutSearchForHarm(): Pick<DriveClusterOptions, 'progress' | 'isLate'> {
+  let hasBegun = false;
+  return {
+    progress: (text) => void (hasBegun ||= text.startsWith('searching onwards')),
+    isLate: () => hasBegun,
   };
 }

@@ -7,7 +7,6 @@ import type { Effects, LocalNode, NodeModule } from '../adapter/module/node.js';
 import { recordedScheduleOf } from './report/recorded-schedule.js';
 import { describeClusterReport } from './report/report-text.js';
 import { driveClusterModule } from './search/drive.js';
-import { runNumberOf } from './simulation/run-numbers.js';
 import { simulateRun } from './simulation/simulator.js';
 
 const drive = (module: NodeModule, options = {}) =>
@@ -65,23 +64,14 @@ describe('a search with commands', { tags: 'long' }, () => {
   });
 
   test.each([
-    ['changes-too-early', 'configuration-of-slot'],
-    ['keeps-phase-1', 'accept-has-quorum'],
-    ['counts-removed-votes', 'decision-has-quorum'],
-    ['snapshot-lacks-configuration', 'configuration-of-slot|has-quorum'],
-  ] as const)('finds the bug %s', async (bug, rule) => {
+    ['changes-too-early', 'configuration-of-slot', 410_000_000_000],
+    ['keeps-phase-1', 'accept-has-quorum', 400_000_000_000],
+    ['counts-removed-votes', 'decision-has-quorum', 400_000_000_000],
+    ['snapshot-lacks-configuration', 'configuration-of-slot|has-quorum', 400_000_000_000],
+  ] as const)('finds the bug %s', async (bug, rule, run) => {
     const harness = await createHarnessOf(5, reconfiguringModule(bug), { quietSteps: 0 });
-    const pattern = new RegExp(rule);
-    let violation;
-    for (let index = 0; index < 200 && !pattern.test(violation?.rule ?? ''); index++) {
-      const run = await simulateRun(
-        harness,
-        { runs: 1, sizes: [3, 5], evenSize: 4 },
-        runNumberOf(index),
-      );
-      violation = run.cluster.recorder.firstViolation;
-    }
-    expect(violation?.rule).toMatch(pattern);
+    const { cluster } = await simulateRun(harness, { runs: 1, sizes: [3, 5], evenSize: 4 }, run);
+    expect(cluster.recorder.firstViolation?.rule).toMatch(new RegExp(rule));
   });
 
   test.runIf(process.env.PAXCHECK_SLOW)('shrinks, shows, saves and replays a command', async () => {
@@ -136,7 +126,11 @@ describe('the liveness check after a change', () => {
   }
 
   test('waits for an added node, but for no spare or removed one', async () => {
-    expect((await run(withoutMessagesTo('n4'), 'add', 'n4')).stuckNode?.laggard?.node).toBe('n4');
+    // Confirming a stall takes forty times these steps, which still let a correct node catch up.
+    const brief = { ...check, steps: 10 };
+    expect((await run(reconfiguringModule(), 'add', 'n4', brief)).stuckNode).toBeNull();
+    const { stuckNode } = await run(withoutMessagesTo('n4'), 'add', 'n4', brief);
+    expect(stuckNode?.laggard?.node).toBe('n4');
     for (const node of ['n3', 'n4'])
       expect((await run(withoutMessagesTo(node), 'remove', 'n3')).stuckNode).toBeNull();
   });

@@ -3,7 +3,10 @@ import { describe, expect, test } from 'vitest';
 import { logModule } from '../../../conformance/subjects/log-node.js';
 import { nodeModule } from '../../../conformance/subjects/node.js';
 import { raftModule } from '../../../conformance/subjects/nodes/raft.js';
-import { createHarnessOf } from '../../../conformance/subjects/nodes/test-cluster.js';
+import {
+  createHarnessOf,
+  withoutSearchForHarm,
+} from '../../../conformance/subjects/nodes/test-cluster.js';
 import { readRecordedSchedule, serializeSchedule } from '../../report/schedule/schedule-file.js';
 import type { Schedule } from '../../report/schedule/schedule.js';
 import { cutOf } from '../../report/schedule/schedule.js';
@@ -41,7 +44,7 @@ function withStorage(subject: Subject, { first, halfway }: Storage): NodeModule 
         const effects = await handle();
         disks = [];
         if (!before || !effects || 'skip' in effects) return effects;
-        if (JSON.stringify(before) === JSON.stringify(load())) return effects;
+        if (JSON.stringify(before) === JSON.stringify(store.load(init.dir))) return effects;
         disks = halfway ? [before, halfway(before, load()!)] : [before];
         const syncs = disks.map((_, index) => ({
           out: first === 'messages' ? effects.out!.length : 0,
@@ -118,6 +121,7 @@ describe.each([
     const report = await drive(withStorage(subject, { first: 'messages' }), {
       shrinkRuns: 0,
       runs: 300,
+      ...withoutSearchForHarm(),
     });
     expect(report.verdict).toBe('unsafe');
   });
@@ -141,17 +145,20 @@ test.each(process.env.PAXCHECK_SLOW ? [0, 1] : [1])(
 );
 
 test(
-  'votes that are trimmed before the snapshot is stored are found, shown and replayed',
+  'votes that are trimmed before the snapshot is stored are shrunk, shown and replayed',
   { tags: 'long' },
   async () => {
     const trimsFirst = () =>
       withStorage(trimmingLog, {
         halfway: (before, after) => ({ ...after, trimmedUpto: before.trimmedUpto }),
       });
-    const report = await drive(
-      trimsFirst(),
-      process.env.PAXCHECK_SLOW ? {} : { actions: 500, quietSteps: 0 },
-    );
+    const report = await drive(trimsFirst(), {
+      seed: 1,
+      run: 407_000_000_001,
+      actions: 150,
+      quietSteps: 0,
+      ...withoutSearchForHarm(),
+    });
     const finding = report.findings[0]!;
     expect(report.verdict).toBe('unsafe');
     expect(finding.actions.flatMap((action) => cutOf(action) ?? [])).toEqual([2]);

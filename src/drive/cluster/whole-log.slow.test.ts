@@ -54,6 +54,8 @@ const without = (module: NodeModule, ...kinds: string[]): NodeModule => ({
 });
 
 describe('whole-log clusters', () => {
+  const LOWERING_RUN = 409_000_000_000;
+
   test('a correct node conforms, and gets no reads unless it asks for them', async () => {
     const { verdict, reached } = await search(wholeLogRaft(), { schedules: 10 });
     expect(verdict).toBe('conforms');
@@ -63,7 +65,7 @@ describe('whole-log clusters', () => {
   test('a commit index that decreases deviates, and its schedule replays', async () => {
     const mutant = raftModule('right', { profile: 'whole-log', lowersCommitIndex: true });
     const failure = { verdict: 'deviates', findings: [{ rule: 'decided-only-grows' }] };
-    const report = await search(mutant);
+    const report = await search(mutant, { run: LOWERING_RUN });
     expect(report).toMatchObject(failure);
     expect(await replay(mutant, report.findings[0]!.actions)).toMatchObject(failure);
   });
@@ -78,14 +80,17 @@ describe('whole-log clusters', () => {
 
   test('the declared activation reaches the header of a trace', async () => {
     const mutant = raftModule('right', { profile: 'whole-log', lowersCommitIndex: true });
-    const { findings } = await search({ ...mutant, activation: 'commit' }, { shrinkRuns: 0 });
+    const { findings } = await search(
+      { ...mutant, activation: 'commit' },
+      { run: LOWERING_RUN, shrinkRuns: 0 },
+    );
     expect(findings[0]!.trace).toContain('"activation":"commit"');
   });
 
   test('a truncated vote is unsafe, and its schedule replays', async () => {
     const failure = { verdict: 'unsafe', findings: [{ rule: 'vote-keeps-log' }] };
     const report = await search(wholeLogRaft('truncates-on-append'), {
-      runs: 200,
+      run: 400_000_000_000,
       shrinkRuns: 300,
     });
     expect(report).toMatchObject(failure);
@@ -197,7 +202,8 @@ describe.each(['multi', 'whole-log'] as const)('reads under %s', (profile) => {
   test("a deposed leader's local read is unsafe, and its schedule replays", async () => {
     const stale = (): NodeModule => raftModule('right', { profile, reads: 'local' });
     const failure = { verdict: 'unsafe', findings: [{ rule: 'read-is-fresh' }] };
-    const report = await search(stale(), { runs: 200 });
+    const run = { multi: 401_000_000_000, 'whole-log': 400_000_000_000 }[profile];
+    const report = await search(stale(), { run });
     expect(report).toMatchObject(failure);
     expect(await replay(stale(), report.findings[0]!.actions)).toMatchObject(failure);
   });

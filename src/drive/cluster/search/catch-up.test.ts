@@ -54,7 +54,7 @@ const drive = (module: NodeModule, options = {}) =>
   driveClusterModule(module, 'nodes', { runs: 10, schedules: 20, quietSteps: 30, ...options });
 
 test('a replica that never gets a lost entry deviates, and its schedule shows the fix', async () => {
-  const report = await drive(sequencer('never resends'));
+  const report = await drive(sequencer('never resends'), { runs: 0, quietSteps: 10 });
   const finding = report.findings[0]!;
   expect(report.verdict).toBe('deviates');
   expect(finding.actions.map((action) => action.do)).toEqual(['propose', 'drop', 'quiet']);

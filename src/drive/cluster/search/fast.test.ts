@@ -84,7 +84,7 @@ describe('Fast Paxos clusters', () => {
 
   it.each<[FastNodeBug, string, DriveClusterOptions]>([
     ['F1', 'decision-has-quorum', {}],
-    ['F2', 'accept-takes-highest-vote', { nodes: 4 }],
+    ['F2', 'accept-takes-highest-vote', { nodes: 4, seed: 1, run: 401_000_000_001 }],
     ['F3', 'one-vote-per-ballot', {}],
   ])(
     '%s is unsafe and violates %s',

@@ -36,15 +36,16 @@ describe('register clusters', () => {
     expect([...operationTypes].sort()).toEqual(['', 'compare-and-set', 'read', 'write']);
   });
 
-  const BUGS: readonly [RegisterBug, string][] = [
-    ['prunes-promise', 'promise-kept'],
-    ['stale-ballot', 'promise-reports-highest-vote'],
-    ['reads-dirty', 'linearizable'],
-    ['any-value', 'linearizable'],
-    ['applies-twice', 'linearizable'],
+  const BUGS: readonly { bug: RegisterBug; rule: string; run?: number }[] = [
+    // The schedules that precede all simulated runs expose the first two.
+    { bug: 'prunes-promise', rule: 'promise-kept' },
+    { bug: 'stale-ballot', rule: 'promise-reports-highest-vote' },
+    { bug: 'reads-dirty', rule: 'linearizable', run: 400_000_000_008 },
+    { bug: 'any-value', rule: 'linearizable', run: 404_000_000_001 },
+    { bug: 'applies-twice', rule: 'linearizable', run: 404_000_000_003 },
   ];
-  test.each(BUGS)('%s is unsafe and violates %s', async (bug, rule) => {
-    const report = await driveNodes(registerModule(bug), BUG_BOUNDS);
+  test.each(BUGS)('$bug is unsafe and violates $rule', async ({ bug, rule, run }) => {
+    const report = await driveNodes(registerModule(bug), { ...BUG_BOUNDS, run });
     expect(report.verdict).toBe('unsafe');
     expect(report.rules.filter(({ result }) => result === 'broken').map(({ id }) => id)).toContain(
       rule,

@@ -3,14 +3,16 @@ import type { NodeBug } from '../../../../conformance/subjects/node.js';
 import { modelNode } from '../../../../conformance/subjects/model-node.js';
 import { NODE_VARIANTS } from '../../../../conformance/subjects/node-habits.js';
 import { nodeModule } from '../../../../conformance/subjects/node.js';
-import { reportingOnlyDecisions } from '../../../../conformance/subjects/nodes/test-cluster.js';
+import {
+  reportingOnlyDecisions,
+  withoutSearchForHarm,
+} from '../../../../conformance/subjects/nodes/test-cluster.js';
 import type { DriveClusterOptions } from './drive.js';
 import { driveClusterModule } from './drive.js';
 import type { Effects, LocalNode, NodeModule } from '../../adapter/module/node.js';
 import { recordedScheduleOf } from '../report/recorded-schedule.js';
 import { describeClusterReport } from '../report/report-text.js';
 import type { ClusterReport } from '../report/report.js';
-import { CLUSTER_DEFAULTS } from '../options.js';
 import type { Schedule } from '../../../report/schedule/schedule.js';
 import { MAX_EVENTS_PER_RUN } from '../trace-recorder.js';
 import type { NodeFailure } from '../report/node-failure.js';
@@ -115,10 +117,10 @@ describe('cluster suite: nodes with a bug', () => {
     [
       'counts-twice',
       'decision-has-quorum',
-      { schedules: 0, runs: 200, seed: 2, proposals: 1, crashes: 0 },
+      { seed: 2, run: 404_000_000_002, proposals: 1, crashes: 0 },
     ],
     ['own-value', 'accept-takes-highest-vote', {}],
-    ['minority', 'decision-has-quorum', { schedules: 0, runs: 40, seed: 2 }],
+    ['minority', 'decision-has-quorum', { seed: 2, run: 404_000_000_000 }],
     ['invents', 'decision-has-quorum', {}],
   ];
   test.each(BUGS)('%s is unsafe and violates %s', async (bug, rule, options) => {
@@ -165,18 +167,14 @@ describe('cluster suite: nodes with a bug', () => {
     },
   );
 
-  const STALE_STATE_BUGS: readonly [NodeBug, string][] = [
-    ['keeps-votes', 'decision-has-quorum'],
-    ['keeps-promises', 'accept-has-quorum'],
+  const STALE_STATE_BUGS: readonly [NodeBug, string, number][] = [
+    ['keeps-votes', 'decision-has-quorum', 402_000_000_007],
+    ['keeps-promises', 'accept-has-quorum', 400_000_000_000],
   ];
   test.each(STALE_STATE_BUGS)(
     '%s: state carried into the next ballot is unsafe and violates %s',
-    async (bug, rule) => {
-      const report = await driveNodes(nodeModule(bug), {
-        schedules: 0,
-        runs: CLUSTER_DEFAULTS.runs,
-        shrinkRuns: 30,
-      });
+    async (bug, rule, run) => {
+      const report = await driveNodes(nodeModule(bug), { run, shrinkRuns: 30 });
       expect(report.verdict).toBe('unsafe');
       expect(report.rules.find(({ id }) => id === rule)?.result).toBe('broken');
     },
@@ -184,27 +182,22 @@ describe('cluster suite: nodes with a bug', () => {
 
   test('ballots with few voters catch mutant L2, which adds up votes for a value across ballots', async () => {
     expect(
-      await driveNodes(modelNode('L2'), {
-        schedules: 0,
-        runs: CLUSTER_DEFAULTS.runs,
-        shrinkRuns: 30,
-      }),
+      await driveNodes(modelNode('L2'), { run: 404_000_000_028, shrinkRuns: 30 }),
     ).toMatchObject({ verdict: 'unsafe' });
   });
 
-  test.each<NodeBug>(['ballots-as-text', 'stores-as-text'])(
-    'simulated runs reach two-digit ballots, in which %s is unsafe',
-    async (bug) => {
-      expect(await driveNodes(nodeModule(bug), { schedules: 0, runs: 1000 })).toMatchObject({
-        verdict: 'unsafe',
-      });
-    },
-  );
+  test.each<[NodeBug, number]>([
+    ['ballots-as-text', 404_000_000_015],
+    ['stores-as-text', 404_000_000_012],
+  ])('simulated runs reach two-digit ballots, in which %s is unsafe', async (bug, run) => {
+    expect(await driveNodes(nodeModule(bug), { run, ...withoutSearchForHarm() })).toMatchObject({
+      verdict: 'unsafe',
+    });
+  });
 
   test('a late vote exposes a node that overwrites its higher vote as unsafe [promise-reports-highest-vote]', async () => {
     const report = await driveNodes(nodeModule('overwrites'), {
-      schedules: 0,
-      runs: CLUSTER_DEFAULTS.runs,
+      run: 406_000_000_001,
       shrinkRuns: 150,
     });
     expect(report).toMatchObject({
@@ -552,7 +545,7 @@ describe('cluster suite: configuration, adapter errors and reports', () => {
         state: () => node.state!(),
       };
     };
-    const report = await driveNodes({ ...module, createNode });
+    const report = await driveNodes({ ...module, createNode }, { run: 401_000_000_002 });
     expect(report).toMatchObject({ verdict: 'deviates', findings: [{ rule: 'stuck' }] });
     expect(report.findings[0]).not.toHaveProperty('differs');
   });

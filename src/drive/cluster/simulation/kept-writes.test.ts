@@ -3,7 +3,10 @@ import { logModule } from '../../../../conformance/subjects/log-node.js';
 import { nodeModule } from '../../../../conformance/subjects/node.js';
 import { withBufferedDisk } from '../../../../conformance/subjects/nodes/buffered-disk.js';
 import { raftModule } from '../../../../conformance/subjects/nodes/raft.js';
-import { createHarnessOf } from '../../../../conformance/subjects/nodes/test-cluster.js';
+import {
+  createHarnessOf,
+  withoutSearchForHarm,
+} from '../../../../conformance/subjects/nodes/test-cluster.js';
 import { registerModule } from '../../../../conformance/subjects/registers/node.js';
 import { readRecordedSchedule, serializeSchedule } from '../../../report/schedule/schedule-file.js';
 import type { Schedule } from '../../../report/schedule/schedule.js';
@@ -98,7 +101,7 @@ test(
   { tags: 'long' },
   async () => {
     const clearsFirst = () => withBufferedDisk(singleDecree, () => ({}));
-    const report = await drive(clearsFirst(), { runs: 200 });
+    const report = await drive(clearsFirst(), { runs: 200, ...withoutSearchForHarm() });
     const finding = report.findings[0]!;
     expect(report.verdict).toBe('unsafe');
     expect(finding.actions.filter(keepsWrites)).toHaveLength(1);

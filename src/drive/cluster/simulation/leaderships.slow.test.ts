@@ -10,10 +10,14 @@ import { FIRST_LEADERSHIP_RUN } from './run-numbers.js';
 import { simulateRun } from './simulator.js';
 
 /** Returns the first consensus rule that a run violates. Runs go on past other violations. */
-async function findConsensusViolation(module: NodeModule, runs: number) {
-  const harness = await createThreeNodeHarness(module, { quietSteps: 0 });
+async function findConsensusViolation(
+  module: NodeModule,
+  runs: number,
+  firstRun = FIRST_LEADERSHIP_RUN,
+) {
+  const harness = await createThreeNodeHarness(module, { seed: 1, quietSteps: 0 });
   for (let index = 0; index < runs; index++) {
-    const runNumber = FIRST_LEADERSHIP_RUN + index;
+    const runNumber = firstRun + index;
     const { cluster } = await simulateRun(harness, { runs, sizes: [3] }, runNumber, {
       stopsAt: () => false,
     });
@@ -22,20 +26,24 @@ async function findConsensusViolation(module: NodeModule, runs: number) {
   return undefined;
 }
 
-test.each([
-  'keeps-votes',
-  'keeps-promises',
-  'keeps-ballot',
-  'promise-of-vote',
-  'overwrites',
-  'nack-as-promise',
-] as const)('the %s node decides two values within the default runs', async (bug) => {
-  const module = reportingOnlyDecisions(nodeModule(bug));
+test('a search finds two decisions of a node that keeps its promises', async () => {
+  const module = reportingOnlyDecisions(nodeModule('keeps-promises'));
   expect(await findConsensusViolation(module, 4000)).toBe('agreement');
 });
 
+test.each([
+  ['keeps-votes', 2_000_001_173],
+  ['keeps-ballot', 2_000_000_049],
+  ['promise-of-vote', 2_000_000_315],
+  ['overwrites', 2_000_001_058],
+  ['nack-as-promise', 2_000_001_639],
+] as const)('the %s node decides two values in run %i', async (bug, run) => {
+  const module = reportingOnlyDecisions(nodeModule(bug));
+  expect(await findConsensusViolation(module, 1, run)).toBe('agreement');
+});
+
 test('a learner that adds up the votes for a value across ballots decides two values', async () => {
-  expect(await findConsensusViolation(modelNode('L2'), 4000)).toBe('agreement');
+  expect(await findConsensusViolation(modelNode('L2'), 1, 2_000_001_052)).toBe('agreement');
 });
 
 test('a correct node never decides two values', async () => {

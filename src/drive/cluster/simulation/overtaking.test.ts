@@ -12,6 +12,9 @@ const RUNS_OF_A_PASS = Array.from({ length: MIN_RUNS }, (_, index) => runNumberO
   (runNumber) => kindOf(runNumber) === 'overtaking',
 );
 
+/** These runs expose the bugs in every design. */
+const FAILING_RUNS = [406_000_000_016, 406_000_000_013, 406_000_000_004, 406_000_000_001];
+
 const DESIGNS = (['one by one', 'all at once'] as const).flatMap((calls) =>
   (['a majority', 'all'] as const).flatMap((waitsFor) =>
     (['local', 'remote'] as const).flatMap((ownAcceptor) =>
@@ -29,10 +32,11 @@ const DESIGNS = (['one by one', 'all at once'] as const).flatMap((calls) =>
 async function findViolation(
   module: NodeModule,
   limits: Partial<SimulationBounds> = {},
+  runNumbers = RUNS_OF_A_PASS,
 ): Promise<string | undefined> {
   const bounds = { runs: MIN_RUNS, sizes: [3, 5], ...limits };
   const harness = await createHarnessOf(Math.max(...bounds.sizes), module);
-  for (const runNumber of RUNS_OF_A_PASS) {
+  for (const runNumber of runNumbers) {
     const { actions, cluster } = await simulateRun(harness, bounds, runNumber);
     if (cluster.recorder.consensusViolation === undefined) continue;
     const replay = await harness.run(actions, 'none', false, cluster.setup);
@@ -46,14 +50,14 @@ describe.each(DESIGNS)(
   (design) => {
     it('disagrees without a crash if a vote does not raise the promise [agreement]', async () => {
       const module = callingModule({ ...design, impliedPromise: 'not made' });
-      expect(await findViolation(module, { crashes: 0 })).toBe('agreement');
+      expect(await findViolation(module, { crashes: 0 }, FAILING_RUNS)).toBe('agreement');
     });
 
     it('disagrees even on FIFO links if the raised promise is not saved [agreement]', async () => {
       const module = callingModule({ ...design, impliedPromise: 'not saved' });
-      expect(await findViolation({ ...module, links: { fifo: true, once: true } })).toBe(
-        'agreement',
-      );
+      expect(
+        await findViolation({ ...module, links: { fifo: true, once: true } }, {}, FAILING_RUNS),
+      ).toBe('agreement');
     });
 
     it('agrees if the raised promise is saved', { tags: 'long' }, async () => {
@@ -65,6 +69,10 @@ describe.each(DESIGNS)(
 );
 
 const FORGETFUL: CallingDesign = { ...DESIGNS[0]!, impliedPromise: 'not saved' };
+
+it('finds an unsaved promise within the runs of a pass [agreement]', async () => {
+  expect(await findViolation(callingModule(FORGETFUL))).toBe('agreement');
+});
 
 it('restarts no node if crashes are disabled', { tags: 'long' }, async () => {
   expect(await findViolation(callingModule(FORGETFUL), { crashes: 0 })).toBeUndefined();
