@@ -1,4 +1,4 @@
-import { describe, expect, it } from 'vitest';
+import { beforeAll, describe, expect, it } from 'vitest';
 import { allows } from '../../../model/guard.js';
 import { referenceLeader } from '../../../model/leader.js';
 import { propertyNamed } from '../../../model/properties/invariants.js';
@@ -21,33 +21,39 @@ const checkLines = (complete: readonly string[], ...texts: string[]): CheckResul
 
 const OneVotePerBallot = propertyNamed('OneVotePerBallot') as StepInvariant;
 
-describe('counterexamples from the impact search', () => {
-  const counterexamples = storedCorpus().flatMap(([{ id }, trace]) => {
+/** A disagreement makes its trace unsafe, so no other trace has one. */
+const findCounterexamples = () =>
+  storedCorpus().flatMap(([{ id, verdict }, trace]) => {
+    if (verdict !== 'unsafe') return [];
     const { consequence } = check(trace);
     return consequence?.consequence.kind === 'disagreement'
       ? [{ id, rule: consequence.finding.rule, ...consequence.consequence }]
       : [];
   });
 
+describe('counterexamples from the impact search', () => {
+  // Checking a trace here would slow down every command that only collects this file's tests.
+  let counterexamples: ReturnType<typeof findCounterexamples>;
+  beforeAll(() => void (counterexamples = findCounterexamples()));
+
   it('exist for more than 60 corpus traces', () =>
     expect(counterexamples.length).toBeGreaterThan(60));
 
-  it.each(counterexamples)(
-    '$id: no acceptor votes twice in a ballot, and no leader ignores a reported vote or proposes twice',
-    ({ rule, run, protocol }) => {
+  it('let no acceptor vote twice in a ballot, and no leader ignore a reported vote or propose twice', () => {
+    for (const { id, rule, run, protocol } of counterexamples)
       run.transitions.forEach((transition, index) => {
         const priorHistory = run.transitions[index - 1]?.next ?? run.start;
         const { action } = transition;
         // An acceptor that has forgotten its vote may vote again.
         if (rule !== 'restart-remembers')
-          expect(OneVotePerBallot.holds(priorHistory, transition)).toBe(true);
+          expect(OneVotePerBallot.holds(priorHistory, transition), id).toBe(true);
         if (action.kind === 'accept')
           expect(
             allows(referenceLeader.mayAccept, proposalContext(protocol, priorHistory, action)),
+            id,
           ).toBe(true);
       });
-    },
-  );
+  });
 });
 
 describe('the goal of the impact search', () => {

@@ -3,6 +3,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { referenceAcceptor } from '../../../model/acceptor.js';
+import { modelAcceptor } from '../../drive/adapter/module/model-acceptor.js';
 import type { AcceptorReport } from '../../drive/drive.js';
 import { DriverError, describeReport, driveModule, loadModule } from '../../drive/drive.js';
 import { parseXmlElements, unescapeXml } from '../../report/formats/testing/xml-elements.js';
@@ -28,15 +30,13 @@ const failure = subjectFailure(
 let seedReport: AcceptorReport;
 let correctReport: AcceptorReport;
 beforeAll(async () => {
-  const drive = async (name: string): Promise<AcceptorReport> =>
-    driveModule(
-      await loadModule(
-        fileURLToPath(new URL(`../../../conformance/subjects/${name}.ts`, import.meta.url)),
-      ),
-      `${name}.ts`,
-      { length: 3 },
-    );
-  [seedReport, correctReport] = [await drive('seed'), await drive('reference')];
+  const seed = await loadModule(
+    fileURLToPath(new URL('../../../conformance/subjects/seed.ts', import.meta.url)),
+  );
+  seedReport = await driveModule(seed, 'seed.ts', { length: 3 });
+  // Unlike subjects/reference.ts, this one writes no file in each step.
+  const correct = modelAcceptor(referenceAcceptor, { name: 'the reference acceptor' });
+  correctReport = await driveModule(correct, 'reference.ts', { length: 3 });
 }, 120_000);
 
 const xmlAttributes = (xml: string, name: string): string[] =>

@@ -54,14 +54,15 @@ function randomNodes(seed: number, symmetric = false) {
 }
 
 /** A tree in which state 0 has `width` children, each with one child. */
-const broom = (width: number): Protocol<number, string> => ({
-  initial: 0,
-  next: (state) =>
-    state === 0
-      ? Array.from({ length: width }, (_, index) => ({ action: 'fan', next: index + 1 }))
-      : [{ action: 'end', next: -Math.abs(state) }],
-  properties: [{ name: 'Leaf', kind: 'possibility', holds: (state) => state === -(width >> 1) }],
-});
+function broom(width: number): Protocol<number, string> {
+  // The search asks for these steps again for each path that it follows.
+  const fan = Array.from({ length: width }, (_, index) => ({ action: 'fan', next: index + 1 }));
+  return {
+    initial: 0,
+    next: (state) => (state === 0 ? fan : [{ action: 'end', next: -Math.abs(state) }]),
+    properties: [{ name: 'Leaf', kind: 'possibility', holds: (state) => state === -(width >> 1) }],
+  };
+}
 
 function compareWithNaive<S, A>(protocol: Protocol<S, A>, seeds: readonly number[]): void {
   const { shortestLengths, ...counts } = exploreNaively(protocol, canonicalText);

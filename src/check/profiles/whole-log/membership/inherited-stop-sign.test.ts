@@ -10,9 +10,9 @@ function rulesViolatedWith(election: string): string[] {
     b promise 2 to="b" last=[0,0]; c promise 2 to="b" last=[0,0]; a promise 2 to="b" last=[1,1];
     b accept 2 1 ${election}; b accept 2 2; a accepted 2 2; b accepted 2 2; c accepted 2 2; b accept 2 3;`);
   const header = { version: '1.7', stamp: 'history', activation: 'stop-sign', since: 0 } as const;
-  return check(traceBuilder(['a', 'b', 'c'], header)('log', 'total', events)).findings.map(
-    ({ rule }) => rule,
-  );
+  const trace = traceBuilder(['a', 'b', 'c'], header)('log', 'total', events);
+  // The search for a violation's impact takes seconds, and changes no finding.
+  return check(trace, { explorations: { left: 0 } }).findings.map(({ rule }) => rule);
 }
 
 test('a leader is blamed for entries after a stop-sign only if it is known to have adopted it', () => {

@@ -22,7 +22,9 @@ const REQUEST_OVERWRITTEN = `${TWO_CHOSEN} ${REQUEST} ${ELECTION} ${NEW_ENTRY} n
 function checkCases(cases: readonly Case[], fields: Partial<TraceHeader> = {}): void {
   for (const [title, script, outcome, perNodeOutcome] of cases)
     it(title, () => {
-      const [total, perNode] = outcomesOf(script, { stamp: 'entry', ...fields });
+      // A case that allows any verdict need not wait for the search that decides it.
+      const options = outcome.startsWith('\\w+') ? { limits: { 'whole-log-steps': 100 } } : {};
+      const [total, perNode] = outcomesOf(script, { stamp: 'entry', ...fields }, 3, options);
       expect(total).toMatch(new RegExp(`^${outcome}`));
       expect(perNode).toMatch(new RegExp(`^${perNodeOutcome ?? outcome}`));
     });

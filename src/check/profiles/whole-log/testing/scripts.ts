@@ -2,7 +2,7 @@
 import { nodesWith, SYNOD_HEADER } from '../../../../trace-generator/headers.js';
 import type { Trace } from '../../../../trace/trace.js';
 import type { TraceEvent, TraceHeader } from '../../../../trace/wire/wire.js';
-import type { CheckResult } from '../../../testing/harness.js';
+import type { CheckOptions, CheckResult } from '../../../testing/harness.js';
 import { check, checkNodeTraces } from '../../../testing/harness.js';
 
 /**
@@ -76,7 +76,12 @@ const describeOutcome = ({ verdict, first }: CheckResult): string =>
  * Returns the verdict, with the first violation's rule and node, for the run in total order and for
  * its per-node traces.
  */
-export function outcomesOf(script: string, fields: Partial<TraceHeader>, nodeCount = 3): string[] {
+export function outcomesOf(
+  script: string,
+  fields: Partial<TraceHeader>,
+  nodeCount = 3,
+  options?: CheckOptions,
+): string[] {
   const ids = Array.from({ length: nodeCount }, (_, index) => `n${index + 1}`);
   const events = eventsOf(script);
   const traceOf = traceBuilder(ids, fields);
@@ -87,5 +92,8 @@ export function outcomesOf(script: string, fields: Partial<TraceHeader>, nodeCou
       events.filter(({ at }) => at === id).map((event, i) => ({ ...event, i })),
     ),
   );
-  return [check(traceOf('log', 'total', events)), checkNodeTraces(nodeTraces)].map(describeOutcome);
+  return [
+    check(traceOf('log', 'total', events), options),
+    checkNodeTraces(nodeTraces, options),
+  ].map(describeOutcome);
 }
