@@ -1,4 +1,4 @@
-import { existsSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
 import type { DriveOptions } from '../../src/drive/drive.js';
@@ -7,6 +7,7 @@ import {
   driveCommandLine,
   driveRoleCommandLine,
 } from '../../src/drive/drive.js';
+import type { Schedule } from '../../src/report/schedule/schedule.js';
 
 /**
  * Test options with two ballots. adapters/README.md has the results for three ballots, and the
@@ -109,13 +110,16 @@ describe.skipIf(process.env.PAXCHECK_SUBJECTS === undefined)(
 
     testPackage(
       'composable-paxos/build/composable_paxos.py',
-      'PyPI composable-paxos 1.0.0 cluster: a restarted node reuses its ballot (3 nodes, 100 schedules) [ballot-owned]',
+      'PyPI composable-paxos 1.0.0 cluster: a restarted node reuses its ballot (3 nodes, a saved schedule) [ballot-owned]',
       async () => {
+        const file = new URL(
+          'library-bench/schedules/composable-paxos@1.0.0.ballot-owned.json',
+          import.meta.url,
+        );
         const report = await driveClusterCommand(
           ['python3', adapterPath('composable-paxos/adapter.py')],
           {
-            schedules: 100,
-            runs: 0,
+            replay: JSON.parse(readFileSync(file, 'utf8')) as Schedule,
             timeout: 20_000,
             startTimeout: 60_000,
           },

@@ -176,6 +176,9 @@ describe.skipIf(process.env.PAXCHECK_SUBJECTS === undefined)(
   () => {
     describe.each(programNames)('%s', (name) => {
       const it = test.skipIf(!existsSync(programPath(name)));
+      // Running and mapping etcd takes seconds, so the tests share one trace.
+      let sharedTrace: Promise<readonly string[]> | undefined;
+      const firstTrace = (): Promise<readonly string[]> => (sharedTrace ??= traceOf(name, 1));
 
       it('conforms in five runs with leader changes and crashes, and is deterministic for a given seed', async () => {
         for (const seed of name === 'etcd-raft' ? ETCD_SEEDS : SEEDS) {
@@ -213,7 +216,7 @@ describe.skipIf(process.env.PAXCHECK_SUBJECTS === undefined)(
       test.skipIf(name === 'etcd-raft' || !existsSync(programPath(name)))(
         'also conforms as per-node logs',
         async () => {
-          const [header, ...lines] = await traceOf(name, 1);
+          const [header, ...lines] = await firstTrace();
           const events = lines.map((line) => JSON.parse(line) as WholeLogEvent);
           const parts = ['n3', 'n1', 'n2'].flatMap((id) => [
             { ...JSON.parse(header!), order: 'per-node' },
@@ -231,7 +234,7 @@ describe.skipIf(process.env.PAXCHECK_SUBJECTS === undefined)(
           (fault) => !UNINJECTABLE_FAULTS.includes(`${name}: ${fault}`),
         ),
       )('%s: detected at the expected line', async (fault) => {
-        const [header, ...lines] = await traceOf(name, 1);
+        const [header, ...lines] = await firstTrace();
         const injections = [
           ...FAULT_INJECTORS[fault]!(lines.map((line) => JSON.parse(line) as WholeLogEvent)),
         ];

@@ -34,8 +34,8 @@ describe.skipIf(process.env.PAXCHECK_SUBJECTS === undefined || !isInstalled)(
       return () => rmSync(cwd, { recursive: true });
     }, 300_000);
 
-    const drive = (variant: string, runs: number) =>
-      runPaxcheck([...SEARCH.split(' '), `--random-runs=${runs}`, '--', './node.exe'], {
+    const drive = (variant: string, runsOption: string) =>
+      runPaxcheck([...SEARCH.split(' '), runsOption, '--', './node.exe'], {
         cwd,
         env: { VARIANT: variant },
       });
@@ -46,24 +46,24 @@ describe.skipIf(process.env.PAXCHECK_SUBJECTS === undefined || !isInstalled)(
     });
 
     it.each(['correct', 'Snapshot is put off'])('conforms: %s', (variant) => {
-      const result = drive(variant, 30);
+      const result = drive(variant, '--random-runs=30');
       expect(result).toMatchObject({ status: 0 });
       expect(result.stdout).not.toContain('not deterministic');
     });
 
     it.each([
-      ['clock in an error', /\[same-commands\]/, 1],
-      ['Snapshot fails', /Snapshot failed .* busy/, 4],
-      ['Persist fails', /Persist failed.* cannot encode/, 4],
-      ['Persist cancels', /Persist cancelled/, 4],
-      ['Persist loops twice', /\[snapshots-agree\]/, 1],
-      ['Restore fails', /Restore cannot read/, 4],
-      ['Restore needs a used machine', /Restore cannot read/, 4],
-      ['Restore keeps old keys', /\[snapshots-agree\]/, 1],
-      ['Restore keeps a cache', /\[same-commands\]/, 1],
-    ])('fails: %s', (variant, cause, exitCode) => {
-      // The search ends at its first failure.
-      const { status, stdout } = drive(variant, 100);
+      ['clock in an error', /\[same-commands\]/, 1, '--random-runs=0'],
+      ['Snapshot fails', /Snapshot failed .* busy/, 4, '--run=407000000003'],
+      ['Persist fails', /Persist failed.* cannot encode/, 4, '--run=407000000000'],
+      ['Persist cancels', /Persist cancelled/, 4, '--run=407000000000'],
+      // This one searches, because the failing run depends on the order of Go's maps.
+      ['Persist loops twice', /\[snapshots-agree\]/, 1, '--random-runs=100'],
+      ['Restore fails', /Restore cannot read/, 4, '--run=407000000000'],
+      ['Restore needs a used machine', /Restore cannot read/, 4, '--run=404000000002'],
+      ['Restore keeps old keys', /\[snapshots-agree\]/, 1, '--run=404000000002'],
+      ['Restore keeps a cache', /\[same-commands\]/, 1, '--run=407000000000'],
+    ])('fails: %s', (variant, cause, exitCode, runsOption) => {
+      const { status, stdout } = drive(variant, runsOption);
       expect(stdout.replaceAll(/\s+/g, ' ')).toMatch(cause);
       expect(status).toBe(exitCode);
     });

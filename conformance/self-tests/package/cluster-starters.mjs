@@ -13,6 +13,13 @@ assert(paxcheck !== undefined, 'Arguments: PAXCHECK [LANGUAGE...]');
 
 const SAVED_SCHEDULE = 'planted-bug.json';
 
+// Shrinking and warming up more threads cost more than finding a planted bug, and change no verdict.
+const QUICK_PAXCHECK = join(newFolder(), 'quick-paxcheck.sh');
+writeFileSync(
+  QUICK_PAXCHECK,
+  `command=$1\nshift\nexec '${resolve(paxcheck)}' "$command" --shrink-runs 0 --threads 1 "$@"\n`,
+);
+
 /** Unlike `runIfInstalled`, runs the command in the project, where it may install tools. */
 function runIfPrepared(name, shell, command, action) {
   try {
@@ -52,9 +59,11 @@ function checkReproduceLine(shell, report, folder) {
 }
 
 function checkGeneratedTest(shell, { name, test, faults }) {
-  function expectViolation(fault) {
+  /** @type {(fault: string, options: { isQuick: boolean }) => string} */
+  function expectViolation(fault, { isQuick }) {
+    const setup = isQuick ? `export PAXCHECK="sh '${QUICK_PAXCHECK}'"; ` : '';
     const output = shell.run(
-      `! (${test.run}) || { echo 'The test passed with: ${fault}'; exit 1; }`,
+      `! (${setup}${test.run}) || { echo 'The test passed with: ${fault}'; exit 1; }`,
     );
     assert.match(output, /\bunsafe\b/i, `The test must report "${fault}" as unsafe:\n${output}`);
     return output;
@@ -63,16 +72,18 @@ function checkGeneratedTest(shell, { name, test, faults }) {
   for (const fault of FAULTS) {
     withEdits(shell.folder, faults[fault], () => {
       shell.run('find . -name paxos-failure.json -delete');
-      const report = expectViolation(fault);
+      // The last fault takes a user's whole route, with the shrunk schedule.
+      const isLast = fault === FAULTS.at(-1);
+      const report = expectViolation(fault, { isQuick: !isLast });
       const failure = shell.run('find . -name paxos-failure.json').trim();
       assert(failure !== '', `The test must save a schedule for "${fault}".`);
       console.log(`${name}: found "${fault}"`);
-      if (fault !== FAULTS.at(-1)) return;
+      if (!isLast) return;
 
       const path = join(shell.folder, failure);
       checkReproduceLine(shell, report, dirname(path));
       cpSync(path, join(dirname(path), 'paxos-schedules', SAVED_SCHEDULE));
-      const output = expectViolation(fault);
+      const output = expectViolation(fault, { isQuick: true });
       assert(output.includes(SAVED_SCHEDULE), `The test must replay the schedule:\n${output}`);
     });
   }
