@@ -158,7 +158,7 @@ describe.skipIf(process.env.PAXCHECK_SUBJECTS === undefined)(
 
     describe.skipIf(!existsSync(programPath('tikv-raft')))('bugs of tikv-raft', () => {
       test('a demoted leader answers a read for the only voter [read-is-fresh]', async () => {
-        const { header, events } = run('tikv-raft', 700_380_011);
+        const { header, events } = run('tikv-raft', 527);
         expect(await check([header, ...events])).toMatchObject({
           verdict: 'unsafe',
           first: { rule: 'read-is-fresh' },
