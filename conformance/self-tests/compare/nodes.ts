@@ -1,11 +1,16 @@
 /** The cluster nodes of the comparison: plain, behind the timers of production code, and mutated. */
 import type { NodeModule } from '../../../src/drive/adapter/module/node.js';
 import { DESIGNS } from '../../subjects/designs/designs.js';
+import { fastNode } from '../../subjects/fast/node.js';
 import { logModule } from '../../subjects/log-node.js';
+import { reconfiguringModule } from '../../subjects/log-reconfiguration.js';
+import { modelNode } from '../../subjects/model-node.js';
 import { NODE_VARIANTS } from '../../subjects/node-habits.js';
 import { NODE_BUGS, nodeModule } from '../../subjects/node.js';
+import { callingModule } from '../../subjects/nodes/calling.js';
 import type { RaftBug } from '../../subjects/nodes/raft.js';
 import { RAFT_NODES, raftModule } from '../../subjects/nodes/raft.js';
+import { reportingOnlyDecisions } from '../../subjects/nodes/test-cluster.js';
 import { TIMER_HABITS } from '../../subjects/nodes/timer-habits.js';
 import { registerModule } from '../../subjects/registers/node.js';
 import type { RegisterBug, RegisterVariantId } from '../../subjects/registers/node.js';
@@ -62,6 +67,36 @@ export const VARIANTS: readonly PlantedNode[] = [
   })),
 ];
 
+const COMMAND_BUGS = [
+  'changes-too-early',
+  'keeps-phase-1',
+  'counts-removed-votes',
+  'snapshot-lacks-configuration',
+] as const;
+const CALLS = {
+  calls: 'one by one',
+  waitsFor: 'a majority',
+  ownAcceptor: 'local',
+  decides: 'one value',
+} as const;
+
+const OTHER_NODES: readonly PlantedNode[] = [
+  ...plant('model', ['L2'], modelNode),
+  ...plant('Fast Paxos', ['right', 'F1', 'F2', 'F3'], fastNode),
+  ...plant('commands', COMMAND_BUGS, reconfiguringModule),
+  ...plant('whole-log Raft', ['right', 'truncates-on-append'], (bug) =>
+    raftModule(bug, { profile: 'whole-log' }),
+  ),
+  ...plant('blocking calls, promise', ['not made', 'not saved'], (impliedPromise) =>
+    callingModule({ ...CALLS, impliedPromise }),
+  ),
+  ...plant(
+    'only decisions',
+    ['keeps-votes', 'keeps-ballot', 'promise-of-vote', 'overwrites', 'nack-as-promise'],
+    (bug) => reportingOnlyDecisions(nodeModule(bug)),
+  ),
+];
+
 const subjectOf = (
   kind: string,
   { name, bug, create }: PlantedNode,
@@ -73,7 +108,7 @@ const subjectOf = (
   search: async (paxcheck, seed) => observeNode(paxcheck, await create(), bug, { seed, schedules }),
 });
 
-const PLAIN_SUBJECTS = [...TEXTBOOK_NODES, ...VARIANTS, ...DESIGNS].map((node) =>
+const PLAIN_SUBJECTS = [...TEXTBOOK_NODES, ...VARIANTS, ...OTHER_NODES, ...DESIGNS].map((node) =>
   subjectOf('nodes', node, SCHEDULES),
 );
 

@@ -24,7 +24,10 @@ export const createHarnessOf = async (
     },
   );
 
-export const createThreeNodeHarness = createHarnessOf.bind(null, 3);
+export const createThreeNodeHarness = (
+  module: NodeModule,
+  options?: Partial<ClusterOptions>,
+): Promise<ClusterHarness> => createHarnessOf(3, module, options);
 
 /** Creates nodes that are correct except that `distort` rewrites every message they receive. */
 export function withDistortedMessages(distort: (message: unknown) => unknown): NodeModule {
