@@ -3,15 +3,12 @@
 // skipped with the reason.
 //
 //   --install    Only installs.
-//   --installed  Only runs the tests.
 import { spawnSync } from 'node:child_process';
 import { SUBJECTS, install } from './installers.mjs';
 
-for (const [name, subject] of process.argv.includes('--installed')
-  ? []
-  : Object.entries(SUBJECTS)) {
+for (const [name, subject] of Object.entries(SUBJECTS)) {
   const reason = install(name, subject);
-  console.log(reason === null ? `installed ${name}` : `skipped ${name} ${reason}`);
+  console.log(reason === null ? `installed ${name}` : `skipped: ${name}: ${reason}`);
 }
 
 if (!process.argv.includes('--install')) {

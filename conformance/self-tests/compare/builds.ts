@@ -29,9 +29,9 @@ export function findCommit(name: string): string | undefined {
   }
 }
 
-/** Returns a text that changes with the tracked files of these folders. */
-export const stateOf = (...folders: string[]): string =>
-  git(['ls-files', '--stage', ...folders]) + git(['diff', '--', ...folders]);
+/** Returns a text that changes with the tracked files of these paths. */
+export const stateOf = (...paths: string[]): string =>
+  git(['ls-files', '--stage', ...paths]) + git(['diff', '--', ...paths]);
 
 function bundle(checkout: string, dist: string): void {
   execFileSync(process.execPath, [join(checkout, 'src/tools/build/bundle.mjs'), dist], {

@@ -49,6 +49,8 @@ export function openCache(
     const cached = outcomes.get(key);
     if (cached !== undefined && !isFresh) return cached;
     const outcome = await run(subject, seed, isFresh);
+    // An exception may be a mishap of this machine, and any later verdict would look better.
+    if (outcome.verdict === 'error') return outcome;
     outcomes.set(key, outcome);
     appendFileSync(file, `\n${JSON.stringify([key, outcome])}`);
     return outcome;

@@ -13,6 +13,7 @@ const NODE: Subject = { group: 'nodes', name: 'a node' };
 const FAULTY_NODE: Subject = { ...NODE, bug: 'safety' };
 const TRACE: Subject = { group: 'traces', name: 'a trace', files: [''] };
 const FAULTY_TRACE: Subject = { ...TRACE, bug: 'safety' };
+const DEVIATION = { verdict: 'deviates', runs: 50 } as const;
 const MISS = { verdict: 'conforms', runs: 300 } as const;
 
 /** Gives each seed its outcome, and the last one to all further seeds. */
@@ -69,6 +70,17 @@ describe('a search', () => {
     ['is slower on all seeds', build({ runs: 150 }), ['worse runs']],
     ['is slower on the first seeds', build({ runs: 150 }, { runs: 150 }, { runs: 50 }), []],
     ['misses once', build(MISS, { runs: 50 }), []],
+    ['throws once', build({ verdict: 'error' }, { runs: 50 }), ['worse verdict']],
+    [
+      'is less sure on three seeds',
+      build(DEVIATION, DEVIATION, DEVIATION, { runs: 50 }),
+      ['worse verdict'],
+    ],
+    [
+      'has fewer but slower runs',
+      build({ runs: 5, cpuSeconds: 20 }),
+      ['better runs', 'worse CPU time'],
+    ],
     ['is faster', build({ runs: 5 }), ['better runs']],
   ])('that %s', async (_, later, changes) => {
     expect(await changesOf(FAULTY_NODE, build({ runs: 50 }), later)).toEqual(changes);
@@ -99,6 +111,17 @@ describe('a search', () => {
   });
 });
 
+test('many traces that each take a little longer fail the comparison', async () => {
+  const comparison = await compareOn(TRACE, build({ cpuSeconds: 0.1 }), build({ cpuSeconds: 1 }));
+  const comparisons = Array.from({ length: 20 }, () => comparison);
+  expect(composeReport(comparisons, 'old', 'new').lines).toContain('    CPU time: 2 s -> 20 s');
+});
+
+test('a bug that both builds miss is listed', async () => {
+  const comparison = await compareOn(FAULTY_NODE, build(MISS), build(MISS));
+  expect(composeReport([comparison], 'old', 'new').lines).toContain('  nodes: a node: 2 conforms');
+});
+
 test('the cache answers only for the same code, subject and seed', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'paxcheck-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
@@ -108,7 +131,8 @@ test('the cache answers only for the same code, subject and seed', async () => {
     expect(await openCache(file, () => code)(run)(subject, seed, isFresh)).toMatchObject(MISS);
     return run.mock.calls.length === 0;
   }
-  appendFileSync(file, '["half a line');
+  await openCache(file, () => 'a')(build({ verdict: 'error' }))(NODE, 1, false);
+  appendFileSync(file, '\n["half a line');
   for (const subject of [NODE, { ...NODE, name: 'other' }, TRACE, { ...TRACE, files: ['other'] }])
     expect([await isCached(subject), await isCached(subject)]).toEqual([false, true]);
   for (const change of [{ code: 'b' }, { seed: 2 }, { isFresh: true }])

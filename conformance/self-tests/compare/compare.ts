@@ -1,6 +1,6 @@
 /** Runs two builds on one subject, and takes a second look at whatever chance could explain. */
 import type { Change, Comparison } from './judge.js';
-import { hasWorseSeed, judge } from './judge.js';
+import { countWorseSeeds, judge } from './judge.js';
 import type { Outcome, Subject } from './subject.js';
 
 export const FIRST_SEEDS = [1, 2];
@@ -32,7 +32,7 @@ export async function compareOn(
   // A cached time was taken under another load, and a first one may include the warm-up.
   if (judge(first).some(isTiming)) first = await run(seeds, true);
   const isSuspect =
-    hasWorseSeed(first) ||
+    countWorseSeeds(subject, first.after, first.before) > 0 ||
     judge(first).some((change) => change.direction === 'worse' && !isTiming(change));
   // A false alarm needs no confirmation.
   if (!isSearched || !subject.bug || !isSuspect) return first;

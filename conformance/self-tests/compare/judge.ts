@@ -28,24 +28,35 @@ const MARGINS = {
   runs: { factor: 2, amount: 30 },
   groupRuns: { factor: 1.5, amount: 200 },
   cpuSeconds: { factor: 3, amount: 1.5 },
+  groupCpuSeconds: { factor: 3, amount: 10 },
 };
 
+const MIN_LOST_SEEDS = 3;
+
 export const sum = (numbers: readonly number[]): number => numbers.reduce((a, b) => a + b, 0);
-export const mean = (numbers: readonly number[]): number => sum(numbers) / numbers.length;
+const mean = (numbers: readonly number[]): number => sum(numbers) / numbers.length;
 
 const rankOf = ({ bug }: Subject, { verdict }: Outcome): number =>
   RANKINGS[bug ?? 'none'].indexOf(verdict);
 
+export const countWorseSeeds = (
+  subject: Subject,
+  outcomes: readonly Outcome[],
+  others: readonly Outcome[],
+): number =>
+  outcomes.filter((outcome, index) => rankOf(subject, outcome) > rankOf(subject, others[index]!))
+    .length;
+
 export const rightOnes = (subject: Subject, outcomes: readonly Outcome[]): Outcome[] =>
   outcomes.filter((outcome) => rankOf(subject, outcome) === 0);
 
-export const meanRuns = (outcomes: readonly Outcome[]): number =>
+const meanRuns = (outcomes: readonly Outcome[]): number =>
   mean(outcomes.map(({ runs = 0 }) => runs));
 
-export const meanCpuSeconds = (outcomes: readonly Outcome[]): number =>
+const meanCpuSeconds = (outcomes: readonly Outcome[]): number =>
   mean(outcomes.map(({ cpuSeconds }) => cpuSeconds));
 
-/** The builds' costs, where less is better, and their descriptions. */
+/** A build's cost, where less is better, and its description. */
 interface Measure {
   readonly cost: number;
   readonly text: string;
@@ -70,13 +81,26 @@ function tally(labels: readonly string[]): string {
     .join(', ');
 }
 
-/** One false alarm is certain, but a bug may be missed by chance. */
-function measureVerdicts(subject: Subject, outcomes: readonly Outcome[]): Measure {
-  const ranks = outcomes.map((outcome) => rankOf(subject, outcome));
-  return {
-    cost: subject.bug ? mean(ranks) : Math.max(...ranks),
-    text: tally(outcomes.map(({ verdict, rule }) => (rule ? `${verdict} [${rule}]` : verdict))),
-  };
+export const describeVerdicts = (outcomes: readonly Outcome[]): string =>
+  tally(outcomes.map(({ verdict, rule }) => (rule ? `${verdict} [${rule}]` : verdict)));
+
+/** One false alarm or exception is certain, but a bug may be missed by chance. */
+function judgeVerdict({ subject, before, after }: Comparison): Change[] {
+  const missRank = subject.bug
+    ? RANKINGS[subject.bug].findIndex((verdict) => verdict === 'conforms' || verdict === 'missed')
+    : 0;
+  const worstOf = (outcomes: readonly Outcome[]): Measure => ({
+    cost: Math.max(missRank, ...outcomes.map((outcome) => rankOf(subject, outcome))),
+    text: describeVerdicts(outcomes),
+  });
+  const certain = changeOf('verdict', worstOf(before), worstOf(after));
+  if (certain.length > 0) return certain;
+  const lossesOf = (outcomes: readonly Outcome[], others: readonly Outcome[]): Measure => ({
+    cost: countWorseSeeds(subject, outcomes, others),
+    text: describeVerdicts(outcomes),
+  });
+  const amount = Math.min(MIN_LOST_SEEDS, after.length);
+  return changeOf('verdict', lossesOf(before, after), lossesOf(after, before), { amount });
 }
 
 /** The runs of a search that missed the bug count towards the others' finds. */
@@ -114,7 +138,7 @@ function judgeHarm({ subject, before, after }: Comparison): Change[] {
 /** The planted bug does not say which rule is the right one, so another is neither better nor worse. */
 function judgeRule({ before, after }: Comparison): Change[] {
   const rulesOf = (outcomes: readonly Outcome[]): string[] =>
-    outcomes.map(({ verdict, rule = 'none' }) => (verdict === 'error' ? 'none' : rule));
+    outcomes.map(({ rule = 'none' }) => rule);
   const [earlier, later] = [rulesOf(before), rulesOf(after)];
   if (earlier.some((rule) => later.includes(rule))) return [];
   return [
@@ -124,37 +148,45 @@ function judgeRule({ before, after }: Comparison): Change[] {
 
 export function judge(comparison: Comparison): Change[] {
   const { subject, before, after } = comparison;
-  const verdict = changeOf(
-    'verdict',
-    measureVerdicts(subject, before),
-    measureVerdicts(subject, after),
-  );
+  const verdict = judgeVerdict(comparison);
+  // An exception ends a test early, so its costs mean nothing.
+  if ([...before, ...after].some((outcome) => outcome.verdict === 'error')) return verdict;
   const runs = subject.bug
     ? changeOf('runs', measureRuns(subject, before), measureRuns(subject, after), MARGINS.runs)
     : [];
-  if (verdict.length > 0)
-    return [...verdict, ...runs.filter(({ direction }) => direction === verdict[0]!.direction)];
-  // More runs explain more time.
-  const cost =
-    runs.length > 0
-      ? runs
-      : changeOf('CPU time', measureCpu(before), measureCpu(after), MARGINS.cpuSeconds);
-  return [...judgeRule(comparison), ...judgeHarm(comparison), ...cost];
+  // Another verdict, or more runs, explain more time.
+  const time = changeOf(
+    'CPU time',
+    measureCpu(before),
+    measureCpu(after),
+    MARGINS.cpuSeconds,
+  ).filter(({ direction }) => verdict.length === 0 && direction !== runs[0]?.direction);
+  return [
+    ...(verdict.length > 0 ? verdict : judgeRule(comparison)),
+    ...judgeHarm(comparison),
+    ...runs,
+    ...time,
+  ];
 }
-
-/** Returns true if some seed has a worse verdict than before, which may be chance. */
-export const hasWorseSeed = ({ subject, before, after }: Comparison): boolean =>
-  before.some((outcome, index) => rankOf(subject, after[index]!) > rankOf(subject, outcome));
 
 export const describeSearches = ({ subject, before, after }: Comparison): string =>
   `${measureRuns(subject, before).text} -> ${measureRuns(subject, after).text}`;
 
-/** Many bugs can each become a little harder to find. */
+/** Many subjects can each become a little more costly. */
 export function judgeGroup(comparisons: readonly Comparison[]): Change[] {
-  const faulty = comparisons.filter(({ subject }) => subject.bug);
-  function measure(side: 'before' | 'after'): Measure {
-    const cost = sum(faulty.map((comparison) => meanRuns(comparison[side])));
-    return { cost, text: `${Math.round(cost)} for each seed` };
+  function totals(
+    costOf: (outcomes: readonly Outcome[]) => number,
+    unit: string,
+  ): [Measure, Measure] {
+    const totalOf = (side: 'before' | 'after'): Measure => {
+      const cost = sum(comparisons.map((comparison) => costOf(comparison[side])));
+      return { cost, text: `${Math.round(cost)} ${unit}` };
+    };
+    return [totalOf('before'), totalOf('after')];
   }
-  return changeOf('runs', measure('before'), measure('after'), MARGINS.groupRuns);
+  const hasBugs = comparisons.every(({ subject }) => subject.bug);
+  return [
+    ...(hasBugs ? changeOf('runs', ...totals(meanRuns, 'for each seed'), MARGINS.groupRuns) : []),
+    ...changeOf('CPU time', ...totals(meanCpuSeconds, 's'), MARGINS.groupCpuSeconds),
+  ];
 }

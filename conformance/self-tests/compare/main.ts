@@ -3,10 +3,9 @@ import type { ChildProcess } from 'node:child_process';
 import { fork } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
-import { availableParallelism } from 'node:os';
+import { availableParallelism, constants } from 'node:os';
 import { join } from 'node:path';
 import { Command } from '@commander-js/extra-typings';
-import { KNOWN_UNSAFE } from '../mutation-score/source/known-unsafe.js';
 import type { Build } from './builds.js';
 import { buildCheckout, buildCommit, cacheFolder, findCommit, stateOf } from './builds.js';
 import { digestOfCode, openCache } from './cache.js';
@@ -62,10 +61,10 @@ function isInstalled(subject: Subject): boolean {
 }
 
 async function identifyCode(): Promise<(subject: Subject) => string> {
-  const mutatedFiles = Object.keys(KNOWN_UNSAFE).map(
-    (name) => `../mutation-score/source/subjects/${name}.ts`,
-  );
-  const nodeCode = await digestOfCode(['nodes.ts', ...mutatedFiles].map(beside));
+  // A mutant's id is its position in the source text.
+  const nodeCode =
+    (await digestOfCode([beside('nodes.ts')])) +
+    stateOf('conformance/self-tests/mutation-score/source/subjects', 'package-lock.json');
   const traceCode = await digestOfCode([beside('observe.ts')]);
   const libraryCode =
     (await digestOfCode([beside('libraries.ts')])) +
@@ -134,7 +133,8 @@ function saveChangedTraces(comparisons: readonly Comparison[]): string[] {
   return changed.length === 0 ? [] : [`The listed traces are in ${folder}`];
 }
 
-process.once('SIGINT', () => process.exit(130));
+for (const signal of ['SIGINT', 'SIGTERM'] as const)
+  process.once(signal, () => process.exit(128 + constants.signals[signal]));
 process.stderr.write('Building, and simulating the traces\n');
 const [earlier, later] = [build(command.processedArgs[0]), build(command.processedArgs[1])];
 const subjects = select([...LIBRARIES, ...NODES, ...(await listTraces())]).filter(isInstalled);

@@ -30,6 +30,8 @@ interface PlantedNode {
 const SCHEDULES = 20;
 /** By default, one mutant in so many is searched. */
 const MUTANT_STRIDE = 6;
+/** Finding one of these bugs, or confirming its harm, takes a minute or more. */
+const COSTLY_NODES = ['commands', 'instances first-vote', 'members pipelined first-vote'];
 
 const plant = <Name extends string>(
   family: string,
@@ -105,6 +107,7 @@ const subjectOf = (
   group: `${bug ? 'faulty' : 'correct'} ${kind}`,
   name,
   bug,
+  isOptional: COSTLY_NODES.some((start) => name.startsWith(start)),
   search: async (paxcheck, seed) => observeNode(paxcheck, await create(), bug, { seed, schedules }),
 });
 

@@ -3,7 +3,7 @@ import { plural } from '../../../src/base/base.js';
 import { formatTable } from '../../../src/tools/bench/results-text.js';
 import { FIRST_SEEDS } from './compare.js';
 import type { Change, Comparison } from './judge.js';
-import { describeSearches, judge, judgeGroup, rightOnes, sum } from './judge.js';
+import { describeSearches, describeVerdicts, judge, judgeGroup, rightOnes, sum } from './judge.js';
 import type { Outcome, Subject } from './subject.js';
 import { titleOf } from './subject.js';
 
@@ -39,6 +39,15 @@ function describeCleared(comparisons: readonly Comparison[]): string[] {
   return lines.length === 0 ? [] : ['', 'Worse at first, but not with more seeds:', ...lines];
 }
 
+/** Traces are listed only for an exception, because many show too little for the right verdict. */
+function describeUnguarded(comparisons: readonly Comparison[]): string[] {
+  const lines = comparisons
+    .filter(({ subject, before, after }) => rightOnes(subject, [...before, ...after]).length === 0)
+    .filter(({ subject, after }) => !subject.files || after[0]!.verdict === 'error')
+    .map(({ subject, after }) => `  ${titleOf(subject)}: ${describeVerdicts(after)}`);
+  return lines.length === 0 ? [] : ['', 'Right in neither build:', ...lines];
+}
+
 export function composeReport(
   comparisons: readonly Comparison[],
   earlier: string,
@@ -69,6 +78,7 @@ export function composeReport(
       return section.length === 0 ? [] : ['', `${heading}:`, ...section];
     }),
     ...describeCleared(comparisons),
+    ...describeUnguarded(comparisons),
     '',
     ...formatTable(
       [

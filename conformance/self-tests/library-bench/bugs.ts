@@ -18,6 +18,8 @@ export interface Bug {
   readonly source: string;
   readonly faulty: ReleaseName;
   readonly fixed?: ReleaseName;
+  /** The fixed release sends other messages, so the saved schedule does not fit it. */
+  readonly fixChangesMessages?: boolean;
   /** The search may miss the bug. The table says so, but the benchmark does not fail. */
   readonly isKnownMiss?: boolean;
   /** A failure shows the bug if it has one of the rules and triggers, and the signature, if given. */
@@ -60,6 +62,7 @@ export const BUGS: readonly Bug[] = [
     source: `${UNREPORTED}; rewritten in ${thread('haraldng/omnipaxos', 121)}`,
     faulty: 'omnipaxos@0.2.2',
     fixed: 'omnipaxos@0.2.3',
+    fixChangesMessages: true,
     rules: ['applied-is-decided'],
     triggers: ['Promise'],
   },
@@ -154,6 +157,7 @@ export const BUGS: readonly Bug[] = [
     source: 'its authors, [bd3c759](https://github.com/etcd-io/raft/commit/bd3c759)',
     faulty: 'etcd-raft@3.4.3',
     fixed: 'etcd-raft@3.6.0',
+    fixChangesMessages: true,
     rules: ['one-change-at-a-time'],
   },
   {
@@ -161,6 +165,7 @@ export const BUGS: readonly Bug[] = [
     source: thread('etcd-io/etcd', 12134),
     faulty: 'etcd-raft@3.4.3',
     fixed: 'etcd-raft@3.6.0',
+    fixChangesMessages: true,
     rules: ['configuration-is-current'],
     triggers: ['MsgVoteResp'],
   },

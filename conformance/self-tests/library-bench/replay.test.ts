@@ -48,8 +48,8 @@ describe('the replays of a bug', () => {
 
   it.each([
     ['shows the bug', 'passes', 'confirmed'],
-    ['shows the bug', 'does not fit', 'reproduced'],
-    ['shows the bug', 'deviates and does not fit', 'reproduced'],
+    ['shows the bug', 'does not fit', 'FAIL'],
+    ['shows the bug', 'deviates and does not fit', 'FAIL'],
     ['shows the bug', 'does not exist', 'reproduced'],
     ['shows the bug', 'shows the bug', 'FAIL'],
     ['shows the bug', 'shows another bug', 'FAIL'],
@@ -59,4 +59,14 @@ describe('the replays of a bug', () => {
   ] as const)('the faulty release %s, and the fixed one %s: %s', (faulty, fixed, outcome) => {
     expect(judgeReplays(bug, replays[faulty], replays[fixed]).outcome).toBe(outcome);
   });
+
+  it.each(['does not fit', 'deviates and does not fit'] as const)(
+    'a fix with other messages %s: reproduced',
+    (fixed) => {
+      const declared = { ...bug, fixChangesMessages: true };
+      expect(judgeReplays(declared, replays['shows the bug'], replays[fixed]).outcome).toBe(
+        'reproduced',
+      );
+    },
+  );
 });

@@ -47,7 +47,7 @@ export function judgeReplays(bug: Bug, faulty: Replay, fixed: Replay | undefined
   if (fixed === undefined) return check('reproduced', 'no release fixes it');
   const effect = effectOfFix(bug, fixed);
   if (effect === 'fixed') return check('confirmed', `${bug.fixed!} passes`);
-  if (effect === 'inconclusive' && fixed.mismatch !== undefined)
+  if (effect === 'inconclusive' && fixed.mismatch !== undefined && bug.fixChangesMessages)
     return check('reproduced', `the schedule does not fit ${bug.fixed!}: ${fixed.mismatch}`);
   return check('FAIL', `${bug.fixed!} must pass, but gives ${describeReplay(fixed)}`);
 }
