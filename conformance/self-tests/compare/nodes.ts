@@ -28,8 +28,6 @@ interface PlantedNode {
 
 /** One round of the systematic search. Timers and mutants get none, to score the simulator. */
 const SCHEDULES = 20;
-/** By default, one mutant in so many is searched. */
-const MUTANT_STRIDE = 6;
 /** Finding one of these bugs, or confirming its harm, takes a minute or more. */
 const COSTLY_NODES = ['commands', 'instances first-vote', 'members pipelined first-vote'];
 
@@ -135,14 +133,9 @@ const MUTANT_SUBJECTS = Object.entries(KNOWN_UNSAFE).flatMap(([node, { ids }]) =
     mutated ??= await mutateNode(node);
     return mutated.load(mutated.mutants.find((mutant) => mutant.id === id));
   }
-  return ids.map((id, index) => ({
-    ...subjectOf('mutants', {
-      name: `${node} ${id}`,
-      bug: 'safety',
-      create: () => load(String(id)),
-    }),
-    isOptional: index % MUTANT_STRIDE !== 0,
-  }));
+  return ids.map((id) =>
+    subjectOf('mutants', { name: `${node} ${id}`, bug: 'safety', create: () => load(String(id)) }),
+  );
 });
 
 export const NODES: readonly SearchSubject[] = [

@@ -7,7 +7,7 @@ import { LOG_BUGS, logHeader, logRun } from '../../../src/testing/multi-paxos-si
 import { cutsFor, filesOf, textOf } from '../erasure/cases.js';
 import type { Erasure } from '../erasure/erasures.js';
 import type { Order, Run, RunGenerator } from '../erasure/run.js';
-import { ORDERS, lastSlotOf, without } from '../erasure/run.js';
+import { ORDERS } from '../erasure/run.js';
 import { SOURCES, busyStoreRun } from '../erasure/sources.js';
 import { runSeedsOf } from '../erasure/survey.js';
 import type { Bug, Subject } from './subject.js';
@@ -54,26 +54,27 @@ const SINGLE_BUG_SOURCES: readonly RunGenerator[] = [
 ];
 
 /**
- * Ends a run with a late proposal, for which an acceptor votes despite its promise. It knows nothing
- * of that slot. A simulated bug tends to act many times, which would hide a wrong excuse for one.
+ * Ends a run as soon as a majority has voted for a proposal: another acceptor then promises a higher
+ * ballot, and still votes. A simulated bug acts many times, which would hide a wrong excuse for one.
  */
 function withIgnoredPromise({ header, events }: Run): Run {
-  for (const [line, { kind, at, ballot: promised, from = 0 }] of events.entries()) {
-    if (kind !== 'promise') continue;
+  const acceptors = header.nodes
+    .filter(({ roles }) => roles.includes('acceptor'))
+    .map(({ id }) => id);
+  for (const [line, vote] of events.entries()) {
+    if (vote.kind !== 'accepted') continue;
     const past = events.slice(0, line + 1);
-    const lastKnownSlot = Math.max(
-      from - 1,
-      ...past.filter((event) => event.at === at).map(lastSlotOf),
-    );
-    const proposal = past.find(
-      (event) =>
-        event.kind === 'accept' && event.ballot! < promised! && event.slot! > lastKnownSlot,
-    );
-    if (proposal !== undefined)
-      return {
-        header,
-        events: [...past, { ...without(proposal, 'quorum', 'to'), at, kind: 'accepted' }],
-      };
+    const votes = past.filter(({ kind, slot }) => kind === 'accepted' && slot === vote.slot);
+    const others = acceptors.filter((id) => votes.every(({ at }) => at !== id));
+    if (2 * others.length > acceptors.length) continue;
+    const at = others[0]!;
+    const ballot = Math.max(...past.map((event) => event.ballot ?? 0)) + 1;
+    const from = vote.slot!;
+    const election = [
+      { at, kind: 'prepare', ballot, from },
+      { at, kind: 'promise', ballot, from, votes: [] },
+    ];
+    return { header, events: [...past, ...election, { ...vote, at }] };
   }
   return { header, events };
 }

@@ -59,7 +59,7 @@ describe.each(Object.entries(SUBJECTS))('the node %s', (name, create) => {
     await expect(digests).toMatchFileSnapshot(`searched-runs/${name}-starts.txt`);
   });
 
-  test('keeps its other runs', { tags: 'long' }, async () => {
+  test('keeps its other runs', { tags: name === 'raft-reads' ? [] : ['long'] }, async () => {
     const runs = [...numbers(KINDS, [1, 2, 3, 9]), ...numbers(EVEN_AND_CRASH_FREE, [1])];
     const digests =
       (await digestsOf(create(), runs)) + (await digestsOf(create(), numbers(EARLIER_KINDS, [1])));
