@@ -39,13 +39,16 @@ const sharedSettings = {
     ? {}
     : { viteModuleRunner: false, nodeLoader: false },
   // Worker threads started by the code under test load TypeScript without Vitest.
-  execArgv: ['--import', new URL('src/cli/loader/register.mjs', import.meta.url).href],
+  execArgv: [
+    ...v8FlagsForShortTests(),
+    '--import',
+    new URL('src/cli/loader/register.mjs', import.meta.url).href,
+  ],
 };
 
 // Unit tests start no programs, so they do not wait for the bundle.
 const unitProject = {
   name: 'unit',
-  execArgv: [...v8FlagsForShortTests(), ...sharedSettings.execArgv],
   ...(process.env.PAXCHECK_SLOW === undefined && { testTimeout: 180_000 }),
   include: [filesEndingIn('.test.ts')],
   exclude: [...defaultExclude, ...SLOW_TESTS, ...INTEGRATION_TESTS],
