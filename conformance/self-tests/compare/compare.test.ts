@@ -81,6 +81,8 @@ describe('a search', () => {
       build({ runs: 5, cpuSeconds: 20 }),
       ['better runs', 'worse CPU time'],
     ],
+    ['throws at once', build({ verdict: 'error' }), ['worse verdict']],
+    ['needs more time for more runs', build({ runs: 250, cpuSeconds: 5 }), ['worse runs']],
     ['is faster', build({ runs: 5 }), ['better runs']],
   ])('that %s', async (_, later, changes) => {
     expect(await changesOf(FAULTY_NODE, build({ runs: 50 }), later)).toEqual(changes);
@@ -115,6 +117,11 @@ test('many traces that each take a little longer fail the comparison', async () 
   const comparison = await compareOn(TRACE, build({ cpuSeconds: 0.1 }), build({ cpuSeconds: 1 }));
   const comparisons = Array.from({ length: 20 }, () => comparison);
   expect(composeReport(comparisons, 'old', 'new').lines).toContain('    CPU time: 2 s -> 20 s');
+});
+
+test('correct nodes may use up their runs once a false alarm is gone', async () => {
+  const comparison = await compareOn(NODE, build({ runs: 1 }), build({ ...MISS, cpuSeconds: 5 }));
+  expect(composeReport([comparison], 'old', 'new').isWorse).toBe(false);
 });
 
 test('a bug that both builds miss is listed', async () => {

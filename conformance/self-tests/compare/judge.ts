@@ -86,11 +86,11 @@ export const describeVerdicts = (outcomes: readonly Outcome[]): string =>
 
 /** One false alarm or exception is certain, but a bug may be missed by chance. */
 function judgeVerdict({ subject, before, after }: Comparison): Change[] {
-  const missRank = subject.bug
-    ? RANKINGS[subject.bug].findIndex((verdict) => verdict === 'conforms' || verdict === 'missed')
-    : 0;
+  const passRank = RANKINGS[subject.bug ?? 'none'].findIndex(
+    (verdict) => verdict === 'conforms' || verdict === 'missed',
+  );
   const worstOf = (outcomes: readonly Outcome[]): Measure => ({
-    cost: Math.max(missRank, ...outcomes.map((outcome) => rankOf(subject, outcome))),
+    cost: Math.max(passRank, ...outcomes.map((outcome) => rankOf(subject, outcome))),
     text: describeVerdicts(outcomes),
   });
   const certain = changeOf('verdict', worstOf(before), worstOf(after));
