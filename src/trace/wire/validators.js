@@ -1,7 +1,7 @@
 // Generated from spec/schema by `npm run types`: change the schemas, not this file.
 import traceSchema from '../../../spec/schema/trace.schema.json' with { type: 'json' };
 import { codePointLength } from './code-points.js';
-export const isHeader = validate348;
+export const isHeader = validate352;
 const schema20 = traceSchema.$defs.header;
 const func1 = Object.prototype.hasOwnProperty;
 const pattern3 = new RegExp("^x-", "u");
@@ -569,6 +569,19 @@ return errors === 0;
 
 const schema30 = traceSchema.$defs.ballots;
 const schema31 = traceSchema.$defs.integerBallots;
+const schema32 = traceSchema.$defs.sharedBallots;
+
+function validate81(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
+let vErrors = null;
+let errors = 0;
+if(typeof data !== "boolean"){
+validate81.errors = [{instancePath,schemaPath:"#/type",keyword:"type",params:{type: "boolean"},schema:schema32.type,parentSchema:schema32,data}];
+return false;
+}
+validate81.errors = vErrors;
+return errors === 0;
+}
+
 
 function validate80(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
 let vErrors = null;
@@ -583,7 +596,7 @@ return false;
 else {
 const _errs1 = errors;
 for(const key0 in data){
-if(!((key0 === "kind") || (pattern3.test(key0)))){
+if(!(((key0 === "kind") || (key0 === "shared")) || (pattern3.test(key0)))){
 validate80.errors = [{instancePath,schemaPath:"#/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key0},schema:false,parentSchema:schema31,data}];
 return false;
 break;
@@ -592,9 +605,27 @@ break;
 if(_errs1 === errors){
 if(data.kind !== undefined){
 let data0 = data.kind;
+const _errs2 = errors;
 if("integer" !== data0){
 validate80.errors = [{instancePath:instancePath+"/kind",schemaPath:"#/properties/kind/const",keyword:"const",params:{allowedValue: "integer"},schema:"integer",parentSchema:schema31.properties.kind,data:data0}];
 return false;
+}
+var valid0 = _errs2 === errors;
+}
+else {
+var valid0 = true;
+}
+if(valid0){
+if(data.shared !== undefined){
+const _errs3 = errors;
+if(!(validate81(data.shared, {instancePath:instancePath+"/shared",parentData:data,parentDataProperty:"shared",rootData}))){
+vErrors = vErrors === null ? validate81.errors : vErrors.concat(validate81.errors);
+errors = vErrors.length;
+}
+var valid0 = _errs3 === errors;
+}
+else {
+var valid0 = true;
 }
 }
 }
@@ -609,23 +640,23 @@ validate80.errors = vErrors;
 return errors === 0;
 }
 
-const schema32 = traceSchema.$defs.pairBallots;
+const schema33 = traceSchema.$defs.pairBallots;
 
-function validate81(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
+function validate83(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
 let vErrors = null;
 let errors = 0;
 if(errors === 0){
 if(data && typeof data == "object" && !Array.isArray(data)){
 let missing0;
 if((data.kind === undefined) && (missing0 = "kind")){
-validate81.errors = [{instancePath,schemaPath:"#/required",keyword:"required",params:{missingProperty: missing0},schema:schema32.required,parentSchema:schema32,data}];
+validate83.errors = [{instancePath,schemaPath:"#/required",keyword:"required",params:{missingProperty: missing0},schema:schema33.required,parentSchema:schema33,data}];
 return false;
 }
 else {
 const _errs1 = errors;
 for(const key0 in data){
-if(!(((key0 === "kind") || (key0 === "owners")) || (pattern3.test(key0)))){
-validate81.errors = [{instancePath,schemaPath:"#/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key0},schema:false,parentSchema:schema32,data}];
+if(!((((key0 === "kind") || (key0 === "owners")) || (key0 === "shared")) || (pattern3.test(key0)))){
+validate83.errors = [{instancePath,schemaPath:"#/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key0},schema:false,parentSchema:schema33,data}];
 return false;
 break;
 }
@@ -635,7 +666,7 @@ if(data.kind !== undefined){
 let data0 = data.kind;
 const _errs2 = errors;
 if("pair" !== data0){
-validate81.errors = [{instancePath:instancePath+"/kind",schemaPath:"#/properties/kind/const",keyword:"const",params:{allowedValue: "pair"},schema:"pair",parentSchema:schema32.properties.kind,data:data0}];
+validate83.errors = [{instancePath:instancePath+"/kind",schemaPath:"#/properties/kind/const",keyword:"const",params:{allowedValue: "pair"},schema:"pair",parentSchema:schema33.properties.kind,data:data0}];
 return false;
 }
 var valid0 = _errs2 === errors;
@@ -664,7 +695,7 @@ break;
 }
 }
 else {
-validate81.errors = [{instancePath:instancePath+"/owners",schemaPath:"#/properties/owners/type",keyword:"type",params:{type: "array"},schema:schema32.properties.owners.type,parentSchema:schema32.properties.owners,data:data1}];
+validate83.errors = [{instancePath:instancePath+"/owners",schemaPath:"#/properties/owners/type",keyword:"type",params:{type: "array"},schema:schema33.properties.owners.type,parentSchema:schema33.properties.owners,data:data1}];
 return false;
 }
 }
@@ -673,63 +704,76 @@ var valid0 = _errs3 === errors;
 else {
 var valid0 = true;
 }
+if(valid0){
+if(data.shared !== undefined){
+const _errs6 = errors;
+if(!(validate81(data.shared, {instancePath:instancePath+"/shared",parentData:data,parentDataProperty:"shared",rootData}))){
+vErrors = vErrors === null ? validate81.errors : vErrors.concat(validate81.errors);
+errors = vErrors.length;
+}
+var valid0 = _errs6 === errors;
+}
+else {
+var valid0 = true;
+}
+}
 }
 }
 }
 }
 else {
-validate81.errors = [{instancePath,schemaPath:"#/type",keyword:"type",params:{type: "object"},schema:schema32.type,parentSchema:schema32,data}];
+validate83.errors = [{instancePath,schemaPath:"#/type",keyword:"type",params:{type: "object"},schema:schema33.type,parentSchema:schema33,data}];
 return false;
 }
 }
-validate81.errors = vErrors;
+validate83.errors = vErrors;
 return errors === 0;
 }
 
-const schema33 = traceSchema.$defs.listBallots;
-const schema34 = traceSchema.$defs.name;
+const schema34 = traceSchema.$defs.listBallots;
+const schema35 = traceSchema.$defs.name;
 
-function validate84(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
+function validate87(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
 let vErrors = null;
 let errors = 0;
 if(errors === 0){
 if(typeof data === "string"){
 if(func2(data) > 128){
-validate84.errors = [{instancePath,schemaPath:"#/maxLength",keyword:"maxLength",params:{limit: 128},schema:128,parentSchema:schema34,data}];
+validate87.errors = [{instancePath,schemaPath:"#/maxLength",keyword:"maxLength",params:{limit: 128},schema:128,parentSchema:schema35,data}];
 return false;
 }
 else {
 if(func2(data) < 1){
-validate84.errors = [{instancePath,schemaPath:"#/minLength",keyword:"minLength",params:{limit: 1},schema:1,parentSchema:schema34,data}];
+validate87.errors = [{instancePath,schemaPath:"#/minLength",keyword:"minLength",params:{limit: 1},schema:1,parentSchema:schema35,data}];
 return false;
 }
 }
 }
 else {
-validate84.errors = [{instancePath,schemaPath:"#/type",keyword:"type",params:{type: "string"},schema:schema34.type,parentSchema:schema34,data}];
+validate87.errors = [{instancePath,schemaPath:"#/type",keyword:"type",params:{type: "string"},schema:schema35.type,parentSchema:schema35,data}];
 return false;
 }
 }
-validate84.errors = vErrors;
+validate87.errors = vErrors;
 return errors === 0;
 }
 
 
-function validate83(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
+function validate86(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
 let vErrors = null;
 let errors = 0;
 if(errors === 0){
 if(data && typeof data == "object" && !Array.isArray(data)){
 let missing0;
 if(((data.kind === undefined) && (missing0 = "kind")) || ((data.order === undefined) && (missing0 = "order"))){
-validate83.errors = [{instancePath,schemaPath:"#/required",keyword:"required",params:{missingProperty: missing0},schema:schema33.required,parentSchema:schema33,data}];
+validate86.errors = [{instancePath,schemaPath:"#/required",keyword:"required",params:{missingProperty: missing0},schema:schema34.required,parentSchema:schema34,data}];
 return false;
 }
 else {
 const _errs1 = errors;
 for(const key0 in data){
-if(!(((key0 === "kind") || (key0 === "order")) || (pattern3.test(key0)))){
-validate83.errors = [{instancePath,schemaPath:"#/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key0},schema:false,parentSchema:schema33,data}];
+if(!((((key0 === "kind") || (key0 === "order")) || (key0 === "shared")) || (pattern3.test(key0)))){
+validate86.errors = [{instancePath,schemaPath:"#/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key0},schema:false,parentSchema:schema34,data}];
 return false;
 break;
 }
@@ -739,7 +783,7 @@ if(data.kind !== undefined){
 let data0 = data.kind;
 const _errs2 = errors;
 if("list" !== data0){
-validate83.errors = [{instancePath:instancePath+"/kind",schemaPath:"#/properties/kind/const",keyword:"const",params:{allowedValue: "list"},schema:"list",parentSchema:schema33.properties.kind,data:data0}];
+validate86.errors = [{instancePath:instancePath+"/kind",schemaPath:"#/properties/kind/const",keyword:"const",params:{allowedValue: "list"},schema:"list",parentSchema:schema34.properties.kind,data:data0}];
 return false;
 }
 var valid0 = _errs2 === errors;
@@ -757,8 +801,8 @@ var valid1 = true;
 const len0 = data1.length;
 for(let i0=0; i0<len0; i0++){
 const _errs5 = errors;
-if(!(validate84(data1[i0], {instancePath:instancePath+"/order/" + i0,parentData:data1,parentDataProperty:i0,rootData}))){
-vErrors = vErrors === null ? validate84.errors : vErrors.concat(validate84.errors);
+if(!(validate87(data1[i0], {instancePath:instancePath+"/order/" + i0,parentData:data1,parentDataProperty:i0,rootData}))){
+vErrors = vErrors === null ? validate87.errors : vErrors.concat(validate87.errors);
 errors = vErrors.length;
 }
 var valid1 = _errs5 === errors;
@@ -768,7 +812,7 @@ break;
 }
 }
 else {
-validate83.errors = [{instancePath:instancePath+"/order",schemaPath:"#/properties/order/type",keyword:"type",params:{type: "array"},schema:schema33.properties.order.type,parentSchema:schema33.properties.order,data:data1}];
+validate86.errors = [{instancePath:instancePath+"/order",schemaPath:"#/properties/order/type",keyword:"type",params:{type: "array"},schema:schema34.properties.order.type,parentSchema:schema34.properties.order,data:data1}];
 return false;
 }
 }
@@ -777,16 +821,29 @@ var valid0 = _errs3 === errors;
 else {
 var valid0 = true;
 }
+if(valid0){
+if(data.shared !== undefined){
+const _errs6 = errors;
+if(!(validate81(data.shared, {instancePath:instancePath+"/shared",parentData:data,parentDataProperty:"shared",rootData}))){
+vErrors = vErrors === null ? validate81.errors : vErrors.concat(validate81.errors);
+errors = vErrors.length;
+}
+var valid0 = _errs6 === errors;
+}
+else {
+var valid0 = true;
+}
+}
 }
 }
 }
 }
 else {
-validate83.errors = [{instancePath,schemaPath:"#/type",keyword:"type",params:{type: "object"},schema:schema33.type,parentSchema:schema33,data}];
+validate86.errors = [{instancePath,schemaPath:"#/type",keyword:"type",params:{type: "object"},schema:schema34.type,parentSchema:schema34,data}];
 return false;
 }
 }
-validate83.errors = vErrors;
+validate86.errors = vErrors;
 return errors === 0;
 }
 
@@ -811,14 +868,14 @@ errors = vErrors.length;
 }
 }
 else if(tag0 === "pair"){
-if(!(validate81(data, {instancePath,parentData,parentDataProperty,rootData}))){
-vErrors = vErrors === null ? validate81.errors : vErrors.concat(validate81.errors);
+if(!(validate83(data, {instancePath,parentData,parentDataProperty,rootData}))){
+vErrors = vErrors === null ? validate83.errors : vErrors.concat(validate83.errors);
 errors = vErrors.length;
 }
 }
 else if(tag0 === "list"){
-if(!(validate83(data, {instancePath,parentData,parentDataProperty,rootData}))){
-vErrors = vErrors === null ? validate83.errors : vErrors.concat(validate83.errors);
+if(!(validate86(data, {instancePath,parentData,parentDataProperty,rootData}))){
+vErrors = vErrors === null ? validate86.errors : vErrors.concat(validate86.errors);
 errors = vErrors.length;
 }
 }
@@ -842,23 +899,23 @@ validate79.errors = vErrors;
 return errors === 0;
 }
 
-const schema35 = traceSchema.$defs.source;
+const schema36 = traceSchema.$defs.source;
 
-function validate90(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
+function validate94(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
 let vErrors = null;
 let errors = 0;
 if(errors === 0){
 if(data && typeof data == "object" && !Array.isArray(data)){
 let missing0;
 if((data.implementation === undefined) && (missing0 = "implementation")){
-validate90.errors = [{instancePath,schemaPath:"#/required",keyword:"required",params:{missingProperty: missing0},schema:schema35.required,parentSchema:schema35,data}];
+validate94.errors = [{instancePath,schemaPath:"#/required",keyword:"required",params:{missingProperty: missing0},schema:schema36.required,parentSchema:schema36,data}];
 return false;
 }
 else {
 const _errs1 = errors;
 for(const key0 in data){
 if(!(((key0 === "implementation") || (key0 === "version")) || (pattern3.test(key0)))){
-validate90.errors = [{instancePath,schemaPath:"#/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key0},schema:false,parentSchema:schema35,data}];
+validate94.errors = [{instancePath,schemaPath:"#/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key0},schema:false,parentSchema:schema36,data}];
 return false;
 break;
 }
@@ -868,7 +925,7 @@ if(data.implementation !== undefined){
 let data0 = data.implementation;
 const _errs2 = errors;
 if(typeof data0 !== "string"){
-validate90.errors = [{instancePath:instancePath+"/implementation",schemaPath:"#/properties/implementation/type",keyword:"type",params:{type: "string"},schema:schema35.properties.implementation.type,parentSchema:schema35.properties.implementation,data:data0}];
+validate94.errors = [{instancePath:instancePath+"/implementation",schemaPath:"#/properties/implementation/type",keyword:"type",params:{type: "string"},schema:schema36.properties.implementation.type,parentSchema:schema36.properties.implementation,data:data0}];
 return false;
 }
 var valid0 = _errs2 === errors;
@@ -881,7 +938,7 @@ if(data.version !== undefined){
 let data1 = data.version;
 const _errs4 = errors;
 if(typeof data1 !== "string"){
-validate90.errors = [{instancePath:instancePath+"/version",schemaPath:"#/properties/version/type",keyword:"type",params:{type: "string"},schema:schema35.properties.version.type,parentSchema:schema35.properties.version,data:data1}];
+validate94.errors = [{instancePath:instancePath+"/version",schemaPath:"#/properties/version/type",keyword:"type",params:{type: "string"},schema:schema36.properties.version.type,parentSchema:schema36.properties.version,data:data1}];
 return false;
 }
 var valid0 = _errs4 === errors;
@@ -894,25 +951,25 @@ var valid0 = true;
 }
 }
 else {
-validate90.errors = [{instancePath,schemaPath:"#/type",keyword:"type",params:{type: "object"},schema:schema35.type,parentSchema:schema35,data}];
+validate94.errors = [{instancePath,schemaPath:"#/type",keyword:"type",params:{type: "object"},schema:schema36.type,parentSchema:schema36,data}];
 return false;
 }
 }
-validate90.errors = vErrors;
+validate94.errors = vErrors;
 return errors === 0;
 }
 
-const schema36 = traceSchema.$defs.value;
+const schema37 = traceSchema.$defs.value;
 
-function validate92(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
-validate92.errors = null;
+function validate96(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
+validate96.errors = null;
 return true;
 }
 
-const schema37 = traceSchema.$defs.index;
+const schema38 = traceSchema.$defs.index;
 const pattern14 = new RegExp("^(0|[1-9][0-9]*)$", "u");
 
-function validate94(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
+function validate98(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
 let vErrors = null;
 let errors = 0;
 const _errs0 = errors;
@@ -929,7 +986,7 @@ const _errs2 = errors;
 if(errors === _errs2){
 if(typeof data === "string"){
 if(func2(data) > 128){
-const err0 = {instancePath,schemaPath:"#/anyOf/1/maxLength",keyword:"maxLength",params:{limit: 128},schema:128,parentSchema:schema37.anyOf[1],data};
+const err0 = {instancePath,schemaPath:"#/anyOf/1/maxLength",keyword:"maxLength",params:{limit: 128},schema:128,parentSchema:schema38.anyOf[1],data};
 if(vErrors === null){
 vErrors = [err0];
 }
@@ -940,7 +997,7 @@ errors++;
 }
 else {
 if(!pattern14.test(data)){
-const err1 = {instancePath,schemaPath:"#/anyOf/1/pattern",keyword:"pattern",params:{pattern: "^(0|[1-9][0-9]*)$"},schema:"^(0|[1-9][0-9]*)$",parentSchema:schema37.anyOf[1],data};
+const err1 = {instancePath,schemaPath:"#/anyOf/1/pattern",keyword:"pattern",params:{pattern: "^(0|[1-9][0-9]*)$"},schema:"^(0|[1-9][0-9]*)$",parentSchema:schema38.anyOf[1],data};
 if(vErrors === null){
 vErrors = [err1];
 }
@@ -952,7 +1009,7 @@ errors++;
 }
 }
 else {
-const err2 = {instancePath,schemaPath:"#/anyOf/1/type",keyword:"type",params:{type: "string"},schema:schema37.anyOf[1].type,parentSchema:schema37.anyOf[1],data};
+const err2 = {instancePath,schemaPath:"#/anyOf/1/type",keyword:"type",params:{type: "string"},schema:schema38.anyOf[1].type,parentSchema:schema38.anyOf[1],data};
 if(vErrors === null){
 vErrors = [err2];
 }
@@ -966,7 +1023,7 @@ var _valid0 = _errs2 === errors;
 valid0 = valid0 || _valid0;
 }
 if(!valid0){
-const err3 = {instancePath,schemaPath:"#/anyOf",keyword:"anyOf",params:{},schema:schema37.anyOf,parentSchema:schema37,data};
+const err3 = {instancePath,schemaPath:"#/anyOf",keyword:"anyOf",params:{},schema:schema38.anyOf,parentSchema:schema38,data};
 if(vErrors === null){
 vErrors = [err3];
 }
@@ -974,7 +1031,7 @@ else {
 vErrors.push(err3);
 }
 errors++;
-validate94.errors = vErrors;
+validate98.errors = vErrors;
 return false;
 }
 else {
@@ -988,27 +1045,27 @@ vErrors = null;
 }
 }
 }
-validate94.errors = vErrors;
+validate98.errors = vErrors;
 return errors === 0;
 }
 
-const schema38 = traceSchema.$defs.startConfiguration;
+const schema39 = traceSchema.$defs.startConfiguration;
 
-function validate97(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
+function validate101(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
 let vErrors = null;
 let errors = 0;
 if(errors === 0){
 if(data && typeof data == "object" && !Array.isArray(data)){
 let missing0;
 if((data.members === undefined) && (missing0 = "members")){
-validate97.errors = [{instancePath,schemaPath:"#/required",keyword:"required",params:{missingProperty: missing0},schema:schema38.required,parentSchema:schema38,data}];
+validate101.errors = [{instancePath,schemaPath:"#/required",keyword:"required",params:{missingProperty: missing0},schema:schema39.required,parentSchema:schema39,data}];
 return false;
 }
 else {
 const _errs1 = errors;
 for(const key0 in data){
 if(!((((key0 === "members") || (key0 === "outgoing")) || (key0 === "quorums")) || (key0 === "from"))){
-validate97.errors = [{instancePath,schemaPath:"#/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key0},schema:false,parentSchema:schema38,data}];
+validate101.errors = [{instancePath,schemaPath:"#/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key0},schema:false,parentSchema:schema39,data}];
 return false;
 break;
 }
@@ -1034,7 +1091,7 @@ break;
 }
 }
 else {
-validate97.errors = [{instancePath:instancePath+"/members",schemaPath:"#/properties/members/type",keyword:"type",params:{type: "array"},schema:schema38.properties.members.type,parentSchema:schema38.properties.members,data:data0}];
+validate101.errors = [{instancePath:instancePath+"/members",schemaPath:"#/properties/members/type",keyword:"type",params:{type: "array"},schema:schema39.properties.members.type,parentSchema:schema39.properties.members,data:data0}];
 return false;
 }
 }
@@ -1064,7 +1121,7 @@ break;
 }
 }
 else {
-validate97.errors = [{instancePath:instancePath+"/outgoing",schemaPath:"#/properties/outgoing/type",keyword:"type",params:{type: "array"},schema:schema38.properties.outgoing.type,parentSchema:schema38.properties.outgoing,data:data2}];
+validate101.errors = [{instancePath:instancePath+"/outgoing",schemaPath:"#/properties/outgoing/type",keyword:"type",params:{type: "array"},schema:schema39.properties.outgoing.type,parentSchema:schema39.properties.outgoing,data:data2}];
 return false;
 }
 }
@@ -1088,8 +1145,8 @@ var valid0 = true;
 if(valid0){
 if(data.from !== undefined){
 const _errs9 = errors;
-if(!(validate94(data.from, {instancePath:instancePath+"/from",parentData:data,parentDataProperty:"from",rootData}))){
-vErrors = vErrors === null ? validate94.errors : vErrors.concat(validate94.errors);
+if(!(validate98(data.from, {instancePath:instancePath+"/from",parentData:data,parentDataProperty:"from",rootData}))){
+vErrors = vErrors === null ? validate98.errors : vErrors.concat(validate98.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs9 === errors;
@@ -1104,30 +1161,30 @@ var valid0 = true;
 }
 }
 else {
-validate97.errors = [{instancePath,schemaPath:"#/type",keyword:"type",params:{type: "object"},schema:schema38.type,parentSchema:schema38,data}];
+validate101.errors = [{instancePath,schemaPath:"#/type",keyword:"type",params:{type: "object"},schema:schema39.type,parentSchema:schema39,data}];
 return false;
 }
 }
-validate97.errors = vErrors;
+validate101.errors = vErrors;
 return errors === 0;
 }
 
 
-function validate348(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
+function validate352(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
 let vErrors = null;
 let errors = 0;
 if(errors === 0){
 if(data && typeof data == "object" && !Array.isArray(data)){
 let missing0;
 if(((((((((((data.format === undefined) && (missing0 = "format")) || ((data.version === undefined) && (missing0 = "version"))) || ((data.profile === undefined) && (missing0 = "profile"))) || ((data.nodes === undefined) && (missing0 = "nodes"))) || ((data.quorums === undefined) && (missing0 = "quorums"))) || ((data.ballots === undefined) && (missing0 = "ballots"))) || ((data.order === undefined) && (missing0 = "order"))) || ((data.complete === undefined) && (missing0 = "complete"))) || ((data.durable === undefined) && (missing0 = "durable"))) || ((data.source === undefined) && (missing0 = "source"))){
-validate348.errors = [{instancePath,schemaPath:"#/required",keyword:"required",params:{missingProperty: missing0},schema:schema20.required,parentSchema:schema20,data}];
+validate352.errors = [{instancePath,schemaPath:"#/required",keyword:"required",params:{missingProperty: missing0},schema:schema20.required,parentSchema:schema20,data}];
 return false;
 }
 else {
 const _errs1 = errors;
 for(const key0 in data){
 if(!((func1.call(schema20.properties, key0)) || (pattern3.test(key0)))){
-validate348.errors = [{instancePath,schemaPath:"#/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key0},schema:false,parentSchema:schema20,data}];
+validate352.errors = [{instancePath,schemaPath:"#/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key0},schema:false,parentSchema:schema20,data}];
 return false;
 break;
 }
@@ -1137,7 +1194,7 @@ if(data.format !== undefined){
 let data0 = data.format;
 const _errs2 = errors;
 if("paxos-trace" !== data0){
-validate348.errors = [{instancePath:instancePath+"/format",schemaPath:"#/properties/format/const",keyword:"const",params:{allowedValue: "paxos-trace"},schema:"paxos-trace",parentSchema:schema20.properties.format,data:data0}];
+validate352.errors = [{instancePath:instancePath+"/format",schemaPath:"#/properties/format/const",keyword:"const",params:{allowedValue: "paxos-trace"},schema:"paxos-trace",parentSchema:schema20.properties.format,data:data0}];
 return false;
 }
 var valid0 = _errs2 === errors;
@@ -1152,12 +1209,12 @@ const _errs3 = errors;
 if(errors === _errs3){
 if(typeof data1 === "string"){
 if(!pattern4.test(data1)){
-validate348.errors = [{instancePath:instancePath+"/version",schemaPath:"#/properties/version/pattern",keyword:"pattern",params:{pattern: "^[0-9]+\\.[0-9]+$"},schema:"^[0-9]+\\.[0-9]+$",parentSchema:schema20.properties.version,data:data1}];
+validate352.errors = [{instancePath:instancePath+"/version",schemaPath:"#/properties/version/pattern",keyword:"pattern",params:{pattern: "^[0-9]+\\.[0-9]+$"},schema:"^[0-9]+\\.[0-9]+$",parentSchema:schema20.properties.version,data:data1}];
 return false;
 }
 }
 else {
-validate348.errors = [{instancePath:instancePath+"/version",schemaPath:"#/properties/version/type",keyword:"type",params:{type: "string"},schema:schema20.properties.version.type,parentSchema:schema20.properties.version,data:data1}];
+validate352.errors = [{instancePath:instancePath+"/version",schemaPath:"#/properties/version/type",keyword:"type",params:{type: "string"},schema:schema20.properties.version.type,parentSchema:schema20.properties.version,data:data1}];
 return false;
 }
 }
@@ -1171,7 +1228,7 @@ if(data.id !== undefined){
 let data2 = data.id;
 const _errs5 = errors;
 if(typeof data2 !== "string"){
-validate348.errors = [{instancePath:instancePath+"/id",schemaPath:"#/properties/id/type",keyword:"type",params:{type: "string"},schema:schema20.properties.id.type,parentSchema:schema20.properties.id,data:data2}];
+validate352.errors = [{instancePath:instancePath+"/id",schemaPath:"#/properties/id/type",keyword:"type",params:{type: "string"},schema:schema20.properties.id.type,parentSchema:schema20.properties.id,data:data2}];
 return false;
 }
 var valid0 = _errs5 === errors;
@@ -1184,7 +1241,7 @@ if(data.title !== undefined){
 let data3 = data.title;
 const _errs7 = errors;
 if(typeof data3 !== "string"){
-validate348.errors = [{instancePath:instancePath+"/title",schemaPath:"#/properties/title/type",keyword:"type",params:{type: "string"},schema:schema20.properties.title.type,parentSchema:schema20.properties.title,data:data3}];
+validate352.errors = [{instancePath:instancePath+"/title",schemaPath:"#/properties/title/type",keyword:"type",params:{type: "string"},schema:schema20.properties.title.type,parentSchema:schema20.properties.title,data:data3}];
 return false;
 }
 var valid0 = _errs7 === errors;
@@ -1197,7 +1254,7 @@ if(data.note !== undefined){
 let data4 = data.note;
 const _errs9 = errors;
 if(typeof data4 !== "string"){
-validate348.errors = [{instancePath:instancePath+"/note",schemaPath:"#/properties/note/type",keyword:"type",params:{type: "string"},schema:schema20.properties.note.type,parentSchema:schema20.properties.note,data:data4}];
+validate352.errors = [{instancePath:instancePath+"/note",schemaPath:"#/properties/note/type",keyword:"type",params:{type: "string"},schema:schema20.properties.note.type,parentSchema:schema20.properties.note,data:data4}];
 return false;
 }
 var valid0 = _errs9 === errors;
@@ -1210,7 +1267,7 @@ if(data.profile !== undefined){
 let data5 = data.profile;
 const _errs11 = errors;
 if(!(((((data5 === "synod") || (data5 === "multi")) || (data5 === "fast")) || (data5 === "register")) || (data5 === "whole-log"))){
-validate348.errors = [{instancePath:instancePath+"/profile",schemaPath:"#/properties/profile/enum",keyword:"enum",params:{allowedValues: schema20.properties.profile.enum},schema:schema20.properties.profile.enum,parentSchema:schema20.properties.profile,data:data5}];
+validate352.errors = [{instancePath:instancePath+"/profile",schemaPath:"#/properties/profile/enum",keyword:"enum",params:{allowedValues: schema20.properties.profile.enum},schema:schema20.properties.profile.enum,parentSchema:schema20.properties.profile,data:data5}];
 return false;
 }
 var valid0 = _errs11 === errors;
@@ -1239,7 +1296,7 @@ break;
 }
 }
 else {
-validate348.errors = [{instancePath:instancePath+"/nodes",schemaPath:"#/properties/nodes/type",keyword:"type",params:{type: "array"},schema:schema20.properties.nodes.type,parentSchema:schema20.properties.nodes,data:data6}];
+validate352.errors = [{instancePath:instancePath+"/nodes",schemaPath:"#/properties/nodes/type",keyword:"type",params:{type: "array"},schema:schema20.properties.nodes.type,parentSchema:schema20.properties.nodes,data:data6}];
 return false;
 }
 }
@@ -1289,7 +1346,7 @@ if(data.order !== undefined){
 let data11 = data.order;
 const _errs18 = errors;
 if(!((data11 === "total") || (data11 === "per-node"))){
-validate348.errors = [{instancePath:instancePath+"/order",schemaPath:"#/properties/order/enum",keyword:"enum",params:{allowedValues: schema20.properties.order.enum},schema:schema20.properties.order.enum,parentSchema:schema20.properties.order,data:data11}];
+validate352.errors = [{instancePath:instancePath+"/order",schemaPath:"#/properties/order/enum",keyword:"enum",params:{allowedValues: schema20.properties.order.enum},schema:schema20.properties.order.enum,parentSchema:schema20.properties.order,data:data11}];
 return false;
 }
 var valid0 = _errs18 === errors;
@@ -1302,7 +1359,7 @@ if(data.linearized !== undefined){
 let data12 = data.linearized;
 const _errs19 = errors;
 if(typeof data12 !== "boolean"){
-validate348.errors = [{instancePath:instancePath+"/linearized",schemaPath:"#/properties/linearized/type",keyword:"type",params:{type: "boolean"},schema:schema20.properties.linearized.type,parentSchema:schema20.properties.linearized,data:data12}];
+validate352.errors = [{instancePath:instancePath+"/linearized",schemaPath:"#/properties/linearized/type",keyword:"type",params:{type: "boolean"},schema:schema20.properties.linearized.type,parentSchema:schema20.properties.linearized,data:data12}];
 return false;
 }
 var valid0 = _errs19 === errors;
@@ -1322,7 +1379,7 @@ for(let i1=0; i1<len1; i1++){
 let data14 = data13[i1];
 const _errs23 = errors;
 if(typeof data14 !== "string"){
-validate348.errors = [{instancePath:instancePath+"/complete/" + i1,schemaPath:"#/properties/complete/items/type",keyword:"type",params:{type: "string"},schema:schema20.properties.complete.items.type,parentSchema:schema20.properties.complete.items,data:data14}];
+validate352.errors = [{instancePath:instancePath+"/complete/" + i1,schemaPath:"#/properties/complete/items/type",keyword:"type",params:{type: "string"},schema:schema20.properties.complete.items.type,parentSchema:schema20.properties.complete.items,data:data14}];
 return false;
 }
 var valid2 = _errs23 === errors;
@@ -1332,7 +1389,7 @@ break;
 }
 }
 else {
-validate348.errors = [{instancePath:instancePath+"/complete",schemaPath:"#/properties/complete/type",keyword:"type",params:{type: "array"},schema:schema20.properties.complete.type,parentSchema:schema20.properties.complete,data:data13}];
+validate352.errors = [{instancePath:instancePath+"/complete",schemaPath:"#/properties/complete/type",keyword:"type",params:{type: "array"},schema:schema20.properties.complete.type,parentSchema:schema20.properties.complete,data:data13}];
 return false;
 }
 }
@@ -1346,7 +1403,7 @@ if(data.durable !== undefined){
 let data15 = data.durable;
 const _errs25 = errors;
 if(!((data15 === "before-send") || (data15 === "none"))){
-validate348.errors = [{instancePath:instancePath+"/durable",schemaPath:"#/properties/durable/enum",keyword:"enum",params:{allowedValues: schema20.properties.durable.enum},schema:schema20.properties.durable.enum,parentSchema:schema20.properties.durable,data:data15}];
+validate352.errors = [{instancePath:instancePath+"/durable",schemaPath:"#/properties/durable/enum",keyword:"enum",params:{allowedValues: schema20.properties.durable.enum},schema:schema20.properties.durable.enum,parentSchema:schema20.properties.durable,data:data15}];
 return false;
 }
 var valid0 = _errs25 === errors;
@@ -1357,8 +1414,8 @@ var valid0 = true;
 if(valid0){
 if(data.source !== undefined){
 const _errs26 = errors;
-if(!(validate90(data.source, {instancePath:instancePath+"/source",parentData:data,parentDataProperty:"source",rootData}))){
-vErrors = vErrors === null ? validate90.errors : vErrors.concat(validate90.errors);
+if(!(validate94(data.source, {instancePath:instancePath+"/source",parentData:data,parentDataProperty:"source",rootData}))){
+vErrors = vErrors === null ? validate94.errors : vErrors.concat(validate94.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs26 === errors;
@@ -1369,8 +1426,8 @@ var valid0 = true;
 if(valid0){
 if(data.noop !== undefined){
 const _errs27 = errors;
-if(!(validate92(data.noop, {instancePath:instancePath+"/noop",parentData:data,parentDataProperty:"noop",rootData}))){
-vErrors = vErrors === null ? validate92.errors : vErrors.concat(validate92.errors);
+if(!(validate96(data.noop, {instancePath:instancePath+"/noop",parentData:data,parentDataProperty:"noop",rootData}))){
+vErrors = vErrors === null ? validate96.errors : vErrors.concat(validate96.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs27 === errors;
@@ -1381,8 +1438,8 @@ var valid0 = true;
 if(valid0){
 if(data.since !== undefined){
 const _errs28 = errors;
-if(!(validate94(data.since, {instancePath:instancePath+"/since",parentData:data,parentDataProperty:"since",rootData}))){
-vErrors = vErrors === null ? validate94.errors : vErrors.concat(validate94.errors);
+if(!(validate98(data.since, {instancePath:instancePath+"/since",parentData:data,parentDataProperty:"since",rootData}))){
+vErrors = vErrors === null ? validate98.errors : vErrors.concat(validate98.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs28 === errors;
@@ -1395,7 +1452,7 @@ if(data.finishes !== undefined){
 let data19 = data.finishes;
 const _errs29 = errors;
 if(!(((data19 === true) || (data19 === false)) || (data19 === "quorum"))){
-validate348.errors = [{instancePath:instancePath+"/finishes",schemaPath:"#/properties/finishes/enum",keyword:"enum",params:{allowedValues: schema20.properties.finishes.enum},schema:schema20.properties.finishes.enum,parentSchema:schema20.properties.finishes,data:data19}];
+validate352.errors = [{instancePath:instancePath+"/finishes",schemaPath:"#/properties/finishes/enum",keyword:"enum",params:{allowedValues: schema20.properties.finishes.enum},schema:schema20.properties.finishes.enum,parentSchema:schema20.properties.finishes,data:data19}];
 return false;
 }
 var valid0 = _errs29 === errors;
@@ -1525,7 +1582,7 @@ else {
 vErrors.push(err6);
 }
 errors++;
-validate348.errors = vErrors;
+validate352.errors = vErrors;
 return false;
 }
 else {
@@ -1549,7 +1606,7 @@ if(data.stamp !== undefined){
 let data22 = data.stamp;
 const _errs41 = errors;
 if(!((data22 === "entry") || (data22 === "history"))){
-validate348.errors = [{instancePath:instancePath+"/stamp",schemaPath:"#/properties/stamp/enum",keyword:"enum",params:{allowedValues: schema20.properties.stamp.enum},schema:schema20.properties.stamp.enum,parentSchema:schema20.properties.stamp,data:data22}];
+validate352.errors = [{instancePath:instancePath+"/stamp",schemaPath:"#/properties/stamp/enum",keyword:"enum",params:{allowedValues: schema20.properties.stamp.enum},schema:schema20.properties.stamp.enum,parentSchema:schema20.properties.stamp,data:data22}];
 return false;
 }
 var valid0 = _errs41 === errors;
@@ -1562,7 +1619,7 @@ if(data.activation !== undefined){
 let data23 = data.activation;
 const _errs42 = errors;
 if(!(((data23 === "append") || (data23 === "commit")) || (data23 === "stop-sign"))){
-validate348.errors = [{instancePath:instancePath+"/activation",schemaPath:"#/properties/activation/enum",keyword:"enum",params:{allowedValues: schema20.properties.activation.enum},schema:schema20.properties.activation.enum,parentSchema:schema20.properties.activation,data:data23}];
+validate352.errors = [{instancePath:instancePath+"/activation",schemaPath:"#/properties/activation/enum",keyword:"enum",params:{allowedValues: schema20.properties.activation.enum},schema:schema20.properties.activation.enum,parentSchema:schema20.properties.activation,data:data23}];
 return false;
 }
 var valid0 = _errs42 === errors;
@@ -1573,8 +1630,8 @@ var valid0 = true;
 if(valid0){
 if(data.configuration !== undefined){
 const _errs43 = errors;
-if(!(validate97(data.configuration, {instancePath:instancePath+"/configuration",parentData:data,parentDataProperty:"configuration",rootData}))){
-vErrors = vErrors === null ? validate97.errors : vErrors.concat(validate97.errors);
+if(!(validate101(data.configuration, {instancePath:instancePath+"/configuration",parentData:data,parentDataProperty:"configuration",rootData}))){
+vErrors = vErrors === null ? validate101.errors : vErrors.concat(validate101.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs43 === errors;
@@ -1585,8 +1642,8 @@ var valid0 = true;
 if(valid0){
 if(data.initial !== undefined){
 const _errs44 = errors;
-if(!(validate92(data.initial, {instancePath:instancePath+"/initial",parentData:data,parentDataProperty:"initial",rootData}))){
-vErrors = vErrors === null ? validate92.errors : vErrors.concat(validate92.errors);
+if(!(validate96(data.initial, {instancePath:instancePath+"/initial",parentData:data,parentDataProperty:"initial",rootData}))){
+vErrors = vErrors === null ? validate96.errors : vErrors.concat(validate96.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs44 === errors;
@@ -1599,18 +1656,18 @@ if(data.events !== undefined){
 let data26 = data.events;
 const _errs45 = errors;
 if(!(((typeof data26 == "number") && (!(data26 % 1) && !isNaN(data26))) && (isFinite(data26)))){
-validate348.errors = [{instancePath:instancePath+"/events",schemaPath:"#/properties/events/type",keyword:"type",params:{type: "integer"},schema:schema20.properties.events.type,parentSchema:schema20.properties.events,data:data26}];
+validate352.errors = [{instancePath:instancePath+"/events",schemaPath:"#/properties/events/type",keyword:"type",params:{type: "integer"},schema:schema20.properties.events.type,parentSchema:schema20.properties.events,data:data26}];
 return false;
 }
 if(errors === _errs45){
 if((typeof data26 == "number") && (isFinite(data26))){
 if(data26 > 2147483647 || isNaN(data26)){
-validate348.errors = [{instancePath:instancePath+"/events",schemaPath:"#/properties/events/maximum",keyword:"maximum",params:{comparison: "<=", limit: 2147483647},schema:2147483647,parentSchema:schema20.properties.events,data:data26}];
+validate352.errors = [{instancePath:instancePath+"/events",schemaPath:"#/properties/events/maximum",keyword:"maximum",params:{comparison: "<=", limit: 2147483647},schema:2147483647,parentSchema:schema20.properties.events,data:data26}];
 return false;
 }
 else {
 if(data26 < 0 || isNaN(data26)){
-validate348.errors = [{instancePath:instancePath+"/events",schemaPath:"#/properties/events/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},schema:0,parentSchema:schema20.properties.events,data:data26}];
+validate352.errors = [{instancePath:instancePath+"/events",schemaPath:"#/properties/events/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},schema:0,parentSchema:schema20.properties.events,data:data26}];
 return false;
 }
 }
@@ -1648,20 +1705,20 @@ var valid0 = true;
 }
 }
 else {
-validate348.errors = [{instancePath,schemaPath:"#/type",keyword:"type",params:{type: "object"},schema:schema20.type,parentSchema:schema20,data}];
+validate352.errors = [{instancePath,schemaPath:"#/type",keyword:"type",params:{type: "object"},schema:schema20.type,parentSchema:schema20,data}];
 return false;
 }
 }
-validate348.errors = vErrors;
+validate352.errors = vErrors;
 return errors === 0;
 }
 
-export const isEvent = validate358;
-const schema39 = traceSchema.$defs.event;
-const schema40 = traceSchema.$defs.prepareEvent;
-const schema41 = traceSchema.$defs.ballot;
+export const isEvent = validate362;
+const schema40 = traceSchema.$defs.event;
+const schema41 = traceSchema.$defs.prepareEvent;
+const schema42 = traceSchema.$defs.ballot;
 
-function validate108(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
+function validate112(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
 let vErrors = null;
 let errors = 0;
 const _errs0 = errors;
@@ -1675,8 +1732,8 @@ var _valid0 = _errs1 === errors;
 valid0 = valid0 || _valid0;
 if(!valid0){
 const _errs2 = errors;
-if(!(validate84(data, {instancePath,parentData,parentDataProperty,rootData}))){
-vErrors = vErrors === null ? validate84.errors : vErrors.concat(validate84.errors);
+if(!(validate87(data, {instancePath,parentData,parentDataProperty,rootData}))){
+vErrors = vErrors === null ? validate87.errors : vErrors.concat(validate87.errors);
 errors = vErrors.length;
 }
 var _valid0 = _errs2 === errors;
@@ -1686,7 +1743,7 @@ const _errs3 = errors;
 if(errors === _errs3){
 if(Array.isArray(data)){
 if(data.length > 2){
-const err0 = {instancePath,schemaPath:"#/anyOf/2/maxItems",keyword:"maxItems",params:{limit: 2},schema:2,parentSchema:schema41.anyOf[2],data};
+const err0 = {instancePath,schemaPath:"#/anyOf/2/maxItems",keyword:"maxItems",params:{limit: 2},schema:2,parentSchema:schema42.anyOf[2],data};
 if(vErrors === null){
 vErrors = [err0];
 }
@@ -1697,7 +1754,7 @@ errors++;
 }
 else {
 if(data.length < 2){
-const err1 = {instancePath,schemaPath:"#/anyOf/2/minItems",keyword:"minItems",params:{limit: 2},schema:2,parentSchema:schema41.anyOf[2],data};
+const err1 = {instancePath,schemaPath:"#/anyOf/2/minItems",keyword:"minItems",params:{limit: 2},schema:2,parentSchema:schema42.anyOf[2],data};
 if(vErrors === null){
 vErrors = [err1];
 }
@@ -1710,8 +1767,8 @@ else {
 const len0 = data.length;
 if(len0 > 0){
 const _errs5 = errors;
-if(!(validate94(data[0], {instancePath:instancePath+"/0",parentData:data,parentDataProperty:0,rootData}))){
-vErrors = vErrors === null ? validate94.errors : vErrors.concat(validate94.errors);
+if(!(validate98(data[0], {instancePath:instancePath+"/0",parentData:data,parentDataProperty:0,rootData}))){
+vErrors = vErrors === null ? validate98.errors : vErrors.concat(validate98.errors);
 errors = vErrors.length;
 }
 var valid1 = _errs5 === errors;
@@ -1728,7 +1785,7 @@ var valid1 = _errs6 === errors;
 if(valid1){
 const len1 = data.length;
 if(!(len1 <= 2)){
-const err2 = {instancePath,schemaPath:"#/anyOf/2/items",keyword:"items",params:{limit: 2},schema:false,parentSchema:schema41.anyOf[2],data};
+const err2 = {instancePath,schemaPath:"#/anyOf/2/items",keyword:"items",params:{limit: 2},schema:false,parentSchema:schema42.anyOf[2],data};
 if(vErrors === null){
 vErrors = [err2];
 }
@@ -1743,7 +1800,7 @@ errors++;
 }
 }
 else {
-const err3 = {instancePath,schemaPath:"#/anyOf/2/type",keyword:"type",params:{type: "array"},schema:schema41.anyOf[2].type,parentSchema:schema41.anyOf[2],data};
+const err3 = {instancePath,schemaPath:"#/anyOf/2/type",keyword:"type",params:{type: "array"},schema:schema42.anyOf[2].type,parentSchema:schema42.anyOf[2],data};
 if(vErrors === null){
 vErrors = [err3];
 }
@@ -1758,7 +1815,7 @@ valid0 = valid0 || _valid0;
 }
 }
 if(!valid0){
-const err4 = {instancePath,schemaPath:"#/anyOf",keyword:"anyOf",params:{},schema:schema41.anyOf,parentSchema:schema41,data};
+const err4 = {instancePath,schemaPath:"#/anyOf",keyword:"anyOf",params:{},schema:schema42.anyOf,parentSchema:schema42,data};
 if(vErrors === null){
 vErrors = [err4];
 }
@@ -1766,7 +1823,7 @@ else {
 vErrors.push(err4);
 }
 errors++;
-validate108.errors = vErrors;
+validate112.errors = vErrors;
 return false;
 }
 else {
@@ -1780,27 +1837,27 @@ vErrors = null;
 }
 }
 }
-validate108.errors = vErrors;
+validate112.errors = vErrors;
 return errors === 0;
 }
 
-const schema42 = traceSchema.$defs.eventReference;
+const schema43 = traceSchema.$defs.eventReference;
 
-function validate118(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
+function validate122(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
 let vErrors = null;
 let errors = 0;
 if(errors === 0){
 if(data && typeof data == "object" && !Array.isArray(data)){
 let missing0;
 if(((data.at === undefined) && (missing0 = "at")) || ((data.i === undefined) && (missing0 = "i"))){
-validate118.errors = [{instancePath,schemaPath:"#/required",keyword:"required",params:{missingProperty: missing0},schema:schema42.required,parentSchema:schema42,data}];
+validate122.errors = [{instancePath,schemaPath:"#/required",keyword:"required",params:{missingProperty: missing0},schema:schema43.required,parentSchema:schema43,data}];
 return false;
 }
 else {
 const _errs1 = errors;
 for(const key0 in data){
 if(!(((key0 === "at") || (key0 === "i")) || (pattern3.test(key0)))){
-validate118.errors = [{instancePath,schemaPath:"#/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key0},schema:false,parentSchema:schema42,data}];
+validate122.errors = [{instancePath,schemaPath:"#/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key0},schema:false,parentSchema:schema43,data}];
 return false;
 break;
 }
@@ -1820,8 +1877,8 @@ var valid0 = true;
 if(valid0){
 if(data.i !== undefined){
 const _errs3 = errors;
-if(!(validate94(data.i, {instancePath:instancePath+"/i",parentData:data,parentDataProperty:"i",rootData}))){
-vErrors = vErrors === null ? validate94.errors : vErrors.concat(validate94.errors);
+if(!(validate98(data.i, {instancePath:instancePath+"/i",parentData:data,parentDataProperty:"i",rootData}))){
+vErrors = vErrors === null ? validate98.errors : vErrors.concat(validate98.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs3 === errors;
@@ -1834,30 +1891,30 @@ var valid0 = true;
 }
 }
 else {
-validate118.errors = [{instancePath,schemaPath:"#/type",keyword:"type",params:{type: "object"},schema:schema42.type,parentSchema:schema42,data}];
+validate122.errors = [{instancePath,schemaPath:"#/type",keyword:"type",params:{type: "object"},schema:schema43.type,parentSchema:schema43,data}];
 return false;
 }
 }
-validate118.errors = vErrors;
+validate122.errors = vErrors;
 return errors === 0;
 }
 
 
-function validate106(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
+function validate110(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
 let vErrors = null;
 let errors = 0;
 if(errors === 0){
 if(data && typeof data == "object" && !Array.isArray(data)){
 let missing0;
 if((((data.at === undefined) && (missing0 = "at")) || ((data.kind === undefined) && (missing0 = "kind"))) || ((data.ballot === undefined) && (missing0 = "ballot"))){
-validate106.errors = [{instancePath,schemaPath:"#/required",keyword:"required",params:{missingProperty: missing0},schema:schema40.required,parentSchema:schema40,data}];
+validate110.errors = [{instancePath,schemaPath:"#/required",keyword:"required",params:{missingProperty: missing0},schema:schema41.required,parentSchema:schema41,data}];
 return false;
 }
 else {
 const _errs1 = errors;
 for(const key0 in data){
-if(!((func1.call(schema40.properties, key0)) || (pattern3.test(key0)))){
-validate106.errors = [{instancePath,schemaPath:"#/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key0},schema:false,parentSchema:schema40,data}];
+if(!((func1.call(schema41.properties, key0)) || (pattern3.test(key0)))){
+validate110.errors = [{instancePath,schemaPath:"#/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key0},schema:false,parentSchema:schema41,data}];
 return false;
 break;
 }
@@ -1879,7 +1936,7 @@ if(data.kind !== undefined){
 let data1 = data.kind;
 const _errs3 = errors;
 if("prepare" !== data1){
-validate106.errors = [{instancePath:instancePath+"/kind",schemaPath:"#/properties/kind/const",keyword:"const",params:{allowedValue: "prepare"},schema:"prepare",parentSchema:schema40.properties.kind,data:data1}];
+validate110.errors = [{instancePath:instancePath+"/kind",schemaPath:"#/properties/kind/const",keyword:"const",params:{allowedValue: "prepare"},schema:"prepare",parentSchema:schema41.properties.kind,data:data1}];
 return false;
 }
 var valid0 = _errs3 === errors;
@@ -1890,8 +1947,8 @@ var valid0 = true;
 if(valid0){
 if(data.ballot !== undefined){
 const _errs4 = errors;
-if(!(validate108(data.ballot, {instancePath:instancePath+"/ballot",parentData:data,parentDataProperty:"ballot",rootData}))){
-vErrors = vErrors === null ? validate108.errors : vErrors.concat(validate108.errors);
+if(!(validate112(data.ballot, {instancePath:instancePath+"/ballot",parentData:data,parentDataProperty:"ballot",rootData}))){
+vErrors = vErrors === null ? validate112.errors : vErrors.concat(validate112.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs4 === errors;
@@ -1902,8 +1959,8 @@ var valid0 = true;
 if(valid0){
 if(data.slot !== undefined){
 const _errs5 = errors;
-if(!(validate94(data.slot, {instancePath:instancePath+"/slot",parentData:data,parentDataProperty:"slot",rootData}))){
-vErrors = vErrors === null ? validate94.errors : vErrors.concat(validate94.errors);
+if(!(validate98(data.slot, {instancePath:instancePath+"/slot",parentData:data,parentDataProperty:"slot",rootData}))){
+vErrors = vErrors === null ? validate98.errors : vErrors.concat(validate98.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs5 === errors;
@@ -1914,8 +1971,8 @@ var valid0 = true;
 if(valid0){
 if(data.from !== undefined){
 const _errs6 = errors;
-if(!(validate94(data.from, {instancePath:instancePath+"/from",parentData:data,parentDataProperty:"from",rootData}))){
-vErrors = vErrors === null ? validate94.errors : vErrors.concat(validate94.errors);
+if(!(validate98(data.from, {instancePath:instancePath+"/from",parentData:data,parentDataProperty:"from",rootData}))){
+vErrors = vErrors === null ? validate98.errors : vErrors.concat(validate98.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs6 === errors;
@@ -1926,8 +1983,8 @@ var valid0 = true;
 if(valid0){
 if(data.i !== undefined){
 const _errs7 = errors;
-if(!(validate94(data.i, {instancePath:instancePath+"/i",parentData:data,parentDataProperty:"i",rootData}))){
-vErrors = vErrors === null ? validate94.errors : vErrors.concat(validate94.errors);
+if(!(validate98(data.i, {instancePath:instancePath+"/i",parentData:data,parentDataProperty:"i",rootData}))){
+vErrors = vErrors === null ? validate98.errors : vErrors.concat(validate98.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs7 === errors;
@@ -1938,8 +1995,8 @@ var valid0 = true;
 if(valid0){
 if(data.incarnation !== undefined){
 const _errs8 = errors;
-if(!(validate94(data.incarnation, {instancePath:instancePath+"/incarnation",parentData:data,parentDataProperty:"incarnation",rootData}))){
-vErrors = vErrors === null ? validate94.errors : vErrors.concat(validate94.errors);
+if(!(validate98(data.incarnation, {instancePath:instancePath+"/incarnation",parentData:data,parentDataProperty:"incarnation",rootData}))){
+vErrors = vErrors === null ? validate98.errors : vErrors.concat(validate98.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs8 === errors;
@@ -1950,8 +2007,8 @@ var valid0 = true;
 if(valid0){
 if(data.cause !== undefined){
 const _errs9 = errors;
-if(!(validate118(data.cause, {instancePath:instancePath+"/cause",parentData:data,parentDataProperty:"cause",rootData}))){
-vErrors = vErrors === null ? validate118.errors : vErrors.concat(validate118.errors);
+if(!(validate122(data.cause, {instancePath:instancePath+"/cause",parentData:data,parentDataProperty:"cause",rootData}))){
+vErrors = vErrors === null ? validate122.errors : vErrors.concat(validate122.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs9 === errors;
@@ -1964,7 +2021,7 @@ if(data.loc !== undefined){
 let data8 = data.loc;
 const _errs10 = errors;
 if(typeof data8 !== "string"){
-validate106.errors = [{instancePath:instancePath+"/loc",schemaPath:"#/properties/loc/type",keyword:"type",params:{type: "string"},schema:schema40.properties.loc.type,parentSchema:schema40.properties.loc,data:data8}];
+validate110.errors = [{instancePath:instancePath+"/loc",schemaPath:"#/properties/loc/type",keyword:"type",params:{type: "string"},schema:schema41.properties.loc.type,parentSchema:schema41.properties.loc,data:data8}];
 return false;
 }
 var valid0 = _errs10 === errors;
@@ -1984,18 +2041,18 @@ var valid0 = true;
 }
 }
 else {
-validate106.errors = [{instancePath,schemaPath:"#/type",keyword:"type",params:{type: "object"},schema:schema40.type,parentSchema:schema40,data}];
+validate110.errors = [{instancePath,schemaPath:"#/type",keyword:"type",params:{type: "object"},schema:schema41.type,parentSchema:schema41,data}];
 return false;
 }
 }
-validate106.errors = vErrors;
+validate110.errors = vErrors;
 return errors === 0;
 }
 
-const schema43 = traceSchema.$defs.promiseEvent;
-const schema44 = traceSchema.$defs.promiseVote;
+const schema44 = traceSchema.$defs.promiseEvent;
+const schema45 = traceSchema.$defs.promiseVote;
 
-function validate125(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
+function validate129(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
 let vErrors = null;
 let errors = 0;
 if(errors === 0){
@@ -2003,7 +2060,7 @@ if(data && typeof data == "object" && !Array.isArray(data)){
 const _errs1 = errors;
 for(const key0 in data){
 if(!(((((key0 === "ballot") || (key0 === "value")) || (key0 === "slot")) || (key0 === "chosen")) || (pattern3.test(key0)))){
-validate125.errors = [{instancePath,schemaPath:"#/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key0},schema:false,parentSchema:schema44,data}];
+validate129.errors = [{instancePath,schemaPath:"#/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key0},schema:false,parentSchema:schema45,data}];
 return false;
 break;
 }
@@ -2011,8 +2068,8 @@ break;
 if(_errs1 === errors){
 if(data.ballot !== undefined){
 const _errs2 = errors;
-if(!(validate108(data.ballot, {instancePath:instancePath+"/ballot",parentData:data,parentDataProperty:"ballot",rootData}))){
-vErrors = vErrors === null ? validate108.errors : vErrors.concat(validate108.errors);
+if(!(validate112(data.ballot, {instancePath:instancePath+"/ballot",parentData:data,parentDataProperty:"ballot",rootData}))){
+vErrors = vErrors === null ? validate112.errors : vErrors.concat(validate112.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs2 === errors;
@@ -2023,8 +2080,8 @@ var valid0 = true;
 if(valid0){
 if(data.value !== undefined){
 const _errs3 = errors;
-if(!(validate92(data.value, {instancePath:instancePath+"/value",parentData:data,parentDataProperty:"value",rootData}))){
-vErrors = vErrors === null ? validate92.errors : vErrors.concat(validate92.errors);
+if(!(validate96(data.value, {instancePath:instancePath+"/value",parentData:data,parentDataProperty:"value",rootData}))){
+vErrors = vErrors === null ? validate96.errors : vErrors.concat(validate96.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs3 === errors;
@@ -2035,8 +2092,8 @@ var valid0 = true;
 if(valid0){
 if(data.slot !== undefined){
 const _errs4 = errors;
-if(!(validate94(data.slot, {instancePath:instancePath+"/slot",parentData:data,parentDataProperty:"slot",rootData}))){
-vErrors = vErrors === null ? validate94.errors : vErrors.concat(validate94.errors);
+if(!(validate98(data.slot, {instancePath:instancePath+"/slot",parentData:data,parentDataProperty:"slot",rootData}))){
+vErrors = vErrors === null ? validate98.errors : vErrors.concat(validate98.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs4 === errors;
@@ -2049,7 +2106,7 @@ if(data.chosen !== undefined){
 let data3 = data.chosen;
 const _errs5 = errors;
 if(true !== data3){
-validate125.errors = [{instancePath:instancePath+"/chosen",schemaPath:"#/properties/chosen/const",keyword:"const",params:{allowedValue: true},schema:true,parentSchema:schema44.properties.chosen,data:data3}];
+validate129.errors = [{instancePath:instancePath+"/chosen",schemaPath:"#/properties/chosen/const",keyword:"const",params:{allowedValue: true},schema:true,parentSchema:schema45.properties.chosen,data:data3}];
 return false;
 }
 var valid0 = _errs5 === errors;
@@ -2063,36 +2120,36 @@ var valid0 = true;
 }
 }
 else {
-validate125.errors = [{instancePath,schemaPath:"#/type",keyword:"type",params:{type: "object"},schema:schema44.type,parentSchema:schema44,data}];
+validate129.errors = [{instancePath,schemaPath:"#/type",keyword:"type",params:{type: "object"},schema:schema45.type,parentSchema:schema45,data}];
 return false;
 }
 }
-validate125.errors = vErrors;
+validate129.errors = vErrors;
 return errors === 0;
 }
 
-const schema45 = traceSchema.$defs.logEnd;
+const schema46 = traceSchema.$defs.logEnd;
 
-function validate135(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
+function validate139(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
 let vErrors = null;
 let errors = 0;
 if(errors === 0){
 if(Array.isArray(data)){
 if(data.length > 2){
-validate135.errors = [{instancePath,schemaPath:"#/maxItems",keyword:"maxItems",params:{limit: 2},schema:2,parentSchema:schema45,data}];
+validate139.errors = [{instancePath,schemaPath:"#/maxItems",keyword:"maxItems",params:{limit: 2},schema:2,parentSchema:schema46,data}];
 return false;
 }
 else {
 if(data.length < 2){
-validate135.errors = [{instancePath,schemaPath:"#/minItems",keyword:"minItems",params:{limit: 2},schema:2,parentSchema:schema45,data}];
+validate139.errors = [{instancePath,schemaPath:"#/minItems",keyword:"minItems",params:{limit: 2},schema:2,parentSchema:schema46,data}];
 return false;
 }
 else {
 const len0 = data.length;
 if(len0 > 0){
 const _errs1 = errors;
-if(!(validate108(data[0], {instancePath:instancePath+"/0",parentData:data,parentDataProperty:0,rootData}))){
-vErrors = vErrors === null ? validate108.errors : vErrors.concat(validate108.errors);
+if(!(validate112(data[0], {instancePath:instancePath+"/0",parentData:data,parentDataProperty:0,rootData}))){
+vErrors = vErrors === null ? validate112.errors : vErrors.concat(validate112.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs1 === errors;
@@ -2100,8 +2157,8 @@ var valid0 = _errs1 === errors;
 if(valid0){
 if(len0 > 1){
 const _errs2 = errors;
-if(!(validate94(data[1], {instancePath:instancePath+"/1",parentData:data,parentDataProperty:1,rootData}))){
-vErrors = vErrors === null ? validate94.errors : vErrors.concat(validate94.errors);
+if(!(validate98(data[1], {instancePath:instancePath+"/1",parentData:data,parentDataProperty:1,rootData}))){
+vErrors = vErrors === null ? validate98.errors : vErrors.concat(validate98.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs2 === errors;
@@ -2109,7 +2166,7 @@ var valid0 = _errs2 === errors;
 if(valid0){
 const len1 = data.length;
 if(!(len1 <= 2)){
-validate135.errors = [{instancePath,schemaPath:"#/items",keyword:"items",params:{limit: 2},schema:false,parentSchema:schema45,data}];
+validate139.errors = [{instancePath,schemaPath:"#/items",keyword:"items",params:{limit: 2},schema:false,parentSchema:schema46,data}];
 return false;
 }
 }
@@ -2118,30 +2175,30 @@ return false;
 }
 }
 else {
-validate135.errors = [{instancePath,schemaPath:"#/type",keyword:"type",params:{type: "array"},schema:schema45.type,parentSchema:schema45,data}];
+validate139.errors = [{instancePath,schemaPath:"#/type",keyword:"type",params:{type: "array"},schema:schema46.type,parentSchema:schema46,data}];
 return false;
 }
 }
-validate135.errors = vErrors;
+validate139.errors = vErrors;
 return errors === 0;
 }
 
 
-function validate122(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
+function validate126(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
 let vErrors = null;
 let errors = 0;
 if(errors === 0){
 if(data && typeof data == "object" && !Array.isArray(data)){
 let missing0;
 if((((data.at === undefined) && (missing0 = "at")) || ((data.kind === undefined) && (missing0 = "kind"))) || ((data.ballot === undefined) && (missing0 = "ballot"))){
-validate122.errors = [{instancePath,schemaPath:"#/required",keyword:"required",params:{missingProperty: missing0},schema:schema43.required,parentSchema:schema43,data}];
+validate126.errors = [{instancePath,schemaPath:"#/required",keyword:"required",params:{missingProperty: missing0},schema:schema44.required,parentSchema:schema44,data}];
 return false;
 }
 else {
 const _errs1 = errors;
 for(const key0 in data){
-if(!((func1.call(schema43.properties, key0)) || (pattern3.test(key0)))){
-validate122.errors = [{instancePath,schemaPath:"#/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key0},schema:false,parentSchema:schema43,data}];
+if(!((func1.call(schema44.properties, key0)) || (pattern3.test(key0)))){
+validate126.errors = [{instancePath,schemaPath:"#/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key0},schema:false,parentSchema:schema44,data}];
 return false;
 break;
 }
@@ -2163,7 +2220,7 @@ if(data.kind !== undefined){
 let data1 = data.kind;
 const _errs3 = errors;
 if("promise" !== data1){
-validate122.errors = [{instancePath:instancePath+"/kind",schemaPath:"#/properties/kind/const",keyword:"const",params:{allowedValue: "promise"},schema:"promise",parentSchema:schema43.properties.kind,data:data1}];
+validate126.errors = [{instancePath:instancePath+"/kind",schemaPath:"#/properties/kind/const",keyword:"const",params:{allowedValue: "promise"},schema:"promise",parentSchema:schema44.properties.kind,data:data1}];
 return false;
 }
 var valid0 = _errs3 === errors;
@@ -2174,8 +2231,8 @@ var valid0 = true;
 if(valid0){
 if(data.ballot !== undefined){
 const _errs4 = errors;
-if(!(validate108(data.ballot, {instancePath:instancePath+"/ballot",parentData:data,parentDataProperty:"ballot",rootData}))){
-vErrors = vErrors === null ? validate108.errors : vErrors.concat(validate108.errors);
+if(!(validate112(data.ballot, {instancePath:instancePath+"/ballot",parentData:data,parentDataProperty:"ballot",rootData}))){
+vErrors = vErrors === null ? validate112.errors : vErrors.concat(validate112.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs4 === errors;
@@ -2193,8 +2250,8 @@ var valid1 = true;
 const len0 = data3.length;
 for(let i0=0; i0<len0; i0++){
 const _errs7 = errors;
-if(!(validate125(data3[i0], {instancePath:instancePath+"/votes/" + i0,parentData:data3,parentDataProperty:i0,rootData}))){
-vErrors = vErrors === null ? validate125.errors : vErrors.concat(validate125.errors);
+if(!(validate129(data3[i0], {instancePath:instancePath+"/votes/" + i0,parentData:data3,parentDataProperty:i0,rootData}))){
+vErrors = vErrors === null ? validate129.errors : vErrors.concat(validate129.errors);
 errors = vErrors.length;
 }
 var valid1 = _errs7 === errors;
@@ -2204,7 +2261,7 @@ break;
 }
 }
 else {
-validate122.errors = [{instancePath:instancePath+"/votes",schemaPath:"#/properties/votes/type",keyword:"type",params:{type: "array"},schema:schema43.properties.votes.type,parentSchema:schema43.properties.votes,data:data3}];
+validate126.errors = [{instancePath:instancePath+"/votes",schemaPath:"#/properties/votes/type",keyword:"type",params:{type: "array"},schema:schema44.properties.votes.type,parentSchema:schema44.properties.votes,data:data3}];
 return false;
 }
 }
@@ -2216,8 +2273,8 @@ var valid0 = true;
 if(valid0){
 if(data.slot !== undefined){
 const _errs8 = errors;
-if(!(validate94(data.slot, {instancePath:instancePath+"/slot",parentData:data,parentDataProperty:"slot",rootData}))){
-vErrors = vErrors === null ? validate94.errors : vErrors.concat(validate94.errors);
+if(!(validate98(data.slot, {instancePath:instancePath+"/slot",parentData:data,parentDataProperty:"slot",rootData}))){
+vErrors = vErrors === null ? validate98.errors : vErrors.concat(validate98.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs8 === errors;
@@ -2228,8 +2285,8 @@ var valid0 = true;
 if(valid0){
 if(data.from !== undefined){
 const _errs9 = errors;
-if(!(validate94(data.from, {instancePath:instancePath+"/from",parentData:data,parentDataProperty:"from",rootData}))){
-vErrors = vErrors === null ? validate94.errors : vErrors.concat(validate94.errors);
+if(!(validate98(data.from, {instancePath:instancePath+"/from",parentData:data,parentDataProperty:"from",rootData}))){
+vErrors = vErrors === null ? validate98.errors : vErrors.concat(validate98.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs9 === errors;
@@ -2240,8 +2297,8 @@ var valid0 = true;
 if(valid0){
 if(data.upto !== undefined){
 const _errs10 = errors;
-if(!(validate94(data.upto, {instancePath:instancePath+"/upto",parentData:data,parentDataProperty:"upto",rootData}))){
-vErrors = vErrors === null ? validate94.errors : vErrors.concat(validate94.errors);
+if(!(validate98(data.upto, {instancePath:instancePath+"/upto",parentData:data,parentDataProperty:"upto",rootData}))){
+vErrors = vErrors === null ? validate98.errors : vErrors.concat(validate98.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs10 === errors;
@@ -2252,8 +2309,8 @@ var valid0 = true;
 if(valid0){
 if(data.floor !== undefined){
 const _errs11 = errors;
-if(!(validate94(data.floor, {instancePath:instancePath+"/floor",parentData:data,parentDataProperty:"floor",rootData}))){
-vErrors = vErrors === null ? validate94.errors : vErrors.concat(validate94.errors);
+if(!(validate98(data.floor, {instancePath:instancePath+"/floor",parentData:data,parentDataProperty:"floor",rootData}))){
+vErrors = vErrors === null ? validate98.errors : vErrors.concat(validate98.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs11 === errors;
@@ -2276,8 +2333,8 @@ var valid0 = true;
 if(valid0){
 if(data.last !== undefined){
 const _errs13 = errors;
-if(!(validate135(data.last, {instancePath:instancePath+"/last",parentData:data,parentDataProperty:"last",rootData}))){
-vErrors = vErrors === null ? validate135.errors : vErrors.concat(validate135.errors);
+if(!(validate139(data.last, {instancePath:instancePath+"/last",parentData:data,parentDataProperty:"last",rootData}))){
+vErrors = vErrors === null ? validate139.errors : vErrors.concat(validate139.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs13 === errors;
@@ -2288,8 +2345,8 @@ var valid0 = true;
 if(valid0){
 if(data.i !== undefined){
 const _errs14 = errors;
-if(!(validate94(data.i, {instancePath:instancePath+"/i",parentData:data,parentDataProperty:"i",rootData}))){
-vErrors = vErrors === null ? validate94.errors : vErrors.concat(validate94.errors);
+if(!(validate98(data.i, {instancePath:instancePath+"/i",parentData:data,parentDataProperty:"i",rootData}))){
+vErrors = vErrors === null ? validate98.errors : vErrors.concat(validate98.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs14 === errors;
@@ -2300,8 +2357,8 @@ var valid0 = true;
 if(valid0){
 if(data.incarnation !== undefined){
 const _errs15 = errors;
-if(!(validate94(data.incarnation, {instancePath:instancePath+"/incarnation",parentData:data,parentDataProperty:"incarnation",rootData}))){
-vErrors = vErrors === null ? validate94.errors : vErrors.concat(validate94.errors);
+if(!(validate98(data.incarnation, {instancePath:instancePath+"/incarnation",parentData:data,parentDataProperty:"incarnation",rootData}))){
+vErrors = vErrors === null ? validate98.errors : vErrors.concat(validate98.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs15 === errors;
@@ -2312,8 +2369,8 @@ var valid0 = true;
 if(valid0){
 if(data.cause !== undefined){
 const _errs16 = errors;
-if(!(validate118(data.cause, {instancePath:instancePath+"/cause",parentData:data,parentDataProperty:"cause",rootData}))){
-vErrors = vErrors === null ? validate118.errors : vErrors.concat(validate118.errors);
+if(!(validate122(data.cause, {instancePath:instancePath+"/cause",parentData:data,parentDataProperty:"cause",rootData}))){
+vErrors = vErrors === null ? validate122.errors : vErrors.concat(validate122.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs16 === errors;
@@ -2326,7 +2383,7 @@ if(data.loc !== undefined){
 let data14 = data.loc;
 const _errs17 = errors;
 if(typeof data14 !== "string"){
-validate122.errors = [{instancePath:instancePath+"/loc",schemaPath:"#/properties/loc/type",keyword:"type",params:{type: "string"},schema:schema43.properties.loc.type,parentSchema:schema43.properties.loc,data:data14}];
+validate126.errors = [{instancePath:instancePath+"/loc",schemaPath:"#/properties/loc/type",keyword:"type",params:{type: "string"},schema:schema44.properties.loc.type,parentSchema:schema44.properties.loc,data:data14}];
 return false;
 }
 var valid0 = _errs17 === errors;
@@ -2351,45 +2408,45 @@ var valid0 = true;
 }
 }
 else {
-validate122.errors = [{instancePath,schemaPath:"#/type",keyword:"type",params:{type: "object"},schema:schema43.type,parentSchema:schema43,data}];
+validate126.errors = [{instancePath,schemaPath:"#/type",keyword:"type",params:{type: "object"},schema:schema44.type,parentSchema:schema44,data}];
 return false;
 }
 }
-validate122.errors = vErrors;
+validate126.errors = vErrors;
 return errors === 0;
 }
 
-const schema46 = traceSchema.$defs.acceptEvent;
-const schema47 = traceSchema.$defs.operations;
-const schema48 = traceSchema.$defs.operation;
+const schema47 = traceSchema.$defs.acceptEvent;
+const schema48 = traceSchema.$defs.operations;
+const schema49 = traceSchema.$defs.operation;
 
-function validate151(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
+function validate155(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
 let vErrors = null;
 let errors = 0;
 if(errors === 0){
 if(typeof data === "string"){
 if(func2(data) > 128){
-validate151.errors = [{instancePath,schemaPath:"#/maxLength",keyword:"maxLength",params:{limit: 128},schema:128,parentSchema:schema48,data}];
+validate155.errors = [{instancePath,schemaPath:"#/maxLength",keyword:"maxLength",params:{limit: 128},schema:128,parentSchema:schema49,data}];
 return false;
 }
 else {
 if(func2(data) < 1){
-validate151.errors = [{instancePath,schemaPath:"#/minLength",keyword:"minLength",params:{limit: 1},schema:1,parentSchema:schema48,data}];
+validate155.errors = [{instancePath,schemaPath:"#/minLength",keyword:"minLength",params:{limit: 1},schema:1,parentSchema:schema49,data}];
 return false;
 }
 }
 }
 else {
-validate151.errors = [{instancePath,schemaPath:"#/type",keyword:"type",params:{type: "string"},schema:schema48.type,parentSchema:schema48,data}];
+validate155.errors = [{instancePath,schemaPath:"#/type",keyword:"type",params:{type: "string"},schema:schema49.type,parentSchema:schema49,data}];
 return false;
 }
 }
-validate151.errors = vErrors;
+validate155.errors = vErrors;
 return errors === 0;
 }
 
 
-function validate150(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
+function validate154(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
 let vErrors = null;
 let errors = 0;
 if(errors === 0){
@@ -2398,8 +2455,8 @@ var valid0 = true;
 const len0 = data.length;
 for(let i0=0; i0<len0; i0++){
 const _errs1 = errors;
-if(!(validate151(data[i0], {instancePath:instancePath+"/" + i0,parentData:data,parentDataProperty:i0,rootData}))){
-vErrors = vErrors === null ? validate151.errors : vErrors.concat(validate151.errors);
+if(!(validate155(data[i0], {instancePath:instancePath+"/" + i0,parentData:data,parentDataProperty:i0,rootData}))){
+vErrors = vErrors === null ? validate155.errors : vErrors.concat(validate155.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs1 === errors;
@@ -2409,30 +2466,30 @@ break;
 }
 }
 else {
-validate150.errors = [{instancePath,schemaPath:"#/type",keyword:"type",params:{type: "array"},schema:schema47.type,parentSchema:schema47,data}];
+validate154.errors = [{instancePath,schemaPath:"#/type",keyword:"type",params:{type: "array"},schema:schema48.type,parentSchema:schema48,data}];
 return false;
 }
 }
-validate150.errors = vErrors;
+validate154.errors = vErrors;
 return errors === 0;
 }
 
 
-function validate142(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
+function validate146(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
 let vErrors = null;
 let errors = 0;
 if(errors === 0){
 if(data && typeof data == "object" && !Array.isArray(data)){
 let missing0;
 if((((data.at === undefined) && (missing0 = "at")) || ((data.kind === undefined) && (missing0 = "kind"))) || ((data.ballot === undefined) && (missing0 = "ballot"))){
-validate142.errors = [{instancePath,schemaPath:"#/required",keyword:"required",params:{missingProperty: missing0},schema:schema46.required,parentSchema:schema46,data}];
+validate146.errors = [{instancePath,schemaPath:"#/required",keyword:"required",params:{missingProperty: missing0},schema:schema47.required,parentSchema:schema47,data}];
 return false;
 }
 else {
 const _errs1 = errors;
 for(const key0 in data){
-if(!((func1.call(schema46.properties, key0)) || (pattern3.test(key0)))){
-validate142.errors = [{instancePath,schemaPath:"#/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key0},schema:false,parentSchema:schema46,data}];
+if(!((func1.call(schema47.properties, key0)) || (pattern3.test(key0)))){
+validate146.errors = [{instancePath,schemaPath:"#/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key0},schema:false,parentSchema:schema47,data}];
 return false;
 break;
 }
@@ -2454,7 +2511,7 @@ if(data.kind !== undefined){
 let data1 = data.kind;
 const _errs3 = errors;
 if("accept" !== data1){
-validate142.errors = [{instancePath:instancePath+"/kind",schemaPath:"#/properties/kind/const",keyword:"const",params:{allowedValue: "accept"},schema:"accept",parentSchema:schema46.properties.kind,data:data1}];
+validate146.errors = [{instancePath:instancePath+"/kind",schemaPath:"#/properties/kind/const",keyword:"const",params:{allowedValue: "accept"},schema:"accept",parentSchema:schema47.properties.kind,data:data1}];
 return false;
 }
 var valid0 = _errs3 === errors;
@@ -2465,8 +2522,8 @@ var valid0 = true;
 if(valid0){
 if(data.ballot !== undefined){
 const _errs4 = errors;
-if(!(validate108(data.ballot, {instancePath:instancePath+"/ballot",parentData:data,parentDataProperty:"ballot",rootData}))){
-vErrors = vErrors === null ? validate108.errors : vErrors.concat(validate108.errors);
+if(!(validate112(data.ballot, {instancePath:instancePath+"/ballot",parentData:data,parentDataProperty:"ballot",rootData}))){
+vErrors = vErrors === null ? validate112.errors : vErrors.concat(validate112.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs4 === errors;
@@ -2477,8 +2534,8 @@ var valid0 = true;
 if(valid0){
 if(data.value !== undefined){
 const _errs5 = errors;
-if(!(validate92(data.value, {instancePath:instancePath+"/value",parentData:data,parentDataProperty:"value",rootData}))){
-vErrors = vErrors === null ? validate92.errors : vErrors.concat(validate92.errors);
+if(!(validate96(data.value, {instancePath:instancePath+"/value",parentData:data,parentDataProperty:"value",rootData}))){
+vErrors = vErrors === null ? validate96.errors : vErrors.concat(validate96.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs5 === errors;
@@ -2491,7 +2548,7 @@ if(data.any !== undefined){
 let data4 = data.any;
 const _errs6 = errors;
 if(true !== data4){
-validate142.errors = [{instancePath:instancePath+"/any",schemaPath:"#/properties/any/const",keyword:"const",params:{allowedValue: true},schema:true,parentSchema:schema46.properties.any,data:data4}];
+validate146.errors = [{instancePath:instancePath+"/any",schemaPath:"#/properties/any/const",keyword:"const",params:{allowedValue: true},schema:true,parentSchema:schema47.properties.any,data:data4}];
 return false;
 }
 var valid0 = _errs6 === errors;
@@ -2502,8 +2559,8 @@ var valid0 = true;
 if(valid0){
 if(data.slot !== undefined){
 const _errs7 = errors;
-if(!(validate94(data.slot, {instancePath:instancePath+"/slot",parentData:data,parentDataProperty:"slot",rootData}))){
-vErrors = vErrors === null ? validate94.errors : vErrors.concat(validate94.errors);
+if(!(validate98(data.slot, {instancePath:instancePath+"/slot",parentData:data,parentDataProperty:"slot",rootData}))){
+vErrors = vErrors === null ? validate98.errors : vErrors.concat(validate98.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs7 === errors;
@@ -2532,7 +2589,7 @@ break;
 }
 }
 else {
-validate142.errors = [{instancePath:instancePath+"/quorum",schemaPath:"#/properties/quorum/type",keyword:"type",params:{type: "array"},schema:schema46.properties.quorum.type,parentSchema:schema46.properties.quorum,data:data6}];
+validate146.errors = [{instancePath:instancePath+"/quorum",schemaPath:"#/properties/quorum/type",keyword:"type",params:{type: "array"},schema:schema47.properties.quorum.type,parentSchema:schema47.properties.quorum,data:data6}];
 return false;
 }
 }
@@ -2544,8 +2601,8 @@ var valid0 = true;
 if(valid0){
 if(data.upto !== undefined){
 const _errs11 = errors;
-if(!(validate94(data.upto, {instancePath:instancePath+"/upto",parentData:data,parentDataProperty:"upto",rootData}))){
-vErrors = vErrors === null ? validate94.errors : vErrors.concat(validate94.errors);
+if(!(validate98(data.upto, {instancePath:instancePath+"/upto",parentData:data,parentDataProperty:"upto",rootData}))){
+vErrors = vErrors === null ? validate98.errors : vErrors.concat(validate98.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs11 === errors;
@@ -2556,8 +2613,8 @@ var valid0 = true;
 if(valid0){
 if(data.last !== undefined){
 const _errs12 = errors;
-if(!(validate135(data.last, {instancePath:instancePath+"/last",parentData:data,parentDataProperty:"last",rootData}))){
-vErrors = vErrors === null ? validate135.errors : vErrors.concat(validate135.errors);
+if(!(validate139(data.last, {instancePath:instancePath+"/last",parentData:data,parentDataProperty:"last",rootData}))){
+vErrors = vErrors === null ? validate139.errors : vErrors.concat(validate139.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs12 === errors;
@@ -2568,8 +2625,8 @@ var valid0 = true;
 if(valid0){
 if(data.ops !== undefined){
 const _errs13 = errors;
-if(!(validate150(data.ops, {instancePath:instancePath+"/ops",parentData:data,parentDataProperty:"ops",rootData}))){
-vErrors = vErrors === null ? validate150.errors : vErrors.concat(validate150.errors);
+if(!(validate154(data.ops, {instancePath:instancePath+"/ops",parentData:data,parentDataProperty:"ops",rootData}))){
+vErrors = vErrors === null ? validate154.errors : vErrors.concat(validate154.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs13 === errors;
@@ -2580,8 +2637,8 @@ var valid0 = true;
 if(valid0){
 if(data.i !== undefined){
 const _errs14 = errors;
-if(!(validate94(data.i, {instancePath:instancePath+"/i",parentData:data,parentDataProperty:"i",rootData}))){
-vErrors = vErrors === null ? validate94.errors : vErrors.concat(validate94.errors);
+if(!(validate98(data.i, {instancePath:instancePath+"/i",parentData:data,parentDataProperty:"i",rootData}))){
+vErrors = vErrors === null ? validate98.errors : vErrors.concat(validate98.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs14 === errors;
@@ -2592,8 +2649,8 @@ var valid0 = true;
 if(valid0){
 if(data.incarnation !== undefined){
 const _errs15 = errors;
-if(!(validate94(data.incarnation, {instancePath:instancePath+"/incarnation",parentData:data,parentDataProperty:"incarnation",rootData}))){
-vErrors = vErrors === null ? validate94.errors : vErrors.concat(validate94.errors);
+if(!(validate98(data.incarnation, {instancePath:instancePath+"/incarnation",parentData:data,parentDataProperty:"incarnation",rootData}))){
+vErrors = vErrors === null ? validate98.errors : vErrors.concat(validate98.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs15 === errors;
@@ -2604,8 +2661,8 @@ var valid0 = true;
 if(valid0){
 if(data.cause !== undefined){
 const _errs16 = errors;
-if(!(validate118(data.cause, {instancePath:instancePath+"/cause",parentData:data,parentDataProperty:"cause",rootData}))){
-vErrors = vErrors === null ? validate118.errors : vErrors.concat(validate118.errors);
+if(!(validate122(data.cause, {instancePath:instancePath+"/cause",parentData:data,parentDataProperty:"cause",rootData}))){
+vErrors = vErrors === null ? validate122.errors : vErrors.concat(validate122.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs16 === errors;
@@ -2618,7 +2675,7 @@ if(data.loc !== undefined){
 let data14 = data.loc;
 const _errs17 = errors;
 if(typeof data14 !== "string"){
-validate142.errors = [{instancePath:instancePath+"/loc",schemaPath:"#/properties/loc/type",keyword:"type",params:{type: "string"},schema:schema46.properties.loc.type,parentSchema:schema46.properties.loc,data:data14}];
+validate146.errors = [{instancePath:instancePath+"/loc",schemaPath:"#/properties/loc/type",keyword:"type",params:{type: "string"},schema:schema47.properties.loc.type,parentSchema:schema47.properties.loc,data:data14}];
 return false;
 }
 var valid0 = _errs17 === errors;
@@ -2643,31 +2700,31 @@ var valid0 = true;
 }
 }
 else {
-validate142.errors = [{instancePath,schemaPath:"#/type",keyword:"type",params:{type: "object"},schema:schema46.type,parentSchema:schema46,data}];
+validate146.errors = [{instancePath,schemaPath:"#/type",keyword:"type",params:{type: "object"},schema:schema47.type,parentSchema:schema47,data}];
 return false;
 }
 }
-validate142.errors = vErrors;
+validate146.errors = vErrors;
 return errors === 0;
 }
 
-const schema49 = traceSchema.$defs.acceptedEvent;
+const schema50 = traceSchema.$defs.acceptedEvent;
 
-function validate157(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
+function validate161(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
 let vErrors = null;
 let errors = 0;
 if(errors === 0){
 if(data && typeof data == "object" && !Array.isArray(data)){
 let missing0;
 if((((data.at === undefined) && (missing0 = "at")) || ((data.kind === undefined) && (missing0 = "kind"))) || ((data.ballot === undefined) && (missing0 = "ballot"))){
-validate157.errors = [{instancePath,schemaPath:"#/required",keyword:"required",params:{missingProperty: missing0},schema:schema49.required,parentSchema:schema49,data}];
+validate161.errors = [{instancePath,schemaPath:"#/required",keyword:"required",params:{missingProperty: missing0},schema:schema50.required,parentSchema:schema50,data}];
 return false;
 }
 else {
 const _errs1 = errors;
 for(const key0 in data){
-if(!((func1.call(schema49.properties, key0)) || (pattern3.test(key0)))){
-validate157.errors = [{instancePath,schemaPath:"#/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key0},schema:false,parentSchema:schema49,data}];
+if(!((func1.call(schema50.properties, key0)) || (pattern3.test(key0)))){
+validate161.errors = [{instancePath,schemaPath:"#/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key0},schema:false,parentSchema:schema50,data}];
 return false;
 break;
 }
@@ -2689,7 +2746,7 @@ if(data.kind !== undefined){
 let data1 = data.kind;
 const _errs3 = errors;
 if("accepted" !== data1){
-validate157.errors = [{instancePath:instancePath+"/kind",schemaPath:"#/properties/kind/const",keyword:"const",params:{allowedValue: "accepted"},schema:"accepted",parentSchema:schema49.properties.kind,data:data1}];
+validate161.errors = [{instancePath:instancePath+"/kind",schemaPath:"#/properties/kind/const",keyword:"const",params:{allowedValue: "accepted"},schema:"accepted",parentSchema:schema50.properties.kind,data:data1}];
 return false;
 }
 var valid0 = _errs3 === errors;
@@ -2700,8 +2757,8 @@ var valid0 = true;
 if(valid0){
 if(data.ballot !== undefined){
 const _errs4 = errors;
-if(!(validate108(data.ballot, {instancePath:instancePath+"/ballot",parentData:data,parentDataProperty:"ballot",rootData}))){
-vErrors = vErrors === null ? validate108.errors : vErrors.concat(validate108.errors);
+if(!(validate112(data.ballot, {instancePath:instancePath+"/ballot",parentData:data,parentDataProperty:"ballot",rootData}))){
+vErrors = vErrors === null ? validate112.errors : vErrors.concat(validate112.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs4 === errors;
@@ -2712,8 +2769,8 @@ var valid0 = true;
 if(valid0){
 if(data.value !== undefined){
 const _errs5 = errors;
-if(!(validate92(data.value, {instancePath:instancePath+"/value",parentData:data,parentDataProperty:"value",rootData}))){
-vErrors = vErrors === null ? validate92.errors : vErrors.concat(validate92.errors);
+if(!(validate96(data.value, {instancePath:instancePath+"/value",parentData:data,parentDataProperty:"value",rootData}))){
+vErrors = vErrors === null ? validate96.errors : vErrors.concat(validate96.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs5 === errors;
@@ -2724,8 +2781,8 @@ var valid0 = true;
 if(valid0){
 if(data.slot !== undefined){
 const _errs6 = errors;
-if(!(validate94(data.slot, {instancePath:instancePath+"/slot",parentData:data,parentDataProperty:"slot",rootData}))){
-vErrors = vErrors === null ? validate94.errors : vErrors.concat(validate94.errors);
+if(!(validate98(data.slot, {instancePath:instancePath+"/slot",parentData:data,parentDataProperty:"slot",rootData}))){
+vErrors = vErrors === null ? validate98.errors : vErrors.concat(validate98.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs6 === errors;
@@ -2736,8 +2793,8 @@ var valid0 = true;
 if(valid0){
 if(data.upto !== undefined){
 const _errs7 = errors;
-if(!(validate94(data.upto, {instancePath:instancePath+"/upto",parentData:data,parentDataProperty:"upto",rootData}))){
-vErrors = vErrors === null ? validate94.errors : vErrors.concat(validate94.errors);
+if(!(validate98(data.upto, {instancePath:instancePath+"/upto",parentData:data,parentDataProperty:"upto",rootData}))){
+vErrors = vErrors === null ? validate98.errors : vErrors.concat(validate98.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs7 === errors;
@@ -2748,8 +2805,8 @@ var valid0 = true;
 if(valid0){
 if(data.last !== undefined){
 const _errs8 = errors;
-if(!(validate94(data.last, {instancePath:instancePath+"/last",parentData:data,parentDataProperty:"last",rootData}))){
-vErrors = vErrors === null ? validate94.errors : vErrors.concat(validate94.errors);
+if(!(validate98(data.last, {instancePath:instancePath+"/last",parentData:data,parentDataProperty:"last",rootData}))){
+vErrors = vErrors === null ? validate98.errors : vErrors.concat(validate98.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs8 === errors;
@@ -2760,8 +2817,8 @@ var valid0 = true;
 if(valid0){
 if(data.ops !== undefined){
 const _errs9 = errors;
-if(!(validate150(data.ops, {instancePath:instancePath+"/ops",parentData:data,parentDataProperty:"ops",rootData}))){
-vErrors = vErrors === null ? validate150.errors : vErrors.concat(validate150.errors);
+if(!(validate154(data.ops, {instancePath:instancePath+"/ops",parentData:data,parentDataProperty:"ops",rootData}))){
+vErrors = vErrors === null ? validate154.errors : vErrors.concat(validate154.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs9 === errors;
@@ -2772,8 +2829,8 @@ var valid0 = true;
 if(valid0){
 if(data.i !== undefined){
 const _errs10 = errors;
-if(!(validate94(data.i, {instancePath:instancePath+"/i",parentData:data,parentDataProperty:"i",rootData}))){
-vErrors = vErrors === null ? validate94.errors : vErrors.concat(validate94.errors);
+if(!(validate98(data.i, {instancePath:instancePath+"/i",parentData:data,parentDataProperty:"i",rootData}))){
+vErrors = vErrors === null ? validate98.errors : vErrors.concat(validate98.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs10 === errors;
@@ -2784,8 +2841,8 @@ var valid0 = true;
 if(valid0){
 if(data.incarnation !== undefined){
 const _errs11 = errors;
-if(!(validate94(data.incarnation, {instancePath:instancePath+"/incarnation",parentData:data,parentDataProperty:"incarnation",rootData}))){
-vErrors = vErrors === null ? validate94.errors : vErrors.concat(validate94.errors);
+if(!(validate98(data.incarnation, {instancePath:instancePath+"/incarnation",parentData:data,parentDataProperty:"incarnation",rootData}))){
+vErrors = vErrors === null ? validate98.errors : vErrors.concat(validate98.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs11 === errors;
@@ -2796,8 +2853,8 @@ var valid0 = true;
 if(valid0){
 if(data.cause !== undefined){
 const _errs12 = errors;
-if(!(validate118(data.cause, {instancePath:instancePath+"/cause",parentData:data,parentDataProperty:"cause",rootData}))){
-vErrors = vErrors === null ? validate118.errors : vErrors.concat(validate118.errors);
+if(!(validate122(data.cause, {instancePath:instancePath+"/cause",parentData:data,parentDataProperty:"cause",rootData}))){
+vErrors = vErrors === null ? validate122.errors : vErrors.concat(validate122.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs12 === errors;
@@ -2810,7 +2867,7 @@ if(data.loc !== undefined){
 let data11 = data.loc;
 const _errs13 = errors;
 if(typeof data11 !== "string"){
-validate157.errors = [{instancePath:instancePath+"/loc",schemaPath:"#/properties/loc/type",keyword:"type",params:{type: "string"},schema:schema49.properties.loc.type,parentSchema:schema49.properties.loc,data:data11}];
+validate161.errors = [{instancePath:instancePath+"/loc",schemaPath:"#/properties/loc/type",keyword:"type",params:{type: "string"},schema:schema50.properties.loc.type,parentSchema:schema50.properties.loc,data:data11}];
 return false;
 }
 var valid0 = _errs13 === errors;
@@ -2833,25 +2890,25 @@ var valid0 = true;
 }
 }
 else {
-validate157.errors = [{instancePath,schemaPath:"#/type",keyword:"type",params:{type: "object"},schema:schema49.type,parentSchema:schema49,data}];
+validate161.errors = [{instancePath,schemaPath:"#/type",keyword:"type",params:{type: "object"},schema:schema50.type,parentSchema:schema50,data}];
 return false;
 }
 }
-validate157.errors = vErrors;
+validate161.errors = vErrors;
 return errors === 0;
 }
 
-const schema50 = traceSchema.$defs.nackEvent;
-const schema51 = traceSchema.$defs.promised;
+const schema51 = traceSchema.$defs.nackEvent;
+const schema52 = traceSchema.$defs.promised;
 
-function validate171(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
+function validate175(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
 let vErrors = null;
 let errors = 0;
 const _errs0 = errors;
 let valid0 = false;
 const _errs1 = errors;
-if(!(validate108(data, {instancePath,parentData,parentDataProperty,rootData}))){
-vErrors = vErrors === null ? validate108.errors : vErrors.concat(validate108.errors);
+if(!(validate112(data, {instancePath,parentData,parentDataProperty,rootData}))){
+vErrors = vErrors === null ? validate112.errors : vErrors.concat(validate112.errors);
 errors = vErrors.length;
 }
 var _valid0 = _errs1 === errors;
@@ -2861,7 +2918,7 @@ const _errs2 = errors;
 if(errors === _errs2){
 if(Array.isArray(data)){
 if(data.length > 0){
-const err0 = {instancePath,schemaPath:"#/anyOf/1/maxItems",keyword:"maxItems",params:{limit: 0},schema:0,parentSchema:schema51.anyOf[1],data};
+const err0 = {instancePath,schemaPath:"#/anyOf/1/maxItems",keyword:"maxItems",params:{limit: 0},schema:0,parentSchema:schema52.anyOf[1],data};
 if(vErrors === null){
 vErrors = [err0];
 }
@@ -2872,7 +2929,7 @@ errors++;
 }
 }
 else {
-const err1 = {instancePath,schemaPath:"#/anyOf/1/type",keyword:"type",params:{type: "array"},schema:schema51.anyOf[1].type,parentSchema:schema51.anyOf[1],data};
+const err1 = {instancePath,schemaPath:"#/anyOf/1/type",keyword:"type",params:{type: "array"},schema:schema52.anyOf[1].type,parentSchema:schema52.anyOf[1],data};
 if(vErrors === null){
 vErrors = [err1];
 }
@@ -2886,7 +2943,7 @@ var _valid0 = _errs2 === errors;
 valid0 = valid0 || _valid0;
 }
 if(!valid0){
-const err2 = {instancePath,schemaPath:"#/anyOf",keyword:"anyOf",params:{},schema:schema51.anyOf,parentSchema:schema51,data};
+const err2 = {instancePath,schemaPath:"#/anyOf",keyword:"anyOf",params:{},schema:schema52.anyOf,parentSchema:schema52,data};
 if(vErrors === null){
 vErrors = [err2];
 }
@@ -2894,7 +2951,7 @@ else {
 vErrors.push(err2);
 }
 errors++;
-validate171.errors = vErrors;
+validate175.errors = vErrors;
 return false;
 }
 else {
@@ -2908,26 +2965,26 @@ vErrors = null;
 }
 }
 }
-validate171.errors = vErrors;
+validate175.errors = vErrors;
 return errors === 0;
 }
 
 
-function validate168(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
+function validate172(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
 let vErrors = null;
 let errors = 0;
 if(errors === 0){
 if(data && typeof data == "object" && !Array.isArray(data)){
 let missing0;
 if(((((data.at === undefined) && (missing0 = "at")) || ((data.kind === undefined) && (missing0 = "kind"))) || ((data.ballot === undefined) && (missing0 = "ballot"))) || ((data.of === undefined) && (missing0 = "of"))){
-validate168.errors = [{instancePath,schemaPath:"#/required",keyword:"required",params:{missingProperty: missing0},schema:schema50.required,parentSchema:schema50,data}];
+validate172.errors = [{instancePath,schemaPath:"#/required",keyword:"required",params:{missingProperty: missing0},schema:schema51.required,parentSchema:schema51,data}];
 return false;
 }
 else {
 const _errs1 = errors;
 for(const key0 in data){
-if(!((func1.call(schema50.properties, key0)) || (pattern3.test(key0)))){
-validate168.errors = [{instancePath,schemaPath:"#/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key0},schema:false,parentSchema:schema50,data}];
+if(!((func1.call(schema51.properties, key0)) || (pattern3.test(key0)))){
+validate172.errors = [{instancePath,schemaPath:"#/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key0},schema:false,parentSchema:schema51,data}];
 return false;
 break;
 }
@@ -2949,7 +3006,7 @@ if(data.kind !== undefined){
 let data1 = data.kind;
 const _errs3 = errors;
 if("nack" !== data1){
-validate168.errors = [{instancePath:instancePath+"/kind",schemaPath:"#/properties/kind/const",keyword:"const",params:{allowedValue: "nack"},schema:"nack",parentSchema:schema50.properties.kind,data:data1}];
+validate172.errors = [{instancePath:instancePath+"/kind",schemaPath:"#/properties/kind/const",keyword:"const",params:{allowedValue: "nack"},schema:"nack",parentSchema:schema51.properties.kind,data:data1}];
 return false;
 }
 var valid0 = _errs3 === errors;
@@ -2960,8 +3017,8 @@ var valid0 = true;
 if(valid0){
 if(data.ballot !== undefined){
 const _errs4 = errors;
-if(!(validate108(data.ballot, {instancePath:instancePath+"/ballot",parentData:data,parentDataProperty:"ballot",rootData}))){
-vErrors = vErrors === null ? validate108.errors : vErrors.concat(validate108.errors);
+if(!(validate112(data.ballot, {instancePath:instancePath+"/ballot",parentData:data,parentDataProperty:"ballot",rootData}))){
+vErrors = vErrors === null ? validate112.errors : vErrors.concat(validate112.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs4 === errors;
@@ -2974,7 +3031,7 @@ if(data.of !== undefined){
 let data3 = data.of;
 const _errs5 = errors;
 if(!((data3 === "prepare") || (data3 === "accept"))){
-validate168.errors = [{instancePath:instancePath+"/of",schemaPath:"#/properties/of/enum",keyword:"enum",params:{allowedValues: schema50.properties.of.enum},schema:schema50.properties.of.enum,parentSchema:schema50.properties.of,data:data3}];
+validate172.errors = [{instancePath:instancePath+"/of",schemaPath:"#/properties/of/enum",keyword:"enum",params:{allowedValues: schema51.properties.of.enum},schema:schema51.properties.of.enum,parentSchema:schema51.properties.of,data:data3}];
 return false;
 }
 var valid0 = _errs5 === errors;
@@ -2985,8 +3042,8 @@ var valid0 = true;
 if(valid0){
 if(data.promised !== undefined){
 const _errs6 = errors;
-if(!(validate171(data.promised, {instancePath:instancePath+"/promised",parentData:data,parentDataProperty:"promised",rootData}))){
-vErrors = vErrors === null ? validate171.errors : vErrors.concat(validate171.errors);
+if(!(validate175(data.promised, {instancePath:instancePath+"/promised",parentData:data,parentDataProperty:"promised",rootData}))){
+vErrors = vErrors === null ? validate175.errors : vErrors.concat(validate175.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs6 === errors;
@@ -2997,8 +3054,8 @@ var valid0 = true;
 if(valid0){
 if(data.slot !== undefined){
 const _errs7 = errors;
-if(!(validate94(data.slot, {instancePath:instancePath+"/slot",parentData:data,parentDataProperty:"slot",rootData}))){
-vErrors = vErrors === null ? validate94.errors : vErrors.concat(validate94.errors);
+if(!(validate98(data.slot, {instancePath:instancePath+"/slot",parentData:data,parentDataProperty:"slot",rootData}))){
+vErrors = vErrors === null ? validate98.errors : vErrors.concat(validate98.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs7 === errors;
@@ -3009,8 +3066,8 @@ var valid0 = true;
 if(valid0){
 if(data.i !== undefined){
 const _errs8 = errors;
-if(!(validate94(data.i, {instancePath:instancePath+"/i",parentData:data,parentDataProperty:"i",rootData}))){
-vErrors = vErrors === null ? validate94.errors : vErrors.concat(validate94.errors);
+if(!(validate98(data.i, {instancePath:instancePath+"/i",parentData:data,parentDataProperty:"i",rootData}))){
+vErrors = vErrors === null ? validate98.errors : vErrors.concat(validate98.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs8 === errors;
@@ -3021,8 +3078,8 @@ var valid0 = true;
 if(valid0){
 if(data.incarnation !== undefined){
 const _errs9 = errors;
-if(!(validate94(data.incarnation, {instancePath:instancePath+"/incarnation",parentData:data,parentDataProperty:"incarnation",rootData}))){
-vErrors = vErrors === null ? validate94.errors : vErrors.concat(validate94.errors);
+if(!(validate98(data.incarnation, {instancePath:instancePath+"/incarnation",parentData:data,parentDataProperty:"incarnation",rootData}))){
+vErrors = vErrors === null ? validate98.errors : vErrors.concat(validate98.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs9 === errors;
@@ -3033,8 +3090,8 @@ var valid0 = true;
 if(valid0){
 if(data.cause !== undefined){
 const _errs10 = errors;
-if(!(validate118(data.cause, {instancePath:instancePath+"/cause",parentData:data,parentDataProperty:"cause",rootData}))){
-vErrors = vErrors === null ? validate118.errors : vErrors.concat(validate118.errors);
+if(!(validate122(data.cause, {instancePath:instancePath+"/cause",parentData:data,parentDataProperty:"cause",rootData}))){
+vErrors = vErrors === null ? validate122.errors : vErrors.concat(validate122.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs10 === errors;
@@ -3047,7 +3104,7 @@ if(data.loc !== undefined){
 let data9 = data.loc;
 const _errs11 = errors;
 if(typeof data9 !== "string"){
-validate168.errors = [{instancePath:instancePath+"/loc",schemaPath:"#/properties/loc/type",keyword:"type",params:{type: "string"},schema:schema50.properties.loc.type,parentSchema:schema50.properties.loc,data:data9}];
+validate172.errors = [{instancePath:instancePath+"/loc",schemaPath:"#/properties/loc/type",keyword:"type",params:{type: "string"},schema:schema51.properties.loc.type,parentSchema:schema51.properties.loc,data:data9}];
 return false;
 }
 var valid0 = _errs11 === errors;
@@ -3068,31 +3125,31 @@ var valid0 = true;
 }
 }
 else {
-validate168.errors = [{instancePath,schemaPath:"#/type",keyword:"type",params:{type: "object"},schema:schema50.type,parentSchema:schema50,data}];
+validate172.errors = [{instancePath,schemaPath:"#/type",keyword:"type",params:{type: "object"},schema:schema51.type,parentSchema:schema51,data}];
 return false;
 }
 }
-validate168.errors = vErrors;
+validate172.errors = vErrors;
 return errors === 0;
 }
 
-const schema52 = traceSchema.$defs.chosenEvent;
+const schema53 = traceSchema.$defs.chosenEvent;
 
-function validate178(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
+function validate182(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
 let vErrors = null;
 let errors = 0;
 if(errors === 0){
 if(data && typeof data == "object" && !Array.isArray(data)){
 let missing0;
 if(((data.at === undefined) && (missing0 = "at")) || ((data.kind === undefined) && (missing0 = "kind"))){
-validate178.errors = [{instancePath,schemaPath:"#/required",keyword:"required",params:{missingProperty: missing0},schema:schema52.required,parentSchema:schema52,data}];
+validate182.errors = [{instancePath,schemaPath:"#/required",keyword:"required",params:{missingProperty: missing0},schema:schema53.required,parentSchema:schema53,data}];
 return false;
 }
 else {
 const _errs1 = errors;
 for(const key0 in data){
-if(!((func1.call(schema52.properties, key0)) || (pattern3.test(key0)))){
-validate178.errors = [{instancePath,schemaPath:"#/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key0},schema:false,parentSchema:schema52,data}];
+if(!((func1.call(schema53.properties, key0)) || (pattern3.test(key0)))){
+validate182.errors = [{instancePath,schemaPath:"#/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key0},schema:false,parentSchema:schema53,data}];
 return false;
 break;
 }
@@ -3114,7 +3171,7 @@ if(data.kind !== undefined){
 let data1 = data.kind;
 const _errs3 = errors;
 if("chosen" !== data1){
-validate178.errors = [{instancePath:instancePath+"/kind",schemaPath:"#/properties/kind/const",keyword:"const",params:{allowedValue: "chosen"},schema:"chosen",parentSchema:schema52.properties.kind,data:data1}];
+validate182.errors = [{instancePath:instancePath+"/kind",schemaPath:"#/properties/kind/const",keyword:"const",params:{allowedValue: "chosen"},schema:"chosen",parentSchema:schema53.properties.kind,data:data1}];
 return false;
 }
 var valid0 = _errs3 === errors;
@@ -3125,8 +3182,8 @@ var valid0 = true;
 if(valid0){
 if(data.value !== undefined){
 const _errs4 = errors;
-if(!(validate92(data.value, {instancePath:instancePath+"/value",parentData:data,parentDataProperty:"value",rootData}))){
-vErrors = vErrors === null ? validate92.errors : vErrors.concat(validate92.errors);
+if(!(validate96(data.value, {instancePath:instancePath+"/value",parentData:data,parentDataProperty:"value",rootData}))){
+vErrors = vErrors === null ? validate96.errors : vErrors.concat(validate96.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs4 === errors;
@@ -3137,8 +3194,8 @@ var valid0 = true;
 if(valid0){
 if(data.ballot !== undefined){
 const _errs5 = errors;
-if(!(validate108(data.ballot, {instancePath:instancePath+"/ballot",parentData:data,parentDataProperty:"ballot",rootData}))){
-vErrors = vErrors === null ? validate108.errors : vErrors.concat(validate108.errors);
+if(!(validate112(data.ballot, {instancePath:instancePath+"/ballot",parentData:data,parentDataProperty:"ballot",rootData}))){
+vErrors = vErrors === null ? validate112.errors : vErrors.concat(validate112.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs5 === errors;
@@ -3149,8 +3206,8 @@ var valid0 = true;
 if(valid0){
 if(data.slot !== undefined){
 const _errs6 = errors;
-if(!(validate94(data.slot, {instancePath:instancePath+"/slot",parentData:data,parentDataProperty:"slot",rootData}))){
-vErrors = vErrors === null ? validate94.errors : vErrors.concat(validate94.errors);
+if(!(validate98(data.slot, {instancePath:instancePath+"/slot",parentData:data,parentDataProperty:"slot",rootData}))){
+vErrors = vErrors === null ? validate98.errors : vErrors.concat(validate98.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs6 === errors;
@@ -3161,8 +3218,8 @@ var valid0 = true;
 if(valid0){
 if(data.upto !== undefined){
 const _errs7 = errors;
-if(!(validate94(data.upto, {instancePath:instancePath+"/upto",parentData:data,parentDataProperty:"upto",rootData}))){
-vErrors = vErrors === null ? validate94.errors : vErrors.concat(validate94.errors);
+if(!(validate98(data.upto, {instancePath:instancePath+"/upto",parentData:data,parentDataProperty:"upto",rootData}))){
+vErrors = vErrors === null ? validate98.errors : vErrors.concat(validate98.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs7 === errors;
@@ -3191,7 +3248,7 @@ break;
 }
 }
 else {
-validate178.errors = [{instancePath:instancePath+"/quorum",schemaPath:"#/properties/quorum/type",keyword:"type",params:{type: "array"},schema:schema52.properties.quorum.type,parentSchema:schema52.properties.quorum,data:data6}];
+validate182.errors = [{instancePath:instancePath+"/quorum",schemaPath:"#/properties/quorum/type",keyword:"type",params:{type: "array"},schema:schema53.properties.quorum.type,parentSchema:schema53.properties.quorum,data:data6}];
 return false;
 }
 }
@@ -3203,8 +3260,8 @@ var valid0 = true;
 if(valid0){
 if(data.ops !== undefined){
 const _errs11 = errors;
-if(!(validate150(data.ops, {instancePath:instancePath+"/ops",parentData:data,parentDataProperty:"ops",rootData}))){
-vErrors = vErrors === null ? validate150.errors : vErrors.concat(validate150.errors);
+if(!(validate154(data.ops, {instancePath:instancePath+"/ops",parentData:data,parentDataProperty:"ops",rootData}))){
+vErrors = vErrors === null ? validate154.errors : vErrors.concat(validate154.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs11 === errors;
@@ -3215,8 +3272,8 @@ var valid0 = true;
 if(valid0){
 if(data.i !== undefined){
 const _errs12 = errors;
-if(!(validate94(data.i, {instancePath:instancePath+"/i",parentData:data,parentDataProperty:"i",rootData}))){
-vErrors = vErrors === null ? validate94.errors : vErrors.concat(validate94.errors);
+if(!(validate98(data.i, {instancePath:instancePath+"/i",parentData:data,parentDataProperty:"i",rootData}))){
+vErrors = vErrors === null ? validate98.errors : vErrors.concat(validate98.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs12 === errors;
@@ -3227,8 +3284,8 @@ var valid0 = true;
 if(valid0){
 if(data.incarnation !== undefined){
 const _errs13 = errors;
-if(!(validate94(data.incarnation, {instancePath:instancePath+"/incarnation",parentData:data,parentDataProperty:"incarnation",rootData}))){
-vErrors = vErrors === null ? validate94.errors : vErrors.concat(validate94.errors);
+if(!(validate98(data.incarnation, {instancePath:instancePath+"/incarnation",parentData:data,parentDataProperty:"incarnation",rootData}))){
+vErrors = vErrors === null ? validate98.errors : vErrors.concat(validate98.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs13 === errors;
@@ -3239,8 +3296,8 @@ var valid0 = true;
 if(valid0){
 if(data.cause !== undefined){
 const _errs14 = errors;
-if(!(validate118(data.cause, {instancePath:instancePath+"/cause",parentData:data,parentDataProperty:"cause",rootData}))){
-vErrors = vErrors === null ? validate118.errors : vErrors.concat(validate118.errors);
+if(!(validate122(data.cause, {instancePath:instancePath+"/cause",parentData:data,parentDataProperty:"cause",rootData}))){
+vErrors = vErrors === null ? validate122.errors : vErrors.concat(validate122.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs14 === errors;
@@ -3253,7 +3310,7 @@ if(data.loc !== undefined){
 let data12 = data.loc;
 const _errs15 = errors;
 if(typeof data12 !== "string"){
-validate178.errors = [{instancePath:instancePath+"/loc",schemaPath:"#/properties/loc/type",keyword:"type",params:{type: "string"},schema:schema52.properties.loc.type,parentSchema:schema52.properties.loc,data:data12}];
+validate182.errors = [{instancePath:instancePath+"/loc",schemaPath:"#/properties/loc/type",keyword:"type",params:{type: "string"},schema:schema53.properties.loc.type,parentSchema:schema53.properties.loc,data:data12}];
 return false;
 }
 var valid0 = _errs15 === errors;
@@ -3276,31 +3333,31 @@ var valid0 = true;
 }
 }
 else {
-validate178.errors = [{instancePath,schemaPath:"#/type",keyword:"type",params:{type: "object"},schema:schema52.type,parentSchema:schema52,data}];
+validate182.errors = [{instancePath,schemaPath:"#/type",keyword:"type",params:{type: "object"},schema:schema53.type,parentSchema:schema53,data}];
 return false;
 }
 }
-validate178.errors = vErrors;
+validate182.errors = vErrors;
 return errors === 0;
 }
 
-const schema53 = traceSchema.$defs.decidedEvent;
+const schema54 = traceSchema.$defs.decidedEvent;
 
-function validate189(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
+function validate193(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
 let vErrors = null;
 let errors = 0;
 if(errors === 0){
 if(data && typeof data == "object" && !Array.isArray(data)){
 let missing0;
 if(((data.at === undefined) && (missing0 = "at")) || ((data.kind === undefined) && (missing0 = "kind"))){
-validate189.errors = [{instancePath,schemaPath:"#/required",keyword:"required",params:{missingProperty: missing0},schema:schema53.required,parentSchema:schema53,data}];
+validate193.errors = [{instancePath,schemaPath:"#/required",keyword:"required",params:{missingProperty: missing0},schema:schema54.required,parentSchema:schema54,data}];
 return false;
 }
 else {
 const _errs1 = errors;
 for(const key0 in data){
-if(!((func1.call(schema53.properties, key0)) || (pattern3.test(key0)))){
-validate189.errors = [{instancePath,schemaPath:"#/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key0},schema:false,parentSchema:schema53,data}];
+if(!((func1.call(schema54.properties, key0)) || (pattern3.test(key0)))){
+validate193.errors = [{instancePath,schemaPath:"#/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key0},schema:false,parentSchema:schema54,data}];
 return false;
 break;
 }
@@ -3322,7 +3379,7 @@ if(data.kind !== undefined){
 let data1 = data.kind;
 const _errs3 = errors;
 if("decided" !== data1){
-validate189.errors = [{instancePath:instancePath+"/kind",schemaPath:"#/properties/kind/const",keyword:"const",params:{allowedValue: "decided"},schema:"decided",parentSchema:schema53.properties.kind,data:data1}];
+validate193.errors = [{instancePath:instancePath+"/kind",schemaPath:"#/properties/kind/const",keyword:"const",params:{allowedValue: "decided"},schema:"decided",parentSchema:schema54.properties.kind,data:data1}];
 return false;
 }
 var valid0 = _errs3 === errors;
@@ -3333,8 +3390,8 @@ var valid0 = true;
 if(valid0){
 if(data.value !== undefined){
 const _errs4 = errors;
-if(!(validate92(data.value, {instancePath:instancePath+"/value",parentData:data,parentDataProperty:"value",rootData}))){
-vErrors = vErrors === null ? validate92.errors : vErrors.concat(validate92.errors);
+if(!(validate96(data.value, {instancePath:instancePath+"/value",parentData:data,parentDataProperty:"value",rootData}))){
+vErrors = vErrors === null ? validate96.errors : vErrors.concat(validate96.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs4 === errors;
@@ -3345,8 +3402,8 @@ var valid0 = true;
 if(valid0){
 if(data.ballot !== undefined){
 const _errs5 = errors;
-if(!(validate108(data.ballot, {instancePath:instancePath+"/ballot",parentData:data,parentDataProperty:"ballot",rootData}))){
-vErrors = vErrors === null ? validate108.errors : vErrors.concat(validate108.errors);
+if(!(validate112(data.ballot, {instancePath:instancePath+"/ballot",parentData:data,parentDataProperty:"ballot",rootData}))){
+vErrors = vErrors === null ? validate112.errors : vErrors.concat(validate112.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs5 === errors;
@@ -3357,8 +3414,8 @@ var valid0 = true;
 if(valid0){
 if(data.slot !== undefined){
 const _errs6 = errors;
-if(!(validate94(data.slot, {instancePath:instancePath+"/slot",parentData:data,parentDataProperty:"slot",rootData}))){
-vErrors = vErrors === null ? validate94.errors : vErrors.concat(validate94.errors);
+if(!(validate98(data.slot, {instancePath:instancePath+"/slot",parentData:data,parentDataProperty:"slot",rootData}))){
+vErrors = vErrors === null ? validate98.errors : vErrors.concat(validate98.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs6 === errors;
@@ -3369,8 +3426,8 @@ var valid0 = true;
 if(valid0){
 if(data.upto !== undefined){
 const _errs7 = errors;
-if(!(validate94(data.upto, {instancePath:instancePath+"/upto",parentData:data,parentDataProperty:"upto",rootData}))){
-vErrors = vErrors === null ? validate94.errors : vErrors.concat(validate94.errors);
+if(!(validate98(data.upto, {instancePath:instancePath+"/upto",parentData:data,parentDataProperty:"upto",rootData}))){
+vErrors = vErrors === null ? validate98.errors : vErrors.concat(validate98.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs7 === errors;
@@ -3399,7 +3456,7 @@ break;
 }
 }
 else {
-validate189.errors = [{instancePath:instancePath+"/quorum",schemaPath:"#/properties/quorum/type",keyword:"type",params:{type: "array"},schema:schema53.properties.quorum.type,parentSchema:schema53.properties.quorum,data:data6}];
+validate193.errors = [{instancePath:instancePath+"/quorum",schemaPath:"#/properties/quorum/type",keyword:"type",params:{type: "array"},schema:schema54.properties.quorum.type,parentSchema:schema54.properties.quorum,data:data6}];
 return false;
 }
 }
@@ -3411,8 +3468,8 @@ var valid0 = true;
 if(valid0){
 if(data.ops !== undefined){
 const _errs11 = errors;
-if(!(validate150(data.ops, {instancePath:instancePath+"/ops",parentData:data,parentDataProperty:"ops",rootData}))){
-vErrors = vErrors === null ? validate150.errors : vErrors.concat(validate150.errors);
+if(!(validate154(data.ops, {instancePath:instancePath+"/ops",parentData:data,parentDataProperty:"ops",rootData}))){
+vErrors = vErrors === null ? validate154.errors : vErrors.concat(validate154.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs11 === errors;
@@ -3423,8 +3480,8 @@ var valid0 = true;
 if(valid0){
 if(data.i !== undefined){
 const _errs12 = errors;
-if(!(validate94(data.i, {instancePath:instancePath+"/i",parentData:data,parentDataProperty:"i",rootData}))){
-vErrors = vErrors === null ? validate94.errors : vErrors.concat(validate94.errors);
+if(!(validate98(data.i, {instancePath:instancePath+"/i",parentData:data,parentDataProperty:"i",rootData}))){
+vErrors = vErrors === null ? validate98.errors : vErrors.concat(validate98.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs12 === errors;
@@ -3435,8 +3492,8 @@ var valid0 = true;
 if(valid0){
 if(data.incarnation !== undefined){
 const _errs13 = errors;
-if(!(validate94(data.incarnation, {instancePath:instancePath+"/incarnation",parentData:data,parentDataProperty:"incarnation",rootData}))){
-vErrors = vErrors === null ? validate94.errors : vErrors.concat(validate94.errors);
+if(!(validate98(data.incarnation, {instancePath:instancePath+"/incarnation",parentData:data,parentDataProperty:"incarnation",rootData}))){
+vErrors = vErrors === null ? validate98.errors : vErrors.concat(validate98.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs13 === errors;
@@ -3447,8 +3504,8 @@ var valid0 = true;
 if(valid0){
 if(data.cause !== undefined){
 const _errs14 = errors;
-if(!(validate118(data.cause, {instancePath:instancePath+"/cause",parentData:data,parentDataProperty:"cause",rootData}))){
-vErrors = vErrors === null ? validate118.errors : vErrors.concat(validate118.errors);
+if(!(validate122(data.cause, {instancePath:instancePath+"/cause",parentData:data,parentDataProperty:"cause",rootData}))){
+vErrors = vErrors === null ? validate122.errors : vErrors.concat(validate122.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs14 === errors;
@@ -3461,7 +3518,7 @@ if(data.loc !== undefined){
 let data12 = data.loc;
 const _errs15 = errors;
 if(typeof data12 !== "string"){
-validate189.errors = [{instancePath:instancePath+"/loc",schemaPath:"#/properties/loc/type",keyword:"type",params:{type: "string"},schema:schema53.properties.loc.type,parentSchema:schema53.properties.loc,data:data12}];
+validate193.errors = [{instancePath:instancePath+"/loc",schemaPath:"#/properties/loc/type",keyword:"type",params:{type: "string"},schema:schema54.properties.loc.type,parentSchema:schema54.properties.loc,data:data12}];
 return false;
 }
 var valid0 = _errs15 === errors;
@@ -3484,31 +3541,31 @@ var valid0 = true;
 }
 }
 else {
-validate189.errors = [{instancePath,schemaPath:"#/type",keyword:"type",params:{type: "object"},schema:schema53.type,parentSchema:schema53,data}];
+validate193.errors = [{instancePath,schemaPath:"#/type",keyword:"type",params:{type: "object"},schema:schema54.type,parentSchema:schema54,data}];
 return false;
 }
 }
-validate189.errors = vErrors;
+validate193.errors = vErrors;
 return errors === 0;
 }
 
-const schema54 = traceSchema.$defs.appliedEvent;
+const schema55 = traceSchema.$defs.appliedEvent;
 
-function validate200(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
+function validate204(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
 let vErrors = null;
 let errors = 0;
 if(errors === 0){
 if(data && typeof data == "object" && !Array.isArray(data)){
 let missing0;
 if(((((data.at === undefined) && (missing0 = "at")) || ((data.kind === undefined) && (missing0 = "kind"))) || ((data.slot === undefined) && (missing0 = "slot"))) || ((data.value === undefined) && (missing0 = "value"))){
-validate200.errors = [{instancePath,schemaPath:"#/required",keyword:"required",params:{missingProperty: missing0},schema:schema54.required,parentSchema:schema54,data}];
+validate204.errors = [{instancePath,schemaPath:"#/required",keyword:"required",params:{missingProperty: missing0},schema:schema55.required,parentSchema:schema55,data}];
 return false;
 }
 else {
 const _errs1 = errors;
 for(const key0 in data){
-if(!((func1.call(schema54.properties, key0)) || (pattern3.test(key0)))){
-validate200.errors = [{instancePath,schemaPath:"#/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key0},schema:false,parentSchema:schema54,data}];
+if(!((func1.call(schema55.properties, key0)) || (pattern3.test(key0)))){
+validate204.errors = [{instancePath,schemaPath:"#/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key0},schema:false,parentSchema:schema55,data}];
 return false;
 break;
 }
@@ -3530,7 +3587,7 @@ if(data.kind !== undefined){
 let data1 = data.kind;
 const _errs3 = errors;
 if("applied" !== data1){
-validate200.errors = [{instancePath:instancePath+"/kind",schemaPath:"#/properties/kind/const",keyword:"const",params:{allowedValue: "applied"},schema:"applied",parentSchema:schema54.properties.kind,data:data1}];
+validate204.errors = [{instancePath:instancePath+"/kind",schemaPath:"#/properties/kind/const",keyword:"const",params:{allowedValue: "applied"},schema:"applied",parentSchema:schema55.properties.kind,data:data1}];
 return false;
 }
 var valid0 = _errs3 === errors;
@@ -3541,8 +3598,8 @@ var valid0 = true;
 if(valid0){
 if(data.slot !== undefined){
 const _errs4 = errors;
-if(!(validate94(data.slot, {instancePath:instancePath+"/slot",parentData:data,parentDataProperty:"slot",rootData}))){
-vErrors = vErrors === null ? validate94.errors : vErrors.concat(validate94.errors);
+if(!(validate98(data.slot, {instancePath:instancePath+"/slot",parentData:data,parentDataProperty:"slot",rootData}))){
+vErrors = vErrors === null ? validate98.errors : vErrors.concat(validate98.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs4 === errors;
@@ -3553,8 +3610,8 @@ var valid0 = true;
 if(valid0){
 if(data.value !== undefined){
 const _errs5 = errors;
-if(!(validate92(data.value, {instancePath:instancePath+"/value",parentData:data,parentDataProperty:"value",rootData}))){
-vErrors = vErrors === null ? validate92.errors : vErrors.concat(validate92.errors);
+if(!(validate96(data.value, {instancePath:instancePath+"/value",parentData:data,parentDataProperty:"value",rootData}))){
+vErrors = vErrors === null ? validate96.errors : vErrors.concat(validate96.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs5 === errors;
@@ -3565,8 +3622,8 @@ var valid0 = true;
 if(valid0){
 if(data.ops !== undefined){
 const _errs6 = errors;
-if(!(validate150(data.ops, {instancePath:instancePath+"/ops",parentData:data,parentDataProperty:"ops",rootData}))){
-vErrors = vErrors === null ? validate150.errors : vErrors.concat(validate150.errors);
+if(!(validate154(data.ops, {instancePath:instancePath+"/ops",parentData:data,parentDataProperty:"ops",rootData}))){
+vErrors = vErrors === null ? validate154.errors : vErrors.concat(validate154.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs6 === errors;
@@ -3577,8 +3634,8 @@ var valid0 = true;
 if(valid0){
 if(data.i !== undefined){
 const _errs7 = errors;
-if(!(validate94(data.i, {instancePath:instancePath+"/i",parentData:data,parentDataProperty:"i",rootData}))){
-vErrors = vErrors === null ? validate94.errors : vErrors.concat(validate94.errors);
+if(!(validate98(data.i, {instancePath:instancePath+"/i",parentData:data,parentDataProperty:"i",rootData}))){
+vErrors = vErrors === null ? validate98.errors : vErrors.concat(validate98.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs7 === errors;
@@ -3589,8 +3646,8 @@ var valid0 = true;
 if(valid0){
 if(data.incarnation !== undefined){
 const _errs8 = errors;
-if(!(validate94(data.incarnation, {instancePath:instancePath+"/incarnation",parentData:data,parentDataProperty:"incarnation",rootData}))){
-vErrors = vErrors === null ? validate94.errors : vErrors.concat(validate94.errors);
+if(!(validate98(data.incarnation, {instancePath:instancePath+"/incarnation",parentData:data,parentDataProperty:"incarnation",rootData}))){
+vErrors = vErrors === null ? validate98.errors : vErrors.concat(validate98.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs8 === errors;
@@ -3601,8 +3658,8 @@ var valid0 = true;
 if(valid0){
 if(data.cause !== undefined){
 const _errs9 = errors;
-if(!(validate118(data.cause, {instancePath:instancePath+"/cause",parentData:data,parentDataProperty:"cause",rootData}))){
-vErrors = vErrors === null ? validate118.errors : vErrors.concat(validate118.errors);
+if(!(validate122(data.cause, {instancePath:instancePath+"/cause",parentData:data,parentDataProperty:"cause",rootData}))){
+vErrors = vErrors === null ? validate122.errors : vErrors.concat(validate122.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs9 === errors;
@@ -3615,7 +3672,7 @@ if(data.loc !== undefined){
 let data8 = data.loc;
 const _errs10 = errors;
 if(typeof data8 !== "string"){
-validate200.errors = [{instancePath:instancePath+"/loc",schemaPath:"#/properties/loc/type",keyword:"type",params:{type: "string"},schema:schema54.properties.loc.type,parentSchema:schema54.properties.loc,data:data8}];
+validate204.errors = [{instancePath:instancePath+"/loc",schemaPath:"#/properties/loc/type",keyword:"type",params:{type: "string"},schema:schema55.properties.loc.type,parentSchema:schema55.properties.loc,data:data8}];
 return false;
 }
 var valid0 = _errs10 === errors;
@@ -3635,31 +3692,31 @@ var valid0 = true;
 }
 }
 else {
-validate200.errors = [{instancePath,schemaPath:"#/type",keyword:"type",params:{type: "object"},schema:schema54.type,parentSchema:schema54,data}];
+validate204.errors = [{instancePath,schemaPath:"#/type",keyword:"type",params:{type: "object"},schema:schema55.type,parentSchema:schema55,data}];
 return false;
 }
 }
-validate200.errors = vErrors;
+validate204.errors = vErrors;
 return errors === 0;
 }
 
-const schema55 = traceSchema.$defs.crashEvent;
+const schema56 = traceSchema.$defs.crashEvent;
 
-function validate208(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
+function validate212(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
 let vErrors = null;
 let errors = 0;
 if(errors === 0){
 if(data && typeof data == "object" && !Array.isArray(data)){
 let missing0;
 if(((data.at === undefined) && (missing0 = "at")) || ((data.kind === undefined) && (missing0 = "kind"))){
-validate208.errors = [{instancePath,schemaPath:"#/required",keyword:"required",params:{missingProperty: missing0},schema:schema55.required,parentSchema:schema55,data}];
+validate212.errors = [{instancePath,schemaPath:"#/required",keyword:"required",params:{missingProperty: missing0},schema:schema56.required,parentSchema:schema56,data}];
 return false;
 }
 else {
 const _errs1 = errors;
 for(const key0 in data){
 if(!(((((((key0 === "at") || (key0 === "kind")) || (key0 === "i")) || (key0 === "incarnation")) || (key0 === "cause")) || (key0 === "loc")) || (pattern3.test(key0)))){
-validate208.errors = [{instancePath,schemaPath:"#/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key0},schema:false,parentSchema:schema55,data}];
+validate212.errors = [{instancePath,schemaPath:"#/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key0},schema:false,parentSchema:schema56,data}];
 return false;
 break;
 }
@@ -3681,7 +3738,7 @@ if(data.kind !== undefined){
 let data1 = data.kind;
 const _errs3 = errors;
 if("crash" !== data1){
-validate208.errors = [{instancePath:instancePath+"/kind",schemaPath:"#/properties/kind/const",keyword:"const",params:{allowedValue: "crash"},schema:"crash",parentSchema:schema55.properties.kind,data:data1}];
+validate212.errors = [{instancePath:instancePath+"/kind",schemaPath:"#/properties/kind/const",keyword:"const",params:{allowedValue: "crash"},schema:"crash",parentSchema:schema56.properties.kind,data:data1}];
 return false;
 }
 var valid0 = _errs3 === errors;
@@ -3692,8 +3749,8 @@ var valid0 = true;
 if(valid0){
 if(data.i !== undefined){
 const _errs4 = errors;
-if(!(validate94(data.i, {instancePath:instancePath+"/i",parentData:data,parentDataProperty:"i",rootData}))){
-vErrors = vErrors === null ? validate94.errors : vErrors.concat(validate94.errors);
+if(!(validate98(data.i, {instancePath:instancePath+"/i",parentData:data,parentDataProperty:"i",rootData}))){
+vErrors = vErrors === null ? validate98.errors : vErrors.concat(validate98.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs4 === errors;
@@ -3704,8 +3761,8 @@ var valid0 = true;
 if(valid0){
 if(data.incarnation !== undefined){
 const _errs5 = errors;
-if(!(validate94(data.incarnation, {instancePath:instancePath+"/incarnation",parentData:data,parentDataProperty:"incarnation",rootData}))){
-vErrors = vErrors === null ? validate94.errors : vErrors.concat(validate94.errors);
+if(!(validate98(data.incarnation, {instancePath:instancePath+"/incarnation",parentData:data,parentDataProperty:"incarnation",rootData}))){
+vErrors = vErrors === null ? validate98.errors : vErrors.concat(validate98.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs5 === errors;
@@ -3716,8 +3773,8 @@ var valid0 = true;
 if(valid0){
 if(data.cause !== undefined){
 const _errs6 = errors;
-if(!(validate118(data.cause, {instancePath:instancePath+"/cause",parentData:data,parentDataProperty:"cause",rootData}))){
-vErrors = vErrors === null ? validate118.errors : vErrors.concat(validate118.errors);
+if(!(validate122(data.cause, {instancePath:instancePath+"/cause",parentData:data,parentDataProperty:"cause",rootData}))){
+vErrors = vErrors === null ? validate122.errors : vErrors.concat(validate122.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs6 === errors;
@@ -3730,7 +3787,7 @@ if(data.loc !== undefined){
 let data5 = data.loc;
 const _errs7 = errors;
 if(typeof data5 !== "string"){
-validate208.errors = [{instancePath:instancePath+"/loc",schemaPath:"#/properties/loc/type",keyword:"type",params:{type: "string"},schema:schema55.properties.loc.type,parentSchema:schema55.properties.loc,data:data5}];
+validate212.errors = [{instancePath:instancePath+"/loc",schemaPath:"#/properties/loc/type",keyword:"type",params:{type: "string"},schema:schema56.properties.loc.type,parentSchema:schema56.properties.loc,data:data5}];
 return false;
 }
 var valid0 = _errs7 === errors;
@@ -3747,32 +3804,32 @@ var valid0 = true;
 }
 }
 else {
-validate208.errors = [{instancePath,schemaPath:"#/type",keyword:"type",params:{type: "object"},schema:schema55.type,parentSchema:schema55,data}];
+validate212.errors = [{instancePath,schemaPath:"#/type",keyword:"type",params:{type: "object"},schema:schema56.type,parentSchema:schema56,data}];
 return false;
 }
 }
-validate208.errors = vErrors;
+validate212.errors = vErrors;
 return errors === 0;
 }
 
-const schema56 = traceSchema.$defs.restartEvent;
-const schema57 = traceSchema.$defs.vote;
+const schema57 = traceSchema.$defs.restartEvent;
+const schema58 = traceSchema.$defs.vote;
 
-function validate216(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
+function validate220(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
 let vErrors = null;
 let errors = 0;
 if(errors === 0){
 if(data && typeof data == "object" && !Array.isArray(data)){
 let missing0;
 if((data.ballot === undefined) && (missing0 = "ballot")){
-validate216.errors = [{instancePath,schemaPath:"#/required",keyword:"required",params:{missingProperty: missing0},schema:schema57.required,parentSchema:schema57,data}];
+validate220.errors = [{instancePath,schemaPath:"#/required",keyword:"required",params:{missingProperty: missing0},schema:schema58.required,parentSchema:schema58,data}];
 return false;
 }
 else {
 const _errs1 = errors;
 for(const key0 in data){
 if(!((((key0 === "ballot") || (key0 === "value")) || (key0 === "slot")) || (pattern3.test(key0)))){
-validate216.errors = [{instancePath,schemaPath:"#/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key0},schema:false,parentSchema:schema57,data}];
+validate220.errors = [{instancePath,schemaPath:"#/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key0},schema:false,parentSchema:schema58,data}];
 return false;
 break;
 }
@@ -3780,8 +3837,8 @@ break;
 if(_errs1 === errors){
 if(data.ballot !== undefined){
 const _errs2 = errors;
-if(!(validate108(data.ballot, {instancePath:instancePath+"/ballot",parentData:data,parentDataProperty:"ballot",rootData}))){
-vErrors = vErrors === null ? validate108.errors : vErrors.concat(validate108.errors);
+if(!(validate112(data.ballot, {instancePath:instancePath+"/ballot",parentData:data,parentDataProperty:"ballot",rootData}))){
+vErrors = vErrors === null ? validate112.errors : vErrors.concat(validate112.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs2 === errors;
@@ -3792,8 +3849,8 @@ var valid0 = true;
 if(valid0){
 if(data.value !== undefined){
 const _errs3 = errors;
-if(!(validate92(data.value, {instancePath:instancePath+"/value",parentData:data,parentDataProperty:"value",rootData}))){
-vErrors = vErrors === null ? validate92.errors : vErrors.concat(validate92.errors);
+if(!(validate96(data.value, {instancePath:instancePath+"/value",parentData:data,parentDataProperty:"value",rootData}))){
+vErrors = vErrors === null ? validate96.errors : vErrors.concat(validate96.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs3 === errors;
@@ -3804,8 +3861,8 @@ var valid0 = true;
 if(valid0){
 if(data.slot !== undefined){
 const _errs4 = errors;
-if(!(validate94(data.slot, {instancePath:instancePath+"/slot",parentData:data,parentDataProperty:"slot",rootData}))){
-vErrors = vErrors === null ? validate94.errors : vErrors.concat(validate94.errors);
+if(!(validate98(data.slot, {instancePath:instancePath+"/slot",parentData:data,parentDataProperty:"slot",rootData}))){
+vErrors = vErrors === null ? validate98.errors : vErrors.concat(validate98.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs4 === errors;
@@ -3819,30 +3876,30 @@ var valid0 = true;
 }
 }
 else {
-validate216.errors = [{instancePath,schemaPath:"#/type",keyword:"type",params:{type: "object"},schema:schema57.type,parentSchema:schema57,data}];
+validate220.errors = [{instancePath,schemaPath:"#/type",keyword:"type",params:{type: "object"},schema:schema58.type,parentSchema:schema58,data}];
 return false;
 }
 }
-validate216.errors = vErrors;
+validate220.errors = vErrors;
 return errors === 0;
 }
 
 
-function validate213(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
+function validate217(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
 let vErrors = null;
 let errors = 0;
 if(errors === 0){
 if(data && typeof data == "object" && !Array.isArray(data)){
 let missing0;
 if(((data.at === undefined) && (missing0 = "at")) || ((data.kind === undefined) && (missing0 = "kind"))){
-validate213.errors = [{instancePath,schemaPath:"#/required",keyword:"required",params:{missingProperty: missing0},schema:schema56.required,parentSchema:schema56,data}];
+validate217.errors = [{instancePath,schemaPath:"#/required",keyword:"required",params:{missingProperty: missing0},schema:schema57.required,parentSchema:schema57,data}];
 return false;
 }
 else {
 const _errs1 = errors;
 for(const key0 in data){
-if(!((func1.call(schema56.properties, key0)) || (pattern3.test(key0)))){
-validate213.errors = [{instancePath,schemaPath:"#/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key0},schema:false,parentSchema:schema56,data}];
+if(!((func1.call(schema57.properties, key0)) || (pattern3.test(key0)))){
+validate217.errors = [{instancePath,schemaPath:"#/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key0},schema:false,parentSchema:schema57,data}];
 return false;
 break;
 }
@@ -3864,7 +3921,7 @@ if(data.kind !== undefined){
 let data1 = data.kind;
 const _errs3 = errors;
 if("restart" !== data1){
-validate213.errors = [{instancePath:instancePath+"/kind",schemaPath:"#/properties/kind/const",keyword:"const",params:{allowedValue: "restart"},schema:"restart",parentSchema:schema56.properties.kind,data:data1}];
+validate217.errors = [{instancePath:instancePath+"/kind",schemaPath:"#/properties/kind/const",keyword:"const",params:{allowedValue: "restart"},schema:"restart",parentSchema:schema57.properties.kind,data:data1}];
 return false;
 }
 var valid0 = _errs3 === errors;
@@ -3875,8 +3932,8 @@ var valid0 = true;
 if(valid0){
 if(data.promised !== undefined){
 const _errs4 = errors;
-if(!(validate171(data.promised, {instancePath:instancePath+"/promised",parentData:data,parentDataProperty:"promised",rootData}))){
-vErrors = vErrors === null ? validate171.errors : vErrors.concat(validate171.errors);
+if(!(validate175(data.promised, {instancePath:instancePath+"/promised",parentData:data,parentDataProperty:"promised",rootData}))){
+vErrors = vErrors === null ? validate175.errors : vErrors.concat(validate175.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs4 === errors;
@@ -3894,8 +3951,8 @@ var valid1 = true;
 const len0 = data3.length;
 for(let i0=0; i0<len0; i0++){
 const _errs7 = errors;
-if(!(validate216(data3[i0], {instancePath:instancePath+"/votes/" + i0,parentData:data3,parentDataProperty:i0,rootData}))){
-vErrors = vErrors === null ? validate216.errors : vErrors.concat(validate216.errors);
+if(!(validate220(data3[i0], {instancePath:instancePath+"/votes/" + i0,parentData:data3,parentDataProperty:i0,rootData}))){
+vErrors = vErrors === null ? validate220.errors : vErrors.concat(validate220.errors);
 errors = vErrors.length;
 }
 var valid1 = _errs7 === errors;
@@ -3905,7 +3962,7 @@ break;
 }
 }
 else {
-validate213.errors = [{instancePath:instancePath+"/votes",schemaPath:"#/properties/votes/type",keyword:"type",params:{type: "array"},schema:schema56.properties.votes.type,parentSchema:schema56.properties.votes,data:data3}];
+validate217.errors = [{instancePath:instancePath+"/votes",schemaPath:"#/properties/votes/type",keyword:"type",params:{type: "array"},schema:schema57.properties.votes.type,parentSchema:schema57.properties.votes,data:data3}];
 return false;
 }
 }
@@ -3917,8 +3974,8 @@ var valid0 = true;
 if(valid0){
 if(data.slot !== undefined){
 const _errs8 = errors;
-if(!(validate94(data.slot, {instancePath:instancePath+"/slot",parentData:data,parentDataProperty:"slot",rootData}))){
-vErrors = vErrors === null ? validate94.errors : vErrors.concat(validate94.errors);
+if(!(validate98(data.slot, {instancePath:instancePath+"/slot",parentData:data,parentDataProperty:"slot",rootData}))){
+vErrors = vErrors === null ? validate98.errors : vErrors.concat(validate98.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs8 === errors;
@@ -3936,8 +3993,8 @@ var valid2 = true;
 const len1 = data6.length;
 for(let i1=0; i1<len1; i1++){
 const _errs11 = errors;
-if(!(validate135(data6[i1], {instancePath:instancePath+"/log/" + i1,parentData:data6,parentDataProperty:i1,rootData}))){
-vErrors = vErrors === null ? validate135.errors : vErrors.concat(validate135.errors);
+if(!(validate139(data6[i1], {instancePath:instancePath+"/log/" + i1,parentData:data6,parentDataProperty:i1,rootData}))){
+vErrors = vErrors === null ? validate139.errors : vErrors.concat(validate139.errors);
 errors = vErrors.length;
 }
 var valid2 = _errs11 === errors;
@@ -3947,7 +4004,7 @@ break;
 }
 }
 else {
-validate213.errors = [{instancePath:instancePath+"/log",schemaPath:"#/properties/log/type",keyword:"type",params:{type: "array"},schema:schema56.properties.log.type,parentSchema:schema56.properties.log,data:data6}];
+validate217.errors = [{instancePath:instancePath+"/log",schemaPath:"#/properties/log/type",keyword:"type",params:{type: "array"},schema:schema57.properties.log.type,parentSchema:schema57.properties.log,data:data6}];
 return false;
 }
 }
@@ -3959,8 +4016,8 @@ var valid0 = true;
 if(valid0){
 if(data.i !== undefined){
 const _errs12 = errors;
-if(!(validate94(data.i, {instancePath:instancePath+"/i",parentData:data,parentDataProperty:"i",rootData}))){
-vErrors = vErrors === null ? validate94.errors : vErrors.concat(validate94.errors);
+if(!(validate98(data.i, {instancePath:instancePath+"/i",parentData:data,parentDataProperty:"i",rootData}))){
+vErrors = vErrors === null ? validate98.errors : vErrors.concat(validate98.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs12 === errors;
@@ -3971,8 +4028,8 @@ var valid0 = true;
 if(valid0){
 if(data.incarnation !== undefined){
 const _errs13 = errors;
-if(!(validate94(data.incarnation, {instancePath:instancePath+"/incarnation",parentData:data,parentDataProperty:"incarnation",rootData}))){
-vErrors = vErrors === null ? validate94.errors : vErrors.concat(validate94.errors);
+if(!(validate98(data.incarnation, {instancePath:instancePath+"/incarnation",parentData:data,parentDataProperty:"incarnation",rootData}))){
+vErrors = vErrors === null ? validate98.errors : vErrors.concat(validate98.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs13 === errors;
@@ -3983,8 +4040,8 @@ var valid0 = true;
 if(valid0){
 if(data.cause !== undefined){
 const _errs14 = errors;
-if(!(validate118(data.cause, {instancePath:instancePath+"/cause",parentData:data,parentDataProperty:"cause",rootData}))){
-vErrors = vErrors === null ? validate118.errors : vErrors.concat(validate118.errors);
+if(!(validate122(data.cause, {instancePath:instancePath+"/cause",parentData:data,parentDataProperty:"cause",rootData}))){
+vErrors = vErrors === null ? validate122.errors : vErrors.concat(validate122.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs14 === errors;
@@ -3997,7 +4054,7 @@ if(data.loc !== undefined){
 let data11 = data.loc;
 const _errs15 = errors;
 if(typeof data11 !== "string"){
-validate213.errors = [{instancePath:instancePath+"/loc",schemaPath:"#/properties/loc/type",keyword:"type",params:{type: "string"},schema:schema56.properties.loc.type,parentSchema:schema56.properties.loc,data:data11}];
+validate217.errors = [{instancePath:instancePath+"/loc",schemaPath:"#/properties/loc/type",keyword:"type",params:{type: "string"},schema:schema57.properties.loc.type,parentSchema:schema57.properties.loc,data:data11}];
 return false;
 }
 var valid0 = _errs15 === errors;
@@ -4018,31 +4075,31 @@ var valid0 = true;
 }
 }
 else {
-validate213.errors = [{instancePath,schemaPath:"#/type",keyword:"type",params:{type: "object"},schema:schema56.type,parentSchema:schema56,data}];
+validate217.errors = [{instancePath,schemaPath:"#/type",keyword:"type",params:{type: "object"},schema:schema57.type,parentSchema:schema57,data}];
 return false;
 }
 }
-validate213.errors = vErrors;
+validate217.errors = vErrors;
 return errors === 0;
 }
 
-const schema58 = traceSchema.$defs.configureEvent;
+const schema59 = traceSchema.$defs.configureEvent;
 
-function validate226(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
+function validate230(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
 let vErrors = null;
 let errors = 0;
 if(errors === 0){
 if(data && typeof data == "object" && !Array.isArray(data)){
 let missing0;
 if(((data.at === undefined) && (missing0 = "at")) || ((data.kind === undefined) && (missing0 = "kind"))){
-validate226.errors = [{instancePath,schemaPath:"#/required",keyword:"required",params:{missingProperty: missing0},schema:schema58.required,parentSchema:schema58,data}];
+validate230.errors = [{instancePath,schemaPath:"#/required",keyword:"required",params:{missingProperty: missing0},schema:schema59.required,parentSchema:schema59,data}];
 return false;
 }
 else {
 const _errs1 = errors;
 for(const key0 in data){
-if(!((func1.call(schema58.properties, key0)) || (pattern3.test(key0)))){
-validate226.errors = [{instancePath,schemaPath:"#/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key0},schema:false,parentSchema:schema58,data}];
+if(!((func1.call(schema59.properties, key0)) || (pattern3.test(key0)))){
+validate230.errors = [{instancePath,schemaPath:"#/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key0},schema:false,parentSchema:schema59,data}];
 return false;
 break;
 }
@@ -4064,7 +4121,7 @@ if(data.kind !== undefined){
 let data1 = data.kind;
 const _errs3 = errors;
 if("configure" !== data1){
-validate226.errors = [{instancePath:instancePath+"/kind",schemaPath:"#/properties/kind/const",keyword:"const",params:{allowedValue: "configure"},schema:"configure",parentSchema:schema58.properties.kind,data:data1}];
+validate230.errors = [{instancePath:instancePath+"/kind",schemaPath:"#/properties/kind/const",keyword:"const",params:{allowedValue: "configure"},schema:"configure",parentSchema:schema59.properties.kind,data:data1}];
 return false;
 }
 var valid0 = _errs3 === errors;
@@ -4075,8 +4132,8 @@ var valid0 = true;
 if(valid0){
 if(data.epoch !== undefined){
 const _errs4 = errors;
-if(!(validate94(data.epoch, {instancePath:instancePath+"/epoch",parentData:data,parentDataProperty:"epoch",rootData}))){
-vErrors = vErrors === null ? validate94.errors : vErrors.concat(validate94.errors);
+if(!(validate98(data.epoch, {instancePath:instancePath+"/epoch",parentData:data,parentDataProperty:"epoch",rootData}))){
+vErrors = vErrors === null ? validate98.errors : vErrors.concat(validate98.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs4 === errors;
@@ -4105,7 +4162,7 @@ break;
 }
 }
 else {
-validate226.errors = [{instancePath:instancePath+"/members",schemaPath:"#/properties/members/type",keyword:"type",params:{type: "array"},schema:schema58.properties.members.type,parentSchema:schema58.properties.members,data:data3}];
+validate230.errors = [{instancePath:instancePath+"/members",schemaPath:"#/properties/members/type",keyword:"type",params:{type: "array"},schema:schema59.properties.members.type,parentSchema:schema59.properties.members,data:data3}];
 return false;
 }
 }
@@ -4135,7 +4192,7 @@ break;
 }
 }
 else {
-validate226.errors = [{instancePath:instancePath+"/outgoing",schemaPath:"#/properties/outgoing/type",keyword:"type",params:{type: "array"},schema:schema58.properties.outgoing.type,parentSchema:schema58.properties.outgoing,data:data5}];
+validate230.errors = [{instancePath:instancePath+"/outgoing",schemaPath:"#/properties/outgoing/type",keyword:"type",params:{type: "array"},schema:schema59.properties.outgoing.type,parentSchema:schema59.properties.outgoing,data:data5}];
 return false;
 }
 }
@@ -4159,8 +4216,8 @@ var valid0 = true;
 if(valid0){
 if(data.from !== undefined){
 const _errs12 = errors;
-if(!(validate94(data.from, {instancePath:instancePath+"/from",parentData:data,parentDataProperty:"from",rootData}))){
-vErrors = vErrors === null ? validate94.errors : vErrors.concat(validate94.errors);
+if(!(validate98(data.from, {instancePath:instancePath+"/from",parentData:data,parentDataProperty:"from",rootData}))){
+vErrors = vErrors === null ? validate98.errors : vErrors.concat(validate98.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs12 === errors;
@@ -4173,7 +4230,7 @@ if(data.pending !== undefined){
 let data9 = data.pending;
 const _errs13 = errors;
 if(typeof data9 !== "boolean"){
-validate226.errors = [{instancePath:instancePath+"/pending",schemaPath:"#/properties/pending/type",keyword:"type",params:{type: "boolean"},schema:schema58.properties.pending.type,parentSchema:schema58.properties.pending,data:data9}];
+validate230.errors = [{instancePath:instancePath+"/pending",schemaPath:"#/properties/pending/type",keyword:"type",params:{type: "boolean"},schema:schema59.properties.pending.type,parentSchema:schema59.properties.pending,data:data9}];
 return false;
 }
 var valid0 = _errs13 === errors;
@@ -4184,8 +4241,8 @@ var valid0 = true;
 if(valid0){
 if(data.i !== undefined){
 const _errs15 = errors;
-if(!(validate94(data.i, {instancePath:instancePath+"/i",parentData:data,parentDataProperty:"i",rootData}))){
-vErrors = vErrors === null ? validate94.errors : vErrors.concat(validate94.errors);
+if(!(validate98(data.i, {instancePath:instancePath+"/i",parentData:data,parentDataProperty:"i",rootData}))){
+vErrors = vErrors === null ? validate98.errors : vErrors.concat(validate98.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs15 === errors;
@@ -4196,8 +4253,8 @@ var valid0 = true;
 if(valid0){
 if(data.incarnation !== undefined){
 const _errs16 = errors;
-if(!(validate94(data.incarnation, {instancePath:instancePath+"/incarnation",parentData:data,parentDataProperty:"incarnation",rootData}))){
-vErrors = vErrors === null ? validate94.errors : vErrors.concat(validate94.errors);
+if(!(validate98(data.incarnation, {instancePath:instancePath+"/incarnation",parentData:data,parentDataProperty:"incarnation",rootData}))){
+vErrors = vErrors === null ? validate98.errors : vErrors.concat(validate98.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs16 === errors;
@@ -4208,8 +4265,8 @@ var valid0 = true;
 if(valid0){
 if(data.cause !== undefined){
 const _errs17 = errors;
-if(!(validate118(data.cause, {instancePath:instancePath+"/cause",parentData:data,parentDataProperty:"cause",rootData}))){
-vErrors = vErrors === null ? validate118.errors : vErrors.concat(validate118.errors);
+if(!(validate122(data.cause, {instancePath:instancePath+"/cause",parentData:data,parentDataProperty:"cause",rootData}))){
+vErrors = vErrors === null ? validate122.errors : vErrors.concat(validate122.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs17 === errors;
@@ -4222,7 +4279,7 @@ if(data.loc !== undefined){
 let data13 = data.loc;
 const _errs18 = errors;
 if(typeof data13 !== "string"){
-validate226.errors = [{instancePath:instancePath+"/loc",schemaPath:"#/properties/loc/type",keyword:"type",params:{type: "string"},schema:schema58.properties.loc.type,parentSchema:schema58.properties.loc,data:data13}];
+validate230.errors = [{instancePath:instancePath+"/loc",schemaPath:"#/properties/loc/type",keyword:"type",params:{type: "string"},schema:schema59.properties.loc.type,parentSchema:schema59.properties.loc,data:data13}];
 return false;
 }
 var valid0 = _errs18 === errors;
@@ -4245,31 +4302,31 @@ var valid0 = true;
 }
 }
 else {
-validate226.errors = [{instancePath,schemaPath:"#/type",keyword:"type",params:{type: "object"},schema:schema58.type,parentSchema:schema58,data}];
+validate230.errors = [{instancePath,schemaPath:"#/type",keyword:"type",params:{type: "object"},schema:schema59.type,parentSchema:schema59,data}];
 return false;
 }
 }
-validate226.errors = vErrors;
+validate230.errors = vErrors;
 return errors === 0;
 }
 
-const schema59 = traceSchema.$defs.trimEvent;
+const schema60 = traceSchema.$defs.trimEvent;
 
-function validate236(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
+function validate240(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
 let vErrors = null;
 let errors = 0;
 if(errors === 0){
 if(data && typeof data == "object" && !Array.isArray(data)){
 let missing0;
 if((((data.at === undefined) && (missing0 = "at")) || ((data.kind === undefined) && (missing0 = "kind"))) || ((data.upto === undefined) && (missing0 = "upto"))){
-validate236.errors = [{instancePath,schemaPath:"#/required",keyword:"required",params:{missingProperty: missing0},schema:schema59.required,parentSchema:schema59,data}];
+validate240.errors = [{instancePath,schemaPath:"#/required",keyword:"required",params:{missingProperty: missing0},schema:schema60.required,parentSchema:schema60,data}];
 return false;
 }
 else {
 const _errs1 = errors;
 for(const key0 in data){
 if(!((((((((key0 === "at") || (key0 === "kind")) || (key0 === "upto")) || (key0 === "i")) || (key0 === "incarnation")) || (key0 === "cause")) || (key0 === "loc")) || (pattern3.test(key0)))){
-validate236.errors = [{instancePath,schemaPath:"#/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key0},schema:false,parentSchema:schema59,data}];
+validate240.errors = [{instancePath,schemaPath:"#/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key0},schema:false,parentSchema:schema60,data}];
 return false;
 break;
 }
@@ -4291,7 +4348,7 @@ if(data.kind !== undefined){
 let data1 = data.kind;
 const _errs3 = errors;
 if("trim" !== data1){
-validate236.errors = [{instancePath:instancePath+"/kind",schemaPath:"#/properties/kind/const",keyword:"const",params:{allowedValue: "trim"},schema:"trim",parentSchema:schema59.properties.kind,data:data1}];
+validate240.errors = [{instancePath:instancePath+"/kind",schemaPath:"#/properties/kind/const",keyword:"const",params:{allowedValue: "trim"},schema:"trim",parentSchema:schema60.properties.kind,data:data1}];
 return false;
 }
 var valid0 = _errs3 === errors;
@@ -4302,8 +4359,8 @@ var valid0 = true;
 if(valid0){
 if(data.upto !== undefined){
 const _errs4 = errors;
-if(!(validate94(data.upto, {instancePath:instancePath+"/upto",parentData:data,parentDataProperty:"upto",rootData}))){
-vErrors = vErrors === null ? validate94.errors : vErrors.concat(validate94.errors);
+if(!(validate98(data.upto, {instancePath:instancePath+"/upto",parentData:data,parentDataProperty:"upto",rootData}))){
+vErrors = vErrors === null ? validate98.errors : vErrors.concat(validate98.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs4 === errors;
@@ -4314,8 +4371,8 @@ var valid0 = true;
 if(valid0){
 if(data.i !== undefined){
 const _errs5 = errors;
-if(!(validate94(data.i, {instancePath:instancePath+"/i",parentData:data,parentDataProperty:"i",rootData}))){
-vErrors = vErrors === null ? validate94.errors : vErrors.concat(validate94.errors);
+if(!(validate98(data.i, {instancePath:instancePath+"/i",parentData:data,parentDataProperty:"i",rootData}))){
+vErrors = vErrors === null ? validate98.errors : vErrors.concat(validate98.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs5 === errors;
@@ -4326,8 +4383,8 @@ var valid0 = true;
 if(valid0){
 if(data.incarnation !== undefined){
 const _errs6 = errors;
-if(!(validate94(data.incarnation, {instancePath:instancePath+"/incarnation",parentData:data,parentDataProperty:"incarnation",rootData}))){
-vErrors = vErrors === null ? validate94.errors : vErrors.concat(validate94.errors);
+if(!(validate98(data.incarnation, {instancePath:instancePath+"/incarnation",parentData:data,parentDataProperty:"incarnation",rootData}))){
+vErrors = vErrors === null ? validate98.errors : vErrors.concat(validate98.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs6 === errors;
@@ -4338,8 +4395,8 @@ var valid0 = true;
 if(valid0){
 if(data.cause !== undefined){
 const _errs7 = errors;
-if(!(validate118(data.cause, {instancePath:instancePath+"/cause",parentData:data,parentDataProperty:"cause",rootData}))){
-vErrors = vErrors === null ? validate118.errors : vErrors.concat(validate118.errors);
+if(!(validate122(data.cause, {instancePath:instancePath+"/cause",parentData:data,parentDataProperty:"cause",rootData}))){
+vErrors = vErrors === null ? validate122.errors : vErrors.concat(validate122.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs7 === errors;
@@ -4352,7 +4409,7 @@ if(data.loc !== undefined){
 let data6 = data.loc;
 const _errs8 = errors;
 if(typeof data6 !== "string"){
-validate236.errors = [{instancePath:instancePath+"/loc",schemaPath:"#/properties/loc/type",keyword:"type",params:{type: "string"},schema:schema59.properties.loc.type,parentSchema:schema59.properties.loc,data:data6}];
+validate240.errors = [{instancePath:instancePath+"/loc",schemaPath:"#/properties/loc/type",keyword:"type",params:{type: "string"},schema:schema60.properties.loc.type,parentSchema:schema60.properties.loc,data:data6}];
 return false;
 }
 var valid0 = _errs8 === errors;
@@ -4370,31 +4427,31 @@ var valid0 = true;
 }
 }
 else {
-validate236.errors = [{instancePath,schemaPath:"#/type",keyword:"type",params:{type: "object"},schema:schema59.type,parentSchema:schema59,data}];
+validate240.errors = [{instancePath,schemaPath:"#/type",keyword:"type",params:{type: "object"},schema:schema60.type,parentSchema:schema60,data}];
 return false;
 }
 }
-validate236.errors = vErrors;
+validate240.errors = vErrors;
 return errors === 0;
 }
 
-const schema60 = traceSchema.$defs.snapshotEvent;
+const schema61 = traceSchema.$defs.snapshotEvent;
 
-function validate242(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
+function validate246(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
 let vErrors = null;
 let errors = 0;
 if(errors === 0){
 if(data && typeof data == "object" && !Array.isArray(data)){
 let missing0;
 if((((data.at === undefined) && (missing0 = "at")) || ((data.kind === undefined) && (missing0 = "kind"))) || ((data.upto === undefined) && (missing0 = "upto"))){
-validate242.errors = [{instancePath,schemaPath:"#/required",keyword:"required",params:{missingProperty: missing0},schema:schema60.required,parentSchema:schema60,data}];
+validate246.errors = [{instancePath,schemaPath:"#/required",keyword:"required",params:{missingProperty: missing0},schema:schema61.required,parentSchema:schema61,data}];
 return false;
 }
 else {
 const _errs1 = errors;
 for(const key0 in data){
-if(!((func1.call(schema60.properties, key0)) || (pattern3.test(key0)))){
-validate242.errors = [{instancePath,schemaPath:"#/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key0},schema:false,parentSchema:schema60,data}];
+if(!((func1.call(schema61.properties, key0)) || (pattern3.test(key0)))){
+validate246.errors = [{instancePath,schemaPath:"#/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key0},schema:false,parentSchema:schema61,data}];
 return false;
 break;
 }
@@ -4416,7 +4473,7 @@ if(data.kind !== undefined){
 let data1 = data.kind;
 const _errs3 = errors;
 if("snapshot" !== data1){
-validate242.errors = [{instancePath:instancePath+"/kind",schemaPath:"#/properties/kind/const",keyword:"const",params:{allowedValue: "snapshot"},schema:"snapshot",parentSchema:schema60.properties.kind,data:data1}];
+validate246.errors = [{instancePath:instancePath+"/kind",schemaPath:"#/properties/kind/const",keyword:"const",params:{allowedValue: "snapshot"},schema:"snapshot",parentSchema:schema61.properties.kind,data:data1}];
 return false;
 }
 var valid0 = _errs3 === errors;
@@ -4427,8 +4484,8 @@ var valid0 = true;
 if(valid0){
 if(data.upto !== undefined){
 const _errs4 = errors;
-if(!(validate94(data.upto, {instancePath:instancePath+"/upto",parentData:data,parentDataProperty:"upto",rootData}))){
-vErrors = vErrors === null ? validate94.errors : vErrors.concat(validate94.errors);
+if(!(validate98(data.upto, {instancePath:instancePath+"/upto",parentData:data,parentDataProperty:"upto",rootData}))){
+vErrors = vErrors === null ? validate98.errors : vErrors.concat(validate98.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs4 === errors;
@@ -4439,8 +4496,8 @@ var valid0 = true;
 if(valid0){
 if(data.value !== undefined){
 const _errs5 = errors;
-if(!(validate92(data.value, {instancePath:instancePath+"/value",parentData:data,parentDataProperty:"value",rootData}))){
-vErrors = vErrors === null ? validate92.errors : vErrors.concat(validate92.errors);
+if(!(validate96(data.value, {instancePath:instancePath+"/value",parentData:data,parentDataProperty:"value",rootData}))){
+vErrors = vErrors === null ? validate96.errors : vErrors.concat(validate96.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs5 === errors;
@@ -4453,7 +4510,7 @@ if(data.installed !== undefined){
 let data4 = data.installed;
 const _errs6 = errors;
 if(typeof data4 !== "boolean"){
-validate242.errors = [{instancePath:instancePath+"/installed",schemaPath:"#/properties/installed/type",keyword:"type",params:{type: "boolean"},schema:schema60.properties.installed.type,parentSchema:schema60.properties.installed,data:data4}];
+validate246.errors = [{instancePath:instancePath+"/installed",schemaPath:"#/properties/installed/type",keyword:"type",params:{type: "boolean"},schema:schema61.properties.installed.type,parentSchema:schema61.properties.installed,data:data4}];
 return false;
 }
 var valid0 = _errs6 === errors;
@@ -4464,8 +4521,8 @@ var valid0 = true;
 if(valid0){
 if(data.ballot !== undefined){
 const _errs8 = errors;
-if(!(validate108(data.ballot, {instancePath:instancePath+"/ballot",parentData:data,parentDataProperty:"ballot",rootData}))){
-vErrors = vErrors === null ? validate108.errors : vErrors.concat(validate108.errors);
+if(!(validate112(data.ballot, {instancePath:instancePath+"/ballot",parentData:data,parentDataProperty:"ballot",rootData}))){
+vErrors = vErrors === null ? validate112.errors : vErrors.concat(validate112.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs8 === errors;
@@ -4476,8 +4533,8 @@ var valid0 = true;
 if(valid0){
 if(data.last !== undefined){
 const _errs9 = errors;
-if(!(validate94(data.last, {instancePath:instancePath+"/last",parentData:data,parentDataProperty:"last",rootData}))){
-vErrors = vErrors === null ? validate94.errors : vErrors.concat(validate94.errors);
+if(!(validate98(data.last, {instancePath:instancePath+"/last",parentData:data,parentDataProperty:"last",rootData}))){
+vErrors = vErrors === null ? validate98.errors : vErrors.concat(validate98.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs9 === errors;
@@ -4488,8 +4545,8 @@ var valid0 = true;
 if(valid0){
 if(data.i !== undefined){
 const _errs10 = errors;
-if(!(validate94(data.i, {instancePath:instancePath+"/i",parentData:data,parentDataProperty:"i",rootData}))){
-vErrors = vErrors === null ? validate94.errors : vErrors.concat(validate94.errors);
+if(!(validate98(data.i, {instancePath:instancePath+"/i",parentData:data,parentDataProperty:"i",rootData}))){
+vErrors = vErrors === null ? validate98.errors : vErrors.concat(validate98.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs10 === errors;
@@ -4500,8 +4557,8 @@ var valid0 = true;
 if(valid0){
 if(data.incarnation !== undefined){
 const _errs11 = errors;
-if(!(validate94(data.incarnation, {instancePath:instancePath+"/incarnation",parentData:data,parentDataProperty:"incarnation",rootData}))){
-vErrors = vErrors === null ? validate94.errors : vErrors.concat(validate94.errors);
+if(!(validate98(data.incarnation, {instancePath:instancePath+"/incarnation",parentData:data,parentDataProperty:"incarnation",rootData}))){
+vErrors = vErrors === null ? validate98.errors : vErrors.concat(validate98.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs11 === errors;
@@ -4512,8 +4569,8 @@ var valid0 = true;
 if(valid0){
 if(data.cause !== undefined){
 const _errs12 = errors;
-if(!(validate118(data.cause, {instancePath:instancePath+"/cause",parentData:data,parentDataProperty:"cause",rootData}))){
-vErrors = vErrors === null ? validate118.errors : vErrors.concat(validate118.errors);
+if(!(validate122(data.cause, {instancePath:instancePath+"/cause",parentData:data,parentDataProperty:"cause",rootData}))){
+vErrors = vErrors === null ? validate122.errors : vErrors.concat(validate122.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs12 === errors;
@@ -4526,7 +4583,7 @@ if(data.loc !== undefined){
 let data10 = data.loc;
 const _errs13 = errors;
 if(typeof data10 !== "string"){
-validate242.errors = [{instancePath:instancePath+"/loc",schemaPath:"#/properties/loc/type",keyword:"type",params:{type: "string"},schema:schema60.properties.loc.type,parentSchema:schema60.properties.loc,data:data10}];
+validate246.errors = [{instancePath:instancePath+"/loc",schemaPath:"#/properties/loc/type",keyword:"type",params:{type: "string"},schema:schema61.properties.loc.type,parentSchema:schema61.properties.loc,data:data10}];
 return false;
 }
 var valid0 = _errs13 === errors;
@@ -4548,32 +4605,32 @@ var valid0 = true;
 }
 }
 else {
-validate242.errors = [{instancePath,schemaPath:"#/type",keyword:"type",params:{type: "object"},schema:schema60.type,parentSchema:schema60,data}];
+validate246.errors = [{instancePath,schemaPath:"#/type",keyword:"type",params:{type: "object"},schema:schema61.type,parentSchema:schema61,data}];
 return false;
 }
 }
-validate242.errors = vErrors;
+validate246.errors = vErrors;
 return errors === 0;
 }
 
-const schema61 = traceSchema.$defs.stateEvent;
-const schema62 = traceSchema.$defs.decision;
+const schema62 = traceSchema.$defs.stateEvent;
+const schema63 = traceSchema.$defs.decision;
 
-function validate255(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
+function validate259(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
 let vErrors = null;
 let errors = 0;
 if(errors === 0){
 if(data && typeof data == "object" && !Array.isArray(data)){
 let missing0;
 if((data.value === undefined) && (missing0 = "value")){
-validate255.errors = [{instancePath,schemaPath:"#/required",keyword:"required",params:{missingProperty: missing0},schema:schema62.required,parentSchema:schema62,data}];
+validate259.errors = [{instancePath,schemaPath:"#/required",keyword:"required",params:{missingProperty: missing0},schema:schema63.required,parentSchema:schema63,data}];
 return false;
 }
 else {
 const _errs1 = errors;
 for(const key0 in data){
 if(!(((key0 === "value") || (key0 === "slot")) || (pattern3.test(key0)))){
-validate255.errors = [{instancePath,schemaPath:"#/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key0},schema:false,parentSchema:schema62,data}];
+validate259.errors = [{instancePath,schemaPath:"#/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key0},schema:false,parentSchema:schema63,data}];
 return false;
 break;
 }
@@ -4581,8 +4638,8 @@ break;
 if(_errs1 === errors){
 if(data.value !== undefined){
 const _errs2 = errors;
-if(!(validate92(data.value, {instancePath:instancePath+"/value",parentData:data,parentDataProperty:"value",rootData}))){
-vErrors = vErrors === null ? validate92.errors : vErrors.concat(validate92.errors);
+if(!(validate96(data.value, {instancePath:instancePath+"/value",parentData:data,parentDataProperty:"value",rootData}))){
+vErrors = vErrors === null ? validate96.errors : vErrors.concat(validate96.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs2 === errors;
@@ -4593,8 +4650,8 @@ var valid0 = true;
 if(valid0){
 if(data.slot !== undefined){
 const _errs3 = errors;
-if(!(validate94(data.slot, {instancePath:instancePath+"/slot",parentData:data,parentDataProperty:"slot",rootData}))){
-vErrors = vErrors === null ? validate94.errors : vErrors.concat(validate94.errors);
+if(!(validate98(data.slot, {instancePath:instancePath+"/slot",parentData:data,parentDataProperty:"slot",rootData}))){
+vErrors = vErrors === null ? validate98.errors : vErrors.concat(validate98.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs3 === errors;
@@ -4607,30 +4664,30 @@ var valid0 = true;
 }
 }
 else {
-validate255.errors = [{instancePath,schemaPath:"#/type",keyword:"type",params:{type: "object"},schema:schema62.type,parentSchema:schema62,data}];
+validate259.errors = [{instancePath,schemaPath:"#/type",keyword:"type",params:{type: "object"},schema:schema63.type,parentSchema:schema63,data}];
 return false;
 }
 }
-validate255.errors = vErrors;
+validate259.errors = vErrors;
 return errors === 0;
 }
 
 
-function validate251(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
+function validate255(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
 let vErrors = null;
 let errors = 0;
 if(errors === 0){
 if(data && typeof data == "object" && !Array.isArray(data)){
 let missing0;
 if(((data.at === undefined) && (missing0 = "at")) || ((data.kind === undefined) && (missing0 = "kind"))){
-validate251.errors = [{instancePath,schemaPath:"#/required",keyword:"required",params:{missingProperty: missing0},schema:schema61.required,parentSchema:schema61,data}];
+validate255.errors = [{instancePath,schemaPath:"#/required",keyword:"required",params:{missingProperty: missing0},schema:schema62.required,parentSchema:schema62,data}];
 return false;
 }
 else {
 const _errs1 = errors;
 for(const key0 in data){
-if(!((func1.call(schema61.properties, key0)) || (pattern3.test(key0)))){
-validate251.errors = [{instancePath,schemaPath:"#/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key0},schema:false,parentSchema:schema61,data}];
+if(!((func1.call(schema62.properties, key0)) || (pattern3.test(key0)))){
+validate255.errors = [{instancePath,schemaPath:"#/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key0},schema:false,parentSchema:schema62,data}];
 return false;
 break;
 }
@@ -4652,7 +4709,7 @@ if(data.kind !== undefined){
 let data1 = data.kind;
 const _errs3 = errors;
 if("state" !== data1){
-validate251.errors = [{instancePath:instancePath+"/kind",schemaPath:"#/properties/kind/const",keyword:"const",params:{allowedValue: "state"},schema:"state",parentSchema:schema61.properties.kind,data:data1}];
+validate255.errors = [{instancePath:instancePath+"/kind",schemaPath:"#/properties/kind/const",keyword:"const",params:{allowedValue: "state"},schema:"state",parentSchema:schema62.properties.kind,data:data1}];
 return false;
 }
 var valid0 = _errs3 === errors;
@@ -4663,8 +4720,8 @@ var valid0 = true;
 if(valid0){
 if(data.promised !== undefined){
 const _errs4 = errors;
-if(!(validate171(data.promised, {instancePath:instancePath+"/promised",parentData:data,parentDataProperty:"promised",rootData}))){
-vErrors = vErrors === null ? validate171.errors : vErrors.concat(validate171.errors);
+if(!(validate175(data.promised, {instancePath:instancePath+"/promised",parentData:data,parentDataProperty:"promised",rootData}))){
+vErrors = vErrors === null ? validate175.errors : vErrors.concat(validate175.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs4 === errors;
@@ -4682,8 +4739,8 @@ var valid1 = true;
 const len0 = data3.length;
 for(let i0=0; i0<len0; i0++){
 const _errs7 = errors;
-if(!(validate216(data3[i0], {instancePath:instancePath+"/votes/" + i0,parentData:data3,parentDataProperty:i0,rootData}))){
-vErrors = vErrors === null ? validate216.errors : vErrors.concat(validate216.errors);
+if(!(validate220(data3[i0], {instancePath:instancePath+"/votes/" + i0,parentData:data3,parentDataProperty:i0,rootData}))){
+vErrors = vErrors === null ? validate220.errors : vErrors.concat(validate220.errors);
 errors = vErrors.length;
 }
 var valid1 = _errs7 === errors;
@@ -4693,7 +4750,7 @@ break;
 }
 }
 else {
-validate251.errors = [{instancePath:instancePath+"/votes",schemaPath:"#/properties/votes/type",keyword:"type",params:{type: "array"},schema:schema61.properties.votes.type,parentSchema:schema61.properties.votes,data:data3}];
+validate255.errors = [{instancePath:instancePath+"/votes",schemaPath:"#/properties/votes/type",keyword:"type",params:{type: "array"},schema:schema62.properties.votes.type,parentSchema:schema62.properties.votes,data:data3}];
 return false;
 }
 }
@@ -4712,8 +4769,8 @@ var valid2 = true;
 const len1 = data5.length;
 for(let i1=0; i1<len1; i1++){
 const _errs10 = errors;
-if(!(validate255(data5[i1], {instancePath:instancePath+"/decided/" + i1,parentData:data5,parentDataProperty:i1,rootData}))){
-vErrors = vErrors === null ? validate255.errors : vErrors.concat(validate255.errors);
+if(!(validate259(data5[i1], {instancePath:instancePath+"/decided/" + i1,parentData:data5,parentDataProperty:i1,rootData}))){
+vErrors = vErrors === null ? validate259.errors : vErrors.concat(validate259.errors);
 errors = vErrors.length;
 }
 var valid2 = _errs10 === errors;
@@ -4723,7 +4780,7 @@ break;
 }
 }
 else {
-validate251.errors = [{instancePath:instancePath+"/decided",schemaPath:"#/properties/decided/type",keyword:"type",params:{type: "array"},schema:schema61.properties.decided.type,parentSchema:schema61.properties.decided,data:data5}];
+validate255.errors = [{instancePath:instancePath+"/decided",schemaPath:"#/properties/decided/type",keyword:"type",params:{type: "array"},schema:schema62.properties.decided.type,parentSchema:schema62.properties.decided,data:data5}];
 return false;
 }
 }
@@ -4735,8 +4792,8 @@ var valid0 = true;
 if(valid0){
 if(data.slot !== undefined){
 const _errs11 = errors;
-if(!(validate94(data.slot, {instancePath:instancePath+"/slot",parentData:data,parentDataProperty:"slot",rootData}))){
-vErrors = vErrors === null ? validate94.errors : vErrors.concat(validate94.errors);
+if(!(validate98(data.slot, {instancePath:instancePath+"/slot",parentData:data,parentDataProperty:"slot",rootData}))){
+vErrors = vErrors === null ? validate98.errors : vErrors.concat(validate98.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs11 === errors;
@@ -4747,8 +4804,8 @@ var valid0 = true;
 if(valid0){
 if(data.i !== undefined){
 const _errs12 = errors;
-if(!(validate94(data.i, {instancePath:instancePath+"/i",parentData:data,parentDataProperty:"i",rootData}))){
-vErrors = vErrors === null ? validate94.errors : vErrors.concat(validate94.errors);
+if(!(validate98(data.i, {instancePath:instancePath+"/i",parentData:data,parentDataProperty:"i",rootData}))){
+vErrors = vErrors === null ? validate98.errors : vErrors.concat(validate98.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs12 === errors;
@@ -4759,8 +4816,8 @@ var valid0 = true;
 if(valid0){
 if(data.incarnation !== undefined){
 const _errs13 = errors;
-if(!(validate94(data.incarnation, {instancePath:instancePath+"/incarnation",parentData:data,parentDataProperty:"incarnation",rootData}))){
-vErrors = vErrors === null ? validate94.errors : vErrors.concat(validate94.errors);
+if(!(validate98(data.incarnation, {instancePath:instancePath+"/incarnation",parentData:data,parentDataProperty:"incarnation",rootData}))){
+vErrors = vErrors === null ? validate98.errors : vErrors.concat(validate98.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs13 === errors;
@@ -4771,8 +4828,8 @@ var valid0 = true;
 if(valid0){
 if(data.cause !== undefined){
 const _errs14 = errors;
-if(!(validate118(data.cause, {instancePath:instancePath+"/cause",parentData:data,parentDataProperty:"cause",rootData}))){
-vErrors = vErrors === null ? validate118.errors : vErrors.concat(validate118.errors);
+if(!(validate122(data.cause, {instancePath:instancePath+"/cause",parentData:data,parentDataProperty:"cause",rootData}))){
+vErrors = vErrors === null ? validate122.errors : vErrors.concat(validate122.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs14 === errors;
@@ -4785,7 +4842,7 @@ if(data.loc !== undefined){
 let data11 = data.loc;
 const _errs15 = errors;
 if(typeof data11 !== "string"){
-validate251.errors = [{instancePath:instancePath+"/loc",schemaPath:"#/properties/loc/type",keyword:"type",params:{type: "string"},schema:schema61.properties.loc.type,parentSchema:schema61.properties.loc,data:data11}];
+validate255.errors = [{instancePath:instancePath+"/loc",schemaPath:"#/properties/loc/type",keyword:"type",params:{type: "string"},schema:schema62.properties.loc.type,parentSchema:schema62.properties.loc,data:data11}];
 return false;
 }
 var valid0 = _errs15 === errors;
@@ -4806,44 +4863,44 @@ var valid0 = true;
 }
 }
 else {
-validate251.errors = [{instancePath,schemaPath:"#/type",keyword:"type",params:{type: "object"},schema:schema61.type,parentSchema:schema61,data}];
+validate255.errors = [{instancePath,schemaPath:"#/type",keyword:"type",params:{type: "object"},schema:schema62.type,parentSchema:schema62,data}];
 return false;
 }
 }
-validate251.errors = vErrors;
+validate255.errors = vErrors;
 return errors === 0;
 }
 
-const schema63 = traceSchema.$defs.proposeEvent;
-const schema64 = traceSchema.$defs.deed;
+const schema64 = traceSchema.$defs.proposeEvent;
+const schema65 = traceSchema.$defs.deed;
 
-function validate266(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
+function validate270(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
 let vErrors = null;
 let errors = 0;
 if(!(((data === "read") || (data === "write")) || (data === "compare-and-set"))){
-validate266.errors = [{instancePath,schemaPath:"#/enum",keyword:"enum",params:{allowedValues: schema64.enum},schema:schema64.enum,parentSchema:schema64,data}];
+validate270.errors = [{instancePath,schemaPath:"#/enum",keyword:"enum",params:{allowedValues: schema65.enum},schema:schema65.enum,parentSchema:schema65,data}];
 return false;
 }
-validate266.errors = vErrors;
+validate270.errors = vErrors;
 return errors === 0;
 }
 
 
-function validate263(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
+function validate267(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
 let vErrors = null;
 let errors = 0;
 if(errors === 0){
 if(data && typeof data == "object" && !Array.isArray(data)){
 let missing0;
 if((((data.at === undefined) && (missing0 = "at")) || ((data.kind === undefined) && (missing0 = "kind"))) || ((data.value === undefined) && (missing0 = "value"))){
-validate263.errors = [{instancePath,schemaPath:"#/required",keyword:"required",params:{missingProperty: missing0},schema:schema63.required,parentSchema:schema63,data}];
+validate267.errors = [{instancePath,schemaPath:"#/required",keyword:"required",params:{missingProperty: missing0},schema:schema64.required,parentSchema:schema64,data}];
 return false;
 }
 else {
 const _errs1 = errors;
 for(const key0 in data){
-if(!((func1.call(schema63.properties, key0)) || (pattern3.test(key0)))){
-validate263.errors = [{instancePath,schemaPath:"#/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key0},schema:false,parentSchema:schema63,data}];
+if(!((func1.call(schema64.properties, key0)) || (pattern3.test(key0)))){
+validate267.errors = [{instancePath,schemaPath:"#/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key0},schema:false,parentSchema:schema64,data}];
 return false;
 break;
 }
@@ -4865,7 +4922,7 @@ if(data.kind !== undefined){
 let data1 = data.kind;
 const _errs3 = errors;
 if("propose" !== data1){
-validate263.errors = [{instancePath:instancePath+"/kind",schemaPath:"#/properties/kind/const",keyword:"const",params:{allowedValue: "propose"},schema:"propose",parentSchema:schema63.properties.kind,data:data1}];
+validate267.errors = [{instancePath:instancePath+"/kind",schemaPath:"#/properties/kind/const",keyword:"const",params:{allowedValue: "propose"},schema:"propose",parentSchema:schema64.properties.kind,data:data1}];
 return false;
 }
 var valid0 = _errs3 === errors;
@@ -4876,8 +4933,8 @@ var valid0 = true;
 if(valid0){
 if(data.value !== undefined){
 const _errs4 = errors;
-if(!(validate92(data.value, {instancePath:instancePath+"/value",parentData:data,parentDataProperty:"value",rootData}))){
-vErrors = vErrors === null ? validate92.errors : vErrors.concat(validate92.errors);
+if(!(validate96(data.value, {instancePath:instancePath+"/value",parentData:data,parentDataProperty:"value",rootData}))){
+vErrors = vErrors === null ? validate96.errors : vErrors.concat(validate96.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs4 === errors;
@@ -4888,8 +4945,8 @@ var valid0 = true;
 if(valid0){
 if(data.does !== undefined){
 const _errs5 = errors;
-if(!(validate266(data.does, {instancePath:instancePath+"/does",parentData:data,parentDataProperty:"does",rootData}))){
-vErrors = vErrors === null ? validate266.errors : vErrors.concat(validate266.errors);
+if(!(validate270(data.does, {instancePath:instancePath+"/does",parentData:data,parentDataProperty:"does",rootData}))){
+vErrors = vErrors === null ? validate270.errors : vErrors.concat(validate270.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs5 === errors;
@@ -4900,8 +4957,8 @@ var valid0 = true;
 if(valid0){
 if(data.expected !== undefined){
 const _errs6 = errors;
-if(!(validate92(data.expected, {instancePath:instancePath+"/expected",parentData:data,parentDataProperty:"expected",rootData}))){
-vErrors = vErrors === null ? validate92.errors : vErrors.concat(validate92.errors);
+if(!(validate96(data.expected, {instancePath:instancePath+"/expected",parentData:data,parentDataProperty:"expected",rootData}))){
+vErrors = vErrors === null ? validate96.errors : vErrors.concat(validate96.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs6 === errors;
@@ -4912,8 +4969,8 @@ var valid0 = true;
 if(valid0){
 if(data.op !== undefined){
 const _errs7 = errors;
-if(!(validate151(data.op, {instancePath:instancePath+"/op",parentData:data,parentDataProperty:"op",rootData}))){
-vErrors = vErrors === null ? validate151.errors : vErrors.concat(validate151.errors);
+if(!(validate155(data.op, {instancePath:instancePath+"/op",parentData:data,parentDataProperty:"op",rootData}))){
+vErrors = vErrors === null ? validate155.errors : vErrors.concat(validate155.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs7 === errors;
@@ -4924,8 +4981,8 @@ var valid0 = true;
 if(valid0){
 if(data.slot !== undefined){
 const _errs8 = errors;
-if(!(validate94(data.slot, {instancePath:instancePath+"/slot",parentData:data,parentDataProperty:"slot",rootData}))){
-vErrors = vErrors === null ? validate94.errors : vErrors.concat(validate94.errors);
+if(!(validate98(data.slot, {instancePath:instancePath+"/slot",parentData:data,parentDataProperty:"slot",rootData}))){
+vErrors = vErrors === null ? validate98.errors : vErrors.concat(validate98.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs8 === errors;
@@ -4936,8 +4993,8 @@ var valid0 = true;
 if(valid0){
 if(data.i !== undefined){
 const _errs9 = errors;
-if(!(validate94(data.i, {instancePath:instancePath+"/i",parentData:data,parentDataProperty:"i",rootData}))){
-vErrors = vErrors === null ? validate94.errors : vErrors.concat(validate94.errors);
+if(!(validate98(data.i, {instancePath:instancePath+"/i",parentData:data,parentDataProperty:"i",rootData}))){
+vErrors = vErrors === null ? validate98.errors : vErrors.concat(validate98.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs9 === errors;
@@ -4948,8 +5005,8 @@ var valid0 = true;
 if(valid0){
 if(data.incarnation !== undefined){
 const _errs10 = errors;
-if(!(validate94(data.incarnation, {instancePath:instancePath+"/incarnation",parentData:data,parentDataProperty:"incarnation",rootData}))){
-vErrors = vErrors === null ? validate94.errors : vErrors.concat(validate94.errors);
+if(!(validate98(data.incarnation, {instancePath:instancePath+"/incarnation",parentData:data,parentDataProperty:"incarnation",rootData}))){
+vErrors = vErrors === null ? validate98.errors : vErrors.concat(validate98.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs10 === errors;
@@ -4960,8 +5017,8 @@ var valid0 = true;
 if(valid0){
 if(data.cause !== undefined){
 const _errs11 = errors;
-if(!(validate118(data.cause, {instancePath:instancePath+"/cause",parentData:data,parentDataProperty:"cause",rootData}))){
-vErrors = vErrors === null ? validate118.errors : vErrors.concat(validate118.errors);
+if(!(validate122(data.cause, {instancePath:instancePath+"/cause",parentData:data,parentDataProperty:"cause",rootData}))){
+vErrors = vErrors === null ? validate122.errors : vErrors.concat(validate122.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs11 === errors;
@@ -4974,7 +5031,7 @@ if(data.loc !== undefined){
 let data10 = data.loc;
 const _errs12 = errors;
 if(typeof data10 !== "string"){
-validate263.errors = [{instancePath:instancePath+"/loc",schemaPath:"#/properties/loc/type",keyword:"type",params:{type: "string"},schema:schema63.properties.loc.type,parentSchema:schema63.properties.loc,data:data10}];
+validate267.errors = [{instancePath:instancePath+"/loc",schemaPath:"#/properties/loc/type",keyword:"type",params:{type: "string"},schema:schema64.properties.loc.type,parentSchema:schema64.properties.loc,data:data10}];
 return false;
 }
 var valid0 = _errs12 === errors;
@@ -4996,31 +5053,31 @@ var valid0 = true;
 }
 }
 else {
-validate263.errors = [{instancePath,schemaPath:"#/type",keyword:"type",params:{type: "object"},schema:schema63.type,parentSchema:schema63,data}];
+validate267.errors = [{instancePath,schemaPath:"#/type",keyword:"type",params:{type: "object"},schema:schema64.type,parentSchema:schema64,data}];
 return false;
 }
 }
-validate263.errors = vErrors;
+validate267.errors = vErrors;
 return errors === 0;
 }
 
-const schema65 = traceSchema.$defs.returnedEvent;
+const schema66 = traceSchema.$defs.returnedEvent;
 
-function validate274(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
+function validate278(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
 let vErrors = null;
 let errors = 0;
 if(errors === 0){
 if(data && typeof data == "object" && !Array.isArray(data)){
 let missing0;
 if(((data.at === undefined) && (missing0 = "at")) || ((data.kind === undefined) && (missing0 = "kind"))){
-validate274.errors = [{instancePath,schemaPath:"#/required",keyword:"required",params:{missingProperty: missing0},schema:schema65.required,parentSchema:schema65,data}];
+validate278.errors = [{instancePath,schemaPath:"#/required",keyword:"required",params:{missingProperty: missing0},schema:schema66.required,parentSchema:schema66,data}];
 return false;
 }
 else {
 const _errs1 = errors;
 for(const key0 in data){
-if(!((func1.call(schema65.properties, key0)) || (pattern3.test(key0)))){
-validate274.errors = [{instancePath,schemaPath:"#/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key0},schema:false,parentSchema:schema65,data}];
+if(!((func1.call(schema66.properties, key0)) || (pattern3.test(key0)))){
+validate278.errors = [{instancePath,schemaPath:"#/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key0},schema:false,parentSchema:schema66,data}];
 return false;
 break;
 }
@@ -5042,7 +5099,7 @@ if(data.kind !== undefined){
 let data1 = data.kind;
 const _errs3 = errors;
 if("returned" !== data1){
-validate274.errors = [{instancePath:instancePath+"/kind",schemaPath:"#/properties/kind/const",keyword:"const",params:{allowedValue: "returned"},schema:"returned",parentSchema:schema65.properties.kind,data:data1}];
+validate278.errors = [{instancePath:instancePath+"/kind",schemaPath:"#/properties/kind/const",keyword:"const",params:{allowedValue: "returned"},schema:"returned",parentSchema:schema66.properties.kind,data:data1}];
 return false;
 }
 var valid0 = _errs3 === errors;
@@ -5053,8 +5110,8 @@ var valid0 = true;
 if(valid0){
 if(data.value !== undefined){
 const _errs4 = errors;
-if(!(validate92(data.value, {instancePath:instancePath+"/value",parentData:data,parentDataProperty:"value",rootData}))){
-vErrors = vErrors === null ? validate92.errors : vErrors.concat(validate92.errors);
+if(!(validate96(data.value, {instancePath:instancePath+"/value",parentData:data,parentDataProperty:"value",rootData}))){
+vErrors = vErrors === null ? validate96.errors : vErrors.concat(validate96.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs4 === errors;
@@ -5067,7 +5124,7 @@ if(data.applied !== undefined){
 let data3 = data.applied;
 const _errs5 = errors;
 if(typeof data3 !== "boolean"){
-validate274.errors = [{instancePath:instancePath+"/applied",schemaPath:"#/properties/applied/type",keyword:"type",params:{type: "boolean"},schema:schema65.properties.applied.type,parentSchema:schema65.properties.applied,data:data3}];
+validate278.errors = [{instancePath:instancePath+"/applied",schemaPath:"#/properties/applied/type",keyword:"type",params:{type: "boolean"},schema:schema66.properties.applied.type,parentSchema:schema66.properties.applied,data:data3}];
 return false;
 }
 var valid0 = _errs5 === errors;
@@ -5078,8 +5135,8 @@ var valid0 = true;
 if(valid0){
 if(data.op !== undefined){
 const _errs7 = errors;
-if(!(validate151(data.op, {instancePath:instancePath+"/op",parentData:data,parentDataProperty:"op",rootData}))){
-vErrors = vErrors === null ? validate151.errors : vErrors.concat(validate151.errors);
+if(!(validate155(data.op, {instancePath:instancePath+"/op",parentData:data,parentDataProperty:"op",rootData}))){
+vErrors = vErrors === null ? validate155.errors : vErrors.concat(validate155.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs7 === errors;
@@ -5090,8 +5147,8 @@ var valid0 = true;
 if(valid0){
 if(data.slot !== undefined){
 const _errs8 = errors;
-if(!(validate94(data.slot, {instancePath:instancePath+"/slot",parentData:data,parentDataProperty:"slot",rootData}))){
-vErrors = vErrors === null ? validate94.errors : vErrors.concat(validate94.errors);
+if(!(validate98(data.slot, {instancePath:instancePath+"/slot",parentData:data,parentDataProperty:"slot",rootData}))){
+vErrors = vErrors === null ? validate98.errors : vErrors.concat(validate98.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs8 === errors;
@@ -5102,8 +5159,8 @@ var valid0 = true;
 if(valid0){
 if(data.i !== undefined){
 const _errs9 = errors;
-if(!(validate94(data.i, {instancePath:instancePath+"/i",parentData:data,parentDataProperty:"i",rootData}))){
-vErrors = vErrors === null ? validate94.errors : vErrors.concat(validate94.errors);
+if(!(validate98(data.i, {instancePath:instancePath+"/i",parentData:data,parentDataProperty:"i",rootData}))){
+vErrors = vErrors === null ? validate98.errors : vErrors.concat(validate98.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs9 === errors;
@@ -5114,8 +5171,8 @@ var valid0 = true;
 if(valid0){
 if(data.incarnation !== undefined){
 const _errs10 = errors;
-if(!(validate94(data.incarnation, {instancePath:instancePath+"/incarnation",parentData:data,parentDataProperty:"incarnation",rootData}))){
-vErrors = vErrors === null ? validate94.errors : vErrors.concat(validate94.errors);
+if(!(validate98(data.incarnation, {instancePath:instancePath+"/incarnation",parentData:data,parentDataProperty:"incarnation",rootData}))){
+vErrors = vErrors === null ? validate98.errors : vErrors.concat(validate98.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs10 === errors;
@@ -5126,8 +5183,8 @@ var valid0 = true;
 if(valid0){
 if(data.cause !== undefined){
 const _errs11 = errors;
-if(!(validate118(data.cause, {instancePath:instancePath+"/cause",parentData:data,parentDataProperty:"cause",rootData}))){
-vErrors = vErrors === null ? validate118.errors : vErrors.concat(validate118.errors);
+if(!(validate122(data.cause, {instancePath:instancePath+"/cause",parentData:data,parentDataProperty:"cause",rootData}))){
+vErrors = vErrors === null ? validate122.errors : vErrors.concat(validate122.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs11 === errors;
@@ -5140,7 +5197,7 @@ if(data.loc !== undefined){
 let data9 = data.loc;
 const _errs12 = errors;
 if(typeof data9 !== "string"){
-validate274.errors = [{instancePath:instancePath+"/loc",schemaPath:"#/properties/loc/type",keyword:"type",params:{type: "string"},schema:schema65.properties.loc.type,parentSchema:schema65.properties.loc,data:data9}];
+validate278.errors = [{instancePath:instancePath+"/loc",schemaPath:"#/properties/loc/type",keyword:"type",params:{type: "string"},schema:schema66.properties.loc.type,parentSchema:schema66.properties.loc,data:data9}];
 return false;
 }
 var valid0 = _errs12 === errors;
@@ -5161,31 +5218,31 @@ var valid0 = true;
 }
 }
 else {
-validate274.errors = [{instancePath,schemaPath:"#/type",keyword:"type",params:{type: "object"},schema:schema65.type,parentSchema:schema65,data}];
+validate278.errors = [{instancePath,schemaPath:"#/type",keyword:"type",params:{type: "object"},schema:schema66.type,parentSchema:schema66,data}];
 return false;
 }
 }
-validate274.errors = vErrors;
+validate278.errors = vErrors;
 return errors === 0;
 }
 
-const schema66 = traceSchema.$defs.unknownEvent;
+const schema67 = traceSchema.$defs.unknownEvent;
 
-function validate282(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
+function validate286(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
 let vErrors = null;
 let errors = 0;
 if(errors === 0){
 if(data && typeof data == "object" && !Array.isArray(data)){
 let missing0;
 if(((data.at === undefined) && (missing0 = "at")) || ((data.kind === undefined) && (missing0 = "kind"))){
-validate282.errors = [{instancePath,schemaPath:"#/required",keyword:"required",params:{missingProperty: missing0},schema:schema66.required,parentSchema:schema66,data}];
+validate286.errors = [{instancePath,schemaPath:"#/required",keyword:"required",params:{missingProperty: missing0},schema:schema67.required,parentSchema:schema67,data}];
 return false;
 }
 else {
 const _errs1 = errors;
 for(const key0 in data){
 if(!(((((((((key0 === "at") || (key0 === "kind")) || (key0 === "op")) || (key0 === "slot")) || (key0 === "i")) || (key0 === "incarnation")) || (key0 === "cause")) || (key0 === "loc")) || (pattern3.test(key0)))){
-validate282.errors = [{instancePath,schemaPath:"#/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key0},schema:false,parentSchema:schema66,data}];
+validate286.errors = [{instancePath,schemaPath:"#/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key0},schema:false,parentSchema:schema67,data}];
 return false;
 break;
 }
@@ -5207,7 +5264,7 @@ if(data.kind !== undefined){
 let data1 = data.kind;
 const _errs3 = errors;
 if("unknown" !== data1){
-validate282.errors = [{instancePath:instancePath+"/kind",schemaPath:"#/properties/kind/const",keyword:"const",params:{allowedValue: "unknown"},schema:"unknown",parentSchema:schema66.properties.kind,data:data1}];
+validate286.errors = [{instancePath:instancePath+"/kind",schemaPath:"#/properties/kind/const",keyword:"const",params:{allowedValue: "unknown"},schema:"unknown",parentSchema:schema67.properties.kind,data:data1}];
 return false;
 }
 var valid0 = _errs3 === errors;
@@ -5218,8 +5275,8 @@ var valid0 = true;
 if(valid0){
 if(data.op !== undefined){
 const _errs4 = errors;
-if(!(validate151(data.op, {instancePath:instancePath+"/op",parentData:data,parentDataProperty:"op",rootData}))){
-vErrors = vErrors === null ? validate151.errors : vErrors.concat(validate151.errors);
+if(!(validate155(data.op, {instancePath:instancePath+"/op",parentData:data,parentDataProperty:"op",rootData}))){
+vErrors = vErrors === null ? validate155.errors : vErrors.concat(validate155.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs4 === errors;
@@ -5230,8 +5287,8 @@ var valid0 = true;
 if(valid0){
 if(data.slot !== undefined){
 const _errs5 = errors;
-if(!(validate94(data.slot, {instancePath:instancePath+"/slot",parentData:data,parentDataProperty:"slot",rootData}))){
-vErrors = vErrors === null ? validate94.errors : vErrors.concat(validate94.errors);
+if(!(validate98(data.slot, {instancePath:instancePath+"/slot",parentData:data,parentDataProperty:"slot",rootData}))){
+vErrors = vErrors === null ? validate98.errors : vErrors.concat(validate98.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs5 === errors;
@@ -5242,8 +5299,8 @@ var valid0 = true;
 if(valid0){
 if(data.i !== undefined){
 const _errs6 = errors;
-if(!(validate94(data.i, {instancePath:instancePath+"/i",parentData:data,parentDataProperty:"i",rootData}))){
-vErrors = vErrors === null ? validate94.errors : vErrors.concat(validate94.errors);
+if(!(validate98(data.i, {instancePath:instancePath+"/i",parentData:data,parentDataProperty:"i",rootData}))){
+vErrors = vErrors === null ? validate98.errors : vErrors.concat(validate98.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs6 === errors;
@@ -5254,8 +5311,8 @@ var valid0 = true;
 if(valid0){
 if(data.incarnation !== undefined){
 const _errs7 = errors;
-if(!(validate94(data.incarnation, {instancePath:instancePath+"/incarnation",parentData:data,parentDataProperty:"incarnation",rootData}))){
-vErrors = vErrors === null ? validate94.errors : vErrors.concat(validate94.errors);
+if(!(validate98(data.incarnation, {instancePath:instancePath+"/incarnation",parentData:data,parentDataProperty:"incarnation",rootData}))){
+vErrors = vErrors === null ? validate98.errors : vErrors.concat(validate98.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs7 === errors;
@@ -5266,8 +5323,8 @@ var valid0 = true;
 if(valid0){
 if(data.cause !== undefined){
 const _errs8 = errors;
-if(!(validate118(data.cause, {instancePath:instancePath+"/cause",parentData:data,parentDataProperty:"cause",rootData}))){
-vErrors = vErrors === null ? validate118.errors : vErrors.concat(validate118.errors);
+if(!(validate122(data.cause, {instancePath:instancePath+"/cause",parentData:data,parentDataProperty:"cause",rootData}))){
+vErrors = vErrors === null ? validate122.errors : vErrors.concat(validate122.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs8 === errors;
@@ -5280,7 +5337,7 @@ if(data.loc !== undefined){
 let data7 = data.loc;
 const _errs9 = errors;
 if(typeof data7 !== "string"){
-validate282.errors = [{instancePath:instancePath+"/loc",schemaPath:"#/properties/loc/type",keyword:"type",params:{type: "string"},schema:schema66.properties.loc.type,parentSchema:schema66.properties.loc,data:data7}];
+validate286.errors = [{instancePath:instancePath+"/loc",schemaPath:"#/properties/loc/type",keyword:"type",params:{type: "string"},schema:schema67.properties.loc.type,parentSchema:schema67.properties.loc,data:data7}];
 return false;
 }
 var valid0 = _errs9 === errors;
@@ -5299,31 +5356,31 @@ var valid0 = true;
 }
 }
 else {
-validate282.errors = [{instancePath,schemaPath:"#/type",keyword:"type",params:{type: "object"},schema:schema66.type,parentSchema:schema66,data}];
+validate286.errors = [{instancePath,schemaPath:"#/type",keyword:"type",params:{type: "object"},schema:schema67.type,parentSchema:schema67,data}];
 return false;
 }
 }
-validate282.errors = vErrors;
+validate286.errors = vErrors;
 return errors === 0;
 }
 
-const schema67 = traceSchema.$defs.failedEvent;
+const schema68 = traceSchema.$defs.failedEvent;
 
-function validate289(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
+function validate293(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
 let vErrors = null;
 let errors = 0;
 if(errors === 0){
 if(data && typeof data == "object" && !Array.isArray(data)){
 let missing0;
 if(((data.at === undefined) && (missing0 = "at")) || ((data.kind === undefined) && (missing0 = "kind"))){
-validate289.errors = [{instancePath,schemaPath:"#/required",keyword:"required",params:{missingProperty: missing0},schema:schema67.required,parentSchema:schema67,data}];
+validate293.errors = [{instancePath,schemaPath:"#/required",keyword:"required",params:{missingProperty: missing0},schema:schema68.required,parentSchema:schema68,data}];
 return false;
 }
 else {
 const _errs1 = errors;
 for(const key0 in data){
 if(!(((((((((key0 === "at") || (key0 === "kind")) || (key0 === "op")) || (key0 === "slot")) || (key0 === "i")) || (key0 === "incarnation")) || (key0 === "cause")) || (key0 === "loc")) || (pattern3.test(key0)))){
-validate289.errors = [{instancePath,schemaPath:"#/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key0},schema:false,parentSchema:schema67,data}];
+validate293.errors = [{instancePath,schemaPath:"#/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key0},schema:false,parentSchema:schema68,data}];
 return false;
 break;
 }
@@ -5345,7 +5402,7 @@ if(data.kind !== undefined){
 let data1 = data.kind;
 const _errs3 = errors;
 if("failed" !== data1){
-validate289.errors = [{instancePath:instancePath+"/kind",schemaPath:"#/properties/kind/const",keyword:"const",params:{allowedValue: "failed"},schema:"failed",parentSchema:schema67.properties.kind,data:data1}];
+validate293.errors = [{instancePath:instancePath+"/kind",schemaPath:"#/properties/kind/const",keyword:"const",params:{allowedValue: "failed"},schema:"failed",parentSchema:schema68.properties.kind,data:data1}];
 return false;
 }
 var valid0 = _errs3 === errors;
@@ -5356,8 +5413,8 @@ var valid0 = true;
 if(valid0){
 if(data.op !== undefined){
 const _errs4 = errors;
-if(!(validate151(data.op, {instancePath:instancePath+"/op",parentData:data,parentDataProperty:"op",rootData}))){
-vErrors = vErrors === null ? validate151.errors : vErrors.concat(validate151.errors);
+if(!(validate155(data.op, {instancePath:instancePath+"/op",parentData:data,parentDataProperty:"op",rootData}))){
+vErrors = vErrors === null ? validate155.errors : vErrors.concat(validate155.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs4 === errors;
@@ -5368,8 +5425,8 @@ var valid0 = true;
 if(valid0){
 if(data.slot !== undefined){
 const _errs5 = errors;
-if(!(validate94(data.slot, {instancePath:instancePath+"/slot",parentData:data,parentDataProperty:"slot",rootData}))){
-vErrors = vErrors === null ? validate94.errors : vErrors.concat(validate94.errors);
+if(!(validate98(data.slot, {instancePath:instancePath+"/slot",parentData:data,parentDataProperty:"slot",rootData}))){
+vErrors = vErrors === null ? validate98.errors : vErrors.concat(validate98.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs5 === errors;
@@ -5380,8 +5437,8 @@ var valid0 = true;
 if(valid0){
 if(data.i !== undefined){
 const _errs6 = errors;
-if(!(validate94(data.i, {instancePath:instancePath+"/i",parentData:data,parentDataProperty:"i",rootData}))){
-vErrors = vErrors === null ? validate94.errors : vErrors.concat(validate94.errors);
+if(!(validate98(data.i, {instancePath:instancePath+"/i",parentData:data,parentDataProperty:"i",rootData}))){
+vErrors = vErrors === null ? validate98.errors : vErrors.concat(validate98.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs6 === errors;
@@ -5392,8 +5449,8 @@ var valid0 = true;
 if(valid0){
 if(data.incarnation !== undefined){
 const _errs7 = errors;
-if(!(validate94(data.incarnation, {instancePath:instancePath+"/incarnation",parentData:data,parentDataProperty:"incarnation",rootData}))){
-vErrors = vErrors === null ? validate94.errors : vErrors.concat(validate94.errors);
+if(!(validate98(data.incarnation, {instancePath:instancePath+"/incarnation",parentData:data,parentDataProperty:"incarnation",rootData}))){
+vErrors = vErrors === null ? validate98.errors : vErrors.concat(validate98.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs7 === errors;
@@ -5404,8 +5461,8 @@ var valid0 = true;
 if(valid0){
 if(data.cause !== undefined){
 const _errs8 = errors;
-if(!(validate118(data.cause, {instancePath:instancePath+"/cause",parentData:data,parentDataProperty:"cause",rootData}))){
-vErrors = vErrors === null ? validate118.errors : vErrors.concat(validate118.errors);
+if(!(validate122(data.cause, {instancePath:instancePath+"/cause",parentData:data,parentDataProperty:"cause",rootData}))){
+vErrors = vErrors === null ? validate122.errors : vErrors.concat(validate122.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs8 === errors;
@@ -5418,7 +5475,7 @@ if(data.loc !== undefined){
 let data7 = data.loc;
 const _errs9 = errors;
 if(typeof data7 !== "string"){
-validate289.errors = [{instancePath:instancePath+"/loc",schemaPath:"#/properties/loc/type",keyword:"type",params:{type: "string"},schema:schema67.properties.loc.type,parentSchema:schema67.properties.loc,data:data7}];
+validate293.errors = [{instancePath:instancePath+"/loc",schemaPath:"#/properties/loc/type",keyword:"type",params:{type: "string"},schema:schema68.properties.loc.type,parentSchema:schema68.properties.loc,data:data7}];
 return false;
 }
 var valid0 = _errs9 === errors;
@@ -5437,31 +5494,31 @@ var valid0 = true;
 }
 }
 else {
-validate289.errors = [{instancePath,schemaPath:"#/type",keyword:"type",params:{type: "object"},schema:schema67.type,parentSchema:schema67,data}];
+validate293.errors = [{instancePath,schemaPath:"#/type",keyword:"type",params:{type: "object"},schema:schema68.type,parentSchema:schema68,data}];
 return false;
 }
 }
-validate289.errors = vErrors;
+validate293.errors = vErrors;
 return errors === 0;
 }
 
-const schema68 = traceSchema.$defs.readEvent;
+const schema69 = traceSchema.$defs.readEvent;
 
-function validate296(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
+function validate300(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
 let vErrors = null;
 let errors = 0;
 if(errors === 0){
 if(data && typeof data == "object" && !Array.isArray(data)){
 let missing0;
 if(((data.at === undefined) && (missing0 = "at")) || ((data.kind === undefined) && (missing0 = "kind"))){
-validate296.errors = [{instancePath,schemaPath:"#/required",keyword:"required",params:{missingProperty: missing0},schema:schema68.required,parentSchema:schema68,data}];
+validate300.errors = [{instancePath,schemaPath:"#/required",keyword:"required",params:{missingProperty: missing0},schema:schema69.required,parentSchema:schema69,data}];
 return false;
 }
 else {
 const _errs1 = errors;
 for(const key0 in data){
 if(!(((((((((key0 === "at") || (key0 === "kind")) || (key0 === "op")) || (key0 === "upto")) || (key0 === "i")) || (key0 === "incarnation")) || (key0 === "cause")) || (key0 === "loc")) || (pattern3.test(key0)))){
-validate296.errors = [{instancePath,schemaPath:"#/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key0},schema:false,parentSchema:schema68,data}];
+validate300.errors = [{instancePath,schemaPath:"#/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key0},schema:false,parentSchema:schema69,data}];
 return false;
 break;
 }
@@ -5483,7 +5540,7 @@ if(data.kind !== undefined){
 let data1 = data.kind;
 const _errs3 = errors;
 if("read" !== data1){
-validate296.errors = [{instancePath:instancePath+"/kind",schemaPath:"#/properties/kind/const",keyword:"const",params:{allowedValue: "read"},schema:"read",parentSchema:schema68.properties.kind,data:data1}];
+validate300.errors = [{instancePath:instancePath+"/kind",schemaPath:"#/properties/kind/const",keyword:"const",params:{allowedValue: "read"},schema:"read",parentSchema:schema69.properties.kind,data:data1}];
 return false;
 }
 var valid0 = _errs3 === errors;
@@ -5494,8 +5551,8 @@ var valid0 = true;
 if(valid0){
 if(data.op !== undefined){
 const _errs4 = errors;
-if(!(validate151(data.op, {instancePath:instancePath+"/op",parentData:data,parentDataProperty:"op",rootData}))){
-vErrors = vErrors === null ? validate151.errors : vErrors.concat(validate151.errors);
+if(!(validate155(data.op, {instancePath:instancePath+"/op",parentData:data,parentDataProperty:"op",rootData}))){
+vErrors = vErrors === null ? validate155.errors : vErrors.concat(validate155.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs4 === errors;
@@ -5506,8 +5563,8 @@ var valid0 = true;
 if(valid0){
 if(data.upto !== undefined){
 const _errs5 = errors;
-if(!(validate94(data.upto, {instancePath:instancePath+"/upto",parentData:data,parentDataProperty:"upto",rootData}))){
-vErrors = vErrors === null ? validate94.errors : vErrors.concat(validate94.errors);
+if(!(validate98(data.upto, {instancePath:instancePath+"/upto",parentData:data,parentDataProperty:"upto",rootData}))){
+vErrors = vErrors === null ? validate98.errors : vErrors.concat(validate98.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs5 === errors;
@@ -5518,8 +5575,8 @@ var valid0 = true;
 if(valid0){
 if(data.i !== undefined){
 const _errs6 = errors;
-if(!(validate94(data.i, {instancePath:instancePath+"/i",parentData:data,parentDataProperty:"i",rootData}))){
-vErrors = vErrors === null ? validate94.errors : vErrors.concat(validate94.errors);
+if(!(validate98(data.i, {instancePath:instancePath+"/i",parentData:data,parentDataProperty:"i",rootData}))){
+vErrors = vErrors === null ? validate98.errors : vErrors.concat(validate98.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs6 === errors;
@@ -5530,8 +5587,8 @@ var valid0 = true;
 if(valid0){
 if(data.incarnation !== undefined){
 const _errs7 = errors;
-if(!(validate94(data.incarnation, {instancePath:instancePath+"/incarnation",parentData:data,parentDataProperty:"incarnation",rootData}))){
-vErrors = vErrors === null ? validate94.errors : vErrors.concat(validate94.errors);
+if(!(validate98(data.incarnation, {instancePath:instancePath+"/incarnation",parentData:data,parentDataProperty:"incarnation",rootData}))){
+vErrors = vErrors === null ? validate98.errors : vErrors.concat(validate98.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs7 === errors;
@@ -5542,8 +5599,8 @@ var valid0 = true;
 if(valid0){
 if(data.cause !== undefined){
 const _errs8 = errors;
-if(!(validate118(data.cause, {instancePath:instancePath+"/cause",parentData:data,parentDataProperty:"cause",rootData}))){
-vErrors = vErrors === null ? validate118.errors : vErrors.concat(validate118.errors);
+if(!(validate122(data.cause, {instancePath:instancePath+"/cause",parentData:data,parentDataProperty:"cause",rootData}))){
+vErrors = vErrors === null ? validate122.errors : vErrors.concat(validate122.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs8 === errors;
@@ -5556,7 +5613,7 @@ if(data.loc !== undefined){
 let data7 = data.loc;
 const _errs9 = errors;
 if(typeof data7 !== "string"){
-validate296.errors = [{instancePath:instancePath+"/loc",schemaPath:"#/properties/loc/type",keyword:"type",params:{type: "string"},schema:schema68.properties.loc.type,parentSchema:schema68.properties.loc,data:data7}];
+validate300.errors = [{instancePath:instancePath+"/loc",schemaPath:"#/properties/loc/type",keyword:"type",params:{type: "string"},schema:schema69.properties.loc.type,parentSchema:schema69.properties.loc,data:data7}];
 return false;
 }
 var valid0 = _errs9 === errors;
@@ -5575,31 +5632,31 @@ var valid0 = true;
 }
 }
 else {
-validate296.errors = [{instancePath,schemaPath:"#/type",keyword:"type",params:{type: "object"},schema:schema68.type,parentSchema:schema68,data}];
+validate300.errors = [{instancePath,schemaPath:"#/type",keyword:"type",params:{type: "object"},schema:schema69.type,parentSchema:schema69,data}];
 return false;
 }
 }
-validate296.errors = vErrors;
+validate300.errors = vErrors;
 return errors === 0;
 }
 
-const schema69 = traceSchema.$defs.lostEvent;
+const schema70 = traceSchema.$defs.lostEvent;
 
-function validate303(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
+function validate307(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
 let vErrors = null;
 let errors = 0;
 if(errors === 0){
 if(data && typeof data == "object" && !Array.isArray(data)){
 let missing0;
 if(((data.at === undefined) && (missing0 = "at")) || ((data.kind === undefined) && (missing0 = "kind"))){
-validate303.errors = [{instancePath,schemaPath:"#/required",keyword:"required",params:{missingProperty: missing0},schema:schema69.required,parentSchema:schema69,data}];
+validate307.errors = [{instancePath,schemaPath:"#/required",keyword:"required",params:{missingProperty: missing0},schema:schema70.required,parentSchema:schema70,data}];
 return false;
 }
 else {
 const _errs1 = errors;
 for(const key0 in data){
 if(!((((((((key0 === "at") || (key0 === "kind")) || (key0 === "count")) || (key0 === "i")) || (key0 === "incarnation")) || (key0 === "cause")) || (key0 === "loc")) || (pattern3.test(key0)))){
-validate303.errors = [{instancePath,schemaPath:"#/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key0},schema:false,parentSchema:schema69,data}];
+validate307.errors = [{instancePath,schemaPath:"#/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key0},schema:false,parentSchema:schema70,data}];
 return false;
 break;
 }
@@ -5621,7 +5678,7 @@ if(data.kind !== undefined){
 let data1 = data.kind;
 const _errs3 = errors;
 if("lost" !== data1){
-validate303.errors = [{instancePath:instancePath+"/kind",schemaPath:"#/properties/kind/const",keyword:"const",params:{allowedValue: "lost"},schema:"lost",parentSchema:schema69.properties.kind,data:data1}];
+validate307.errors = [{instancePath:instancePath+"/kind",schemaPath:"#/properties/kind/const",keyword:"const",params:{allowedValue: "lost"},schema:"lost",parentSchema:schema70.properties.kind,data:data1}];
 return false;
 }
 var valid0 = _errs3 === errors;
@@ -5632,8 +5689,8 @@ var valid0 = true;
 if(valid0){
 if(data.count !== undefined){
 const _errs4 = errors;
-if(!(validate94(data.count, {instancePath:instancePath+"/count",parentData:data,parentDataProperty:"count",rootData}))){
-vErrors = vErrors === null ? validate94.errors : vErrors.concat(validate94.errors);
+if(!(validate98(data.count, {instancePath:instancePath+"/count",parentData:data,parentDataProperty:"count",rootData}))){
+vErrors = vErrors === null ? validate98.errors : vErrors.concat(validate98.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs4 === errors;
@@ -5644,8 +5701,8 @@ var valid0 = true;
 if(valid0){
 if(data.i !== undefined){
 const _errs5 = errors;
-if(!(validate94(data.i, {instancePath:instancePath+"/i",parentData:data,parentDataProperty:"i",rootData}))){
-vErrors = vErrors === null ? validate94.errors : vErrors.concat(validate94.errors);
+if(!(validate98(data.i, {instancePath:instancePath+"/i",parentData:data,parentDataProperty:"i",rootData}))){
+vErrors = vErrors === null ? validate98.errors : vErrors.concat(validate98.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs5 === errors;
@@ -5656,8 +5713,8 @@ var valid0 = true;
 if(valid0){
 if(data.incarnation !== undefined){
 const _errs6 = errors;
-if(!(validate94(data.incarnation, {instancePath:instancePath+"/incarnation",parentData:data,parentDataProperty:"incarnation",rootData}))){
-vErrors = vErrors === null ? validate94.errors : vErrors.concat(validate94.errors);
+if(!(validate98(data.incarnation, {instancePath:instancePath+"/incarnation",parentData:data,parentDataProperty:"incarnation",rootData}))){
+vErrors = vErrors === null ? validate98.errors : vErrors.concat(validate98.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs6 === errors;
@@ -5668,8 +5725,8 @@ var valid0 = true;
 if(valid0){
 if(data.cause !== undefined){
 const _errs7 = errors;
-if(!(validate118(data.cause, {instancePath:instancePath+"/cause",parentData:data,parentDataProperty:"cause",rootData}))){
-vErrors = vErrors === null ? validate118.errors : vErrors.concat(validate118.errors);
+if(!(validate122(data.cause, {instancePath:instancePath+"/cause",parentData:data,parentDataProperty:"cause",rootData}))){
+vErrors = vErrors === null ? validate122.errors : vErrors.concat(validate122.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs7 === errors;
@@ -5682,7 +5739,7 @@ if(data.loc !== undefined){
 let data6 = data.loc;
 const _errs8 = errors;
 if(typeof data6 !== "string"){
-validate303.errors = [{instancePath:instancePath+"/loc",schemaPath:"#/properties/loc/type",keyword:"type",params:{type: "string"},schema:schema69.properties.loc.type,parentSchema:schema69.properties.loc,data:data6}];
+validate307.errors = [{instancePath:instancePath+"/loc",schemaPath:"#/properties/loc/type",keyword:"type",params:{type: "string"},schema:schema70.properties.loc.type,parentSchema:schema70.properties.loc,data:data6}];
 return false;
 }
 var valid0 = _errs8 === errors;
@@ -5700,31 +5757,31 @@ var valid0 = true;
 }
 }
 else {
-validate303.errors = [{instancePath,schemaPath:"#/type",keyword:"type",params:{type: "object"},schema:schema69.type,parentSchema:schema69,data}];
+validate307.errors = [{instancePath,schemaPath:"#/type",keyword:"type",params:{type: "object"},schema:schema70.type,parentSchema:schema70,data}];
 return false;
 }
 }
-validate303.errors = vErrors;
+validate307.errors = vErrors;
 return errors === 0;
 }
 
-const schema70 = traceSchema.$defs.executedEvent;
+const schema71 = traceSchema.$defs.executedEvent;
 
-function validate309(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
+function validate313(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
 let vErrors = null;
 let errors = 0;
 if(errors === 0){
 if(data && typeof data == "object" && !Array.isArray(data)){
 let missing0;
 if(((((data.at === undefined) && (missing0 = "at")) || ((data.kind === undefined) && (missing0 = "kind"))) || ((data.slot === undefined) && (missing0 = "slot"))) || ((data.op === undefined) && (missing0 = "op"))){
-validate309.errors = [{instancePath,schemaPath:"#/required",keyword:"required",params:{missingProperty: missing0},schema:schema70.required,parentSchema:schema70,data}];
+validate313.errors = [{instancePath,schemaPath:"#/required",keyword:"required",params:{missingProperty: missing0},schema:schema71.required,parentSchema:schema71,data}];
 return false;
 }
 else {
 const _errs1 = errors;
 for(const key0 in data){
-if(!((func1.call(schema70.properties, key0)) || (pattern3.test(key0)))){
-validate309.errors = [{instancePath,schemaPath:"#/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key0},schema:false,parentSchema:schema70,data}];
+if(!((func1.call(schema71.properties, key0)) || (pattern3.test(key0)))){
+validate313.errors = [{instancePath,schemaPath:"#/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key0},schema:false,parentSchema:schema71,data}];
 return false;
 break;
 }
@@ -5746,7 +5803,7 @@ if(data.kind !== undefined){
 let data1 = data.kind;
 const _errs3 = errors;
 if("executed" !== data1){
-validate309.errors = [{instancePath:instancePath+"/kind",schemaPath:"#/properties/kind/const",keyword:"const",params:{allowedValue: "executed"},schema:"executed",parentSchema:schema70.properties.kind,data:data1}];
+validate313.errors = [{instancePath:instancePath+"/kind",schemaPath:"#/properties/kind/const",keyword:"const",params:{allowedValue: "executed"},schema:"executed",parentSchema:schema71.properties.kind,data:data1}];
 return false;
 }
 var valid0 = _errs3 === errors;
@@ -5757,8 +5814,8 @@ var valid0 = true;
 if(valid0){
 if(data.slot !== undefined){
 const _errs4 = errors;
-if(!(validate94(data.slot, {instancePath:instancePath+"/slot",parentData:data,parentDataProperty:"slot",rootData}))){
-vErrors = vErrors === null ? validate94.errors : vErrors.concat(validate94.errors);
+if(!(validate98(data.slot, {instancePath:instancePath+"/slot",parentData:data,parentDataProperty:"slot",rootData}))){
+vErrors = vErrors === null ? validate98.errors : vErrors.concat(validate98.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs4 === errors;
@@ -5769,8 +5826,8 @@ var valid0 = true;
 if(valid0){
 if(data.op !== undefined){
 const _errs5 = errors;
-if(!(validate151(data.op, {instancePath:instancePath+"/op",parentData:data,parentDataProperty:"op",rootData}))){
-vErrors = vErrors === null ? validate151.errors : vErrors.concat(validate151.errors);
+if(!(validate155(data.op, {instancePath:instancePath+"/op",parentData:data,parentDataProperty:"op",rootData}))){
+vErrors = vErrors === null ? validate155.errors : vErrors.concat(validate155.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs5 === errors;
@@ -5781,8 +5838,8 @@ var valid0 = true;
 if(valid0){
 if(data.result !== undefined){
 const _errs6 = errors;
-if(!(validate92(data.result, {instancePath:instancePath+"/result",parentData:data,parentDataProperty:"result",rootData}))){
-vErrors = vErrors === null ? validate92.errors : vErrors.concat(validate92.errors);
+if(!(validate96(data.result, {instancePath:instancePath+"/result",parentData:data,parentDataProperty:"result",rootData}))){
+vErrors = vErrors === null ? validate96.errors : vErrors.concat(validate96.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs6 === errors;
@@ -5793,8 +5850,8 @@ var valid0 = true;
 if(valid0){
 if(data.i !== undefined){
 const _errs7 = errors;
-if(!(validate94(data.i, {instancePath:instancePath+"/i",parentData:data,parentDataProperty:"i",rootData}))){
-vErrors = vErrors === null ? validate94.errors : vErrors.concat(validate94.errors);
+if(!(validate98(data.i, {instancePath:instancePath+"/i",parentData:data,parentDataProperty:"i",rootData}))){
+vErrors = vErrors === null ? validate98.errors : vErrors.concat(validate98.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs7 === errors;
@@ -5805,8 +5862,8 @@ var valid0 = true;
 if(valid0){
 if(data.incarnation !== undefined){
 const _errs8 = errors;
-if(!(validate94(data.incarnation, {instancePath:instancePath+"/incarnation",parentData:data,parentDataProperty:"incarnation",rootData}))){
-vErrors = vErrors === null ? validate94.errors : vErrors.concat(validate94.errors);
+if(!(validate98(data.incarnation, {instancePath:instancePath+"/incarnation",parentData:data,parentDataProperty:"incarnation",rootData}))){
+vErrors = vErrors === null ? validate98.errors : vErrors.concat(validate98.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs8 === errors;
@@ -5817,8 +5874,8 @@ var valid0 = true;
 if(valid0){
 if(data.cause !== undefined){
 const _errs9 = errors;
-if(!(validate118(data.cause, {instancePath:instancePath+"/cause",parentData:data,parentDataProperty:"cause",rootData}))){
-vErrors = vErrors === null ? validate118.errors : vErrors.concat(validate118.errors);
+if(!(validate122(data.cause, {instancePath:instancePath+"/cause",parentData:data,parentDataProperty:"cause",rootData}))){
+vErrors = vErrors === null ? validate122.errors : vErrors.concat(validate122.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs9 === errors;
@@ -5831,7 +5888,7 @@ if(data.loc !== undefined){
 let data8 = data.loc;
 const _errs10 = errors;
 if(typeof data8 !== "string"){
-validate309.errors = [{instancePath:instancePath+"/loc",schemaPath:"#/properties/loc/type",keyword:"type",params:{type: "string"},schema:schema70.properties.loc.type,parentSchema:schema70.properties.loc,data:data8}];
+validate313.errors = [{instancePath:instancePath+"/loc",schemaPath:"#/properties/loc/type",keyword:"type",params:{type: "string"},schema:schema71.properties.loc.type,parentSchema:schema71.properties.loc,data:data8}];
 return false;
 }
 var valid0 = _errs10 === errors;
@@ -5851,31 +5908,31 @@ var valid0 = true;
 }
 }
 else {
-validate309.errors = [{instancePath,schemaPath:"#/type",keyword:"type",params:{type: "object"},schema:schema70.type,parentSchema:schema70,data}];
+validate313.errors = [{instancePath,schemaPath:"#/type",keyword:"type",params:{type: "object"},schema:schema71.type,parentSchema:schema71,data}];
 return false;
 }
 }
-validate309.errors = vErrors;
+validate313.errors = vErrors;
 return errors === 0;
 }
 
-const schema71 = traceSchema.$defs.skippedEvent;
+const schema72 = traceSchema.$defs.skippedEvent;
 
-function validate317(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
+function validate321(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
 let vErrors = null;
 let errors = 0;
 if(errors === 0){
 if(data && typeof data == "object" && !Array.isArray(data)){
 let missing0;
 if(((((data.at === undefined) && (missing0 = "at")) || ((data.kind === undefined) && (missing0 = "kind"))) || ((data.slot === undefined) && (missing0 = "slot"))) || ((data.op === undefined) && (missing0 = "op"))){
-validate317.errors = [{instancePath,schemaPath:"#/required",keyword:"required",params:{missingProperty: missing0},schema:schema71.required,parentSchema:schema71,data}];
+validate321.errors = [{instancePath,schemaPath:"#/required",keyword:"required",params:{missingProperty: missing0},schema:schema72.required,parentSchema:schema72,data}];
 return false;
 }
 else {
 const _errs1 = errors;
 for(const key0 in data){
-if(!((func1.call(schema71.properties, key0)) || (pattern3.test(key0)))){
-validate317.errors = [{instancePath,schemaPath:"#/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key0},schema:false,parentSchema:schema71,data}];
+if(!((func1.call(schema72.properties, key0)) || (pattern3.test(key0)))){
+validate321.errors = [{instancePath,schemaPath:"#/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key0},schema:false,parentSchema:schema72,data}];
 return false;
 break;
 }
@@ -5897,7 +5954,7 @@ if(data.kind !== undefined){
 let data1 = data.kind;
 const _errs3 = errors;
 if("skipped" !== data1){
-validate317.errors = [{instancePath:instancePath+"/kind",schemaPath:"#/properties/kind/const",keyword:"const",params:{allowedValue: "skipped"},schema:"skipped",parentSchema:schema71.properties.kind,data:data1}];
+validate321.errors = [{instancePath:instancePath+"/kind",schemaPath:"#/properties/kind/const",keyword:"const",params:{allowedValue: "skipped"},schema:"skipped",parentSchema:schema72.properties.kind,data:data1}];
 return false;
 }
 var valid0 = _errs3 === errors;
@@ -5908,8 +5965,8 @@ var valid0 = true;
 if(valid0){
 if(data.slot !== undefined){
 const _errs4 = errors;
-if(!(validate94(data.slot, {instancePath:instancePath+"/slot",parentData:data,parentDataProperty:"slot",rootData}))){
-vErrors = vErrors === null ? validate94.errors : vErrors.concat(validate94.errors);
+if(!(validate98(data.slot, {instancePath:instancePath+"/slot",parentData:data,parentDataProperty:"slot",rootData}))){
+vErrors = vErrors === null ? validate98.errors : vErrors.concat(validate98.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs4 === errors;
@@ -5920,8 +5977,8 @@ var valid0 = true;
 if(valid0){
 if(data.op !== undefined){
 const _errs5 = errors;
-if(!(validate151(data.op, {instancePath:instancePath+"/op",parentData:data,parentDataProperty:"op",rootData}))){
-vErrors = vErrors === null ? validate151.errors : vErrors.concat(validate151.errors);
+if(!(validate155(data.op, {instancePath:instancePath+"/op",parentData:data,parentDataProperty:"op",rootData}))){
+vErrors = vErrors === null ? validate155.errors : vErrors.concat(validate155.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs5 === errors;
@@ -5932,8 +5989,8 @@ var valid0 = true;
 if(valid0){
 if(data.result !== undefined){
 const _errs6 = errors;
-if(!(validate92(data.result, {instancePath:instancePath+"/result",parentData:data,parentDataProperty:"result",rootData}))){
-vErrors = vErrors === null ? validate92.errors : vErrors.concat(validate92.errors);
+if(!(validate96(data.result, {instancePath:instancePath+"/result",parentData:data,parentDataProperty:"result",rootData}))){
+vErrors = vErrors === null ? validate96.errors : vErrors.concat(validate96.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs6 === errors;
@@ -5944,8 +6001,8 @@ var valid0 = true;
 if(valid0){
 if(data.i !== undefined){
 const _errs7 = errors;
-if(!(validate94(data.i, {instancePath:instancePath+"/i",parentData:data,parentDataProperty:"i",rootData}))){
-vErrors = vErrors === null ? validate94.errors : vErrors.concat(validate94.errors);
+if(!(validate98(data.i, {instancePath:instancePath+"/i",parentData:data,parentDataProperty:"i",rootData}))){
+vErrors = vErrors === null ? validate98.errors : vErrors.concat(validate98.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs7 === errors;
@@ -5956,8 +6013,8 @@ var valid0 = true;
 if(valid0){
 if(data.incarnation !== undefined){
 const _errs8 = errors;
-if(!(validate94(data.incarnation, {instancePath:instancePath+"/incarnation",parentData:data,parentDataProperty:"incarnation",rootData}))){
-vErrors = vErrors === null ? validate94.errors : vErrors.concat(validate94.errors);
+if(!(validate98(data.incarnation, {instancePath:instancePath+"/incarnation",parentData:data,parentDataProperty:"incarnation",rootData}))){
+vErrors = vErrors === null ? validate98.errors : vErrors.concat(validate98.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs8 === errors;
@@ -5968,8 +6025,8 @@ var valid0 = true;
 if(valid0){
 if(data.cause !== undefined){
 const _errs9 = errors;
-if(!(validate118(data.cause, {instancePath:instancePath+"/cause",parentData:data,parentDataProperty:"cause",rootData}))){
-vErrors = vErrors === null ? validate118.errors : vErrors.concat(validate118.errors);
+if(!(validate122(data.cause, {instancePath:instancePath+"/cause",parentData:data,parentDataProperty:"cause",rootData}))){
+vErrors = vErrors === null ? validate122.errors : vErrors.concat(validate122.errors);
 errors = vErrors.length;
 }
 var valid0 = _errs9 === errors;
@@ -5982,7 +6039,7 @@ if(data.loc !== undefined){
 let data8 = data.loc;
 const _errs10 = errors;
 if(typeof data8 !== "string"){
-validate317.errors = [{instancePath:instancePath+"/loc",schemaPath:"#/properties/loc/type",keyword:"type",params:{type: "string"},schema:schema71.properties.loc.type,parentSchema:schema71.properties.loc,data:data8}];
+validate321.errors = [{instancePath:instancePath+"/loc",schemaPath:"#/properties/loc/type",keyword:"type",params:{type: "string"},schema:schema72.properties.loc.type,parentSchema:schema72.properties.loc,data:data8}];
 return false;
 }
 var valid0 = _errs10 === errors;
@@ -6002,176 +6059,176 @@ var valid0 = true;
 }
 }
 else {
-validate317.errors = [{instancePath,schemaPath:"#/type",keyword:"type",params:{type: "object"},schema:schema71.type,parentSchema:schema71,data}];
+validate321.errors = [{instancePath,schemaPath:"#/type",keyword:"type",params:{type: "object"},schema:schema72.type,parentSchema:schema72,data}];
 return false;
 }
 }
-validate317.errors = vErrors;
+validate321.errors = vErrors;
 return errors === 0;
 }
 
 
-function validate358(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
+function validate362(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
 let vErrors = null;
 let errors = 0;
 if(errors === 0){
 if(data && typeof data == "object" && !Array.isArray(data)){
 let missing0;
 if((data.kind === undefined) && (missing0 = "kind")){
-validate358.errors = [{instancePath,schemaPath:"#/required",keyword:"required",params:{missingProperty: missing0},schema:schema39.required,parentSchema:schema39,data}];
+validate362.errors = [{instancePath,schemaPath:"#/required",keyword:"required",params:{missingProperty: missing0},schema:schema40.required,parentSchema:schema40,data}];
 return false;
 }
 else {
 const tag0 = data.kind;
 if(typeof tag0 == "string"){
 if(tag0 === "prepare"){
-if(!(validate106(data, {instancePath,parentData,parentDataProperty,rootData}))){
-vErrors = vErrors === null ? validate106.errors : vErrors.concat(validate106.errors);
+if(!(validate110(data, {instancePath,parentData,parentDataProperty,rootData}))){
+vErrors = vErrors === null ? validate110.errors : vErrors.concat(validate110.errors);
 errors = vErrors.length;
 }
 }
 else if(tag0 === "promise"){
-if(!(validate122(data, {instancePath,parentData,parentDataProperty,rootData}))){
-vErrors = vErrors === null ? validate122.errors : vErrors.concat(validate122.errors);
+if(!(validate126(data, {instancePath,parentData,parentDataProperty,rootData}))){
+vErrors = vErrors === null ? validate126.errors : vErrors.concat(validate126.errors);
 errors = vErrors.length;
 }
 }
 else if(tag0 === "accept"){
-if(!(validate142(data, {instancePath,parentData,parentDataProperty,rootData}))){
-vErrors = vErrors === null ? validate142.errors : vErrors.concat(validate142.errors);
+if(!(validate146(data, {instancePath,parentData,parentDataProperty,rootData}))){
+vErrors = vErrors === null ? validate146.errors : vErrors.concat(validate146.errors);
 errors = vErrors.length;
 }
 }
 else if(tag0 === "accepted"){
-if(!(validate157(data, {instancePath,parentData,parentDataProperty,rootData}))){
-vErrors = vErrors === null ? validate157.errors : vErrors.concat(validate157.errors);
+if(!(validate161(data, {instancePath,parentData,parentDataProperty,rootData}))){
+vErrors = vErrors === null ? validate161.errors : vErrors.concat(validate161.errors);
 errors = vErrors.length;
 }
 }
 else if(tag0 === "nack"){
-if(!(validate168(data, {instancePath,parentData,parentDataProperty,rootData}))){
-vErrors = vErrors === null ? validate168.errors : vErrors.concat(validate168.errors);
+if(!(validate172(data, {instancePath,parentData,parentDataProperty,rootData}))){
+vErrors = vErrors === null ? validate172.errors : vErrors.concat(validate172.errors);
 errors = vErrors.length;
 }
 }
 else if(tag0 === "chosen"){
-if(!(validate178(data, {instancePath,parentData,parentDataProperty,rootData}))){
-vErrors = vErrors === null ? validate178.errors : vErrors.concat(validate178.errors);
+if(!(validate182(data, {instancePath,parentData,parentDataProperty,rootData}))){
+vErrors = vErrors === null ? validate182.errors : vErrors.concat(validate182.errors);
 errors = vErrors.length;
 }
 }
 else if(tag0 === "decided"){
-if(!(validate189(data, {instancePath,parentData,parentDataProperty,rootData}))){
-vErrors = vErrors === null ? validate189.errors : vErrors.concat(validate189.errors);
+if(!(validate193(data, {instancePath,parentData,parentDataProperty,rootData}))){
+vErrors = vErrors === null ? validate193.errors : vErrors.concat(validate193.errors);
 errors = vErrors.length;
 }
 }
 else if(tag0 === "applied"){
-if(!(validate200(data, {instancePath,parentData,parentDataProperty,rootData}))){
-vErrors = vErrors === null ? validate200.errors : vErrors.concat(validate200.errors);
+if(!(validate204(data, {instancePath,parentData,parentDataProperty,rootData}))){
+vErrors = vErrors === null ? validate204.errors : vErrors.concat(validate204.errors);
 errors = vErrors.length;
 }
 }
 else if(tag0 === "crash"){
-if(!(validate208(data, {instancePath,parentData,parentDataProperty,rootData}))){
-vErrors = vErrors === null ? validate208.errors : vErrors.concat(validate208.errors);
+if(!(validate212(data, {instancePath,parentData,parentDataProperty,rootData}))){
+vErrors = vErrors === null ? validate212.errors : vErrors.concat(validate212.errors);
 errors = vErrors.length;
 }
 }
 else if(tag0 === "restart"){
-if(!(validate213(data, {instancePath,parentData,parentDataProperty,rootData}))){
-vErrors = vErrors === null ? validate213.errors : vErrors.concat(validate213.errors);
+if(!(validate217(data, {instancePath,parentData,parentDataProperty,rootData}))){
+vErrors = vErrors === null ? validate217.errors : vErrors.concat(validate217.errors);
 errors = vErrors.length;
 }
 }
 else if(tag0 === "configure"){
-if(!(validate226(data, {instancePath,parentData,parentDataProperty,rootData}))){
-vErrors = vErrors === null ? validate226.errors : vErrors.concat(validate226.errors);
+if(!(validate230(data, {instancePath,parentData,parentDataProperty,rootData}))){
+vErrors = vErrors === null ? validate230.errors : vErrors.concat(validate230.errors);
 errors = vErrors.length;
 }
 }
 else if(tag0 === "trim"){
-if(!(validate236(data, {instancePath,parentData,parentDataProperty,rootData}))){
-vErrors = vErrors === null ? validate236.errors : vErrors.concat(validate236.errors);
+if(!(validate240(data, {instancePath,parentData,parentDataProperty,rootData}))){
+vErrors = vErrors === null ? validate240.errors : vErrors.concat(validate240.errors);
 errors = vErrors.length;
 }
 }
 else if(tag0 === "snapshot"){
-if(!(validate242(data, {instancePath,parentData,parentDataProperty,rootData}))){
-vErrors = vErrors === null ? validate242.errors : vErrors.concat(validate242.errors);
+if(!(validate246(data, {instancePath,parentData,parentDataProperty,rootData}))){
+vErrors = vErrors === null ? validate246.errors : vErrors.concat(validate246.errors);
 errors = vErrors.length;
 }
 }
 else if(tag0 === "state"){
-if(!(validate251(data, {instancePath,parentData,parentDataProperty,rootData}))){
-vErrors = vErrors === null ? validate251.errors : vErrors.concat(validate251.errors);
+if(!(validate255(data, {instancePath,parentData,parentDataProperty,rootData}))){
+vErrors = vErrors === null ? validate255.errors : vErrors.concat(validate255.errors);
 errors = vErrors.length;
 }
 }
 else if(tag0 === "propose"){
-if(!(validate263(data, {instancePath,parentData,parentDataProperty,rootData}))){
-vErrors = vErrors === null ? validate263.errors : vErrors.concat(validate263.errors);
+if(!(validate267(data, {instancePath,parentData,parentDataProperty,rootData}))){
+vErrors = vErrors === null ? validate267.errors : vErrors.concat(validate267.errors);
 errors = vErrors.length;
 }
 }
 else if(tag0 === "returned"){
-if(!(validate274(data, {instancePath,parentData,parentDataProperty,rootData}))){
-vErrors = vErrors === null ? validate274.errors : vErrors.concat(validate274.errors);
+if(!(validate278(data, {instancePath,parentData,parentDataProperty,rootData}))){
+vErrors = vErrors === null ? validate278.errors : vErrors.concat(validate278.errors);
 errors = vErrors.length;
 }
 }
 else if(tag0 === "unknown"){
-if(!(validate282(data, {instancePath,parentData,parentDataProperty,rootData}))){
-vErrors = vErrors === null ? validate282.errors : vErrors.concat(validate282.errors);
+if(!(validate286(data, {instancePath,parentData,parentDataProperty,rootData}))){
+vErrors = vErrors === null ? validate286.errors : vErrors.concat(validate286.errors);
 errors = vErrors.length;
 }
 }
 else if(tag0 === "failed"){
-if(!(validate289(data, {instancePath,parentData,parentDataProperty,rootData}))){
-vErrors = vErrors === null ? validate289.errors : vErrors.concat(validate289.errors);
+if(!(validate293(data, {instancePath,parentData,parentDataProperty,rootData}))){
+vErrors = vErrors === null ? validate293.errors : vErrors.concat(validate293.errors);
 errors = vErrors.length;
 }
 }
 else if(tag0 === "read"){
-if(!(validate296(data, {instancePath,parentData,parentDataProperty,rootData}))){
-vErrors = vErrors === null ? validate296.errors : vErrors.concat(validate296.errors);
+if(!(validate300(data, {instancePath,parentData,parentDataProperty,rootData}))){
+vErrors = vErrors === null ? validate300.errors : vErrors.concat(validate300.errors);
 errors = vErrors.length;
 }
 }
 else if(tag0 === "lost"){
-if(!(validate303(data, {instancePath,parentData,parentDataProperty,rootData}))){
-vErrors = vErrors === null ? validate303.errors : vErrors.concat(validate303.errors);
+if(!(validate307(data, {instancePath,parentData,parentDataProperty,rootData}))){
+vErrors = vErrors === null ? validate307.errors : vErrors.concat(validate307.errors);
 errors = vErrors.length;
 }
 }
 else if(tag0 === "executed"){
-if(!(validate309(data, {instancePath,parentData,parentDataProperty,rootData}))){
-vErrors = vErrors === null ? validate309.errors : vErrors.concat(validate309.errors);
+if(!(validate313(data, {instancePath,parentData,parentDataProperty,rootData}))){
+vErrors = vErrors === null ? validate313.errors : vErrors.concat(validate313.errors);
 errors = vErrors.length;
 }
 }
 else if(tag0 === "skipped"){
-if(!(validate317(data, {instancePath,parentData,parentDataProperty,rootData}))){
-vErrors = vErrors === null ? validate317.errors : vErrors.concat(validate317.errors);
+if(!(validate321(data, {instancePath,parentData,parentDataProperty,rootData}))){
+vErrors = vErrors === null ? validate321.errors : vErrors.concat(validate321.errors);
 errors = vErrors.length;
 }
 }
 else {
-validate358.errors = [{instancePath,schemaPath:"#/discriminator",keyword:"discriminator",params:{error: "mapping", tag: "kind", tagValue: tag0},schema:schema39.discriminator,parentSchema:schema39,data}];
+validate362.errors = [{instancePath,schemaPath:"#/discriminator",keyword:"discriminator",params:{error: "mapping", tag: "kind", tagValue: tag0},schema:schema40.discriminator,parentSchema:schema40,data}];
 return false;
 }
 }
 else {
-validate358.errors = [{instancePath,schemaPath:"#/discriminator",keyword:"discriminator",params:{error: "tag", tag: "kind", tagValue: tag0},schema:schema39.discriminator,parentSchema:schema39,data}];
+validate362.errors = [{instancePath,schemaPath:"#/discriminator",keyword:"discriminator",params:{error: "tag", tag: "kind", tagValue: tag0},schema:schema40.discriminator,parentSchema:schema40,data}];
 return false;
 }
 }
 }
 else {
-validate358.errors = [{instancePath,schemaPath:"#/type",keyword:"type",params:{type: "object"},schema:schema39.type,parentSchema:schema39,data}];
+validate362.errors = [{instancePath,schemaPath:"#/type",keyword:"type",params:{type: "object"},schema:schema40.type,parentSchema:schema40,data}];
 return false;
 }
 }
-validate358.errors = vErrors;
+validate362.errors = vErrors;
 return errors === 0;
 }
