@@ -10,6 +10,8 @@
  * precheck.slow.test.ts requires the checker's findings and rule counts for whatever is accepted, and
  * the simulator sends a sample of the accepted runs through the checker.
  */
+import type { ExceptionId } from '../../../model/rules/exceptions.js';
+import type { Evidence } from '../evidence/types.js';
 import { LINEARIZABILITY_RULE } from '../../../model/rules/rules.js';
 import { increment } from '../../base/counts.js';
 import type { TracedEvent } from '../../trace/trace.js';
@@ -37,7 +39,16 @@ import type { QuorumSizes, Report } from './textbook-paxos.js';
 import { TextbookPaxos } from './textbook-paxos.js';
 
 /** The part of a check result that the precheck can give. */
-export type CheckSummary = Pick<CheckResult, 'findings' | 'exercised' | 'tested' | 'lost'>;
+export interface CheckSummary extends Pick<
+  CheckResult,
+  'findings' | 'exercised' | 'tested' | 'lost'
+> {
+  readonly evidence?: Pick<Evidence, 'assumptions'>;
+}
+
+/** Returns the exceptions to rules that a run needed. */
+export const exceptionsIn = ({ evidence }: CheckSummary): ExceptionId[] =>
+  evidence?.assumptions.flatMap((each) => (each.kind === 'exception' ? each.id : [])) ?? [];
 
 /** Unless these kinds are declared complete, the checker infers events that a run does not show. */
 const REQUIRED_KINDS = ['promise', 'accept', 'accepted'];

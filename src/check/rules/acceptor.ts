@@ -24,8 +24,8 @@ import {
   prerequisitesOfReport,
 } from './acceptor-prerequisites.js';
 import type { CheckerContext, EventSite } from './context.js';
-import { checkRule, highestPromiseLine, isComplete, voteLine } from './context.js';
-import { isCopy, prerequisitesOfCopy } from './copied-votes.js';
+import { checkRule, highestPromiseLine, isComplete, markException, voteLine } from './context.js';
+import { isCopy, looksCopied, prerequisitesOfCopy } from './copied-votes.js';
 import { floorAdvice } from './forgotten-votes.js';
 import { hiddenVoteContext, mayBeUnloggedVote } from './hidden-votes.js';
 import type { Prerequisite } from './prerequisites.js';
@@ -59,6 +59,7 @@ export function onAccepted(checker: CheckerContext, event: AcceptedEvent, line: 
   const vote = { ballot: symbols.rankOf(event.ballot), value: symbols.valueOf(event.value) };
   const eventSite: EventSite = { line, at, got: () => `a vote for ${showVote(vote, names)}` };
   if (isCopy(checker, at, vote)) {
+    if (looksCopied(checker, at, vote)) markException(checker, 'copied-vote');
     checkVoteValue(checker, acceptor, vote, eventSite);
     state.recordReply(acceptor, { kind: 'accepted', ...vote }, line);
     return;

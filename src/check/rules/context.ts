@@ -5,6 +5,7 @@
 import type { Guard } from '../../../model/guard.js';
 import { allows, blockedBy } from '../../../model/guard.js';
 import { highestPromise } from '../../../model/history.js';
+import type { ExceptionId } from '../../../model/rules/exceptions.js';
 import type { RuleId } from '../../../model/rules/rules.js';
 import { CHECKED_RULE_IDS, ruleNamed } from '../../../model/rules/rules.js';
 import type { Vote } from '../../../model/types.js';
@@ -15,7 +16,10 @@ import type { SymbolTable } from './symbol-table.js';
 import type { Prerequisite } from './prerequisites.js';
 import type { ShortQuorum } from './short-quorum.js';
 
-/** How often each rule was exercised, by rule id. Every rule has an entry. */
+/**
+ * How often each rule was exercised, by rule id. Every rule has an entry. So has each exception that
+ * was used, until `decideVerdict` turns those into assumptions.
+ */
 export type ExerciseCounts = Record<string, number>;
 
 export const createExerciseCounts = (): ExerciseCounts => ({ ...ZERO_EXERCISE_COUNTS });
@@ -80,6 +84,12 @@ export const createCheckerContext = <T extends SymbolTable>(symbols: T): Checker
 /** Increments the number of times that the trace has exercised the rule. */
 export const markExercised = ({ exercised }: CheckerContext, ruleId: RuleId): void =>
   void (exercised[ruleId]! += 1);
+
+/** Records that an event is valid only by an exception, so that a pass can say so. */
+export const markException = (
+  { exercised }: Pick<CheckerContext, 'exercised'>,
+  id: ExceptionId,
+): void => void (exercised[id] = 1);
 
 /** One application of a rule to the event on `line`. */
 interface RuleCheck<C> {

@@ -16,7 +16,7 @@ import { endingPhase1Early, hasReport } from '../../../model/rules/report-rules.
 import type { PromiseMessage, Vote } from '../../../model/types.js';
 import type { AcceptEvent, PrepareEvent } from '../../trace/wire/wire.js';
 import type { CheckerContext, EventSite } from './context.js';
-import { acceptLines, isComplete, valuesProposedIn, checkRule } from './context.js';
+import { acceptLines, isComplete, valuesProposedIn, checkRule, markException } from './context.js';
 import { inferHiddenPromises } from './hidden-promises.js';
 import { crashLostVotesOf } from './hidden-votes.js';
 import { knowledgeOf, possibleEarlierProposals } from './leader-knowledge.js';
@@ -74,6 +74,7 @@ function checkOwnership(
   const knownOwner = state.ownerOf(ballot);
   const hasRestarted = knownOwner !== undefined && knownOwner.node !== node && knownOwner.at === at;
   const keepsBallot = hasRestarted && mayResumeBallot(value, valuesProposedIn(checker, ballot));
+  if (keepsBallot) markException(checker, 'resumed-ballot');
   // A ballot of the form (round, node) contains its owner's node id, which does not change with a
   // restart.
   const owner = keepsBallot

@@ -2,6 +2,7 @@
  * The cluster test harness. It runs each schedule on a new cluster and keeps statistics over all
  * runs.
  */
+import { exceptionsIn } from '../../check/precheck/precheck.js';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { increment } from '../../base/counts.js';
 import type { ClientDeed, TraceHeader } from '../../trace/wire/wire.js';
@@ -101,7 +102,7 @@ export const runOf = (cluster: DrivenCluster): ClusterRun => ({
 
 export class ClusterHarness {
   readonly nodes: readonly string[];
-  /** How often each rule has been exercised. */
+  /** How often each rule has been exercised, and how many runs have used each exception. */
   readonly exercisedCounts = new Map<string, number>();
   readonly skipReasons = new Set<string>();
   /** True once any node has decided a value. */
@@ -396,7 +397,9 @@ export class ClusterHarness {
   private recordStatistics(run: ClusterRun): ClusterRun {
     const { cluster } = run;
     cluster.settle();
-    const { exercised, tested, lost } = cluster.recorder.summary();
+    const summary = cluster.recorder.summary();
+    const { exercised, tested, lost } = summary;
+    for (const id of exceptionsIn(summary)) increment(this.exercisedCounts, id);
     for (const [rule, count] of Object.entries(exercised))
       increment(this.exercisedCounts, rule, count);
     for (const reason of cluster.skipReasons) this.skipReasons.add(reason);

@@ -50,6 +50,7 @@ export interface EvidenceRow extends EvidenceNote {
 
 const TOPIC_FIELDS = [
   'kind',
+  'id',
   'cause',
   'reason',
   'rule',

@@ -81,6 +81,7 @@ const ASSUMPTIONS = Object.values({
   'excused-end': { kind: 'excused-end', upto: '97', slots: 3 },
   since: { kind: 'since', since: '42', slots: 2 },
   reordered: { kind: 'reordered', nodes: ['n3'] },
+  exception: { kind: 'exception', id: 'copied-vote' },
   'map-limit': { kind: 'map-limit', text: 'reports are not logged' },
 } satisfies Examples<Assumption>);
 const GAPS = Object.values({

@@ -2,6 +2,7 @@
  * The result of the cluster suite as stable JSON: format `paxcheck-drive`, version 1, role
  * `cluster` (spec/driver-protocol.md).
  */
+import { describeException, isExceptionId } from '../../../../model/rules/exceptions.js';
 import type { Verdict } from '../../../../model/rules/rules.js';
 import { SERVICE_RULES } from '../../../../model/rules/service-rules.js';
 import { MEMBERSHIP_RULES, WHOLE_LOG_RULES } from '../../../../model/rules/whole-log-rules.js';
@@ -223,6 +224,10 @@ export function composeClusterReport(results: ClusterSuiteResults): ClusterRepor
               'only to --role leader, because paxcheck cannot tell replies from requests here.',
           ]
         : []),
+      ...(mayPass(verdict) ? [...harness.exercisedCounts.keys()] : [])
+        .filter(isExceptionId)
+        .sort()
+        .map((id) => `In some runs, ${describeException(id)}.`),
       ...[...harness.skipReasons]
         .sort()
         .map((reason) => `The adapter skipped some inputs: ${reason}`),

@@ -1,0 +1,31 @@
+/**
+ * The cases in which a run departs from textbook Paxos, but is allowed. A bug can look the same, so
+ * each needs its reason in the trace or a declaration, and a pass names those that it used.
+ */
+import type { RuleId } from './rules.js';
+
+interface Exception {
+  /** The rule that the run would otherwise violate. */
+  readonly rule: RuleId;
+  /** What the nodes did, as a report says it. */
+  readonly text: string;
+}
+
+/** No id may equal a rule's, because the checker counts both in one table. */
+export const EXCEPTIONS = {
+  'copied-vote': {
+    rule: 'promise-kept',
+    text: 'a node voted below its promise only to copy an entry that it knew to be decided',
+  },
+  'resumed-ballot': {
+    rule: 'ballot-owned',
+    text: 'a restarted leader that used its ballot again remembered what it had proposed in it',
+  },
+} as const satisfies Readonly<Record<string, Exception>>;
+
+export type ExceptionId = keyof typeof EXCEPTIONS;
+
+export const isExceptionId = (id: string): id is ExceptionId => Object.hasOwn(EXCEPTIONS, id);
+
+export const describeException = (id: ExceptionId): string =>
+  `${EXCEPTIONS[id].text} (exception ${id}, to ${EXCEPTIONS[id].rule})`;

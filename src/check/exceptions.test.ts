@@ -1,0 +1,34 @@
+/** A pass names the exceptions that it needed, in every profile and order. */
+import { expect, it } from 'vitest';
+import { EXCEPTIONS } from '../../model/rules/exceptions.js';
+import { CHECKED_RULE_IDS } from '../../model/rules/rules.js';
+import { exceptionsIn } from './precheck/precheck.js';
+import { outcomesOf } from './testing/outcomes.js';
+
+const ELECTION = ['n1 prepare 2', 'n1 promise 2', 'n2 promise 2'];
+const CHOICE = ['n1 accept 2 x', 'n1 accepted 2 x', 'n2 accepted 2 x', 'n1 decided x'];
+
+const exceptionsOf = (run) =>
+  outcomesOf(run, [[]], (result) => [result.verdict, ...exceptionsIn(result)].join(' '));
+
+it('names none for textbook Paxos', async () =>
+  expect(await exceptionsOf([...ELECTION, ...CHOICE])).toEqual(['conforms']));
+
+it('names a copied vote', async () => {
+  const copy = ['n3 prepare 3', 'n3 promise 3', 'n3 decided x', 'n3 accepted 2 x'];
+  expect(await exceptionsOf([...ELECTION, ...CHOICE, ...copy])).toEqual(['conforms copied-vote']);
+});
+
+it('names a resumed ballot', async () => {
+  const run = [...ELECTION, 'n1 crash', 'n1 restart', 'n1 prepare 2', ...CHOICE];
+  expect(await exceptionsOf(run)).toEqual(['conforms resumed-ballot']);
+});
+
+it('does not count an exception as a rule', async () => {
+  const run = [...ELECTION, 'n1 crash', 'n1 restart', ...CHOICE];
+  const counted = await outcomesOf(run, [[]], ({ exercised }) =>
+    String('resumed-ballot' in exercised),
+  );
+  expect(counted).toEqual(['false']);
+  expect(CHECKED_RULE_IDS.filter((id) => id in EXCEPTIONS)).toEqual([]);
+});
