@@ -1,5 +1,5 @@
 /**
- * Two safe designs that shorten phase 1, each with an unsafe twin. `explore --mutant` finds them by
+ * Safe designs that change phase 1, each with an unsafe twin. `explore --mutant` finds them by
  * id. They have no inductive proofs and no TLA+ modules, so the main catalogue does not list them.
  */
 import type { AcceptorMachine, AcceptorState } from '../acceptor.js';
@@ -7,6 +7,7 @@ import { referenceAcceptor } from '../acceptor.js';
 import { referenceLeader } from '../leader.js';
 import { endingPhase1Early, isConclusive, promiseOfChosen } from '../rules/report-rules.js';
 import type { Mutant } from './mutant.js';
+import { SHARED_BALLOT_VARIANTS } from './shared-ballots.js';
 
 interface LearningState {
   readonly acceptor: AcceptorState;
@@ -74,4 +75,5 @@ export const DESIGN_VARIANTS: readonly Mutant[] = [
     rule: 'promise-reports-highest-vote',
     machine: () => reportingChosen(() => true),
   },
+  ...SHARED_BALLOT_VARIANTS,
 ];

@@ -30,15 +30,15 @@ const H1 = acceptorWith({
   vote: (state, vote) => ({ ...state, vote }),
 });
 
-const H3 = acceptorWith({
-  mayPromise: {
-    'ballot-not-below-promise': {
-      ...mayPromise['ballot-above-promise']!,
-      formula: 'b >= promised[a]',
-      holds: ({ state, ballot }) => ballot >= state.promised,
-    },
+export const mayPromiseAgain: typeof mayPromise = {
+  'ballot-not-below-promise': {
+    ...mayPromise['ballot-above-promise']!,
+    formula: 'b >= promised[a]',
+    holds: ({ state, ballot }) => ballot >= state.promised,
   },
-});
+};
+
+const H3 = acceptorWith({ mayPromise: mayPromiseAgain });
 
 const H4 = acceptorWith({
   mayPromise: {},

@@ -30,8 +30,30 @@ export const ballotOwned: Guard<{
 export const mayResumeBallot = (value: Value | undefined, proposed: readonly Value[]): boolean =>
   value === undefined || proposed.length === 0 || proposed.includes(value);
 
-/** The lowest ballot may skip phase 1, because nothing can be chosen below it. */
-export const needsPhase1 = (ballot: Ballot, lowestBallot: Ballot): boolean => ballot > lowestBallot;
+/**
+ * Leaders may compete for *shared* ballots if no acceptor promises one to two of them. An unknown
+ * addressee is undefined, and may be a rival.
+ */
+export const promisedToOneLeader: Guard<{
+  readonly ballot: Ballot;
+  readonly to: string | undefined;
+  readonly earlier: string | undefined;
+}> = {
+  'ballot-owned': {
+    formula: 'a repeated promise of a shared ballot goes to the same leader',
+    holds: ({ to, earlier }) => to !== undefined && to === earlier,
+    numbers: ({ ballot, to, earlier }, names) =>
+      `ballot ${names.ballot(ballot)} was promised to ${earlier ?? 'an unnamed leader'}, ` +
+      `and again to ${to ?? 'an unnamed leader'}`,
+  },
+};
+
+/**
+ * The lowest ballot may skip phase 1, because nothing can be chosen below it. A shared ballot still
+ * needs it to elect a leader.
+ */
+export const needsPhase1 = (ballot: Ballot, lowestBallot: Ballot, isShared = false): boolean =>
+  isShared || ballot > lowestBallot;
 
 export const promiseHasPrepare: Guard<{
   readonly ballot: Ballot;
@@ -184,4 +206,17 @@ export const quorumsIntersect: Guard<Quorums> = {
     },
   },
   ...fastQuorumsIntersect,
+};
+
+/** Only one leader can win a shared ballot if the phase 1 quorums also intersect each other. */
+export const sharedQuorumsIntersect: Guard<Quorums> = {
+  ...quorumsIntersect,
+  'elections-intersect': {
+    formula: 'with shared ballots, any two phase 1 quorums intersect',
+    holds: ({ phase1 }) => disjointQuorums({ phase1, phase2: phase1 }) === null,
+    numbers: ({ phase1 }, names) =>
+      (disjointQuorums({ phase1, phase2: phase1 }) ?? [])
+        .map((set) => `{${membersOf(set).map(names.acceptor).join(', ')}}`)
+        .join(' and ') + ' can promise one ballot to different leaders',
+  },
 };

@@ -21,6 +21,10 @@ export const EXCEPTIONS = {
     rule: 'ballot-owned',
     text: 'a restarted leader that used its ballot again remembered what it had proposed in it',
   },
+  'shared-ballot': {
+    rule: 'ballot-owned',
+    text: 'several leaders competed for one ballot, as "shared" declares',
+  },
 } as const satisfies Readonly<Record<string, Exception>>;
 
 export type ExceptionId = keyof typeof EXCEPTIONS;

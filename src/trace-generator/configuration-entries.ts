@@ -141,7 +141,7 @@ const configuredEntry = (example: Example): CorpusEntry =>
 export const configurationEntries = (): CorpusEntry[] =>
   EXAMPLES.map(configuredEntry).flatMap((entry) => [
     entry,
-    partialForm(entry, rule),
+    partialForm(entry, { rule }),
     ...(entry.id.startsWith('configuration-') && entry.id !== 'configuration-moves'
       ? [incompleteConfigureForm(entry)]
       : []),

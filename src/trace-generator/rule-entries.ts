@@ -49,7 +49,7 @@ const synodEntries = (example: RuleExample): CorpusEntry[] =>
     .flatMap((entry) => [
       entry,
       multiForm(entry),
-      partialForm(entry, example.rule),
+      partialForm(entry, example),
       ...perNodeForms(entry),
     ]);
 

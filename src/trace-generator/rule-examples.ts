@@ -29,6 +29,14 @@ export interface RuleExample {
  */
 const OPEN_2_FREE = ['p2 prepare 2', 'a2 promise 2', 'a3 promise 2'];
 
+const CONTESTED_1 = [
+  'p1 prepare 1',
+  'p2 prepare 1',
+  'a1 promise 1',
+  'a2 promise 1',
+  'a3 promise 1',
+];
+
 export const RULE_EXAMPLES: readonly RuleExample[] = [
   {
     rule: 'promise-kept',
@@ -162,6 +170,17 @@ export const RULE_EXAMPLES: readonly RuleExample[] = [
     because:
       'two leaders share a ballot, which is harmless here because ' +
       'they do not both propose in it',
+  },
+  {
+    rule: 'ballot-owned',
+    name: 'shared-ballot',
+    header: { version: '1.9', ballots: { kind: 'integer', shared: true } },
+    keeps: [...CONTESTED_1, 'p1 accept 1 x', 'a1 accepted 1 x', 'a2 accepted 1 x'],
+    breaks: [...CONTESTED_1, 'a2 promise 1', 'p1 accept 1 x', 'p2 accept 1 y'],
+    line: 7,
+    verdict: 'unsafe',
+    because:
+      'a2 promises a shared ballot to both leaders, so both win it and propose different values',
   },
   {
     rule: 'ballot-opened',

@@ -82,6 +82,7 @@ const OMITTED_KIND_BY_RULE: Readonly<Record<string, TraceEvent['kind']>> = {
   'promise-has-prepare': 'accepted',
   'ballot-opened': 'accepted',
   'ballot-owned': 'promise',
+  'shared-ballot': 'accepted',
   'quorums-intersect': 'promise',
 };
 
@@ -89,8 +90,11 @@ const OMITTED_KIND_BY_RULE: Readonly<Record<string, TraceEvent['kind']>> = {
  * Returns a variant of the entry that omits all events of one kind. The expected result is
  * unchanged, because it does not depend on those events and omitting events creates no violation.
  */
-export function partialForm(entry: CorpusEntry, rule: string): CorpusEntry {
-  const omittedKind = OMITTED_KIND_BY_RULE[rule] ?? 'prepare';
+export function partialForm(
+  entry: CorpusEntry,
+  { rule, name = rule }: { readonly rule: string; readonly name?: string },
+): CorpusEntry {
+  const omittedKind = OMITTED_KIND_BY_RULE[name] ?? OMITTED_KIND_BY_RULE[rule] ?? 'prepare';
   const lines = entry.lines.slice(1) as Events;
   const complete = entry.lines[0].complete.filter((kind) => kind !== omittedKind);
   const remainingEvents = lines.filter(({ kind }) => kind !== omittedKind);

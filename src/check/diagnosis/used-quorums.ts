@@ -7,6 +7,7 @@ import type { AcceptorSet, Quorums } from '../../../model/quorum.js';
 import { includesQuorum, membersOf, setsOfSize, sizeOf } from '../../../model/quorum.js';
 import { quorumsIntersect } from '../../../model/rules/cluster-rules.js';
 import type { QuorumRule, TraceHeader } from '../../trace/wire/wire.js';
+import { quorumGuardOf } from '../rules/header.js';
 import type { BlindSpots } from '../evidence/blind-spots.js';
 import { acceptorsOf } from '../rules/compile.js';
 import type { Finding } from '../rules/finding.js';
@@ -106,7 +107,8 @@ function ruleFor(phase1Sets: Sets, phase2Sets: Sets, ids: readonly string[]): Qu
   return { kind: 'weighted', weights, phase1, phase2 };
 }
 
-function judgeConfiguration(uses: readonly QuorumUse[], ids: readonly string[]): UsedQuorums {
+function judgeConfiguration(uses: readonly QuorumUse[], header: TraceHeader): UsedQuorums {
+  const ids = acceptorsOf(header);
   const describe = (shown: readonly QuorumUse[]): UsedQuorums['sets'] =>
     shown.map(({ phase, acceptors, finding: { line, slot, at } }) => ({
       phase,
@@ -129,7 +131,7 @@ function judgeConfiguration(uses: readonly QuorumUse[], ids: readonly string[]):
     ),
   );
   const quorums = allowing(uses, withSizesOf);
-  if (!allows(quorumsIntersect, quorums)) return { kind: 'unsafe-sizes', sets };
+  if (!allows(quorumGuardOf(header), quorums)) return { kind: 'unsafe-sizes', sets };
   const { phase1, phase2, fast } = quorums;
   const declaration = {
     quorums: ruleFor(phase1, phase2, ids),
@@ -176,7 +178,7 @@ export function judgeUsedQuorums(
     if (!firstUses.has(key)) configurations.set(configuration, firstUses.set(key, use));
   }
   const results = [...configurations.values()].map((firstUses) =>
-    judgeConfiguration([...firstUses.values()], acceptorsOf(spots.header)),
+    judgeConfiguration([...firstUses.values()], spots.header),
   );
   return (
     results.find(({ kind }) => kind === 'disjoint') ??

@@ -24,7 +24,10 @@ export class CausalHorizon {
   private readonly leaders = new Map<string, string>();
   private readonly keyOfBallot: (ballot: BallotToken) => string;
 
+  private readonly areBallotsShared: boolean;
+
   constructor(header: TraceHeader) {
+    this.areBallotsShared = header.ballots.shared === true;
     const order = ballotOrder(header);
     this.keyOfBallot = (ballot) => order.key(ballot);
   }
@@ -39,6 +42,8 @@ export class CausalHorizon {
 
   recordLeaderMessage(event: TraceEvent): void {
     if (event.kind !== 'prepare' && event.kind !== 'accept') return;
+    // The promises may have answered a rival's prepare.
+    if (event.kind === 'prepare' && this.areBallotsShared) return;
     const ballot = this.keyOfBallot(event.ballot);
     if (!this.leaders.has(ballot)) this.leaders.set(ballot, event.at);
     const slots = this.answers.get(`${event.kind} ${ballot}`);

@@ -71,6 +71,7 @@ export function createPrecheckFactory(
     (isMultiPaxos(header) || isRegister(header)) &&
     quorumSizes !== undefined &&
     header.ballots.kind !== 'list' &&
+    header.ballots.shared !== true &&
     isComplete('propose') &&
     (REQUIRED_KINDS.every(isComplete) || !PROTOCOL_KINDS.some(isComplete)) &&
     header.complete.every((kind) => KNOWN_KINDS.has(kind));

@@ -3,8 +3,8 @@
  * guards to the acceptor's `history`, the replies that it sent before.
  *
  * This file has the textbook case. The others are in trimmed-promises.ts (compacted slots),
- * promise-reports.ts (reports besides the highest vote), revealed-votes.ts (unlogged votes) and
- * copied-votes.ts (entries copied from a peer).
+ * promise-reports.ts (reports besides the highest vote), revealed-votes.ts (unlogged votes),
+ * copied-votes.ts (entries copied from a peer) and shared-ballots.ts (competing leaders).
  */
 import { highestPromise, highestVote, highestVoteBelow } from '../../../model/history.js';
 import {
@@ -32,6 +32,7 @@ import type { Prerequisite } from './prerequisites.js';
 import { leaderMessage, ownEvent } from './prerequisites.js';
 import type { ParsedPromise } from './promise-reports.js';
 import { checkOtherReports, parsePromise } from './promise-reports.js';
+import { checkSharedPromise } from './shared-ballots.js';
 import { handlePromiseWithoutSlot } from './trimmed-promises.js';
 import { checkVoteValue, recordVote } from './votes.js';
 
@@ -39,12 +40,16 @@ import { checkVoteValue, recordVote } from './votes.js';
 export function onPromise(checker: CheckerContext, event: PromiseEvent, line: number): void {
   if (handlePromiseWithoutSlot(checker, event, line)) return;
   const parsed = parsePromise(checker, event, line);
-  const { acceptor, promise, reportsOwnVote } = parsed;
+  const { acceptor, reportsOwnVote } = parsed;
   if (isComplete(checker, 'prepare')) checkHasPrepare(checker, parsed);
   // This may add unlogged votes to the history, which the next rule must see.
   checkOtherReports(checker, parsed);
   if (reportsOwnVote) checkReportsHighestVote(checker, parsed);
   checkPromiseMonotone(checker, parsed);
+  const promise =
+    checker.symbols.header.ballots.shared === true
+      ? checkSharedPromise(checker, parsed)
+      : parsed.promise;
   if (reportsOwnVote) checker.state.recordReply(acceptor, promise, line);
   else checker.state.recordPromiseKeepingVote(acceptor, promise, line);
 }

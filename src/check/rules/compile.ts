@@ -284,7 +284,7 @@ export function compileTrace(trace: TraceWithNotation): CompiledTrace {
       (ballotsWithEvents ??= new Set(
         bareEvents.flatMap((event) => ('ballot' in event ? [rankOf(event.ballot)] : [])),
       )).has(ballot),
-    needsPhase1: (ballot) => needsPhase1(ballot, 1),
+    needsPhase1: (ballot) => needsPhase1(ballot, 1, header.ballots.shared),
     hasInferredReports: bareEvents.some(hasInferredReport),
   };
 }

@@ -70,8 +70,12 @@ function decisionOf(
 /** Acceptors send their votes to the leader that proposed the value, here in another ballot. */
 function mayHaveSeenVotes(checker: CheckerContext, { ballot, value }: Vote, node: string): boolean {
   const { state } = checker;
-  const isOtherBallotOfNode = (other: Ballot): boolean =>
-    other !== ballot && state.ownerOf(other)?.at === node;
+  const isOtherBallotOfNode = (other: Ballot): boolean => {
+    const owner = state.ownerOf(other);
+    return (
+      other !== ballot && (owner ? owner.at === node : state.candidatesFor(other).includes(node))
+    );
+  };
   if (state.accepts.some((other) => other.value === value && isOtherBallotOfNode(other.ballot)))
     return true;
   if (isComplete(checker, 'accept') || isComplete(checker, 'accepted')) return false;

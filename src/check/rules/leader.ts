@@ -21,6 +21,7 @@ import { inferHiddenPromises } from './hidden-promises.js';
 import { crashLostVotesOf } from './hidden-votes.js';
 import { knowledgeOf, possibleEarlierProposals } from './leader-knowledge.js';
 import { hasFinalValue, endsPhase1, followsDirectly } from './reports.js';
+import { checkSharedPrepare, isForRival } from './shared-ballots.js';
 import type { AcceptorRecord } from './state.js';
 import type { CrashLostVotes } from './crash-lost-votes.js';
 import type { Prerequisite } from './prerequisites.js';
@@ -48,12 +49,13 @@ export function onPrepare(
   line: number,
 ): void {
   const ballot = checker.symbols.rankOf(event.ballot);
-  checkOwnership(
-    checker,
-    event,
-    { ballot },
-    { line, at: event.at, got: () => `prepare(${checker.symbols.names.ballot(ballot)})` },
-  );
+  const site = {
+    line,
+    at: event.at,
+    got: () => `prepare(${checker.symbols.names.ballot(ballot)})`,
+  };
+  if (checker.symbols.header.ballots.shared === true) checkSharedPrepare(checker, ballot, site);
+  else checkOwnership(checker, event, { ballot }, site);
   checker.state.recordPrepare(ballot);
 }
 
@@ -71,6 +73,7 @@ function checkOwnership(
   const node = leader ?? state.nodes.incarnationOf(at);
   const declaredOwner =
     symbols.header.ballots.kind === 'pair' && Array.isArray(token) ? token[1] : undefined;
+  const isShared = symbols.header.ballots.shared === true;
   const knownOwner = state.ownerOf(ballot);
   const hasRestarted = knownOwner !== undefined && knownOwner.node !== node && knownOwner.at === at;
   const keepsBallot = hasRestarted && mayResumeBallot(value, valuesProposedIn(checker, ballot));
@@ -85,14 +88,17 @@ function checkOwnership(
     guard: ballotOwned,
     context: { ballot, node, owner },
     // A pair that names its sender tests no more than an integer would.
-    isExercised: knownOwner !== undefined || (owner ?? node) !== node,
+    isExercised:
+      knownOwner !== undefined ||
+      (owner ?? node) !== node ||
+      (isShared && state.candidatesFor(ballot).length > 1),
     line: site.line,
     describeViolation: () => ({
       at,
       got: `${site.got()} from ${node}`,
       expected: hasRestarted
         ? 'the value that the leader proposed in this ballot before its restart, or a new ballot'
-        : `only ${owner ?? node} to send messages in this ballot`,
+        : `only ${owner ?? node} to ${isShared ? 'propose' : 'send messages'} in this ballot`,
       because: [state.lineOf('owner', ballot)],
     }),
   });
@@ -261,6 +267,9 @@ function prerequisitesOfProposal(
       followsDirectly(checker, context.ballot),
     ),
   ];
+  // An earlier prepare of this leader may have won the promises that seem to be its rival's.
+  if (symbols.header.ballots.shared === true && !context.opened)
+    alternatives.push(ownEvent('prepare', at, context.ballot));
   if (rule === 'accept-takes-highest-vote') alternatives.push(...unknownFastBallots(checker));
   if (rule === 'accept-takes-highest-vote' && symbols.hasInferredReports === true)
     alternatives.push(...anyPhase2Event(checker));
@@ -318,6 +327,7 @@ function proposalContextOf(
   const arePromisesComplete = isComplete(checker, 'promise');
   const promisesFrom = (record: AcceptorRecord, index: number): readonly PromiseMessage[] => {
     const loggedPromises = lenientLeader.hears(record.history, vote.ballot);
+    if (loggedPromises.some((promise) => isForRival(promise, event?.at))) return [];
     return arePromisesComplete
       ? loggedPromises
       : [
@@ -328,7 +338,10 @@ function proposalContextOf(
   return {
     ballot: vote.ballot,
     value: vote.value,
-    opened: state.prepares.includes(vote.ballot),
+    opened:
+      event !== undefined && checker.symbols.header.ballots.shared === true
+        ? state.candidatesFor(vote.ballot).includes(event.at)
+        : state.prepares.includes(vote.ballot),
     proposed: valuesProposedIn(checker, vote.ballot),
     heard: checker.symbols.needsPhase1(vote.ballot)
       ? state.acceptors.map((acceptor, index) =>
@@ -408,13 +421,16 @@ function describeExpectedProposal(
   const { names } = symbols;
   if (id === 'one-value-per-ballot')
     return `only ${context.proposed.map(names.value).join(', ')} in this ballot`;
-  if (id === 'ballot-opened') return 'an earlier prepare for this ballot';
+  const isShared = symbols.header.ballots.shared === true;
+  if (id === 'ballot-opened')
+    return `an earlier prepare for this ballot${isShared ? ' from this leader' : ''}`;
   if (id === 'accept-has-quorum') {
     const trimmedAcceptors = symbols.acceptors.filter(
       (_, acceptor) => state.lineOf('floor', acceptor, context.ballot) !== undefined,
     );
     return (
       `earlier promises for ballot ${names.ballot(context.ballot)} from a quorum` +
+      (isShared ? ', which answer this leader' : '') +
       (trimmedAcceptors.length === 0
         ? ''
         : ` (promises from ${trimmedAcceptors.join(', ')} do not ` +

@@ -9,6 +9,13 @@ export interface BallotOwner {
   readonly ballot: Ballot;
   readonly node: string;
   readonly at: string;
+  /** Set for a node that prepared a shared ballot. It owns the ballot only if it proposes in it. */
+  readonly isCandidate?: true;
+  /**
+   * An acceptor that repeated its promise while this was the only candidate in a reconstructed
+   * order. A rival's prepare that is merged later may still have come first.
+   */
+  readonly repeater?: number;
 }
 
 /** The crashes and restarts of nodes, which all slots share. */

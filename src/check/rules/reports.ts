@@ -52,13 +52,15 @@ export function notationOf(
   if (chosen) return 'chosen';
   if (ballot === undefined || !allowsShortcuts(header)) return undefined;
   const { ballots, nodes } = header;
+  // One report does not elect the leader of a shared ballot.
+  const previous = ballots.shared === true ? undefined : 'previous';
   if (ballots.kind === 'list') {
     if (ballot !== promised && ballot === ballots.order.at(-1)) return 'infinite';
     // A map lists only the ballots that the log files mention.
     const isPrevious =
       !('x-mapped' in header) &&
       ballots.order[ballots.order.indexOf(ballot as string) + 1] === promised;
-    return isPrevious ? 'previous' : undefined;
+    return isPrevious ? previous : undefined;
   }
   const [[counter, owner], [promisedCounter, promisedOwner]] = [ballot, promised].map((token) =>
     Array.isArray(token) ? token : [token],
@@ -73,7 +75,7 @@ export function notationOf(
     if (from < 0 || to < 0) return undefined;
     distance = distance * leaders.length + to - from;
   }
-  return distance === 1 ? 'previous' : undefined;
+  return distance === 1 ? previous : undefined;
 }
 
 /**

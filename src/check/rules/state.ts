@@ -25,6 +25,8 @@ import { NO_CRASH_LOST_VOTES, crashLostVotesAfterCrash } from './crash-lost-vote
 /** A promise in the checker's state, marked if the promise alone justifies a proposal. */
 export interface CheckedPromise extends PromiseMessage {
   readonly endsPhase1?: true;
+  /** In a shared ballot, the only leader that may count the promise, if the trace shows it. */
+  readonly to?: string;
 }
 
 export interface AcceptorRecord {
@@ -269,7 +271,7 @@ export class CheckState {
         history: {
           ...history,
           promises: history.promises.map(
-            ({ endsPhase1: _, ...promise }: CheckedPromise) => promise,
+            ({ endsPhase1: _, to: __, ...promise }: CheckedPromise) => promise,
           ),
         },
       })),
@@ -440,9 +442,29 @@ export class CheckState {
 
   ownerOf(ballot: Ballot): BallotOwner | undefined {
     if (ballot > this.highestOwnedBallot) return undefined;
-    for (let index = this.ballotOwners.length - 1; index >= 0; index--)
-      if (this.ballotOwners[index]!.ballot === ballot) return this.ballotOwners[index];
+    for (let index = this.ballotOwners.length - 1; index >= 0; index--) {
+      const owner = this.ballotOwners[index]!;
+      if (owner.ballot === ballot && owner.isCandidate !== true) return owner;
+    }
     return undefined;
+  }
+
+  /** Returns the nodes that have prepared this shared ballot. */
+  candidatesFor(ballot: Ballot): string[] {
+    return this.ballotOwners
+      .filter((owner) => owner.ballot === ballot && owner.isCandidate)
+      .map(({ at }) => at);
+  }
+
+  recordRepeater(ballot: Ballot, repeater: number): void {
+    this.ballotOwners = this.ballotOwners.map((owner) =>
+      owner.ballot === ballot ? { repeater, ...owner } : owner,
+    );
+  }
+
+  recordCandidate(ballot: Ballot, at: string): void {
+    const candidate = { ballot, node: at, at, isCandidate: true } as const;
+    this.ballotOwners = this.appendCopyOnWrite(this.ballotOwners, candidate);
   }
 
   private recordLine(line: number, kind: string, owner: string | number, detail?: number): void {

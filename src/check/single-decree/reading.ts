@@ -57,7 +57,7 @@ function checkHeader({
   findings,
 }: CheckerContext<CompiledTrace>): void {
   exercised['quorums-intersect'] = 1;
-  const violation = findHeaderViolation(compiledTrace.quorums, compiledTrace.names);
+  const violation = findHeaderViolation(compiledTrace);
   if (violation !== undefined)
     findings.push({ line: compiledTrace.trace.headerLine, ...violation });
 }

@@ -2,6 +2,7 @@
 import { groupBy } from '../../../model/util/lists.js';
 import type { TracedEvent } from '../../trace/trace.js';
 import { isMultiPaxos, isWholeLog } from '../../trace/wire/profiles.js';
+import { whyNotShared } from '../../trace/wire/validate.js';
 import { canonicalJson } from '../../trace/wire/values.js';
 import type { TraceEvent } from '../../trace/wire/wire.js';
 import type { FailedRun, Reading } from './reading.js';
@@ -112,17 +113,18 @@ export function unreportedOwn(kind: 'promise' | 'accepted', run: FailedRun): Rea
 }
 
 export function sharedBallots(run: FailedRun): Reading | undefined {
-  const { header, events, cause } = run;
-  const prepares = eventsOfKind(run, 'prepare');
-  const ballots = new Set(prepares.map(({ ballot }) => canonicalJson(ballot)));
-  if (cause.rule !== 'ballot-owned' || new Set(prepares.map(nodeAndBallot)).size === ballots.size)
+  const header = { ...run.header, ballots: { ...run.header.ballots, shared: true } };
+  if (
+    run.cause.rule !== 'ballot-owned' ||
+    run.header.ballots.shared === true ||
+    whyNotShared(header) !== undefined
+  )
     return undefined;
   return {
-    header: { ...header, complete: header.complete.filter((kind) => kind !== 'prepare') },
-    events: events.filter(({ event }) => event.kind !== 'prepare'),
+    header,
     condition:
-      'nodes draw the same ballots by design, and an acceptor promises each ballot only once',
-    remedy: 'report no prepare events and remove "prepare" from "complete"',
+      'leaders compete for the same ballots by design, and an acceptor promises each ballot to only one of them',
+    remedy: `declare "shared": true under "ballots" in ${placeOfDeclarations(run)}`,
   };
 }
 

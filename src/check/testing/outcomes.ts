@@ -6,7 +6,7 @@ import type { CheckResult } from '../types/result.js';
 
 const KINDS = ['prepare', 'promise', 'accept', 'accepted', 'decided'];
 
-/** Parses `node kind [ballot] [value] [ballot:value] [field=number]`, for slot 1. */
+/** Parses `node kind [ballot] [value] [ballot:value] [field=number] [>addressee]`, for slot 1. */
 function eventOf(text: string): Record<string, unknown> {
   const [at, kind = '', ...words] = text.split(' ');
   const event: Record<string, unknown> = { at, kind, ...(kind === 'promise' && { votes: [] }) };
@@ -17,6 +17,7 @@ function eventOf(text: string): Record<string, unknown> {
         ...((event.votes ?? []) as unknown[]),
         { slot: 1, ballot: Number(left), value: right },
       ];
+    else if (word.startsWith('>')) event.to = word.slice(1);
     else if (word.includes('=')) event[left] = Number(right);
     else if (/\d/.test(word)) event.ballot = Number(word);
     else Object.assign(event, { slot: 1, value: word });
@@ -29,6 +30,7 @@ export async function outcomesOf(
   steps: readonly string[],
   omissions: readonly string[][] = [[]],
   outcomeOf = ({ first, verdict }: CheckResult): string => first?.rule ?? verdict,
+  fields: Partial<TraceHeader> = {},
 ): Promise<string[]> {
   const hasSlotRanges = steps.some((step) => step.includes('='));
   const profiles: TraceHeader['profile'][] = hasSlotRanges ? ['multi'] : ['multi', 'synod'];
@@ -58,6 +60,7 @@ export async function outcomesOf(
             complete: KINDS.filter((kind) => !omitted.includes(kind)),
             durable: 'before-send',
             source: { implementation: 'by hand' },
+            ...fields,
           };
           const trace = { file: 'run', headerLine: 1, warnings: [], header, events };
           const result =

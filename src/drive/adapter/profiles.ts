@@ -159,9 +159,19 @@ export const driveProfileNamed = (id: DriveProfileId = 'synod'): DriveProfile =>
 export const driveProfileOf = ({ profiles = [] }: Pick<HelloAnswer, 'profiles'>): DriveProfile =>
   Object.values(DRIVE_PROFILES).find(({ id }) => profiles.includes(id)) ?? SINGLE_DECREE;
 
-/** Like `driveProfileOf`, for the test of one role. Throws DriverError if the family has none. */
-export function singleRoleProfileOf(hello: Pick<HelloAnswer, 'profiles'>): DriveProfile {
+/** Like `driveProfileOf`, for the test of one role. Throws DriverError if the design has none. */
+export function singleRoleProfileOf(
+  hello: Pick<HelloAnswer, 'profiles' | 'ballots'>,
+): DriveProfile {
   const profile = driveProfileOf(hello);
+  // These tests give each ballot one leader, so they allow an acceptor to repeat any promise.
+  if (hello.ballots?.shared === true)
+    throw new DriverError(
+      'ADAPTER_ERROR',
+      'The adapter declares shared ballots, which the tests for a single acceptor, leader or learner do not cover',
+      {},
+      'Test whole nodes with "paxcheck drive --role cluster".',
+    );
   if (!profile.adoptsWholeLog) return profile;
   throw new DriverError(
     'ADAPTER_ERROR',

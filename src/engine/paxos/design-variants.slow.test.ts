@@ -5,7 +5,7 @@ import { propertyNamed } from '../../../model/properties/invariants.js';
 import { explore } from './engine.js';
 import { whyUnsupportedForLiveness } from './liveness/duel-rules.js';
 
-describe('the designs that shorten phase 1 (A=3 B=3 V=2)', () => {
+describe('the designs that change phase 1 (A=3 B=3 V=2)', () => {
   it.each(DESIGN_VARIANTS)('$id breaks $breaks', (variant) => {
     const { verdict } = explore(synodWith(variant, 3, 3, 2), {
       properties: [propertyNamed('Agreement')!],

@@ -48,7 +48,8 @@ function hintFor({ text }: Line, code: ScanCode): string {
   if (code === 'INVALID_JSON' && text.includes('\0'))
     return (
       'the line contains zero bytes, which usually means that the disk lost data. Remove ' +
-      'the line, and remove the affected event kinds from "complete" in the header'
+      'the line, and remove the affected event kinds from "complete" in the header. ' +
+      'Then check it without --strict, which takes them to be complete'
     );
   if (code === 'INVALID_JSON' && /\r[^\r]/.test(text))
     return 'the lines end with a carriage return alone. Convert them with: tr "\\r" "\\n" < FILE';

@@ -17,6 +17,9 @@ const PAGES_VERSION = '1.7';
 /** The version that added the header's `verbatim`. */
 const VERBATIM_VERSION = '1.8';
 
+/** The version that added shared ballots. */
+const SHARED_BALLOTS_VERSION = '1.9';
+
 /** Returns true for the event kinds that describe one command of a slot. */
 export const isCommandKind = (kind: string): boolean => kind === 'executed' || kind === 'skipped';
 
@@ -27,7 +30,9 @@ interface EventLike {
   readonly kind: string;
 }
 
-type HeaderLike = Partial<Pick<TraceHeader, 'stamp' | 'activation' | 'complete' | 'verbatim'>> & {
+type HeaderLike = Partial<
+  Pick<TraceHeader, 'stamp' | 'activation' | 'complete' | 'verbatim' | 'ballots'>
+> & {
   readonly configuration?: object;
 };
 
@@ -61,6 +66,7 @@ export function versionNeededBy(
   events: readonly EventLike[],
 ): string | undefined {
   const { activation, complete = [] } = header;
+  if (header.ballots?.shared !== undefined) return SHARED_BALLOTS_VERSION;
   if (header.verbatim !== undefined) return VERBATIM_VERSION;
   if (header.configuration !== undefined) return START_CONFIGURATION_VERSION;
   if (events.some((event) => event.kind === 'promise' && 'upto' in event)) return PAGES_VERSION;

@@ -1,4 +1,5 @@
 /** The correct and faulty implementations whose behaviour the routes must judge alike. */
+import { SHARED_BALLOT_VARIANTS } from '../../../../model/mutants/shared-ballots.js';
 import { DESIGN_VARIANTS } from '../../../../model/mutants/design-variants.js';
 import { LOG_MUTANTS } from '../../../../model/mutants/log-mutants.js';
 import type { NodeModule as RoleModule } from '../../../../src/drive/adapter/module/module.js';
@@ -79,7 +80,9 @@ export const LEADERS: readonly Subject[] = [
   ...ROLE_VARIANTS.filter(({ role }) => role === 'leader'),
   ...subjectsOf('', detectableMutantIds('leader'), mutantLeader),
   ...DESIGN_VARIANTS.flatMap(({ id, leader }) =>
-    leader === undefined ? [] : [{ id, module: () => modelLeader({ leader }) }],
+    leader === undefined || SHARED_BALLOT_VARIANTS.some((variant) => variant.id === id)
+      ? []
+      : [{ id, module: () => modelLeader({ leader }) }],
   ),
   { id: 'Reminder', module: () => toModule(Reminder) },
   ...UNSAFE_LEADER_VARIANTS,

@@ -249,7 +249,7 @@ export function decisionsThatWaivePhase1(
     event.kind === 'prepare' || event.kind === 'accept' ? [event] : [],
   );
   const eventsOfBallot = leaderEvents.filter((event) => rankOf(event.ballot) === ballot);
-  const leader = eventsOfBallot[0]?.at;
+  const leader = (eventsOfBallot.find(({ kind }) => kind === 'accept') ?? eventsOfBallot[0])?.at;
   // If proposals are unlogged, a vote shows what the leader that prepared its ballot proposed.
   // If votes are unlogged too, a ballot without a known vote may have had any value.
   const hasImpliedProposal = (preparedBallot: Ballot): boolean => {

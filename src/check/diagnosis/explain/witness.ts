@@ -129,10 +129,11 @@ function* witnessEvents(
     steps.eventSteps.map((step, index) => [step, facts.lines[index]!.event]),
   );
   const leaders = new Map(
-    facts.lines.flatMap(({ event }) =>
-      event.kind === 'prepare' || event.kind === 'accept'
-        ? [[facts.compiledTrace.rankOf(event.ballot), event.at] as const]
-        : [],
+    // A proposal overrides the prepares, which in a shared ballot may be those of rivals.
+    (['prepare', 'accept'] as const).flatMap((kind) =>
+      facts.lines.flatMap(({ event }) =>
+        event.kind === kind ? [[facts.compiledTrace.rankOf(event.ballot), event.at] as const] : [],
+      ),
     ),
   );
   const anyLeader =

@@ -62,7 +62,7 @@ export class WholeLogChecker {
     ));
     this.impactBudget = options.explorations ?? createImpactBudget(options.limits);
     const { quorums, names } = checkerState.symbols;
-    this.headerViolation = findHeaderViolation(quorums, names);
+    this.headerViolation = findHeaderViolation({ header, quorums, names });
     // The search adds nodes to the state that it starts from, so it gets one of its own.
     if (this.headerViolation !== undefined)
       this.headerImpact = findImpactAt(

@@ -153,7 +153,14 @@ describe('single-decree nodes that draw the same ballots, and promise each only 
   test('conform after following the advice on ballot-owned', { tags: 'long' }, async () => {
     const { findings } = await drive(paxos({ reportsPrepare: true }), { runs: 5 });
     expect(findings).toMatchObject([{ rule: 'ballot-owned' }]);
-    expect(findings[0]!.check.join()).toContain('report no prepare events');
+    expect(findings[0]!.check.join()).toContain('declare "shared": true under "ballots"');
+    const ballots = { kind: 'integer', shared: true } as const;
+    expect(await drive({ ...paxos({ reportsPrepare: true }), ballots })).toMatchObject({
+      verdict: 'conforms',
+    });
+  });
+
+  test('conform without the declaration if they report no prepares', { tags: 'long' }, async () => {
     expect(await drive(paxos({}))).toMatchObject({ verdict: 'conforms' });
   });
 

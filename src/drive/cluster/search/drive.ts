@@ -14,6 +14,9 @@ import { openHosts } from '../hosts.js';
 import { DriverError } from '../../adapter/error.js';
 import { findCommandProblem } from '../commands.js';
 import { findClockProblem } from '../drifting-clocks.js';
+import type { HelloAnswer } from '../../../trace/wire/wire.js';
+import { driveProfileOf } from '../../adapter/profiles.js';
+import { whyNotShared } from '../../../trace/wire/validate.js';
 import { validateQuorums } from '../trace-recorder.js';
 import type { NodeModule } from '../../adapter/module/node.js';
 import { LocalClusterConnection } from '../../adapter/module/node.js';
@@ -163,8 +166,17 @@ async function replayOrSearch(
   return withShard(report);
 }
 
+function findBallotProblem(hello: HelloAnswer): [declared: string, advice: string] | undefined {
+  const { ballots } = hello;
+  const reason = ballots && whyNotShared({ profile: driveProfileOf(hello).id, ballots });
+  return reason === undefined
+    ? undefined
+    : [`shared ballots, but ${reason}`, 'Remove "shared" from "ballots".'];
+}
+
 function validateDeclarations({ hello }: NodeHosts): void {
-  const [declared, advice] = findCommandProblem(hello) ?? findClockProblem(hello) ?? [];
+  const [declared, advice] =
+    findCommandProblem(hello) ?? findClockProblem(hello) ?? findBallotProblem(hello) ?? [];
   if (declared !== undefined)
     throw new DriverError('ADAPTER_INVALID_ANSWER', `The adapter declares ${declared}`, {}, advice);
 }

@@ -4,7 +4,7 @@
  */
 import type { Limits } from '../../../evidence/limits.js';
 import { limitOf } from '../../../evidence/limits.js';
-import { quorumsIntersect } from '../../../../../model/rules/cluster-rules.js';
+import { describeSafeQuorums, quorumGuardOf } from '../../../rules/header.js';
 import { allows } from '../../../../../model/guard.js';
 import type { Configuration } from '../../../../../model/configuration.js';
 import { configurationInForce } from '../../../../../model/configuration.js';
@@ -323,13 +323,13 @@ export class Configurations {
     const findingCount = checkerContext.findings.length;
     checkRule(checkerContext, {
       rule: 'quorums-intersect',
-      guard: quorumsIntersect,
+      guard: quorumGuardOf(checkerContext.symbols.header),
       context: quorums,
       line,
       describeViolation: () => ({
         at,
         got: quorums.name,
-        expected: 'phase 1 and phase 2 quorums that intersect',
+        expected: describeSafeQuorums(checkerContext.symbols.header),
       }),
     });
     for (const finding of checkerContext.findings.slice(findingCount))

@@ -19,7 +19,7 @@ import type { CheckState } from '../../../rules/state.js';
 export interface BallotRecord {
   readonly ballot: Ballot;
   readonly hasPrepare: boolean;
-  readonly owner: BallotOwner | undefined;
+  readonly owners: readonly BallotOwner[];
   /** The promises sent in this ballot, indexed by acceptor. */
   readonly promises: readonly (readonly PromiseMessage[])[];
 }
@@ -71,10 +71,10 @@ export function activeBallotsOf({
 /** Restores an archived ballot into the state, which must hold nothing about that ballot. */
 export function restoreBallot(
   state: CheckState,
-  { ballot, hasPrepare, owner, promises: promisesByAcceptor }: BallotRecord,
+  { ballot, hasPrepare, owners, promises: promisesByAcceptor }: BallotRecord,
 ): void {
   if (hasPrepare) state.prepares = [...state.prepares, ballot];
-  if (owner !== undefined) state.ballotOwners = [...state.ballotOwners, owner];
+  if (owners.length > 0) state.ballotOwners = [...state.ballotOwners, ...owners];
   for (const [acceptor, promises] of promisesByAcceptor.entries()) {
     const record = state.acceptors[acceptor]!;
     const { history } = record;
@@ -93,12 +93,12 @@ export function restoreBallot(
 
 /** Returns the record with its ballots renumbered. */
 export const renumberRecord = (
-  { ballot, hasPrepare, owner, promises }: BallotRecord,
+  { ballot, hasPrepare, owners, promises }: BallotRecord,
   renumber: (ballot: Ballot) => Ballot,
 ): BallotRecord => ({
   ballot: renumber(ballot),
   hasPrepare,
-  owner: owner && { ...owner, ballot: renumber(owner.ballot) },
+  owners: owners.map((owner) => ({ ...owner, ballot: renumber(owner.ballot) })),
   promises: promises.map((acceptorPromises) =>
     acceptorPromises.map((promise) => ({
       ...promise,
@@ -152,7 +152,7 @@ const extractRecord = (
 ): BallotRecord => ({
   ballot,
   hasPrepare: prepares.includes(ballot),
-  owner: ballotOwners.find((owner) => owner.ballot === ballot),
+  owners: ballotOwners.filter((owner) => owner.ballot === ballot),
   promises: acceptors.map(({ history }) =>
     history.promises.filter((promise) => promise.ballot === ballot),
   ),

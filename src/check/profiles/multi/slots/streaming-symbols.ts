@@ -124,7 +124,11 @@ export class StreamingSymbols implements SymbolTable {
   alwaysNeedsPhase1 = true;
 
   readonly needsPhase1 = (ballot: Ballot): boolean => {
-    if (this.alwaysNeedsPhase1 || needsPhase1(ballot, this.lowestBallot)) return true;
+    if (
+      this.alwaysNeedsPhase1 ||
+      needsPhase1(ballot, this.lowestBallot, this.header.ballots.shared)
+    )
+      return true;
     this.assumedLowestBallot = Math.max(this.assumedLowestBallot, ballot);
     return false;
   };
