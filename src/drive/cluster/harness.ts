@@ -83,7 +83,7 @@ export interface ClusterRun {
 }
 
 /** The node that the client of a liveness phase asks first, and those that stay unreachable. */
-export type Outage = Pick<LivenessCheck, 'node' | 'down' | 'sudden' | 'catchUp' | 'witnesses'>;
+export type Outage = Omit<LivenessCheck, 'do' | 'steps'>;
 
 /** A failed liveness phase, and the schedule that ends with it. */
 export type Stall = Pick<ClusterRun, 'stuckNode' | 'actions'>;
@@ -301,10 +301,12 @@ export class ClusterHarness {
     this.reached = mergeCoverage(this.reached, asSimulatedRun(coverageOfRun(cluster), simulated));
   }
 
-  /** Says which replicas must catch up. A cluster of another size may have other witnesses. */
-  catchUpIn({ nodes }: DrivenCluster): { catchUp?: true; witnesses?: readonly string[] } {
+  /** Says what a run's last liveness phase waits for once a request has completed. */
+  goalsIn({ nodes, profile }: DrivenCluster): Pick<Outage, 'write' | 'catchUp' | 'witnesses'> {
+    if (profile.hasMutableValue) return { write: true };
     const { catchesUp, witnesses } = this.traits;
     if (witnesses === undefined) return catchesUp ? { catchUp: true } : {};
+    // A cluster of another size may have other witnesses.
     return catchesUp && nodes.length === this.nodes.length ? { catchUp: true, witnesses } : {};
   }
 
@@ -313,7 +315,7 @@ export class ClusterHarness {
     const stall =
       'stuckNode' in ending
         ? ending
-        : await this.findStall(cluster, { ...ending, ...this.catchUpIn(cluster) });
+        : await this.findStall(cluster, { ...ending, ...this.goalsIn(cluster) });
     cluster.settle();
     // A stall may be the consequence of a rule violation, which is then the better report.
     const isOnlyStuck = cluster.recorder.firstViolation === undefined;

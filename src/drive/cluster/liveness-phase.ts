@@ -13,7 +13,7 @@ import type { ClientRequest } from '../../trace/client-request.js';
 import type { DrivenCluster } from './cluster.js';
 import { MAX_MESSAGES_IN_FLIGHT } from './cluster.js';
 import type { InFlightMessage } from './in-flight.js';
-import type { LivenessProperty } from './liveness-properties.js';
+import type { LivenessProperty, Pending } from './liveness-properties.js';
 import { LIVENESS_PROPERTIES } from './liveness-properties.js';
 import { LongTimers } from './long-timers.js';
 import { isPreparedFor, stallCounts } from './outages.js';
@@ -140,12 +140,12 @@ class HealedCluster {
   readonly longTimers: LongTimers;
   /** The properties that do not hold yet. The phase waits for the first. */
   private readonly properties: LivenessProperty[];
-  private findPending: (() => Laggard | undefined) | undefined;
+  private findPending: (() => Pending | undefined) | undefined;
   /** The steps that the earlier properties took. */
   private earlierSteps = 0;
   private readonly graceEndMs: number;
   private graceSteps = 0;
-  private laggard: Laggard | undefined;
+  private pending: Pending | undefined;
 
   constructor(
     private readonly cluster: DrivenCluster,
@@ -194,7 +194,7 @@ class HealedCluster {
     // A run that reached the size limits early has not had the time to recover.
     if (this.steps < phase.steps) return null;
     return this.stuck(
-      this.progress?.hasDecidedRequest === true
+      this.progress?.hasDecidedRequest === true && this.pending?.request === undefined
         ? 'a new request was decided, but no node applied or answered it'
         : 'the nodes stay busy, but complete none of the requests that the client keeps sending',
     );
@@ -259,7 +259,7 @@ class HealedCluster {
   }
 
   private stuck(reason: string): StuckNode {
-    const { laggard } = this;
+    const laggard = this.pending?.laggard;
     return {
       property: this.properties[0]!,
       node: this.phase.node,
@@ -270,7 +270,8 @@ class HealedCluster {
   }
 
   private newRequest(index: number): ClientRequest {
-    const request = this.phase.requests[index % this.phase.requests.length]!;
+    const { requests } = this.phase;
+    const request = this.pending?.request ?? requests[index % requests.length]!;
     return this.progress?.withUnusedValue(request) ?? request;
   }
 
@@ -368,14 +369,14 @@ class HealedCluster {
   private isServing(): boolean {
     if (this.progress?.hasCompletedRequest() !== true) return false;
     const { properties, phase, cluster, nodes } = this;
-    this.laggard = this.findPending?.();
-    while (this.laggard === undefined && properties.length > 1) {
+    this.pending = this.findPending?.();
+    while (this.pending === undefined && properties.length > 1) {
       properties.shift();
       this.earlierSteps = this.steps;
       this.findPending = properties[0]!.watch?.(phase, cluster, nodes);
-      this.laggard = this.findPending?.();
+      this.pending = this.findPending?.();
     }
-    return this.laggard === undefined;
+    return this.pending === undefined;
   }
 
   private isComplete(node: string): boolean {

@@ -1,6 +1,8 @@
 /** The properties that a liveness phase checks. A stall names its record, which says all about it. */
 import type { DrivenCluster } from './cluster.js';
 import type { LivenessCheck, NodeAction } from '../../report/schedule/schedule.js';
+import type { ClientRequest } from '../../trace/client-request.js';
+import { RegisterWrites } from './register-writes.js';
 import type { Laggard } from './replica-positions.js';
 import { ReplicaPositions } from './replica-positions.js';
 
@@ -12,6 +14,13 @@ interface LivenessFacts {
   readonly hasOutages: boolean;
   /** Set if a log's replicas were not expected to catch up, although liveness was checked. */
   readonly excusesReplicas: 'declared' | 'observed' | undefined;
+}
+
+/** What a property still waits for. */
+export interface Pending {
+  readonly laggard?: Laggard;
+  /** The client sends this instead of its usual requests. */
+  readonly request?: ClientRequest;
 }
 
 export interface LivenessProperty {
@@ -26,7 +35,7 @@ export interface LivenessProperty {
     check: Check,
     cluster: DrivenCluster,
     nodes: readonly string[],
-  ) => () => Laggard | undefined;
+  ) => () => Pending | undefined;
   /** A longer run leaves more to recover from, so each of its actions adds to the step limit. */
   readonly stepsPerAction: number;
   /** A search reports the failure with the highest rank in each group. */
@@ -76,6 +85,23 @@ export const FAULT_TOLERANCE: LivenessProperty = {
       : 'liveness during faults or on a slow network'),
 };
 
+const WRITES: LivenessProperty = {
+  ...PROGRESS,
+  name: 'write check',
+  appliesTo: ({ write = false }, { profile }) => write && profile.hasMutableValue,
+  watch(_check, cluster, nodes) {
+    const writes = new RegisterWrites(cluster, nodes);
+    return () => (writes.isPending ? { request: writes.nextRequest() } : undefined);
+  },
+  rank: -1,
+  problem: () => 'the register completes no further write',
+  advice: () =>
+    'Check what a write needs that a read does not, such as phase 2 or a lock. If the register ' +
+    'is read-only, answer write and compare-and-set with "skip". If it can be written only ' +
+    'once by design, test it as single-decree Paxos, without the profile "register".',
+  untested: () => false,
+};
+
 const CATCH_UP: LivenessProperty = {
   name: 'catch-up check',
   appliesTo: ({ catchUp = false }, { profile, knowsMembers }) =>
@@ -83,7 +109,10 @@ const CATCH_UP: LivenessProperty = {
   watch({ witnesses }, cluster, nodes) {
     const positions = new ReplicaPositions(cluster, nodes);
     const { goal } = positions;
-    return () => positions.findLaggard(goal, witnesses);
+    return () => {
+      const laggard = positions.findLaggard(goal, witnesses);
+      return laggard && { laggard };
+    };
   },
   stepsPerAction: 2,
   group: 'lag',
@@ -102,7 +131,7 @@ const CATCH_UP: LivenessProperty = {
 };
 
 /** In the order in which a phase waits for them. */
-export const LIVENESS_PROPERTIES = [PROGRESS, FAULT_TOLERANCE, CATCH_UP] as const;
+export const LIVENESS_PROPERTIES = [PROGRESS, FAULT_TOLERANCE, WRITES, CATCH_UP] as const;
 
 export const livenessPropertyNamed = (trigger: string): LivenessProperty =>
   LIVENESS_PROPERTIES.find(({ name }) => name === trigger) ?? PROGRESS;

@@ -162,6 +162,7 @@ export const ACTIONS: { readonly [Do in NodeAction['do']]: ActionKind<NodeAction
       steps: 'steps',
       down: 'down',
       sudden: 'flag',
+      write: 'flag',
       catchUp: 'flag',
       witnesses: 'nodes',
     },

@@ -65,6 +65,8 @@ export type LivenessCheck = Readonly<{
   down?: readonly string[];
   /** If true, they go down at once. Otherwise a change of members is finished first. */
   sudden?: boolean;
+  /** If true, a register must then complete a write. */
+  write?: boolean;
   /** If true, every reachable replica must then catch up. */
   catchUp?: boolean;
   /** The replicas that need not. */

@@ -32,7 +32,7 @@ export async function runWithMinorityDown(
       if (action.do !== 'quiet') await cluster.apply(action);
     const phase = {
       ...harness.livenessPhaseAt(nodes[0]!, cluster),
-      ...harness.catchUpIn(cluster),
+      ...harness.goalsIn(cluster),
     };
     if (cluster.takenCommands.length > 0 && !(await finishChanges(cluster, phase))) return null;
     const leader = findLeader(cluster);
