@@ -25,6 +25,14 @@ export const EXCEPTIONS = {
     rule: 'ballot-owned',
     text: 'several leaders competed for one ballot, as "shared" declares',
   },
+  'retry-by-id': {
+    rule: 'validity',
+    text: 'an entry lacked the command of a retry, which no replica executed there',
+  },
+  'skipped-retry': {
+    rule: 'read-is-fresh',
+    text: 'a read lacked an acknowledged slot only where that held a skipped retry',
+  },
 } as const satisfies Readonly<Record<string, Exception>>;
 
 export type ExceptionId = keyof typeof EXCEPTIONS;

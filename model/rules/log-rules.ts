@@ -90,13 +90,16 @@ export const readIsFresh: Guard<{
   },
 };
 
-/** Returns the last slot in (after, upto] that a read shows to its client, who cannot see a no-op. */
+/**
+ * Returns the last slot in (after, upto] that a read shows to its client, who can see neither a
+ * no-op nor a slot of skipped retries.
+ */
 export function lastVisibleSlot(
   after: number,
   upto: number,
-  isNoOp: (slot: number) => boolean,
+  isInvisible: (slot: number) => boolean,
 ): number | undefined {
-  for (let slot = upto; slot > after; slot--) if (!isNoOp(slot)) return slot;
+  for (let slot = upto; slot > after; slot--) if (!isInvisible(slot)) return slot;
   return undefined;
 }
 

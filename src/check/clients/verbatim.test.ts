@@ -1,14 +1,14 @@
-import { expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { traceIn } from '../../testing/stored.nodejs.js';
 import { writeTrace } from '../../trace/write.js';
 import type { TraceEvent } from '../../trace/wire/wire.js';
 import type { CheckerHeader } from '../checker.js';
 import { createChecker, withHeaderDefaults } from '../checker.js';
-import { Precheck } from '../precheck/precheck.js';
+import { Precheck, exceptionsIn } from '../precheck/precheck.js';
 import { shrink } from '../shrink.js';
 import { check } from '../testing/harness.js';
 
-function violatedRules(fields: Partial<CheckerHeader>, events: object[]) {
+function resultOf(fields: Partial<CheckerHeader>, events: object[]) {
   const checker = createChecker({
     nodes: [{ id: 'n1', roles: ['acceptor', 'leader', 'learner'] }],
     profile: 'multi',
@@ -17,7 +17,20 @@ function violatedRules(fields: Partial<CheckerHeader>, events: object[]) {
   });
   const requests = ['x', 'y', ''].map((value) => ({ kind: 'propose', op: `r${value}`, value }));
   for (const event of [...requests, ...events]) checker.add({ at: 'n1', ...event } as TraceEvent);
-  return checker.result().findings.map(({ rule }) => rule);
+  return checker.result();
+}
+
+const violatedRules = (...run: Parameters<typeof resultOf>) =>
+  resultOf(...run).findings.map(({ rule }) => rule);
+
+/** Returns the violated rules or, if there are none, what the pass leaves out. */
+function outcomeOf(...run: Parameters<typeof resultOf>): string {
+  const result = resultOf(...run);
+  const uncompared = (result.evidence?.passedOver ?? [])
+    .filter(({ reason }) => ['encoded-batch', 'no-command'].includes(reason))
+    .map(({ count, reason }) => `${count} ${reason}`);
+  const rules = [...new Set(result.findings.map(({ rule }) => rule))].sort();
+  return (rules.length > 0 ? rules : [...exceptionsIn(result), ...uncompared]).join(', ');
 }
 
 const WHOLE_LOG = { profile: 'whole-log', stamp: 'entry' } as const;
@@ -70,6 +83,178 @@ test.each([[null], ['noop'], [[120]]])('the entry %j is valid until a reply name
   expect(violatedRules(header, [applied])).toEqual([]);
   expect(violatedRules(header, [applied, reply])).toEqual(['validity']);
   expect(violatedRules(header, [reply, applied])).toEqual(['validity']);
+});
+
+const GZIP = 'H4sIAAAAAAAAA4tWqlDSUapUigUA';
+const HASHES = ['2d711642b726b044', 'a1fce4363854ff88'];
+const entryIn = (slot: number, value: unknown, ops?: string[], kind = 'applied') => ({
+  kind,
+  slot,
+  value,
+  ...(ops && { ops }),
+});
+
+describe.each([{}, WHOLE_LOG])('with %j', (profile) => {
+  const header = { verbatim: true, ...profile } as const;
+
+  test.each([
+    [GZIP],
+    ['batch-17'],
+    [4_000_000_007],
+    ['["x","y"]'],
+    [['eA==', 'eQ==']],
+    [['78', '79']],
+    [HASHES.map((hash) => `sha256:${hash}`)],
+    [
+      [
+        { op: 'rx', hash: HASHES[0] },
+        { op: 'ry', hash: HASHES[1] },
+      ],
+    ],
+    [['gzip', GZIP]],
+    [{ commands: [], packed: GZIP }],
+    [{ commands: [], packed: [31, 139, 8, 0, 0, 0, 0, 0] }],
+  ])('the encoded batch %j is counted once, and not compared', (value) => {
+    const entry = entryIn(1, value, ['rx', 'ry']);
+    const events = [entry, { kind: 'crash' }, { kind: 'restart' }, entry];
+    expect(outcomeOf(header, events)).toBe('1 encoded-batch');
+  });
+
+  test.each([
+    [[]],
+    [''],
+    [{}],
+    [null],
+    [','],
+    ['rx,ry'],
+    ['[null,null]'],
+    [['rx', 'ry']],
+    [[{ op: 'rx' }, { op: 'ry' }]],
+    [{ leader: 'n1' }],
+    [{ type: 'batch', count: 2, commands: [] }],
+    [{ checksum: HASHES[0], commands: ['x?', 'y?'] }],
+    [['x']],
+    [['x', GZIP]],
+  ])('the batch %j has lost commands', (value) => {
+    expect(outcomeOf(header, [entryIn(1, value, ['rx', 'ry'])])).toBe('validity');
+  });
+
+  test('one request is no batch', () => {
+    expect(outcomeOf(header, [entryIn(1, GZIP, ['rx'])])).toBe('validity');
+  });
+
+  test.each([
+    [{ checksum: HASHES[1] }, 'validity'],
+    [{ checksum: HASHES[1], commands: GZIP }, '1 encoded-batch'],
+  ])('a field of plain entries holds no batch: %j', (value, outcome) => {
+    const plain = entryIn(1, { checksum: HASHES[0], commands: ['z'] }, ['rz']);
+    const request = { kind: 'propose', op: 'rz', value: 'z' };
+    expect(outcomeOf(header, [request, plain, entryIn(2, value, ['rx', 'ry'])])).toBe(outcome);
+  });
+
+  test('commands that look encoded themselves are compared', () => {
+    const requests = HASHES.map((value, index) => ({ kind: 'propose', op: `h${index}`, value }));
+    const cut = HASHES.map((hash) => hash.slice(2));
+    expect(outcomeOf(header, [...requests, entryIn(1, cut, ['h0', 'h1'])])).toBe('validity');
+  });
+
+  const step = (kind: string, slot: number) => ({ kind, slot, op: 'rx' });
+  const logsSteps = { ...header, complete: ['propose', 'executed', 'skipped'] };
+  const FIRST = [entryIn(1, ['x'], ['rx']), step('executed', 1)];
+  const STUB = entryIn(2, [{ op: 'rx' }], ['rx']);
+  const OTHER = [entryIn(1, ['y'], ['ry']), { kind: 'executed', slot: 1, op: 'ry' }];
+
+  test.each([
+    ['a skipped retry', [...FIRST, STUB, step('skipped', 2)], 'retry-by-id'],
+    ['an executed retry', [...FIRST, STUB, step('executed', 2)], 'executed-once, validity'],
+    ['a skipped first attempt', [...OTHER, STUB, step('skipped', 2)], 'validity'],
+    ['an executed first attempt', [...OTHER, STUB, step('executed', 2)], 'validity'],
+    [
+      'a retry beside a lost command',
+      [...FIRST, entryIn(2, [{ op: 'rx' }], ['rx', 'ry'])],
+      'validity',
+    ],
+  ])('an entry with only the id of %s', (_, events, outcome) => {
+    expect(outcomeOf(logsSteps, events)).toBe(outcome);
+  });
+
+  test.each([
+    [{ since: 2 }, []],
+    [{}, [{ kind: 'lost' }]],
+  ])('a skip shows a retry if the first attempt may be missing: %j %j', (fields, gap) => {
+    const stub = [...gap, STUB];
+    expect(outcomeOf({ ...logsSteps, ...fields }, [...stub, step('skipped', 2)])).toBe(
+      'retry-by-id',
+    );
+    expect(outcomeOf({ ...logsSteps, ...fields }, stub)).toBe('validity');
+  });
+});
+
+describe('an entry with only the id of a request', () => {
+  const stub = entryIn(2, [], ['rx'], 'decided');
+  const proposal = { ...entryIn(1, ['x'], ['rx'], 'accept'), ballot: 1 };
+  const header = { verbatim: true as const, complete: ['propose', 'skipped'], noop: null };
+
+  test('is no retry if the nodes never say what they skip', () => {
+    const first = entryIn(1, ['x'], ['rx'], 'decided');
+    expect(outcomeOf({ verbatim: true }, [first, stub])).toBe('validity');
+    expect(outcomeOf(header, [first, stub])).toBe('retry-by-id');
+  });
+
+  test('is a retry only as long as an earlier slot may hold the request', () => {
+    const noop = entryIn(1, null, undefined, 'decided');
+    const skip = { kind: 'skipped', slot: 2, op: 'rx' };
+    expect(outcomeOf(header, [proposal, stub])).toBe('retry-by-id');
+    expect(outcomeOf(header, [proposal, stub, noop, skip])).toBe('validity');
+    expect(outcomeOf(header, [{ ...proposal, slot: 3 }, stub])).toBe('validity');
+  });
+});
+
+describe('without ops', () => {
+  const header = { verbatim: true, ...WHOLE_LOG } as const;
+  const reply = (slot: number) => ({ kind: 'returned', slot, op: 'rx' });
+
+  test.each([
+    [GZIP, '1 encoded-batch'],
+    [['eA==', 'eQ=='], '1 encoded-batch'],
+    ['eA==', 'validity'],
+    [['x?', GZIP], 'validity'],
+  ])('the entry %j', (value, outcome) => {
+    expect(outcomeOf(header, [entryIn(1, value), reply(1)])).toBe(outcome);
+    expect(outcomeOf({ ...header, verbatim: [] }, [entryIn(1, value)])).toBe(outcome);
+  });
+
+  test('a reply may name the slot of a skipped retry', () => {
+    const events = [entryIn(1, ['x']), entryIn(2, [{ op: 'rx' }])];
+    const skip = { kind: 'skipped', slot: 2, op: 'rx' };
+    expect(outcomeOf(header, [...events, skip, reply(2)])).toBe('retry-by-id, 1 no-command');
+    expect(outcomeOf(header, [...events, reply(2)])).toBe('validity');
+  });
+
+  test('entries that no reply names are counted, unless they are empty', () => {
+    const entries = [['x'], ['y'], ['z'], null].map((value, index) => entryIn(index + 1, value));
+    expect(outcomeOf(header, [...entries, reply(1)])).toBe('2 no-command');
+  });
+});
+
+test('the precheck says what it has not compared', () => {
+  const header = withHeaderDefaults({
+    nodes: [{ id: 'n1', roles: ['acceptor', 'leader', 'learner'] }],
+    profile: 'multi',
+    complete: ['propose', 'skipped'],
+    verbatim: true,
+  });
+  const precheck = new Precheck(header, { phase1: 1, phase2: 1 }, {});
+  for (const event of [
+    ...['x', 'y'].map((value) => ({ kind: 'propose', op: `r${value}`, value })),
+    entryIn(1, GZIP, ['rx', 'ry'], 'decided'),
+    entryIn(2, [], ['rx'], 'decided'),
+  ])
+    expect(precheck.accepts({ at: 'n1', ...event } as TraceEvent)).toBe(true);
+  expect(precheck.summary()?.evidence).toMatchObject({
+    assumptions: [{ id: 'retry-by-id' }],
+    passedOver: [{ reason: 'encoded-batch', count: 1 }],
+  });
 });
 
 test('a command may be the no-op, or come from an unlogged request', () => {

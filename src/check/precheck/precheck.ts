@@ -12,6 +12,7 @@
  */
 import type { ExceptionId } from '../../../model/rules/exceptions.js';
 import type { Evidence } from '../evidence/types.js';
+import { isExceptionId } from '../../../model/rules/exceptions.js';
 import { LINEARIZABILITY_RULE } from '../../../model/rules/rules.js';
 import { increment } from '../../base/counts.js';
 import type { TracedEvent } from '../../trace/trace.js';
@@ -43,7 +44,7 @@ export interface CheckSummary extends Pick<
   CheckResult,
   'findings' | 'exercised' | 'tested' | 'lost'
 > {
-  readonly evidence?: Pick<Evidence, 'assumptions'>;
+  readonly evidence?: Pick<Evidence, 'assumptions' | 'passedOver'>;
 }
 
 /** Returns the exceptions to rules that a run needed. */
@@ -274,8 +275,18 @@ export class Precheck {
     const serviceCounts = this.service === undefined ? {} : this.service.ruleCounts();
     if (serviceCounts === undefined) return undefined;
     for (const [rule, count] of Object.entries(serviceCounts))
-      if (count > 0) exercised[rule] = (exercised[rule] ?? 0) + count;
-    if (!this.isRegister) return { findings: [], exercised, tested: isTested(exercised), lost: 0 };
+      if (count > 0 && !isExceptionId(rule)) exercised[rule] = (exercised[rule] ?? 0) + count;
+    if (!this.isRegister) {
+      const commands = this.commands?.report();
+      const assumptions = Object.keys({ ...serviceCounts, ...commands?.exercised })
+        .filter(isExceptionId)
+        .map((id) => ({ kind: 'exception', id }) as const);
+      const passedOver = commands?.passedOver ?? [];
+      const notes = assumptions.length + passedOver.length > 0 && {
+        evidence: { assumptions, passedOver },
+      };
+      return { findings: [], exercised, tested: isTested(exercised), lost: 0, ...notes };
+    }
     if (!this.isLinearizable()) return undefined;
     const operations = this.clientEvents.filter(({ event }) => event.kind === 'returned').length;
     if (operations > 0) exercised[LINEARIZABILITY_RULE.id] = operations;

@@ -37,7 +37,7 @@ export class ServiceRules {
       isKnownValue: this.values.wasProposedAlone,
       loggedOpsOf: (slot) => this.commands.loggedRequestsIn(slot),
     });
-    this.reads = new ReadChecker(this.context, true, this.clients.passedOver, log);
+    this.reads = new ReadChecker(this.context, true, this.clients.passedOver, log, this.commands);
     this.snapshotStates = new SnapshotStates(this.context, this.clients.passedOver, window);
   }
 

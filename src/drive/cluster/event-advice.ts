@@ -69,10 +69,15 @@ export function adviseDecisionEvents(hello: HelloAnswer): string {
   );
 }
 
-export const DAMAGED_COMMAND_ADVICE =
-  "Without faults, the nodes' values contained their clients' commands. Check how a command is " +
-  'forwarded, batched and stored. If the node makes one up by design, first report that ' +
-  'command alone as {"kind":"propose","value":...}, and list no client\'s request for it.';
+export const adviseDamagedCommand = ({ verbatim }: HelloAnswer): string =>
+  'Check how a command is forwarded, batched and stored. If the node makes one up by design, ' +
+  'first report that command alone as {"kind":"propose","value":...}, and list no client\'s ' +
+  'request for it. ' +
+  (verbatim === undefined
+    ? "paxcheck expects each entry to contain its clients' commands because those of a run " +
+      'without faults did.'
+    : "The adapter declares that each entry contains its clients' commands.") +
+  ' If some need not, declare "verbatim": false in the answer to hello, or export it from a module.';
 
 /** The advice for nodes that pass without declaring their proposals and votes complete. */
 export function adviseProtocolEvents(hello: HelloAnswer): string {

@@ -25,7 +25,7 @@ import { failedCommandOf, isRepeatable } from './node-failure.js';
 import type { TimerRoles } from './timer-roles.js';
 import { UNWATCHED } from './timer-roles.js';
 import type { StopCondition } from './trace-recorder.js';
-import { createRecorderFactory } from './trace-recorder.js';
+import { createRecorderFactory, declaredVerbatimOf } from './trace-recorder.js';
 import type { ClusterOptions } from './options.js';
 import { CLUSTER_DEFAULTS, clientValueAt } from './options.js';
 import type { LivenessPhase, StuckNode } from './liveness-phase.js';
@@ -44,7 +44,7 @@ export interface NodeTraits {
   readonly catchesUp: boolean;
   /** The members that learned nothing in a run without faults, and so need not catch up. */
   readonly witnesses?: readonly string[];
-  /** For the header of each trace, if values contain the clients' commands. */
+  /** For the header of each trace, if values contain the clients' commands and `hello` does not say. */
   readonly verbatim?: TraceHeader['verbatim'];
   /** Set if nothing compares the decided values with the clients' commands. */
   readonly hidesValues?: true;
@@ -109,6 +109,9 @@ export class ClusterHarness {
   hasDecided = false;
   /** The number of log lines that nodes have reported as lost. */
   lostLineCount = 0;
+  /** The decided entries of all runs that were not compared with commands, by the reason. */
+  encodedEntryCount = 0;
+  commandlessEntryCount = 0;
   /** The number of runs started. `stepCount` is their total number of steps. */
   runCount = 0;
   stepCount = 0;
@@ -159,7 +162,9 @@ export class ClusterHarness {
     await nextTurn();
     const setup = { ...this.defaultSetup, ...changes };
     const nodes = nodeIds(setup.nodes);
-    const verbatim = setup.hidesValues ? undefined : this.traits.verbatim;
+    const guess = setup.hidesValues ? undefined : this.traits.verbatim;
+    const declared = declaredVerbatimOf(this.hosts.hello);
+    const verbatim = declared === false ? undefined : (declared ?? guess);
     const key = JSON.stringify([setup.nodes, verbatim]);
     const createRecorder =
       this.recorderFactories.get(key) ?? createRecorderFactory(this.hosts.hello, nodes, verbatim);
@@ -401,6 +406,9 @@ export class ClusterHarness {
     cluster.settle();
     const summary = cluster.recorder.summary();
     const { exercised, tested, lost } = summary;
+    for (const { reason, count } of summary.evidence?.passedOver ?? [])
+      if (reason === 'encoded-batch') this.encodedEntryCount += count;
+      else if (reason === 'no-command') this.commandlessEntryCount += count;
     for (const id of exceptionsIn(summary)) increment(this.exercisedCounts, id);
     for (const [rule, count] of Object.entries(exercised))
       increment(this.exercisedCounts, rule, count);

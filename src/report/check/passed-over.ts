@@ -19,6 +19,14 @@ const REASONS: Readonly<Record<PassOverReason, readonly [text: string, remedy?: 
     'log votes or decisions with values',
   ],
   'possible-batch': ['the chosen value may be a batch', 'list its requests in "ops"'],
+  'encoded-batch': [
+    'the entry seems to be an encoded batch, so its commands were not compared',
+    'log the decoded commands as the "value"',
+  ],
+  'no-command': [
+    'the entry shows no logged request, so it was not compared with any command',
+    'list its requests in "ops"',
+  ],
   'same-value': ['the value took effect, but may have another source', 'make values distinct'],
   'not-executed': ['the request is chosen, but not yet executed or skipped'],
   'no-history': ['linearizability needs total order, and "propose" in "complete"'],

@@ -87,6 +87,7 @@ const HELLO_FIELDS = [
   'activation',
   'complete',
   'noop',
+  'verbatim',
   'quorums',
   'fastQuorums',
   'links',

@@ -1,12 +1,15 @@
-/** What the probes have seen that limits a pass enough to stand in its headline. */
-import type { NodeTraits } from '../harness.js';
+/** What limits a pass enough to stand in its headline. */
+import { count } from '../../../base/base.js';
+import type { ClusterHarness } from '../harness.js';
+import { declaredVerbatimOf } from '../trace-recorder.js';
 
 interface Caveat {
   readonly headline: string;
   readonly advice: string;
 }
 
-export function listCaveats({ hidesValues, witnesses, variesWithSettings }: NodeTraits): Caveat[] {
+export function listCaveats({ traits, hosts, encodedEntryCount }: ClusterHarness): Caveat[] {
+  const { hidesValues, witnesses, variesWithSettings } = traits;
   const caveats: Caveat[] = [];
   if (hidesValues)
     caveats.push({
@@ -14,6 +17,18 @@ export function listCaveats({ hidesValues, witnesses, variesWithSettings }: Node
       advice:
         'To find damaged commands, report decided or applied values that contain the values of ' +
         'their requests as JSON. In a replicated log, also list those requests in "ops".',
+    });
+  if (declaredVerbatimOf(hosts.hello) === false)
+    caveats.push({
+      headline: "values were not compared with the clients', as the adapter declares",
+      advice: 'To find damaged commands, report decoded values, and declare "verbatim": true.',
+    });
+  if (encodedEntryCount > 0)
+    caveats.push({
+      headline:
+        `${count(encodedEntryCount)} ${encodedEntryCount === 1 ? 'entry was' : 'entries were'} ` +
+        "taken for encoded batches, and not compared with the clients' commands",
+      advice: "To find damaged commands in every batch, report each entry's value decoded.",
     });
   if (witnesses !== undefined)
     caveats.push({

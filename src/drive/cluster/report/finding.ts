@@ -1,4 +1,5 @@
 /** One failure in the JSON report of the cluster suite. */
+import { commandsAreIntact } from '../../../../model/rules/entry-contents.js';
 import { FAILURE_KINDS } from '../../../../model/rules/finding-kinds.js';
 import type { Severity, Verdict } from '../../../../model/rules/rules.js';
 import { VERDICTS } from '../../../../model/rules/rules.js';
@@ -87,7 +88,7 @@ export interface ClusterFinding extends RunSetup, Partial<RunSteps> {
   readonly simulatedRun?: number;
   /** Set if the nodes vary the order of their recipients. Only the schedule then repeats the run. */
   readonly sortsOutput?: true;
-  /** For a violation of `validity`: where the nodes' values were seen to keep their commands. */
+  /** For a damaged command: where the nodes' values were seen or declared to keep their commands. */
   readonly verbatim?: TraceHeader['verbatim'];
   /** The mistakes of the adapter that would together explain the failure. */
   readonly slips?: CheckResult['slips'];
@@ -107,6 +108,9 @@ export interface ClusterFinding extends RunSetup, Partial<RunSteps> {
 }
 
 const MAX_LAST_ACTIONS = 10;
+
+const isDamagedCommand = ({ blocked }: Finding): boolean =>
+  blocked.some(({ conjunct }) => conjunct in commandsAreIntact);
 
 const sentenceOf = (rule: string): string => FAILURE_KINDS.find(({ id }) => id === rule)!.sentence;
 
@@ -190,7 +194,7 @@ export function buildFinding(
     ...commonFields,
     rule,
     ...(cause !== rule && { cause }),
-    ...(verbatim && [rule, cause].includes('validity') && { verbatim }),
+    ...(verbatim && result.findings.some(isDamagedCommand) && { verbatim }),
     ...(adapterResult.slips && { slips: adapterResult.slips }),
     severity,
     verdict: isUnfinished

@@ -2,6 +2,7 @@
  * The result of the cluster suite as stable JSON: format `paxcheck-drive`, version 1, role
  * `cluster` (spec/driver-protocol.md).
  */
+import { count } from '../../../base/base.js';
 import { describeException, isExceptionId } from '../../../../model/rules/exceptions.js';
 import type { Verdict } from '../../../../model/rules/rules.js';
 import { SERVICE_RULES } from '../../../../model/rules/service-rules.js';
@@ -18,7 +19,7 @@ import type { ClusterCoverage } from '../coverage.js';
 import { coverageOfRun, missingEvidence, replicaJumpsOf } from '../coverage.js';
 import { describeUnreportedKinds } from '../required-kinds.js';
 import {
-  DAMAGED_COMMAND_ADVICE,
+  adviseDamagedCommand,
   adviseDecisionEvents,
   adviseProtocolEvents,
   listEventGaps,
@@ -182,7 +183,7 @@ export function composeClusterReport(results: ClusterSuiteResults): ClusterRepor
     hasTooFewRuns: shortfall !== null,
   };
   const onlyLacksRuns = ['out-of-time', 'too-few-runs'].includes(verdictRowFor(evidence).name);
-  const caveats = listCaveats(harness.traits);
+  const caveats = listCaveats(harness);
   const common = composeCommonReport(
     'cluster',
     harness.hosts.hello.implementation,
@@ -518,6 +519,12 @@ function listUnchecked(results: ClusterSuiteResults, reached: ClusterCoverage): 
     ...listUntestedClocks(hello, replayed !== undefined || 'leaseTakeovers' in reached.faults),
     ...listUntestedByHost(hello),
     ...listUncheckedValues(hello),
+    ...(harness.commandlessEntryCount > 0
+      ? [
+          `the commands of ${count(harness.commandlessEntryCount)} entries that show no request ` +
+            '(list the requests of each entry in "ops")',
+        ]
+      : []),
     ...listUncheckedReads(hello, reached),
     ...listUncheckedLiveness(results),
     ...(wasCutShort(results) ? ['the schedules that remained when the time ran out'] : []),
@@ -586,7 +593,7 @@ function suggestNextSteps(
   });
   if (findings.length > 0)
     return [
-      ...(findings[0]!.verbatim === undefined ? [] : [DAMAGED_COMMAND_ADVICE]),
+      ...(findings[0]!.verbatim === undefined ? [] : [adviseDamagedCommand(harness.hosts.hello)]),
       ...adviseClocks(findings),
       ...new Set(stallAdvice),
       'To inspect the events, write them with --save-trace ' +

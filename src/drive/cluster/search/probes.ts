@@ -47,6 +47,7 @@ export async function learnTraits(
   // The linearizability check compares a register's values.
   const values =
     !driveProfileOf(harness.hosts.hello).hasMutableValue &&
+    harness.hosts.hello.verbatim === undefined &&
     (await probe(() => watchValues(harness, timers)));
   const elections = runs > 0 && (await probe(() => watchElection(harness, timers)));
   return {
@@ -97,8 +98,8 @@ export class SettingProbes {
   /** Any violation counts, because its run is continued in search of harm. */
   async changesValues({ cluster }: ClusterRun): Promise<boolean> {
     const { header, firstViolation } = cluster.recorder;
-    if (header.verbatim === undefined || firstViolation === undefined) return false;
     const { timers, verbatim } = this.harness.traits;
+    if (!verbatim || header.verbatim === undefined || firstViolation === undefined) return false;
     return this.changes('values', cluster, async (configured) =>
       isSameJson((await watchValues(configured, timers)).verbatim, verbatim),
     );

@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { batches } from '../../../../conformance/subjects/designs/batches.js';
 import { readSchedule, serializeSchedule } from '../../../report/schedule/schedule-file.js';
 import type { NodeModule } from '../../adapter/module/node.js';
 import { recordedScheduleOf } from '../report/recorded-schedule.js';
@@ -49,6 +50,26 @@ describe.each(['ops', 'own values', 'whole-log'] as const)('with %s', (design) =
     expect((await drive(sequencer(design, wrap, same), { replay })).findings).toEqual([]);
   });
 
+  test('the advice for a wrong guess works, also in a replay', async () => {
+    const module = sequencer(design, wrap, encode);
+    const report = await drive(module, { shrinkRuns: 0 });
+    expect(report.next.join()).toContain('declare "verbatim": false');
+    const replay = recordedScheduleOf(report.findings[0]!, report);
+    expect((await drive({ ...module, verbatim: false }, { replay })).findings).toEqual([]);
+    const { findings, caveats } = await drive({ ...module, verbatim: false });
+    expect(findings).toEqual([]);
+    expect(caveats?.join()).toContain('as the adapter declares');
+  });
+
+  test('a declaration finds the damage that the probe takes for an encoding', async () => {
+    const module = sequencer(design, (command) => wrap(damage(command)), same);
+    expect((await drive(module)).findings).toEqual([]);
+    const verbatim = design === 'ops' || ['command'];
+    const report = await drive({ ...module, verbatim }, { shrinkRuns: 0 });
+    expect(report.findings[0]?.rule).toBe('validity');
+    expect(report.next.join()).toContain('The adapter declares that each entry');
+  });
+
   test.each([
     ['plain', same, false],
     ['wrapped', wrap, false],
@@ -59,6 +80,22 @@ describe.each(['ops', 'own values', 'whole-log'] as const)('with %s', (design) =
     expect(report.findings).toEqual([]);
     expect(report.caveats?.join().includes('values were not compared') ?? false).toBe(isNamed);
   });
+});
+
+test('a pass counts the entries that show no request', async () => {
+  const { notChecked } = await drive({ ...sequencer('whole-log', wrap, same), verbatim: true });
+  expect(notChecked.join()).toMatch(/the commands of \d+ entries that show no request/);
+});
+
+test('a pass counts the batches that are encoded only when large', { tags: 'long' }, async () => {
+  const report = await drive(batches({ encodesLargeBatches: true }), {
+    runs: 1,
+    seed: 1,
+    run: 400_000_000_000,
+    schedules: 0,
+  });
+  expect(report.findings).toEqual([]);
+  expect(report.caveats?.join()).toMatch(/\d+ entr.* taken for encoded batches/);
 });
 
 test.each([

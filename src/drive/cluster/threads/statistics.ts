@@ -5,6 +5,8 @@ import type { ClusterHarness } from '../harness.js';
 
 const SUMMED_FIELDS = [
   'lostLineCount',
+  'encodedEntryCount',
+  'commandlessEntryCount',
   'runCount',
   'stepCount',
   'livenessPhaseCount',

@@ -121,6 +121,25 @@ export class CommandMonitor {
     return this.store.effectOf(request);
   }
 
+  /** Returns the slot in which the request took effect, even if that is below `since`. */
+  executionSlotOf(request: string): number | undefined {
+    return (this.earlySlots.store.effectOf(request) ?? this.store.effectOf(request))?.slot;
+  }
+
+  /** Returns true if the trace shows that all requests of the slot took effect in earlier ones. */
+  holdsOnlyRetries(slot: number): boolean {
+    if (!this.store.has(slot)) return false;
+    const { batch, requests, steps } = this.batches.commandsOf(slot);
+    if (requests.length === 0 || (batch === null && !this.findings.isComplete('executed')))
+      return false;
+    return requests.every((request, index) => {
+      const [executionSlot, step] = [this.executionSlotOf(request), steps[index]];
+      if (executionSlot !== undefined) return executionSlot < slot;
+      // The execution may precede the trace.
+      return step?.isExecuted === false && (this.log.firstSlot > 1 || this.startsMidRun(step.at));
+    });
+  }
+
   /** Returns the `ops` of the slot's chosen value, if they are known. */
   requestsIn(slot: number): readonly string[] | undefined {
     return this.store.has(slot) ? this.batches.commandsOf(slot).batch?.ops : undefined;

@@ -2,6 +2,8 @@ import { describe, expect, it } from 'vitest';
 import { logHeader } from '../../../../testing/multi-paxos-simulator.js';
 import type { Trace } from '../../../../trace/trace.js';
 import type { TraceEvent } from '../../../../trace/wire/wire.js';
+import { createChecker, withHeaderDefaults } from '../../../checker.js';
+import { Precheck, exceptionsIn } from '../../../precheck/precheck.js';
 import { checkMultiPaxos } from '../../../testing/harness.js';
 
 const returnedEvent = (at: string, slot: number): TraceEvent => ({
@@ -112,3 +114,103 @@ describe('local reads [read-is-fresh]', () => {
     ).toEqual([{ line: 4, because: [2, 3] }]);
   });
 });
+
+describe.each(['multi', 'whole-log'] as const)(
+  'retries in a %s trace [read-is-fresh]',
+  (profile) => {
+    const header = withHeaderDefaults({
+      nodes: [{ id: 'n1', roles: ['acceptor', 'leader', 'learner'] }],
+      profile,
+      ...(profile === 'whole-log' && { stamp: 'entry' }),
+      complete: ['propose', 'executed', 'skipped'],
+    });
+    const decide = (slot: number, ...ops: string[]) => ({
+      kind: 'decided',
+      ...(profile === 'multi' ? { slot, value: ops.join() } : { upto: slot }),
+      ops,
+    });
+    const step = (kind: string, slot: number, op: string) => ({ kind, slot, op });
+    const write = (slot: number, op: string) => [decide(slot, op), step('executed', slot, op)];
+    const reply = (slot: number, op?: string) => ({ kind: 'returned', slot, ...(op && { op }) });
+    const read = (upto: number) => [{ kind: 'read' }, { kind: 'read', upto }];
+    const WRITES = [...write(1, 'a'), ...write(2, 'b')];
+    const RETRY = [...WRITES, decide(3, 'b'), step('skipped', 3, 'b')];
+    const MIXED = [
+      ...WRITES,
+      decide(3, 'b', 'c'),
+      step('skipped', 3, 'b'),
+      step('executed', 3, 'c'),
+    ];
+
+    function outcomeOf(steps: object[], fields = {}): string {
+      const requests = ['a', 'b', 'c'].map((op) => ({ kind: 'propose', op, value: op }));
+      const events = [...requests, ...steps].map((event) => ({ at: 'n1', ...event }) as TraceEvent);
+      const checker = createChecker({ ...header, ...fields });
+      for (const event of events) checker.add(event);
+      const result = checker.result();
+      return (
+        result.findings.length > 0 ? result.findings.map(({ rule }) => rule) : exceptionsIn(result)
+      ).join();
+    }
+
+    it.each([
+      ['nothing', [...RETRY, reply(3, 'b'), ...read(3)], ''],
+      ['an acknowledged retry', [...RETRY, reply(3, 'b'), ...read(2)], 'skipped-retry'],
+      ['a retry whose reply has no id', [...RETRY, reply(3), ...read(2)], 'skipped-retry'],
+      ['a retry that a read included', [...RETRY, ...read(3), ...read(2)], 'skipped-retry'],
+      [
+        'a retry, and a write that nobody saw',
+        [...MIXED, reply(3, 'b'), ...read(2)],
+        'skipped-retry',
+      ],
+      [
+        'a retry that was answered before any execution',
+        [decide(1, 'a'), decide(2, 'a'), reply(2, 'a'), step('executed', 1, 'a'), ...read(1)],
+        'skipped-retry',
+      ],
+      ['the first execution of a retry', [...RETRY, reply(3, 'b'), ...read(1)], 'read-is-fresh'],
+      [
+        'the write before a retry that was read',
+        [...RETRY, ...read(3), ...read(1)],
+        'read-is-fresh',
+      ],
+      [
+        'a write beside a retry',
+        [...MIXED, reply(3, 'c'), reply(3, 'b'), ...read(2)],
+        'read-is-fresh',
+      ],
+      ['a write that was read beside a retry', [...MIXED, ...read(3), ...read(2)], 'read-is-fresh'],
+      [
+        'a first attempt that was skipped',
+        [...WRITES, decide(3, 'c'), step('skipped', 3, 'c'), reply(3, 'c'), ...read(2)],
+        'read-is-fresh',
+      ],
+    ])('a read that lacks %s', (_, steps, outcome) => expect(outcomeOf(steps)).toBe(outcome));
+
+    it('takes a skip for a retry if the execution may precede the trace', () => {
+      const steps = [...write(2, 'b'), decide(3, 'a'), step('skipped', 3, 'a'), reply(3, 'a')];
+      expect(outcomeOf([...steps, ...read(2)], { since: 2 })).toBe('skipped-retry');
+    });
+
+    it('remembers a write after hundreds of replies to a retry', () => {
+      const retries = Array.from({ length: 600 }, () => reply(3, 'a'));
+      const steps = [...WRITES, reply(2, 'b'), decide(3, 'a'), step('skipped', 3, 'a'), ...retries];
+      expect(outcomeOf([...steps, ...read(1)])).toBe('read-is-fresh');
+      expect(outcomeOf([...steps, ...read(2)])).toBe('skipped-retry');
+    });
+
+    it.runIf(profile === 'multi').each([
+      [2, ['skipped-retry']],
+      [1, undefined],
+    ])('the precheck passes a read up to slot %i with %j', (upto, exceptions) => {
+      const precheck = new Precheck(header, { phase1: 1, phase2: 1 }, {});
+      const requests = ['a', 'b'].map((op) => ({ kind: 'propose', op, value: op }));
+      const summary = [...requests, ...RETRY, reply(3, 'b'), ...read(upto)].every((event) =>
+        precheck.accepts({ at: 'n1', ...event } as TraceEvent),
+      )
+        ? precheck.summary()
+        : undefined;
+      expect(summary && exceptionsIn(summary)).toEqual(exceptions);
+    });
+  },
+);

@@ -1,34 +1,48 @@
 /**
  * Checks local reads for staleness. A read must include every slot that a client had observed
- * before the read began.
+ * before the read began, except those of skipped retries, which change nothing.
  */
 import { lastVisibleSlot, readIsFresh } from '../../../../../model/rules/log-rules.js';
 import type { ReadEvent, ReturnedEvent } from '../../../../trace/wire/wire.js';
 import type { CheckerContext } from '../../../rules/context.js';
-import { checkRule } from '../../../rules/context.js';
+import { checkRule, markException } from '../../../rules/context.js';
 import type { PassedOverLines } from '../../../evidence/passed-over.js';
 import type { ChosenLog } from '../commands/chosen-log.js';
+import type { CommandMonitor } from '../commands/command-monitor.js';
 
-/** The highest slot that a client has observed, and the line that shows it. */
-interface ObservedSlot {
+/** A reply or a read that has shown a slot to a client. */
+interface Observation {
   readonly slot: number;
   readonly line: number;
+  /** The request that a reply answers. */
+  readonly op?: string | undefined;
+  /** The last slot that the client has seen take effect. It falls once `slot` proves a retry's. */
+  visibleSlot: number;
 }
 
-const NOTHING_OBSERVED: ObservedSlot = { slot: -1, line: 0 };
+/** Pending reads share the list, and each uses the part that preceded it. */
+interface Observations {
+  readonly list: Observation[];
+  highestSlot: number;
+}
+
+interface PendingRead extends Readonly<Observations> {
+  readonly line: number;
+  readonly count: number;
+}
+
+/** A reply may precede the execution that shows it to be a retry's, but not by this many others. */
+const MAX_OPEN_OBSERVATIONS = 256;
 
 export class ReadChecker {
   /**
-   * The highest slot that a client has observed. Per-node traces have one entry per node; totally
-   * ordered traces have a single entry under the empty string.
+   * Per-node traces have one entry per node; totally ordered traces have a single entry under the
+   * empty string.
    */
-  private readonly highestObservedSlots = new Map<string, ObservedSlot>();
+  private readonly observations = new Map<string, Observations>();
   /** The highest `upto` under the same keys, so that no run of no-ops is scanned twice. */
   private readonly highestReadSlots = new Map<string, number>();
-  private readonly pendingReads = new Map<
-    string,
-    { readonly line: number; readonly highestObservedSlots: ObservedSlot }
-  >();
+  private readonly pendingReads = new Map<string, PendingRead>();
 
   /** `isInOrder` is true if events of different nodes are in real-time order. */
   constructor(
@@ -36,52 +50,97 @@ export class ReadChecker {
     private readonly isInOrder: boolean,
     private readonly passedOver: PassedOverLines,
     private readonly log: ChosenLog,
+    private readonly commands: Pick<CommandMonitor, 'executionSlotOf' | 'holdsOnlyRetries'>,
   ) {}
 
   checkEvent(event: ReadEvent | ReturnedEvent, line: number): void {
     const { at, kind, op } = event;
     const scope = this.isInOrder ? '' : at;
     if (kind === 'returned') {
-      if (event.slot !== undefined) this.recordObserved(scope, { slot: Number(event.slot), line });
+      if (event.slot !== undefined) this.observe(scope, Number(event.slot), line, op);
       return;
     }
     const readKey = op === undefined ? `at ${at}` : `op ${op} ${scope}`;
     if (event.upto === undefined) {
-      this.pendingReads.set(readKey, {
-        line,
-        highestObservedSlots: this.highestObservedSlots.get(scope) ?? NOTHING_OBSERVED,
-      });
+      const observed = this.observationsIn(scope);
+      this.pendingReads.set(readKey, { ...observed, count: observed.list.length, line });
       return;
     }
     const upto = Number(event.upto);
     const pendingRead = this.pendingReads.get(readKey);
     this.pendingReads.delete(readKey);
     if (pendingRead === undefined) this.passedOver.add('no-start', { event, line });
-    else {
-      const { slot } = pendingRead.highestObservedSlots;
-      checkRule(this.checkerContext, {
-        rule: 'read-is-fresh',
-        guard: readIsFresh,
-        context: { lastReadSlot: upto, acknowledgedSlot: slot },
-        isExercised: slot >= 0,
-        line,
-        describeViolation: () => ({
-          at,
-          got: `a read that includes only the slots up to ${upto}`,
-          expected: `a read that includes slot ${slot}`,
-          because: [pendingRead.highestObservedSlots.line, pendingRead.line],
-        }),
-      });
-    }
+    else this.checkRead(pendingRead, upto, at, line);
     // Record the slot that this read observed, because later reads must not return an older state.
     const readBefore = this.highestReadSlots.get(scope) ?? -1;
     this.highestReadSlots.set(scope, Math.max(readBefore, upto));
-    const seen = lastVisibleSlot(readBefore, upto, (slot) => this.log.statusOf(slot) === 'no-op');
-    if (seen !== undefined) this.recordObserved(scope, { slot: seen, line });
+    const seen = lastVisibleSlot(readBefore, upto, this.isNoOp);
+    if (seen !== undefined) this.observe(scope, seen, line);
   }
 
-  private recordObserved(scope: string, observedSlot: ObservedSlot): void {
-    if (observedSlot.slot > (this.highestObservedSlots.get(scope) ?? NOTHING_OBSERVED).slot)
-      this.highestObservedSlots.set(scope, observedSlot);
+  private checkRead(read: PendingRead, upto: number, at: string, line: number): void {
+    const { list, count, highestSlot } = read;
+    const latest = upto < highestSlot ? this.latestOf(list.slice(0, count)) : undefined;
+    const slot = latest?.visibleSlot ?? highestSlot;
+    if (slot <= upto && upto < highestSlot) markException(this.checkerContext, 'skipped-retry');
+    checkRule(this.checkerContext, {
+      rule: 'read-is-fresh',
+      guard: readIsFresh,
+      context: { lastReadSlot: upto, acknowledgedSlot: slot },
+      isExercised: highestSlot >= 0,
+      line,
+      describeViolation: () => ({
+        at,
+        got: `a read that includes only the slots up to ${upto}`,
+        expected:
+          `a read that includes slot ${slot}` +
+          (slot < latest!.slot ? `, which precedes the retry in slot ${latest!.slot}` : ''),
+        because: [latest!.line, read.line],
+      }),
+    });
+  }
+
+  private readonly isNoOp = (slot: number): boolean => this.log.statusOf(slot) === 'no-op';
+
+  /** Returns the first of the observations that show the highest slot. */
+  private latestOf(list: readonly Observation[]): Observation {
+    let latest = list[0]!;
+    // The highest slots come last, and spare the others a closer look.
+    let highest = -Infinity;
+    for (let index = list.length - 1; index >= 0; index--) {
+      const observation = list[index]!;
+      if (observation.visibleSlot < highest) continue;
+      observation.visibleSlot = this.visibleSlotOf(observation);
+      if (observation.visibleSlot >= highest)
+        [latest, highest] = [observation, observation.visibleSlot];
+    }
+    return latest;
+  }
+
+  private visibleSlotOf({ visibleSlot: slot, op }: Observation): number {
+    const { commands } = this;
+    const executionSlot = op === undefined ? undefined : commands.executionSlotOf(op);
+    if (executionSlot !== undefined) return Math.min(slot, executionSlot);
+    if (!commands.holdsOnlyRetries(slot)) return slot;
+    const isInvisible = (each: number): boolean =>
+      this.isNoOp(each) || commands.holdsOnlyRetries(each);
+    return lastVisibleSlot(-1, slot, isInvisible) ?? -1;
+  }
+
+  private observationsIn(scope: string): Observations {
+    const observed = this.observations.get(scope) ?? { list: [], highestSlot: -1 };
+    this.observations.set(scope, observed);
+    return observed;
+  }
+
+  private observe(scope: string, slot: number, line: number, op?: string): void {
+    const observed = this.observationsIn(scope);
+    const { list } = observed;
+    list.push({ slot, line, op, visibleSlot: slot });
+    observed.highestSlot = Math.max(observed.highestSlot, slot);
+    if (list.length < 2 * MAX_OPEN_OBSERVATIONS) return;
+    const latestOld = this.latestOf(list.slice(0, MAX_OPEN_OBSERVATIONS));
+    const kept = [latestOld, ...list.slice(MAX_OPEN_OBSERVATIONS)];
+    this.observations.set(scope, { ...observed, list: kept });
   }
 }
