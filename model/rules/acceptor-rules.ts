@@ -43,6 +43,8 @@ export interface CopyContext {
   readonly vote: Vote;
   /** The lowest ballot in which the value is chosen without this vote, or Infinity. */
   readonly chosenIn: Ballot;
+  /** True if the node has learned the decision, which it may report just after the vote. */
+  readonly knowsDecision: boolean;
 }
 
 /**
@@ -55,6 +57,12 @@ export const copiesChosenEntry: Guard<CopyContext> = {
     formula: 'v is already chosen in b or a lower ballot',
     holds: ({ vote, chosenIn }) => chosenIn <= vote.ballot,
     numbers: ({ vote }, names) => `${showVote(vote, names)} is not chosen`,
+  },
+  // Agreement does not need this, but a node that ignores its promise is otherwise right by luck.
+  'node-knows-decision': {
+    formula: 'the node has learned that v is decided',
+    holds: ({ knowsDecision }) => knowsDecision,
+    numbers: ({ vote }, names) => `the node has not decided ${names.value(vote.value)}`,
   },
 };
 

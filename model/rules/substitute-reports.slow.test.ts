@@ -47,7 +47,7 @@ function modelCheck({ quorums, ballots, leader, exceptions, mayCopy, countsAsVot
     const chosenIn = (vote: Vote): Ballot =>
       choices.find(({ value }) => value === vote.value)?.ballot ?? Infinity;
     const isCopy = (vote: Vote): boolean => {
-      const isAllowed = mayCopy({ vote, chosenIn: chosenIn(vote) });
+      const isAllowed = mayCopy({ vote, chosenIn: chosenIn(vote), knowsDecision: true });
       if (isAllowed) usedExceptions.add(mayCopy);
       return isAllowed;
     };

@@ -31,9 +31,10 @@ export interface Checker {
    * Checks the next event and returns the new findings, usually none. A finding's `line` is the
    * event's number, counted from 1. Throws TraceError if the event is malformed.
    *
-   * Two kinds of finding concern an earlier event. A false answer to a client is reported when a
+   * Three kinds of finding concern an earlier event. A false answer to a client is reported when a
    * later event refutes it. The commands of an `applied` event are checked when the replica moves
-   * on, because `skipped` events may follow.
+   * on, because `skipped` events may follow. So is a vote for a chosen value below a promise, which
+   * is a copy if the decision follows.
    */
   readonly add: (event: TraceEvent) => readonly Finding[];
   /**
@@ -132,7 +133,9 @@ function buildChecker(context: TraceContext, options: CheckOptions, series?: obj
     append: push,
     add: (event) =>
       push(event)
-        ? checkEvents(true).findings.filter((finding) => markReported(reportedKeys, finding))
+        ? checkEvents(true).findings.filter(
+            (finding) => !finding.isProvisional && markReported(reportedKeys, finding),
+          )
         : [],
   };
 }

@@ -8,7 +8,7 @@ import { outcomesOf } from './testing/outcomes.js';
 const ELECTION = ['n1 prepare 2', 'n1 promise 2', 'n2 promise 2'];
 const CHOICE = ['n1 accept 2 x', 'n1 accepted 2 x', 'n2 accepted 2 x', 'n1 decided x'];
 
-const exceptionsOf = (run) =>
+const exceptionsOf = (run: string[]) =>
   outcomesOf(run, [[]], (result) => [result.verdict, ...exceptionsIn(result)].join(' '));
 
 it('names none for textbook Paxos', async () =>

@@ -195,6 +195,10 @@ export class FindingClassifier {
         needs: ['decided'],
         blindSpots: [{ kind: 'inferred-events', eventKinds: ['decided'] }],
       };
+    const { at } = dependentEvent.event;
+    const mayFollow = prerequisites.find((each) => each.mayFollow === true);
+    if (resolution === undefined && mayFollow !== undefined && !spots.hasClosedEnd(at))
+      return { needs: [mayFollow.kind], blindSpots: [{ kind: 'open-end', node: at }] };
     if (resolution !== undefined || this.compiledTrace.hasInferredReports !== true)
       return resolution;
     const isExplained = alternatives.some(
@@ -206,15 +210,18 @@ export class FindingClassifier {
       : undefined;
   }
 
-  /** A trace without decisions cannot show whether a logged trim waited for every leader. */
+  /** Without every decision, a trace cannot show what a node knew when it trimmed or copied. */
   private mayFollowUnloggedDecisions(
     event: TraceEvent,
     prerequisites: readonly Prerequisite[],
   ): boolean {
+    const decisions = prerequisites.filter(({ kind }) => kind === 'decided');
+    if (decisions.some(({ mayBeInferred }) => mayBeInferred === true))
+      return !this.compiledTrace.isComplete('decided');
     return (
       compactedBy(event)?.includes(event.at) === true &&
       mayOmitDecisions(this.compiledTrace.header) &&
-      prerequisites.some(({ kind }) => kind === 'decided')
+      decisions.length > 0
     );
   }
 

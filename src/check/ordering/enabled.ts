@@ -16,7 +16,7 @@ import type { Vote } from '../../../model/types.js';
 import type { BallotToken, TraceEvent } from '../../trace/wire/wire.js';
 import type { CheckerContext } from '../rules/context.js';
 import { isComplete, valuesProposedIn } from '../rules/context.js';
-import { isCopy, looksCopied } from '../rules/copied-votes.js';
+import { awaitsChoice } from '../rules/copied-votes.js';
 import { mayOmitSlot } from './trimmed-slots.js';
 import type { DecisionEvent } from '../rules/learner.js';
 import { translateDecision, isBareReply, isEmptyResult } from '../rules/learner.js';
@@ -94,11 +94,8 @@ export function isEventEnabled(
     case 'accepted': {
       const vote = translateVote(checker, event);
       // The votes that choose a copied entry may still come. Otherwise this vote is the violation.
-      const awaitsChoice =
-        isRuleRelevant === everyRule &&
-        looksCopied(checker, event.at, vote) &&
-        !isCopy(checker, event.at, vote);
-      return !awaitsChoice && isVoteEnabled(checker, event.at, vote, isRuleRelevant);
+      if (isRuleRelevant === everyRule && awaitsChoice(checker, event.at, vote)) return false;
+      return isVoteEnabled(checker, event.at, vote, isRuleRelevant);
     }
     case 'restart':
     case 'state': {

@@ -24,8 +24,14 @@ import {
   prerequisitesOfReport,
 } from './acceptor-prerequisites.js';
 import type { CheckerContext, EventSite } from './context.js';
-import { checkRule, highestPromiseLine, isComplete, markException, voteLine } from './context.js';
-import { isCopy, looksCopied, prerequisitesOfCopy } from './copied-votes.js';
+import { checkRule, highestPromiseLine, isComplete, voteLine } from './context.js';
+import {
+  isCopy,
+  lacksOnlyDecision,
+  mayBecomeCopy,
+  noteCopy,
+  prerequisitesOfCopy,
+} from './copied-votes.js';
 import { floorAdvice } from './forgotten-votes.js';
 import { hiddenVoteContext, mayBeUnloggedVote } from './hidden-votes.js';
 import type { Prerequisite } from './prerequisites.js';
@@ -35,6 +41,9 @@ import { checkOtherReports, parsePromise } from './promise-reports.js';
 import { checkSharedPromise } from './shared-ballots.js';
 import { handlePromiseWithoutSlot } from './trimmed-promises.js';
 import { checkVoteValue, recordVote } from './votes.js';
+
+const UNLESS_COPIED =
+  '; a node that copies a decided entry must log "decided" before or right after it';
 
 /** Phase 1b: a promise answers a prepare, reports the highest vote, and is below no earlier one. */
 export function onPromise(checker: CheckerContext, event: PromiseEvent, line: number): void {
@@ -64,7 +73,7 @@ export function onAccepted(checker: CheckerContext, event: AcceptedEvent, line: 
   const vote = { ballot: symbols.rankOf(event.ballot), value: symbols.valueOf(event.value) };
   const eventSite: EventSite = { line, at, got: () => `a vote for ${showVote(vote, names)}` };
   if (isCopy(checker, at, vote)) {
-    if (looksCopied(checker, at, vote)) markException(checker, 'copied-vote');
+    noteCopy(checker, at, vote);
     checkVoteValue(checker, acceptor, vote, eventSite);
     state.recordReply(acceptor, { kind: 'accepted', ...vote }, line);
     return;
@@ -84,8 +93,11 @@ export function onAccepted(checker: CheckerContext, event: AcceptedEvent, line: 
     describeViolation: () => ({
       at,
       got: eventSite.got(),
-      expected: `no new vote below ballot ${names.ballot(highestPromise(history))}`,
+      expected:
+        `no new vote below ballot ${names.ballot(highestPromise(history))}` +
+        (lacksOnlyDecision(checker, at, vote) ? UNLESS_COPIED : ''),
       needs,
+      isProvisional: mayBecomeCopy(checker, at, vote),
       because: [highestPromiseLine(checker, acceptor)],
     }),
   });
@@ -104,6 +116,7 @@ export function onAccepted(checker: CheckerContext, event: AcceptedEvent, line: 
           got: eventSite.got(),
           expected: `ballot ${names.ballot(highestCastVote?.ballot ?? 0)} or higher`,
           needs,
+          isProvisional: mayBecomeCopy(checker, at, vote),
           because: [voteLine(checker, acceptor, highestCastVote)],
         };
       },

@@ -22,6 +22,7 @@ import type {
   TraceEvent,
   TraceHeader,
 } from '../../trace/wire/wire.js';
+import { findLearnings } from './awaited-decisions.js';
 import type { Notation, SymbolTable } from './symbol-table.js';
 import { isNoBallot } from './symbol-table.js';
 
@@ -247,6 +248,7 @@ export function compileTrace(trace: TraceWithNotation): CompiledTrace {
     ),
   );
   let ballotsWithEvents: Set<number> | undefined;
+  let learnings: SymbolTable['learningAfter'];
   const isNoop = (value: Value): boolean =>
     header.noop !== undefined && value === valueOf(header.noop);
   return {
@@ -276,6 +278,7 @@ export function compileTrace(trace: TraceWithNotation): CompiledTrace {
     isInOrder,
     crashesAfter: (acceptor, line) =>
       (lastCrashLines.get(acceptors[acceptor]!) ?? 0) > (isInOrder ? line : 0),
+    learningAfter: (node, ballot) => (learnings ??= findLearnings(trace, rankOf))(node, ballot),
     ...(!isInOrder && { isProposedLater: (value: Value) => requestedValues.has(value) }),
     // A no-op needs no client request, and a batch needs only those of its commands.
     proposed: (value) => (isNoop(value) || proposedBatches.has(value) ? [value] : []),

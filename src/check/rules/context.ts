@@ -51,6 +51,8 @@ export interface CheckerContext<T extends SymbolTable = SymbolTable> {
   readonly shortQuorums?: Map<Finding, ShortQuorum>;
   /** Called for a proposal whose value the promises of its own ballot do not justify. */
   readonly onUnreportedValue?: (proposal: Vote, line: number) => void;
+  /** Called for a vote that is valid only if its node reports the decision next. */
+  readonly onAwaitedDecision?: () => void;
   /** Called for a promise that is valid only as a report of a substitute for the node's vote. */
   readonly onSubstituteReport?: (proposal: Vote) => void;
 }
@@ -71,6 +73,7 @@ export interface ViolationDetails {
    */
   readonly needs?: () => readonly Prerequisite[];
   readonly shortQuorum?: () => ShortQuorum | undefined;
+  readonly isProvisional?: boolean;
 }
 
 /** Creates the checker context as it is before the first event. */
@@ -120,7 +123,15 @@ function recordViolation<C>(checker: CheckerContext, check: RuleCheck<C>): void 
     checker.suspect(rule, line);
     return;
   }
-  const { at, got, expected, because = [], needs, shortQuorum } = describeViolation();
+  const {
+    at,
+    got,
+    expected,
+    because = [],
+    needs,
+    shortQuorum,
+    isProvisional,
+  } = describeViolation();
   const lines = [
     ...new Set(
       because.filter(
@@ -137,6 +148,7 @@ function recordViolation<C>(checker: CheckerContext, check: RuleCheck<C>): void 
     expected,
     got,
     because: lines,
+    ...(isProvisional === true && { isProvisional }),
   };
   checker.findings.push(finding);
   const usedQuorum = checker.shortQuorums && shortQuorum?.();

@@ -1,5 +1,7 @@
-/** A node may copy a chosen entry below its promise, and no other entry. */
+/** A node may copy an entry below its promise if it knows that the entry is chosen. */
 import { describe, expect, it } from 'vitest';
+import type { TraceEvent } from '../../trace/wire/wire.js';
+import { createChecker } from '../checker.js';
 import { OMISSIONS, outcomesOf } from '../testing/outcomes.js';
 
 const VOTED_X = [
@@ -24,7 +26,7 @@ describe('a copied entry [promise-kept]', () => {
       'after a restart': [...DECIDED_X, ...CAMPAIGN, 'n1 crash', 'n1 restart', ...COPY],
       'from a later ballot than the one that chose it': [
         ...[...DECIDED_X, 'n3 prepare 2', 'n3 promise 2 1:x', 'n2 promise 2 1:x', 'n3 accept 2 x'],
-        ...[...CAMPAIGN, 'n1 accepted 2 x'],
+        ...[...CAMPAIGN, 'n1 accepted 2 x', 'n1 decided x'],
       ],
     }),
   )('%s', (_, run) => {
@@ -81,5 +83,128 @@ describe('a copied entry [promise-kept]', () => {
     }),
   )('is a violation if %s', async (_, run) =>
     expect(await outcomesOf(run)).toEqual(['promise-kept']),
+  );
+});
+
+describe('a vote for a chosen value below a promise [promise-kept]', () => {
+  const VOTE = 'n1 accepted 1 x';
+  const DECISION = 'n1 decided x';
+  const PAST = [...DECIDED_X, ...CAMPAIGN];
+  const inSlot2 = (steps: string[]): string[] => steps.map((step) => `${step} slot=2`);
+  const CHOSEN_Y = inSlot2(['n2 accept 1 y', 'n2 accepted 1 y', 'n3 accepted 1 y']);
+  const [VOTE_2, DECISION_2, SOURCE_2] = inSlot2([
+    'n1 accepted 1 y',
+    'n1 decided y',
+    'n2 decided y',
+  ]) as [string, string, string];
+  const TWO_SLOTS = [...DECIDED_X, ...CHOSEN_Y, SOURCE_2, ...CAMPAIGN];
+
+  it.each(
+    Object.entries({
+      'has decided it': [...PAST, DECISION, VOTE],
+      'applies it next': [...PAST, VOTE, 'n1 applied x'],
+      'is the first to decide it, at once': [...CHOSEN_X, ...CAMPAIGN, VOTE, DECISION],
+      'decides it next, while others go on': [...PAST, VOTE, 'n3 decided x', DECISION],
+      'stores two entries before it decides them': [
+        ...TWO_SLOTS,
+        VOTE,
+        VOTE_2,
+        DECISION,
+        DECISION_2,
+      ],
+      'crashes before it can report the decision': [...PAST, VOTE, 'n1 crash'],
+    }),
+  )('is a copy if the node %s', async (_, run) =>
+    expect(await outcomesOf(run)).toEqual(['conforms']),
+  );
+
+  it.each(
+    Object.entries({
+      'nobody knows of the choice': [...CHOSEN_X, ...CAMPAIGN, VOTE],
+      'nobody knows of the choice, and the node crashes': [
+        ...CHOSEN_X,
+        ...CAMPAIGN,
+        VOTE,
+        'n1 crash',
+      ],
+      'only another node knows': [...PAST, VOTE],
+      'the node campaigns before it decides': [...PAST, VOTE, 'n1 prepare 4', DECISION],
+      'it acts in another slot before it decides': [...PAST, VOTE, 'n1 prepare 4 from=2', DECISION],
+      'it decides another slot, and votes again first': [
+        ...TWO_SLOTS,
+        ...[VOTE, DECISION_2, VOTE_2, DECISION],
+      ],
+    }),
+  )('is a violation if %s', async (_, run) =>
+    expect(await outcomesOf(run)).toEqual(['promise-kept']),
+  );
+
+  it('is a violation in total order if the node hears of the choice only later', async () => {
+    const run = [...CHOSEN_X, ...CAMPAIGN, VOTE, 'n2 decided x', DECISION];
+    const outcomes = await outcomesOf(
+      run,
+      [[]],
+      ({ trace, first, verdict }) =>
+        `${trace.header.linearized ?? false} ${first?.rule ?? verdict}`,
+    );
+    expect(outcomes).toEqual(['false promise-kept', 'true conforms']);
+  });
+
+  it('does not pass if decisions or promises are not logged', async () => {
+    expect(await outcomesOf([...PAST, VOTE], [['decided']], undefined, {}, 'log')).toEqual([
+      'inconclusive',
+    ]);
+    const afterHigherVote = [...DECIDED_X, ...ADOPTS_X, VOTE];
+    expect(await outcomesOf(afterHigherVote, [['promise']])).not.toContain('conforms');
+  });
+
+  it('is unresolved if the trace may be cut just before the decision', async () =>
+    expect(await outcomesOf([...PAST, VOTE], [[]], undefined, {}, 'log')).toEqual([
+      'inconclusive',
+    ]));
+
+  it('is a violation in a trace that may be cut if nobody knows, or the node goes on', async () => {
+    for (const run of [
+      [...CHOSEN_X, ...CAMPAIGN, VOTE],
+      [...PAST, VOTE, 'n1 prepare 4'],
+    ])
+      expect(await outcomesOf(run, [[]], undefined, {}, 'log')).toEqual(['promise-kept']);
+  });
+
+  it('is not blamed if the decision was lost', async () =>
+    expect(await outcomesOf([...PAST, 'n1 lost', VOTE, 'n1 prepare 4'])).toEqual(['inconclusive']));
+
+  it.each(['synod', 'multi'] as const)(
+    'is reported by a live %s checker once it is certain',
+    (profile) => {
+      const nodes = ['n1', 'n2', 'n3'].map((id) => ({
+        id,
+        roles: ['acceptor' as const, 'leader' as const, 'learner' as const],
+      }));
+      const slot = profile === 'multi' ? { slot: 1 } : {};
+      const vote = { ballot: 1, value: 'x', ...slot };
+      const rulesAfter = (last: TraceEvent): string[][] => {
+        const checker = createChecker({
+          profile,
+          nodes,
+          complete: ['promise', 'accept', 'accepted'],
+        });
+        const events: TraceEvent[] = [
+          // With a failed request, a single-decree checker looks at the whole run after each vote.
+          { at: 'n3', kind: 'propose', value: 'z', op: 'r1' },
+          { at: 'n3', kind: 'failed', op: 'r1' },
+          { at: 'n2', kind: 'accept', ...vote },
+          { at: 'n2', kind: 'accepted', ...vote },
+          { at: 'n3', kind: 'accepted', ...vote },
+          { at: 'n2', kind: 'decided', value: 'x', ...slot },
+          { at: 'n1', kind: 'promise', ballot: 3, votes: [] },
+          { at: 'n1', kind: 'accepted', ...vote },
+          last,
+        ];
+        return events.map((event) => checker.add(event).map(({ rule }) => rule)).slice(-2);
+      };
+      expect(rulesAfter({ at: 'n1', kind: 'decided', value: 'x', ...slot })).toEqual([[], []]);
+      expect(rulesAfter({ at: 'n1', kind: 'prepare', ballot: 4 })).toEqual([[], ['promise-kept']]);
+    },
   );
 });

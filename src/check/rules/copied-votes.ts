@@ -1,12 +1,13 @@
 /** Applies `copiesChosenEntry` to the votes of nodes that are leader and acceptor in one. */
 import { allows } from '../../../model/guard.js';
-import { hasVote, highestPromise } from '../../../model/history.js';
+import { hasVote, highestPromise, maxBal } from '../../../model/history.js';
 import { copiesChosenEntry } from '../../../model/rules/acceptor-rules.js';
 import type { Vote } from '../../../model/types.js';
+import type { Learning } from './awaited-decisions.js';
 import type { CheckerContext } from './context.js';
-import { isComplete } from './context.js';
+import { isComplete, markException } from './context.js';
 import type { Prerequisite } from './prerequisites.js';
-import { quorumOfVotes } from './prerequisites.js';
+import { ownEvent, quorumOfVotes } from './prerequisites.js';
 import { lowestChoosingBallot, mayReportSubstitutes } from './substitute-reports.js';
 
 /** A node that also promises below its promise has more likely forgotten it than copied an entry. */
@@ -18,7 +19,7 @@ const mayCopy = ({ symbols, state }: CheckerContext, node: string): boolean =>
  * Returns true if the node may copy entries, and the vote is new and below its promise. A vote that
  * is only below another vote more likely shows that voting does not raise the promise.
  */
-export function looksCopied(checker: CheckerContext, node: string, vote: Vote): boolean {
+function looksCopied(checker: CheckerContext, node: string, vote: Vote): boolean {
   const { symbols, state } = checker;
   const history = state.acceptors[symbols.acceptors.indexOf(node)]?.history;
   return (
@@ -27,6 +28,21 @@ export function looksCopied(checker: CheckerContext, node: string, vote: Vote): 
     !hasVote(history, vote) &&
     mayCopy(checker, node)
   );
+}
+
+/** A stream has no later events yet, so its checker waits for the decision that is assumed here. */
+function learningOf(checker: CheckerContext, node: string, vote: Vote): Learning | 'before' {
+  const { state, symbols } = checker;
+  if (state.decisionOf(node) === vote.value) return 'before';
+  return symbols.learningAfter?.(node, vote.ballot) ?? 'next';
+}
+
+const knows = (learning: Learning | 'before'): boolean =>
+  learning === 'before' || learning === 'next';
+
+function wouldBeCopy(checker: CheckerContext, vote: Vote, knowsDecision: boolean): boolean {
+  const chosenIn = lowestChoosingBallot(checker, vote, checker.state.decided.includes(vote.value));
+  return allows(copiesChosenEntry, { vote, chosenIn, knowsDecision });
 }
 
 /** Returns true if the vote may need the exception, and meets its condition. */
@@ -38,20 +54,49 @@ export function isCopy(checker: CheckerContext, node: string, vote: Vote): boole
     state.accepts.some(({ ballot }) => ballot > vote.ballot) &&
     mayCopy(checker, node);
   if (!mayFollowUnloggedPromise && !looksCopied(checker, node, vote)) return false;
-  const chosenIn = lowestChoosingBallot(checker, vote, state.decided.includes(vote.value));
-  return allows(copiesChosenEntry, { vote, chosenIn });
+  return wouldBeCopy(checker, vote, knows(learningOf(checker, node, vote)));
 }
 
+/** Reports the use of the exception, or leaves that to a caller that still awaits the decision. */
+export function noteCopy(checker: CheckerContext, node: string, vote: Vote): void {
+  const { history } = checker.state.acceptors[checker.symbols.acceptors.indexOf(node)]!;
+  // Only the search for unlogged events can tell whether an unlogged promise needs the exception.
+  if (hasVote(history, vote) || vote.ballot >= maxBal(history)) return;
+  if (checker.onAwaitedDecision !== undefined && learningOf(checker, node, vote) === 'next')
+    checker.onAwaitedDecision();
+  else markException(checker, 'copied-vote');
+}
+
+/** Returns true if votes that other nodes have yet to log can show this one to be a copy. */
+export const awaitsChoice = (checker: CheckerContext, node: string, vote: Vote): boolean =>
+  looksCopied(checker, node, vote) &&
+  learningOf(checker, node, vote) !== 'not next' &&
+  !wouldBeCopy(checker, vote, true);
+
+/** Returns true if the vote lacks only its node's decision to be a copy. */
+export const lacksOnlyDecision = (checker: CheckerContext, node: string, vote: Vote): boolean =>
+  looksCopied(checker, node, vote) && wouldBeCopy(checker, vote, true);
+
+/** Returns true if the vote is a copy, should the node's next event be the decision. */
+export const mayBecomeCopy = (checker: CheckerContext, node: string, vote: Vote): boolean =>
+  lacksOnlyDecision(checker, node, vote) && learningOf(checker, node, vote) === 'unknown';
+
 /**
- * Returns the missing votes of other nodes with which this vote would be a copy. Only a decision is
- * a sign that they were cast.
+ * Returns the missing events with which this vote would be a copy: the node's decision, or the votes
+ * of other nodes. Only a decision is a sign that those were cast.
  */
 export function prerequisitesOfCopy(
   checker: CheckerContext,
   node: string,
   vote: Vote,
 ): Prerequisite[] {
-  if (!looksCopied(checker, node, vote) || !checker.state.decided.includes(vote.value)) return [];
+  if (!looksCopied(checker, node, vote)) return [];
+  const learning = learningOf(checker, node, vote);
+  const decision = ownEvent('decided', node);
+  if (wouldBeCopy(checker, vote, true))
+    return [{ ...decision, mayBeInferred: true, mayFollow: learning === 'unknown' }];
+  if (!checker.state.decided.includes(vote.value)) return [];
+  if (learning === 'not next' && isComplete(checker, 'decided')) return [decision];
   return quorumOfVotes(checker, vote.value, vote.ballot).map((votes) => ({
     ...votes,
     nodes: votes.nodes.filter((peer) => peer !== node),

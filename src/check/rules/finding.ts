@@ -31,6 +31,8 @@ export interface Finding {
    * probable cause of the `unsafe` verdict.
    */
   readonly unresolved?: true;
+  /** Set if the node's next event, should the run go on, can still make the event valid. */
+  readonly isProvisional?: true;
 }
 
 /** Returns true if the finding is a disagreement or may lead to one. */

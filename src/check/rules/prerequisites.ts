@@ -34,6 +34,10 @@ export interface Prerequisite {
    * reported. This applies to promises that were logged without their reported vote.
    */
   readonly changesReport?: boolean;
+  /** True if the event may be missing wherever its kind is not complete. */
+  readonly mayBeInferred?: boolean;
+  /** True if the event may also come just after the finding, with which its node's events end. */
+  readonly mayFollow?: boolean;
   /** See `MissingEvents.isApproximate`. */
   readonly isApproximate?: boolean;
   /**

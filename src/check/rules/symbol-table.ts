@@ -6,6 +6,7 @@ import type { Leader } from '../../../model/leader.js';
 import type { Quorums } from '../../../model/quorum.js';
 import type { Ballot, Names, Value, Vote } from '../../../model/types.js';
 import type { BallotToken, PromiseVote, TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
+import type { Learning } from './awaited-decisions.js';
 import { ordinaryVotes } from '../../trace/wire/promise-votes.js';
 
 /**
@@ -49,6 +50,8 @@ export interface SymbolTable {
    * Absent for a streamed trace.
    */
   readonly crashesAfter?: (acceptor: number, line: number) => boolean;
+  /** Tells whether the node decides just after its vote in the ballot. Absent for a streamed trace. */
+  readonly learningAfter?: (node: string, ballot: Ballot) => Learning;
   /**
    * True if some promise event omits the vote that it reported, so that the vote was inferred from
    * the acceptor's logged votes.

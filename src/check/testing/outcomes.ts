@@ -1,7 +1,7 @@
 /** Checks one run of three colocated nodes under many ways of logging it. */
 import type { TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
-import { toNodeLogs } from '../pipeline.js';
-import { check, checkMultiPaxosNodeLogs } from './harness.js';
+import type { Trust } from '../evidence/types.js';
+import { checkNodeLogs, checkTrace, toNodeLogs } from '../pipeline.js';
 import type { CheckResult } from '../types/result.js';
 
 const KINDS = ['prepare', 'promise', 'accept', 'accepted', 'decided'];
@@ -31,6 +31,7 @@ export async function outcomesOf(
   omissions: readonly string[][] = [[]],
   outcomeOf = ({ first, verdict }: CheckResult): string => first?.rule ?? verdict,
   fields: Partial<TraceHeader> = {},
+  trust: Trust = 'harness',
 ): Promise<string[]> {
   const hasSlotRanges = steps.some((step) => step.includes('='));
   const profiles: TraceHeader['profile'][] = hasSlotRanges ? ['multi'] : ['multi', 'synod'];
@@ -65,8 +66,8 @@ export async function outcomesOf(
           const trace = { file: 'run', headerLine: 1, warnings: [], header, events };
           const result =
             profile === 'multi' && order === 'per-node'
-              ? await checkMultiPaxosNodeLogs(toNodeLogs([trace]))
-              : check(trace);
+              ? await checkNodeLogs(toNodeLogs([trace]), trust)
+              : checkTrace(trace, trust);
           return outcomeOf(result);
         }),
       ),

@@ -25,9 +25,7 @@ import { withClientRules } from '../../clients/analysis.js';
 const MAX_BUFFERED_EVENTS = 20_000;
 
 const createProjector = ({ checker, examinedSlots }: FirstPass): SlotProjector =>
-  new SlotProjector(checker.symbols.header, examinedSlots, (slot) =>
-    checker.configurations.headerForSlot(slot),
-  );
+  new SlotProjector(checker.symbols.header, examinedSlots, (slot) => checker.slots.headerOf(slot));
 
 /**
  * Creates the monitor. `logOptions` disables optimisations, for tests that compare them with the

@@ -86,7 +86,7 @@ export async function analyzeNodeLogs(
       causalHorizon: horizon,
     });
     return (slot, phaseOf) => {
-      const slotHeader = checker.configurations.headerForSlot(slot);
+      const slotHeader = checker.slots.headerOf(slot);
       return linearizeWithInferredFields(
         {
           header: slotHeader,
