@@ -9,6 +9,8 @@ interface Exception {
   readonly rule: RuleId;
   /** What the nodes did, as a report says it. */
   readonly text: string;
+  /** Set if only a node's later steps can show that it lacked the reason. */
+  readonly isRefutable?: true;
 }
 
 /** No id may equal a rule's, because the checker counts both in one table. */
@@ -20,6 +22,11 @@ export const EXCEPTIONS = {
   'resumed-ballot': {
     rule: 'ballot-owned',
     text: 'a restarted leader that used its ballot again remembered what it had proposed in it',
+    isRefutable: true,
+  },
+  'repeated-prepare': {
+    rule: 'ballot-owned',
+    text: 'a restarted leader that prepared its ballot again did so on purpose',
   },
   'shared-ballot': {
     rule: 'ballot-owned',
@@ -38,6 +45,8 @@ export const EXCEPTIONS = {
 export type ExceptionId = keyof typeof EXCEPTIONS;
 
 export const isExceptionId = (id: string): id is ExceptionId => Object.hasOwn(EXCEPTIONS, id);
+
+export const isRefutable = (id: ExceptionId): boolean => 'isRefutable' in EXCEPTIONS[id];
 
 export const describeException = (id: ExceptionId): string =>
   `${EXCEPTIONS[id].text} (exception ${id}, to ${EXCEPTIONS[id].rule})`;

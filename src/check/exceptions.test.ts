@@ -19,13 +19,18 @@ it('names a copied vote', async () => {
   expect(await exceptionsOf([...ELECTION, ...CHOICE, ...copy])).toEqual(['conforms copied-vote']);
 });
 
-it('names a resumed ballot', async () => {
+it('names a prepare that is repeated after a restart', async () => {
   const run = [...ELECTION, 'n1 crash', 'n1 restart', 'n1 prepare 2', ...CHOICE];
-  expect(await exceptionsOf(run)).toEqual(['conforms resumed-ballot']);
+  expect(await exceptionsOf(run)).toEqual(['conforms repeated-prepare']);
+});
+
+it('names a resumed ballot if its leader had a proposal to remember', async () => {
+  const run = [...ELECTION, ...CHOICE, 'n1 crash', 'n1 restart', 'n1 prepare 2'];
+  expect(await exceptionsOf(run)).toEqual(['conforms repeated-prepare resumed-ballot']);
 });
 
 it('does not count an exception as a rule', async () => {
-  const run = [...ELECTION, 'n1 crash', 'n1 restart', ...CHOICE];
+  const run = [...ELECTION, 'n1 accept 2 x', 'n1 crash', 'n1 restart', ...CHOICE];
   const counted = await outcomesOf(run, [[]], ({ exercised }) =>
     String('resumed-ballot' in exercised),
   );

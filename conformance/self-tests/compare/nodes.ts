@@ -10,6 +10,7 @@ import { NODE_BUGS, nodeModule } from '../../subjects/node.js';
 import { callingModule } from '../../subjects/nodes/calling.js';
 import type { RaftBug } from '../../subjects/nodes/raft.js';
 import { RAFT_NODES, raftModule } from '../../subjects/nodes/raft.js';
+import { resumingModule } from '../../subjects/nodes/resuming.js';
 import { reportingOnlyDecisions } from '../../subjects/nodes/test-cluster.js';
 import { TIMER_HABITS } from '../../subjects/nodes/timer-habits.js';
 import { registerModule } from '../../subjects/registers/node.js';
@@ -82,6 +83,7 @@ const CALLS = {
 
 const OTHER_NODES: readonly PlantedNode[] = [
   ...plant('model', ['L2'], modelNode),
+  ...plant('resumed ballot', ['right', 'forgets-proposal'], resumingModule),
   ...plant('Fast Paxos', ['right', 'F1', 'F2', 'F3'], fastNode),
   ...plant('commands', COMMAND_BUGS, reconfiguringModule),
   ...plant('whole-log Raft', ['right', 'truncates-on-append'], (bug) =>

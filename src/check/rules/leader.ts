@@ -77,7 +77,9 @@ function checkOwnership(
   const knownOwner = state.ownerOf(ballot);
   const hasRestarted = knownOwner !== undefined && knownOwner.node !== node && knownOwner.at === at;
   const keepsBallot = hasRestarted && mayResumeBallot(value, valuesProposedIn(checker, ballot));
-  if (keepsBallot) markException(checker, 'resumed-ballot');
+  if (keepsBallot && value === undefined) markException(checker, 'repeated-prepare');
+  if (keepsBallot && valuesProposedIn(checker, ballot).length > 0)
+    markException(checker, 'resumed-ballot');
   // A ballot of the form (round, node) contains its owner's node id, which does not change with a
   // restart.
   const owner = keepsBallot

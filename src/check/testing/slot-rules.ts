@@ -106,7 +106,7 @@ export class SlotRules implements CompletionRules<SlotState> {
         return values.flatMap((value) =>
           state.acceptors[at].votes[ballot] === value
             ? [announce(state, at, ballot)]
-            : this.voteOrCopy(state, at, ballot, value),
+            : this.voteOrCopy(state, event, value),
         );
       case 'chosen':
       case 'decided':
@@ -339,11 +339,13 @@ export class SlotRules implements CompletionRules<SlotState> {
   }
 
   /** Applies a logged vote, which may also copy a chosen entry (S1 in spec/synod.md). */
-  private voteOrCopy(state: SlotState, at: NodeId, ballot: number, value: string): SlotState[] {
+  private voteOrCopy(state: SlotState, event: LogEvent, value: string): SlotState[] {
+    const { at, ballot = 0 } = event;
     const isCopy =
       (this.log.profile === 'synod' || this.log.profile === 'multi') &&
       state.proposals[ballot] === value &&
       ballot < highestBallotIn(state.acceptors[at].promises) &&
+      this.mayKnowDecision(event) &&
       this.ballots.some(
         (lower) =>
           lower <= ballot &&
@@ -353,6 +355,25 @@ export class SlotRules implements CompletionRules<SlotState> {
     return isCopy
       ? [withAcceptor(state, at, { votes: { ...state.acceptors[at].votes, [ballot]: value } })]
       : this.vote(state, at, ballot, value);
+  }
+
+  /** Returns true if the voter decides before or just after its vote, or may do so unlogged. */
+  private mayKnowDecision(vote: LogEvent): boolean {
+    const { events, order, complete, isLossy, hasEventCount } = this.log;
+    const decides = (event: LogEvent): boolean => isDecision(event) && this.affectsSlot(event);
+    const isOwn = ({ at }: LogEvent): boolean => at === vote.at;
+    const before = events.slice(0, events.indexOf(vote));
+    const after = events.slice(before.length + 1);
+    if (isLossy || !complete.includes('decided')) return true;
+    if (before.some((event) => isOwn(event) && (decides(event) || event.kind === 'lost')))
+      return true;
+    const hasSource = (order === 'total' ? before : events).some(decides);
+    const next = hasSource ? after.filter(isOwn) : after;
+    while (next[0]?.kind === 'accepted' && isOwn(next[0])) next.shift();
+    while (next[0] && isOwn(next[0]) && isDecision(next[0]) && !decides(next[0])) next.shift();
+    if (next[0] === undefined) return hasSource && !hasEventCount;
+    const isInterrupted = hasSource && ['crash', 'lost'].includes(next[0].kind);
+    return isOwn(next[0]) && (decides(next[0]) || isInterrupted);
   }
 
   /** Returns true if the log has shown a decision, or a quorum of votes in the ballot. */

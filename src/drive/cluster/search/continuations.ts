@@ -13,7 +13,7 @@ import { simulateRun } from '../simulation/simulator.js';
 import type { Failure } from './failures.js';
 
 /** The steps for all continuations of one search. */
-const CONTINUING_STEPS = 15_000;
+export const CONTINUING_STEPS = 15_000;
 
 /** Enough for a few changes of leader. */
 const MAX_ADDED_ACTIONS = 200;
@@ -61,12 +61,12 @@ function continueRun(
  * Continues the runs in turn, until the steps or the time are spent. Yields each continuation with
  * the failure that it continues. Throws DriverError.
  */
-export async function* continuationsOf(
+export async function* continuationsOf<Start extends Pick<Failure, 'run'>>(
   harness: ClusterHarness,
   bounds: SimulationBounds,
-  failures: readonly Failure[],
+  failures: readonly Start[],
   progress: (text: string) => void,
-): AsyncGenerator<Failure> {
+): AsyncGenerator<Start> {
   for (let index = 0, steps = 0; steps < CONTINUING_STEPS; index++)
     for (const failure of failures) {
       if (harness.options.isLate()) return;

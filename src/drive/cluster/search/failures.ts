@@ -114,7 +114,7 @@ export function targetFor(failure: Failure): ShrinkTarget {
       findingOf,
       hasSameFailure: ({ error }) =>
         error !== undefined && signatureOf(error) === signatureOf(originalRun.error!),
-      isNodeFailure: true,
+      isAtLastAction: true,
     };
   return {
     stopCondition: 'consensus',

@@ -1,6 +1,6 @@
 /**
- * A scripted run for a leader that forgets its ballot in a restart. Only a second value in that
- * ballot shows the bug, and few generated schedules get that far.
+ * A scripted run for a leader that forgets its ballot in a restart. It follows a saved schedule that
+ * ends at the repeated prepare, because only a second value in that ballot shows the bug.
  */
 import type { ClusterHarness, ClusterRun } from '../harness.js';
 import { clientValueAt } from '../options.js';

@@ -20,7 +20,7 @@ import type { ClusterOptions, SimulationBounds } from '../options.js';
 import { CLUSTER_DEFAULTS, simulationBoundsFor } from '../options.js';
 import { SettingProbes, learnTraits } from './probes.js';
 import { restartRuns } from './handovers.js';
-import { reusedBallotRuns } from './reused-ballot.js';
+import { Leads } from './leads.js';
 import { KnownViolations } from './known-violations.js';
 import { splitClusterRuns } from './split-cluster.js';
 import { edgeValuesFor, valueAdoptionRuns } from './edge-values.js';
@@ -86,6 +86,7 @@ class ClusterSuite {
   private readonly triage: FailureTriage;
   private readonly simulatedRuns: SimulatedRuns;
   private readonly suspects: StuckSuspects;
+  private readonly leads: Leads;
   private readonly settingProbes: SettingProbes;
   private readonly stoppedRunsByRule = new Map<string, number>();
   private readonly knownViolations = new KnownViolations();
@@ -104,7 +105,8 @@ class ClusterSuite {
     private readonly progress: (text: string) => void,
     private readonly onFindings: FindingsListener['onFindings'],
   ) {
-    this.simulatedRuns = new SimulatedRuns(harness, bounds, split);
+    this.leads = new Leads(harness, bounds, progress);
+    this.simulatedRuns = new SimulatedRuns(harness, bounds, split, this.leads.wants);
     this.suspects = new StuckSuspects(harness, progress);
     this.settingProbes = new SettingProbes(harness);
     this.triage = new FailureTriage(harness, progress, bounds, () => this.reportFindings());
@@ -144,7 +146,6 @@ class ClusterSuite {
       // The first schedules are the simplest, and so are their counterexamples.
       await this.runSchedules();
       if (!triage.isOver) this.handoverRuns = await this.examineAll(restartRuns(harness));
-      if (!triage.isOver) await this.examineAll(reusedBallotRuns(harness));
     }
     if (!this.isOver) await this.runRounds();
     await triage.reportLateViolation();
@@ -372,6 +373,8 @@ class ClusterSuite {
       const settledPart = { ...run, stuckNode: null, actions: run.cluster.performedActions };
       if (classifyFailure(settledPart) !== null) await triage.examine(settledPart, simulatedRun);
     } else await triage.examine(run, simulatedRun);
+    const continuation = this.isOver ? undefined : await this.leads.follow(run);
+    if (continuation !== undefined) await triage.examine(continuation, simulatedRun);
     return run;
   }
 

@@ -4,6 +4,9 @@
  * parallel.integration.test.ts compares the reports.
  */
 import { availableParallelism } from 'node:os';
+import type { ExceptionId } from '../../../../model/rules/exceptions.js';
+import { isExceptionId } from '../../../../model/rules/exceptions.js';
+import { exceptionsIn } from '../../../check/precheck/precheck.js';
 import type { Shard } from '../../../base/shard.js';
 import type { ClusterHarness, ClusterRun } from '../harness.js';
 import type { ClusterOptions, SimulationBounds } from '../options.js';
@@ -56,6 +59,8 @@ export class SimulatedRuns {
     private readonly harness: ClusterHarness,
     private readonly bounds: SimulationBounds,
     private readonly split: WorkSplit,
+    /** Selects the exceptions for which a passing run is returned. */
+    private readonly isLead: (id: ExceptionId) => boolean = () => false,
   ) {
     this.shard = split.shard ?? ONLY_SHARD;
     this.plannedCount = split.run === undefined ? runCountOf(this.shard, bounds.runs) : 1;
@@ -64,7 +69,7 @@ export class SimulatedRuns {
   }
 
   /**
-   * Performs the next run. Returns it only if it fails or is a sample, whichever thread ran it
+   * Performs the next run. Returns it only if it fails or is a sample or lead, whichever thread ran it
    * first. `simulate` performs a run on the main thread.
    */
   async next(simulate: (runNumber: number) => Promise<ClusterRun>): Promise<{
@@ -79,8 +84,11 @@ export class SimulatedRuns {
     const isUsable = result?.operationTypes === [...harness.hosts.operationTypes].join();
     const isSample = position % SAMPLE_INTERVAL === 0;
     if (isUsable && result.failingSchedule === null && !isSample) {
-      addStatistics(harness, result.statistics);
-      return null;
+      const exceptions = [...result.statistics.exercisedCounts.keys()].filter(isExceptionId);
+      if (!exceptions.some(this.isLead)) {
+        addStatistics(harness, result.statistics);
+        return null;
+      }
     }
     const runNumber = this.split.run ?? runNumberAt(this.shard, position);
     let run = await simulate(runNumber);
@@ -94,7 +102,11 @@ export class SimulatedRuns {
         await this.close();
       }
     }
-    return classifyFailure(run) !== null || isSample ? { run, runNumber } : null;
+    const isWanted =
+      classifyFailure(run) !== null ||
+      isSample ||
+      exceptionsIn(run.cluster.recorder.summary()).some(this.isLead);
+    return isWanted ? { run, runNumber } : null;
   }
 
   /** Ends the workers. Any later runs are performed on the main thread. */

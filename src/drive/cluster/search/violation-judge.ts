@@ -24,7 +24,7 @@ import {
 /** The simulated runs and the other runs each have this many violations of a rule examined. */
 const MAX_SAMPLES_PER_RULE = 8;
 /** The steps for simplifying one sample. */
-const SIMPLIFYING_STEPS = 10_000;
+export const SIMPLIFYING_STEPS = 10_000;
 
 /** Two runs that end at a violation which is not known to be unsafe. */
 interface Sample {

@@ -31,8 +31,8 @@ export interface ShrinkTarget {
   readonly confirms?: (run: ClusterRun) => boolean;
   /** Returns the violation in a failing run, or undefined for another kind of failure. */
   readonly findingOf: (run: ClusterRun) => Finding | undefined;
-  /** True if the failure is that of the node that handles the run's last action. */
-  readonly isNodeFailure?: boolean;
+  /** True if the failure has no finding, and lies in the run's last action. */
+  readonly isAtLastAction?: boolean;
 }
 
 /** How a failing run was shrunk. */
@@ -217,7 +217,7 @@ class Shrinker {
   }
 
   private async keepCausalPast(): Promise<void> {
-    if (this.target.isNodeFailure === true)
+    if (this.target.isAtLastAction === true)
       await this.trySteps(causalPast(this.steps, [this.steps.length - 1]), 'origin');
     const finding = this.target.findingOf(this.run);
     if (finding === undefined) return;
