@@ -42,3 +42,9 @@ export const isSafetyFinding = ({ severity }: Pick<Finding, 'severity'>): boolea
 /** Returns true if the finding is definite and unsafe in itself, such as two chosen values. */
 export const isSafetyFailure = ({ severity, unresolved }: Finding): boolean =>
   severity === 'consensus' && unresolved !== true;
+
+/** Returns the safety failure that a report must show: two values if possible, or else the first. */
+export function worstFailureOf(findings: readonly Finding[]): Finding | undefined {
+  const failures = findings.filter(({ severity }) => severity === 'consensus');
+  return failures.find(({ rule }) => rule === 'agreement') ?? failures[0];
+}

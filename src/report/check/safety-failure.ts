@@ -1,16 +1,15 @@
 /** Names the safety failure that a trace contains, or that its violation can lead to. */
 import type { CheckResult } from '../../check/pipeline.js';
 import type { Finding } from '../../check/rules/finding.js';
+import { worstFailureOf } from '../../check/rules/finding.js';
 import { slotSuffix } from '../text/event.js';
 import { findConflictingValues } from './agreement.js';
 import { findingWithImpact } from './impact.js';
 import { checkWordingOf } from './profiles.js';
 
 /** Returns the safety failure that the trace itself contains, preferring an agreement violation. */
-export function findObservedFailure({ findings }: CheckResult): Finding | undefined {
-  const failures = findings.filter(({ severity }) => severity === 'consensus');
-  return failures.find(({ rule }) => rule === 'agreement') ?? failures[0];
-}
+export const findObservedFailure = ({ findings }: CheckResult): Finding | undefined =>
+  worstFailureOf(findings);
 
 const FAILURE_BY_RULE: Readonly<Record<string, string>> = {
   linearizable: 'the client history is not linearizable',

@@ -20,9 +20,13 @@ export interface CandidateViolation {
   readonly isSerious: boolean;
   /**
    * True if the slot has a safety violation that missing events cannot explain, other than of
-   * the `QUORUM_RULES`. Such a slot is not monitored any further.
+   * the `QUORUM_RULES`.
    */
   readonly isDefiniteViolation: boolean;
+  /** The number of events with such a violation. */
+  readonly violationCount: number;
+  /** The worst safety failure that the slot seems to show. */
+  readonly harm: Harm;
   /**
    * A grouping id: two slots have the same id if they had the same possible violations in the same
    * states. It is 0 if the slot's latest possible violation must be examined on its own.
@@ -37,6 +41,18 @@ export interface CandidateViolation {
    */
   readonly epochs: number;
 }
+
+/** Missing events may explain an unrequested value, but not two values. */
+export const HARM = { none: 0, unrequestedValue: 1, twoValues: 2 } as const;
+type Harm = (typeof HARM)[keyof typeof HARM];
+
+function harmOf(rule: string): Harm {
+  if (ruleNamed(rule).severity !== 'consensus') return HARM.none;
+  return hasTrait(rule, 'contradiction') ? HARM.twoValues : HARM.unrequestedValue;
+}
+
+/** Each violation may add a value to the slot's state, which every later event copies. */
+const MAX_VIOLATIONS_PER_SLOT = 100;
 
 type SuspectTransition = Pick<SlotTransition, 'suspectedRules' | 'isCertain'> &
   Partial<Pick<SlotTransition, 'nextState'>>;
@@ -61,8 +77,8 @@ export class CandidateViolations {
 
   /**
    * Records a possible violation in a slot, and returns true if the slot needs no further
-   * monitoring. If an unlogged event may explain the violation, monitoring continues, because later
-   * events may still show a definite violation. `ballots` are the slot's ballots.
+   * monitoring. That takes more than one violation of a rule, because later events may show its harm,
+   * and the second pass cannot examine every slot. `ballots` are the slot's ballots.
    */
   add(
     slot: number,
@@ -102,14 +118,18 @@ export class CandidateViolations {
     const leadingCandidate = replacesPrevious
       ? { slot, line, origin, rule, isSerious, isCertain, epochs: this.configurations.size }
       : previousCandidate;
+    const violationCount = (previousCandidate?.violationCount ?? 0) + Number(isViolation);
+    const harm = Math.max(previousCandidate?.harm ?? 0, ...suspectedRules.map(harmOf)) as Harm;
     this.candidateBySlot.set(slot, {
       ...leadingCandidate,
-      isDefiniteViolation: isViolation || previousCandidate?.isDefiniteViolation === true,
+      isDefiniteViolation: violationCount > 0,
+      violationCount,
+      harm,
       violationHistoryId,
       quorumCause,
     });
     if (replacesPrevious || isSerious) this.changeCount += 1;
-    return isViolation;
+    return harm === HARM.twoValues || violationCount >= MAX_VIOLATIONS_PER_SLOT;
   }
 
   /** Returns true if the slot lacks a proposal or votes, which may precede the trace. */

@@ -8,6 +8,7 @@ import type { BlindSpots } from '../../../evidence/blind-spots.js';
 import type { ExerciseCounts } from '../../../rules/context.js';
 import { mayNeedUnloggedProposal } from '../../../single-decree/remembered-proposals.js';
 import type { CandidateViolation } from './candidate-violations.js';
+import { HARM } from './candidate-violations.js';
 import type { StreamingChecker } from './streaming-checker.js';
 
 export interface FirstPass {
@@ -73,6 +74,10 @@ export function finishFirstPass(
     blindSpots,
   );
   const selectedCandidates = new Set([
+    ...seriousCandidates
+      .filter(({ harm }) => harm !== HARM.none)
+      .sort((a, b) => b.harm - a.harm)
+      .slice(0, maxSeriousSlots),
     ...violations.slice(0, maxSeriousSlots),
     ...seriousCandidates.slice(0, maxSeriousSlots),
     ...firstOfEachLine(candidatesByLine.filter(({ isSerious }) => !isSerious)).slice(
