@@ -1,7 +1,7 @@
 /** Merges the traces of a run into one total order, for commands that need a single trace. */
 import type { SourcePosition } from '../trace/parse/errors.js';
 import type { Trace, TracedEvent } from '../trace/trace.js';
-import type { NodeLog, OrderedEventConsumer } from './types/profile.js';
+import type { OrderedEventConsumer } from './types/profile.js';
 import { checkNodeLogs, toNodeLogs } from './pipeline.js';
 
 export interface OrderedRun {
@@ -14,11 +14,6 @@ export interface OrderedRun {
 export async function mergeIntoTotalOrder(run: readonly [Trace, ...Trace[]]): Promise<OrderedRun> {
   const [firstTrace] = run;
   if (firstTrace.header.order === 'total') return { trace: firstTrace, isExplained: true };
-  return mergeNodeLogs(toNodeLogs(run));
-}
-
-export async function mergeNodeLogs(logs: readonly NodeLog[]): Promise<OrderedRun> {
-  const firstTrace = logs[0]!.trace;
   let { header } = firstTrace;
   let events: TracedEvent[] = [];
   let sourcePositions: Required<SourcePosition>[] = [];
@@ -32,7 +27,7 @@ export async function mergeNodeLogs(logs: readonly NodeLog[]): Promise<OrderedRu
       events.push({ event, line: sourcePositions.push(sourcePosition) - 1 }),
   };
   const { trace, unexplained } = await checkNodeLogs(
-    logs,
+    toNodeLogs(run),
     'log',
     { explorations: { left: 0 } },
     orderConsumer,

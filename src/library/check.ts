@@ -30,8 +30,8 @@ import {
 } from './arguments.js';
 import { markValidated, traceValidator, toValidTrace } from './validators.js';
 import type { CheckOptions, CheckResult } from '../check/pipeline.js';
-import { withSlips, withSlipsInLogs } from '../check/slips/slips.js';
-import { checkNodeLogs, checkTrace, toNodeLogs } from '../check/pipeline.js';
+import { checkLogsWithSlips, withSlips } from '../check/slips/slips.js';
+import { checkTrace, toNodeLogs } from '../check/pipeline.js';
 
 const checkOptionsValidator = lenientOptions({
   maxErrors: limitValidator,
@@ -124,11 +124,8 @@ export async function checkAll(
   const results = validTraces
     .filter((trace) => !isPerNode(trace))
     .map((trace) => withSlips(checkTrace(trace, 'log', omitUndefined(options)), trace, 'log'));
-  for (const run of groupParts(validTraces.filter(isPerNode))) {
-    const logs = toNodeLogs(run);
-    const result = await checkNodeLogs(logs, 'log', omitUndefined(options));
-    results.push(await withSlipsInLogs(result, logs, 'log'));
-  }
+  for (const run of groupParts(validTraces.filter(isPerNode)))
+    results.push(await checkLogsWithSlips(toNodeLogs(run), 'log', omitUndefined(options)));
   return results.map(markResultValidated);
 }
 

@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
 import type { TraceHeader } from '../../trace/wire/wire.js';
-import { checkNodeLogs, checkTrace, toNodeLogs } from '../pipeline.js';
+import { checkTrace, toNodeLogs } from '../pipeline.js';
 import { eventsOf, traceBuilder } from '../profiles/whole-log/testing/scripts.js';
 import type { AdapterFacts } from './reading.js';
-import { withSlips, withSlipsInLogs } from './slips.js';
+import { checkLogsWithSlips, withSlips } from './slips.js';
 
 const NODES = ['n1', 'n2', 'n3'];
 const MULTI: Partial<TraceHeader> = {
@@ -51,8 +51,7 @@ describe.each([
     const logs = toNodeLogs(
       NODES.map((node) => traceBuilder(NODES, MULTI)(node, 'per-node', ownEvents(node))),
     );
-    const result = await checkNodeLogs(logs, 'strict', { explorations: { left: 0 } });
-    const { slips = [] } = await withSlipsInLogs(result, logs, 'strict');
+    const { slips = [] } = await checkLogsWithSlips(logs, 'strict', { explorations: { left: 0 } });
     expect(slips.map(({ id }) => id).join()).toBe(ids);
   });
 

@@ -1,11 +1,14 @@
 /** Looks for mistakes in reporting that would explain a failed run. They never change a verdict. */
 import { provenanceOf } from '../../trace/provenance.js';
+import type { SourcePosition } from '../../trace/parse/errors.js';
+import type { TracedEvent } from '../../trace/trace.js';
+import { positionInTrace } from '../../trace/trace.js';
 import type { Trust } from '../evidence/types.js';
-import { checkTrace } from '../pipeline.js';
-import { mergeNodeLogs } from '../run-in-order.js';
-import type { NodeLog } from '../types/profile.js';
+import { checkNodeLogs, TraceCheck } from '../pipeline.js';
+import { checkProfileOf } from '../profiles/profiles.js';
+import type { NodeLog, OrderedEventConsumer } from '../types/profile.js';
 import { isSafetyFinding } from '../rules/finding.js';
-import type { CheckResult, Slip } from '../types/result.js';
+import type { CheckOptions, CheckResult, Slip } from '../types/result.js';
 import {
   historyStamp,
   reportBeforeSync,
@@ -37,7 +40,15 @@ const READINGS: Readonly<Record<string, (run: FailedRun) => Reading | undefined>
 /** Each reading is checked from its start, in memory. */
 export const MAX_REREAD_EVENTS = 20_000;
 const MAX_READINGS = 20;
-const MAX_UNLOGGED_STEPS = 100_000;
+const MIN_PREFIX_EVENTS = 32;
+const PREFIX_GROWTH = 4;
+
+/** A trial needs only the first violation, and not its impact. */
+const trialOptions = (): CheckOptions => ({
+  explorations: { left: 0 },
+  maxSteps: 100_000,
+  maxErrors: 1,
+});
 
 /** Where missing events may explain a violation, the other readings would fit many correct logs. */
 const READINGS_OF_UNRESOLVED = ['undeclared-noop', 'undeclared-batch', 'slot-for-from'];
@@ -53,12 +64,16 @@ const mayHaveSlips = (result: CheckResult): boolean =>
   result.events <= MAX_REREAD_EVENTS &&
   provenanceOf(result.trace.header) === undefined;
 
-/** Adds the slips whose correction makes the whole run valid, if there are any. */
+/**
+ * Adds the slips whose correction makes the whole run valid, if there are any. `lineOf` converts the
+ * result's line numbers to those of `original`.
+ */
 export function withSlips(
   result: CheckResult,
   original: Run,
   trust: Trust,
   adapter?: AdapterFacts,
+  lineOf = (line: number): number => line,
 ): CheckResult {
   if (!mayHaveSlips(result) || original.header.order !== 'total') return result;
   // A harmless deviation elsewhere must not hide the slip behind a safety violation.
@@ -67,33 +82,93 @@ export function withSlips(
     : [];
   let readingsLeft = MAX_READINGS;
 
-  function explain(run: Run, earlierCause?: Cause): Slip[] | undefined {
-    const cause = judge(run, trust, tolerated);
-    if (cause === 'valid') return [];
-    if (cause === 'unknown' || (earlierCause && !isProgress(earlierCause, cause))) return undefined;
+  function explain(run: Run, cause: Cause): Slip[] | undefined {
     for (const [id, read] of Object.entries(READINGS)) {
       if (result.first === undefined && !READINGS_OF_UNRESOLVED.includes(id)) continue;
       const reading = read({ ...run, cause, adapter });
       if (reading === undefined) continue;
-      if (readingsLeft-- <= 0) return undefined;
       const { condition, remedy, ...correction } = reading;
-      const others = explain({ ...run, ...correction }, cause);
+      const corrected = { ...run, ...correction };
+      if (isSameRun(run, corrected)) continue;
+      if (readingsLeft-- <= 0) return undefined;
+      const nextCause = judge(corrected, trust, tolerated);
+      if (nextCause === 'valid') return [{ id, condition, remedy }];
+      if (nextCause === 'unknown' || !isProgress(cause, nextCause)) continue;
+      const others = explain(corrected, nextCause);
       if (others !== undefined)
         return [{ id, condition, remedy }, ...others.filter((other) => other.id !== id)];
     }
     return undefined;
   }
 
-  const slips = explain(original) ?? [];
-  return slips.length === 0 ? result : { ...result, slips };
+  const cause = earliestCause(result, tolerated, lineOf);
+  const slips = cause && explain(original, cause);
+  return slips === undefined ? result : { ...result, slips };
 }
 
-export const withSlipsInLogs = async (
-  result: CheckResult,
+/** Checks per-node logs, and looks for slips in the order that the check has found. */
+export async function checkLogsWithSlips(
   logs: readonly NodeLog[],
   trust: Trust,
-): Promise<CheckResult> =>
-  mayHaveSlips(result) ? withSlips(result, (await mergeNodeLogs(logs)).trace, trust) : result;
+  options: CheckOptions,
+  orderConsumer?: OrderedEventConsumer,
+): Promise<CheckResult> {
+  const checked = await checkAndMerge(logs, trust, options, orderConsumer);
+  const { result } = checked;
+  if (!mayHaveSlips(result)) return result;
+  // Under `strict`, events also wait for kinds that are not logged, which distorts the order.
+  const { header, events } =
+    trust === 'strict' ? await checkAndMerge(logs, 'log', trialOptions()) : checked;
+  return withSlips(result, { header, events }, trust, undefined, (resultLine) => {
+    const { file, line } = positionInTrace(result.trace, resultLine);
+    return events.findIndex(({ place }) => place.line === line && place.file === file) + 1;
+  });
+}
+
+async function checkAndMerge(
+  logs: readonly NodeLog[],
+  trust: Trust,
+  options: CheckOptions,
+  orderConsumer?: OrderedEventConsumer,
+) {
+  let { header } = logs[0]!.trace;
+  let events: (TracedEvent & { readonly place: SourcePosition })[] = [];
+  const result = await checkNodeLogs(logs, trust, options, {
+    begin(mergedHeader) {
+      [header, events] = [mergedHeader, []];
+      orderConsumer?.begin(mergedHeader);
+    },
+    event(event, place) {
+      if (events.length < MAX_REREAD_EVENTS) events.push({ event, line: events.length + 1, place });
+      orderConsumer?.event(event, place);
+    },
+    acceptsAnyOrder: orderConsumer === undefined,
+  });
+  return { result, header, events };
+}
+
+const isSameRun = (a: Run, b: Run): boolean =>
+  a.header === b.header &&
+  a.events.length === b.events.length &&
+  a.events.every(({ event }, index) => event === b.events[index]!.event);
+
+/** Returns the earliest violation, or else the first unresolved finding. */
+function earliestCause(
+  result: CheckResult,
+  tolerated: readonly string[],
+  lineOf: (line: number) => number,
+  countsUnresolved = true,
+): Cause | undefined {
+  const violations = result.findings.filter(
+    (finding) =>
+      isSafetyFinding(finding) ||
+      (finding.severity === 'deviation' && !tolerated.includes(finding.rule)),
+  );
+  const cause =
+    violations.sort((a, b) => lineOf(a.line) - lineOf(b.line))[0] ??
+    (countsUnresolved ? firstUnresolved(result) : undefined);
+  return cause && { ...cause, line: lineOf(cause.line), because: cause.because.map(lineOf) };
+}
 
 /** One event may violate several rules, or one rule in several slots. */
 const isProgress = (before: Cause, after: Cause): boolean =>
@@ -101,30 +176,45 @@ const isProgress = (before: Cause, after: Cause): boolean =>
     ? after.rule !== before.rule || after.slot !== before.slot || after.expected !== before.expected
     : after.line > before.line;
 
-/** Returns the earliest violation, if there is one. */
+/**
+ * Returns the earliest violation, if there is one. It checks ever longer prefixes, because a wrong
+ * reading often turns the rest of the run into violations, whose diagnosis is slow.
+ */
 function judge(
   { header, events }: Run,
   trust: Trust,
   tolerated: readonly string[],
 ): Cause | 'valid' | 'unknown' {
-  const numbered = events.map(({ event }, index) => ({ event, line: index + 1 }));
   const originalLine = (line: number): number => events[line - 1]?.line ?? 0;
   try {
-    const result = checkTrace(
-      { file: 'events', header, headerLine: 0, events: numbered, warnings: [] },
-      trust,
-      { explorations: { left: 0 }, maxSteps: MAX_UNLOGGED_STEPS },
-    );
-    const cause =
-      result.findings.find(
-        (finding) =>
-          isSafetyFinding(finding) ||
-          (finding.severity === 'deviation' && !tolerated.includes(finding.rule)),
-      ) ?? firstUnresolved(result);
-    if (cause === undefined) return result.evidence?.gaps.length === 0 ? 'valid' : 'unknown';
-    return { ...cause, line: originalLine(cause.line), because: cause.because.map(originalLine) };
+    for (let minLength = MIN_PREFIX_EVENTS; ;) {
+      const { result, length } = checkUntilSuspect({ header, events }, trust, minLength);
+      const isWhole = length === events.length;
+      const cause = earliestCause(result, tolerated, originalLine, isWhole);
+      if (cause !== undefined) return cause;
+      if (isWhole) return result.evidence?.gaps.length === 0 ? 'valid' : 'unknown';
+      minLength = length * PREFIX_GROWTH;
+    }
   } catch {
     // A correction may yield events that the checker refuses, which must not cost the verdict.
     return 'unknown';
   }
+}
+
+/** Checks at least `minLength` events, and then stops once one may have been a violation. */
+function checkUntilSuspect(
+  { header, events }: Run,
+  trust: Trust,
+  minLength: number,
+): { readonly result: CheckResult; readonly length: number } {
+  const check = new TraceCheck(checkProfileOf(header), header, trust, trialOptions());
+  const prefix: TracedEvent[] = [];
+  let isSuspect = false;
+  for (const { event } of events) {
+    if (isSuspect && prefix.length >= minLength) break;
+    const line = prefix.push({ event, line: prefix.length + 1 });
+    isSuspect = check.push(event, line) || isSuspect;
+  }
+  const trace = { file: 'events', header, headerLine: 0, events: prefix, warnings: [] };
+  return { result: check.result(trace, prefix.length < events.length), length: prefix.length };
 }

@@ -71,6 +71,8 @@ export interface OrderedEventConsumer {
   /** Called before the first event. A second call discards the events received so far. */
   readonly begin: (header: TraceHeader) => void;
   readonly event: (event: TraceEvent, place: Required<SourcePosition>) => void;
+  /** True if the order need not reproduce the reported violations, which may take a second merge. */
+  readonly acceptsAnyOrder?: boolean | undefined;
 }
 
 export interface CheckProfile {

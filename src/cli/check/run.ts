@@ -25,7 +25,7 @@ import type {
   NodeLogPart,
   CheckTask,
 } from './check-file.js';
-import { withSlipsInLogs } from '../../check/slips/slips.js';
+import { checkLogsWithSlips } from '../../check/slips/slips.js';
 import { checkFile, outcomeOfCheck, checkOptionsOf, trustOf } from './check-file.js';
 import { reporterFor } from './formats.js';
 import type { CheckSource } from '../../inputs/sources.js';
@@ -46,7 +46,6 @@ import { addErrorToTally, addToTally, emptyTally, formatTally, countTraces } fro
 import { VERSION } from '../terminal/version.js';
 import type { NodeLog } from '../../check/types/profile.js';
 import type { CheckResult } from '../../check/pipeline.js';
-import { checkNodeLogs } from '../../check/pipeline.js';
 
 export const describeSkippedLines = (file: string, lines: number): string =>
   `paxcheck: Skipped ${plural(lines, 'line')} without an event in ${showText(file)}.`;
@@ -463,14 +462,14 @@ export class CheckRun {
   ): Promise<void> {
     const finish = async (): Promise<CheckResult> => {
       const logs = runLogs.map((trace) => this.toNodeLog(trace));
-      const result = await checkNodeLogs(
+      const result = await checkLogsWithSlips(
         logs,
         trustOf(this.task),
         checkOptionsOf(this.task),
         this.orderOutput,
       );
       this.orderOutput?.end();
-      return withSlipsInLogs(result, logs, trustOf(this.task));
+      return result;
     };
     const outcome = await outcomeOfCheck(runLogs[0], finish, identity, this.relocatingReporter);
     if (outcome.kind === 'judged') this.recordCheckedTrace(outcome);

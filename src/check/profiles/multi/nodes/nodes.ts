@@ -140,6 +140,7 @@ export async function analyzeNodeLogs(
   // Merge again, so that each reported violation follows the events reported as its causes.
   if (
     orderConsumer !== undefined &&
+    orderConsumer.acceptsAnyOrder !== true &&
     (firstPass.suspectSlots.length > 0 || analysis.findings.length > 0)
   )
     await mergeNodeLogs(
