@@ -30,6 +30,7 @@ import {
 import type { ImpactSearchLimits, StateSnapshot } from './snapshot.js';
 import {
   usedBallotsAndValues,
+  ballotWithoutPhase1,
   lowestPromise,
   withActiveBallotsOnly,
   withoutIrrelevantParts,
@@ -307,8 +308,9 @@ function searchInStages(
   compiledTrace: CompiledTrace,
   snapshot: StateSnapshot,
   fillsGaps: boolean,
-  floor = lowestPromise(snapshot),
+  lowestRelevantBallot = lowestPromise(snapshot),
 ): Consequence {
+  const floor = Math.max(lowestRelevantBallot, ballotWithoutPhase1(compiledTrace, snapshot));
   const { ballots, values: allValues } = usedBallotsAndValues(snapshot);
   const seenValues = allValues.filter((value) => value !== compiledTrace.fast?.anyValue);
   const { unrequestedValues = [] } = snapshot;

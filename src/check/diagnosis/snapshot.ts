@@ -6,7 +6,14 @@ import type { Limits } from '../evidence/limits.js';
 import type { AcceptorState } from '../../../model/acceptor.js';
 import { distinct } from '../../../model/learner.js';
 import type { AcceptorSet } from '../../../model/quorum.js';
-import { membersOf, setOf, setsOfSize, sizeOf } from '../../../model/quorum.js';
+import {
+  includesQuorum,
+  membersOf,
+  quorumsIn,
+  setOf,
+  setsOfSize,
+  sizeOf,
+} from '../../../model/quorum.js';
 import type { Cluster } from '../../../model/synod.js';
 import type { Ballot, Value } from '../../../model/types.js';
 import type { CompiledTrace } from '../rules/compile.js';
@@ -66,6 +73,22 @@ export function usedBallotsAndValues({ cluster, decided }: StateSnapshot): {
  */
 export const lowestPromise = ({ cluster }: StateSnapshot): Ballot =>
   Math.min(...cluster.acceptors.map(({ state }) => (state as AcceptorState).promised));
+
+/**
+ * Returns the ballot whose leader has proposed without phase 1 because it is the lowest, or 0. The
+ * trace was checked on that assumption, so a continuation must not add a lower ballot.
+ */
+export function ballotWithoutPhase1(
+  { needsPhase1, isComplete, quorums }: CompiledTrace,
+  { cluster: { accepts, acceptors } }: StateSnapshot,
+): Ballot {
+  const ballot = accepts.find((accept) => !needsPhase1(accept.ballot))?.ballot;
+  if (ballot === undefined || !isComplete('promise')) return 0;
+  const promisers = acceptors.flatMap(({ history }, acceptor) =>
+    history.promises.some((promise) => promise.ballot === ballot) ? acceptor : [],
+  );
+  return includesQuorum(quorumsIn(quorums, ballot).phase1, setOf(promisers)) ? 0 : ballot;
+}
 
 /** Returns the ballots in which an acceptor has cast, reported or recovered a vote. */
 const votedBallots = ({ cluster }: StateSnapshot): Set<Ballot> =>

@@ -4,7 +4,8 @@
  * An event is ready if it violates no rule for lack of another node's message. If no event is ready,
  * no interleaving is valid. One event is then merged anyway (see `chooseForcedCursor`), and the
  * check reports its violation. Lower ballots go first, so that a leader with unlogged promises can
- * have seen all lower votes. linearize.slow.test.ts compares the result with trying every
+ * have seen all lower votes. An event that is ready before its logged causes goes last (see
+ * logged-causes.ts). linearize.slow.test.ts compares the result with trying every
  * interleaving.
  */
 import type { PartEvent } from '../../trace/node-cursor.js';
@@ -27,7 +28,8 @@ import type { Finding } from '../rules/finding.js';
 import { isUnknownVotesMarker } from '../rules/hidden-votes.js';
 import type { Prerequisite } from '../rules/prerequisites.js';
 import { eventOf, mergeNodes, sortCursors } from './merge.js';
-import { needsEvent, rootCauses, waitsFor } from './root-causes.js';
+import { LoggedCauses } from './logged-causes.js';
+import { isDecision, needsEvent, rootCauses, waitsFor } from './root-causes.js';
 
 /** The result of merging per-node logs into a total order. */
 export interface MergedTrace {
@@ -105,14 +107,23 @@ export function linearize(parts: PartsToMerge, visibility?: Visibility): MergedT
   };
   const rankOf = ({ ballot }: TraceEvent & { readonly ballot?: BallotToken }): number =>
     ballot === undefined ? 0 : compiledTrace.rankOf(ballot);
-  const prioritize = (activeCursors: NodeCursor[]): NodeCursor[] =>
+  const loggedCauses = new LoggedCauses(compiledTrace);
+  const priorityOf = (event: TraceEvent): number => {
+    const awaitedBallot = loggedCauses.awaitedBallotOf(event);
+    if (awaitedBallot === undefined) return rankOf(event);
+    // If promises may be unlogged, no higher ballot may overtake the event.
+    return compiledTrace.isComplete('promise') ? Infinity : awaitedBallot + 0.5;
+  };
+  const sortBy = (activeCursors: NodeCursor[], keyOf: typeof priorityOf): NodeCursor[] =>
     sortCursors(
       cursorsInCurrentPhase(activeCursors, parts.phaseOf),
-      (a, b) => rankOf(eventOf(a)) < rankOf(eventOf(b)),
+      (a, b) => keyOf(eventOf(a)) < keyOf(eventOf(b)),
     );
+  const prioritize = (activeCursors: NodeCursor[]): NodeCursor[] =>
+    sortBy(sortBy(activeCursors, rankOf), priorityOf);
   const chooseWhenBlocked = (blockedCursors: NodeCursor[]): NodeCursor => {
     const isSafe = (cursor: NodeCursor): boolean => isEnabled(cursor, isSafetyRule);
-    const suspects = withProposersFirst(prioritize(blockedCursors), proposals);
+    const suspects = withProposersFirst(sortBy(blockedCursors, rankOf), proposals);
     const cursor = chooseForcedCursor(checker, suspects, classifier, isSafe);
     if (waitChainByLine.size < MAX_WAIT_CHAINS)
       waitChainByLine.set(order.length + 1, buildWaitChain(cursors, cursor));
@@ -121,6 +132,7 @@ export function linearize(parts: PartsToMerge, visibility?: Visibility): MergedT
   const isReady = (cursor: NodeCursor): boolean => isEnabled(cursor, everyRule);
   for (const partEvent of mergeNodes(cursors, { prioritize, isReady, chooseWhenBlocked })) {
     order.push(partEvent);
+    loggedCauses.record(partEvent.event);
     if (partEvent.event.kind === 'accept') proposals.push(partEvent.event);
     checkEvent(checker, partEvent.event, order.length);
   }
@@ -140,9 +152,6 @@ function withProposersFirst(cursors: NodeCursor[], proposals: readonly TraceEven
   sortCursors(deciders, (a, b) => positionOf(a) > positionOf(b));
   return cursors.map((cursor) => (isDecision(eventOf(cursor)) ? deciders.shift()! : cursor));
 }
-
-const isDecision = ({ kind }: TraceEvent): boolean =>
-  kind === 'chosen' || kind === 'decided' || kind === 'applied' || kind === 'returned';
 
 function cursorsInCurrentPhase(cursors: NodeCursor[], phaseOf?: PhaseOf): NodeCursor[] {
   if (phaseOf === undefined) return cursors;

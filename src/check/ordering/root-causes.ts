@@ -42,6 +42,9 @@ export function waitsFor(cursor: NodeCursor, otherCursor: NodeCursor): boolean {
   return otherCursor.upcoming(LOOKAHEAD_EVENTS).some((later) => needsEvent(event, later.event));
 }
 
+export const isDecision = ({ kind }: TraceEvent): boolean =>
+  kind === 'chosen' || kind === 'decided' || kind === 'applied' || kind === 'returned';
+
 /** The fields by which an event names a message. An omitted value or slot matches any. */
 interface MessageFields {
   readonly ballot?: BallotToken;

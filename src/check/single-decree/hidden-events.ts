@@ -20,7 +20,6 @@ import type { TracedEvent } from '../../trace/trace.js';
 import { isFastPaxos } from '../../trace/wire/profiles.js';
 import type { TraceEvent } from '../../trace/wire/wire.js';
 import { loggedEventOf } from '../../trace/logged-event.js';
-import { createCheckerContext } from '../rules/context.js';
 import type { CompiledTrace } from '../rules/compile.js';
 import { compileTrace } from '../rules/compile.js';
 import type { Consequence, ImpactSearchLimits } from '../diagnosis/impact-search.js';
@@ -37,10 +36,9 @@ import {
 } from '../diagnosis/explain/find-explanation.js';
 import { extractFacts } from '../diagnosis/explain/facts.js';
 import type { Witness } from '../diagnosis/explain/witness.js';
-import { compileWitness } from '../diagnosis/explain/witness.js';
+import { continueWitness } from '../diagnosis/explain/witness.js';
 import type { Finding } from '../rules/finding.js';
 import { isSafetyFinding } from '../rules/finding.js';
-import { checkEvent } from '../rules/check-event.js';
 import type { CheckOptions } from '../types/result.js';
 import { createImpactBudget } from '../types/result.js';
 import { translateVotes } from '../rules/symbol-table.js';
@@ -386,11 +384,8 @@ function searchImpactOfContradiction(
 ): Consequence {
   if (witness === undefined)
     return { kind: 'unknown', reason: 'the search found no run that explains the earlier events' };
-  const events = [...witness.trace.events, { event: witness.translateEvent(line.event), line: 0 }];
-  const compiledWitness = compileWitness(witness, events);
-  const checker = createCheckerContext(compiledWitness);
-  for (const tracedEvent of events) checkEvent(checker, tracedEvent.event, tracedEvent.line);
-  const impactResult = searchImpact(compiledWitness, {
+  const checker = continueWitness(witness, [line]);
+  const impactResult = searchImpact(checker.symbols, {
     cluster: checker.state.cluster,
     decided: [...checker.state.chosen, ...checker.state.decided],
     limits,

@@ -3,7 +3,8 @@
  * that violates agreement or validity.
  */
 import { hasTrait } from '../../../model/rules/attributes.js';
-import type { Vote } from '../../../model/types.js';
+import type { Value, Vote } from '../../../model/types.js';
+import type { TracedEvent } from '../../trace/trace.js';
 import type { Limits } from '../evidence/limits.js';
 import { limitOf } from '../evidence/limits.js';
 import type { ImpactSearchBudget } from '../types/result.js';
@@ -18,6 +19,8 @@ import { isSafetyFinding } from '../rules/finding.js';
 import { checkEvent } from '../rules/check-event.js';
 import { isReplyWithoutValue, unrequestedValues } from '../rules/learner.js';
 import { AMNESIA_IMPACT } from '../diagnosis/amnesia.js';
+import { findExplanation } from '../diagnosis/explain/find-explanation.js';
+import { continueWitness } from '../diagnosis/explain/witness.js';
 import { isFlexibleRun } from '../diagnosis/used-quorums.js';
 
 /**
@@ -27,6 +30,12 @@ import { isFlexibleRun } from '../diagnosis/used-quorums.js';
 const harmlessCauses = new WeakMap<ImpactSearchBudget, Map<string, Consequence>>();
 
 const FLEXIBLE_RUN = 'the acceptors that answered intersect every declared quorum';
+
+const DEPENDS_ON_MISSING_EVENTS: Consequence = {
+  kind: 'unknown',
+  reason:
+    'earlier events are missing, and the counterexample that was found depends on their absence',
+};
 
 export class ImpactSearch {
   /** The violation with the worst impact so far. The earliest one wins a tie. */
@@ -39,6 +48,7 @@ export class ImpactSearch {
     private readonly checker: ClassifyingContext,
     private readonly searchBudget: ImpactSearchBudget,
     private readonly limits?: Limits,
+    private readonly maxSteps = limitOf(limits, 'unlogged-steps'),
   ) {}
 
   readonly onUnreportedValue = ({ value }: Vote, line: number): void => {
@@ -150,14 +160,50 @@ export class ImpactSearch {
       return { kind: 'unknown', reason, limit: 'impact-searches' };
     }
     const impactResult = this.searchFrom(this.checker);
-    const isProven = impactResult.kind !== 'disagreement' || finding.severity === 'consensus';
-    if (isProven || !(this.mayLackProposalOf(finding) || this.wasUnsafeBefore(finding)))
+    const isProven = finding.severity === 'consensus' || finding.rule === 'quorums-intersect';
+    if (impactResult.kind !== 'disagreement' || isProven) return impactResult;
+    if (this.mayLackProposalOf(finding)) return DEPENDS_ON_MISSING_EVENTS;
+    const followsUnresolved = [...this.checker.resolutions.keys()].some(
+      (earlierFinding) => isSafetyFinding(earlierFinding) && earlierFinding.line < finding.line,
+    );
+    if (followsUnresolved)
+      return this.wasUnsafeBefore(finding) ? DEPENDS_ON_MISSING_EVENTS : impactResult;
+    const { isComplete, fast } = this.checker.symbols;
+    if ((isComplete('promise') && isComplete('accepted')) || fast !== undefined)
       return impactResult;
-    return {
-      kind: 'unknown',
-      reason:
-        'earlier events are missing, and the counterexample that was found depends on their absence',
+    // A run that explains the events may violate `ballot-owned`, so it can include such a line.
+    const firstViolation = this.checker.findings.find(
+      (each) => isSafetyFinding(each) && each.rule !== 'ballot-owned',
+    );
+    return firstViolation !== undefined && !this.wasUnsafeBefore(finding)
+      ? impactResult
+      : this.searchWithUnloggedEvents(finding, firstViolation?.line ?? Infinity);
+  }
+
+  /**
+   * The checker's state lacks the unlogged promises and votes that proposals and decisions imply, so
+   * no run was in it. This search starts from a run that explains the events before `endLine`.
+   */
+  private searchWithUnloggedEvents({ line }: Finding, endLine: number): Consequence {
+    const { symbols } = this.checker;
+    const events = symbols.trace.events.filter((each) => each.line <= line);
+    const explained = events.filter((each) => each.line < endLine);
+    if (explained.length > limitOf(this.limits, 'unlogged-events'))
+      return DEPENDS_ON_MISSING_EVENTS;
+    const outcome = findExplanation(symbols, explained, { left: this.maxSteps });
+    if (outcome.kind !== 'explained') return DEPENDS_ON_MISSING_EVENTS;
+    const searchAfter = (laterEvents: readonly TracedEvent[], values: Value[]): Consequence => {
+      const run = continueWitness(outcome.witness, laterEvents);
+      return this.searchFrom(run, run.state.decided, values.map(run.symbols.valueOf));
     };
+    const rest = events.slice(explained.length);
+    const impact = searchAfter(rest, unrequestedValues(this.checker));
+    if (rest.length === 0) return impact;
+    // The events after the first violation may imply further unlogged ones.
+    const isCausedByViolation =
+      impact.kind === 'disagreement' &&
+      (rest.length === 1 || searchAfter(rest.slice(0, -1), []).kind !== 'disagreement');
+    return isCausedByViolation ? impact : DEPENDS_ON_MISSING_EVENTS;
   }
 
   /** A value whose proposal may be unlogged only seems to violate validity. */
@@ -169,18 +215,12 @@ export class ImpactSearch {
   }
 
   /**
-   * Returns true if a disagreement was already reachable before this finding. An earlier event
-   * whose prerequisite may be unlogged can leave the checker in a state that no correct run
-   * reaches, and that state may already be unsafe.
+   * Returns true if a disagreement was already reachable before this finding. Unlogged events
+   * can leave the checker in a state that no correct run reaches, and that state may already be
+   * unsafe.
    */
   private wasUnsafeBefore({ line, rule }: Finding): boolean {
-    const { symbols, resolutions } = this.checker;
-    if (
-      ![...resolutions.keys()].some(
-        (earlierFinding) => isSafetyFinding(earlierFinding) && earlierFinding.line < line,
-      )
-    )
-      return false;
+    const { symbols } = this.checker;
     const priorChecker = createCheckerContext(symbols);
     for (const tracedEvent of symbols.trace.events)
       if (tracedEvent.line < line) checkEvent(priorChecker, tracedEvent.event, tracedEvent.line);
@@ -192,6 +232,7 @@ export class ImpactSearch {
   private searchFrom(
     checker: CheckerContext<CompiledTrace>,
     decided = checker.state.decided,
+    unrequested = unrequestedValues(checker),
   ): Consequence {
     const { state } = checker;
     const chosenOrDecidedValues = [...state.chosen, ...decided];
@@ -200,9 +241,7 @@ export class ImpactSearch {
       decided: chosenOrDecidedValues,
       // An unrequested value that is already chosen violates validity without any search, so it is
       // left out.
-      unrequestedValues: unrequestedValues(checker).filter(
-        (value) => !chosenOrDecidedValues.includes(value),
-      ),
+      unrequestedValues: unrequested.filter((value) => !chosenOrDecidedValues.includes(value)),
       limits: { ...this.searchBudget, limits: this.limits },
     });
   }

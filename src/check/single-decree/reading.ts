@@ -32,13 +32,14 @@ export function readDecision(
   {
     maxErrors = MAX_REPORTED_VIOLATIONS,
     limits,
+    maxSteps,
     explorations = createImpactBudget(limits),
   }: CheckOptions,
   visibility?: Visibility,
   compiledTrace = compileTrace(trace),
 ): Analysis {
   const checker = createClassifyingContext(compiledTrace, visibility);
-  const search = new ImpactSearch(checker, explorations, limits);
+  const search = new ImpactSearch(checker, explorations, limits, maxSteps);
   checkHeader(checker);
   search.update();
   const observedChecker = { ...checker, onUnreportedValue: search.onUnreportedValue };

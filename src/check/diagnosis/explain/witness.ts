@@ -17,6 +17,9 @@ import type {
 } from '../../../trace/wire/wire.js';
 import type { CompiledTrace } from '../../rules/compile.js';
 import { compileTrace } from '../../rules/compile.js';
+import { checkEvent } from '../../rules/check-event.js';
+import type { CheckerContext } from '../../rules/context.js';
+import { createCheckerContext } from '../../rules/context.js';
 import { findViolations } from '../contradiction.js';
 import { isReplyWithoutValue } from '../../rules/learner.js';
 import type { CandidateRun } from './candidate-run.js';
@@ -102,10 +105,7 @@ export function buildWitness(steps: CandidateRun): Witness {
  * Compiles `events`, which use the witness's ballot and value numbers, with the names of the original
  * trace. Compiling numbers the ballots and values again, so each name takes two lookups.
  */
-export function compileWitness(
-  { trace, names }: Witness,
-  events: readonly TracedEvent[],
-): CompiledTrace {
+function compileWitness({ trace, names }: Witness, events: readonly TracedEvent[]): CompiledTrace {
   const compiledWitness = compileTrace({ ...trace, events });
   return {
     ...compiledWitness,
@@ -115,6 +115,20 @@ export function compileWitness(
       value: (value) => names.value(Number(compiledWitness.names.value(value))),
     },
   };
+}
+
+/** Returns the checker's state after the witness and further events of the original trace. */
+export function continueWitness(
+  witness: Witness,
+  laterEvents: readonly TracedEvent[],
+): CheckerContext<CompiledTrace> {
+  const events = [
+    ...witness.trace.events,
+    ...laterEvents.map(({ event }) => ({ event: witness.translateEvent(event), line: 0 })),
+  ];
+  const checker = createCheckerContext(compileWitness(witness, events));
+  for (const { event, line } of events) checkEvent(checker, event, line);
+  return checker;
 }
 
 /** Yields the logged events and the assumed steps in a topological order. */
