@@ -21,12 +21,23 @@ export interface LeaderKnowledge {
   /** The proposals and votes that the leader may have heard of. */
   readonly proposals: readonly Vote[];
   readonly tallies: readonly Tally[];
+  /** If absent, the leader may know all of `proposals`. */
+  readonly accessTo?: (proposal: Vote) => ProposalAccess;
   readonly chosen: readonly Value[];
   readonly decision?: Decision | undefined;
   /** Whether a promise has left out this slot because its acceptor trimmed the slot. */
   readonly isTrimmed: boolean;
   /** Fast Paxos only: the value that a leader proposes to let clients propose. */
   readonly anyValue?: Value | undefined;
+}
+
+/** The ways in which a leader can have learned of a proposal. */
+export interface ProposalAccess {
+  /** It made the proposal, and has not lost its state since. */
+  readonly isOwn: boolean;
+  readonly isAcceptor: boolean;
+  /** An acceptor holds the proposal, and can pass it on. */
+  readonly isHeld: boolean;
 }
 
 /** A node's decision. `hasSeenVotes` is false if the node may only have been told the value. */

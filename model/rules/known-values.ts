@@ -30,7 +30,7 @@ export const acceptorsReportingBelow = ({ heard }: ProposalContext, ballot: Ball
 /**
  * A leader may adopt a remembered proposal instead of the highest reported vote. The leader of c
  * ruled out other values below c, and the quorum rules out all values from c up to b. Who proposed
- * in c does not matter, and neither does a restart since then.
+ * in c does not matter for agreement, and neither does a restart since then.
  */
 export const repeatsEarlierProposal: Guard<RememberedProposalContext> = {
   'value-was-proposed': {
@@ -47,6 +47,16 @@ export const repeatsEarlierProposal: Guard<RememberedProposalContext> = {
     holds: ({ earlier, ballot }) => earlier.ballot < ballot,
     numbers: ({ earlier, ballot }, names) =>
       `${names.ballot(earlier.ballot)} is not below ${names.ballot(ballot)}`,
+  },
+  // Agreement does not need this condition either. It exposes a leader that ignores reports, and
+  // whose client happens to have sent the same value to a rival.
+  'leader-may-know-proposal': {
+    formula: 'the leader made the proposal, is an acceptor, or may have heard of it from one',
+    holds: ({ earlier, known }) => {
+      const access = known?.accessTo?.(earlier);
+      return access === undefined || access.isOwn || access.isAcceptor || access.isHeld;
+    },
+    numbers: ({ earlier }, names) => `the leader cannot know ${showVote(earlier, names)}`,
   },
   // A vote in c itself is not enough, because a fast ballot has votes for several values.
   'reports-are-lower': {

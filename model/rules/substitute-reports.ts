@@ -83,5 +83,18 @@ export const listsOlderProposal: Guard<SubstituteContext> = {
   'node-may-know-proposal': passesOnProposal['node-may-know-proposal']!,
 };
 
+/**
+ * A node that reports v in a ballot in which it did not vote may mean that v is chosen. But a node
+ * with one variable for the promised and the voted ballot sends the same report for its own vote.
+ */
+export const meansChosen: Guard<SubstituteContext> = {
+  'node-may-know-choice': {
+    ...keepsChosenVote['node-may-know-choice']!,
+    holds: (context) =>
+      !keepsChosenVote['highest-vote-has-value']!.holds(context) ||
+      keepsChosenVote['node-may-know-choice']!.holds(context),
+  },
+};
+
 export const allowsSubstitute = (context: SubstituteContext): boolean =>
   allows(passesOnProposal, context) || allows(keepsChosenVote, context);

@@ -54,6 +54,8 @@ const SECOND_BALLOT = RUN.flatMap((event) => [
 ]);
 const WINDOW = SECOND_BALLOT.slice(SECOND_BALLOT.findIndex(({ value }) => value === 'v10'));
 
+const TRIMMED_VOTE = { kind: 'exception', id: 'trimmed-vote' };
+
 const EXCUSES = {
   'an early slot': {
     whole: RUN,
@@ -107,15 +109,17 @@ describe.each(Object.entries(EXCUSES))(
   'the excuse of %s',
   (name, { whole, excused, assumption, miss }) => {
     const orders = name === 'the tail' ? (['per-node'] as const) : (['per-node', 'total'] as const);
+    const trims = assumption.kind === 'unlogged-trim' ? [TRIMMED_VOTE] : [];
+    const deposals = whole === SECOND_BALLOT ? [{ kind: 'exception', id: 'lowest-ballot' }] : [];
 
     test.each(orders)('fits a whole run, in %s order', async (order) => {
       expect(await check(whole, { order, since: 0 })).toMatchObject({
         verdict: 'conforms',
-        evidence: { assumptions: [] },
+        evidence: { assumptions: [...trims, ...deposals] },
       });
       expect(await check(excused, { order })).toMatchObject({
         verdict: 'conforms',
-        evidence: { assumptions: [assumption] },
+        evidence: { assumptions: [assumption, ...trims] },
       });
     });
 
@@ -276,7 +280,7 @@ test.each(['per-node', 'total'] as const)(
     expect((await check(whole, fields)).verdict).toBe('conforms');
     expect(await check(excused, fields)).toMatchObject({
       verdict: 'inconclusive',
-      evidence: { gaps: [{ kind: 'dropped-vote', node: 'b', slot: 38 }], assumptions: [] },
+      evidence: { gaps: [{ kind: 'dropped-vote', node: 'b', slot: 38 }], assumptions: [TRIMMED_VOTE] },
     });
   },
 );

@@ -335,8 +335,15 @@ function damaged(original: readonly Fields[], below: (bound: number) => number):
 function checkFully(header: CheckerHeader, events: readonly Fields[]): CheckSummary {
   const checker = createChecker(header, { explorations: { left: 0 } });
   for (const event of events) checker.add(event as unknown as TraceEvent);
-  const { findings, exercised, tested, lost } = checker.result();
-  return { findings, exercised, tested, lost };
+  const { findings, exercised, tested, lost, evidence } = checker.result();
+  const assumptions = evidence!.assumptions.filter(({ kind }) => kind === 'exception');
+  return {
+    findings,
+    exercised,
+    tested,
+    lost,
+    ...(assumptions.length > 0 && { evidence: { assumptions } }),
+  };
 }
 
 function precheckFactoryFor(header: CheckerHeader) {

@@ -278,8 +278,10 @@ export class Precheck {
       if (count > 0 && !isExceptionId(rule)) exercised[rule] = (exercised[rule] ?? 0) + count;
     if (!this.isRegister) {
       const commands = this.commands?.report();
-      const assumptions = Object.keys({ ...serviceCounts, ...commands?.exercised })
+      const trims = this.paxos.hasTrimmedVote && { 'trimmed-vote': 1 };
+      const assumptions = Object.keys({ ...serviceCounts, ...commands?.exercised, ...trims })
         .filter(isExceptionId)
+        .sort()
         .map((id) => ({ kind: 'exception', id }) as const);
       const passedOver = commands?.passedOver ?? [];
       const notes = assumptions.length + passedOver.length > 0 && {

@@ -78,6 +78,8 @@ export class TextbookPaxos {
   readonly chosen: unknown[] = [];
   /** The number of ballots, summed over the slots, in which a quorum voted. */
   choiceCount = 0;
+  /** True once a promise has left out a vote without a floor. */
+  hasTrimmedVote = false;
   private proposalCount = 0;
   private readonly ballots = new Map<number, Ballot>();
   private readonly acceptors: readonly Acceptor[];
@@ -141,6 +143,7 @@ export class TextbookPaxos {
       (forgottenSlots ??= new Set()).add(slot);
       if (slot >= state.floor) state.assumedTrim = Math.max(state.assumedTrim, slot);
     }
+    this.hasTrimmedVote ||= forgottenSlots !== undefined;
     this.countPromise(state, reports);
     state.highestBallot = ballot;
     const promise = { acceptor, ballot, from, floor, forgottenSlots, reports };

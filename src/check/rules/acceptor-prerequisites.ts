@@ -10,7 +10,7 @@ import { voteLine } from './context.js';
 import { prerequisitesOfForgetting } from './forgotten-votes.js';
 import type { Prerequisite } from './prerequisites.js';
 import { ownEvent } from './prerequisites.js';
-import { prerequisitesOfSubstitute } from './substitute-reports.js';
+import { doubtfulChosenReports, prerequisitesOfSubstitute } from './substitute-reports.js';
 
 const omitsNoVoteGuard = {
   'no-higher-vote-was-cast': promiseReportsHighestVote['no-higher-vote-was-cast']!,
@@ -67,6 +67,7 @@ export function prerequisitesOfReport(
       ? earlierVotePrerequisite(checker, acceptor, promise.vote!)
       : []),
     ...prerequisitesOfSubstitute(checker, event.at, substitute),
+    ...(doubtfulChosenReports(checker, event).length > 0 ? [ownEvent('decided', event.at)] : []),
     ...prerequisitesOfForgetting(checker, event),
   ];
 }

@@ -39,7 +39,9 @@ import { leaderMessage, ownEvent } from './prerequisites.js';
 import type { ParsedPromise } from './promise-reports.js';
 import { checkOtherReports, parsePromise } from './promise-reports.js';
 import { checkSharedPromise } from './shared-ballots.js';
+import { chosenFlagAdvice } from './substitute-reports.js';
 import { handlePromiseWithoutSlot } from './trimmed-promises.js';
+import { markLatePromise, markLateVote } from './used-exceptions.js';
 import { checkVoteValue, recordVote } from './votes.js';
 
 const UNLESS_COPIED =
@@ -55,6 +57,7 @@ export function onPromise(checker: CheckerContext, event: PromiseEvent, line: nu
   checkOtherReports(checker, parsed);
   if (reportsOwnVote) checkReportsHighestVote(checker, parsed);
   checkPromiseMonotone(checker, parsed);
+  markLatePromise(checker, checker.state.acceptors[acceptor]!.history, parsed.promise);
   const promise =
     checker.symbols.header.ballots.shared === true
       ? checkSharedPromise(checker, parsed)
@@ -121,6 +124,7 @@ export function onAccepted(checker: CheckerContext, event: AcceptedEvent, line: 
         };
       },
     });
+  markLateVote(checker, acceptor, vote);
   recordVote(checker, acceptor, vote, isCastNow, eventSite);
 }
 
@@ -180,7 +184,7 @@ function checkReportsHighestVote(checker: CheckerContext, parsed: ParsedPromise)
     describeViolation: () => ({
       at,
       got: got(),
-      expected: `a report of ${showVote(highestCastVote, names)}${floorAdvice(checker, event)}`,
+      expected: `a report of ${showVote(highestCastVote, names)}${floorAdvice(checker, event)}${chosenFlagAdvice(checker, event)}`,
       because: [
         voteLine(checker, acceptor, highestCastVote),
         voteLine(checker, acceptor, promise.vote),

@@ -1,16 +1,27 @@
 /**
  * Collects what a leader may know from outside its current ballot. A trace does not show which
- * messages a node received, so the leader may have heard of every proposal and vote so far.
+ * messages a node received, so the leader may have heard of whatever can have reached it.
  */
-import { allows } from '../../../model/guard.js';
-import type { Decision, LeaderKnowledge } from '../../../model/leader.js';
+import { allows, without } from '../../../model/guard.js';
+import type {
+  Decision,
+  LeaderKnowledge,
+  ProposalAccess,
+  ProposalContext,
+} from '../../../model/leader.js';
 import { lenientLeader, promisesForBallot } from '../../../model/leader.js';
 import { distinct } from '../../../model/learner.js';
-import { NO_KNOWLEDGE, usingKnownValues } from '../../../model/rules/known-values.js';
+import {
+  NO_KNOWLEDGE,
+  repeatsEarlierProposal,
+  usingKnownValues,
+} from '../../../model/rules/known-values.js';
 import type { Ballot, Vote } from '../../../model/types.js';
 import type { TraceHeader } from '../../trace/wire/wire.js';
 import type { CheckerContext } from './context.js';
 import { isComplete, valuesProposedIn } from './context.js';
+import type { Prerequisite } from './prerequisites.js';
+import { ownEvent } from './prerequisites.js';
 import { allowsShortcuts } from './reports.js';
 
 /** `leader` is undefined if the trace does not show which node leads the proposal's ballot. */
@@ -28,6 +39,7 @@ export function knowledgeOf(
         ? [...state.accepts, { ballot: proposal.ballot - 0.5, value: proposal.value }]
         : state.accepts,
     tallies: state.tallies,
+    accessTo: (earlier) => accessTo(checker, earlier.ballot, proposal.ballot, leader),
     // If votes are unlogged, the rule for decisions checks that a decided value can be chosen.
     chosen: isComplete(checker, 'accepted') ? state.chosen : state.chosenOrDecided,
     decision: allowsShortcuts(symbols.header) ? decisionOf(checker, proposal, leader) : undefined,
@@ -35,6 +47,43 @@ export function knowledgeOf(
     anyValue: symbols.fast?.anyValue,
   };
 }
+
+function accessTo(
+  checker: CheckerContext,
+  ballot: Ballot,
+  currentBallot: Ballot,
+  leader?: string,
+): ProposalAccess {
+  const { state, symbols } = checker;
+  const owner = isComplete(checker, 'prepare') ? state.ownerOf(ballot) : undefined;
+  if (leader === undefined || owner === undefined)
+    return { isOwn: true, isAcceptor: false, isHeld: false };
+  const hasLostState =
+    symbols.header.durable === 'none' &&
+    owner.node !== (state.ownerOf(currentBallot) ?? owner).node;
+  return {
+    isOwn: owner.at === leader && !hasLostState,
+    isAcceptor: symbols.acceptors.includes(leader),
+    isHeld:
+      !isComplete(checker, 'accepted') ||
+      state.acceptors.some(({ history: { votes, promises } }) =>
+        [...votes, ...promises.map(({ vote }) => vote)].some((vote) => vote?.ballot === ballot),
+      ),
+  };
+}
+
+/** Returns the missing votes through which the leader could have learned of an earlier proposal. */
+export function prerequisitesOfKnowing(
+  { symbols }: CheckerContext,
+  context: ProposalContext,
+): Prerequisite[] {
+  const { known = NO_KNOWLEDGE } = context;
+  return known.proposals
+    .filter((earlier) => allows(isSafeToRepeat, { ...context, earlier }))
+    .flatMap(({ ballot }) => symbols.acceptors.map((node) => ownEvent('accepted', node, ballot)));
+}
+
+const isSafeToRepeat = without(repeatsEarlierProposal, 'leader-may-know-proposal');
 
 /** Returns true if the node is the ballot's leader or, if that is unknown, has the role. */
 export const mayBeLeader = ({ nodes }: TraceHeader, node: string, leader?: string): boolean =>

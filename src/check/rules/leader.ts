@@ -19,7 +19,11 @@ import type { CheckerContext, EventSite } from './context.js';
 import { acceptLines, isComplete, valuesProposedIn, checkRule, markException } from './context.js';
 import { inferHiddenPromises } from './hidden-promises.js';
 import { crashLostVotesOf } from './hidden-votes.js';
-import { knowledgeOf, possibleEarlierProposals } from './leader-knowledge.js';
+import {
+  knowledgeOf,
+  possibleEarlierProposals,
+  prerequisitesOfKnowing,
+} from './leader-knowledge.js';
 import { hasFinalValue, endsPhase1, followsDirectly } from './reports.js';
 import { checkSharedPrepare, isForRival } from './shared-ballots.js';
 import type { AcceptorRecord } from './state.js';
@@ -34,6 +38,7 @@ import {
   unknownFastBallots,
 } from './prerequisites.js';
 import type { ShortQuorum } from './short-quorum.js';
+import { markProposal } from './used-exceptions.js';
 
 /**
  * Marks a prepare that the checker processes later than it was logged. `leader` names the sender's
@@ -209,6 +214,7 @@ export function checkProposal(
     !allows(leaderGuard(checker, 'accept-takes-highest-vote'), { ...context, known: undefined })
   )
     checker.onUnreportedValue(vote, site.line);
+  markProposal(checker, context, usedAcceptors !== undefined);
   // A leader that may end phase 1 early or skip it needs no further promises, logged or not.
   if (!hasReport(context, endsPhase1) && !allows(repeatsChosenValue, context))
     inferHiddenPromises(
@@ -272,7 +278,8 @@ function prerequisitesOfProposal(
   // An earlier prepare of this leader may have won the promises that seem to be its rival's.
   if (symbols.header.ballots.shared === true && !context.opened)
     alternatives.push(ownEvent('prepare', at, context.ballot));
-  if (rule === 'accept-takes-highest-vote') alternatives.push(...unknownFastBallots(checker));
+  if (rule === 'accept-takes-highest-vote')
+    alternatives.push(...unknownFastBallots(checker), ...prerequisitesOfKnowing(checker, context));
   if (rule === 'accept-takes-highest-vote' && symbols.hasInferredReports === true)
     alternatives.push(...anyPhase2Event(checker));
   if (rule === 'accept-takes-highest-vote')

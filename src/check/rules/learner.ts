@@ -27,7 +27,14 @@ import { reportedValueIsChosen } from '../../../model/rules/report-rules.js';
 import type { Ballot, Value } from '../../../model/types.js';
 import type { AppliedEvent, BallotToken, TraceEvent } from '../../trace/wire/wire.js';
 import type { CheckerContext, EventSite } from './context.js';
-import { acceptLines, markExercised, isComplete, valuesProposedIn, checkRule } from './context.js';
+import {
+  acceptLines,
+  markException,
+  markExercised,
+  isComplete,
+  valuesProposedIn,
+  checkRule,
+} from './context.js';
 import { isSafetyFinding } from './finding.js';
 import { checkProposal } from './leader.js';
 import { possibleQuorums } from './hidden-votes.js';
@@ -356,6 +363,7 @@ export function checkChosenReport(
   site: EventSite,
 ): void {
   const { state, symbols } = checker;
+  markException(checker, 'reported-choice');
   if (isComplete(checker, 'accepted'))
     checkRule(checker, {
       rule,

@@ -3,24 +3,25 @@
  * acceptor.ts checks. This file checks what else implementations report: older votes, votes that
  * were never logged, a chosen value (reports.ts) and substitutes (substitute-reports.ts).
  */
+import { allows } from '../../../model/guard.js';
 import { highestVoteAmong, highestVoteBelow } from '../../../model/history.js';
 import { promiseReportsHighestVote } from '../../../model/rules/acceptor-rules.js';
 import { promiseOfChosen } from '../../../model/rules/report-rules.js';
 import type { SubstituteContext } from '../../../model/rules/substitute-reports.js';
-import { allowsSubstitute } from '../../../model/rules/substitute-reports.js';
+import { allowsSubstitute, passesOnProposal } from '../../../model/rules/substitute-reports.js';
 import type { PromiseMessage, Value, Vote } from '../../../model/types.js';
 import { sameVote, showVote } from '../../../model/types.js';
 import type { PromiseEvent } from '../../trace/wire/wire.js';
 import { earlierVotePrerequisite } from './acceptor-prerequisites.js';
 import type { CheckerContext, EventSite } from './context.js';
-import { checkRule, markExercised, valuesProposedIn } from './context.js';
+import { checkRule, markException, markExercised, valuesProposedIn } from './context.js';
 import { mayBeUnloggedVote } from './hidden-votes.js';
 import { checkProposal } from './leader.js';
 import { checkChosenReport } from './learner.js';
 import { effectiveChosenReports, markIfConclusive } from './reports.js';
 import { revealVote } from './revealed-votes.js';
 import type { CheckedPromise } from './state.js';
-import { neededSubstitute, olderSubstitutes } from './substitute-reports.js';
+import { doubtfulChosenReports, neededSubstitute, olderSubstitutes } from './substitute-reports.js';
 import { translateVotes } from './symbol-table.js';
 
 /** A promise event in the model's terms. */
@@ -48,7 +49,9 @@ export function parsePromise(
   const { at } = event;
   const acceptor = symbols.acceptors.indexOf(at);
   const ballot = symbols.rankOf(event.ballot);
-  const chosenReports = effectiveChosenReports(checker, event);
+  const chosenReports = effectiveChosenReports(checker, event).filter(
+    (report) => !doubtfulChosenReports(checker, event).includes(report),
+  );
   const chosenValues = chosenReports.map(({ value }) => symbols.valueOf(value));
   const [chosenValue] = chosenValues;
   // If the promise event does not log which vote it reported, assume that the acceptor reported the
@@ -93,7 +96,12 @@ export function checkOtherReports(checker: CheckerContext, parsed: ParsedPromise
   checkReportedVotes(checker, acceptor, ownVotes, promise, eventSite);
   for (const value of chosenValues)
     checkChosenReport(checker, 'promise-reports-highest-vote', value, eventSite);
-  for (const proposal of substitutes) onSubstitute(checker, proposal, eventSite);
+  for (const proposal of substitutes) {
+    const isKept =
+      isSubstitute && proposal === substitute.promise.vote && !allows(passesOnProposal, substitute);
+    markException(checker, isKept ? 'kept-chosen-vote' : 'passed-on-proposal');
+    onSubstitute(checker, proposal, eventSite);
+  }
 }
 
 /** A valid substitute is no vote, but it may reveal an unlogged proposal. */

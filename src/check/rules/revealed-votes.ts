@@ -7,6 +7,7 @@ import { earlierVotePrerequisite } from './acceptor-prerequisites.js';
 import type { CheckerContext, EventSite } from './context.js';
 import { checkRule, highestPromiseLine } from './context.js';
 import { hiddenVoteContext } from './hidden-votes.js';
+import { markIfInterrupted } from './used-exceptions.js';
 import { checkVoteValue, recordVote } from './votes.js';
 
 /**
@@ -22,6 +23,7 @@ export function revealVote(
   const { state, symbols } = checker;
   const { history } = state.acceptors[acceptor]!;
   if (hasVote(history, vote)) return;
+  markIfInterrupted(checker, acceptor, vote);
   const revealedSite: EventSite = {
     ...eventSite,
     got: () => `${eventSite.got()}, which implies a vote for ${showVote(vote, symbols.names)}`,

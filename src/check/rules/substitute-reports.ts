@@ -14,9 +14,10 @@ import {
   allowsSubstitute,
   keepsChosenVote,
   listsOlderProposal,
+  meansChosen,
 } from '../../../model/rules/substitute-reports.js';
 import type { Ballot, Vote } from '../../../model/types.js';
-import type { PromiseEvent, TraceHeader } from '../../trace/wire/wire.js';
+import type { PromiseEvent, PromiseVote, TraceHeader } from '../../trace/wire/wire.js';
 import type { CheckerContext } from './context.js';
 import { isComplete, valuesProposedIn } from './context.js';
 import { hiddenVoteContext, mayBeUnloggedVote, possibleQuorums } from './hidden-votes.js';
@@ -25,7 +26,7 @@ import { isProposalJustified } from './leader.js';
 import { highestLedBallot } from './node-facts.js';
 import type { Prerequisite } from './prerequisites.js';
 import { ownEvent, proposalFor, quorumOfVotes } from './prerequisites.js';
-import { allowsShortcuts } from './reports.js';
+import { allowsShortcuts, chosenReportsIn } from './reports.js';
 import { translateVotes } from './symbol-table.js';
 
 export const mayReportSubstitutes = (header: TraceHeader, node: string): boolean =>
@@ -116,6 +117,34 @@ export function substituteContextOf(
     hasDecided: hasLoggedDecision || (chosenIn < Infinity && !isComplete(checker, 'decided')),
   };
 }
+
+/**
+ * Returns the reports of a chosen value that may as well be the node's vote under a wrong ballot.
+ * Nothing shows what a node knows that is no learner.
+ */
+export function doubtfulChosenReports(checker: CheckerContext, event: PromiseEvent): PromiseVote[] {
+  const { symbols, state } = checker;
+  const { possible } = chosenReportsIn(checker, event);
+  if (possible.length === 0) return [];
+  if (!symbols.header.nodes.some(({ id, roles }) => id === event.at && roles.includes('learner')))
+    return [];
+  const { history } = state.acceptors[symbols.acceptors.indexOf(event.at)]!;
+  const ballot = symbols.rankOf(event.ballot);
+  return possible.filter((report) => {
+    const vote = translateVotes(symbols, [report])[0]!;
+    const promise = { kind: 'promise', ballot, vote } as const;
+    return (
+      state.chosen.includes(vote.value) &&
+      !allows(meansChosen, substituteContextOf(checker, event.at, { history, promise }))
+    );
+  });
+}
+
+/** Returns the alternative to reporting the node's vote, if it may have meant a chosen value. */
+export const chosenFlagAdvice = (checker: CheckerContext, event: PromiseEvent): string =>
+  doubtfulChosenReports(checker, event).length > 0
+    ? `, or "chosen": true if ${event.at} knew the decision, which it has not logged`
+    : '';
 
 /** Unlogged votes count only for a decided value. The search for unlogged events must supply them. */
 export function lowestChoosingBallot(

@@ -72,12 +72,16 @@ export function buildWitness(steps: CandidateRun): Witness {
   const translateEvent = (event: TraceEvent): TraceEvent =>
     renumberEvent(compiledTrace, rankOf, event);
   const completeHeader = withCompleteLogging(compiledTrace.header);
+  // The search does not say who led an unlogged ballot. That matters for a substitute, and for what
+  // a leader that is no acceptor can remember, so prepares then stay incomplete.
+  const dependsOnOwners =
+    facts.substitutes.size > 0 ||
+    completeHeader.nodes.some(
+      ({ roles }) => roles.includes('leader') && !roles.includes('acceptor'),
+    );
   const header: TraceHeader = {
     ...completeHeader,
-    // A substitute may need its node to have led an unlogged ballot, so prepares stay incomplete.
-    complete: completeHeader.complete.filter(
-      (kind) => kind !== 'prepare' || facts.substitutes.size === 0,
-    ),
+    complete: completeHeader.complete.filter((kind) => kind !== 'prepare' || !dependsOnOwners),
     ballots: { kind: 'integer' },
     order: 'total',
     linearized: false,

@@ -10,6 +10,7 @@ import type { Trace } from '../../../trace/trace.js';
 import type { TraceEvent } from '../../../trace/wire/wire.js';
 import type { BlindSpots } from '../../evidence/blind-spots.js';
 import { compileTrace } from '../../rules/compile.js';
+import { markException } from '../../rules/context.js';
 import type { Finding } from '../../rules/finding.js';
 import { votesOf } from '../../single-decree/partial-events.js';
 import type { Analysis } from '../../types/analysis.js';
@@ -47,7 +48,7 @@ export function analyzeWithDeletions(
   const deletions = new Deletions(trace, blindSpots);
   const analysis = deletions.explain(analyze(deletions.restore(traces)));
   const relapse = hasCounterexample(analysis) ? undefined : deletions.findRelapse(analysis);
-  if (relapse === undefined) return analysis;
+  if (relapse === undefined) return deletions.markUse(analysis);
   // The restored tombstones outranked the older value, but the deleted ones no longer can.
   const { consequence: worst, update } = analyze(deletions.restore(traces, relapse.ballot));
   if (worst?.consequence.kind === 'disagreement')
@@ -101,6 +102,13 @@ class Deletions {
         return restored && restored.ballot <= upTo ? { ...traced, event: restored.event } : traced;
       }),
     }));
+  }
+
+  markUse(analysis: Analysis): Analysis {
+    if (this.restoredEvents.size === 0) return analysis;
+    const exercised = { ...analysis.exercised };
+    markException({ exercised }, 'deleted-key');
+    return { ...analysis, exercised };
   }
 
   /** Finds a violation that can bring back the value of `ballot` after its tombstone was deleted. */

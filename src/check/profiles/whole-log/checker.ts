@@ -148,6 +148,7 @@ export class WholeLogChecker {
       (exerciseCount) => exerciseCount > 0,
     );
     const notTested = Object.keys(ruleCoverage).filter((id) => ruleCoverage[id] === 0);
+    for (const id of this.checkerState.exceptions) ruleCoverage[id] = 1;
     const worstImpact = [...headerImpacts, ...this.impacts]
       .filter(({ finding }) => findings.includes(finding))
       .reduce<FindingImpact | undefined>(

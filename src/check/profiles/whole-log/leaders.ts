@@ -121,6 +121,7 @@ function checkFirstAccept(
   const adoptedLogEnd = adoptedLogEndOf(checkerState, event, ballotState, reports);
   const description = `the first accept of ${checkerState.formatBallot(ballot)}`;
   if (needsNoPromises(checkerState, ballotState)) {
+    if (symbols.isComplete('promise')) checkerState.exceptions.add('appointed-leader');
     if (blindSpots.latestSlot < 0) checkerState.initialBallot = ballot;
     for (const id of checkerState.symbols.acceptors)
       checkerState.node(id).promisedBallot = Math.max(
@@ -176,8 +177,11 @@ function checkElection(
       : undefined;
   const adoptedLogEnd = statedEnd ?? reconstructedEnd;
   // An empty log is reported without its ballot, and holds nothing that the leader could lose.
-  const isNewer = ({ last, isStated }: ReceivedPromise): boolean =>
-    compareEnds(last, adoptedLogEnd) > 0 && !(isStated && last.length === 0);
+  const isAhead = ({ last }: ReceivedPromise): boolean => compareEnds(last, adoptedLogEnd) > 0;
+  const isNewer = (promise: ReceivedPromise): boolean =>
+    isAhead(promise) && !(promise.isStated && promise.last.length === 0);
+  if (usablePromises.some((promise) => isAhead(promise) && !isNewer(promise)))
+    checkerState.exceptions.add('empty-report');
   const election = {
     quorums: checkerState.membership.quorumsAt(event.at).phase1,
     adoptedLogEnd,

@@ -5,6 +5,7 @@
  */
 import type { Guard } from '../../../../model/guard.js';
 import { allows, blockedBy } from '../../../../model/guard.js';
+import type { ExceptionId } from '../../../../model/rules/exceptions.js';
 import type { RuleId } from '../../../../model/rules/rules.js';
 import { ruleNamed } from '../../../../model/rules/rules.js';
 import { WHOLE_LOG_RULES } from '../../../../model/rules/whole-log-rules.js';
@@ -28,6 +29,7 @@ export class WholeLogCheckerState extends RunState {
   readonly ruleCoverage: Record<string, number> = Object.fromEntries(
     [...WHOLE_LOG_RULES.map(({ id }) => id), 'restart-remembers', 'agreement'].map((id) => [id, 0]),
   );
+  readonly exceptions = new Set<ExceptionId>();
   /**
    * The findings that follow from logged fields alone, so that no missing event can explain them.
    */

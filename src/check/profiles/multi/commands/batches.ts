@@ -9,6 +9,7 @@ import {
   sameCommands,
   valueHasOneBatch,
 } from '../../../../../model/rules/command-rules.js';
+import { markException } from '../../../rules/context.js';
 import type { ChosenLog } from './chosen-log.js';
 import type { CommandFindings, EventKind } from './command-findings.js';
 import type { Batch, CommandStore, Site, SlotCommands, Step } from './command-store.js';
@@ -259,13 +260,15 @@ export class Batches {
     );
   }
 
-  /** Returns true if the request is due to be skipped, and the trace need not show skips. */
+  /** Excuses a request without a step if it is due to be skipped, and skips need not be logged. */
   isUnloggedSkip(request: string, agreed: Step | null | undefined, slot: number): boolean {
     if (this.findings.isComplete('skipped')) return false;
-    return agreed
+    const isSkip = agreed
       ? !agreed.isExecuted
       : Math.min(this.store.effectOf(request)?.slot ?? slot, this.firstSlots.get(request) ?? slot) <
-          slot;
+        slot;
+    if (isSkip) markException(this.findings.context, 'silent-duplicate');
+    return isSkip;
   }
 
   /** Checks that the replica has finished the slot. `got` describes its next action. */

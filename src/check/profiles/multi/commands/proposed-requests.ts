@@ -4,6 +4,7 @@
  */
 import { sameCommands } from '../../../../../model/rules/command-rules.js';
 import type { ProposeEvent } from '../../../../trace/wire/wire.js';
+import { markException } from '../../../rules/context.js';
 import { keyOfValue } from '../slots/streaming-symbols.js';
 import type { ChosenLog } from './chosen-log.js';
 import type { CommandFindings } from './command-findings.js';
@@ -59,6 +60,7 @@ export class ProposedRequests {
     let earlierSlot = slot - 1;
     while (earlierSlot >= lowestSlot && !log.isChosen(earlierSlot, key!)) earlierSlot--;
     if (earlierSlot < lowestSlot) return false;
+    markException(this.findings.context, 'silent-duplicate');
     if (this.omissions.has(slot)) return true;
     this.omissions.set(slot, { ...site, request });
     for (const [at, runs] of this.appliedRuns)

@@ -5,7 +5,7 @@ import type { SnapshotEvent, TraceEvent } from '../../../../trace/wire/wire.js';
 import { RecentMap } from '../../../clients/recent-map.js';
 import { replacesState } from '../commands/command-monitor.js';
 import type { CheckerContext } from '../../../rules/context.js';
-import { isComplete, checkRule } from '../../../rules/context.js';
+import { isComplete, checkRule, markException } from '../../../rules/context.js';
 import type { Site } from '../commands/command-store.js';
 import type { ProposedRequests } from '../commands/proposed-requests.js';
 
@@ -74,6 +74,7 @@ export class ApplyOrder {
   omit(slot: number, site: Site): boolean {
     if (this.answeredSlots.get(slot)) return false;
     this.omissions.set(slot, site);
+    markException(this.checkerContext, 'library-entry');
     return true;
   }
 

@@ -27,6 +27,8 @@ interface Observations {
 }
 
 interface PendingRead extends Readonly<Observations> {
+  /** The highest `upto` of the reads that had ended when this one began. */
+  readonly highestReadSlot: number;
   readonly line: number;
   readonly count: number;
 }
@@ -63,7 +65,8 @@ export class ReadChecker {
     const readKey = op === undefined ? `at ${at}` : `op ${op} ${scope}`;
     if (event.upto === undefined) {
       const observed = this.observationsIn(scope);
-      this.pendingReads.set(readKey, { ...observed, count: observed.list.length, line });
+      const highestReadSlot = this.highestReadSlots.get(scope) ?? -1;
+      this.pendingReads.set(readKey, { ...observed, count: observed.list.length, highestReadSlot, line });
       return;
     }
     const upto = Number(event.upto);
@@ -83,6 +86,7 @@ export class ReadChecker {
     const latest = upto < highestSlot ? this.latestOf(list.slice(0, count)) : undefined;
     const slot = latest?.visibleSlot ?? highestSlot;
     if (slot <= upto && upto < highestSlot) markException(this.checkerContext, 'skipped-retry');
+    if (highestSlot <= upto && upto < read.highestReadSlot) markException(this.checkerContext, 'missed-noop');
     checkRule(this.checkerContext, {
       rule: 'read-is-fresh',
       guard: readIsFresh,

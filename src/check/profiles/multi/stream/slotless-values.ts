@@ -53,6 +53,7 @@ export class ProposedValues {
     areVotesComplete: boolean,
     settledValuesIn: (slot: number) => readonly string[] | null,
     isExempt: (slot: number) => boolean,
+    onNoOp: () => void,
   ): boolean {
     const { noopKey } = this;
     const end = areVotesComplete ? to : Math.min(to, from + MAX_SCANNED_SLOTS);
@@ -65,6 +66,7 @@ export class ProposedValues {
         (settledValues.length === 0 ? areVotesComplete : !settledValues.includes(noopKey))
       )
         return false;
+      onNoOp();
     }
     return true;
   }
