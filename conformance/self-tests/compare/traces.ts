@@ -10,7 +10,9 @@ import type { Order, Run, RunGenerator } from '../erasure/run.js';
 import { ORDERS } from '../erasure/run.js';
 import { SOURCES, busyStoreRun } from '../erasure/sources.js';
 import { runSeedsOf } from '../erasure/survey.js';
+import { EXCEPTIONS } from './exceptions.js';
 import type { Bug, Subject } from './subject.js';
+import { subjectsOf } from './twins.js';
 
 const RUNS_PER_SOURCE = 8;
 const RUNS_PER_BUG = 4;
@@ -138,5 +140,5 @@ export async function listTraces(): Promise<Subject[]> {
     traces.push(...(await sampleTraces(source, RUNS_PER_SOURCE, 'safety')));
   for (const source of SINGLE_BUG_SOURCES)
     traces.push(...(await sampleTraces(source, RUNS_PER_BUG, 'safety')));
-  return traces;
+  return [...traces, ...EXCEPTIONS.flatMap(subjectsOf)];
 }

@@ -6,21 +6,30 @@ import type { CheckResult } from '../types/result.js';
 
 const KINDS = ['prepare', 'promise', 'accept', 'accepted', 'decided'];
 
-/** Parses `node kind [ballot] [value] [ballot:value] [field=number] [>addressee]`, for slot 1. */
-function eventOf(text: string): Record<string, unknown> {
+/** Parses JSON whose strings have no quotes. */
+const parseField = (text: string): unknown =>
+  JSON.parse(text.replace(/\b(?!true|false|null)[a-z]\w*/g, '"$&"'));
+
+/**
+ * Parses `node kind [ballot] [value] [ballot:value] [field=JSON] [>addressee]`. A value is in
+ * slot 1, unless it ends like `x@2`. The report `chosen:x` flags a chosen value.
+ */
+export function eventOf(text: string): Record<string, unknown> {
   const [at, kind = '', ...words] = text.split(' ');
   const event: Record<string, unknown> = { at, kind, ...(kind === 'promise' && { votes: [] }) };
+  const entryOf = (word: string): object => {
+    const [value = '', slot = 1] = word.split('@');
+    return { slot: Number(slot), value: parseField(value) };
+  };
   for (const word of words) {
-    const [left = '', right] = word.split(/[:=]/);
-    if (word.includes(':'))
-      event.votes = [
-        ...((event.votes ?? []) as unknown[]),
-        { slot: 1, ballot: Number(left), value: right },
-      ];
+    const [left = '', right = ''] = word.split(/[:=](.*)/);
+    if (word.includes('=')) event[left] = parseField(right);
     else if (word.startsWith('>')) event.to = word.slice(1);
-    else if (word.includes('=')) event[left] = Number(right);
-    else if (/\d/.test(word)) event.ballot = Number(word);
-    else Object.assign(event, { slot: 1, value: word });
+    else if (word.includes(':')) {
+      const source = left === 'chosen' ? { chosen: true } : { ballot: Number(left) };
+      event.votes = [...((event.votes ?? []) as unknown[]), { ...source, ...entryOf(right) }];
+    } else if (/^\d/.test(word)) event.ballot = Number(word);
+    else Object.assign(event, entryOf(word));
   }
   return event;
 }

@@ -1,0 +1,60 @@
+import { describe, expect, test } from 'vitest';
+import { EXCEPTIONS as RULES_EXCEPTIONS, isExceptionId } from '../../../model/rules/exceptions.js';
+import { exceptionsIn } from '../../../src/check/precheck/precheck.js';
+import type { CheckResult, Trace } from '../../../src/index.js';
+import { checkAll, readTraces } from '../../../src/index.js';
+import { EXCEPTIONS } from './exceptions.js';
+import type { ScriptedSubject } from './twins.js';
+import { subjectsOf } from './twins.js';
+
+/** Whether a run passes does not depend on the impact search, which takes most of the time. */
+async function check({ files }: ScriptedSubject): Promise<CheckResult> {
+  const traces: Trace[] = [];
+  for (const [index, text] of files.entries())
+    for await (const trace of readTraces(text, `${index}.ndjson`)) traces.push(trace);
+  return (await checkAll(traces, { explorations: { left: 0 } }))[0]!;
+}
+
+describe.each(EXCEPTIONS)('$name', (exception) => {
+  const subjects = subjectsOf(exception);
+  const { name, verdict = 'conforms', isNamedPerNode = true, variants = {} } = exception;
+
+  test('spares the variants, and the twins that no trace can tell from a correct run', async () => {
+    const isVariant = ({ title }: ScriptedSubject): boolean => title in variants;
+    for (const subject of subjects.filter((each) => isVariant(each) || each.passesBecause))
+      expect((await check(subject)).verdict, subject.name).toBe(verdict);
+  });
+
+  test('spares no other twin', async () => {
+    for (const subject of subjects.filter(({ bug, passesBecause }) => bug && !passesBecause))
+      expect([verdict, 'conforms'], subject.name).not.toContain((await check(subject)).verdict);
+  });
+
+  test('spares the correct run, whose pass names it and no other exception', async () => {
+    for (const subject of subjects.filter(({ title }) => title === 'correct')) {
+      const isNamed = isExceptionId(name) && (isNamedPerNode || subject.order === 'total');
+      const result = await check(subject);
+      expect([result.verdict, ...exceptionsIn(result)], subject.name).toEqual(
+        isNamed ? [verdict, name] : [verdict],
+      );
+    }
+  });
+});
+
+test.each([
+  ['reported-choice', 'has one variable for both ballots', 'n2 promise 3'],
+  ['remembered-proposal', 'ignores reports, with a value that a rival proposed', 'p3 prepare'],
+])('the evidence for %s may be in lost lines', async (name, title, nextEvent) => {
+  const exception = EXCEPTIONS.find((each) => each.name === name)!;
+  const run = (exception.twins[title] as string).replace(nextEvent, 'n2 lost; $&');
+  for (const subject of subjectsOf({ ...exception, correct: run, variants: {}, twins: {} }))
+    expect((await check(subject)).findings, subject.name).toEqual([]);
+});
+
+test('every exception has twins', () => {
+  // Their twins are simulated runs and cluster nodes.
+  const elsewhere = ['copied-vote', 'resumed-ballot', 'shared-ballot'];
+  expect([...elsewhere, ...EXCEPTIONS.map(({ name }) => name)]).toEqual(
+    expect.arrayContaining(Object.keys(RULES_EXCEPTIONS)),
+  );
+});
