@@ -280,7 +280,10 @@ test.each(['per-node', 'total'] as const)(
     expect((await check(whole, fields)).verdict).toBe('conforms');
     expect(await check(excused, fields)).toMatchObject({
       verdict: 'inconclusive',
-      evidence: { gaps: [{ kind: 'dropped-vote', node: 'b', slot: 38 }], assumptions: [TRIMMED_VOTE] },
+      evidence: {
+        gaps: [{ kind: 'dropped-vote', node: 'b', slot: 38 }],
+        assumptions: [TRIMMED_VOTE],
+      },
     });
   },
 );

@@ -342,7 +342,7 @@ function checkFully(header: CheckerHeader, events: readonly Fields[]): CheckSumm
     exercised,
     tested,
     lost,
-    ...(assumptions.length > 0 && { evidence: { assumptions } }),
+    ...(assumptions.length > 0 && { evidence: { assumptions, passedOver: [] } }),
   };
 }
 

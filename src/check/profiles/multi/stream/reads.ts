@@ -66,7 +66,12 @@ export class ReadChecker {
     if (event.upto === undefined) {
       const observed = this.observationsIn(scope);
       const highestReadSlot = this.highestReadSlots.get(scope) ?? -1;
-      this.pendingReads.set(readKey, { ...observed, count: observed.list.length, highestReadSlot, line });
+      this.pendingReads.set(readKey, {
+        ...observed,
+        count: observed.list.length,
+        highestReadSlot,
+        line,
+      });
       return;
     }
     const upto = Number(event.upto);
@@ -86,7 +91,8 @@ export class ReadChecker {
     const latest = upto < highestSlot ? this.latestOf(list.slice(0, count)) : undefined;
     const slot = latest?.visibleSlot ?? highestSlot;
     if (slot <= upto && upto < highestSlot) markException(this.checkerContext, 'skipped-retry');
-    if (highestSlot <= upto && upto < read.highestReadSlot) markException(this.checkerContext, 'missed-noop');
+    if (highestSlot <= upto && upto < read.highestReadSlot)
+      markException(this.checkerContext, 'missed-noop');
     checkRule(this.checkerContext, {
       rule: 'read-is-fresh',
       guard: readIsFresh,
