@@ -52,8 +52,14 @@ test.each([
 });
 
 test('every exception has twins', () => {
-  // Their twins are simulated runs and cluster nodes.
-  const elsewhere = ['copied-vote', 'resumed-ballot', 'shared-ballot'];
+  // These have faulty runs beside their rules.
+  const elsewhere = [
+    'copied-vote',
+    'resumed-ballot',
+    'shared-ballot',
+    'retry-by-id',
+    'skipped-retry',
+  ];
   expect([...elsewhere, ...EXCEPTIONS.map(({ name }) => name)]).toEqual(
     expect.arrayContaining(Object.keys(RULES_EXCEPTIONS)),
   );

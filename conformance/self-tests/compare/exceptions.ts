@@ -293,13 +293,19 @@ const LOGS: Exception[] = [
     name: 'omitted-noop',
     profiles: MULTI,
     header: REPLICAS,
-    correct: `${logOf('noop')}; n2 applied x; n2 applied z@3; ${TWO_READS}`,
+    correct: `${logOf('noop')}; n2 applied x; n2 applied z@3`,
     twins: {
       'leaves out a command': `${logOf('y')}; n2 applied x; n2 applied z@3`,
-      'reads an older state': `${logOf('y')}; ${TWO_READS}`,
       'takes a slot for a no-op before it is chosen': `${CHOSEN_X}; n1 accept 1 noop@2;
         ${chosen('z@3')}; n2 applied x; n2 applied z@3`,
     },
+  },
+  {
+    name: 'missed-noop',
+    profiles: MULTI,
+    header: REPLICAS,
+    correct: `${logOf('noop')}; ${TWO_READS}`,
+    twins: { 'reads an older state': `${logOf('y')}; ${TWO_READS}` },
   },
   {
     name: 'library-entry',

@@ -78,7 +78,7 @@ export function subjectsOf(exception: Exception): ScriptedSubject[] {
   const { name, profiles, header, correct, variants, twins, hasOpenEnds = false } = exception;
   const orders = ORDERS.filter((order) => !hasOpenEnds || order === 'per-node');
   return Object.entries({ correct, ...variants, ...twins }).flatMap(([title, entry]) => {
-    const script = typeof entry === 'string' ? { run: entry } : entry;
+    const script: Script = typeof entry === 'string' ? { run: entry } : entry;
     const subjectOf = (profile: string, order: Order): ScriptedSubject => ({
       group: title in twins ? 'twins of exceptions' : 'exceptions',
       name: `${name}, ${title}, ${profile}, ${order}`,
