@@ -110,9 +110,10 @@ describe.each(Object.entries(EXCUSES))(
   (name, { whole, excused, assumption, miss }) => {
     const orders = name === 'the tail' ? (['per-node'] as const) : (['per-node', 'total'] as const);
     const trims = assumption.kind === 'unlogged-trim' ? [TRIMMED_VOTE] : [];
-    const deposals = whole === SECOND_BALLOT ? [{ kind: 'exception', id: 'lowest-ballot' }] : [];
 
     test.each(orders)('fits a whole run, in %s order', async (order) => {
+      const showsDeposal = whole === SECOND_BALLOT && order === 'total';
+      const deposals = showsDeposal ? [{ kind: 'exception', id: 'lowest-ballot' }] : [];
       expect(await check(whole, { order, since: 0 })).toMatchObject({
         verdict: 'conforms',
         evidence: { assumptions: [...trims, ...deposals] },
