@@ -56,6 +56,7 @@ test('every exception has twins', () => {
   const elsewhere = [
     'copied-vote',
     'resumed-ballot',
+    'repeated-prepare',
     'shared-ballot',
     'retry-by-id',
     'skipped-retry',
