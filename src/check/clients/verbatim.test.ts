@@ -7,6 +7,7 @@ import { createChecker, withHeaderDefaults } from '../checker.js';
 import { Precheck, exceptionsIn } from '../precheck/precheck.js';
 import { shrink } from '../shrink.js';
 import { check } from '../testing/harness.js';
+import { VerbatimCommands } from './verbatim.js';
 
 function resultOf(fields: Partial<CheckerHeader>, events: object[]) {
   const checker = createChecker({
@@ -201,6 +202,11 @@ describe('an entry with only the id of a request', () => {
     expect(outcomeOf(header, [first, stub])).toBe('retry-by-id');
   });
 
+  test('is a retry if a slot without ops has executed the request', () => {
+    const first = [entryIn(1, 'x', undefined, 'decided'), { kind: 'executed', slot: 1, op: 'rx' }];
+    expect(outcomeOf(header, [...first, stub])).toContain('retry-by-id');
+  });
+
   test('is a retry only as long as an earlier slot may hold the request', () => {
     const noop = entryIn(1, null, undefined, 'decided');
     const skip = { kind: 'skipped', slot: 2, op: 'rx' };
@@ -229,11 +235,27 @@ describe('without ops', () => {
     const skip = { kind: 'skipped', slot: 2, op: 'rx' };
     expect(outcomeOf(header, [...events, skip, reply(2)])).toBe('retry-by-id, 1 no-command');
     expect(outcomeOf(header, [...events, reply(2)])).toBe('validity');
+    const showsExecutions = { ...header, complete: ['propose', 'executed'] };
+    expect(outcomeOf(showsExecutions, [...events, skip, reply(2)])).toBe('validity');
+  });
+
+  test('the only request of a run is no batch', () => {
+    const commands = new VerbatimCommands({ verbatim: [] }, Infinity);
+    commands.push({ at: 'n1', kind: 'propose', value: 'x' }, 1);
+    expect(commands.push({ at: 'n1', kind: 'applied', slot: 1, value: GZIP }, 2)).toBe(true);
+  });
+
+  test('entries stay counted when they are forgotten', () => {
+    const commands = new VerbatimCommands({ verbatim: true }, 1);
+    for (const slot of [1, 2, 3, 4])
+      commands.push({ at: 'n1', kind: 'applied', slot, value: 'x' }, slot);
+    expect(commands.report().passedOver).toMatchObject([{ count: 4, line: 1 }]);
   });
 
   test('entries that no reply names are counted, unless they are empty', () => {
     const entries = [['x'], ['y'], ['z'], null].map((value, index) => entryIn(index + 1, value));
     expect(outcomeOf(header, [...entries, reply(1)])).toBe('2 no-command');
+    expect(outcomeOf(header, [entryIn(1, 'marker', [])])).toBe('');
   });
 });
 

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { createThreeNodeHarness } from '../../../conformance/subjects/nodes/test-cluster.js';
 import { readSchedule, serializeSchedule } from '../../report/schedule/schedule-file.js';
 import type { ClientDeed, NodeEvent } from '../../trace/wire/wire.js';
-import type { NodeModule } from '../adapter/module/node.js';
+import type { Effects, NodeModule } from '../adapter/module/node.js';
 import { recordedScheduleOf } from './report/recorded-schedule.js';
 import { driveClusterModule } from './search/drive.js';
 
@@ -16,6 +16,8 @@ interface Design {
   readonly complete?: string[];
   /** The only node that takes writes. */
   readonly writer?: string;
+  /** What a frozen register answers to an update. */
+  readonly refusal?: Effects;
 }
 
 /** A register whose nodes share one variable. If `freezes`, only its first update succeeds. */
@@ -33,7 +35,7 @@ function register(design: Design, freezes: boolean): NodeModule {
           if (refuses.includes(does)) return { skip: { reason: 'not implemented' } };
           const applied = does === 'write' || (does !== 'read' && expected === current);
           if (applied && node !== (writer ?? node)) return { skip: { reason: 'not the writer' } };
-          if (applied && freezes && current !== null) return {};
+          if (applied && freezes && current !== null) return design.refusal;
           if (applied) current = value;
           const events: NodeEvent[] = [];
           if (decides) events.push({ kind: 'decided', ballot: ++ballot, value: current });
@@ -76,6 +78,7 @@ test.each<Design>([
   { refuses: ['write'] },
   { refuses: ['write'], declares: true },
   { writer: 'n1' },
+  { refusal: { skip: { reason: 'locked' } } },
   { answers: 'none', decides: true },
   { answers: 'reads', decides: true },
 ])('a register with %j is stuck only if it answers reads alone', async (design) => {

@@ -192,6 +192,32 @@ describe.each(['multi', 'whole-log'] as const)(
       expect(outcomeOf([...steps, ...read(2)], { since: 2 })).toBe('skipped-retry');
     });
 
+    it('needs evidence that a request took effect before the trace', () => {
+      const unexecuted = [...write(2, 'b'), decide(3, 'a'), reply(3, 'a'), ...read(2)];
+      expect(outcomeOf(unexecuted, { since: 2 })).toBe('read-is-fresh');
+      if (profile === 'whole-log') return;
+      expect(outcomeOf([...write(1, 'a'), ...unexecuted], { since: 2 })).toBe('skipped-retry');
+    });
+
+    it('takes the logged steps for a whole slot only if executions are complete', () => {
+      const steps = [step('executed', 1, 'a'), step('skipped', 2, 'a'), ...read(2), ...read(1)];
+      expect(outcomeOf(steps)).toBe('skipped-retry');
+      expect(outcomeOf(steps, { complete: ['propose'] })).toBe('read-is-fresh');
+    });
+
+    it('looks past a no-op before the retry', () => {
+      const noop = { kind: profile === 'multi' ? 'decided' : 'applied', slot: 2, value: null };
+      const steps = [...write(1, 'a'), noop, decide(3, 'a'), step('skipped', 3, 'a')];
+      expect(outcomeOf([...steps, ...read(3), ...read(1)], { noop: null })).toBe('skipped-retry');
+    });
+
+    it('ignores a write that is acknowledged during the read', () => {
+      const [start, end] = read(2);
+      expect(outcomeOf([...MIXED, reply(3, 'b'), start!, reply(3, 'c'), end!])).toBe(
+        'skipped-retry',
+      );
+    });
+
     it('remembers a write after hundreds of replies to a retry', () => {
       const retries = Array.from({ length: 600 }, () => reply(3, 'a'));
       const steps = [...WRITES, reply(2, 'b'), decide(3, 'a'), step('skipped', 3, 'a'), ...retries];
