@@ -42,13 +42,20 @@ describe.each(EXCEPTIONS)('$name', (exception) => {
 });
 
 test.each([
-  ['reported-choice', 'has one variable for both ballots', 'n2 promise 3'],
-  ['remembered-proposal', 'ignores reports, with a value that a rival proposed', 'p3 prepare'],
-])('the evidence for %s may be in lost lines', async (name, title, nextEvent) => {
+  ['reported-choice', 'has one variable for both ballots', 'n2 promise 3', 'decided'],
+  [
+    'remembered-proposal',
+    'ignores reports, with a value that a rival proposed',
+    'p3 prepare',
+    'accepted',
+  ],
+])('the evidence for %s may be in lost lines', async (name, title, nextEvent, kind) => {
   const exception = EXCEPTIONS.find((each) => each.name === name)!;
   const run = (exception.twins[title] as string).replace(nextEvent, 'n2 lost; $&');
   for (const subject of subjectsOf({ ...exception, correct: run, variants: {}, twins: {} }))
-    expect((await check(subject)).findings, subject.name).toEqual([]);
+    expect((await check(subject)).evidence!.gaps, subject.name).toContainEqual(
+      expect.objectContaining({ kind: 'unresolved', needs: [kind] }),
+    );
 });
 
 test('every exception has twins', () => {

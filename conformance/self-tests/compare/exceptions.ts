@@ -140,7 +140,7 @@ const SEPARATE_ROLES = {
 const P2_PROPOSED_Y = `p1 prepare 1; n1 promise 1; n2 promise 1; p1 accept 1 x; n1 accepted 1 x;
   p2 prepare 3; n2 promise 3; n3 promise 3; p2 accept 3 y`;
 const ignoresX = (leader: string): string =>
-  `${leader} prepare 7; n1 promise 7 1:x; n3 promise 7; ${leader} accept 7 y`;
+  `${leader} prepare 7; n1 promise 7 1:x; n3 promise 7; ${leader} accept 7 y quorum=[n1,n3]`;
 
 const LEADERS: Exception[] = [
   {

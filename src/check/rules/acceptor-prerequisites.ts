@@ -63,11 +63,11 @@ export function prerequisitesOfReport(
   const acceptor = checker.symbols.acceptors.indexOf(event.at);
   const { history } = checker.state.acceptors[acceptor]!;
   return [
+    ...(doubtfulChosenReports(checker, event).length > 0 ? [ownEvent('decided', event.at)] : []),
     ...(allows(omitsNoVoteGuard, { history, promise })
       ? earlierVotePrerequisite(checker, acceptor, promise.vote!)
       : []),
     ...prerequisitesOfSubstitute(checker, event.at, substitute),
-    ...(doubtfulChosenReports(checker, event).length > 0 ? [ownEvent('decided', event.at)] : []),
     ...prerequisitesOfForgetting(checker, event),
   ];
 }
