@@ -59,8 +59,11 @@ export function onPrepare(
     at: event.at,
     got: () => `prepare(${checker.symbols.names.ballot(ballot)})`,
   };
-  if (checker.symbols.header.ballots.shared === true) checkSharedPrepare(checker, ballot, site);
-  else checkOwnership(checker, event, { ballot }, site);
+  const isShared = checker.symbols.header.ballots.shared === true;
+  if (isShared) checkSharedPrepare(checker, ballot, site);
+  // The winner of a shared ballot may be resuming it after a restart.
+  if (!isShared || checker.state.ownerOf(ballot)?.at === event.at)
+    checkOwnership(checker, event, { ballot }, site);
   checker.state.recordPrepare(ballot);
 }
 

@@ -2,6 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import type { TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
 import { createChecker } from '../checker.js';
+import { CausalHorizon } from '../evidence/horizon.js';
 import { checkNodeLogs, checkTrace, toNodeLogs } from '../pipeline.js';
 import { exceptionsIn } from '../precheck/precheck.js';
 import { eventsOf, traceBuilder } from '../profiles/whole-log/testing/scripts.js';
@@ -29,8 +30,12 @@ describe('a shared ballot [ballot-owned]', () => {
   it.each([
     ['conforms shared-ballot', `${CONTEST}; n2 promise 2; ${WIN}`],
     ['conforms shared-ballot', `n3 prepare 2; n3 promise 2; n2 promise 2; ${WIN}; n1 prepare 2`],
+    [
+      'conforms repeated-prepare resumed-ballot',
+      `n3 prepare 2; n3 promise 2; n2 promise 2; ${WIN}; n3 crash; n3 restart; n3 prepare 2`,
+    ],
     ['conforms', `n3 prepare 2; n3 prepare 2; n3 promise 2; n2 promise 2; ${WIN}`],
-  ])('is named in a pass only if it was contested: %s', async (expected, run) => {
+  ])('makes a pass name the exceptions that it used: %s', async (expected, run) => {
     const named = (result: CheckResult): string =>
       [result.verdict, ...exceptionsIn(result)].join(' ');
     expect(await outcomesOf(run.split('; '), [[]], named, SHARED)).toEqual([expected]);
@@ -149,6 +154,9 @@ describe('a replicated log with shared ballots', () => {
     `n1 prepare ballot=2 ${scope}; n3 prepare ballot=2 ${scope}`;
   const promise = (node: string, fields = ''): string => `${node} promise 2 votes=[] ${fields}`;
 
+  /** After this many events, a message is no resend of one before them. */
+  const LONG_PAUSE = `n2 propose value=1; n3 propose value=1; ${'n1 propose value=1;'.repeat(1100)}`;
+
   it('elects a leader for each slot', async () => {
     const elect = (leader: string, slot: number): string =>
       [
@@ -185,26 +193,62 @@ describe('a replicated log with shared ballots', () => {
   });
 
   it('remembers the leaders of a ballot after many later elections', async () => {
-    const elections = Array.from(
-      { length: 60 },
-      (_, index) => `n1 prepare ballot=${index + 3}; n1 promise ${index + 3} votes=[]`,
-    );
-    const start = [contest(), promise('n3'), promise('n2')];
-    expect(
-      await outcomesIn([...start, ...elections, 'n3 accept ballot=2 slot=1 value=1'].join(';')),
-    ).toEqual(['conforms']);
+    const elections = Array.from({ length: 60 }, (_, index) => [
+      `${NODES[index % 3]!} prepare ballot=${index + 3}`,
+      ...NODES.map((node) => `${node} promise ${index + 3} votes=[]`),
+    ]);
+    const start = [contest('slot=1'), promise('n3'), promise('n2'), ...elections.flat()].join(';');
+    expect(await outcomesIn(`${contest()}; ${start}; n3 accept ballot=2 slot=1 value=1`)).toEqual([
+      'conforms',
+    ]);
+    expect(await outcomesIn(`${contest()}; ${start}; ${promise('n2', 'slot=1')}`)).toEqual([
+      'inconclusive ballot-owned n2',
+    ]);
   });
 
   it.each([
     ['nothing', ''],
-    ['promises', `${promise('n2')}; ${promise('n3')}`],
+    ['promises', NODES.map((node) => promise(node)).join(';')],
   ])(
-    "excuses an election before the trace, if a rival's late prepare gets %s",
+    "excuses an election before the trace, if a rival's prepare is followed by %s",
     async (_, answers) => {
-      const slots = Array.from({ length: 3 }, (__, index) => decide('n3', 70 + index)).join(';');
+      const slots = [70, 71, 72].map((slot) => decide('n3', slot)).join(';');
       expect(await outcomesIn(`n1 prepare ballot=2; ${answers}; ${slots}`, { since: 70 })).toEqual([
         'conforms',
       ]);
+    },
+  );
+
+  it.each([
+    [
+      'its prepare',
+      `n3 lost; n1 prepare ballot=2; ${NODES.map((node) => promise(node)).join(';')}; ${decide('n3', 1)}`,
+    ],
+    ['its election', `n2 lost; n3 lost; ${LONG_PAUSE}; n1 prepare ballot=2; ${decide('n3', 1)}`],
+    [
+      'its proposal',
+      `n1 prepare ballot=2; ${promise('n2')}; n3 lost; n1 accepted ballot=2 slot=1 value=1`,
+    ],
+  ])("blames nobody if a gap can hold %s, but not the rival's", async (_, script) =>
+    expect(await outcomesIn(script, { since: 0 })).toEqual(['inconclusive']),
+  );
+
+  it.each([
+    [false, true],
+    [true, false],
+  ])(
+    'with shared = %s, a promise proves that its node outlived a prepare: %s',
+    (shared, expected) => {
+      const { header } = traceBuilder(NODES, { ballots: { kind: 'integer', shared } })(
+        'run',
+        'per-node',
+        [],
+      );
+      const [prepare, answer] = eventsOf(`n1 prepare ballot=2 i=0; ${promise('n2', 'i=0')}`);
+      const horizon = new CausalHorizon(header);
+      horizon.recordAnswer(answer!);
+      horizon.recordLeaderMessage(prepare!);
+      expect(horizon.hasLoggedAfter('n2', prepare!)).toBe(expected);
     },
   );
 });
