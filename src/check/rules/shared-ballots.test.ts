@@ -154,9 +154,6 @@ describe('a replicated log with shared ballots', () => {
     `n1 prepare ballot=2 ${scope}; n3 prepare ballot=2 ${scope}`;
   const promise = (node: string, fields = ''): string => `${node} promise 2 votes=[] ${fields}`;
 
-  /** After this many events, a message is no resend of one before them. */
-  const LONG_PAUSE = `n2 propose value=1; n3 propose value=1; ${'n1 propose value=1;'.repeat(1100)}`;
-
   it('elects a leader for each slot', async () => {
     const elect = (leader: string, slot: number): string =>
       [
@@ -213,9 +210,11 @@ describe('a replicated log with shared ballots', () => {
     "excuses an election before the trace, if a rival's prepare is followed by %s",
     async (_, answers) => {
       const slots = [70, 71, 72].map((slot) => decide('n3', slot)).join(';');
-      expect(await outcomesIn(`n1 prepare ballot=2; ${answers}; ${slots}`, { since: 70 })).toEqual([
-        'conforms',
-      ]);
+      expect(
+        await outcomesIn(`n1 prepare ballot=1; n1 prepare ballot=2; ${answers}; ${slots}`, {
+          since: 70,
+        }),
+      ).toEqual(['conforms']);
     },
   );
 
@@ -224,7 +223,7 @@ describe('a replicated log with shared ballots', () => {
       'its prepare',
       `n3 lost; n1 prepare ballot=2; ${NODES.map((node) => promise(node)).join(';')}; ${decide('n3', 1)}`,
     ],
-    ['its election', `n2 lost; n3 lost; ${LONG_PAUSE}; n1 prepare ballot=2; ${decide('n3', 1)}`],
+    ['its election', `n2 lost; n3 lost; n1 prepare ballot=2; ${decide('n3', 1)}`],
     [
       'its proposal',
       `n1 prepare ballot=2; ${promise('n2')}; n3 lost; n1 accepted ballot=2 slot=1 value=1`,

@@ -4,7 +4,7 @@ import type { TracedEvent } from '../../trace/trace.js';
 import { isMultiPaxos, isWholeLog } from '../../trace/wire/profiles.js';
 import { whyNotShared } from '../../trace/wire/validate.js';
 import { canonicalJson } from '../../trace/wire/values.js';
-import type { TraceEvent } from '../../trace/wire/wire.js';
+import type { TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
 import type { FailedRun, Reading } from './reading.js';
 import { eventsOfKind, placeOfDeclarations, rewriteEvents } from './reading.js';
 
@@ -112,14 +112,15 @@ export function unreportedOwn(kind: 'promise' | 'accepted', run: FailedRun): Rea
   };
 }
 
+/** Returns the header with shared ballots, unless it has them already or cannot have them. */
+export function asShared(header: TraceHeader): TraceHeader | undefined {
+  const shared = { ...header, ballots: { ...header.ballots, shared: true } };
+  return header.ballots.shared === true || whyNotShared(shared) !== undefined ? undefined : shared;
+}
+
 export function sharedBallots(run: FailedRun): Reading | undefined {
-  const header = { ...run.header, ballots: { ...run.header.ballots, shared: true } };
-  if (
-    run.cause.rule !== 'ballot-owned' ||
-    run.header.ballots.shared === true ||
-    whyNotShared(header) !== undefined
-  )
-    return undefined;
+  const header = asShared(run.header);
+  if (run.cause.rule !== 'ballot-owned' || header === undefined) return undefined;
   return {
     header,
     condition:

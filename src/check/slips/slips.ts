@@ -3,13 +3,16 @@ import { provenanceOf } from '../../trace/provenance.js';
 import type { SourcePosition } from '../../trace/parse/errors.js';
 import type { TracedEvent } from '../../trace/trace.js';
 import { positionInTrace } from '../../trace/trace.js';
+import { withCompleteLogging } from '../../trace/wire/fields.js';
+import type { TraceHeader } from '../../trace/wire/wire.js';
 import type { Trust } from '../evidence/types.js';
-import { checkNodeLogs, TraceCheck } from '../pipeline.js';
+import { applyTrust, checkNodeLogs, TraceCheck } from '../pipeline.js';
 import { checkProfileOf } from '../profiles/profiles.js';
 import type { NodeLog, OrderedEventConsumer } from '../types/profile.js';
 import { isSafetyFinding } from '../rules/finding.js';
 import type { CheckOptions, CheckResult, Slip } from '../types/result.js';
 import {
+  asShared,
   historyStamp,
   reportBeforeSync,
   sharedBallots,
@@ -36,6 +39,8 @@ const READINGS: Readonly<Record<string, (run: FailedRun) => Reading | undefined>
   'unreported-own-vote': (run) => unreportedOwn('accepted', run),
   'unreported-snapshot': unreportedSnapshot,
 };
+
+export const SLIP_IDS = Object.keys(READINGS);
 
 /** Each reading is checked from its start, in memory. */
 export const MAX_REREAD_EVENTS = 20_000;
@@ -85,7 +90,8 @@ export function withSlips(
   function explain(run: Run, cause: Cause): Slip[] | undefined {
     for (const [id, read] of Object.entries(READINGS)) {
       if (result.first === undefined && !READINGS_OF_UNRESOLVED.includes(id)) continue;
-      const reading = read({ ...run, cause, adapter });
+      // Readings depend on the complete kinds, which `--strict` extends.
+      const reading = read({ ...run, header: applyTrust(run.header, trust), cause, adapter });
       if (reading === undefined) continue;
       const { condition, remedy, ...correction } = reading;
       const corrected = { ...run, ...correction };
@@ -116,13 +122,37 @@ export async function checkLogsWithSlips(
   const checked = await checkAndMerge(logs, trust, options, orderConsumer);
   const { result } = checked;
   if (!mayHaveSlips(result)) return result;
-  // Under `strict`, events also wait for kinds that are not logged, which distorts the order.
-  const { header, events } =
-    trust === 'strict' ? await checkAndMerge(logs, 'log', trialOptions()) : checked;
+  const { header } = checked;
+  const fields = fieldsForMerge(logs[0]!.trace.header, checked, trust);
+  const { events } =
+    fields === undefined
+      ? checked
+      : await checkAndMerge(
+          logs.map((log) => ({
+            ...log,
+            trace: { ...log.trace, header: { ...log.trace.header, ...fields } },
+          })),
+          trust === 'strict' ? 'harness' : trust,
+          trialOptions(),
+        );
   return withSlips(result, { header, events }, trust, undefined, (resultLine) => {
     const { file, line } = positionInTrace(result.trace, resultLine);
     return events.findIndex(({ place }) => place.line === line && place.file === file) + 1;
   });
+}
+
+/** Returns the header fields for a second merge, if the check's own order may hide a slip. */
+function fieldsForMerge(
+  header: TraceHeader,
+  { result, events }: Pick<Run, 'events'> & { readonly result: CheckResult },
+  trust: Trust,
+): Partial<TraceHeader> | undefined {
+  // Under `strict`, events also wait for kinds that are never logged.
+  const kinds = events.map(({ event }) => event.kind);
+  const logging = trust === 'strict' && { complete: withCompleteLogging(header, kinds).complete };
+  // The loser of a shared ballot is taken for its leader, who may know enough to skip phase 1.
+  const ballots = result.first?.rule === 'ballot-owned' && asShared(header)?.ballots;
+  return logging || ballots ? { ...logging, ...(ballots && { ballots }) } : undefined;
 }
 
 async function checkAndMerge(

@@ -1,0 +1,164 @@
+/**
+ * Generated tests use `--strict`, so every hint must appear there, and its remedy must work there.
+ * Each remedy is carried out by hand, as a user would, and not by the reading that suggested it.
+ */
+import { describe, expect, test } from 'vitest';
+import type { TraceHeader } from '../../trace/wire/wire.js';
+import type { Trust } from '../evidence/types.js';
+import { checkTrace, toNodeLogs } from '../pipeline.js';
+import { eventsOf, traceBuilder } from '../profiles/whole-log/testing/scripts.js';
+import type { CheckResult } from '../types/result.js';
+import { checkLogsWithSlips, SLIP_IDS, withSlips } from './slips.js';
+
+interface Example {
+  /** `<a|b>` stands for `a` in the misreported run, and for `b` in the corrected one. */
+  readonly script: string;
+  readonly header?: Partial<TraceHeader>;
+  /** The header fields that the remedy asks for. */
+  readonly declares?: Partial<TraceHeader>;
+}
+
+const NODES = ['n1', 'n2', 'n3'];
+/** The lowest ballot needs no phase 1, so the examples use a later one. */
+const START = `n1 propose value="x" op="a"; n1 propose value="y" op="b"
+  n3 prepare ballot=1; n2 promise 1 votes=[]`;
+const elect = (scope = ''): string =>
+  `n1 prepare ballot=2 ${scope}; n1 promise 2 ${scope} votes=[]; n2 promise 2 ${scope} votes=[]`;
+const ELECTED = `${START}; ${elect()}`;
+const steps = (deeds: readonly string[], fields: string): string =>
+  deeds.map((deed) => `${deed} ${fields}`).join(';');
+const decide = (value: string, slot = 1): string =>
+  steps(
+    ['n1 accept', 'n1 accepted', 'n2 accepted', 'n1 decided'],
+    `ballot=2 slot=${slot} value=${value}`,
+  );
+const X = 'ballot=2 slot=1 value="x"';
+const reportOf = (slot: number, value: string): string =>
+  `votes=[{"slot":${slot},"ballot":2,"value":"${value}"}]`;
+const WHOLE_LOG = { profile: 'whole-log', stamp: 'entry' } as const;
+
+const EXAMPLES: Readonly<Record<string, Example>> = {
+  'undeclared-noop': { script: `${ELECTED}; ${decide('null')}`, declares: { noop: null } },
+  'undeclared-batch': { script: `${ELECTED}; ${decide('["x","y"] <|ops=["a","b"]>')}` },
+  'own-value': { script: `${ELECTED}; <|n1 propose value=7>; ${decide('7')}` },
+  'shared-ballots': {
+    script: `${START}; n3 prepare ballot=2; n3 promise 2 votes=[]; ${elect()}; ${decide('"x"')}
+      n3 prepare ballot=3; n3 promise 3 votes=[]; n2 promise 3 ${reportOf(1, 'x')}
+      ${steps(['n3 accept', 'n3 accepted', 'n2 accepted', 'n3 decided'], 'ballot=3 slot=1 value="x"')}`,
+    declares: { ballots: { kind: 'integer', shared: true } },
+  },
+  'history-stamp': {
+    script: `n2 promise 1 to=n1; n1 accept 1 2; n1 accepted 1 2
+      n2 promise 2 to=n1; n1 accept 2 2; n1 accepted 2 2; n2 accepted 2 2; n1 decided 2`,
+    header: WHOLE_LOG,
+    declares: { stamp: 'history' },
+  },
+  'unelected-first-ballot': {
+    script:
+      'n1 accept <1|0> 1; n1 accepted <1|0> 1; n2 accepted <1|0> 1; n1 decided 1; n3 promise 2 to=n2',
+    header: { ...WHOLE_LOG, stamp: 'history' },
+  },
+  'report-before-sync': {
+    script: `${ELECTED}; n1 accept ${X}; n1 accepted ${X}; <n2 accepted ${X}|>
+      n2 crash; n2 restart; n3 prepare ballot=3; n2 promise 3 votes=[]`,
+  },
+  'slot-for-from': { script: `${START}; ${elect('<slot|from>=1')}; ${decide('"x"', 2)}` },
+  'unmarked-pages': {
+    script: `${ELECTED}; ${decide('"x"')}; ${decide('"y"', 2)}; n3 prepare ballot=3
+      n2 promise 3 <|upto=1> ${reportOf(1, 'x')}; n2 promise 3 from=2 ${reportOf(2, 'y')}`,
+  },
+  'unreported-own-promise': {
+    script: `${START}; n1 prepare ballot=2; <|n1 promise 2 votes=[]>; n2 promise 2 votes=[]; ${decide('"x"')}`,
+  },
+  'unreported-own-vote': {
+    script: `${ELECTED}; n1 accept ${X}; <|n1 accepted ${X}>; n2 accepted ${X}; n1 decided ${X}`,
+  },
+  'unreported-snapshot': {
+    script: `${ELECTED}; ${decide('"x"')}; ${decide('"y"', 2)}; ${decide('"x"', 3)}
+      n3 applied slot=1 value="x"; <|n3 snapshot upto=2 installed=true>; n3 applied slot=3 value="x"`,
+  },
+};
+
+const KINDS = [
+  'propose',
+  'promise',
+  'accept',
+  'accepted',
+  'decided',
+  'applied',
+  'restart',
+  'snapshot',
+];
+
+/** `--strict` is meant to need no list of complete kinds, apart from the clients' events. */
+const SETTINGS = [
+  ['harness', KINDS],
+  ['strict', KINDS],
+  ['strict', ['propose']],
+] as const;
+
+async function check(
+  { script, header, declares }: Example,
+  isCorrected: boolean,
+  [trust, complete]: readonly [Trust, readonly string[]],
+): Promise<CheckResult[]> {
+  const text = script.replace(/<([^|]*)\|([^>]*)>/g, isCorrected ? '$2' : '$1');
+  const events = eventsOf(text.replace(/ +/g, ' '));
+  const traceOf = traceBuilder(NODES, {
+    profile: 'multi',
+    complete: [...complete],
+    ...header,
+    ...(isCorrected && declares),
+  });
+  const options = { explorations: { left: 0 } };
+  const trace = traceOf('run', 'total', events);
+  const logs = NODES.map((node) =>
+    traceOf(
+      node,
+      'per-node',
+      events.filter(({ at }) => at === node).map((event, i) => ({ ...event, i })),
+    ),
+  );
+  return [
+    withSlips(checkTrace(trace, trust, options), trace, trust),
+    await checkLogsWithSlips(toNodeLogs(logs), trust, options),
+  ];
+}
+
+describe.each(SLIP_IDS)('%s', (id) => {
+  test.each(SETTINGS)(
+    'is named, and its remedy works, with trust %s and %j',
+    async (...setting) => {
+      const misreported = await check(EXAMPLES[id]!, false, setting);
+      expect(misreported.map(({ slips }) => slips?.map((slip) => slip.id).join())).toEqual([
+        id,
+        id,
+      ]);
+      const corrected = await check(EXAMPLES[id]!, true, setting);
+      expect(corrected.map(({ first, verdict }) => first?.rule ?? verdict)).toEqual([
+        'conforms',
+        'conforms',
+      ]);
+    },
+  );
+});
+
+test('the loser of a shared ballot may retry, in a trace that need not show decisions', async () => {
+  const script = `n1 prepare ballot=3; n1 promise 3 votes=[]; n1 prepare ballot=6; n1 promise 6 votes=[]
+    n2 prepare ballot=3; n2 promise 3 votes=[]; n3 promise 3 votes=[]
+    ${steps(['n2 accept', 'n2 accepted', 'n3 accepted', 'n2 decided'], 'ballot=3 slot=1 value="x"')}
+    n2 promise 6 votes=[{"slot":1,"ballot":3,"value":"x"}]; n1 accept ballot=6 slot=1 value="x"`;
+  const results = await check({ script }, false, [
+    'log',
+    ['prepare', 'promise', 'accept', 'accepted'],
+  ]);
+  expect(results.map(({ slips }) => slips?.[0]?.id)).toEqual(['shared-ballots', 'shared-ballots']);
+});
+
+test('nothing explains a ballot that two leaders have won', async () => {
+  const script = `${ELECTED}; n3 prepare ballot=2; n2 promise 2 votes=[]; n3 promise 2 votes=[]; ${decide('"x"')}`;
+  const results = await check({ script }, false, ['strict', KINDS]);
+  expect(results.map(({ first, slips }) => [first?.rule, slips])).toEqual(
+    Array(2).fill(['ballot-owned', undefined]),
+  );
+});
