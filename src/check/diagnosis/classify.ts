@@ -254,20 +254,13 @@ export class FindingClassifier {
       candidates: nodes.flatMap(
         (node) => this.describeCandidateNode(prerequisite, node, mayHaveEnded(node)) ?? [],
       ),
-      after: index.eventsByLine.get(prerequisite.after ?? -1) ?? this.causeOf(kind, ballot),
+      after:
+        index.eventsByLine.get(prerequisite.after ?? -1) ??
+        index.findFirstEvent(CAUSE_KINDS[kind], ballot),
       before: index.eventsByLine.get(prerequisite.before ?? -1) ?? dependentEvent,
       suffices:
         leader === undefined ? prerequisite.suffices : (loggingNodes) => loggingNodes.length > 0,
     };
-  }
-
-  private causeOf(kind: string, ballot: Ballot | undefined): TracedEvent | undefined {
-    const causeKind = CAUSE_KINDS[kind];
-    if (causeKind !== 'prepare' || this.compiledTrace.header.ballots.shared !== true)
-      return this.index.findFirstEvent(causeKind, ballot);
-    // The prepare of a rival that lost the ballot causes nothing.
-    const leader = this.leaderOf(ballot);
-    return leader === undefined ? undefined : this.index.findFirstEvent(causeKind, ballot, leader);
   }
 
   private leaderOf(ballot: Ballot | undefined): string | undefined {

@@ -232,6 +232,13 @@ describe('a replicated log with shared ballots', () => {
     expect(await outcomesIn(script, { since: 0 })).toEqual(['inconclusive']),
   );
 
+  it("excuses a proposal before the trace, although a rival's prepare follows it", async () => {
+    const slots = Array.from({ length: 14 }, (_, index) => decide('n3', 70 + index)).join(';');
+    const lateVote =
+      'n1 prepare ballot=1; n1 prepare ballot=2; n2 accepted ballot=2 slot=69 value=69';
+    expect(await outcomesIn(`${lateVote}; ${slots}`)).toEqual(['conforms']);
+  });
+
   it.each([
     [false, true],
     [true, false],
