@@ -70,6 +70,13 @@ describe.each(ORDERS)('in %s order', (order) => {
   });
 });
 
+test('a vote against an unlogged promise implies its own unlogged proposal', async () => {
+  const script = `n1 accepted ballot=2 value="y"; n3 accept ballot=2 value="y" quorum=[n1,n2]
+    n2 accepted ballot=1 value="x"`;
+  const { verdict } = await checkRun(eventsOf(script), 'total', { complete: ['accepted'] });
+  expect(verdict).toBe('unsafe');
+});
+
 /** Returns a correct run in which one more node prepares the first ballot, which changes no state. */
 function contestedRun(profile: 'synod' | 'multi' | 'fast' | 'register', seed: number): LogEvent[] {
   const { events } = simulate(profile, { seed, steps: 40, ballots: 2, slots: 1 });

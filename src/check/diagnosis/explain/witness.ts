@@ -58,6 +58,8 @@ export interface Witness {
    * trace.
    */
   readonly names: Names;
+  /** False if the original trace may omit proposals. */
+  readonly logsProposals: boolean;
 }
 
 /**
@@ -102,6 +104,7 @@ export function buildWitness(steps: CandidateRun): Witness {
     trace: { file: compiledTrace.trace.file, header, headerLine: 1, events, warnings: [] },
     translateEvent,
     names: { ...compiledTrace.names, ballot: nameOf },
+    logsProposals: compiledTrace.isComplete('accept'),
   };
 }
 
@@ -126,12 +129,16 @@ export function continueWitness(
   witness: Witness,
   laterEvents: readonly TracedEvent[],
 ): CheckerContext<CompiledTrace> {
-  const events = [
-    ...witness.trace.events,
-    ...laterEvents.map(({ event }) => ({ event: witness.translateEvent(event), line: 0 })),
-  ];
-  const checker = createCheckerContext(compileWitness(witness, events));
-  for (const { event, line } of events) checkEvent(checker, event, line);
+  const { trace, translateEvent, logsProposals } = witness;
+  const translated = laterEvents.map(({ event }) => ({ event: translateEvent(event), line: 0 }));
+  const symbols = compileWitness(witness, [...trace.events, ...translated]);
+  const checker = createCheckerContext(symbols);
+  for (const { event, line } of trace.events) checkEvent(checker, event, line);
+  // A later vote still implies its proposal, if proposals are unlogged.
+  const isComplete = (kind: string): boolean =>
+    kind === 'accept' ? logsProposals : symbols.isComplete(kind);
+  const laterChecker = { ...checker, symbols: { ...symbols, isComplete } };
+  for (const { event, line } of translated) checkEvent(laterChecker, event, line);
   return checker;
 }
 
