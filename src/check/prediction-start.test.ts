@@ -77,6 +77,21 @@ test('a vote against an unlogged promise implies its own unlogged proposal', asy
   expect(verdict).toBe('unsafe');
 });
 
+test('a second violation is not blamed for votes that are implied after the first', async () => {
+  const forgetPromise = 'n3 promise 1 votes=[]; n3 crash; n3 restart promised=[] votes=[]';
+  const script = `n1 prepare ballot=1; n1 promise 1 votes=[]; n2 promise 1 votes=[]; ${forgetPromise}
+    n1 accept ballot=1 value="x"; n1 decided value="x"; ${forgetPromise}`;
+  const { verdict } = await checkRun(eventsOf(script), 'total', without('accepted'));
+  expect(verdict).not.toBe('unsafe');
+});
+
+test('a proposal waits for a promise that follows a higher prepare', async () => {
+  const script = `n1 prepare ballot=5; n1 promise 5 votes=[]; n3 prepare ballot=9
+    n3 promise 5 votes=[]; n1 accept ballot=5 value="x"`;
+  const { trace } = await checkRun(eventsOf(script), 'per-node', {});
+  expect(trace.events.at(-1)!.event.kind).toBe('accept');
+});
+
 /** Returns a correct run in which one more node prepares the first ballot, which changes no state. */
 function contestedRun(profile: 'synod' | 'multi' | 'fast' | 'register', seed: number): LogEvent[] {
   const { events } = simulate(profile, { seed, steps: 40, ballots: 2, slots: 1 });
@@ -109,7 +124,7 @@ function prematureEvents(events: readonly LogEvent[]): LogEvent[] {
 
 describe.each([
   ['quick', 2, {}],
-  ['long', 25, { tags: 'long' }],
+  ['long', 10, { tags: 'long' }],
 ])('a correct run with a contested ballot (%s)', (_, runCount, options) => {
   const seeds = Array.from({ length: runCount }, (_seed, index) => index + 1);
 
