@@ -53,10 +53,10 @@ export const RULE_EXAMPLES: readonly RuleExample[] = [
     name: 'copied-entry',
     header: {
       nodes: SYNOD_HEADER.nodes.map((node) =>
-        node.id === 'a3' ? { ...node, roles: ['acceptor', 'leader'] } : node,
+        node.id === 'a3' ? { ...node, roles: ['acceptor', 'leader', 'learner'] } : node,
       ),
     },
-    keeps: [...CHOSEN_X, 'p2 prepare 2', 'a3 promise 2', 'a3 accepted 1 x'],
+    keeps: [...CHOSEN_X, 'p2 prepare 2', 'a3 promise 2', 'a3 decided x', 'a3 accepted 1 x'],
     breaks: [...VOTED_X, ...OPEN_2_FREE, 'a3 accepted 1 x'],
     line: 10,
     verdict: 'unsafe',

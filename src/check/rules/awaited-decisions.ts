@@ -85,8 +85,11 @@ export class AwaitedDecisions {
   }
 }
 
-/** `unknown` means that another node has the decision, and the node's events end with its vote. */
-export type Learning = 'next' | 'not next' | 'unknown';
+/**
+ * When a node decides after its vote. If its events end with the vote, that is `unknown` once another
+ * node has the decision, and `not yet` otherwise.
+ */
+export type Learning = 'next' | 'not next' | 'unknown' | 'not yet';
 
 /** A symbol survives copies of a header, but cannot come from a file. */
 const OVERRIDES = Symbol('learnings');
@@ -114,7 +117,7 @@ export function findLearnings(
     const key = `${rankOf(event.ballot)} ${event.at}`;
     if (learnings.has(key)) continue;
     const hasSource = firstDecision >= 0 && (firstDecision < index || !isInOrder);
-    learnings.set(key, hasSource ? 'unknown' : 'not next');
+    learnings.set(key, hasSource ? 'unknown' : 'not yet');
     const settle = (isLearned: boolean): void =>
       void learnings.set(key, isLearned ? 'next' : 'not next');
     awaited.add(event.at, { slot: 0, hasSource, settle });

@@ -183,7 +183,7 @@ describe('a vote for a chosen value below a promise [promise-kept]', () => {
       }));
       const slot = profile === 'multi' ? { slot: 1 } : {};
       const vote = { ballot: 1, value: 'x', ...slot };
-      const rulesAfter = (last: TraceEvent): string[][] => {
+      const rulesAfter = (last: TraceEvent, isKnown = true): string[][] => {
         const checker = createChecker({
           profile,
           nodes,
@@ -196,14 +196,15 @@ describe('a vote for a chosen value below a promise [promise-kept]', () => {
           { at: 'n2', kind: 'accept', ...vote },
           { at: 'n2', kind: 'accepted', ...vote },
           { at: 'n3', kind: 'accepted', ...vote },
-          { at: 'n2', kind: 'decided', value: 'x', ...slot },
+          ...(isKnown ? [{ at: 'n2', kind: 'decided' as const, value: 'x', ...slot }] : []),
           { at: 'n1', kind: 'promise', ballot: 3, votes: [] },
           { at: 'n1', kind: 'accepted', ...vote },
           last,
         ];
         return events.map((event) => checker.add(event).map(({ rule }) => rule)).slice(-2);
       };
-      expect(rulesAfter({ at: 'n1', kind: 'decided', value: 'x', ...slot })).toEqual([[], []]);
+      const decision = { at: 'n1', kind: 'decided' as const, value: 'x', ...slot };
+      for (const isKnown of [true, false]) expect(rulesAfter(decision, isKnown)).toEqual([[], []]);
       expect(rulesAfter({ at: 'n1', kind: 'prepare', ballot: 4 })).toEqual([[], ['promise-kept']]);
     },
   );

@@ -40,6 +40,9 @@ function learningOf(checker: CheckerContext, node: string, vote: Vote): Learning
 const knows = (learning: Learning | 'before'): boolean =>
   learning === 'before' || learning === 'next';
 
+const mayKnow = (learning: Learning | 'before'): boolean =>
+  knows(learning) || learning === 'unknown';
+
 function wouldBeCopy(checker: CheckerContext, vote: Vote, knowsDecision: boolean): boolean {
   const chosenIn = lowestChoosingBallot(checker, vote, checker.state.decided.includes(vote.value));
   return allows(copiesChosenEntry, { vote, chosenIn, knowsDecision });
@@ -70,7 +73,7 @@ export function noteCopy(checker: CheckerContext, node: string, vote: Vote): voi
 /** Returns true if votes that other nodes have yet to log can show this one to be a copy. */
 export const awaitsChoice = (checker: CheckerContext, node: string, vote: Vote): boolean =>
   looksCopied(checker, node, vote) &&
-  learningOf(checker, node, vote) !== 'not next' &&
+  mayKnow(learningOf(checker, node, vote)) &&
   !wouldBeCopy(checker, vote, true);
 
 /** Returns true if the vote lacks only its node's decision to be a copy. */
@@ -79,7 +82,7 @@ export const lacksOnlyDecision = (checker: CheckerContext, node: string, vote: V
 
 /** Returns true if the vote is a copy, should the node's next event be the decision. */
 export const mayBecomeCopy = (checker: CheckerContext, node: string, vote: Vote): boolean =>
-  lacksOnlyDecision(checker, node, vote) && learningOf(checker, node, vote) === 'unknown';
+  lacksOnlyDecision(checker, node, vote) && learningOf(checker, node, vote) !== 'not next';
 
 /**
  * Returns the missing events with which this vote would be a copy: the node's decision, or the votes
@@ -96,7 +99,7 @@ export function prerequisitesOfCopy(
   if (wouldBeCopy(checker, vote, true))
     return [{ ...decision, mayBeInferred: true, mayFollow: learning === 'unknown' }];
   if (!checker.state.decided.includes(vote.value)) return [];
-  if (learning === 'not next' && isComplete(checker, 'decided')) return [decision];
+  if (!mayKnow(learning) && isComplete(checker, 'decided')) return [decision];
   return quorumOfVotes(checker, vote.value, vote.ballot).map((votes) => ({
     ...votes,
     nodes: votes.nodes.filter((peer) => peer !== node),
