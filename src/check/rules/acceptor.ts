@@ -60,7 +60,7 @@ export function onPromise(checker: CheckerContext, event: PromiseEvent, line: nu
   markLatePromise(checker, checker.state.acceptors[acceptor]!.history, parsed.promise);
   const promise =
     checker.symbols.header.ballots.shared === true
-      ? checkSharedPromise(checker, parsed)
+      ? checkSharedPromise(checker, event, parsed.promise, parsed.eventSite)
       : parsed.promise;
   if (reportsOwnVote) checker.state.recordReply(acceptor, promise, line);
   else checker.state.recordPromiseKeepingVote(acceptor, promise, line);

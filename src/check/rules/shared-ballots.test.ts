@@ -4,7 +4,7 @@ import type { TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
 import { createChecker } from '../checker.js';
 import { CausalHorizon } from '../evidence/horizon.js';
 import { checkNodeLogs, checkTrace, toNodeLogs } from '../pipeline.js';
-import { exceptionsIn } from '../precheck/precheck.js';
+import { createPrecheckFactory, exceptionsIn } from '../precheck/precheck.js';
 import { eventsOf, traceBuilder } from '../profiles/whole-log/testing/scripts.js';
 import { OMISSIONS, outcomesOf } from '../testing/outcomes.js';
 import type { CheckResult } from '../types/result.js';
@@ -270,6 +270,16 @@ describe('the declaration', () => {
   ] as const)('is refused with %j', (fields, reason) =>
     expect(() => createChecker({ ...base, ...fields })).toThrow(reason),
   );
+
+  it.each([false, true])('set to %s decides whether runs bypass the precheck', (shared) => {
+    const fields = {
+      profile: 'multi',
+      complete: ['propose'],
+      ballots: { kind: 'integer', shared },
+    };
+    const { header } = traceBuilder(['n1'], fields as Partial<TraceHeader>)('run', 'total', []);
+    expect(createPrecheckFactory(header, {}) === undefined).toBe(shared);
+  });
 
   it('needs version 1.9', () =>
     expect(createChecker(base).result().trace.header.version).toBe('1.9'));

@@ -2,9 +2,9 @@
 import { promisesForBallot } from '../../../model/leader.js';
 import { promisedToOneLeader } from '../../../model/rules/cluster-rules.js';
 import type { Ballot } from '../../../model/types.js';
+import type { PromiseEvent } from '../../trace/wire/wire.js';
 import type { CheckerContext, EventSite } from './context.js';
 import { checkRule, isComplete, markException } from './context.js';
-import type { ParsedPromise } from './promise-reports.js';
 import type { CheckedPromise } from './state.js';
 
 const NAME_THE_LEADER =
@@ -44,10 +44,13 @@ export function checkSharedPrepare(
 /** Checks that the ballot is promised to only one leader. Returns the promise with that leader. */
 export function checkSharedPromise(
   checker: CheckerContext,
-  { event, acceptor, promise, eventSite: { at, line, got } }: ParsedPromise,
+  event: PromiseEvent,
+  promise: CheckedPromise,
+  { at, line, got }: EventSite,
 ): CheckedPromise {
   const { state, symbols } = checker;
   const { ballot } = promise;
+  const acceptor = symbols.acceptors.indexOf(at);
   const candidates = isComplete(checker, 'prepare') ? state.candidatesFor(ballot) : [];
   const soleCandidate = candidates.length === 1 ? candidates[0] : undefined;
   const to = event.to ?? soleCandidate;
