@@ -135,7 +135,7 @@ export function continueWitness(
   const checker = createCheckerContext(symbols);
   for (const { event, line } of trace.events) checkEvent(checker, event, line);
   // A later vote still implies its proposal, if proposals are unlogged.
-  const isComplete = (kind: string): boolean =>
+  const isComplete = (kind: TraceEvent['kind']): boolean =>
     kind === 'accept' ? logsProposals : symbols.isComplete(kind);
   const laterChecker = { ...checker, symbols: { ...symbols, isComplete } };
   for (const { event, line } of translated) checkEvent(laterChecker, event, line);
