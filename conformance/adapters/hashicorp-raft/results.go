@@ -4,6 +4,7 @@ import (
 	"encoding"
 	"fmt"
 	"reflect"
+	"slices"
 	"time"
 	"unicode/utf8"
 )
@@ -80,15 +81,27 @@ func resultText(value any) (text string, hasText bool) {
 	}
 }
 
-// fields leaves out unexported pointers, which tend to lead to a replica's own storage or caches.
+// protobufCaches are the fields of a message that depend on whether a replica has encoded or decoded it.
+var protobufCaches = []string{"sizeCache", "XXX_sizecache", "XXX_lazyUnmarshalInfo"}
+
+// isContent leaves out unexported pointers, which tend to lead to a replica's own storage or caches.
+func isContent(owner reflect.Type, field reflect.StructField) bool {
+	_, isMessage := reflect.PointerTo(owner).MethodByName("ProtoMessage")
+	if field.Tag.Get("json") == "-" || (isMessage && slices.Contains(protobufCaches, field.Name)) {
+		return false
+	}
+	// Protobuf's opaque API hides a message's fields. A lazy one stays nil until it is read.
+	_, isLazy := owner.FieldByName("XXX_lazyUnmarshalInfo")
+	return field.IsExported() || field.Type.Kind() != reflect.Pointer || (field.Tag.Get("protobuf") != "" && !isLazy)
+}
+
 func (a resultAncestors) fields(value reflect.Value) Fields {
 	// Unexported fields can be read only through their address, which a copy has.
 	copied := reflect.New(value.Type()).Elem()
 	copied.Set(value)
 	fields := Fields{}
 	for index := range value.NumField() {
-		field := value.Type().Field(index)
-		if field.Tag.Get("json") != "-" && (field.IsExported() || field.Type.Kind() != reflect.Pointer) {
+		if field := value.Type().Field(index); isContent(value.Type(), field) {
 			fields[field.Name] = a.content(reflect.NewAt(field.Type, copied.Field(index).Addr().UnsafePointer()).Elem())
 		}
 	}
