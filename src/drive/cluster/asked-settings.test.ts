@@ -7,7 +7,7 @@ import type { Schedule } from '../../report/schedule/schedule.js';
 import { DriverError } from '../adapter/error.js';
 import { createMemoryStore } from '../adapter/module/model-acceptor.js';
 import type { LocalNodeInit, NodeModule } from '../adapter/module/node.js';
-import { AskedSettings } from './asked-settings.js';
+import { AskedSettings, KnownChoices } from './asked-settings.js';
 import type { NodeFailure } from './report/node-failure.js';
 import { recordedScheduleOf } from './report/recorded-schedule.js';
 import { describeClusterReport } from './report/report-text.js';
@@ -83,7 +83,10 @@ test('a setting cannot differ between nodes', () =>
   ));
 
 test('the draw is saved only if a node has died without reporting its settings', () => {
-  const settings = new AskedSettings({ nodes: 3, seed: 1, settings: { seed: 7 } });
+  const settings = new AskedSettings(
+    { nodes: 3, seed: 1, settings: { seed: 7 } },
+    new KnownChoices(),
+  );
   settings.note('n1', [{ name: 'batch', value: 2, index: 1 }]);
   expect(settings.pinnedSetup.settings).toEqual({ chosen: { batch: 2 } });
   settings.noteFailure(new DriverError('ADAPTER_EXITED', 'exited'));
@@ -182,4 +185,44 @@ test('a replay needs a default value only while the nodes ask for its setting', 
   expect(readSchedule(JSON.stringify({ ...replay, defaultSettings: 1 }))).toContain(
     'list of names',
   );
+});
+
+describe('choices that are equal as JSON', () => {
+  const [careful, hasty] = [{ flush: () => true }, { flush: () => false }];
+  const choosing = (step: 'start' | 'propose', choices: readonly unknown[]) =>
+    withHook(step, ({ choose }) => expect(choose!('policy', choices)).not.toBe(hasty));
+  /** Earlier releases saved only the value. */
+  const replay: Schedule = {
+    format: 'paxcheck-schedule',
+    version: 1,
+    nodes: 3,
+    seed: 1,
+    settings: { chosen: { policy: {} } },
+    actions: [{ do: 'propose', node: 'n1', value: 'x' }],
+  };
+
+  test.each([
+    ['start', [careful, hasty], '1 and 2'],
+    ['propose', [careful, hasty], '1 and 2'],
+    ['propose', [0, careful, 2, 3, 4, 5, hasty], '2 and 7'],
+  ] as const)('keep a replay from passing, if %s asks for %j', async (step, choices, positions) => {
+    const { verdict, summary } = await drive(choosing(step, choices), { replay });
+    expect(verdict).toBe('inconclusive');
+    expect(summary).toContain(`policy = {}, but choices ${positions} both have that JSON`);
+  });
+
+  test.each([
+    ['the value is unique', [0, careful, 2, 2], {}],
+    ['it had the default', [careful, hasty], { defaultSettings: ['policy'] }],
+  ])('let a replay pass if %s', async (_, choices, changes) => {
+    const report = await drive(choosing('start', choices), { replay: { ...replay, ...changes } });
+    expect(report.verdict).toBe('conforms');
+  });
+
+  test('are saved as their draw, and shrunk', async () => {
+    const module = choosing('propose', [careful, hasty]);
+    const saved = throughFile((await failureOf(module, { runs: 10 })).schedule);
+    expect(saved.actions).toHaveLength(1);
+    await expect(drive(module, { replay: saved })).rejects.toThrow('not to be');
+  });
 });

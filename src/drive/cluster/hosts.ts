@@ -10,6 +10,7 @@ import type { CommandBody, Connection, NodeRequest } from '../adapter/connection
 import { DriverError } from '../adapter/error.js';
 import { requireRole } from '../adapter/roles.js';
 import { driveProfileOf } from '../adapter/profiles.js';
+import { KnownChoices } from './asked-settings.js';
 import { failureOutputOf, withoutValues } from './node-failure.js';
 
 /** What a crash leaves of the disk. These need `caps.syncs` and `caps.unsynced` respectively. */
@@ -28,6 +29,7 @@ export interface NodeHosts {
    * The register operations that the nodes support. If it is empty, clients send plain proposals.
    */
   readonly operationTypes: Set<ClientDeed>;
+  readonly knownChoices: KnownChoices;
   /** Pipelines a node's next `init`, so that nodes in separate processes initialize in parallel. */
   pipelineInit?(body: NodeInit): void;
   /** Starts or restarts a node on the given disk. Like the other methods, it throws DriverError. */
@@ -54,6 +56,7 @@ export const delegateTo = (hosts: NodeHosts): NodeHosts => ({
   caps: hosts.caps,
   canCrash: hosts.canCrash,
   operationTypes: hosts.operationTypes,
+  knownChoices: hosts.knownChoices,
   pipelineInit: (body) => hosts.pipelineInit?.(body),
   init: (body) => hosts.init(body),
   callNode: (node, body) => hosts.callNode(node, body),
@@ -93,6 +96,7 @@ class SingleProcessHosts implements NodeHosts {
   readonly caps: DriveCaps;
   readonly canCrash: boolean;
   readonly operationTypes: Set<ClientDeed>;
+  readonly knownChoices = new KnownChoices();
 
   constructor(
     private readonly connection: Connection,
@@ -130,6 +134,7 @@ class ProcessPerNodeHosts implements NodeHosts {
   readonly caps: DriveCaps;
   readonly canCrash: boolean;
   readonly operationTypes: Set<ClientDeed>;
+  readonly knownChoices = new KnownChoices();
   private readonly killedNodes = new Set<string>();
 
   constructor(

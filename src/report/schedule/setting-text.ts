@@ -13,6 +13,6 @@ export function describeSettings(
   const parts = Object.entries(chosen).map(
     ([name, value]) => formatSetting(name, value) + (defaults.includes(name) ? ' (default)' : ''),
   );
-  if (seed !== undefined) parts.push(`any that the last step asks for are drawn from seed ${seed}`);
+  if (seed !== undefined) parts.push(`any others are drawn from seed ${seed}`);
   return parts.length === 0 ? [] : [`Settings: ${parts.join(', ')}.`];
 }

@@ -11,6 +11,10 @@ const fnv1a = (text: string): number =>
     .encode(text)
     .reduce((hash, byte) => Math.imul(hash ^ byte, FNV_PRIME), FNV_OFFSET);
 
+/** Modulo the number of choices, this is the index of the choice that the seed draws. */
+export const drawOf = (seed: number, name: string): number =>
+  fnv1a(`${seed} ${name} ${seed}`) >>> 16;
+
 /** Serves one node from its start to its crash. */
 export class SettingChooser {
   /** The settings that the next answer must list. */
@@ -33,6 +37,6 @@ export class SettingChooser {
     const { chosen = {}, seed } = this.settings;
     const index = values.findIndex((value) => isSameJson(value, chosen[name]));
     if (index >= 0) return index;
-    return seed === undefined ? 0 : (fnv1a(`${seed} ${name} ${seed}`) >>> 16) % values.length;
+    return seed === undefined ? 0 : drawOf(seed, name) % values.length;
   }
 }

@@ -122,10 +122,14 @@ export class SettingProbes {
     const { harness, answers } = this;
     const changed = settings.all.filter(({ index }) => index !== 0);
     if (changed.length === 0) return false;
-    const chosen = Object.fromEntries(changed.map(({ name, value }) => [name, value]));
-    const key = canonicalJson([trait, chosen]);
+    const key = canonicalJson([
+      trait,
+      Object.fromEntries(changed.map(({ name, ...choice }) => [name, choice])),
+    ]);
     if (!answers.has(key)) {
-      const configured = new ConfiguredHarness(harness, { settings: { chosen } });
+      const configured = new ConfiguredHarness(harness, {
+        settings: settings.pinnedSetup.settings!,
+      });
       answers.set(key, (await configured.attempt(() => isSame(configured))) === false);
     }
     const isChanged = answers.get(key)!;

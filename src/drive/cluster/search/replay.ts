@@ -22,6 +22,7 @@ import { AdaptedRun } from '../shrink/adapted-run.js';
 import { findFormatMismatch } from '../shrink/message-format.js';
 import { ASSERTION, isAssertion } from '../node-failure.js';
 import { NodeFailure, endingIn } from '../report/node-failure.js';
+import { findAlikeChoices } from './alike-choices.js';
 import { listFailures } from './distinct-failures.js';
 import type { ReportedFailure } from './failures.js';
 import { judgeFailure } from './failures.js';
@@ -87,7 +88,8 @@ export async function replaySchedule(
     runs.push(await performWithoutFaults(probe, schedule));
   let mismatch = hasDiverged && !hasFailed ? findMismatch(schedule, counterparts, runs) : undefined;
   if (!hasFailed)
-    mismatch = refusal ?? changedClocks ?? findSettingMismatch(schedule, runs) ?? mismatch;
+    mismatch =
+      refusal ?? changedClocks ?? (await findSettingMismatch(harness, schedule, runs)) ?? mismatch;
   if (run.cluster.cutSteps.hasRefusedPlan && !hasFailed)
     mismatch ??= 'it has a crash within a step that now reports too many events to be cut';
   if (!hasFailed && hasDiverged && run.cluster.hasExcusedStall)
@@ -165,16 +167,29 @@ function findClockMismatch({ clocks }: Schedule, { hello }: NodeHosts): string |
 }
 
 /** A node falls back to another choice, with which its bug may not show. */
-function findSettingMismatch(
+async function findSettingMismatch(
+  { hosts, disks, options, sortsOutput }: ClusterHarness,
   { settings, defaultSettings = [] }: Schedule,
   runs: readonly ClusterRun[],
-): string | undefined {
+): Promise<string | undefined> {
   const asked = runs.flatMap(({ cluster }) => cluster.settings.all);
   for (const [name, value] of Object.entries(settings?.chosen ?? {})) {
     const actual = asked.find((setting) => setting.name === name);
     if (actual === undefined && defaultSettings.includes(name)) continue;
     if (!isSameJson(actual?.value, value))
       return `it has the setting ${formatSetting(name, value)}, which the nodes no longer ${actual ? 'offer' : 'ask for'}`;
+  }
+  const harness = Object.assign(new ClusterHarness(hosts, disks, options), {
+    sortsOutput,
+    followsSavedRun: true,
+  });
+  // The first match is the default, so only other choices can be mistaken.
+  for (const setting of runs[0]!.cluster.settings.all) {
+    const isSaved =
+      settings?.seed !== undefined || Object.hasOwn(settings?.chosen ?? {}, setting.name);
+    if (!isSaved || defaultSettings.includes(setting.name)) continue;
+    const doubt = await findAlikeChoices(harness, runs[0]!, setting);
+    if (doubt !== undefined) return doubt;
   }
   if (settings?.seed === undefined) return undefined;
   const drawn = asked.find(({ name }) => !Object.hasOwn(settings.chosen ?? {}, name));
