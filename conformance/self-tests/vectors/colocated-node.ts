@@ -18,6 +18,9 @@ export interface Design {
 }
 
 export type Fault =
+  | 'keeps the tail of a longer value'
+  | 'cuts values to 4 bytes'
+  | 'compares a reloaded ballot as text'
   | 'does not merge its votes for rivals'
   | 'does not merge its votes for itself'
   | 'prefers its own vote to higher reports'
@@ -163,7 +166,9 @@ class ColocatedNode {
   }
 
   private vote(vote: Vote): boolean {
-    if (vote.ballot < this.promised(vote.slot)) return false;
+    const promised = this.promised(vote.slot);
+    const isText = this.has('compares a reloaded ballot as text') && this.ballot === 0;
+    if (isText ? String(vote.ballot) < String(promised) : vote.ballot < promised) return false;
     const isLost = this.has(
       isOwn(vote.ballot) ? 'does not store its own vote' : 'does not store a vote for a rival',
     );
@@ -186,7 +191,14 @@ class ColocatedNode {
       this.has('lets a lower vote replace a recovered one') && this.recoveredSlots.has(vote.slot);
     for (const { votes } of states)
       if (overwrites || vote.ballot > (votes.get(vote.slot)?.ballot ?? 0))
-        votes.set(vote.slot, vote);
+        votes.set(vote.slot, votes === this.disk.votes ? this.stored(vote) : vote);
+  }
+
+  private stored(vote: Vote): Vote {
+    const { slot, value } = vote;
+    if (this.has('cuts values to 4 bytes')) return { ...vote, value: value.slice(0, 4) };
+    if (!this.has('keeps the tail of a longer value')) return vote;
+    return { ...vote, value: value + (this.disk.votes.get(slot)?.value.slice(value.length) ?? '') };
   }
 
   private promiseToRival(ballot: number): Message | undefined {

@@ -18,7 +18,7 @@ const isCorrectWith = (id: string, size: number): boolean => id === 'of-those-he
 
 const rulesOf = ({ failures }: Summary): string[] => [...new Set(failures.map(({ rule }) => rule))];
 
-/** The Multi-Paxos subjects can encode only the values x, y and z. */
+/** The Multi-Paxos subjects can encode only the words that the tests use. */
 const multiSubjects = (expected: string) =>
   LOG_SUBJECTS.learner
     .filter((subject) => subject.expected === expected)

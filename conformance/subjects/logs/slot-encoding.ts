@@ -4,12 +4,13 @@
  */
 import { slotOf, valuesInSlot } from '../../../model/slots.js';
 import type { Reply, Slots, Value } from '../../../model/types.js';
+import { UNEQUAL_WORDS } from '../../../src/drive/acceptor/alternative-namings.js';
 import type { DriveReply } from '../../../src/trace/wire/wire.js';
 
 export const NOOP = 'noop';
 
 /** The values that can be proposed in each slot. The last value is the no-op. */
-const VALUE_TOKENS = ['x', 'y', 'z', 'w', NOOP];
+const VALUE_TOKENS = ['x', 'y', 'z', 'w', ...UNEQUAL_WORDS.slice(0, 2), NOOP];
 
 /**
  * The number of slots and encoded values in the model's replicated log. It has more slots than any

@@ -8,6 +8,7 @@ import type { BallotToken } from '../../trace/wire/wire.js';
 import type { BallotKind, TokenNaming } from '../adapter/module/tokens.js';
 import { BALLOT_OWNERS, defaultNaming } from '../adapter/module/tokens.js';
 import { encodeCounter, compareBallotTokens, counterOf } from '../adapter/module/token-text.js';
+import { LONG_WORD } from '../../vectors/table/steps.js';
 import type { ValueKind } from '../adapter/profiles.js';
 
 export interface NamingOptions {
@@ -66,12 +67,18 @@ const EDGE_CASE_STRINGS = [
   ['é "\\\n\u{1F600}', 'e\u0301 "\\\n\u{1F600}', '\u00e9'],
   ['a'.repeat(5000), 'a'.repeat(5001), 'a'.repeat(4999)],
 ];
+/** Every adapter must take these values. The first leaves a tail if another overwrites it. */
+export const UNEQUAL_WORDS = [LONG_WORD, 'fig', 'kiwi'] as const;
+
+/** Where it may, the first value also outgrows a small record, but not a reasonable size limit. */
+export const unequalValues = (valueKind: ValueKind): readonly [string, string, string] =>
+  valueKind === 'word' ? UNEQUAL_WORDS : ['a'.repeat(40), UNEQUAL_WORDS[1], UNEQUAL_WORDS[2]];
+
 /**
- * The number of sets of edge-case strings that are also tested across process restarts. A restart
- * reveals whether the acceptor's file format corrupts such strings, for example at newlines or
- * separators.
+ * The number of sets of values that are also tested across process restarts. A restart reveals
+ * whether the acceptor's file format corrupts them, for example at newlines or separators.
  */
-const STRING_SETS_WITH_RESTART = 2;
+const VALUE_SETS_WITH_RESTART = 3;
 const EDGE_CASE_JSON_VALUES = [
   [0, false, ''],
   [null, 'null', []],
@@ -118,6 +125,15 @@ const ballotsWithHighOwners = ({ ballots }: NamingOptions): BallotToken[] =>
     index < 2 ? [1, index === 0 ? 'p9' : 'p10'] : [index, 'p1'],
   );
 
+/** Returns ballots and values of unequal length, as far as the acceptor's ballots reach. */
+export function unequalNaming(options: NamingOptions): TokenNaming {
+  const { kind, ballots, values } = options;
+  return {
+    ballots: alternativeBallotSets(options)[0] ?? defaultNaming(kind, ballots, values).ballots,
+    values: unequalValues(options.valueKind).slice(0, values),
+  };
+}
+
 function alternativeBallotSets(options: NamingOptions): BallotToken[][] {
   const { kind, ballots, values, maxBallot } = options;
   const toBallots = (counters: readonly bigint[]): BallotToken[] =>
@@ -155,23 +171,25 @@ export function alternativeNamings(options: NamingOptions): AlternativeNaming[] 
   const { kind, ballots, values, valueKind } = options;
   const defaults = defaultNaming(kind, ballots, values);
   const valueSets = [
+    UNEQUAL_WORDS,
     ...(valueKind === 'word' ? [] : EDGE_CASE_STRINGS),
     ...(valueKind === 'json' ? EDGE_CASE_JSON_VALUES : []),
   ]
-    .map((valueSet) => valueSet.slice(0, values))
+    .map((valueSet): readonly unknown[] => valueSet.slice(0, values))
     .filter((valueSet) => valueSet.length === values);
   return [
-    ...alternativeBallotSets(options).map((alternatives): AlternativeNaming => ({
+    ...alternativeBallotSets(options).map((alternatives, index): AlternativeNaming => ({
       variedTokens: 'ballots',
       ballots: alternatives,
       values: defaults.values,
-      shouldTestRestarts: false,
+      // The lowest of these ballots are the first to gain a digit.
+      shouldTestRestarts: index === 0,
     })),
     ...valueSets.map((alternatives, index): AlternativeNaming => ({
       variedTokens: 'values',
       ballots: defaults.ballots,
       values: alternatives,
-      shouldTestRestarts: index < STRING_SETS_WITH_RESTART || index === valueSets.length - 1,
+      shouldTestRestarts: index < VALUE_SETS_WITH_RESTART || index === valueSets.length - 1,
     })),
   ];
 }

@@ -5,6 +5,7 @@
 import { isFastIn } from '../../../model/quorum.js';
 import type { Vote } from '../../../model/types.js';
 import { plural } from '../../base/base.js';
+import { unequalValues } from '../acceptor/alternative-namings.js';
 import { memoizeByKey } from '../../base/memoize.js';
 import type { ValueKind } from '../adapter/profiles.js';
 import type { BallotNumbering } from './scenario/ballots.js';
@@ -78,9 +79,16 @@ export interface LearnerSetting {
 }
 
 const openBallot: LearnerMove = { kind: 'open', quorum: [0, 1] };
-const deliverVote: LearnerMove = { kind: 'vote', acceptor: 0, rival: 0, isDeliveredNow: true };
+const deliverVote: VoteMove = { kind: 'vote', acceptor: 0, rival: 0, isDeliveredNow: true };
 const redeliverVote: LearnerMove = { kind: 'again', replyIndex: 0 };
 const restartLearner: LearnerMove = { kind: 'restart' };
+/** The second leader does not hear of the first vote, so the same acceptor votes for another value. */
+const TWO_VOTES: readonly LearnerMove[] = [
+  openBallot,
+  deliverVote,
+  { kind: 'open', quorum: [1, 2] },
+  { ...deliverVote, rival: 1 },
+];
 
 /** Distinct values that JavaScript's `String()` converts to the same text. */
 const OBJECT_VALUES = [{ of: 'x' }, { of: 'y' }, { of: 'z' }] as const;
@@ -123,6 +131,17 @@ export function learnerSettings(
     script: [openBallot, deliverVote, restartLearner],
     maxDuplicates: 1,
   });
+  const [long, short, third] = unequalValues(valueKind);
+  const restartAfterOverwrite = (length: string, first: string, second: string): LearnerSetting =>
+    createSetting(`the learner restarts after a vote for a ${length} value`, 2, 2, {
+      values: values.copyWithWireValues(first, second, third),
+      script: [...TWO_VOTES, restartLearner],
+    });
+  const restarts = [
+    restartAfterVote,
+    restartAfterOverwrite('shorter', long, short),
+    restartAfterOverwrite('longer', short, long),
+  ];
   const objectValues = createSetting('3 acceptors, 2 ballots, values are objects', 2, 3, {
     values: values.copyWithWireValues(...OBJECT_VALUES),
   });
@@ -132,7 +151,7 @@ export function learnerSettings(
       maxDuplicates: 2,
       maxRestarts: Number(restartMode === 'crash'),
     }),
-    ...(restartMode === 'none' ? [] : [restartAfterVote]),
+    ...(restartMode === 'none' ? [] : restarts),
     createSetting('3 acceptors, 2 ballots', 2, 4, { maxDelayedReplies: 1, maxDuplicates: 1 }),
     ...spacedBallotSettings('3 acceptors, 2 ballots far apart', ballots.withLargeGap()),
     ...spacedBallotSettings('3 acceptors, ballots 1 and 10', ballots.withBallotsOneAndTen()),

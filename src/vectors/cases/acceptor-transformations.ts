@@ -2,9 +2,9 @@
 import type { Ballot } from '../../../model/types.js';
 import { range } from '../../../model/util/lists.js';
 import type { Input } from '../table/steps.js';
-import { AWKWARD_VALUES } from '../table/steps.js';
+import { AWKWARD_VALUES, LONG_WORD, RESTART } from '../table/steps.js';
 import type { SequenceGroup } from './acceptor-exploration.js';
-import { VALUES } from './acceptor-exploration.js';
+import { VALUES, voteIn } from './acceptor-exploration.js';
 import type { Sequence } from './acceptor-histories.js';
 import { highestBallotIn, isPossibleHistory } from './acceptor-histories.js';
 
@@ -122,3 +122,40 @@ export const manyBallotsGroup = (cases: readonly Sequence[], count: number): Seq
     })),
   ]),
 });
+
+/**
+ * Replaces a stored record by a shorter or longer one, and reads it back after a restart. The other
+ * groups restart only after one of the two, or write records of equal length.
+ */
+export function overwritesGroup(slot?: number): SequenceGroup {
+  const [x, y] = VALUES;
+  const prepare = (ballot: Ballot): Input => ({ kind: 'prepare', ballot });
+  const accept = (ballot: Ballot, value: string, inSlot = slot): Input => ({
+    kind: 'accept',
+    vote: voteIn(inSlot, ballot, value),
+  });
+  const writes: Sequence[] = [
+    [accept(9, LONG_WORD), accept(10, y)],
+    [accept(9, x), accept(10, LONG_WORD)],
+    [accept(9, LONG_WORD), prepare(10)],
+  ];
+  const restarted = (before: Sequence, probe: Input): Sequence[] => [
+    [...before, RESTART, probe],
+    [...before.slice(0, -1), RESTART, before.at(-1)!, RESTART, probe],
+  ];
+  return {
+    id: 'overwrites',
+    about: 'Longer and shorter values and ballots replace each other before a restart.',
+    cases: withPrepares([
+      ...writes.flatMap((inputs) => restarted(inputs, prepare(100))),
+      ...restarted([prepare(9), prepare(10)], accept(9, x)),
+      ...restarted([prepare(10), prepare(100)], accept(10, y)),
+      ...restarted([accept(1, AWKWARD_VALUES.LONG), accept(2, y)], prepare(3)),
+      ...restarted([accept(1, x), accept(2, AWKWARD_VALUES.EMPTY)], prepare(3)),
+      // A record that grows must not run into its neighbour.
+      ...(slot === undefined
+        ? []
+        : restarted([accept(9, x), accept(9, y, slot + 1), accept(10, LONG_WORD)], prepare(100))),
+    ]),
+  };
+}

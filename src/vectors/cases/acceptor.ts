@@ -15,6 +15,7 @@ import {
 import { progressGroups } from './acceptor-progress.js';
 import {
   manyBallotsGroup,
+  overwritesGroup,
   transformedGroups,
   withAndWithoutPrepares,
   withPrepares,
@@ -69,6 +70,7 @@ export function acceptorGroups(): CaseGroup[] {
         probed(TWO_BALLOTS, withAndWithoutPrepares(transitionCover(TWO_BALLOTS))),
       ),
       manyBallotsGroup(probed(ONE_BALLOT, withPrepares(transitionCover(ONE_BALLOT))), 40),
+      overwritesGroup(),
     ]),
     ...progressGroups(),
   ];

@@ -12,7 +12,7 @@ import {
   votesOfOthers,
 } from './colocated/history.js';
 import { OPENING, asColocated, colocatedWait } from './colocated/own-acceptor.js';
-import { ownLogCases } from './colocated/own-log.js';
+import { overwriteCases, ownLogCases } from './colocated/own-log.js';
 import type { RivalPlan } from './colocated/rivals.js';
 import { rivalCases } from './colocated/rivals.js';
 import { Cluster, slotVote } from './leader/cluster.js';
@@ -265,9 +265,10 @@ const withRepliesTwice = (steps: TestCase): TestCase =>
 export function colocatedGroups(shape: ClusterShape): CaseGroup[] {
   const plan = planFor(shape);
   const sampler = new Sampler(shape.acceptors);
-  const inheritedGroups = groupsFromPlan(shape, plan).map((group) =>
-    inherited(group, shape, sampler),
-  );
+  // A node has shorter cases of its own that overwrite a value.
+  const inheritedGroups = groupsFromPlan(shape, plan)
+    .filter(({ id }) => !id.startsWith('overwrites'))
+    .map((group) => inherited(group, shape, sampler));
   const runs = decidingRuns(shape, plan.rivals.ownBallots, sampler);
   const [simplestRun] = runs;
   const decisions: CaseGroup = {
@@ -285,12 +286,17 @@ export function colocatedGroups(shape: ClusterShape): CaseGroup[] {
     about: 'The node votes twice, and then needs or reports its votes.',
     cases: ownLogCases(shape),
   };
+  const overwrites: CaseGroup = {
+    id: 'overwrites',
+    about: 'Longer and shorter votes and promises replace each other before a restart.',
+    cases: overwriteCases(shape, gapAcross(100)),
+  };
   return [
     ...acceptorProgress(shape),
     ...floorProgress(shape),
     ...[
       ...inheritedGroups,
-      ...[...splitByMatching(decisions), rivals, ownLog].flatMap(splitByRetry),
+      ...[...splitByMatching(decisions), rivals, ownLog, overwrites].flatMap(splitByRetry),
     ].flatMap((group) => (group.isProgress ? group : splitByDecision(group))),
   ].filter((group) => shape.acceptors === LEADER_COUNT || !isForThreeNodes(group));
 }

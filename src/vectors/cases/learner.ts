@@ -3,7 +3,7 @@ import { majorities, membersOf, sizeOf } from '../../../model/quorum.js';
 import { range } from '../../../model/util/lists.js';
 import { LITERAL_BALLOTS as notation } from '../table/notation.js';
 import type { CaseGroup, ClusterShape, SlotVote, TestCase, Wait } from '../table/steps.js';
-import { AWKWARD_VALUES, RESTART } from '../table/steps.js';
+import { AWKWARD_VALUES, LONG_WORD, RESTART } from '../table/steps.js';
 import type { DeliveredVote, Delivery, DeliveryBounds } from './learner-deliveries.js';
 import { deliveries } from './learner-deliveries.js';
 
@@ -145,6 +145,22 @@ function renamedGroups(cases: LearnerCases): CaseGroup[] {
   ];
 }
 
+/** The size of the cluster does not affect how a learner stores a vote. */
+function overwritesGroups(cases: LearnerCases): CaseGroup[] {
+  if (cases.shape.acceptors > 3) return [];
+  const caseOf = (oldValue: string, value: string): TestCase => [
+    ...votesBy([0], cases.vote(9, oldValue)),
+    ...withEachRestart(cases.unanimous(cases.vote(10, value)))[0]!,
+  ];
+  return [
+    {
+      id: 'overwrites',
+      about: 'A vote for a shorter or longer value replaces another before a restart.',
+      cases: [caseOf(LONG_WORD, 'x'), caseOf('x', LONG_WORD)],
+    },
+  ];
+}
+
 function slotGroups(cases: LearnerCases): CaseGroup[] {
   const { quorumSize } = cases;
   const [first, second] = [cases.vote(1, 'x', 1), cases.vote(1, 'y', 2)];
@@ -221,6 +237,7 @@ export function learnerGroups(shape: ClusterShape): CaseGroup[] {
     ...progressGroups(cases),
     ...orderGroups(cases),
     ...renamedGroups(cases),
+    ...overwritesGroups(cases),
     ...(shape.slots === undefined ? [] : slotGroups(cases)),
   ];
 }

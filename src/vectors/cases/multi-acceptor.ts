@@ -29,6 +29,7 @@ import {
 } from './acceptor-progress.js';
 import {
   manyBallotsGroup,
+  overwritesGroup,
   renameBallots,
   renameSlots,
   transformedGroups,
@@ -237,6 +238,7 @@ export const multiAcceptorGroups = (): CaseGroup[] => [
       probed(ONE_SLOT_ONE_BALLOT, withPrepares(stateCover(ONE_SLOT_ONE_BALLOT))),
       24,
     ),
+    overwritesGroup(1),
   ]),
   longLogGroup(),
   ...progressGroups(1),

@@ -10,6 +10,7 @@ import type {
   GroupEntry,
   OutputEntry,
   Prohibition,
+  Requirement,
   VectorFile,
   WaitEntry,
 } from './format.js';
@@ -51,6 +52,11 @@ function prohibitionsOf(
   });
 }
 
+const implies = (premise: Requirement, conclusion: Requirement): boolean =>
+  premise.anyOf.every((seen) =>
+    conclusion.anyOf.some((names) => names.every((name) => seen.includes(name))),
+  );
+
 /** Accumulates the conditions on one output over all cases. */
 class MergedConditions {
   private readonly justifications: Set<string>[];
@@ -78,11 +84,12 @@ class MergedConditions {
     const message = notation.outputJson(output);
     const mergedNeeds = needs
       .map(({ rule }, index) => ({ rule, anyOf: minimalSets(this.justifications[index]!) }))
-      .filter(({ anyOf }) => anyOf[0]?.length !== 0);
+      .filter(({ anyOf }) => anyOf[0]?.length !== 0)
+      // A runner reports the first requirement that fails, which an implied one never is.
+      .filter((need, index, all) => !all.slice(0, index).some((earlier) => implies(earlier, need)));
     // No runner gets past a requirement that can never hold.
-    const lastIndex = mergedNeeds.findIndex(({ anyOf }) => anyOf.length === 0);
-    if (lastIndex >= 0)
-      return { message, facts: [], needs: mergedNeeds.slice(0, lastIndex + 1), notAfter: [] };
+    if (mergedNeeds.at(-1)?.anyOf.length === 0)
+      return { message, facts: [], needs: mergedNeeds, notAfter: [] };
     return {
       message,
       facts,

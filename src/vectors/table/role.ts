@@ -3,7 +3,7 @@ import type { Vote } from '../../../model/types.js';
 import type { Prohibition, Requirement, VectorFile } from './format.js';
 import type { Notation } from './notation.js';
 import type { Input, Output, SlotVote, TestCase } from './steps.js';
-import { AWKWARD_VALUES, NOOP } from './steps.js';
+import { AWKWARD_VALUES, LONG_WORD, NOOP } from './steps.js';
 
 /**
  * The conditions on one output, among the events of one case. The builder merges the conditions
@@ -31,7 +31,15 @@ export interface Role extends Pick<
   readonly conditionsOf: (testCase: TestCase) => readonly OutputConditions[];
 }
 
-const VALUES: readonly string[] = ['x', 'y', 'z', 'w', NOOP, ...Object.values(AWKWARD_VALUES)];
+const VALUES: readonly string[] = [
+  'x',
+  'y',
+  'z',
+  'w',
+  NOOP,
+  ...Object.values(AWKWARD_VALUES),
+  LONG_WORD,
+];
 
 /** Returns the number by which the model's guards know a value. */
 export function valueIndex(value: string): number {

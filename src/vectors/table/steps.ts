@@ -126,6 +126,9 @@ export const AWKWARD_VALUES = {
   LONG: 'l'.repeat(300),
 } as const;
 
+/** A value that every implementation must take. Adapters may read it in base 36, into 31 bits. */
+export const LONG_WORD = 'banana';
+
 /**
  * The leader under test is the last of three leaders, so it owns the multiples of 3. It picks its
  * own ballots, which the generators number 3, 6, 9 and so on and a file calls `$1`, `$2`, `$3`. The

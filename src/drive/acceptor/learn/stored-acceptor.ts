@@ -4,8 +4,15 @@
  */
 import type { DriveReply } from '../../../trace/wire/wire.js';
 import type { AcceptorModule, LocalAcceptor, Released } from '../../adapter/module/module.js';
+import { UNEQUAL_WORDS } from '../alternative-namings.js';
 import type { StoredMachine } from './machine-file.js';
 import { TokenCodec, defaultNaming } from '../../adapter/module/tokens.js';
+
+/** The suite names the machine's values by letters in some sequences, and by words in others. */
+interface Instance {
+  readonly state: number;
+  readonly hasWords: boolean;
+}
 
 /**
  * Returns an acceptor module that follows the stored machine. It stays silent on inputs without a
@@ -17,14 +24,19 @@ export function storedAcceptor({
   implementation,
 }: StoredMachine): AcceptorModule {
   const { ballots, values, options } = alphabet;
-  const tokens = new TokenCodec('integer', defaultNaming('integer', ballots, values));
-  const stateByDirectory = new Map<string, number>();
+  const naming = defaultNaming('integer', ballots, values);
+  const letters = new TokenCodec('integer', naming);
+  const words = new TokenCodec('integer', { ...naming, values: UNEQUAL_WORDS.slice(0, values) });
+  const codecFor = (hasWords: boolean): TokenCodec => (hasWords ? words : letters);
+  const instances = new Map<string, Instance>();
 
   /** Applies an input to the acceptor stored under `dir` and returns its replies. */
   const applyInput = (dir: string, index: number): Released => {
-    const transition = machine[stateByDirectory.get(dir)!]!.moves.get(index);
+    const { state, hasWords } = instances.get(dir)!;
+    const tokens = codecFor(hasWords);
+    const transition = machine[state]!.moves.get(index);
     if (transition === undefined) return undefined;
-    stateByDirectory.set(dir, transition.to);
+    instances.set(dir, { state: transition.to, hasWords });
     return transition.answer.skipped === undefined
       ? transition.answer.replies.map((reply): DriveReply => tokens.encodeReply(reply))
       : { skip: { reason: transition.answer.skipped } };
@@ -42,21 +54,22 @@ export function storedAcceptor({
       ...(options.includesPersist && { persist: true }),
     },
     createAcceptor({ dir }): LocalAcceptor {
-      if (stateByDirectory.has(dir)) applyInput(dir, alphabet.indexOfKind('restart'));
-      else stateByDirectory.set(dir, 0);
+      if (instances.has(dir)) applyInput(dir, alphabet.indexOfKind('restart'));
+      else instances.set(dir, { state: 0, hasWords: false });
       return {
         deliver(message) {
-          const ballot = tokens.rankOf(message.ballot);
+          const ballot = letters.rankOf(message.ballot);
+          if (message.kind === 'prepare') return applyInput(dir, alphabet.prepareIndex(ballot));
+          const hasWords = words.naming.values.includes(message.value);
+          instances.set(dir, { ...instances.get(dir)!, hasWords });
           return applyInput(
             dir,
-            message.kind === 'prepare'
-              ? alphabet.prepareIndex(ballot)
-              : alphabet.acceptIndex(ballot, tokens.indexOf(message.value)),
+            alphabet.acceptIndex(ballot, codecFor(hasWords).indexOf(message.value)),
           );
         },
         persist: () => applyInput(dir, alphabet.indexOfKind('persist')),
-        snapshot: () => stateByDirectory.get(dir)!,
-        restore: (snapshot) => void stateByDirectory.set(dir, snapshot as number),
+        snapshot: () => instances.get(dir)!,
+        restore: (snapshot) => void instances.set(dir, snapshot as Instance),
       };
     },
   };

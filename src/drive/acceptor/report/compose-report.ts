@@ -30,14 +30,17 @@ import {
 } from '../suite/evidence.js';
 import type { LongLogFailure, LongLogResults } from '../suite/long-logs.js';
 import { summarizeLongLogFailure } from '../suite/long-logs.js';
+import { UNEQUAL_WORDS } from '../alternative-namings.js';
+import { isSameJson } from '../../../base/objects.js';
 
-/**
- * Returns true if the acceptor was tested with the default ballots and values, rather than with
- * alternatives such as very large ballots.
- */
-const hasDefaultNaming = ({ naming, subject: { tokens } }: SuiteFindings): boolean =>
-  JSON.stringify(naming) ===
-  JSON.stringify(defaultNaming(tokens.kind, naming.ballots.length, naming.values.length));
+/** Returns true if the findings need no ballot or value that an adapter could declare unsupported. */
+function hasOrdinaryNaming({ naming, subject: { tokens } }: SuiteFindings): boolean {
+  const defaults = defaultNaming(tokens.kind, naming.ballots.length, naming.values.length);
+  const words = { ...defaults, values: UNEQUAL_WORDS.slice(0, naming.values.length) };
+  return [defaults, words].some(({ ballots, values }) =>
+    isSameJson([ballots, values], [naming.ballots, naming.values]),
+  );
+}
 
 const DECLARE_LIMITS_ADVICE =
   'The result depends on the specific ballots or values. If the implementation ' +
@@ -119,7 +122,7 @@ export function composeAcceptorReport(
         deviations.map(({ property }) => property),
         study.failure,
       ),
-      ...(hasDefaultNaming(findings) && findings.renaming?.lowestUnsupportedBallots === undefined
+      ...(hasOrdinaryNaming(findings) && findings.renaming?.lowestUnsupportedBallots === undefined
         ? []
         : [DECLARE_LIMITS_ADVICE]),
     ],

@@ -36,12 +36,13 @@ export const VALUES_PER_SLOT = 2;
 
 /**
  * How many replicated logs to generate for each slot count. The long replicated logs catch
- * acceptors that report or trim slots in batches.
+ * acceptors that report or trim slots in batches, and records of unequal length catch those that
+ * let one slot's record run into the next.
  */
 export const LOG_TEST_SIZES = [
-  { slots: 3, logs: 120 },
-  { slots: 6, logs: 30 },
-  { slots: 40, logs: 10 },
+  { slots: 3, logs: 120, hasUnequalLengths: false },
+  { slots: 6, logs: 30, hasUnequalLengths: true },
+  { slots: 40, logs: 10, hasUnequalLengths: false },
 ] as const;
 
 const QUORUM_CHOICES = [

@@ -18,6 +18,7 @@ import { explore } from '../../../engine/paxos/engine.js';
 import { describeRun } from '../../../report/text/run.js';
 import { traceOfRun } from '../../../trace/from-run.js';
 import type { AcceptorSubject } from '../acceptor.js';
+import { unequalNaming } from '../alternative-namings.js';
 import type { ViolationCase } from '../case.js';
 import { findSafetyViolation } from '../impact.js';
 import {
@@ -77,10 +78,22 @@ export async function runLongLogs(
   const testedBounds = { count: 0, slots: 0, ballots: LOG_TEST_BALLOTS };
   const analyzedKinds: string[] = [];
   let failure: LongLogFailure | undefined;
-  for (const { slots, logs } of subject.maxBallot < LOG_TEST_BALLOTS ? [] : LOG_TEST_SIZES) {
+  for (const { slots, logs, hasUnequalLengths } of subject.maxBallot < LOG_TEST_BALLOTS
+    ? []
+    : LOG_TEST_SIZES) {
     progress?.(`testing replicated logs of ${slots} slots`);
     subject.setSlotCount(slots);
-    subject.setNaming(defaultNaming(subject.tokens.kind, LOG_TEST_BALLOTS, VALUES_PER_SLOT));
+    const {
+      tokens: { kind },
+      maxBallot,
+      valueKind,
+    } = subject;
+    const [ballots, values] = [LOG_TEST_BALLOTS, VALUES_PER_SLOT];
+    subject.setNaming(
+      hasUnequalLengths
+        ? unequalNaming({ kind, ballots, values, maxBallot, valueKind })
+        : defaultNaming(kind, ballots, values),
+    );
     const scripts = scriptedSchedules(slots, subject.caps);
     try {
       for (
@@ -97,7 +110,7 @@ export async function runLongLogs(
         [testedBounds.count, testedBounds.slots] = [testedBounds.count + 1, slots];
         if (
           violation === undefined ||
-          analyzedKinds.filter((kind) => kind === violation.kind).length >=
+          analyzedKinds.filter((analyzed) => analyzed === violation.kind).length >=
             MAX_ANALYZED_VIOLATIONS.perKind
         )
           continue;

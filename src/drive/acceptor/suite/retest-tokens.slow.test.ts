@@ -166,7 +166,12 @@ describe('retesting with other tokens: correct acceptors', () => {
     expect(smallBallotReport).toMatchObject({
       verdict: 'conforms',
       bounds: {
-        otherNames: ['ballots 9, 10, 99', 'ballots 127, 128, 129', 'ballots 253, 254, 255'],
+        otherNames: [
+          'ballots 9, 10, 99',
+          'ballots 127, 128, 129',
+          'ballots 253, 254, 255',
+          'values banana, fig',
+        ],
       },
     });
   });

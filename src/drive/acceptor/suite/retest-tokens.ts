@@ -13,6 +13,7 @@ import type { AlternativeNaming } from '../alternative-namings.js';
 import { alternativeNamings } from '../alternative-namings.js';
 import { hasSafetyViolation, isSafetyRule, reviewObservations } from '../review.js';
 import { SequenceRunner } from '../runner.js';
+import { formatAcceptorInput } from '../format.js';
 import { DriverError } from '../../adapter/error.js';
 import { counterOf } from '../../adapter/module/token-text.js';
 import type { TokenNaming } from '../../adapter/module/tokens.js';
@@ -21,6 +22,7 @@ import type { Hypothesis } from '../learn/hypothesis.js';
 import { runMachine } from '../learn/hypothesis.js';
 import { acceptorVerdict } from './evidence.js';
 import type { SuiteFindings, RenamingResult } from './findings.js';
+import { overwriteTests, singleWrites, withoutRestarts } from './overwrites.js';
 import type { AcceptorStudy } from './study.js';
 import { OBSERVATIONS_ONLY } from './study.js';
 
@@ -101,6 +103,8 @@ class TokenRetester {
    */
   private readonly relearnedAnswers = { otherwise: new Set<string>(), unsafe: new Set<string>() };
   private timeoutCount = 0;
+  /** Set if the adapter has failed on a disk that it wrote, with tokens that it supports. */
+  private hasCorruptedDisk = false;
   /**
    * The largest tested ballots with which the acceptor behaves exactly as it does with the default,
    * small ballots.
@@ -179,12 +183,11 @@ class TokenRetester {
     this.baselineFindings.options.progress?.(`retesting with ${tokensText}`);
     let outcome: RetestResult['outcome'] = 'as before';
     try {
-      const {
-        outcome: comparisonOutcome,
-        mismatchKey,
-        observations,
-      } = await this.compareWithMachine(names.shouldTestRestarts);
-      outcome = comparisonOutcome;
+      const results = await this.retest(names.shouldTestRestarts);
+      const unsafeResults = results.filter((result) => result.outcome === 'unsafe');
+      const worstResult =
+        unsafeResults[0] ?? results.find((result) => result.outcome !== 'as before') ?? results[0]!;
+      ({ outcome } = worstResult);
       if (outcome === 'refused')
         this.recordUnsupported(names, 'even a new acceptor refuses some of them');
       else if (!renaming.testedBallotsAndValues.includes(tokensText))
@@ -197,17 +200,23 @@ class TokenRetester {
           `${tokensText} (the acceptor orders ballot owners by name, not ` +
             'as listed in init, so leaders must do the same)',
         );
-      else if (outcome === 'unsafe' && (await this.isProvenBy(observations))) return true;
-      else if (this.shouldRelearn(outcome, mismatchKey))
+      else if (await this.isProvenByAny(unsafeResults)) return true;
+      else if (this.shouldRelearn(outcome, worstResult.mismatchKey))
         return await this.relearnAndCheckUnsafe(tokensText);
       else renaming.namingsWithOtherAnswers.push(tokensText);
     } catch (error) {
       // A later adapter failure must not hide a safety violation that was already observed.
-      if (!(error instanceof DriverError) || outcome === 'unsafe') throw error;
+      if (!(error instanceof DriverError) || outcome === 'unsafe' || this.hasCorruptedDisk)
+        throw error;
       if (error.code === 'ADAPTER_TIMEOUT') this.timeoutCount++;
       this.recordUnsupported(names, error.message.split('\n')[0]!);
       await subject.restartAfterFailure();
     }
+    return false;
+  }
+
+  private async isProvenByAny(results: readonly RetestResult[]): Promise<boolean> {
+    for (const { observations } of results) if (await this.isProvenBy(observations)) return true;
     return false;
   }
 
@@ -221,7 +230,6 @@ class TokenRetester {
       baselineFindings: { study, options },
       reanalyzer,
     } = this;
-    if (options.mustLearn === true) return false;
     const findings = await reanalyzer.analyzeObservations({
       ...study,
       ...OBSERVATIONS_ONLY,
@@ -230,9 +238,14 @@ class TokenRetester {
       review: reviewObservations(observations),
       sequences: observations.runner.runCount,
     });
-    if (findings.replay?.confirmed !== true) return false;
-    this.worstFindings = findings;
-    return true;
+    const isProven = findings.replay?.confirmed === true && options.mustLearn !== true;
+    // Learning may not come across the violation again, but the acceptor must not conform.
+    if (
+      isProven ||
+      (findings.cases.length > 0 && acceptorVerdict(this.worstFindings) === 'conforms')
+    )
+      this.worstFindings = findings;
+    return isProven;
   }
 
   private shouldRelearn(outcome: 'otherwise' | 'unsafe', answers: string): boolean {
@@ -296,27 +309,72 @@ class TokenRetester {
   private async matchesMachineWith(naming: TokenNaming): Promise<boolean> {
     const originalNaming = this.subject.tokens.naming;
     this.subject.setNaming(naming);
-    const result = await this.compareWithMachine(false);
+    const result = await this.compareWithMachine(this.testSequences);
     this.subject.setNaming(originalNaming);
     return result.outcome === 'as before';
   }
 
   /**
-   * Runs the sequences that distinguish the learned machine's states and compares the acceptor's
-   * answers with the machine's. With `shouldTestRestarts`, it also tests restarts that require
-   * killing the process.
+   * Runs the sequences that overwrite the stored state, and those that distinguish the machine's
+   * states. Restarts that kill the process are tested only with `shouldTestRestarts`.
    */
-  private async compareWithMachine(shouldTestRestarts: boolean): Promise<RetestResult> {
-    const {
-      subject,
-      machine,
-      baselineFindings: { study },
-    } = this;
-    const {
-      alphabet,
-      observations: { useValueSymmetry },
-      restarts,
-    } = study;
+  private async retest(shouldTestRestarts: boolean): Promise<RetestResult[]> {
+    const { restarts } = this.baselineFindings.study;
+    const canRestart = restarts === 'crash' || (restarts === 'kill' && shouldTestRestarts);
+    // These come first, because only they tell a corrupted disk from an unsupported value.
+    const overwritten = canRestart ? [await this.testOverwrites()] : [];
+    return [await this.compareWithMachine(this.testSequences), ...overwritten];
+  }
+
+  /** Values of unequal length are not symmetric, so each order is run. */
+  private async testOverwrites(): Promise<RetestResult> {
+    const { alphabet } = this.baselineFindings.study;
+    const words = overwriteTests(alphabet);
+    try {
+      // The same inputs without restarts show whether a restart is to blame for a violation.
+      const controls = words.map((word) => withoutRestarts(alphabet, word));
+      return await this.compareWithMachine([...controls, ...words], false);
+    } catch (error) {
+      if (!(error instanceof DriverError)) throw error;
+      await this.subject.restartAfterFailure();
+      for (const word of words) await this.checkRecovery(word);
+      throw error;
+    }
+  }
+
+  /**
+   * Throws DriverError if the sequence fails. Its ballots and values are not the reason if the
+   * acceptor handles them without a restart, and recovers each one alone.
+   */
+  private async checkRecovery(word: InputWord): Promise<void> {
+    const { alphabet } = this.baselineFindings.study;
+    const runner = new SequenceRunner(this.subject, alphabet);
+    for (const control of [withoutRestarts(alphabet, word), ...singleWrites(alphabet, word)])
+      await runner.run(control, true);
+    try {
+      await runner.run(word, true);
+    } catch (error) {
+      if (!(error instanceof DriverError)) throw error;
+      this.hasCorruptedDisk = true;
+      const { names } = this.subject.tokens;
+      const inputs = word.map((index) => formatAcceptorInput(alphabet.inputAt(index), names));
+      throw new DriverError(
+        error.code,
+        `${error.message} (with the inputs ${inputs.join('; ')})`,
+        error,
+        'The acceptor recovers each of these writes alone, but not one that has replaced another. ' +
+          'If it overwrites a file in place, a shorter record may keep the end of the old one.',
+      );
+    }
+  }
+
+  /** Compares the acceptor's answers to these sequences with the learned machine's. */
+  private async compareWithMachine(
+    words: readonly InputWord[],
+    useValueSymmetry = this.baselineFindings.study.observations.useValueSymmetry,
+  ): Promise<RetestResult> {
+    const { subject, machine } = this;
+    const { alphabet } = this.baselineFindings.study;
     const observations = new Observations(
       new Alphabet(alphabet.options, subject.tokens.names),
       new SequenceRunner(subject, alphabet),
@@ -324,14 +382,11 @@ class TokenRetester {
     );
     const mismatches: { readonly word: InputWord; readonly at: number }[] = [];
     const differingAnswers: string[] = [];
-    const words = [
-      ...this.testSequences,
-      ...(restarts === 'kill' && shouldTestRestarts ? restartTests(study) : []),
-    ];
     await observations.queryAll(words);
     for (const word of words) {
       const answers = await observations.query(word);
-      const expectedAnswers = runMachine(machine, word)!.answers;
+      // The machine lacks an input that could not follow the shortest way to its state.
+      const expectedAnswers = runMachine(machine, word)?.answers ?? answers;
       const position = answers.findIndex(
         (answer, index) => answerKey(answer) !== answerKey(expectedAnswers[index]!),
       );
@@ -376,18 +431,6 @@ function describeTokens({ tokens }: AcceptorSubject, { variedTokens }: Alternati
       : [values, names.value];
   return `${variedTokens} ${Array.from({ length: count }, (_, index) => formatToken(index)).join(', ')}`;
 }
-
-/**
- * Returns two restart tests: an accept below a promise made before the restart, and a prepare that
- * must report a vote cast before it.
- */
-const restartTests = ({ alphabet }: AcceptorStudy): InputWord[] => {
-  const restartInputIndex = alphabet.indexOfKind('restart');
-  return [
-    [alphabet.prepareIndex(2), restartInputIndex, alphabet.acceptIndex(1, 0)],
-    [alphabet.acceptIndex(1, 0), restartInputIndex, alphabet.prepareIndex(2)],
-  ];
-};
 
 /**
  * Returns true if a fresh acceptor also refuses the input, which means that it does not support

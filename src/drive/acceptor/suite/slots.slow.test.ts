@@ -6,7 +6,7 @@ import type { DriveReply } from '../../../trace/wire/wire.js';
 import type { AcceptorModule } from '../../drive.js';
 import { driveModule } from '../../drive.js';
 
-const VALUE_NAMES = ['x', 'y', 'z'];
+const VALUE_NAMES = ['x', 'y', 'z', 'banana', 'fig'];
 /**
  * The size limits of the modelled acceptors in these tests. They have more slots than the test
  * suite ever uses, so that the slot limit cannot affect a result.

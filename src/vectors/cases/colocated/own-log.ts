@@ -1,13 +1,13 @@
 /** Fills a colocated node's replicated log in different ways, and then probes what it has kept. */
 import type { ClusterShape, Slot, Step, TestCase } from '../../table/steps.js';
-import { LEADER_COUNT, NOOP, RESTART } from '../../table/steps.js';
-import { slotVote } from '../leader/cluster.js';
+import { AWKWARD_VALUES, LEADER_COUNT, LONG_WORD, NOOP, RESTART } from '../../table/steps.js';
+import { Cluster, slotVote } from '../leader/cluster.js';
 import { RIVAL_VALUES, SECOND_REQUEST, accepted } from '../leader/run.js';
-import { FIRST_REQUEST, proposalWait } from '../leader/waits.js';
+import { FIRST_REQUEST, nextBallotWait, proposalWait, refusal } from '../leader/waits.js';
 import { madePossible } from './history.js';
 import type { Move } from './moves.js';
 import { A_TIMEOUT, afterRestart, inTurn, nextBallot, rivalPrepare } from './moves.js';
-import { OPENING } from './own-acceptor.js';
+import { OPENING, colocatedWait } from './own-acceptor.js';
 
 const [RIVAL_VALUE, OTHER_RIVAL_VALUE] = [RIVAL_VALUES[0]!, RIVAL_VALUES[1]!];
 /** Only this acceptor answers the first ballot, so the other one has nothing to report later. */
@@ -74,5 +74,35 @@ export function ownLogCases(shape: ClusterShape): TestCase[] {
   return [
     ...probed(secondVoteRuns(1), rivalPrepare(2)),
     ...probed(twoSlotRuns(), rivalPrepare(2), inTurn(withoutRequest(nextBallot(shape)), A_TIMEOUT)),
+  ];
+}
+
+/**
+ * Returns the cases in which a stored vote or promise changes its length before a restart. After a
+ * refusal with `gapToHundred`, the node's next ballot is 99, unless it counts up or skips ballots.
+ */
+export function overwriteCases(shape: ClusterShape, gapToHundred: number): TestCase[] {
+  if (shape.acceptors !== LEADER_COUNT) return [];
+  const slot = shape.slots === undefined ? undefined : 1;
+  const secondVote = (oldValue: string, value: string): TestCase => [
+    offer(slot, 1, oldValue),
+    offer(slot, 2, value),
+    RESTART,
+    ...OPENING,
+    { kind: 'prepare', ballot: LEADER_COUNT + 1 },
+  ];
+  const longerPromise: TestCase = [
+    ...OPENING,
+    refusal(PARTNER, LEADER_COUNT, 'prepare', gapToHundred),
+    colocatedWait(nextBallotWait(LEADER_COUNT, 'prepare', Cluster.initial(shape).majority)),
+    { kind: 'prepare', ballot: 2 * LEADER_COUNT + 1 },
+    RESTART,
+    offer(slot, 2),
+  ];
+  return [
+    secondVote(LONG_WORD, RIVAL_VALUE),
+    secondVote(RIVAL_VALUE, LONG_WORD),
+    [offer(slot, 1, AWKWARD_VALUES.LONG), RESTART, { kind: 'prepare', ballot: 2 }],
+    longerPromise,
   ];
 }

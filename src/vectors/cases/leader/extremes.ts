@@ -1,7 +1,7 @@
 /** The groups with unusual values and ballots. They rename the shortest runs that compare votes. */
 import { range } from '../../../../model/util/lists.js';
 import type { CaseGroup, TestCase } from '../../table/steps.js';
-import { AWKWARD_VALUES, LEADER_COUNT } from '../../table/steps.js';
+import { AWKWARD_VALUES, LEADER_COUNT, LONG_WORD } from '../../table/steps.js';
 import { slotVote } from './cluster.js';
 import { anotherQuorum, finish, withLastTimeout } from './completions.js';
 import { DISTURBANCES } from './disturbances.js';
@@ -66,6 +66,21 @@ function repeatedJump(start: Run, idleAcceptor: number, gap: number): TestCase {
   return withLastTimeout(withQuorum(restarted)).steps;
 }
 
+/**
+ * Returns a case in which the leader proposes its request, and then a rival's value. After a restart,
+ * the same promises arrive again, so a leader that has stored its proposal may repeat it.
+ */
+function secondProposal(start: Run): TestCase {
+  const { acceptors, majority, slots } = start.cluster;
+  const quorum = acceptors.slice(0, majority);
+  const withPromises = (run: Run): Run => quorum.reduce(withPromise, run);
+  const proposing = (run: Run, value: string): Run =>
+    withProposal(withPromises(run), slotVote(slots[0], run.ballot, value));
+  const first = proposing(withNextBallot(start), FIRST_REQUEST);
+  const second = proposing(afterRivalVote(first, 0, RIVAL_VALUES[0]!), RIVAL_VALUES[0]!);
+  return withLastTimeout(withPromises(withRequest(withRestart(second), SECOND_REQUEST))).steps;
+}
+
 export function extremeGroups(start: Run, sampler: Sampler, gapAcross = twoStepGap): CaseGroup[] {
   const idleAcceptor = start.cluster.acceptors.length - 1;
   const across = (limits: readonly number[]): TestCase[] =>
@@ -100,6 +115,13 @@ export function extremeGroups(start: Run, sampler: Sampler, gapAcross = twoStepG
         withValue(requested.steps, FIRST_REQUEST, value),
         withValue(adopted.steps, rivalValue, value),
       ]),
+    },
+    {
+      id: 'overwrites',
+      about: 'The leader proposes a shorter or longer value than before, and restarts.',
+      cases: [FIRST_REQUEST, rivalValue].map((value) =>
+        withValue(secondProposal(start), value, LONG_WORD),
+      ),
     },
   ];
 }
