@@ -96,13 +96,9 @@ function toRankedInputs(steps: readonly ParsedInput[]): NamedInputs {
     steps.map(({ value }) => value),
     jsonValueKey,
   );
-  // An input's slot is encoded as `slot * values.length + valueIndex`. Add a placeholder value if
-  // the inputs refer to slots but mention no value.
-  const values =
-    mentionedValues.length === 0 &&
-    steps.some(({ kind, slot }) => slot > 0 || kind === 'trim' || kind === 'install')
-      ? ['x']
-      : mentionedValues;
+  // An input's slot is encoded as `slot * values.length + valueIndex`. The model needs a value
+  // even if the inputs mention none.
+  const values = mentionedValues.length === 0 ? ['x'] : mentionedValues;
   const inputs = steps.map(({ kind, slot, ...step }): Input => {
     if (kind === 'restart' || kind === 'persist') return { kind };
     if (kind === 'trim' || kind === 'install')

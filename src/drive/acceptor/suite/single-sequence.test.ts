@@ -1,7 +1,10 @@
 import fc from 'fast-check';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
+import { overwritingRoles } from '../../../../conformance/subjects/overwriting.js';
+import type { NodeModule } from '../../adapter/module/module.js';
 import { createModuleTarget, driveInputs, loadModule } from '../../drive.js';
+import type { NamedInputs } from './parse-inputs.js';
 import { parseInputs } from './parse-inputs.js';
 import { TokenCodec } from '../../adapter/module/tokens.js';
 import { formatAcceptorInput } from '../format.js';
@@ -112,5 +115,59 @@ describe('running a single input sequence', () => {
 
   it('fails if the adapter does not support one of the inputs', async () => {
     await expect(runOnSeedAcceptor('restart')).rejects.toThrow('does not support restart');
+  });
+});
+
+describe('unusual input sequences', () => {
+  const runOn = (changes: Partial<NodeModule>, text: string): ReturnType<typeof driveInputs> => {
+    const module = { ...overwritingRoles(), ...changes };
+    return driveInputs(
+      createModuleTarget(module, 'acceptor', {}),
+      parseInputs(text) as NamedInputs,
+    );
+  };
+
+  it.each(['synod', 'multi', 'fast', 'register'] as const)(
+    'do not blame a correct %s acceptor if they lack values or ballots',
+    async (profile) => {
+      for (const text of [
+        'prepare(1)',
+        'restart',
+        'accept(1, x)',
+        'prepare(2); restart; prepare(1)',
+      ])
+        expect((await runOn({ profiles: [profile] }, text)).verdict).toBe('conforms');
+    },
+  );
+
+  it.each<[string, Partial<NodeModule>, string, RegExp]>([
+    ['accept(2, x); accept(2, y)', {}, 'inconclusive', /two values in ballot 2/],
+    ['accept(1, x); accept(1, y)', { profiles: ['fast'] }, 'deviates', /^$/],
+    ['accept(2, x); accept(2, y in slot 2)', { profiles: ['multi'] }, 'conforms', /^$/],
+    [
+      'accept(2, x); accept(2, y in slot 2); prepare(10); restart; accept(9, x)',
+      overwritingRoles('compares a reloaded ballot as text', true),
+      'deviates',
+      /^$/,
+    ],
+    [
+      'prepare(10); restart; accept(9, x); accept(9, y)',
+      overwritingRoles('compares a reloaded ballot as text'),
+      'deviates',
+      /^$/,
+    ],
+    [
+      'prepare(10); restart; accept(9, x)',
+      {
+        ...overwritingRoles('compares a reloaded ballot as text'),
+        ballots: { kind: 'integer', max: 9 },
+      },
+      'inconclusive',
+      /ballots up to 9/,
+    ],
+  ])('count only what a correct cluster can send: %s', async (text, changes, verdict, reason) => {
+    const report = await runOn(changes, text);
+    expect(report.verdict).toBe(verdict);
+    expect(report.impossibility ?? '').toMatch(reason);
   });
 });

@@ -10,7 +10,7 @@ import { counterOf, incrementCounter } from '../../adapter/module/token-text.js'
 import type { BallotKind, TokenNaming } from '../../adapter/module/tokens.js';
 import { pairBallotAt } from '../../adapter/module/tokens.js';
 import type { Input } from '../alphabet.js';
-import { Alphabet } from '../alphabet.js';
+import { Alphabet, isFastBallotAccept } from '../alphabet.js';
 import type { NamedInputs } from './parse-inputs.js';
 import type { AcceptorViolation } from '../check-answer.js';
 import {
@@ -58,6 +58,8 @@ export interface CaseReport {
    * safety rule, if one was found.
    */
   readonly next?: CaseStep;
+  /** Why a correct cluster cannot send the inputs up to the first violation, if it cannot. */
+  readonly impossibility?: string;
 }
 
 /** The maximum number of additional inputs tried when looking for a safety violation. */
@@ -115,6 +117,8 @@ export async function runInputs(
   subject.setNaming(withHigherBallot(subject, convertedNaming));
   const { steps, wasDelivered } = await runAndCheck(subject, inputs);
   const rules = violatedRules(steps);
+  const firstViolation = steps.findIndex(({ broken }) => broken.length > 0);
+  const impossibility = findImpossibility(subject, inputs.slice(0, firstViolation + 1));
   const followUpViolation =
     rules.length > 0 && !rules.some(isSafetyRule)
       ? await findFollowUpViolation(subject, inputs)
@@ -123,7 +127,7 @@ export async function runInputs(
     impacts: violatedRules(followUpViolation ? [...steps, followUpViolation] : steps).map(
       (rule): Impact => (isSafetyRule(rule) ? 'not-searched' : 'harmless'),
     ),
-    gaps: [],
+    gaps: impossibility === undefined ? [] : [impossibility],
     tested: wasDelivered || rules.length > 0,
   });
   return {
@@ -132,7 +136,32 @@ export async function runInputs(
     breaksSafety: name === 'single-sequence',
     steps,
     ...(followUpViolation && { next: followUpViolation }),
+    ...(impossibility !== undefined && { impossibility }),
   };
+}
+
+/** The rules assume a correct cluster, so a correct acceptor may violate them on other inputs. */
+function findImpossibility(
+  { tokens, maxBallot, profile }: AcceptorSubject,
+  inputs: readonly Input[],
+): string | undefined {
+  const { names } = tokens;
+  const slotIn = (value: Value): number => Math.floor(value / tokens.naming.values.length);
+  const accepts = inputs.flatMap((input) =>
+    input.kind === 'accept' && !(profile.hasFastBallots && isFastBallotAccept(input)) ? input : [],
+  );
+  const conflict = accepts.find((a) =>
+    accepts.some(
+      (b) => a.ballot === b.ballot && a.value !== b.value && slotIn(a.value) === slotIn(b.value),
+    ),
+  );
+  if (conflict)
+    return `no correct leader proposes two values in ballot ${names.ballot(conflict.ballot)}`;
+  return inputs.some(
+    (input) => 'ballot' in input && counterOf(tokens.ballot(input.ballot)) > maxBallot,
+  )
+    ? `the adapter supports only the ballots up to ${maxBallot} (ballots.max)`
+    : undefined;
 }
 
 const violatedRules = (steps: readonly CaseStep[]): string[] =>
@@ -255,7 +284,9 @@ async function findFollowUpViolation(
   return undefined;
 }
 
-function summarizeCase({ steps, breaksSafety, verdict, next }: CaseReport): string {
+function summarizeCase({ steps, breaksSafety, verdict, next, impossibility }: CaseReport): string {
+  if (impossibility !== undefined)
+    return `the violation may not be the acceptor's fault: ${impossibility}`;
   if (verdict === 'inconclusive') return 'nothing was tested: the adapter skipped every input';
   const rules = [...new Set(violatedRules(next ? [...steps, next] : steps))];
   if (rules.length === 0) return 'no violations in this sequence';
