@@ -1,6 +1,5 @@
 import { describe, expect, it } from 'vitest';
 import { majorities } from '../../../model/quorum.js';
-import type { NodeModule } from '../../../src/drive/adapter/module/module.js';
 import { canBeCast, deliveries } from '../../../src/vectors/cases/learner-deliveries.js';
 import { UNSAFE_LEARNER_VARIANTS } from '../../subjects/learner-habits.js';
 import { LOG_SUBJECTS } from '../../subjects/logs/logs.js';
@@ -18,14 +17,8 @@ const isCorrectWith = (id: string, size: number): boolean => id === 'of-those-he
 
 const rulesOf = ({ failures }: Summary): string[] => [...new Set(failures.map(({ rule }) => rule))];
 
-/** The Multi-Paxos subjects can encode only the words that the tests use. */
 const multiSubjects = (expected: string) =>
-  LOG_SUBJECTS.learner
-    .filter((subject) => subject.expected === expected)
-    .map(({ id, module }) => ({
-      id,
-      module: (): NodeModule => ({ ...module(), values: { kind: 'word' } }),
-    }));
+  LOG_SUBJECTS.learner.filter((subject) => subject.expected === expected);
 
 describe.each(SIZES)('the learner vectors for %i acceptors', (size) => {
   const [single, multi] = [loadShipped(`learner-${size}`), loadShipped(`multi-learner-${size}`)];

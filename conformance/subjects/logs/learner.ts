@@ -24,6 +24,7 @@ export const logLearner = (
   implementation: { name, language: 'TypeScript' },
   capabilities: { crash: true },
   profiles: ['multi'],
+  values: { kind: 'word' },
   disks: 'names',
   createLearner: (init) => new LogLearner(init, learner),
 });

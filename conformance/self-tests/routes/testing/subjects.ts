@@ -115,11 +115,7 @@ export const LEARNERS: readonly Subject[] = [
   ...ROLE_VARIANTS.filter(({ role }) => role === 'learner'),
   ...subjectsOf('', detectableMutantIds('learner'), mutantLearner),
   ...UNSAFE_LEARNER_VARIANTS,
-  // These learners can encode only the values x, y and z.
-  ...LOG_SUBJECTS.learner.map(({ id, module }) => ({
-    id,
-    module: (): RoleModule => ({ ...module(), values: { kind: 'word' } }),
-  })),
+  ...LOG_SUBJECTS.learner,
   {
     id: 'fast',
     module: () => fastLearner((isFast, count, fastSize) => (isFast ? fastSize : majority(count))),
