@@ -59,16 +59,7 @@ test.each([
 });
 
 test('every exception has twins', () => {
-  // These have faulty runs beside their rules.
-  const elsewhere = [
-    'copied-vote',
-    'resumed-ballot',
-    'repeated-prepare',
-    'shared-ballot',
-    'retry-by-id',
-    'skipped-retry',
-  ];
-  expect([...elsewhere, ...EXCEPTIONS.map(({ name }) => name)]).toEqual(
+  expect(EXCEPTIONS.map(({ name }) => name)).toEqual(
     expect.arrayContaining(Object.keys(RULES_EXCEPTIONS)),
   );
 });

@@ -17,7 +17,24 @@ const PROPOSED_Y = `${VOTED_X}; n2 prepare 3; n2 promise 3; n3 promise 3; n2 acc
 const CHOSEN_Y = `${PROPOSED_Y}; n2 accepted 3 y; n3 accepted 3 y`;
 const REPORTED_Y = `${CHOSEN_Y}; n1 accepted 3 y; n3 prepare 5; n1 promise 5 3:y`;
 
+const N3_CAMPAIGNS = `${CHOSEN_X}; n3 prepare 3; n3 promise 3`;
+
 const ACCEPTORS: Exception[] = [
+  {
+    name: 'copied-vote',
+    profiles: BOTH,
+    correct: `${N3_CAMPAIGNS}; n1 decided x; n3 decided x; n3 accepted 1 x`,
+    variants: { 'decides next': `${N3_CAMPAIGNS}; n1 decided x; n3 accepted 1 x; n3 decided x` },
+    twins: {
+      'ignores its promise': `${N3_CAMPAIGNS}; n1 decided x; n3 accepted 1 x`,
+      'hears of the decision later': `${N3_CAMPAIGNS}; n1 decided x; n3 accepted 1 x; n3 prepare 6;
+        n3 decided x`,
+      'hears of the decision next': {
+        run: `${N3_CAMPAIGNS}; n1 decided x; n3 accepted 1 x; n3 decided x`,
+        passesBecause: 'a copy gives the same events; a vote before the decision would tell',
+      },
+    },
+  },
   {
     name: 'resent-vote',
     profiles: BOTH,
@@ -526,4 +543,78 @@ const OTHER_PROFILES: Exception[] = [
   },
 ];
 
-export const EXCEPTIONS = [ACCEPTORS, REPORTS, LEADERS, LOGS, WHOLE_LOGS, OTHER_PROFILES].flat();
+const REBOOT = 'n1 crash; n1 restart';
+const RIVALS = 'n1 prepare 1; n2 prepare 1; n1 promise 1 >n1; n2 promise 1 >n2; n3 promise 1 >n1';
+
+const BALLOTS: Exception[] = [
+  {
+    name: 'repeated-prepare',
+    profiles: BOTH,
+    correct: `${ELECTED}; ${REBOOT}; n1 prepare 1`,
+    twins: {
+      'takes the ballot of another node': `${ELECTED}; n2 crash; n2 restart; n2 prepare 1`,
+      'has forgotten its ballot': {
+        run: `${ELECTED}; ${REBOOT}; n1 prepare 1`,
+        passesBecause: 'it had proposed nothing; a restart after a proposal would tell',
+      },
+    },
+  },
+  {
+    name: 'resumed-ballot',
+    profiles: BOTH,
+    correct: `${VOTED_X}; ${REBOOT}; n1 accept 1 x`,
+    twins: { 'has forgotten its proposal': `${VOTED_X}; ${REBOOT}; n1 accept 1 y` },
+  },
+  {
+    name: 'shared-ballot',
+    profiles: BOTH,
+    header: { version: '1.9', ballots: { kind: 'integer', shared: true } },
+    correct: `${RIVALS}; n1 accept 1 x`,
+    twins: {
+      'promises a ballot twice': `${RIVALS}; n3 promise 1 >n2`,
+      'counts the promises for its rival': `${RIVALS}; n2 accept 1 y`,
+    },
+  },
+];
+
+const RETRIED = `n1 propose value=a op=a; n1 decided [a] ops=[a]; n1 executed slot=1 op=a`;
+const COMMANDS = { version: '1.8', complete: ['propose', 'decided', 'executed', 'skipped'] };
+
+const RETRIES: Exception[] = [
+  {
+    name: 'retry-by-id',
+    profiles: MULTI,
+    header: { ...COMMANDS, verbatim: true },
+    orders: ['total'],
+    correct: `${RETRIED}; n1 decided []@2 ops=[a]; n1 skipped slot=2 op=a`,
+    twins: {
+      'loses a first attempt': `${RETRIED}; n1 propose value=b op=b; n1 decided []@2 ops=[b];
+        n1 skipped slot=2 op=b`,
+      'executes the stub': `${RETRIED}; n1 decided []@2 ops=[a]; n1 executed slot=2 op=a`,
+    },
+  },
+  {
+    name: 'skipped-retry',
+    profiles: MULTI,
+    header: COMMANDS,
+    correct: `${RETRIED}; n1 decided [a]@2 ops=[a]; n1 skipped slot=2 op=a; n1 returned slot=2 op=a;
+      n1 read; n1 read upto=1`,
+    twins: {
+      'misses a new write': `${RETRIED}; n1 propose value=b op=b; n1 decided [b]@2 ops=[b];
+        n1 executed slot=2 op=b; n1 returned slot=2 op=b; n1 read; n1 read upto=1`,
+      'misses the first execution': `${RETRIED}; n1 decided [a]@2 ops=[a]; n1 skipped slot=2 op=a;
+        n1 returned slot=2 op=a; n1 read; n1 read upto=0`,
+    },
+  },
+];
+
+export const EXCEPTIONS = [
+  ACCEPTORS,
+  REPORTS,
+  LEADERS,
+  BALLOTS,
+  LOGS,
+  RETRIES,
+  WHOLE_LOGS,
+  OTHER_PROFILES,
+].flat();

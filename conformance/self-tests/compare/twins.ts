@@ -26,6 +26,8 @@ export interface Exception {
   readonly verdict?: 'deviates';
   readonly profiles: readonly string[];
   readonly header?: object;
+  /** The default is both orders. */
+  readonly orders?: readonly Order[];
   /** Set if each node has a file that may end early. There is then no total order. */
   readonly hasOpenEnds?: true;
   /** A run of correct nodes that needs the exception. */
@@ -76,7 +78,7 @@ function runOf(profile: string, { run, header, omits = [] }: Script, sharedHeade
 
 export function subjectsOf(exception: Exception): ScriptedSubject[] {
   const { name, profiles, header, correct, variants, twins, hasOpenEnds = false } = exception;
-  const orders = ORDERS.filter((order) => !hasOpenEnds || order === 'per-node');
+  const { orders = hasOpenEnds ? (['per-node'] as const) : ORDERS } = exception;
   return Object.entries({ correct, ...variants, ...twins }).flatMap(([title, entry]) => {
     const script: Script = typeof entry === 'string' ? { run: entry } : entry;
     const subjectOf = (profile: string, order: Order): ScriptedSubject => ({
