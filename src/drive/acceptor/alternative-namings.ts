@@ -125,11 +125,17 @@ const ballotsWithHighOwners = ({ ballots }: NamingOptions): BallotToken[] =>
     index < 2 ? [1, index === 0 ? 'p9' : 'p10'] : [index, 'p1'],
   );
 
+/** Unlike the ballots with high owners, these have the same order however an acceptor breaks ties. */
+const gainsDigit = (ballots: readonly BallotToken[]): boolean =>
+  [9n, 10n].every((counter, index) => counterOf(ballots[index]!) === counter);
+
 /** Returns ballots and values of unequal length, as far as the acceptor's ballots reach. */
 export function unequalNaming(options: NamingOptions): TokenNaming {
   const { kind, ballots, values } = options;
   return {
-    ballots: alternativeBallotSets(options)[0] ?? defaultNaming(kind, ballots, values).ballots,
+    ballots:
+      alternativeBallotSets(options).find(gainsDigit) ??
+      defaultNaming(kind, ballots, values).ballots,
     values: unequalValues(options.valueKind).slice(0, values),
   };
 }
@@ -178,12 +184,11 @@ export function alternativeNamings(options: NamingOptions): AlternativeNaming[] 
     .map((valueSet): readonly unknown[] => valueSet.slice(0, values))
     .filter((valueSet) => valueSet.length === values);
   return [
-    ...alternativeBallotSets(options).map((alternatives, index): AlternativeNaming => ({
+    ...alternativeBallotSets(options).map((alternatives): AlternativeNaming => ({
       variedTokens: 'ballots',
       ballots: alternatives,
       values: defaults.values,
-      // The lowest of these ballots are the first to gain a digit.
-      shouldTestRestarts: index === 0,
+      shouldTestRestarts: gainsDigit(alternatives),
     })),
     ...valueSets.map((alternatives, index): AlternativeNaming => ({
       variedTokens: 'values',
