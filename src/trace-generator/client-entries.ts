@@ -64,7 +64,13 @@ const REPLY_EXAMPLES: readonly Example[] = [
     header: BATCHES,
     ...violating(
       'reply-is-chosen',
-      [...START, OTHER_REQUEST, ...choose('y', { slot: 1, ops: ['w2'] })],
+      [
+        ...START,
+        OTHER_REQUEST,
+        // Only the proposal lists the batch, so a report must cite it.
+        choose('y', { slot: 1, ops: ['w2'] })[0]!,
+        ...choose('y', { slot: 1 }).slice(1),
+      ],
       REPLY,
     ),
   },
