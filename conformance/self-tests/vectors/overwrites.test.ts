@@ -1,7 +1,7 @@
 /** Faults that show only if records of unequal length replace each other before a restart. */
 import { describe, expect, test } from 'vitest';
 import type { AcceptorModule } from '../../../src/drive/adapter/module/module.js';
-import { driveModule } from '../../../src/drive/drive.js';
+import { driveModule, learnModule } from '../../../src/drive/drive.js';
 import { driveRoleModule } from '../../../src/drive/leader-learner/drive.js';
 import type { StorageFault } from '../../subjects/overwriting.js';
 import { overwritingRoles } from '../../subjects/overwriting.js';
@@ -99,6 +99,12 @@ describe('drive', () => {
       expect(report.notChecked.join()).toMatch(/values banana, fig: .*too long/);
     },
   );
+
+  test('does not pass an acceptor whose fault is too deep to learn', { tags: 'long' }, async () => {
+    const options = { length: 2, extraStates: 0, walks: { count: 1, length: 4 } };
+    const { report } = await learnModule(acceptor(TAIL), 'acceptor', options);
+    expect(['unsafe', 'inconclusive']).toContain(report.verdict);
+  });
 
   test(`proves a Multi-Paxos acceptor unsafe that ${SPILL}`, { tags: 'long' }, async () => {
     expect((await drive(acceptor(SPILL, true))).verdict).toBe('unsafe');

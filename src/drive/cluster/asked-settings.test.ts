@@ -204,7 +204,9 @@ describe('choices that are equal as JSON', () => {
   test.each([
     ['start', [careful, hasty], '1 and 2'],
     ['propose', [careful, hasty], '1 and 2'],
-    ['propose', [0, careful, 2, 3, 4, 5, hasty], '2 and 7'],
+    ['propose', [0, careful, hasty, 3, 4], '2 and 3'],
+    ['propose', [0, careful, 2, hasty, 4], '2 and 4'],
+    ['propose', [0, careful, 2, 3, hasty], '2 and 5'],
   ] as const)('keep a replay from passing, if %s asks for %j', async (step, choices, positions) => {
     const { verdict, summary } = await drive(choosing(step, choices), { replay });
     expect(verdict).toBe('inconclusive');
