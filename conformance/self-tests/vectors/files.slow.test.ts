@@ -32,6 +32,8 @@ const GUARDS: Readonly<Record<string, Guard<never>>> = {
 /** The conjuncts that are never false while the tables are built, with the reason. */
 const NEVER_FALSE: Readonly<Record<string, string>> = {
   'mayAccept/ballot-opened': 'it is not a safety rule, so the vectors do not check it',
+  'repeatsEarlierProposal/leader-may-know-proposal':
+    'agreement does not need it, and the vectors do not track which proposals a leader may know',
   'appliedIsDecided/applied-is-decided':
     'a case has one decision per slot, and any other value is an unlisted output',
 };
