@@ -40,6 +40,8 @@ export function isEncodedBatch(batch: Batch, plain: PlainEntry | undefined): boo
   const data = dataIn(value)
     .filter(({ place, content }) => !usualPlaces.has(place) && exceedsIds(content, ids))
     .map(({ content }) => content);
+  // Go writes an empty list as null.
+  if (hasNull(value) && data.every((content) => typeof content === 'number')) return false;
   if (size !== undefined && !hasListOf(size, value) && !hasListOf(0, value)) return data.length > 0;
   // The value has the shape of a damaged entry, so only the look of its data can excuse it.
   if (dataIn([commands, plain?.command]).some(({ content }) => isOpaque(content))) return false;
@@ -96,6 +98,9 @@ const isOpaque = (content: string | number): boolean =>
 
 const exceedsIds = (content: string | number, ids: readonly string[]): boolean =>
   /[\p{L}\p{N}]/u.test(ids.reduce((rest, id) => rest.replaceAll(id, ''), String(content)));
+
+const hasNull = (value: unknown): boolean =>
+  value === null || (isObject(value) && Object.values(value).some(hasNull));
 
 const hasListOf = (length: number, value: unknown): boolean =>
   Array.isArray(value)

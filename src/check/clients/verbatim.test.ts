@@ -133,6 +133,7 @@ describe.each([{}, WHOLE_LOG])('with %j', (profile) => {
     [[{ op: 'rx' }, { op: 'ry' }]],
     [{ leader: 'n1' }],
     [{ type: 'batch', count: 2, commands: [] }],
+    [{ term: 3, count: 2, commands: null }],
     [{ checksum: HASHES[0], commands: ['x?', 'y?'] }],
     [['x']],
     [['x', GZIP]],
