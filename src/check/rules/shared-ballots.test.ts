@@ -290,4 +290,14 @@ describe('the declaration', () => {
     expect(() => createChecker(base).add({ ...promise, to: 'n9' })).toThrow('n9');
     expect(() => createChecker({ nodes, profile: 'synod' }).add(promise)).toThrow('no such field');
   });
+
+  it('is advised if a promise names a node without it', () => {
+    const promise = { at: 'n1', kind: 'promise', ballot: 1, to: 'n1' } as const;
+    expect(() => createChecker({ nodes, profile: 'synod' }).add(promise)).toThrow(
+      expect.objectContaining({
+        hint: expect.stringContaining('"shared": true') as string,
+        adapterHint: expect.stringContaining('"shared": true') as string,
+      }) as Error,
+    );
+  });
 });

@@ -46,10 +46,19 @@ export function rejectWholeLogFields(
     'for a whole-log protocol (Raft, Viewstamped Replication or Sequence Paxos), write',
     WHOLE_LOG_PROFILE,
   );
+  const mayShareBallots = event.kind === 'promise' && wholeLogField === 'to';
+  const alternative = mayShareBallots
+    ? '; if leaders only compete for ballots, add "shared": true under "ballots" instead'
+    : '';
   throw traceError(
     'NOT_IN_PROFILE',
     { ...position, field: wholeLogField },
-    { expected: `no such field in the profile ${showJson(profile)}`, got: 'one', ...hints },
+    {
+      expected: `no such field in the profile ${showJson(profile)}`,
+      got: 'one',
+      hint: hints.hint + alternative,
+      adapterHint: hints.adapterHint! + alternative,
+    },
   );
 }
 
