@@ -9,13 +9,10 @@ import type { BallotToken, TraceEvent, TraceHeader } from '../../trace/wire/wire
 const DECISION_KINDS: ReadonlySet<string> = new Set(['decided', 'chosen', 'applied']);
 
 /** A node that takes one of these steps has moved on from its votes. */
-const OTHER_STEP_KINDS: ReadonlySet<string> = new Set([
-  'prepare',
-  'promise',
-  'accept',
-  'nack',
-  'restart',
-]);
+const OTHER_STEP_KINDS: ReadonlySet<string> = new Set(['prepare', 'promise', 'accept', 'nack']);
+
+/** The decision may be missing here. A node that is killed logs only its restart. */
+const INTERRUPTION_KINDS: ReadonlySet<string> = new Set(['crash', 'restart', 'lost']);
 
 export interface AwaitingVote {
   readonly slot: number;
@@ -43,7 +40,7 @@ export class AwaitedDecisions {
 
   /** Call this after `feed` has seen the vote. */
   add(at: string, vote: AwaitingVote): void {
-    const node = this.nodes.get(at) ?? { votesBySlot: new Map(), isDeciding: false };
+    const node: AwaitingNode = this.nodes.get(at) ?? { votesBySlot: new Map(), isDeciding: false };
     this.nodes.set(at, node);
     if (!node.votesBySlot.has(vote.slot)) node.votesBySlot.set(vote.slot, []);
     node.votesBySlot.get(vote.slot)!.push(vote);
@@ -64,7 +61,7 @@ export class AwaitedDecisions {
     if (DECISION_KINDS.has(kind)) {
       node.isDeciding = true;
       this.settle(at, [Number((event as { slot?: unknown }).slot ?? 0)], () => true);
-    } else if (kind === 'crash' || kind === 'lost')
+    } else if (INTERRUPTION_KINDS.has(kind))
       this.settle(at, node.votesBySlot.keys(), ({ hasSource }) => hasSource);
     else if (OTHER_STEP_KINDS.has(kind) || (kind === 'accepted' && node.isDeciding))
       this.settle(at, node.votesBySlot.keys(), () => false);
@@ -87,9 +84,9 @@ export class AwaitedDecisions {
 
 /**
  * When a node decides after its vote. If its events end with the vote, that is `unknown` once another
- * node has the decision, and `not yet` otherwise.
+ * node has the decision, and `not yet` otherwise. A decision that may be unlogged is `assumed`.
  */
-export type Learning = 'next' | 'not next' | 'unknown' | 'not yet';
+export type Learning = 'next' | 'assumed' | 'not next' | 'unknown' | 'not yet';
 
 /** A symbol survives copies of a header, but cannot come from a file. */
 const OVERRIDES = Symbol('learnings');
@@ -123,5 +120,9 @@ export function findLearnings(
     awaited.add(event.at, { slot: 0, hasSource, settle });
   }
   const overrides = (header as MarkedHeader)[OVERRIDES];
-  return (node, ballot) => overrides?.get(node) ?? learnings.get(`${ballot} ${node}`) ?? 'not next';
+  return (node, ballot) => {
+    const shown = learnings.get(`${ballot} ${node}`) ?? 'not next';
+    const override = overrides?.get(node);
+    return override === 'assumed' && shown === 'next' ? shown : (override ?? shown);
+  };
 }

@@ -63,6 +63,27 @@ describe('a copied entry [promise-kept]', () => {
     expect(await outcomesOf(run)).not.toContain('promise-kept');
   });
 
+  it('is not blamed if those votes were lost, and only its own decision follows', async () => {
+    const run = [...VOTED_X, 'n3 lost', ...CAMPAIGN, ...COPY];
+    expect(await outcomesOf(run)).not.toContain('promise-kept');
+  });
+
+  describe('whose proposal and quorum precede the trace', () => {
+    const outcomesAfter = (...steps: string[]): Promise<string[]> => {
+      const later = ['n2 accept 1 y', 'n2 accepted 1 y', 'n3 accepted 1 y', 'n2 decided y'];
+      const run = [...CAMPAIGN, ...steps, ...later.map((step) => `${step} slot=2`)];
+      return outcomesOf(run, [[]], undefined, { version: '1.8', since: 2 }, 'log');
+    };
+
+    it.each([[COPY], [[...COPY].reverse()], [['n2 decided x', ...COPY]]])(
+      'conforms as %j',
+      async (steps) => expect(await outcomesAfter(...steps)).toEqual(['conforms']),
+    );
+
+    it('needs a decision', async () =>
+      expect(await outcomesAfter('n1 accepted 1 x', 'n1 prepare 4')).toEqual(['promise-kept']));
+  });
+
   it('must be reported like any vote', async () => {
     const run = [...DECIDED_X, ...CAMPAIGN, ...COPY];
     expect(await outcomesOf([...run, ...REPORT], [[], ['accept']])).toEqual(['conforms']);
@@ -113,6 +134,7 @@ describe('a vote for a chosen value below a promise [promise-kept]', () => {
         DECISION_2,
       ],
       'crashes before it can report the decision': [...PAST, VOTE, 'n1 crash'],
+      'is killed instead, and logs only its restart': [...PAST, VOTE, 'n1 restart'],
     }),
   )('is a copy if the node %s', async (_, run) =>
     expect(await outcomesOf(run)).toEqual(['conforms']),

@@ -34,30 +34,43 @@ function looksCopied(checker: CheckerContext, node: string, vote: Vote): boolean
 function learningOf(checker: CheckerContext, node: string, vote: Vote): Learning | 'before' {
   const { state, symbols } = checker;
   if (state.decisionOf(node) === vote.value) return 'before';
-  return symbols.learningAfter?.(node, vote.ballot) ?? 'next';
+  return symbols.learningAfter?.(node, vote.ballot) ?? 'assumed';
 }
 
 const knows = (learning: Learning | 'before'): boolean =>
-  learning === 'before' || learning === 'next';
+  learning === 'before' || learning === 'next' || learning === 'assumed';
 
 const mayKnow = (learning: Learning | 'before'): boolean =>
   knows(learning) || learning === 'unknown';
 
-function wouldBeCopy(checker: CheckerContext, vote: Vote, knowsDecision: boolean): boolean {
-  const chosenIn = lowestChoosingBallot(checker, vote, checker.state.decided.includes(vote.value));
+/** Only a decision is a sign of unlogged votes. It may be the one that follows the copy. */
+const isDecided = (checker: CheckerContext, node: string, vote: Vote): boolean =>
+  checker.state.decided.includes(vote.value) ||
+  (looksCopied(checker, node, vote) && learningOf(checker, node, vote) === 'next');
+
+function wouldBeCopy(
+  checker: CheckerContext,
+  node: string,
+  vote: Vote,
+  knowsDecision: boolean,
+): boolean {
+  // The copy may be the first sign of its proposal.
+  const { accepts } = checker.state;
+  const proposals = isComplete(checker, 'accept') ? accepts : [...accepts, vote];
+  const chosenIn = lowestChoosingBallot(checker, vote, isDecided(checker, node, vote), proposals);
   return allows(copiesChosenEntry, { vote, chosenIn, knowsDecision });
 }
 
 /** Returns true if the vote may need the exception, and meets its condition. */
 export function isCopy(checker: CheckerContext, node: string, vote: Vote): boolean {
   const { state } = checker;
-  if (!state.chosenOrDecided.includes(vote.value)) return false;
+  if (!state.chosenOrDecided.includes(vote.value) && !isDecided(checker, node, vote)) return false;
   const mayFollowUnloggedPromise =
     !isComplete(checker, 'promise') &&
     state.accepts.some(({ ballot }) => ballot > vote.ballot) &&
     mayCopy(checker, node);
   if (!mayFollowUnloggedPromise && !looksCopied(checker, node, vote)) return false;
-  return wouldBeCopy(checker, vote, knows(learningOf(checker, node, vote)));
+  return wouldBeCopy(checker, node, vote, knows(learningOf(checker, node, vote)));
 }
 
 /** Reports the use of the exception, or leaves that to a caller that still awaits the decision. */
@@ -65,7 +78,7 @@ export function noteCopy(checker: CheckerContext, node: string, vote: Vote): voi
   const { history } = checker.state.acceptors[checker.symbols.acceptors.indexOf(node)]!;
   // Only the search for unlogged events can tell whether an unlogged promise needs the exception.
   if (hasVote(history, vote) || vote.ballot >= maxBal(history)) return;
-  if (checker.onAwaitedDecision !== undefined && learningOf(checker, node, vote) === 'next')
+  if (checker.onAwaitedDecision !== undefined && learningOf(checker, node, vote) === 'assumed')
     checker.onAwaitedDecision();
   else markException(checker, 'copied-vote');
 }
@@ -74,11 +87,11 @@ export function noteCopy(checker: CheckerContext, node: string, vote: Vote): voi
 export const awaitsChoice = (checker: CheckerContext, node: string, vote: Vote): boolean =>
   looksCopied(checker, node, vote) &&
   mayKnow(learningOf(checker, node, vote)) &&
-  !wouldBeCopy(checker, vote, true);
+  !wouldBeCopy(checker, node, vote, true);
 
 /** Returns true if the vote lacks only its node's decision to be a copy. */
 export const lacksOnlyDecision = (checker: CheckerContext, node: string, vote: Vote): boolean =>
-  looksCopied(checker, node, vote) && wouldBeCopy(checker, vote, true);
+  looksCopied(checker, node, vote) && wouldBeCopy(checker, node, vote, true);
 
 /** Returns true if the vote is a copy, should the node's next event be the decision. */
 export const mayBecomeCopy = (checker: CheckerContext, node: string, vote: Vote): boolean =>
@@ -86,7 +99,7 @@ export const mayBecomeCopy = (checker: CheckerContext, node: string, vote: Vote)
 
 /**
  * Returns the missing events with which this vote would be a copy: the node's decision, or the votes
- * of other nodes. Only a decision is a sign that those were cast.
+ * of other nodes.
  */
 export function prerequisitesOfCopy(
   checker: CheckerContext,
@@ -96,9 +109,9 @@ export function prerequisitesOfCopy(
   if (!looksCopied(checker, node, vote)) return [];
   const learning = learningOf(checker, node, vote);
   const decision = ownEvent('decided', node);
-  if (wouldBeCopy(checker, vote, true))
+  if (wouldBeCopy(checker, node, vote, true))
     return [{ ...decision, mayBeInferred: true, mayFollow: learning === 'unknown' }];
-  if (!checker.state.decided.includes(vote.value)) return [];
+  if (!isDecided(checker, node, vote)) return [];
   if (!mayKnow(learning) && isComplete(checker, 'decided')) return [decision];
   return quorumOfVotes(checker, vote.value, vote.ballot).map((votes) => ({
     ...votes,

@@ -151,11 +151,12 @@ export function lowestChoosingBallot(
   checker: CheckerContext,
   { value }: Vote,
   isDecided: boolean,
+  proposals: readonly Vote[] = checker.state.accepts,
 ): Ballot {
-  const { accepts, quorums, tallies } = checker.state;
+  const { quorums, tallies } = checker.state;
   const possibleTallies =
     isDecided && !isComplete(checker, 'accepted')
-      ? possibleQuorums(checker, accepts, undefined).possible
+      ? possibleQuorums(checker, proposals, undefined).possible
       : tallies;
   return possibleTallies
     .filter(({ vote, voters }) => vote.value === value && includesQuorum(quorums.phase2, voters))

@@ -175,7 +175,7 @@ function checkWithAllKindsIncomplete(trace: Trace, options: CheckOptions): Analy
   const openTrace = inferOmittedFields({
     ...loggedTrace,
     events,
-    header: withLearning({ ...loggedTrace.header, complete: [] }, nodes, 'next'),
+    header: withLearning({ ...loggedTrace.header, complete: [] }, nodes, 'assumed'),
   });
   return withHiddenEvents(readDecision(openTrace, options), options);
 }
