@@ -1,6 +1,6 @@
 /**
- * A scripted run for a leader that forgets its ballot in a restart. It follows a saved schedule that
- * ends at the repeated prepare, because only a second value in that ballot shows the bug.
+ * A scripted run for a leader that forgets its ballot in a restart. Leads (leads.ts) find that bug in
+ * more designs, but need dozens of runs if the leader's own acceptor usually reminds it of the ballot.
  */
 import type { ClusterHarness, ClusterRun } from '../harness.js';
 import { clientValueAt } from '../options.js';

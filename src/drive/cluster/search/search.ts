@@ -21,6 +21,7 @@ import { CLUSTER_DEFAULTS, simulationBoundsFor } from '../options.js';
 import { SettingProbes, learnTraits } from './probes.js';
 import { restartRuns } from './handovers.js';
 import { Leads } from './leads.js';
+import { reusedBallotRuns } from './reused-ballot.js';
 import { KnownViolations } from './known-violations.js';
 import { splitClusterRuns } from './split-cluster.js';
 import { edgeValuesFor, valueAdoptionRuns } from './edge-values.js';
@@ -146,6 +147,7 @@ class ClusterSuite {
       // The first schedules are the simplest, and so are their counterexamples.
       await this.runSchedules();
       if (!triage.isOver) this.handoverRuns = await this.examineAll(restartRuns(harness));
+      if (!triage.isOver) await this.examineAll(reusedBallotRuns(harness));
     }
     if (!this.isOver) await this.runRounds();
     await triage.reportLateViolation();
