@@ -33,6 +33,7 @@ const HEX = /^(?=.*\d)(?:[\da-f]{2})+$/i;
 const BASE64 = /^(?:[\w+/-]{2,}={1,2}|(?=.*[a-z])(?=.*[A-Z])[\w+/-]{16,})$/;
 /** Such as the name of a codec, which may also precede the data, as in `gzip:H4sI`. */
 const TAG = /^[a-z][\w-]+$/i;
+const WORDS = /^[\W_]*(?:(?:[A-Z]?[a-z]{3,}|[A-Z]{3,})(?:[\W_]+|$))+$/;
 
 export function isEncodedBatch(batch: Batch, plain: PlainEntry | undefined): boolean {
   const { value, size, commands, ids } = batch;
@@ -42,7 +43,8 @@ export function isEncodedBatch(batch: Batch, plain: PlainEntry | undefined): boo
     .map(({ content }) => content);
   // Go writes an empty list as null.
   if (hasNull(value) && data.every((content) => typeof content === 'number')) return false;
-  if (size !== undefined && !hasListOf(size, value) && !hasListOf(0, value)) return data.length > 0;
+  if (size !== undefined && !hasListOf(size, value) && !hasListOf(0, value))
+    return data.some((content) => !isLabel(content, commands));
   // The value has the shape of a damaged entry, so only the look of its data can excuse it.
   if (dataIn([commands, plain?.command]).some(({ content }) => isOpaque(content))) return false;
   const opaque = data.filter(isOpaque);
@@ -95,6 +97,12 @@ const isBytes = (value: unknown): value is number[] =>
 const isOpaque = (content: string | number): boolean =>
   typeof content === 'string' &&
   [HEX, BASE64].some((pattern) => pattern.test(content.replace(/^[\w-]+:/, '')));
+
+/** Returns true for plain words, such as `batch` or `[object Object]`, that do not spell the commands. */
+const isLabel = (content: string | number, commands: readonly unknown[]): boolean =>
+  typeof content === 'string' &&
+  WORDS.test(content) &&
+  dataIn(commands).some((command) => !content.includes(String(command.content)));
 
 const exceedsIds = (content: string | number, ids: readonly string[]): boolean =>
   /[\p{L}\p{N}]/u.test(ids.reduce((rest, id) => rest.replaceAll(id, ''), String(content)));

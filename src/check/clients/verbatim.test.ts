@@ -113,6 +113,7 @@ describe.each([{}, WHOLE_LOG])('with %j', (profile) => {
       ],
     ],
     [['gzip', GZIP]],
+    ['setx,sety'],
     [{ commands: [], packed: GZIP }],
     [{ commands: [], packed: [31, 139, 8, 0, 0, 0, 0, 0] }],
   ])('the encoded batch %j is counted once, and not compared', (value) => {
@@ -134,6 +135,9 @@ describe.each([{}, WHOLE_LOG])('with %j', (profile) => {
     [{ leader: 'n1' }],
     [{ type: 'batch', count: 2, commands: [] }],
     [{ term: 3, count: 2, commands: null }],
+    [{ type: 'batch' }],
+    [{ type: 'BATCH', commands: null }],
+    ['[object Object],[object Object]'],
     [{ checksum: HASHES[0], commands: ['x?', 'y?'] }],
     [['x']],
     [['x', GZIP]],
