@@ -175,6 +175,14 @@ describe('a replicated log with shared ballots', () => {
     expect(await outcomesIn(`${contest()}; ${pages}; ${decide('n3', 4)}`)).toEqual([expected]);
   });
 
+  it('has one leader if its promises cover all later slots', async () => {
+    const election = [contest(), ...NODES.map((node) => promise(node)), decide('n1', 1)].join(';');
+    expect(await outcomesIn(`${election}; ${decide('n1', 2)}`)).toEqual(['conforms']);
+    expect(await outcomesIn(`${election}; ${decide('n3', 2)}`)).toEqual([
+      'inconclusive ballot-owned n3',
+    ]);
+  });
+
   it('tells promises apart by their addressee, in slots that are otherwise alike', async () => {
     const slot = (number: number, to: string): string =>
       [
