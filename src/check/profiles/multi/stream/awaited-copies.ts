@@ -29,7 +29,10 @@ export class AwaitedCopies {
     const { nextState } = outcome.transition;
     const hasSource = !this.checker.symbols.isInOrder || nextState.state.decisionsByNode.length > 0;
     const settle = (isLearned: boolean): void => {
-      if (isLearned) return markException(this.checker, 'copied-vote');
+      if (isLearned) {
+        markException(this.checker, 'copied-vote');
+        return;
+      }
       const suspicion = { suspectedRules: ['promise-kept'], isCertain: false, nextState };
       this.candidates.add(slot, { event, line }, suspicion, outcome.slotBallots.active);
       if (this.isAtEnd) return;
