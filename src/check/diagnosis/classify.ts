@@ -121,6 +121,11 @@ const mayBeUnresolved = (
 ): boolean =>
   visibility !== undefined && (visibility.spots.mayLackEvents || hasInferredReports === true);
 
+const UNLOGGED_DECISION: Resolution = {
+  needs: ['decided'],
+  blindSpots: [{ kind: 'inferred-events', eventKinds: ['decided'] }],
+};
+
 export class FindingClassifier {
   private lazyIndex: DecisionIndex | undefined;
 
@@ -145,8 +150,9 @@ export class FindingClassifier {
     { line }: Pick<Finding, 'line'>,
     prerequisites: readonly Prerequisite[],
   ): Resolution | undefined {
-    if (prerequisites.length === 0 || !mayBeUnresolved(this.compiledTrace, this.visibility))
-      return undefined;
+    if (prerequisites.length === 0) return undefined;
+    if (!mayBeUnresolved(this.compiledTrace, this.visibility))
+      return this.lacksInferredDecision(prerequisites) ? UNLOGGED_DECISION : undefined;
     const hasEnded = (node: string): boolean => this.index.node(node).lastLine < line;
     const resolve = (alternatives: readonly Prerequisite[]): Resolution | undefined =>
       this.classifyAt(this.index.eventsByLine.get(line)!, alternatives, hasEnded);
@@ -191,10 +197,7 @@ export class FindingClassifier {
       resolution === undefined &&
       this.mayFollowUnloggedDecisions(dependentEvent.event, prerequisites)
     )
-      return {
-        needs: ['decided'],
-        blindSpots: [{ kind: 'inferred-events', eventKinds: ['decided'] }],
-      };
+      return UNLOGGED_DECISION;
     const { at } = dependentEvent.event;
     const mayFollow = prerequisites.find((each) => each.mayFollow === true);
     if (resolution === undefined && mayFollow !== undefined && !spots.hasClosedEnd(at))
@@ -215,13 +218,19 @@ export class FindingClassifier {
     event: TraceEvent,
     prerequisites: readonly Prerequisite[],
   ): boolean {
-    const decisions = prerequisites.filter(({ kind }) => kind === 'decided');
-    if (decisions.some(({ mayBeInferred }) => mayBeInferred === true))
-      return !this.compiledTrace.isComplete('decided');
     return (
-      compactedBy(event)?.includes(event.at) === true &&
-      mayOmitDecisions(this.compiledTrace.header) &&
-      decisions.length > 0
+      this.lacksInferredDecision(prerequisites) ||
+      (compactedBy(event)?.includes(event.at) === true &&
+        mayOmitDecisions(this.compiledTrace.header) &&
+        prerequisites.some(({ kind }) => kind === 'decided'))
+    );
+  }
+
+  /** This holds even for a whole run, because the nodes need not log such a decision. */
+  private lacksInferredDecision(prerequisites: readonly Prerequisite[]): boolean {
+    return (
+      !this.compiledTrace.isComplete('decided') &&
+      prerequisites.some(({ mayBeInferred }) => mayBeInferred === true)
     );
   }
 
@@ -325,7 +334,8 @@ export function createClassifyingContext(
     ...createCheckerContext(compiledTrace),
     resolutions,
     shortQuorums: new Map(),
-    ...(mayBeUnresolved(compiledTrace, visibility) && { onFinding }),
+    ...((mayBeUnresolved(compiledTrace, visibility) || !compiledTrace.isComplete('decided')) &&
+      classifier && { onFinding }),
   };
 }
 

@@ -173,9 +173,10 @@ describe('a vote for a chosen value below a promise [promise-kept]', () => {
   });
 
   it('does not pass if decisions or promises are not logged', async () => {
-    expect(await outcomesOf([...PAST, VOTE], [['decided']], undefined, {}, 'log')).toEqual([
-      'inconclusive',
-    ]);
+    for (const trust of ['log', 'harness'] as const)
+      expect(await outcomesOf([...PAST, VOTE], [['decided']], undefined, {}, trust)).toEqual([
+        'inconclusive',
+      ]);
     const afterHigherVote = [...DECIDED_X, ...ADOPTS_X, VOTE];
     expect(await outcomesOf(afterHigherVote, [['promise']])).not.toContain('conforms');
   });
@@ -209,7 +210,7 @@ describe('a vote for a chosen value below a promise [promise-kept]', () => {
         const checker = createChecker({
           profile,
           nodes,
-          complete: ['promise', 'accept', 'accepted'],
+          complete: ['promise', 'accept', 'accepted', 'decided'],
         });
         const events: TraceEvent[] = [
           // With a failed request, a single-decree checker looks at the whole run after each vote.
