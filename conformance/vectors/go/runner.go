@@ -16,10 +16,7 @@ import (
 	"testing"
 )
 
-const (
-	maxFailuresShown = 3
-	maxAnswerLength  = 160
-)
+const maxAnswerLength = 160
 
 // Message is one output. Its values may have any type that encoding/json can encode.
 type Message map[string]any
@@ -36,7 +33,7 @@ type Result struct {
 	Text           string // The report of a failure.
 }
 
-// Replay runs a file as part of a test, and logs its first failures and its summary.
+// Replay runs a file as part of a test, and logs one failure of each rule and its summary.
 func Replay(t *testing.T, file *File, start func(Init) Adapter, abilities []string) {
 	t.Helper()
 	results, err := Run(file, start, abilities)
@@ -46,15 +43,27 @@ func Replay(t *testing.T, file *File, start func(Init) Adapter, abilities []stri
 	counts := map[string]int{}
 	for _, result := range results {
 		counts[result.Status]++
-		if result.Status == "failed" && counts["failed"] <= maxFailuresShown {
-			t.Error(result.Text)
-		}
+	}
+	for _, failure := range firstOfEachRule(results) {
+		t.Error(failure.Text)
 	}
 	t.Logf("%s: %d completed, %d ended, %d skipped, %d failed",
 		file.ID, counts["completed"], counts["ended"], counts["skipped"], counts["failed"])
 	if counts["completed"] == 0 {
 		t.Error("No case was completed.")
 	}
+}
+
+// firstOfEachRule returns the first failure of each rule, so that a frequent one cannot hide another.
+func firstOfEachRule(results []Result) (failures []Result) {
+	isShown := map[string]bool{}
+	for _, result := range results {
+		if result.Status == "failed" && !isShown[result.Rule] {
+			isShown[result.Rule] = true
+			failures = append(failures, result)
+		}
+	}
+	return failures
 }
 
 // ReportSkips logs why cases of the files are skipped. It fails the test if an ability is misspelled.

@@ -190,3 +190,17 @@ func TestRunnerClosesEachNodeBeforeTheNextOneStarts(t *testing.T) {
 		t.Errorf("got the events %s", events)
 	}
 }
+
+func TestShowsTheFirstFailureOfEachRule(t *testing.T) {
+	results := []Result{{Status: "completed"}}
+	for step, rule := range "aaabacd" {
+		results = append(results, Result{Status: "failed", Rule: string(rule), Step: step})
+	}
+	var steps []int
+	for _, failure := range firstOfEachRule(results) {
+		steps = append(steps, failure.Step)
+	}
+	if !slices.Equal(steps, []int{0, 3, 5, 6}) {
+		t.Errorf("shows the failures %v", steps)
+	}
+}

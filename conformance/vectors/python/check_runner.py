@@ -12,7 +12,16 @@ from pathlib import Path
 
 import pytest
 
-from paxos_runner import Adapter, Json, describe_skips, load, lookup_key, run
+from paxos_runner import (
+    Adapter,
+    Json,
+    Result,
+    describe_skips,
+    first_of_each_rule,
+    load,
+    lookup_key,
+    run,
+)
 
 DEFAULT_FIXTURES = Path(__file__).parent / "../../../traces/vectors/fixtures"
 FIXTURES = Path(os.environ.get("PAXOS_VECTOR_FIXTURES", DEFAULT_FIXTURES))
@@ -135,3 +144,9 @@ def test_compares_messages_as_json_values() -> None:
     assert lookup_key({"a": 1, "b": [2]}) == lookup_key({"b": [2.0], "a": 1})
     assert lookup_key({"a": 1}) != lookup_key({"a": True})
     assert lookup_key({"a": []}) != lookup_key({"a": {}})
+
+
+def test_shows_the_first_failure_of_each_rule() -> None:
+    failures = [Result("", "failed", rule, step) for step, rule in enumerate("aaabacd")]
+    shown = first_of_each_rule([Result("", "completed"), *failures])
+    assert [failure.step for failure in shown] == [0, 3, 5, 6]

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { afterAll, expect, it } from 'vitest';
-import { describeSkips, load, run } from './runner.js';
+import { describeSkips, firstOfEachRule, load, run } from './runner.js';
 import type { Adapter, Message } from './runner.js';
 
 type ScriptEntry = { input: Message; occurrence: number; outputs: Message[] };
@@ -53,6 +53,11 @@ it.each([...runs, ...optionalRuns, ...modelRuns])(
     if (report) expect(summary.failures[0]?.text).toBe(report.join('\n'));
   },
 );
+
+it('shows the first failure of each rule', () => {
+  const failures = [...'aaabacd'].map((rule, step) => ({ id: '', step, rule, text: '' }));
+  expect(firstOfEachRule(failures).map(({ step }) => step)).toEqual([0, 3, 5, 6]);
+});
 
 it('refuses a misspelled ability, unless no file lists the abilities', () => {
   expect(() => describeSkips([load(join(FIXTURES, 'optional.json'))], ['restrat'])).toThrow(

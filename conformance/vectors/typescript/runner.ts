@@ -365,6 +365,14 @@ export async function run(
 export const describeSummary = ({ completed, ended, skipped, failures }: Summary): string =>
   `${completed} completed, ${ended} ended, ${skipped} skipped, ${failures.length} failed`;
 
+/** Returns the first failure of each rule, so that a frequent one cannot hide another. */
+export function firstOfEachRule(failures: readonly Failure[]): Failure[] {
+  const firstByRule = new Map<string, Failure>();
+  for (const failure of failures)
+    if (!firstByRule.has(failure.rule)) firstByRule.set(failure.rule, failure);
+  return [...firstByRule.values()];
+}
+
 /** Returns one line for each reason why cases are skipped. Throws if an ability is misspelled. */
 export function describeSkips(
   files: readonly VectorFile[],

@@ -3,10 +3,9 @@ import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { ABILITIES, PROFILES, ROLES, start } from './adapter.js';
-import { describeSkips, describeSummary, load, run } from './runner.js';
+import { describeSkips, describeSummary, firstOfEachRule, load, run } from './runner.js';
 
 const FOLDER = process.env.PAXOS_VECTORS ?? 'paxos-vectors';
-const SHOWN_FAILURE_COUNT = 3;
 const TIMEOUT_MS = 120_000;
 
 const files = [FOLDER, join(FOLDER, 'colocated')]
@@ -28,7 +27,7 @@ for (const file of files)
       const summary = await run(file, start, ABILITIES);
       const headline = `${file.id}: ${describeSummary(summary)}`;
       process.stdout.write(`${headline}\n`);
-      const failures = summary.failures.slice(0, SHOWN_FAILURE_COUNT).map(({ text }) => text);
+      const failures = firstOfEachRule(summary.failures).map(({ text }) => text);
       if (failures.length > 0) throw new Error([headline, ...failures].join('\n\n'));
       expect(summary.completed).toBeGreaterThan(0);
     },

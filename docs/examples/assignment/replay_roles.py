@@ -5,7 +5,7 @@ from collections import Counter
 from pathlib import Path
 
 import pytest
-from paxos_runner import load, run
+from paxos_runner import first_of_each_rule, load, run
 
 from paxos_adapter import ABILITIES, ADAPTERS
 
@@ -14,7 +14,6 @@ NAMES = [
     "acceptor",
     *(f"{role}-{size}" for role in ("learner", "leader") for size in (3, 4, 5)),
 ]
-FAILURES_SHOWN = 3
 STATUSES = ("completed", "ended", "skipped", "failed")
 # Matches a sentence of advice about the adapter, which students cannot change.
 ADAPTER_ADVICE = re.compile(r"(?<=\.) [^.]*\b(adapter|colocated)\b[^.]*\.")
@@ -28,6 +27,6 @@ def test_vectors(name: str) -> None:
     results = list(run(file, ADAPTERS[file["init"]["role"]], ABILITIES))
     counts = Counter(result.status for result in results)
     summary = ", ".join(f"{counts[status]} {status}" for status in STATUSES)
-    failures = [result.text for result in results if result.status == "failed"]
+    failures = [result.text for result in first_of_each_rule(results)]
     if failures or not counts["completed"]:
-        pytest.fail("\n\n".join([summary, *failures[:FAILURES_SHOWN]]), pytrace=False)
+        pytest.fail("\n\n".join([summary, *failures]), pytrace=False)

@@ -5,7 +5,7 @@ mod runner;
 #[path = "paxos_vectors/vector_file.rs"]
 mod vector_file;
 
-use runner::{Adapter, Summary};
+use runner::{Adapter, Failure, Summary};
 use serde_json::{json, Value};
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
@@ -149,4 +149,21 @@ fn drops_each_adapter_before_the_next_one_starts() {
         });
         assert_eq!(Rc::strong_count(&script), 1);
     }
+}
+
+#[test]
+fn shows_the_first_failure_of_each_rule() {
+    let mut summary = Summary::default();
+    for (step, rule) in "aaabacd".chars().enumerate() {
+        summary.failures.push(Failure {
+            id: String::new(),
+            step,
+            rule: rule.to_string(),
+            sentence: String::new(),
+            detail: String::new(),
+            history: Vec::new(),
+        });
+    }
+    let steps = summary.first_of_each_rule().map(|failure| failure.step);
+    assert_eq!(steps.collect::<Vec<_>>(), [0, 3, 5, 6]);
 }

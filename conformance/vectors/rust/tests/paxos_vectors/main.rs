@@ -10,8 +10,6 @@ use std::io::Write;
 use std::path::{Path, PathBuf};
 use std::{env, fs, io};
 
-const SHOWN_FAILURES: usize = 3;
-
 fn vector_files() -> Vec<PathBuf> {
     let default_folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("paxos-vectors");
     let folder = env::var_os("PAXOS_VECTORS").map_or(default_folder, PathBuf::from);
@@ -41,7 +39,7 @@ fn replay(file: &Value) -> Vec<String> {
     if summary.completed == 0 && summary.failures.is_empty() {
         return vec![format!("{id}: no case was completed")];
     }
-    let shown_failures = summary.failures.iter().take(SHOWN_FAILURES);
+    let shown_failures = summary.first_of_each_rule();
     shown_failures.map(ToString::to_string).collect()
 }
 

@@ -23,6 +23,15 @@ pub struct Summary {
     pub failures: Vec<Failure>,
 }
 
+impl Summary {
+    /// Returns the first failure of each rule, so that a frequent one cannot hide another.
+    pub fn first_of_each_rule(&self) -> impl Iterator<Item = &Failure> {
+        let mut rules = HashSet::new();
+        let failures = self.failures.iter();
+        failures.filter(move |failure| rules.insert(failure.rule.clone()))
+    }
+}
+
 pub struct Failure {
     pub id: String,
     /// Counts from 1. A group that makes no progress fails in step 0.

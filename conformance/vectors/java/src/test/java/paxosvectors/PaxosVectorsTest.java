@@ -17,8 +17,6 @@ import org.junit.jupiter.api.TestFactory;
 
 /** Replays the vector files in paxos-vectors/, or in the folder that PAXOS_VECTORS names. */
 class PaxosVectorsTest {
-  private static final int SHOWN_FAILURES = 3;
-
   @TestFactory
   Stream<DynamicTest> passesVectorFile() throws IOException {
     Path folder = Path.of(System.getenv().getOrDefault("PAXOS_VECTORS", "paxos-vectors"));
@@ -53,7 +51,7 @@ class PaxosVectorsTest {
     String line = file.table().id() + ": " + summary;
     System.out.println(line);
     if (!summary.failures.isEmpty()) {
-      Stream<Runner.Failure> shown = summary.failures.stream().limit(SHOWN_FAILURES);
+      Stream<Runner.Failure> shown = summary.firstOfEachRule().stream();
       fail(line + "\n\n" + shown.map(Runner.Failure::text).collect(joining("\n\n")));
     }
     assertTrue(summary.completed > 0, file.table().id() + ": no case was completed");

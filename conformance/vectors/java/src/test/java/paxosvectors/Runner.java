@@ -43,6 +43,12 @@ final class Runner {
     int skipped;
     final List<Failure> failures = new ArrayList<>();
 
+    /** Returns the first failure of each rule, so that a frequent one cannot hide another. */
+    List<Failure> firstOfEachRule() {
+      Set<String> rules = new HashSet<>();
+      return failures.stream().filter(failure -> rules.add(failure.rule())).toList();
+    }
+
     @Override
     public String toString() {
       String format = "%d completed, %d ended, %d skipped, %d failed";

@@ -38,6 +38,16 @@ class RunnerTest {
     return testEveryScript(message -> message);
   }
 
+  @Test
+  void showsTheFirstFailureOfEachRule() {
+    Runner.Summary summary = new Runner.Summary();
+    for (String rule : "aaabacd".split("")) {
+      summary.failures.add(new Runner.Failure("", summary.failures.size(), rule, ""));
+    }
+    assertEquals(
+        List.of(0, 3, 5, 6), summary.firstOfEachRule().stream().map(Runner.Failure::step).toList());
+  }
+
   @TestFactory
   Stream<DynamicTest> treatsLongsLikeInts() throws IOException {
     return testEveryScript(Runner::widen);
