@@ -68,6 +68,8 @@ export function reportBeforeSync(run: FailedRun): Reading | undefined {
   );
   const first = reports.filter(({ line }) => cause.because.includes(line)).at(-1) ?? reports.at(-1);
   if (first === undefined) return undefined;
+  // Such a crash loses no report. It lets the node take writes for durable that a later crash loses.
+  if (adapter?.keepsWritesAround(first.line)) return undefined;
   const end = restartAfter(first.line)!.line;
   const lost = new Set(reports.filter(({ line }) => first.line <= line && line < end));
   // A leader may send its proposal before it syncs its own vote. Any other message may be a reply.

@@ -13,6 +13,8 @@ export interface Run {
 export interface AdapterFacts {
   /** True if the event's node sent a message between that event and its next crash. */
   readonly sendsAfter: (line: number) => boolean;
+  /** True if the node's last crash before the event, or its next one, kept its unsynced writes. */
+  readonly keepsWritesAround: (line: number) => boolean;
 }
 
 export type Cause = Pick<Finding, 'rule' | 'line' | 'at' | 'slot' | 'expected' | 'because'>;

@@ -85,9 +85,12 @@ test.each([
 });
 
 test('nothing explains a lost vote that may have been sent', () =>
-  expect(slipsIn(`${elect()}; ${vote('"x"')}; ${FORGET}`, MULTI, { sendsAfter: () => true })).toBe(
-    '',
-  ));
+  expect(
+    slipsIn(`${elect()}; ${vote('"x"')}; ${FORGET}`, MULTI, {
+      sendsAfter: () => true,
+      keepsWritesAround: () => false,
+    }),
+  ).toBe(''));
 
 test.each(['""', '"X"', '"x,"'])('nothing explains the damaged verbatim command %s', (value) =>
   expect(slipsIn(`${elect()}; ${vote(value)}`, { ...MULTI, verbatim: true })).toBe(''),

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { logModule } from '../../../../conformance/subjects/log-node.js';
 import { createMemoryStore } from '../../adapter/module/model-acceptor.js';
+import type { NodeAction } from '../../../report/schedule/schedule.js';
 import type { NodeEvent, SentMessage } from '../../../trace/wire/wire.js';
 import type { Effects, LocalNode, NodeModule } from '../../adapter/module/node.js';
 import { driveClusterModule } from '../search/drive.js';
@@ -111,4 +112,45 @@ test('a node that replies before its sync is offered no excuse', { tags: 'long' 
   const { verdict, findings } = await drive(syncingLater(), 100);
   expect(verdict).toBe('unsafe');
   expect(findings[0]!.slips).toBeUndefined();
+});
+
+const PROMISE = { do: 'propose', node: 'n1', value: 'x' } as const;
+const reboot = (node: string, keeps?: 'writes'): NodeAction[] => [
+  { do: 'crash', node, ...(keeps && { keeps }) },
+  { do: 'restart', node },
+];
+
+test.each([
+  ['no crash keeps its writes', [PROMISE, ...reboot('n1')], true],
+  ['the next crash does', [PROMISE, ...reboot('n1', 'writes'), ...reboot('n1')], false],
+  ['the crash before does', [...reboot('n1', 'writes'), PROMISE, ...reboot('n1')], false],
+  ['only a later crash does', [PROMISE, ...reboot('n1'), ...reboot('n1', 'writes')], true],
+  [
+    'only an earlier crash does',
+    [...reboot('n1', 'writes'), ...reboot('n1'), PROMISE, ...reboot('n1')],
+    true,
+  ],
+  ["another node's crash does", [...reboot('n2', 'writes'), PROMISE, ...reboot('n1')], true],
+])('judges whether a lost promise may be misreported if %s', async (_, start, mayBeSlip) => {
+  const forgetful: NodeModule = {
+    capabilities: { crash: true, syncs: true, unsynced: true },
+    complete: ['promise', 'accepted'],
+    createNode: () => ({
+      propose: (value) => ({
+        events: [
+          value === 'x'
+            ? { kind: 'promise', ballot: 2, votes: [] }
+            : { kind: 'accepted', ballot: 1, value },
+        ],
+      }),
+      deliver: () => undefined,
+      keepWrites: () => undefined,
+    }),
+  };
+  const actions = [...start, { ...PROMISE, value: 'y' }];
+  const { findings } = await driveClusterModule(forgetful, 'node', {
+    replay: { format: 'paxcheck-schedule', version: 1, nodes: 3, seed: 1, actions },
+  });
+  expect(findings[0]!.rule).toBe('promise-kept');
+  expect(findings[0]!.slips?.[0]?.id).toBe(mayBeSlip ? 'report-before-sync' : undefined);
 });

@@ -2,19 +2,30 @@
 import { withHeaderDefaults } from '../../../check/checker.js';
 import type { CheckResult } from '../../../check/pipeline.js';
 import { withSlips } from '../../../check/slips/slips.js';
+import { keepsWrites } from '../../../report/schedule/schedule.js';
 import type { DrivenCluster } from '../cluster.js';
 import { stepsOf } from './steps.js';
 
 export function withAdapterSlips(result: CheckResult, cluster: DrivenCluster): CheckResult {
   const { header, events } = cluster.recorder;
   const { steps } = stepsOf(cluster, cluster.performedActions);
+  const stepOf = (eventNumber: number): number =>
+    steps.findIndex((step) => step.events?.some(({ number }) => number === eventNumber));
+  function keepsWritesAround(line: number): boolean {
+    const { at } = events[line - 1]!;
+    const crashLines = events.flatMap((event, index) =>
+      event.at === at && event.kind === 'crash' ? [index + 1] : [],
+    );
+    return [
+      ...crashLines.filter((crashLine) => crashLine < line).slice(-1),
+      ...crashLines.filter((crashLine) => crashLine > line).slice(0, 1),
+    ].some((crashLine) => keepsWrites(cluster.performedActions[stepOf(crashLine)]!));
+  }
   function sendsAfter(line: number): boolean {
     const { at } = events[line - 1]!;
     const crashIndex = events.findIndex(
       (event, index) => index >= line && event.at === at && event.kind === 'crash',
     );
-    const stepOf = (eventNumber: number): number =>
-      steps.findIndex((step) => step.events?.some(({ number }) => number === eventNumber));
     return steps
       .slice(Math.max(0, stepOf(line)), stepOf(crashIndex + 1))
       .some(({ node, out }) => node === at && out !== undefined);
@@ -23,5 +34,5 @@ export function withAdapterSlips(result: CheckResult, cluster: DrivenCluster): C
     header: withHeaderDefaults(header),
     events: events.map((event, index) => ({ event, line: index + 1 })),
   };
-  return withSlips(result, run, 'harness', { sendsAfter });
+  return withSlips(result, run, 'harness', { sendsAfter, keepsWritesAround });
 }
