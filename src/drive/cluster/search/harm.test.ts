@@ -119,3 +119,69 @@ test('a second decision is harm even if nobody has proposed it', async () => {
   const { findings } = await drive(module, replayOf(REQUEST, { ...REQUEST, node: 'n2' }));
   expect(findings[0]!.harm).toMatchObject({ observed: true, rule: 'agreement' });
 });
+
+/** Returns the harm in a run in which two nodes in turn report these events. */
+async function harmIn(atFirst: NodeEvent[], atSecond: NodeEvent[], profile: 'multi' | 'single') {
+  const module: NodeModule = {
+    ...(profile === 'multi' && { profiles: [profile] }),
+    createNode: ({ node }) => ({
+      propose: () => ({ events: node === 'n1' ? atSecond : node === 'n2' ? atFirst : [] }),
+      deliver: () => undefined,
+    }),
+  };
+  const requests = [
+    { ...REQUEST, node: 'n3', value: 'y' },
+    { ...REQUEST, node: 'n2' },
+    { ...REQUEST, node: 'n1' },
+  ];
+  const { findings } = await drive(module, replayOf(...requests));
+  return findings[0]!.harm!;
+}
+
+const entry = (kind: string, value: unknown, fields = {}) =>
+  ({ kind, slot: 1, value, ...fields }) as NodeEvent;
+const decided = (value: unknown) => ({ kind: 'decided', value }) as NodeEvent;
+const returned = (value: unknown) => ({ kind: 'returned', value }) as NodeEvent;
+
+test.each([
+  ["one node's decided and applied", [entry('decided', 'x'), entry('applied', 'y')], []],
+  ["two nodes' decided and applied", [entry('decided', 'x')], [entry('applied', 'y')]],
+  ["two nodes' chosen and decided", [entry('chosen', 'x')], [entry('decided', 'y')]],
+  [
+    'the requests of decided and applied',
+    [entry('decided', 'x', { ops: ['a'] }), entry('applied', 'x', { ops: ['a', 'b'] })],
+    [],
+  ],
+])('a difference between %s is no harm', async (_, atFirst, atSecond) => {
+  expect(await harmIn(atFirst, atSecond, 'multi')).toMatchObject({ observed: false });
+});
+
+test.each(['decided', 'applied'])(
+  'two %s events that differ after a slip are harm',
+  async (kind) => {
+    const inTwoForms = [entry('decided', 'x'), entry('applied', ['x']), entry(kind, 'y')];
+    expect(await harmIn(inTwoForms, [], 'multi')).toMatchObject({
+      observed: true,
+      got: `n2 ${kind} "y" in slot 1`,
+    });
+  },
+);
+
+test('two decisions that list different requests are harm', async () => {
+  const listing = (...ops: string[]) => [entry('decided', 'x', { ops })];
+  expect(await harmIn(listing('a'), listing('a', 'b'), 'multi')).toMatchObject({
+    observed: true,
+    rule: 'same-commands',
+  });
+});
+
+test.each([
+  ['an answer and a decision', [decided('x'), returned('y')], [], false],
+  ['an answer and an empty one', [decided('x'), returned('y')], [returned(null)], false],
+  ['two answers', [decided('x'), returned('y')], [returned('x')], true],
+])(
+  'in a single decree, %s that differ are harm only if alike',
+  async (_, atFirst, atSecond, observed) => {
+    expect(await harmIn(atFirst, atSecond, 'single')).toMatchObject({ observed });
+  },
+);

@@ -1,7 +1,11 @@
 /**
  * Finds the *harm* in a run: a failure that shows in what the nodes decide, execute or answer. Unlike
  * a value that is chosen, it does not depend on how the adapter reports promises and votes.
+ *
+ * Two values count as different only in events of one kind, because an adapter may show the same
+ * entry in two forms, such as encoded in `decided` and decoded in `applied`.
  */
+import { valueHasOneBatch } from '../../../../model/rules/command-rules.js';
 import { stringifyExactJson } from '../../../base/exact-json.js';
 import { isSameJson } from '../../../base/objects.js';
 import type { Finding } from '../../../check/rules/finding.js';
@@ -24,37 +28,60 @@ export function findHarm({ cluster: { recorder, profile } }: ClusterRun): Findin
   const { events } = recorder;
   const { findings } = recorder.summary();
   const disagreements = findings.filter(({ rule }) => rule === 'agreement');
-  const harms = findings.filter(({ rule }) => RULES_ON_OUTCOMES.has(rule));
+  const harms = findings.filter(
+    (finding) =>
+      RULES_ON_OUTCOMES.has(finding.rule) &&
+      (!comparesTwoReports(finding) || citesLikeOutcome(finding, events)),
+  );
   // A whole-log decision names no value, so only the checker can compare two of them.
   if (profile.adoptsWholeLog)
     harms.push(...disagreements.filter(({ line }) => isDecision(events[line - 1]!)));
   // A decision that is invalid as well is reported only under `validity`.
   const violation = recorder.consensusViolation;
   if (violation !== undefined && !profile.hasMutableValue) {
-    const conflict = findConflictingDecision(events);
+    const conflict = findConflictingDecision(events, profile.hasSlots);
     if (conflict !== undefined) harms.unshift({ ...violation, rule: 'agreement', ...conflict });
   }
   return harms.sort((a, b) => a.line - b.line)[0];
 }
 
-type Decision = Extract<TraceEvent, { kind: 'decided' | 'chosen' | 'applied' }>;
+/** The checker applies these guards to any two events that show a slot's entry, even to votes. */
+const comparesTwoReports = ({ rule, blocked }: Finding): boolean =>
+  rule === 'decision-stable' || blocked.some(({ conjunct }) => conjunct in valueHasOneBatch);
+
+function citesLikeOutcome({ line, because }: Finding, events: readonly TraceEvent[]): boolean {
+  const event = events[line - 1]!;
+  return (
+    (event.kind === 'returned' || event.kind === 'state' || isDecision(event)) &&
+    because.some((cited) => events[cited - 1]?.kind === event.kind)
+  );
+}
+
+type Decision = Extract<TraceEvent, { kind: 'decided' | 'chosen' | 'applied' | 'returned' }>;
 
 const isDecision = (event: TraceEvent): event is Decision =>
   event.kind === 'decided' || event.kind === 'chosen' || event.kind === 'applied';
 
+/** In a log, the answers of one slot may differ by request. Null may mean that nothing is decided. */
+const isAnswerWithDecision = (event: TraceEvent, hasSlots: boolean): event is Decision =>
+  event.kind === 'returned' && !hasSlots && event.value !== null;
+
 const describeDecision = ({ at, kind, value, slot }: Decision): string =>
-  `${at} ${kind === 'applied' ? kind : 'decided'} ${stringifyExactJson(value)}` +
+  `${at} ${kind === 'chosen' ? 'decided' : kind} ${stringifyExactJson(value)}` +
   (slot === undefined ? '' : ` in slot ${slot}`);
 
 /** The checker reports the vote that makes a second value chosen, which no node may ever learn. */
 function findConflictingDecision(
   events: readonly TraceEvent[],
+  hasSlots: boolean,
 ): Pick<Finding, 'line' | 'at' | 'expected' | 'got' | 'because'> | undefined {
-  const firstBySlot = new Map<unknown, Decision>();
+  const firstByKindAndSlot = new Map<string, Decision>();
   for (const [index, event] of events.entries()) {
-    if (!isDecision(event) || event.value === undefined) continue;
-    const first = firstBySlot.get(event.slot);
-    if (first === undefined) firstBySlot.set(event.slot, event);
+    if (!isDecision(event) && !isAnswerWithDecision(event, hasSlots)) continue;
+    if (event.value === undefined) continue;
+    const key = `${event.kind} ${event.slot}`;
+    const first = firstByKindAndSlot.get(key);
+    if (first === undefined) firstByKindAndSlot.set(key, event);
     else if (!isSameJson(first.value, event.value))
       return {
         line: index + 1,
