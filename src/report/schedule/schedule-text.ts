@@ -1,5 +1,6 @@
 /** Formats a schedule step by step, with what the nodes did. */
 import { count, plural } from '../../base/base.js';
+import { increment } from '../../base/counts.js';
 import { stringifyExactJson } from '../../base/exact-json.js';
 import type { TraceHeader } from '../../trace/wire/wire.js';
 import { describeEvent } from '../text/event.js';
@@ -10,11 +11,13 @@ import { describeCut } from './cut-text.js';
 import type { JsonChange } from './json-changes.js';
 import { listChanges } from './json-changes.js';
 import { describeOrigin, historyOf } from './schedule-history.js';
-import type { RecordedFailure, RecordedStep, Schedule } from './schedule.js';
+import type { NodeAction, RecordedFailure, RecordedStep, Schedule } from './schedule.js';
+import { cutOf } from './schedule.js';
 
 // These limits do not apply with --verbose.
-const MAX_WHOLE_STEPS = 200;
-const SHOWN_LAST_STEPS = 30;
+const MIN_FOLDED_STEPS = 3;
+const MAX_WHOLE_BLOCKS = 200;
+const SHOWN_LAST_BLOCKS = 30;
 const MAX_SHOWN_CITED_STEPS = 30;
 const MAX_LINES_PER_KIND = 8;
 const MAX_LINE_CHARS = 300;
@@ -24,6 +27,13 @@ const EFFECT_INDENT = '       ';
 export interface FailureMarks extends Pick<RecordedFailure, 'step' | 'cited'> {
   /** The numbers of the violating event and of those that it cites. */
   readonly events: ReadonlySet<number>;
+}
+
+/** The text of one step, or of consecutive silent timers. */
+interface Block {
+  readonly first: number;
+  readonly stepCount: number;
+  readonly lines: readonly string[];
 }
 
 export const MARKS_LEGEND = '! fails, * is cited';
@@ -39,23 +49,61 @@ export function describeSteps(
   const cited = new Set(marks.cited);
   const header =
     trace === undefined ? undefined : (JSON.parse(trace.split('\n', 1)[0]!) as TraceHeader);
-  const blocks = actions.map((action, index) => {
-    const step = steps[index] ?? {};
-    const changes =
-      step.state === undefined ? [] : listChanges('state', states.get(step.node), step.state);
-    if (step.state !== undefined) states.set(step.node, step.state);
-    const mark = index === marks.step ? '!' : cited.has(index) ? '*' : ' ';
+  const markOf = (index: number): string =>
+    index === marks.step ? '!' : cited.has(index) ? '*' : ' ';
+
+  /** Steps must be described in order, because each shows its change to the state before it. */
+  function takeChanges({ node, state }: RecordedStep): string[] {
+    if (state === undefined) return [];
+    const changes = listChanges('state', states.get(node), state);
+    states.set(node, state);
+    return changes.map(describeChange);
+  }
+
+  const clockOf = (step: RecordedStep): string =>
+    describeStepClock(step, schedule.clocks)
+      .map((clock) => ` [${clock}]`)
+      .join('');
+
+  function describeStep(index: number): string[] {
+    const [action, step = {}] = [actions[index]!, steps[index]];
     const { origin } = history[index + 1]!;
     const isDelayed = action.do === 'deliver' && origin !== undefined && origin.sentIn < index;
-    const [clock] = describeStepClock(step, schedule.clocks);
     return [
-      `${mark} ${index + 1}. ${verbose ? formatWholeAction(action) : formatNodeAction(action)}` +
+      `${markOf(index)} ${index + 1}. ${verbose ? formatWholeAction(action) : formatNodeAction(action)}` +
         (isDelayed ? ` (${describeOrigin(origin)})` : '') +
-        (clock === undefined ? '' : ` [${clock}]`),
-      ...describeEffects(step, changes.map(describeChange), marks, verbose, header),
+        clockOf(step),
+      ...describeEffects(step, takeChanges(step), marks, verbose, header),
       ...describeCut(action, step).map((line) => EFFECT_INDENT + line),
     ];
-  });
+  }
+
+  function describeFold(first: number, end: number): string[] {
+    const folded = steps.slice(first, end);
+    const lastStates = new Map(
+      folded.filter(({ state }) => state !== undefined).map((step) => [step.node, step]),
+    );
+    const changes = [...lastStates].flatMap(([node, step]) =>
+      takeChanges(step).map((change) => `${node}: ${change}`),
+    );
+    return [
+      `  ${first + 1}-${end}. ${describeTimers(actions.slice(first, end))}${clockOf(folded.at(-1)!)}`,
+      ...describeEffects({}, changes, marks, verbose, header),
+    ];
+  }
+
+  const mayFold = (index: number): boolean =>
+    !verbose && markOf(index) === ' ' && isSilentTimer(actions[index], steps[index]);
+  const blocks: Block[] = [];
+  for (let first = 0; first < actions.length; first += blocks.at(-1)!.stepCount) {
+    let end = first;
+    while (mayFold(end)) end++;
+    blocks.push(
+      end - first >= MIN_FOLDED_STEPS
+        ? { first, stepCount: end - first, lines: describeFold(first, end) }
+        : { first, stepCount: 1, lines: describeStep(first) },
+    );
+  }
   const startLines = start.flatMap((step) => {
     const state =
       verbose && step.state !== undefined ? [`state: ${stringifyExactJson(step.state)}`] : [];
@@ -64,21 +112,47 @@ export function describeSteps(
   });
   return [
     ...startLines,
-    ...(verbose || blocks.length <= MAX_WHOLE_STEPS ? blocks.flat() : excerptOf(blocks, marks)),
+    ...(verbose || blocks.length <= MAX_WHOLE_BLOCKS
+      ? blocks.flatMap(({ lines }) => lines)
+      : excerptOf(blocks, marks)),
   ];
 }
 
-function excerptOf(blocks: readonly string[][], { step, cited }: FailureMarks): string[] {
+/** A step that was not recorded may have done anything. */
+function isSilentTimer(action: NodeAction | undefined, step: RecordedStep | undefined): boolean {
+  if (action?.do !== 'fire' || step?.node === undefined || cutOf(action) !== undefined)
+    return false;
+  return [step.out, step.events, step.printed].every((effects = []) => effects.length === 0);
+}
+
+function describeTimers(actions: readonly NodeAction[]): string {
+  const counts = new Map<string, number>();
+  for (const action of actions)
+    if (action.do === 'fire')
+      increment(counts, `${JSON.stringify(action.timer)} of ${action.node}`);
+  const timers = [...counts].map(([timer, times]) =>
+    times === 1 ? timer : `${timer} (${plural(times, 'time')})`,
+  );
+  return truncateText(
+    `${plural(actions.length, 'timer')} fire without a message or event: ${timers.join(', ')}`,
+    MAX_LINE_CHARS,
+  );
+}
+
+const countSteps = (blocks: readonly Block[]): number =>
+  blocks.reduce((sum, { stepCount }) => sum + stepCount, 0);
+
+function excerptOf(blocks: readonly Block[], { step, cited }: FailureMarks): string[] {
   const marked = new Set([step, ...cited.slice(-MAX_SHOWN_CITED_STEPS)]);
   const isShown = (index: number): boolean =>
-    index >= blocks.length - SHOWN_LAST_STEPS || marked.has(index);
-  const hiddenCount = blocks.filter((_, index) => !isShown(index)).length;
+    index >= blocks.length - SHOWN_LAST_BLOCKS || marked.has(blocks[index]!.first);
+  const hiddenCount = countSteps(blocks.filter((_, index) => !isShown(index)));
   return [
-    ...blocks.flatMap((lines, index) => {
+    ...blocks.flatMap(({ lines }, index) => {
       if (isShown(index)) return lines;
       return index === 0 || isShown(index - 1) ? ['  ...'] : [];
     }),
-    `${count(hiddenCount)} of ${plural(blocks.length, 'step')} hidden; --verbose and --open show all.`,
+    `${count(hiddenCount)} of ${plural(countSteps(blocks), 'step')} hidden; --verbose and --open show all.`,
   ];
 }
 

@@ -7,7 +7,7 @@ import {
   serializeSchedule,
 } from './schedule-file.js';
 import { describeSteps } from './schedule-text.js';
-import type { NodeAction, Schedule } from './schedule.js';
+import type { NodeAction, RecordedStep, Schedule } from './schedule.js';
 
 describe('a shortened message from n1 to n2', () => {
   it.each([
@@ -79,6 +79,70 @@ describe('the text of a schedule', () => {
       '! 3. deliver n1 -> n2: "ping" (sent at the start, duplicated in step 1)',
       '  5. deliver n1 -> n2: "ping"',
     ]);
+  });
+
+  describe('with silent timers', () => {
+    const TICK: NodeAction = { do: 'fire', node: 'n1', timer: 'tick' };
+    const ticks = (length: number) => ({
+      nodes: 2,
+      actions: Array<NodeAction>(length).fill(TICK),
+      steps: Array<RecordedStep>(length).fill({ node: 'n1', timers: [{ id: 'tick', after: 1 }] }),
+    });
+    const unmarked = { ...marks, step: -1, cited: [] };
+    const numbersIn = (lines: string[]): string =>
+      lines.flatMap((line) => /^. ([\d-]+)\. /.exec(line)?.[1] ?? []).join(' ');
+
+    it('folds three or more, but no failing or cited one, and none with --verbose', () => {
+      const inner = { ...marks, step: 6, cited: [3] };
+      expect(numbersIn(describeSteps(ticks(11), inner, false))).toBe('1-3 4 5 6 7 8-11');
+      expect(describeSteps(ticks(11), inner, true)).toHaveLength(11);
+    });
+
+    it.each<[string, NodeAction, RecordedStep]>([
+      ['a message', TICK, { node: 'n1', out: [{ to: 'n2', message: 'ping' }] }],
+      [
+        'an event',
+        TICK,
+        { node: 'n1', events: [{ number: 1, event: { at: 'n1', kind: 'crash' } }] },
+      ],
+      ['printed lines', TICK, { node: 'n1', printed: ['timeout'] }],
+      ['a crash', { ...TICK, crashBeforeSync: 1 }, { node: 'n1' }],
+      ['no record', TICK, {}],
+      ['another input', { do: 'restart', node: 'n1' }, { node: 'n1' }],
+    ])('keeps a step with %s', (_, action, step) => {
+      const schedule = ticks(7);
+      [schedule.actions[3], schedule.steps[3]] = [action, step];
+      expect(numbersIn(describeSteps(schedule, unmarked, false))).toBe('1-3 4 5-7');
+    });
+
+    it('names the folded timers, and shows their total change to the state', () => {
+      const schedule = {
+        nodes: 2,
+        start: [{ node: 'n1', state: { age: 0, term: 0 } }],
+        actions: [TICK, TICK, { ...TICK, node: 'n2' }, TICK],
+        steps: [
+          { node: 'n1', state: { age: 1, term: 0 } },
+          { node: 'n1', state: { age: 2, term: 0 } },
+          { node: 'n2' },
+          { node: 'n1', state: { age: 2, term: 1 } },
+        ],
+      };
+      expect(describeSteps(schedule, { ...unmarked, step: 3 }, false)).toEqual([
+        '  1-3. 3 timers fire without a message or event: "tick" of n1 (2 times), "tick" of n2',
+        '       n1: state.age = 2',
+        '! 4. fire timer "tick" of n1',
+        '       state.term = 1',
+      ]);
+    });
+
+    it('counts a fold as one step of an excerpt', () => {
+      expect(numbersIn(describeSteps(ticks(500), marks, false))).toBe('1 2 3 4-500');
+      const long = ticks(600);
+      long.actions.fill({ do: 'heal' }, 100, 500);
+      const lines = describeSteps(long, { ...unmarked, step: 200 }, false);
+      expect(numbersIn(lines)).toMatch(/^201 472 .* 500 501-600$/);
+      expect(lines.at(-1)).toMatch(/^470 of 600 steps hidden/);
+    });
   });
 
   it('cuts nothing with --verbose', () => {
