@@ -22,6 +22,7 @@ import { withRegisterAdvice } from './undeclared-register.js';
 /** Starts hosts for so many nodes, runs `action` on them and closes them. */
 type WithNodes = <R>(nodeCount: number, action: (hosts: NodeHosts) => Promise<R>) => Promise<R>;
 type SearchOptions = Partial<ClusterOptions> & TimeBudget & WorkSplit & FindingsListener;
+type SizeOptions = SearchOptions & { readonly maxSeconds?: number | undefined };
 type Sizes = Pick<SimulationBounds, 'sizes' | 'evenSize'>;
 
 /** If a second suite follows, the first makes runs beyond its minimum only in this share of the time. */
@@ -41,6 +42,9 @@ const HALVES_ONLY_OPTIONS = {
   notify: undefined,
 };
 
+/** In a smaller cluster, every fast quorum contains all nodes. */
+const MIN_NODES_FOR_FAST_QUORUMS = 4;
+
 /**
  * Returns true if the cluster has an odd size and needs one more node to be partitioned into equal
  * halves. Returns false for a single node and for a cluster of the maximum size.
@@ -55,6 +59,18 @@ const needsExtraNodeToSplit = (nodes: number): boolean =>
 const usesMajorityQuorums = (hello: HelloAnswer): boolean =>
   quorumsFor(hello).kind === 'majority' && hello.fastQuorums === undefined;
 
+/** Says what a test of only this size misses. Declared quorums allow no other size. */
+function listUntestedSizes(nodes: number, hello: HelloAnswer): string[] {
+  if (!usesMajorityQuorums(hello)) return [];
+  const remedy = `(test them with --nodes ${CLUSTER_DEFAULTS.nodes + 1})`;
+  return [
+    nodes % 2 === 1 && `even cluster sizes, at which half may be taken for a majority ${remedy}`,
+    driveProfileOf(hello).hasFastBallots &&
+      nodes < MIN_NODES_FOR_FAST_QUORUMS &&
+      `fast quorums that leave out a node, and recovery from their collisions ${remedy}`,
+  ].filter((text) => text !== false);
+}
+
 export class ClusterSizes {
   private readonly nodes: number;
   /** The adapter may not support these further sizes, so their errors do not fail the test. */
@@ -63,19 +79,35 @@ export class ClusterSizes {
   private hasSecondSuite = false;
   private hasExtraNode = false;
   private earlierReport: ClusterReport | undefined;
+  private readonly isSizeFixed: boolean;
+  private readonly options: SizeOptions;
 
   constructor(
     private readonly withNodes: WithNodes,
     private readonly disks: Disks,
-    private readonly options: SearchOptions & { readonly maxSeconds?: number | undefined },
+    options: SizeOptions,
     private readonly progress: ((text: string) => void) | undefined,
   ) {
     this.nodes = options.nodes ?? CLUSTER_DEFAULTS.nodes;
+    this.isSizeFixed = options.nodes !== undefined;
+    this.hasExtraNode = needsExtraNodeToSplit(this.nodes);
+    const onFindings = changingReports(options, (report) => this.withSizeAdvice(report));
+    this.options = { ...options, onFindings };
   }
 
   async search(): Promise<ClusterReport> {
+    try {
+      return this.withSizeAdvice(await this.searchSizes());
+    } catch (error) {
+      if (!(error instanceof NodeFailure) || error.report === undefined) throw error;
+      const report = this.withSizeAdvice(error.report);
+      throw new NodeFailure(error, error.schedule, error.shrinking, report);
+    }
+  }
+
+  private async searchSizes(): Promise<ClusterReport> {
     const { nodes, options } = this;
-    const halves = await this.splitWithExtraNode();
+    const halves = this.isSizeFixed ? undefined : await this.splitWithExtraNode();
     if (halves?.verdict === 'unsafe' && !reportsEachFailure(options)) {
       // If possible, the bug is shown at the requested size.
       const { verdict } = await this.withNodes(nodes, (hosts) => this.runHalves(hosts, nodes));
@@ -90,9 +122,7 @@ export class ClusterSizes {
   }
 
   /** Equal halves take only two short runs, and find quorum bugs that no other schedule finds. */
-  private async splitWithExtraNode(): Promise<ClusterReport | undefined> {
-    this.hasExtraNode = needsExtraNodeToSplit(this.nodes);
-    if (!this.hasExtraNode) return undefined;
+  private splitWithExtraNode(): Promise<ClusterReport | undefined> {
     return this.trySize(this.nodes + 1, async (hosts) => {
       this.hasExtraNode = usesMajorityQuorums(hosts.hello);
       return this.hasExtraNode ? this.runHalves(hosts, this.nodes + 1) : undefined;
@@ -101,8 +131,7 @@ export class ClusterSizes {
 
   private async chooseSizes(): Promise<Sizes> {
     const { nodes, options, disks, errorsBySize } = this;
-    if (!this.hasExtraNode || options.nodes !== undefined || options.runs === 0)
-      return { sizes: [nodes] };
+    if (!this.hasExtraNode || this.isSizeFixed || options.runs === 0) return { sizes: [nodes] };
     await this.trySize(LARGE_CLUSTER_NODES, async (hosts) => {
       const harness = new ClusterHarness(hosts, disks, { ...CLUSTER_DEFAULTS, ...options });
       harness.postponesConfirmation = true;
@@ -119,18 +148,29 @@ export class ClusterSizes {
   private runMainSuite(sizes: Sizes): Promise<ClusterReport> {
     const { options, disks } = this;
     return this.withNodes(Math.max(...sizes.sizes), async (hosts) => {
-      this.hasExtraNode &&= usesMajorityQuorums(hosts.hello);
-      this.hasSecondSuite = this.hasExtraNode && driveProfileOf(hosts.hello).hasFastBallots;
+      const { hello } = hosts;
+      const { hasFastBallots } = driveProfileOf(hello);
+      // Earlier releases print `--nodes 3 --run K` for a failure of the second suite too.
+      const mayRepeatSavedRun = hasFastBallots && options.run !== undefined;
+      this.hasExtraNode &&= usesMajorityQuorums(hello) && (!this.isSizeFixed || mayRepeatSavedRun);
+      this.hasSecondSuite = this.hasExtraNode && hasFastBallots;
       const limit = this.hasSecondSuite ? (options.maxSeconds ?? Infinity) : Infinity;
       const usualSeconds = Math.min(options.usualSeconds, FIRST_SUITE_TIME_SHARE * limit);
       const report = await this.runSuite(hosts, { usualSeconds }, sizes);
       const advised = await withRegisterAdvice(report, hosts, disks, options);
-      return this.withUnchecked(advised, LARGE_CLUSTER_NODES);
+      const untested = this.hasExtraNode ? [] : listUntestedSizes(this.nodes, hello);
+      const notChecked = [...advised.notChecked, ...untested];
+      return this.withUnchecked({ ...advised, notChecked }, LARGE_CLUSTER_NODES);
     });
   }
 
   private async runSecondSuite(first: ClusterReport): Promise<ClusterReport | undefined> {
     const nodes = this.nodes + 1;
+    // The halves have not run yet. They only tell here whether the nodes support this size.
+    if (this.isSizeFixed)
+      await this.trySize(nodes, (hosts) =>
+        runClusterSuite(hosts, this.disks, { ...this.options, ...HALVES_ONLY_OPTIONS, nodes }),
+      );
     const isSupported = !this.errorsBySize.has(nodes);
     const report = await this.trySize(nodes, (hosts) => this.runSuite(hosts, { nodes }));
     const error = this.errorsBySize.get(nodes);
@@ -180,6 +220,16 @@ export class ClusterSizes {
       this.errorsBySize.set(size, error);
       return undefined;
     }
+  }
+
+  /** A design may be meant for only some sizes, and its user has not asked for this one. */
+  private withSizeAdvice(report: ClusterReport): ClusterReport {
+    const other = report.findings.find(({ nodes }) => nodes !== this.nodes);
+    if (other === undefined) return report;
+    const advice =
+      `If your design does not support ${other.nodes} nodes, test only a size that it does: ` +
+      `use --nodes ${this.nodes}${this.options.run === undefined ? '' : ' without --run'}.`;
+    return { ...report, next: [advice, ...report.next] };
   }
 
   private withUnchecked(report: ClusterReport, size: number, test = ''): ClusterReport {

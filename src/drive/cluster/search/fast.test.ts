@@ -43,7 +43,6 @@ describe('Fast Paxos clusters', () => {
     async () => {
       let hasFinishedFirstSuite = false;
       const report = await driveClusterModule(fastNode('right'), 'late', {
-        nodes: 3,
         schedules: 3,
         runs: 3,
         shard: { number: 1, shardCount: 1 },

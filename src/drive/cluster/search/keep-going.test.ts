@@ -227,6 +227,8 @@ describe("Fast Paxos's suite with one more node", () => {
     profiles: ['fast'],
     createNode: ({ nodes, memory }) => {
       const disk = memory as { hasStarted?: true; value?: unknown };
+      // The first suite then keeps to three nodes.
+      if (nodes.length === 5) throw new Error('too many nodes');
       if (nodes.length === 4 && disk.hasStarted) throw new Error('corrupt journal');
       disk.hasStarted = true;
       return {
@@ -243,7 +245,10 @@ describe("Fast Paxos's suite with one more node", () => {
     'reports a failed assertion, with the known failures %j',
     { tags: 'long' },
     async (knownFailures) => {
-      const { report } = await failureOf(faultyAmongFour, { nodes: 3, runs: 5, knownFailures });
+      const options = { schedules: 10, runs: 5, knownFailures };
+      const { report } = (await driveClusterModule(faultyAmongFour, 'log', options).catch(
+        (error: unknown) => error,
+      )) as NodeFailure;
       expect(report?.findings[0]).toMatchObject({ rule: 'assertion', nodes: 4 });
     },
   );

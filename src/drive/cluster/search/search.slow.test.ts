@@ -221,7 +221,7 @@ describe('cluster suite: nodes with a bug', () => {
     },
   );
 
-  test('finds a quorum of half the nodes by splitting a cluster of four when three were requested', async () => {
+  test('finds a quorum of half the nodes by splitting a cluster of four by default', async () => {
     const report = await driveNodes(nodeModule('half'), { schedules: 20, runs: 0, shrinkRuns: 50 });
     expect(report).toMatchObject({
       verdict: 'unsafe',

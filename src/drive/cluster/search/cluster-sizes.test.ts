@@ -1,0 +1,105 @@
+import { expect, test } from 'vitest';
+import { fastNode } from '../../../../conformance/subjects/fast/node.js';
+import { nodeModule } from '../../../../conformance/subjects/node.js';
+import type { NodeModule } from '../../adapter/module/node.js';
+import { recordedScheduleOf } from '../report/recorded-schedule.js';
+import type { ClusterReport } from '../report/report.js';
+import { FIRST_EVEN_RUN, FIRST_VARIED_RUN } from '../simulation/run-numbers.js';
+import type { DriveClusterOptions } from './drive.js';
+import { driveClusterModule } from './drive.js';
+
+const SMALL_BUDGET = { schedules: 2, runs: 0, shrinkRuns: 0, actions: 40, quietSteps: 0 };
+
+/** Also returns every size at which a node was started. */
+async function drive(module: NodeModule, options: DriveClusterOptions = {}) {
+  const sizes = new Set<number>();
+  const createNode: NodeModule['createNode'] = (init) => {
+    sizes.add(init.nodes.length);
+    return module.createNode(init);
+  };
+  const report = await driveClusterModule({ ...module, createNode }, 'node', {
+    ...SMALL_BUDGET,
+    ...options,
+  });
+  return { report, sizes: [...sizes].sort() };
+}
+
+const namingNodes = (lines: readonly string[]): string[] =>
+  lines.filter((line) => line.includes('--nodes'));
+
+test('--nodes tests only that size, and lists even sizes as untested', async () => {
+  const { report, sizes } = await drive(nodeModule('half'), { nodes: 3 });
+  expect([report.verdict, sizes]).toEqual(['conforms', [3]]);
+  expect(namingNodes(report.notChecked)).toEqual([expect.stringMatching(/^even .* --nodes 4/)]);
+});
+
+test('the default finds a bug at an even size, names --nodes, and replays it', async () => {
+  const early: ClusterReport[] = [];
+  const { report } = await drive(nodeModule('half'), { onFindings: (found) => early.push(found) });
+  expect(report).toMatchObject({ verdict: 'unsafe', bounds: { nodes: 4 } });
+  for (const { next } of [report, early[0]!])
+    expect(namingNodes(next)).toEqual([expect.stringMatching(/4 nodes.* --nodes 3\.$/)]);
+  const replay = recordedScheduleOf(report.findings[0]!, report);
+  expect((await drive(nodeModule('half'), { nodes: 3, replay })).report.verdict).toBe('unsafe');
+});
+
+test('--nodes 4 finds that bug too, and says nothing about sizes', async () => {
+  const { report } = await drive(nodeModule('half'), { nodes: 4 });
+  expect(report.verdict).toBe('unsafe');
+  expect(namingNodes([...report.next, ...report.notChecked])).toEqual([]);
+});
+
+test.each<[string, NodeModule, DriveClusterOptions]>([
+  ['the default', nodeModule('right'), {}],
+  [
+    'a test of declared quorums',
+    { ...nodeModule('right'), quorums: { kind: 'flexible', phase1: 2, phase2: 2 } },
+    { nodes: 3 },
+  ],
+])('%s advises no even size', async (_, module, options) => {
+  expect(namingNodes((await drive(module, options)).report.notChecked)).toEqual([]);
+});
+
+test.each([
+  [3, ['even', 'fast']],
+  [5, ['even']],
+])('Fast Paxos with --nodes %i says what that size cannot show', async (nodes, gaps) => {
+  const { report, sizes } = await drive(fastNode('right'), { nodes });
+  expect(sizes).toEqual([nodes]);
+  expect(namingNodes(report.notChecked).map((line) => line.split(' ')[0])).toEqual(gaps);
+});
+
+test('--nodes 3 keeps even an even run at three nodes', async () => {
+  const run = FIRST_VARIED_RUN + FIRST_EVEN_RUN;
+  expect((await drive(nodeModule('right'), { nodes: 3, runs: 1, run })).sizes).toEqual([3]);
+});
+
+/** Among four nodes, the node throws at its start or at a restart. */
+function failingAmongFour(atStart: boolean): NodeModule {
+  const module = fastNode('right');
+  const started = new WeakSet<object>();
+  return {
+    ...module,
+    createNode: (init) => {
+      const disk = init.memory as object;
+      if (init.nodes.length === 4 && (atStart || started.has(disk))) throw new Error('four nodes');
+      started.add(disk);
+      return module.createNode(init);
+    },
+  };
+}
+
+const SAVED_RUN = { nodes: 3, runs: 1, run: FIRST_VARIED_RUN + 2_000_000_006, actions: 200 };
+
+test("a released --nodes 3 --run K still repeats a failure of Fast Paxos's second suite", async () => {
+  await expect(drive(failingAmongFour(false), SAVED_RUN)).rejects.toMatchObject({
+    report: {
+      findings: [{ rule: 'assertion', nodes: 4, simulatedRun: SAVED_RUN.run }],
+      next: expect.arrayContaining([expect.stringContaining('--nodes 3 without --run')]),
+    },
+  });
+});
+
+test('nodes that refuse a fourth do not fail that command', async () => {
+  expect((await drive(failingAmongFour(true), SAVED_RUN)).report.findings).toEqual([]);
+});
