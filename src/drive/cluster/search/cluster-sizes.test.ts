@@ -71,20 +71,26 @@ test.each([
 
 test('--nodes 3 keeps even an even run at three nodes', async () => {
   const run = FIRST_VARIED_RUN + FIRST_EVEN_RUN;
-  expect((await drive(nodeModule('right'), { nodes: 3, runs: 1, run })).sizes).toEqual([3]);
+  const { report, sizes } = await drive(nodeModule('right'), { nodes: 3, runs: 1, run });
+  expect([sizes, namingNodes(report.notChecked).length]).toEqual([[3], 1]);
 });
 
-/** Among four nodes, the node throws at its start or at a restart. */
-function failingAmongFour(atStart: boolean): NodeModule {
+/** Among four nodes, the node throws at every request, or else only at a restart. */
+function failingAmongFour(atRequests: boolean): NodeModule {
   const module = fastNode('right');
   const started = new WeakSet<object>();
   return {
     ...module,
-    createNode: (init) => {
+    createNode: async (init) => {
+      const node = await module.createNode(init);
+      if (init.nodes.length !== 4) return node;
+      const refuse = (): never => {
+        throw new Error('four nodes');
+      };
       const disk = init.memory as object;
-      if (init.nodes.length === 4 && (atStart || started.has(disk))) throw new Error('four nodes');
+      if (started.has(disk)) refuse();
       started.add(disk);
-      return module.createNode(init);
+      return atRequests ? Object.assign(node, { propose: refuse }) : node;
     },
   };
 }

@@ -148,6 +148,16 @@ test.each([
   ["two nodes' decided and applied", [entry('decided', 'x')], [entry('applied', 'y')]],
   ["two nodes' chosen and decided", [entry('chosen', 'x')], [entry('decided', 'y')]],
   [
+    'the answers of one slot',
+    [entry('decided', 'x'), entry('returned', 'x')],
+    [entry('returned', 'y')],
+  ],
+  [
+    'the requests of two proposals',
+    [['a'], ['a', 'b']].map((ops) => entry('accept', 'x', { ballot: 1, ops })),
+    [],
+  ],
+  [
     'the requests of decided and applied',
     [entry('decided', 'x', { ops: ['a'] }), entry('applied', 'x', { ops: ['a', 'b'] })],
     [],
