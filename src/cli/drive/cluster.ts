@@ -122,6 +122,10 @@ export const CLUSTER_OPTIONS = {
     .conflicts('maxSeconds'),
   run: integerOption('--run <k>', 'perform only simulated run k of --seed', [0, MAX_RUN_NUMBER]),
   keepGoing: new Option('--keep-going', 'Cluster: go on, and report each distinct failure'),
+  outcomesOnly: new Option(
+    '--outcomes-only',
+    'Cluster: judge only what the nodes decide, apply and answer',
+  ),
   shrinkRuns: integerOption(
     '--shrink-runs <n>',
     `maximum runs spent on shrinking a failure (default: ${CLUSTER_DEFAULTS.shrinkRuns})`,

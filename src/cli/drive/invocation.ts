@@ -17,6 +17,7 @@ const OMITTED_OPTIONS = [
   'transcript',
   'knownFailures',
   'keepGoing',
+  'outcomesOnly',
   'save',
   'saveTrace',
   'replay',

@@ -3,6 +3,7 @@ import { count } from '../../base/base.js';
 import type { HelloAnswer } from '../../trace/wire/wire.js';
 import { driveProfileOf } from '../adapter/profiles.js';
 import type { ClusterCoverage } from './coverage.js';
+import type { JudgedHello } from './outcomes.js';
 import { wantsReads } from './request-ids.js';
 
 /** A reason why a search without findings cannot pass. */
@@ -59,8 +60,12 @@ export const listUncheckedValues = (hello: HelloAnswer): string[] =>
     : [];
 
 /** The advice for nodes that reported no decision. */
-export function adviseDecisionEvents(hello: HelloAnswer): string {
-  const { adoptsWholeLog, hasSlots } = driveProfileOf(hello);
+export function adviseDecisionEvents(hello: JudgedHello): string {
+  const { adoptsWholeLog, hasSlots, hasMutableValue } = driveProfileOf(hello);
+  if (hello.outcomesOnly && hasMutableValue)
+    return 'Make the adapter report each answer to a client as {"kind":"returned","op":...,"value":...}.';
+  if (hello.outcomesOnly && adoptsWholeLog)
+    return 'Make the adapter report each entry as {"kind":"applied","slot":...,"value":...}.';
   if (adoptsWholeLog)
     return 'Make the adapter report the promise, accept, accepted and decided events of spec/whole-logs.md.';
   return (

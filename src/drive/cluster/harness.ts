@@ -206,11 +206,16 @@ export class ClusterHarness {
 
   /** The schedule of the latest run, as far as it has been performed. */
   get latestSchedule(): Schedule {
+    return this.scheduleOf(this.latestCluster);
+  }
+
+  scheduleOf(cluster: DrivenCluster | null): Schedule {
     return {
       format: 'paxcheck-schedule',
       version: 1,
-      ...(this.latestCluster?.savedSetup ?? this.defaultSetup),
-      actions: this.latestCluster?.performedActions ?? [],
+      ...(cluster?.savedSetup ?? this.defaultSetup),
+      ...(this.hosts.hello.outcomesOnly && { outcomesOnly: true }),
+      actions: cluster?.performedActions ?? [],
     };
   }
 

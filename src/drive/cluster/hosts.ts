@@ -13,7 +13,9 @@ import { driveProfileOf } from '../adapter/profiles.js';
 import { KnownChoices } from './asked-settings.js';
 import { failureOutputOf, withoutValues } from './node-failure.js';
 
-/** What a crash leaves of the disk. These need `caps.syncs` and `caps.unsynced` respectively. */
+/** What a crash leaves of the disk. These need `caps.syncs` and `caps.unsynced` respectively. */ import type { JudgedHello } from './outcomes.js';
+import { judgingOutcomes } from './outcomes.js';
+
 export type DiskAtCrash = { readonly beforeSync: number } | { readonly keepsWrites: true };
 
 export type { NodeRequest };
@@ -22,7 +24,7 @@ export type { NodeRequest };
 export type NodeInit = Omit<InitCommand, 'id' | 'command'>;
 
 export interface NodeHosts {
-  readonly hello: HelloAnswer;
+  readonly hello: JudgedHello;
   readonly caps: DriveCaps;
   readonly canCrash: boolean;
   /**
@@ -64,6 +66,10 @@ export const delegateTo = (hosts: NodeHosts): NodeHosts => ({
   recover: (node) => hosts.recover(node),
   close: () => hosts.close(),
 });
+
+/** Returns the same nodes, to be judged only by what they decide, apply and answer. */
+export const withOutcomesOnly = (hosts: NodeHosts, isWanted = true): NodeHosts =>
+  isWanted ? { ...delegateTo(hosts), hello: judgingOutcomes(hosts.hello) } : hosts;
 
 /**
  * Starts the adapter processes for the nodes through `connect`. If that fails, closes all

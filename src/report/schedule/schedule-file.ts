@@ -93,6 +93,7 @@ function withExactMessages(rounded: Schedule, text: string): Schedule {
     ...(rounded.defaultSettings && { defaultSettings: rounded.defaultSettings }),
     ...(rounded.clocks && { clocks: rounded.clocks }),
     ...(sortsOutput === true && { sortsOutput }),
+    ...(rounded.outcomesOnly === true && { outcomesOnly: true }),
     ...(verbatim && { verbatim }),
     ...(typeof continuedAfter === 'number' && { continuedAfter }),
     actions,

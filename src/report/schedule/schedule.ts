@@ -156,6 +156,8 @@ export interface Schedule extends Recording, RunSetup {
   readonly clocks?: RunClocks;
   /** Set if each step's messages were queued by recipient, because the nodes vary their order. */
   readonly sortsOutput?: true;
+  /** Set if the nodes were judged only by what they decide, apply and answer. */
+  readonly outcomesOnly?: true;
   /** As in a trace header, if the failure is a damaged command. */
   readonly verbatim?: TraceHeader['verbatim'];
   /** The number of actions up to the first violation, if the rest only shows the harm that it does. */

@@ -5,6 +5,7 @@ import type { ClusterCoverage } from '../coverage.js';
 
 interface CoveredReport {
   readonly reached: ClusterCoverage;
+  readonly outcomesOnly?: true;
   readonly rules: readonly { readonly exercised: number }[];
 }
 
@@ -34,7 +35,7 @@ const describeSetting = ([name, runsByValue]: [string, Readonly<Record<string, n
     .map(([value, runs]) => `${value} in ${plural(runs, 'run')}`)
     .join(', ');
 
-export function coverageLines({ reached, rules }: CoveredReport): string[] {
+export function coverageLines({ reached, rules, outcomesOnly }: CoveredReport): string[] {
   const sizes = Object.entries(reached.runsByClusterSize).map(
     ([size, runs]) => `${count(runs)} with ${plural(Number(size), 'node')}`,
   );
@@ -55,7 +56,7 @@ export function coverageLines({ reached, rules }: CoveredReport): string[] {
     ...(reached.reads === undefined ? [] : [`reads: ${listCounts(Object.entries(reached.reads))}`]),
     ...(reached.commands === undefined ? [] : [describeCommands(reached.commands)]),
     ...Object.entries(reached.settings ?? {}).map(describeSetting),
-    ...(unreported.length === 0
+    ...(unreported.length === 0 || outcomesOnly
       ? []
       : [`not reported by the adapter: ${unreported.map(([, label]) => label).join(', ')}`]),
     `${exercisedCount} of ${plural(rules.length, 'rule')} exercised; ` +

@@ -17,6 +17,7 @@ import { formatNodeAction, formatWholeAction } from '../../../report/schedule/ac
 import { escapeControls } from '../../../trace/parse/show.js';
 import { ASSERTION } from '../node-failure.js';
 import { describeStall, livenessPropertyNamed } from '../liveness-properties.js';
+import { showsProtocol } from '../outcomes.js';
 import type { ClusterFinding } from './finding.js';
 import type { NodeFailure } from './node-failure.js';
 import type { Shrinking } from '../shrink/shrink.js';
@@ -50,6 +51,7 @@ export function reproduceCommands(
     formatCommand([
       ...boundArguments,
       ...(keptGoing ? ['--keep-going'] : []),
+      ...(finding.outcomesOnly ? ['--outcomes-only'] : []),
       ...words,
       ...adapterArguments,
     ]);
@@ -137,13 +139,19 @@ export function describeHarm(finding: ClusterFinding): string[] {
     const event = events[number - 1]?.event;
     return event === undefined ? [] : `${number} (${event.at} ${event.kind})`;
   });
+  const { trials, searchedRuns = 0 } = harm;
   return [
     'Not confirmed: the nodes were not seen to disagree in this schedule' +
-      (harm.trials === 0
-        ? ', which was not continued.'
-        : ` or in ${plural(harm.trials, 'longer run')}.`),
+      (trials === 0 ? ', which was not continued' : ` or in ${plural(trials, 'longer run')}`) +
+      (searchedRuns === 0
+        ? '.'
+        : `, nor in ${plural(searchedRuns, 'run')} that ignored all ballots and votes.`),
     `The verdict rests on the reported ${reported.length === 1 ? 'event' : 'events'} ${reported.join(', ')}.`,
-    'Check that the adapter reports what the node really did, and omits nothing.',
+    'If the node really did this by mistake, fix it: harm can take thousands of runs to show.',
+    'If it did not, check that the adapter reports what the node did, and omits nothing.',
+    ...(showsProtocol(events.map(({ event }) => event))
+      ? ['If this variant of Paxos departs from the rule by design, test it with --outcomes-only.']
+      : []),
   ];
 }
 

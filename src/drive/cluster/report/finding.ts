@@ -40,6 +40,8 @@ type Harm =
       readonly observed: false;
       /** The number of longer runs in which the nodes did no harm either. */
       readonly trials: number;
+      /** The number of other runs, judged by their outcomes alone, that had no harm. */
+      readonly searchedRuns?: number;
       /** The numbers of the reported events from which the verdict follows. */
       readonly restsOn: readonly number[];
     };
@@ -80,7 +82,7 @@ export interface ClusterFinding extends RunSetup, Partial<RunSteps> {
   readonly citedEvents?: readonly number[];
   /** The violation with which the failure begins, if that is at an earlier event. */
   readonly firstViolation?: Pick<Finding, 'rule' | 'line' | 'because'>;
-  /** Present if the verdict is `unsafe`. */
+  /** Present if the verdict is `unsafe`, or harm was searched for. */
   readonly harm?: Harm;
   /** How a second run of the same schedule differed, if it did. */
   readonly differs?: string;
@@ -88,6 +90,8 @@ export interface ClusterFinding extends RunSetup, Partial<RunSteps> {
   readonly simulatedRun?: number;
   /** Set if the nodes vary the order of their recipients. Only the schedule then repeats the run. */
   readonly sortsOutput?: true;
+  /** Set if the nodes were judged only by their outcomes. */
+  readonly outcomesOnly?: true;
   /** For a damaged command: where the nodes' values were seen or declared to keep their commands. */
   readonly verbatim?: TraceHeader['verbatim'];
   /** The mistakes of the adapter that would together explain the failure. */
@@ -115,11 +119,12 @@ const isDamagedCommand = ({ blocked }: Finding): boolean =>
 const sentenceOf = (rule: string): string => FAILURE_KINDS.find(({ id }) => id === rule)!.sentence;
 
 export const worstFirst = (a: ClusterFinding, b: ClusterFinding): number =>
-  VERDICTS.indexOf(a.verdict) - VERDICTS.indexOf(b.verdict);
+  VERDICTS.indexOf(a.verdict) - VERDICTS.indexOf(b.verdict) ||
+  Number(b.harm?.observed === true) - Number(a.harm?.observed === true);
 
 export function buildFinding(
   failure: ReportedFailure,
-  { options: { knownFailures = [] }, sortsOutput }: ClusterHarness,
+  { options: { knownFailures = [] }, sortsOutput, hosts }: ClusterHarness,
 ): ClusterFinding {
   const { failureKind, run, result, rerunDifference, isUnfinished } = failure;
   const { simulatedRun, foundAfter, shrinking } = failure;
@@ -140,6 +145,7 @@ export function buildFinding(
     ...(rerunDifference !== null && { differs: rerunDifference }),
     ...(simulatedRun !== undefined && { simulatedRun }),
     ...(sortsOutput && { sortsOutput }),
+    ...(hosts.hello.outcomesOnly && { outcomesOnly: true as const }),
     ...(foundAfter !== undefined && { foundAfter }),
     ...(shrinking !== undefined && { shrinking }),
   };
@@ -210,7 +216,9 @@ export function buildFinding(
       first.line < line && {
         firstViolation: { rule: first.rule, line: first.line, because: first.because },
       }),
-    ...(result.verdict === 'unsafe' && { harm: harmOf(failure, first ?? primaryFinding) }),
+    ...((result.verdict === 'unsafe' || failure.searchedRuns !== undefined) && {
+      harm: harmOf(failure, first ?? primaryFinding),
+    }),
     citedEvents: [...new Set(eventsCitedBy(result))],
     check: describeCheck(adapterResult),
     // The detailed evidence gives advice on log files, which an adapter does not have.
@@ -218,11 +226,16 @@ export function buildFinding(
   };
 }
 
-function harmOf({ run, harmlessTrials = 0 }: ReportedFailure, cause: Finding): Harm {
+function harmOf({ run, harmlessTrials = 0, searchedRuns }: ReportedFailure, cause: Finding): Harm {
   const harm = findHarm(run);
   if (harm === undefined) {
     const restsOn = [...new Set([...cause.because, cause.line])].sort((a, b) => a - b);
-    return { observed: false, trials: harmlessTrials, restsOn };
+    return {
+      observed: false,
+      trials: harmlessTrials,
+      ...(searchedRuns !== undefined && { searchedRuns }),
+      restsOn,
+    };
   }
   const { rule, line, at, expected, got, because } = harm;
   return { observed: true, rule, line, at, expected, got, because };

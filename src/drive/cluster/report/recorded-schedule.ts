@@ -28,6 +28,7 @@ export function recordedScheduleOf(
     ...(finding.defaultSettings && { defaultSettings: finding.defaultSettings }),
     ...(finding.clocks && { clocks: finding.clocks }),
     ...(finding.sortsOutput && { sortsOutput: true }),
+    ...(finding.outcomesOnly && { outcomesOnly: true }),
     ...(finding.verbatim && { verbatim: finding.verbatim }),
     ...(isContinued && { continuedAfter: step + 1 }),
     actions,

@@ -90,7 +90,7 @@ const TIME_FLAGS = ['--max-seconds', '--time-limit'];
 
 /** Gives the command that does the work of a pass, or what the user asked for, without a time limit. */
 function continueCommand(
-  { requiredRuns, keptGoing }: ClusterReport,
+  { requiredRuns, keptGoing, outcomesOnly }: ClusterReport,
   { invocation = PLACEHOLDER_INVOCATION }: DriveTextOptions,
 ): LabelledDetail[] {
   if (requiredRuns === undefined || invocation === null) return [];
@@ -105,6 +105,7 @@ function continueCommand(
   const command = formatCommand([
     ...[...bounds].flat(),
     ...(keptGoing ? ['--keep-going'] : []),
+    ...(outcomesOnly ? ['--outcomes-only'] : []),
     ...adapterArguments,
   ]);
   return [['Continue', `paxcheck drive --role cluster ${command}`]];

@@ -64,6 +64,8 @@ export interface ClusterReport extends CommonReport<'cluster'> {
   readonly changes?: true;
   /** Set if `findings` has every distinct failure that was found, and not only the worst. */
   readonly keptGoing?: true;
+  /** Set if the nodes were judged only by what they decide, apply and answer. */
+  readonly outcomesOnly?: true;
   readonly findings: readonly ClusterFinding[];
   readonly rules: readonly RuleResult[];
   readonly bounds: {
@@ -184,6 +186,7 @@ export function composeClusterReport(results: ClusterSuiteResults): ClusterRepor
   };
   const onlyLacksRuns = ['out-of-time', 'too-few-runs'].includes(verdictRowFor(evidence).name);
   const caveats = listCaveats(harness);
+  const { outcomesOnly } = harness.hosts.hello;
   const common = composeCommonReport(
     'cluster',
     harness.hosts.hello.implementation,
@@ -191,6 +194,7 @@ export function composeClusterReport(results: ClusterSuiteResults): ClusterRepor
     (verdict) =>
       ((onlyLacksRuns || !evidence.tested ? lackOfTime : null) ??
         (onlyLacksRuns ? shortfall! : summarize(results, verdict, evidence, findings))) +
+      (outcomesOnly ? '; only decisions, applied entries and answers were judged' : '') +
       (verdict === 'conforms' ? describeJumps(reached.replicaJumps) : '') +
       (mayPass(verdict) ? caveats.map(({ headline }) => `; ${headline}`).join('') : '') +
       (mayPass(verdict) ? describeWeakSearch(reached) : '') +
@@ -206,6 +210,7 @@ export function composeClusterReport(results: ClusterSuiteResults): ClusterRepor
     ...common,
     ...(nondeterminism !== null && { nondeterminism }),
     ...(reportsEachFailure(harness.options) && { keptGoing: true }),
+    ...(outcomesOnly && { outcomesOnly }),
     findings,
     rules: summarizeRules(harness, failures),
     bounds: describeBounds(results, findings[0]?.nodes),
@@ -239,7 +244,7 @@ export function composeClusterReport(results: ClusterSuiteResults): ClusterRepor
       ...(mayPass(verdict) || (onlyLacksRuns && lackOfTime === null)
         ? adviseWeakSearch(reached, harness.traits.timers, results.hasShortRuns === true)
         : []),
-      ...(verdict === 'conforms' && hasIncompletePhase2Log(harness)
+      ...(verdict === 'conforms' && !outcomesOnly && hasIncompletePhase2Log(harness)
         ? [adviseProtocolEvents(harness.hosts.hello)]
         : []),
       ...(lacksKinds && verdict === 'deviates' ? [`In all runs, ${unreportedKinds}.`] : []),
@@ -362,7 +367,8 @@ function summarize(
         : `a node violates ${primaryFinding!.rule}; no tested run ` +
             `${failureWording.actual} as a result, but other runs might`;
     case 'inconclusive':
-      if (!tested) return 'nothing was tested: no node reported a decision';
+      if (!tested)
+        return `nothing was tested: no node reported ${harness.hosts.hello.outcomesOnly ? 'an outcome' : 'a decision'}`;
       return primaryFinding?.verdict !== 'inconclusive'
         ? gaps[0]!
         : `a node violates ${primaryFinding.rule}, and the safety impact is unknown: ` +
@@ -370,7 +376,10 @@ function summarize(
     case 'conforms':
       return replayed === undefined
         ? 'no violations in the tested schedules' +
-            (comparesOnlyDecisions(summarizeRules(harness, failures)) ? ONLY_DECISIONS : '') +
+            (!harness.hosts.hello.outcomesOnly &&
+            comparesOnlyDecisions(summarizeRules(harness, failures))
+              ? ONLY_DECISIONS
+              : '') +
             assumed
         : 'no violations in the replayed schedule' + (harness.hosts.hello.clocks ? assumed : '');
   }
@@ -499,7 +508,8 @@ function listUnchecked(results: ClusterSuiteResults, reached: ClusterCoverage): 
     ...(canCrash
       ? listUntestedFaults(hello, reached)
       : ['restarts (the adapter declares neither caps.crash nor caps.restart)']),
-    ...(incompleteKinds.length > 0
+    ...(hello.outcomesOnly ? ['the rules on ballots and votes (--outcomes-only)'] : []),
+    ...(incompleteKinds.length > 0 && !hello.outcomesOnly
       ? [
           `rules that need every ${incompleteKinds.join(', ')} event (the answer ` +
             'to hello does not list these kinds under "complete")',

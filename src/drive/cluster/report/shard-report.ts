@@ -32,12 +32,15 @@ export function asShardReport(
     summary: `${report.summary} (shard ${formatShard(shard)})`,
     shard: {
       name: formatShard(shard),
-      options: Object.fromEntries(
-        SEARCH_OPTIONS.flatMap((name) => {
-          const value = effectiveOptions[name];
-          return value === undefined ? [] : [[name, value]];
-        }),
-      ),
+      options: {
+        ...Object.fromEntries(
+          SEARCH_OPTIONS.flatMap((name) => {
+            const value = effectiveOptions[name];
+            return value === undefined ? [] : [[name, value]];
+          }),
+        ),
+        ...(report.outcomesOnly && { outcomesOnly: 1 }),
+      },
     },
   };
 }

@@ -10,7 +10,7 @@ import { createDisksFor, withDisks, createRecorder } from '../../adapter/module/
 import type { Disks } from '../../adapter/temp-folder.js';
 import { createTemporaryDisks } from '../../adapter/temp-folder.js';
 import type { NodeHosts } from '../hosts.js';
-import { openHosts } from '../hosts.js';
+import { openHosts, withOutcomesOnly } from '../hosts.js';
 import { DriverError } from '../../adapter/error.js';
 import { findCommandProblem } from '../commands.js';
 import { findClockProblem } from '../drifting-clocks.js';
@@ -133,6 +133,7 @@ async function replayOrSearch(
   subject: WorkerSubject | undefined,
 ): Promise<ClusterReport> {
   const { replay, shard } = options;
+  const outcomesOnly = options.outcomesOnly === true || replay?.outcomesOnly === true;
   const withShard = (report: ClusterReport): ClusterReport =>
     shard === undefined ? report : asShardReport(report, shard, options);
   const searchOptions = {
@@ -145,12 +146,12 @@ async function replayOrSearch(
   const test = (): Promise<ClusterReport> =>
     replay === undefined
       ? new ClusterSizes(
-          (size, action) => withNodes(connect, size, action),
+          (size, action) => withNodes(connect, size, outcomesOnly, action),
           disks,
           searchOptions,
           options.progress,
         ).search()
-      : withNodes(connect, replay.nodes, (hosts) =>
+      : withNodes(connect, replay.nodes, outcomesOnly, (hosts) =>
           // A replay that is cut off would pass.
           replaySchedule(hosts, disks, replay, { ...options, isLate: () => false }),
         );
@@ -185,6 +186,7 @@ function validateDeclarations({ hello }: NodeHosts): void {
 async function withNodes<R>(
   connect: ConnectToNode,
   nodeCount: number,
+  outcomesOnly: boolean,
   action: (hosts: NodeHosts) => Promise<R>,
 ): Promise<R> {
   const nodes = nodeIds(nodeCount);
@@ -192,7 +194,7 @@ async function withNodes<R>(
   try {
     validateDeclarations(hosts);
     validateQuorums(hosts.hello, nodes);
-    return await action(hosts);
+    return await action(withOutcomesOnly(hosts, outcomesOnly));
   } finally {
     await hosts.close();
   }

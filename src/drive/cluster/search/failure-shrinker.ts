@@ -51,6 +51,17 @@ export class FailureShrinker {
     return this.checkRecurrence(judgeFailure(shrunk, this.harness.options));
   }
 
+  /** Prepares a run that does harm, under its first violation. Throws DriverError. */
+  async prepareHarmful(run: ClusterRun): Promise<ReportedFailure> {
+    const { firstViolation, consensusViolation } = run.cluster.recorder;
+    const shrinking = { originalActions: run.actions.length, runs: 0 };
+    const failure: JudgedFailure = {
+      ...judgeFailure({ failureKind: 'consensus', run, shrinking }, this.harness.options),
+      failureKind: firstViolation === consensusViolation ? 'consensus' : 'safety',
+    };
+    return this.checkRecurrence(await this.shrinkHarmful(failure, run, harmTarget(failure)));
+  }
+
   /**
    * If the first rule violation can by itself lead to disagreement, the run is cut off there, and
    * is reported under that rule.

@@ -39,6 +39,8 @@ export interface JudgedFailure extends Failure {
   readonly isUnfinished?: true;
   /** The number of longer runs that were searched in vain for the harm (harm.ts). */
   readonly harmlessTrials?: number;
+  /** Likewise for the ordinary runs (harm-search.ts). */
+  readonly searchedRuns?: number;
 }
 
 /** A failing run after it has been judged, shrunk and rerun. */

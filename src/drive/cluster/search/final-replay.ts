@@ -10,7 +10,7 @@ import type { Disks } from '../../adapter/temp-folder.js';
 import type { DrivenCluster } from '../cluster.js';
 import { ClusterHarness } from '../harness.js';
 import type { NodeHosts } from '../hosts.js';
-import { delegateTo, openHosts } from '../hosts.js';
+import { delegateTo, openHosts, withOutcomesOnly } from '../hosts.js';
 import { ASSERTION, assertionMessageOf, failedCommandOf, isAssertion } from '../node-failure.js';
 import { CLUSTER_DEFAULTS } from '../options.js';
 import { withSortedOutput } from '../output-order.js';
@@ -57,7 +57,11 @@ async function withFinalReplay(
   let hosts: NodeHosts | undefined;
   try {
     hosts = await openHosts(nodeIds(finding.nodes), () => setup.connect(printed));
-    const replay = new FinalReplay(hosts, printed, setup);
+    const replay = new FinalReplay(
+      withOutcomesOnly(hosts, finding.outcomesOnly === true),
+      printed,
+      setup,
+    );
     return (await capturingConsole(printed, () => replay.record(finding))) ?? unrecorded;
   } catch (error) {
     if (!(error instanceof DriverError)) throw error;

@@ -20,6 +20,7 @@ import type { ClusterOptions, SimulationBounds } from '../options.js';
 import { CLUSTER_DEFAULTS, simulationBoundsFor } from '../options.js';
 import { SettingProbes, learnTraits } from './probes.js';
 import { restartRuns } from './handovers.js';
+import { searchForHarm } from './harm-search.js';
 import { Leads } from './leads.js';
 import { reusedBallotRuns } from './reused-ballot.js';
 import { KnownViolations } from './known-violations.js';
@@ -119,6 +120,10 @@ class ClusterSuite {
     try {
       await this.search();
       values = await this.runEdgeValues();
+      if (this.split.run === undefined && this.simulatedRuns.requiredCount > 0)
+        await triage.confirmHarm(() =>
+          searchForHarm(harness, this.bounds, this.split, this.progress),
+        );
     } catch (error) {
       if (!(error instanceof DriverError)) throw error;
       const report = this.composeReport({ endedBy: error }, triage.failuresSoFar);
@@ -129,7 +134,7 @@ class ClusterSuite {
     const { error, cluster, actions } = failure.run;
     throw endingIn(
       error!,
-      { format: 'paxcheck-schedule', version: 1, ...cluster.savedSetup, actions },
+      { ...harness.scheduleOf(cluster), actions },
       this.composeReport({ endedBy: error }, triage.failuresSoFar),
       failure.hasRecurred === true ? failure.shrinking : undefined,
     );

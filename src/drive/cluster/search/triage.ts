@@ -3,6 +3,7 @@
  * Failures are sorted into groups, of which each keeps its worst. With `keepGoing` or known failures
  * every distinct failure is a group, and otherwise every kind of failure.
  */
+import { DriverError } from '../../adapter/error.js';
 import type { DrivenCluster } from '../cluster.js';
 import type { ClusterHarness, ClusterRun } from '../harness.js';
 import { runOf } from '../harness.js';
@@ -13,7 +14,10 @@ import { DeterminismCheck } from './determinism.js';
 import { identityOf, listFailures, originOf } from './distinct-failures.js';
 import { FailureShrinker } from './failure-shrinker.js';
 import type { Failure, GroupOf, JudgedFailure, ReportedFailure } from './failures.js';
-import { findingIdOf, isUnsafe, judgeFailure } from './failures.js';
+import { findingFor, findingIdOf, isUnsafe, judgeFailure } from './failures.js';
+import type { HarmSearch } from './harm-search.js';
+import { isUnconfirmed } from './harm-search.js';
+import { findHarm } from './harm.js';
 import { ViolationJudge } from './violation-judge.js';
 
 /** More groups than this mean that messages or assertions differ by their data alone. */
@@ -172,6 +176,38 @@ export class FailureTriage {
     await this.prepareAll(() => true);
   }
 
+  /**
+   * If no finding shows harm, lets `search` look for some. The findings keep their verdicts, unless
+   * a run with harm begins with the same violation and takes their place.
+   */
+  async confirmHarm(search: () => Promise<HarmSearch>): Promise<void> {
+    const { options } = this.harness;
+    const failures = this.reportedFailures;
+    const unconfirmed = failures.filter(isUnconfirmed);
+    if (unconfirmed[0] === undefined || options.isLate()) return;
+    if (failures.some(({ run }) => run.error !== undefined || findHarm(run) !== undefined)) return;
+    options.notify?.(announceHarmSearch(unconfirmed[0]));
+    const entries = [...this.worstByGroup].filter(([, failure]) =>
+      unconfirmed.includes(this.asReported(failure)),
+    );
+    try {
+      const { run, harmlessRuns } = await search();
+      if (run === undefined) {
+        for (const [group, failure] of entries)
+          this.worstByGroup.set(group, { ...this.asReported(failure), searchedRuns: harmlessRuns });
+        return;
+      }
+      const harmful = await this.shrinker.prepareHarmful(run);
+      const sameRule = entries.find(([, each]) => originOf(each).rule === originOf(harmful).rule);
+      const { foundAfter } = sameRule?.[1] ?? { foundAfter: this.harness.reached.simulatedRuns };
+      this.worstByGroup.set(sameRule?.[0] ?? 'harm', { ...harmful, foundAfter });
+      this.onChange();
+    } catch (error) {
+      // A node that its bug has led astray may hang, which must not cost the user the finding.
+      if (!(error instanceof DriverError)) throw error;
+    }
+  }
+
   private isOpen(group: string): boolean {
     const worst = this.worstByGroup.get(group);
     return !this.isOver && (worst === undefined || !isSevere(worst));
@@ -239,6 +275,14 @@ export class FailureTriage {
     this.onChange();
     return prepared;
   }
+}
+
+function announceHarmSearch(failure: Failure): string {
+  const { at = 'a node', rule, expected, got } = findingFor(failure)!;
+  return (
+    `${at} violates ${rule}: expected ${expected}, got ${got}. Now searching for a run in which ` +
+    'the nodes disagree; Ctrl-C ends with the full report'
+  );
 }
 
 function announce(failure: Failure): string {

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { parentPort, workerData } from 'node:worker_threads';
 import { ClusterHarness } from '../harness.js';
-import { openHosts } from '../hosts.js';
+import { openHosts, withOutcomesOnly } from '../hosts.js';
 import { nodeIds } from '../../../report/schedule/schedule.js';
 import { withDisks } from '../../adapter/module/setup.js';
 import { prepareSubject } from '../threads/connect.js';
@@ -50,7 +50,8 @@ async function performRun(harness: ClusterHarness, position: number): Promise<Wo
 
 const { connect, disks } = await prepareSubject(subject);
 await withDisks(disks, async () => {
-  const hosts = await openHosts(nodeIds(Math.max(...bounds.sizes)), connect);
+  const nodes = nodeIds(Math.max(...bounds.sizes));
+  const hosts = withOutcomesOnly(await openHosts(nodes, connect), hello.outcomesOnly === true);
   try {
     assert.deepEqual(hosts.hello, hello);
     for (const type of hosts.operationTypes)

@@ -1,10 +1,11 @@
 /** The data that the main thread and the simulation workers exchange. */
-import type { ClientDeed, HelloAnswer } from '../../../trace/wire/wire.js';
+import type { ClientDeed } from '../../../trace/wire/wire.js';
 import type { Shard } from '../../../base/shard.js';
 import type { RunSetup, Schedule } from '../../../report/schedule/schedule.js';
 import type { DriverOptions } from '../../adapter/driver.js';
 import type { NodeTraits } from '../harness.js';
 import type { ClusterOptions, SimulationBounds } from '../options.js';
+import type { JudgedHello } from '../outcomes.js';
 import { runNumberOf } from '../simulation/run-numbers.js';
 import type { RunStatistics } from './statistics.js';
 
@@ -25,7 +26,7 @@ export type WorkerSubject =
 export interface WorkerTask {
   readonly subject: WorkerSubject;
   /** The main thread's view of the adapter. A worker that gets another answer must stop. */
-  readonly hello: HelloAnswer;
+  readonly hello: JudgedHello;
   readonly operationTypes: readonly ClientDeed[];
   readonly options: Omit<ClusterOptions, 'isLate'>;
   readonly bounds: SimulationBounds;

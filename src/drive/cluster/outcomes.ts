@@ -1,0 +1,62 @@
+/**
+ * Reduces what nodes report to their *outcomes*: what they decide, apply and answer. The rules on
+ * ballots and votes then have nothing to judge, so a variant of Paxos can pass.
+ */
+import { canonicalJson } from '../../trace/wire/values.js';
+import type { HelloAnswer, NodeEvent } from '../../trace/wire/wire.js';
+import type { DriveProfile } from '../adapter/profiles.js';
+import { driveProfileOf } from '../adapter/profiles.js';
+
+/** What an adapter declares, as far as the test relies on it. */
+export interface JudgedHello extends HelloAnswer {
+  readonly outcomesOnly?: true;
+}
+
+const PROTOCOL_KINDS = ['prepare', 'promise', 'accept', 'accepted', 'nack', 'state', 'trim'];
+const DECISION_KINDS = ['decided', 'chosen'];
+
+/** Only votes say which entries a whole-log decision covers, or in what order a register's came. */
+const isOutcomeKind = (kind: string, { adoptsWholeLog, hasMutableValue }: DriveProfile): boolean =>
+  !PROTOCOL_KINDS.includes(kind) &&
+  !(DECISION_KINDS.includes(kind) && (adoptsWholeLog || hasMutableValue));
+
+export const judgingOutcomes = (hello: HelloAnswer): JudgedHello => ({
+  ...hello,
+  complete: (hello.complete ?? []).filter((kind) => isOutcomeKind(kind, driveProfileOf(hello))),
+  outcomesOnly: true,
+});
+
+/** Returns true if judging these events by their outcomes would leave some out. */
+export const showsProtocol = (events: readonly { readonly kind: string }[]): boolean =>
+  events.some(({ kind }) => PROTOCOL_KINDS.includes(kind));
+
+/** Filters the events of one run. */
+export class Outcomes {
+  /** The requests that proposals list for a slot and value, or null if they differ. */
+  private readonly opsByEntry = new Map<string, unknown>();
+
+  constructor(private readonly profile: DriveProfile) {}
+
+  /** Returns undefined for an event that shows no outcome. */
+  of(event: NodeEvent): NodeEvent | undefined {
+    const { kind } = event;
+    if (kind === 'accept' && event.ops !== undefined) this.noteOps(event);
+    if (!isOutcomeKind(kind, this.profile)) return undefined;
+    if (kind === 'restart') return { kind, ...(event.at !== undefined && { at: event.at }) };
+    if (!DECISION_KINDS.includes(kind) && kind !== 'applied') return event;
+    const { ballot: _ballot, quorum: _quorum, ...outcome } = event;
+    if (event.value === undefined) return kind === 'applied' ? outcome : undefined;
+    const ops = event.ops ?? this.opsByEntry.get(entryKeyOf(event));
+    return ops == null ? outcome : { ...outcome, ops };
+  }
+
+  /** An adapter may list a batch's requests only where it is proposed. */
+  private noteOps(proposal: NodeEvent): void {
+    if (proposal.value === undefined) return;
+    const key = entryKeyOf(proposal);
+    const known = this.opsByEntry.has(key) ? this.opsByEntry.get(key) : proposal.ops;
+    this.opsByEntry.set(key, canonicalJson(known) === canonicalJson(proposal.ops) ? known : null);
+  }
+}
+
+const entryKeyOf = ({ slot = 0, value }: NodeEvent): string => canonicalJson([slot, value]);

@@ -1,0 +1,73 @@
+/**
+ * Looks for harm in the ordinary runs, judged by their outcomes alone. Every other search ends a run
+ * at its first violation, which in a faulty node often comes long before the step that does harm.
+ */
+import { count, plural } from '../../../base/base.js';
+import type { ClusterRun } from '../harness.js';
+import { ClusterHarness } from '../harness.js';
+import { withOutcomesOnly } from '../hosts.js';
+import type { SimulationBounds } from '../options.js';
+import { showsProtocol } from '../outcomes.js';
+import { simulateRun } from '../simulation/simulator.js';
+import type { ReportedFailure } from './failures.js';
+import { findHarm } from './harm.js';
+import { learnTraits } from './probes.js';
+import type { WorkSplit } from './simulated-runs.js';
+import { SimulatedRuns } from './simulated-runs.js';
+
+const MAX_RUNS_WITHOUT_OUTCOME = 10;
+
+export interface HarmSearch {
+  /** The runs that reached their end without harm. */
+  readonly harmlessRuns: number;
+  /** A run with harm, checked with all rules. */
+  readonly run?: ClusterRun | undefined;
+}
+
+/** Returns true if the verdict on this failure rests on reported ballots or votes alone. */
+export const isUnconfirmed = ({
+  failureKind,
+  run,
+  result,
+  rerunDifference,
+}: ReportedFailure): boolean =>
+  (failureKind === 'safety' || failureKind === 'consensus') &&
+  result.verdict !== 'deviates' &&
+  rerunDifference === null &&
+  findHarm(run) === undefined &&
+  showsProtocol(run.cluster.recorder.events);
+
+/** Makes up to the runs that a pass needs. Throws DriverError. */
+export async function searchForHarm(
+  fullHarness: ClusterHarness,
+  bounds: SimulationBounds,
+  split: WorkSplit,
+  progress: (text: string) => void,
+): Promise<HarmSearch> {
+  const { hosts, disks, options } = fullHarness;
+  const harness = new ClusterHarness(withOutcomesOnly(hosts), disks, options);
+  harness.postponesConfirmation = true;
+  harness.sortsOutput = fullHarness.sortsOutput;
+  harness.traits = await learnTraits(harness, undefined, () => Promise.resolve());
+  const runs = new SimulatedRuns(harness, bounds, split);
+  const simulate = (runNumber: number): Promise<ClusterRun> =>
+    harness.attempt(() => simulateRun(harness, bounds, runNumber, { stopsAt: () => false }));
+  let harmlessRuns = 0;
+  try {
+    while (runs.performedCount < runs.requiredCount && !options.isLate()) {
+      if (runs.performedCount === MAX_RUNS_WITHOUT_OUTCOME && !harness.hasDecided) break;
+      progress(
+        `searching for harm: ${count(runs.performedCount)} of ${plural(runs.requiredCount, 'run')}`,
+      );
+      const { run } = (await runs.next(simulate)) ?? {};
+      if (run !== undefined && findHarm(run) !== undefined) {
+        const { performedActions, setup } = run.cluster;
+        const checked = await fullHarness.run(performedActions, 'none', true, setup);
+        if (findHarm(checked) !== undefined) return { harmlessRuns, run: checked };
+      } else if ((run?.cluster.recorder.firstViolation ?? run?.error) === undefined) harmlessRuns++;
+    }
+  } finally {
+    await runs.close();
+  }
+  return { harmlessRuns: harness.hasDecided ? harmlessRuns : 0 };
+}
