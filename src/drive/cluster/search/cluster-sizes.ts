@@ -108,12 +108,16 @@ export class ClusterSizes {
   private async searchSizes(): Promise<ClusterReport> {
     const { nodes, options } = this;
     const halves = this.isSizeFixed ? undefined : await this.splitWithExtraNode();
-    if (halves?.verdict === 'unsafe' && !reportsEachFailure(options)) {
+    const unsafe =
+      halves?.verdict === 'unsafe' && !reportsEachFailure(options) ? halves : undefined;
+    // Only the main suite searches for harm.
+    if (unsafe?.findings[0]?.harm?.observed === true) {
       // If possible, the bug is shown at the requested size.
       const { verdict } = await this.withNodes(nodes, (hosts) => this.runHalves(hosts, nodes));
-      if (verdict !== 'unsafe') return halves;
+      if (verdict !== 'unsafe') return unsafe;
     }
     const report = await this.runMainSuite(await this.chooseSizes());
+    if (unsafe !== undefined && report.verdict !== 'unsafe') return unsafe;
     if (!this.hasExtraNode || !mayChangeWithExtraNode(report, options)) return report;
     const extra = this.hasSecondSuite ? await this.runSecondSuite(report) : halves;
     return extra === undefined
