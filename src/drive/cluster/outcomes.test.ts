@@ -28,9 +28,16 @@ describe('the outcomes of events', () => {
         { kind: 'accepted', ballot: 1, ...entry },
         { kind: 'restart', promised: 1, votes: [] },
         { kind: 'chosen', ballot: 1, quorum: ['n1'], ...entry },
-        { kind: 'decided', ballot: 1, slot: 1 },
+        { kind: 'decided', ballot: 2, slot: 1 },
       ),
     ).toEqual([{ kind: 'restart' }, { kind: 'chosen', ...entry }]));
+
+  test('take the value of a decision from its ballot, if that has only one', () => {
+    const proposal = { kind: 'accept', ballot: 1, ...entry };
+    const decision = { kind: 'decided', ballot: 1, slot: 1 };
+    expect(outcomesOf('multi', proposal, decision)).toEqual([{ kind: 'decided', ...entry }]);
+    expect(outcomesOf('multi', proposal, { ...proposal, value: 'y' }, decision)).toEqual([]);
+  });
 
   test('take the requests of a batch from its proposals, if those agree', () => {
     const proposalOf = (op: string): NodeEvent => ({ kind: 'accept', ...entry, ops: [op] });
@@ -82,6 +89,23 @@ describe('outcomesOnly', () => {
       undefined,
       undefined,
     ]);
+  });
+
+  test('sees a conflicting decision that names only its ballot', async () => {
+    const nodes: NodeModule = {
+      createNode: ({ node }) => ({
+        propose: (value) => ({
+          events: [
+            { kind: 'accept', ballot: node === 'n1' ? 1 : 2, value },
+            node === 'n1' ? { kind: 'decided', value } : { kind: 'decided', ballot: 2 },
+          ],
+        }),
+        deliver: () => undefined,
+      }),
+    };
+    const actions = ['n1', 'n2'].map((node) => ({ do: 'propose', node, value: node }) as const);
+    const replay = { format: 'paxcheck-schedule', version: 1, nodes: 3, seed: 1, actions } as const;
+    expect((await drive(nodes, { outcomesOnly, replay })).verdict).toBe('unsafe');
   });
 
   test('does not pass nodes that report no outcome', async () => {

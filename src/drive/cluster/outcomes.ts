@@ -2,6 +2,7 @@
  * Reduces what nodes report to their *outcomes*: what they decide, apply and answer. The rules on
  * ballots and votes then have nothing to judge, so a variant of Paxos can pass.
  */
+import { isSameJson } from '../../base/objects.js';
 import { canonicalJson } from '../../trace/wire/values.js';
 import type { HelloAnswer, NodeEvent } from '../../trace/wire/wire.js';
 import type { DriveProfile } from '../adapter/profiles.js';
@@ -32,31 +33,41 @@ export const showsProtocol = (events: readonly { readonly kind: string }[]): boo
 
 /** Filters the events of one run. */
 export class Outcomes {
-  /** The requests that proposals list for a slot and value, or null if they differ. */
+  /** The requests that proposals list for a slot and value. */
   private readonly opsByEntry = new Map<string, unknown>();
+  /** The value that proposals and votes give for a slot and ballot. */
+  private readonly valueByBallot = new Map<string, unknown>();
 
   constructor(private readonly profile: DriveProfile) {}
 
   /** Returns undefined for an event that shows no outcome. */
   of(event: NodeEvent): NodeEvent | undefined {
     const { kind } = event;
-    if (kind === 'accept' && event.ops !== undefined) this.noteOps(event);
+    if (kind === 'accept' || kind === 'accepted') this.noteEntry(event);
     if (!isOutcomeKind(kind, this.profile)) return undefined;
     if (kind === 'restart') return { kind, ...(event.at !== undefined && { at: event.at }) };
     if (!DECISION_KINDS.includes(kind) && kind !== 'applied') return event;
     const { ballot: _ballot, quorum: _quorum, ...outcome } = event;
-    if (event.value === undefined) return kind === 'applied' ? outcome : undefined;
-    const ops = event.ops ?? this.opsByEntry.get(entryKeyOf(event));
-    return ops == null ? outcome : { ...outcome, ops };
+    const { value = this.valueByBallot.get(keyOf(event, event.ballot)) } = event;
+    if (value === undefined) return kind === 'applied' ? outcome : undefined;
+    const ops = event.ops ?? this.opsByEntry.get(keyOf(event, value));
+    return { ...outcome, value, ...(ops != null && { ops }) };
   }
 
-  /** An adapter may list a batch's requests only where it is proposed. */
-  private noteOps(proposal: NodeEvent): void {
-    if (proposal.value === undefined) return;
-    const key = entryKeyOf(proposal);
-    const known = this.opsByEntry.has(key) ? this.opsByEntry.get(key) : proposal.ops;
-    this.opsByEntry.set(key, canonicalJson(known) === canonicalJson(proposal.ops) ? known : null);
+  /** A decision may name only its ballot, and a batch may list its requests only where proposed. */
+  private noteEntry(event: NodeEvent): void {
+    const { kind, ballot, value, ops } = event;
+    if (value === undefined) return;
+    if (ballot !== undefined) keepIfUnanimous(this.valueByBallot, keyOf(event, ballot), value);
+    if (kind === 'accept' && ops !== undefined)
+      keepIfUnanimous(this.opsByEntry, keyOf(event, value), ops);
   }
 }
 
-const entryKeyOf = ({ slot = 0, value }: NodeEvent): string => canonicalJson([slot, value]);
+const keyOf = ({ slot = 0 }: NodeEvent, field: unknown = null): string =>
+  canonicalJson([String(slot), field]);
+
+/** Once two reports differ, the key stays undefined. */
+function keepIfUnanimous(map: Map<string, unknown>, key: string, report: unknown): void {
+  map.set(key, !map.has(key) || isSameJson(map.get(key), report) ? report : undefined);
+}
