@@ -198,9 +198,17 @@ export class FailureTriage {
         return;
       }
       const harmful = await this.shrinker.prepareHarmful(run);
-      const sameRule = entries.find(([, each]) => originOf(each).rule === originOf(harmful).rule);
-      const { foundAfter } = sameRule?.[1] ?? { foundAfter: this.harness.reached.simulatedRuns };
-      this.worstByGroup.set(sameRule?.[0] ?? 'harm', { ...harmful, foundAfter });
+      const group = this.groupOf(harmful);
+      const earlier = this.worstByGroup.get(group);
+      if (earlier !== undefined && originOf(earlier).rule === originOf(harmful).rule) {
+        // The kind selects the rule by which users list the finding as known.
+        const { failureKind, foundAfter } = earlier;
+        this.worstByGroup.set(group, { ...harmful, failureKind, foundAfter });
+      } else
+        this.worstByGroup.set('harm', {
+          ...harmful,
+          foundAfter: this.harness.reached.simulatedRuns,
+        });
       this.onChange();
     } catch (error) {
       // A node that its bug has led astray may hang, which must not cost the user the finding.
