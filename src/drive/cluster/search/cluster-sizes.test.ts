@@ -43,6 +43,27 @@ test('the default finds a bug at an even size, names --nodes, and replays it', a
   expect((await drive(nodeModule('half'), { nodes: 3, replay })).report.verdict).toBe('unsafe');
 });
 
+test('an exception among three nodes does not hide an unconfirmed violation among four', async () => {
+  const module: NodeModule = {
+    createNode: ({ nodes }) => ({
+      propose: () => {
+        if (nodes.length === 3) throw new Error('three nodes');
+        return { events: [{ kind: 'decided', value: 'unproposed' }] };
+      },
+      deliver: () => undefined,
+    }),
+  };
+  await expect(drive(module)).rejects.toMatchObject({
+    report: {
+      verdict: 'unsafe',
+      findings: [
+        { rule: 'validity', nodes: 4 },
+        { rule: 'assertion', nodes: 3 },
+      ],
+    },
+  });
+});
+
 test('--nodes 4 finds that bug too, and says nothing about sizes', async () => {
   const { report } = await drive(nodeModule('half'), { nodes: 4 });
   expect(report.verdict).toBe('unsafe');
@@ -78,7 +99,7 @@ test('--nodes 3 keeps even an even run at three nodes', async () => {
 /** Among four nodes, the node throws at every request, or else only at a restart. */
 function failingAmongFour(atRequests: boolean): NodeModule {
   const module = fastNode('right');
-  const started = new WeakSet<object>();
+  const started = new WeakSet();
   return {
     ...module,
     createNode: async (init) => {

@@ -100,7 +100,7 @@ export class ClusterSizes {
       return this.withSizeAdvice(await this.searchSizes());
     } catch (error) {
       if (!(error instanceof NodeFailure) || error.report === undefined) throw error;
-      const report = this.withSizeAdvice(error.report);
+      const report = this.withSizeAdvice(this.withEarlierFindings(error.report));
       throw new NodeFailure(error, error.schedule, error.shrinking, report);
     }
   }
@@ -194,20 +194,23 @@ export class ClusterSizes {
     sizes?: Sizes,
   ): Promise<ClusterReport> {
     const { onFindings } = this.options;
-    const withEarlier = (report: ClusterReport): ClusterReport =>
-      this.earlierReport === undefined ? report : withFindingsOf(this.earlierReport, report, false);
     const options = {
       ...this.options,
-      onFindings: changingReports(this.options, withEarlier),
+      onFindings: changingReports(this.options, (report) => this.withEarlierFindings(report)),
       ...overrides,
     };
     const bounds = { ...simulationBoundsFor(options), ...sizes };
     const report = await runClusterSuite(hosts, this.disks, options, this.progress, bounds);
     if (report.findings.length > 0) {
-      this.earlierReport = withEarlier(report);
+      this.earlierReport = this.withEarlierFindings(report);
       onFindings?.(this.earlierReport, () => this.earlierReport!);
     }
     return report;
+  }
+
+  private withEarlierFindings(report: ClusterReport): ClusterReport {
+    const { earlierReport } = this;
+    return earlierReport === undefined ? report : withFindingsOf(earlierReport, report, false);
   }
 
   /** A failure in `hello` or a limit of the host is rethrown, because the size is not its cause. */
