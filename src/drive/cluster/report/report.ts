@@ -583,8 +583,10 @@ function suggestNextSteps(
     ];
   if (findings[0]?.rule === ASSERTION && findings[0].differs === undefined)
     return [
-      'Fix the bug, and keep the schedule as a regression test. If the implementation does not ' +
-        'expect this input, answer with "skip".',
+      'Fix the bug, and keep the schedule as a regression test.' +
+        (results.harness.options.keepGoing || results.replayed !== undefined
+          ? ''
+          : ' The failure may hide a disagreement; add --keep-going to search past it.'),
     ];
   if (!tested) return [adviseDecisionEvents(results.harness.hosts.hello)];
   if (findings.some(({ differs }) => differs !== undefined))
