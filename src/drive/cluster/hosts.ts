@@ -12,10 +12,10 @@ import { requireRole } from '../adapter/roles.js';
 import { driveProfileOf } from '../adapter/profiles.js';
 import { KnownChoices } from './asked-settings.js';
 import { failureOutputOf, withoutValues } from './node-failure.js';
-
-/** What a crash leaves of the disk. These need `caps.syncs` and `caps.unsynced` respectively. */ import type { JudgedHello } from './outcomes.js';
+import type { JudgedHello } from './outcomes.js';
 import { judgingOutcomes } from './outcomes.js';
 
+/** What a crash leaves of the disk. These need `caps.syncs` and `caps.unsynced` respectively. */
 export type DiskAtCrash = { readonly beforeSync: number } | { readonly keepsWrites: true };
 
 export type { NodeRequest };
