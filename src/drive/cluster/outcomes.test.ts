@@ -108,6 +108,31 @@ describe('outcomesOnly', () => {
     expect((await drive(nodes, { outcomesOnly, replay })).verdict).toBe('unsafe');
   });
 
+  test.each([
+    ['x', 'conforms'],
+    ['y', 'unsafe'],
+  ])('lets a replica apply x before %s is decided: %s', async (decided, verdict) => {
+    const nodes: NodeModule = {
+      profiles: ['multi'],
+      complete: ['accepted', 'decided', 'applied'],
+      createNode: () => ({
+        propose: (value) => ({
+          events:
+            value === 'y'
+              ? []
+              : [
+                  { kind: 'applied', slot: 1, value },
+                  { kind: 'decided', slot: 1, value: decided },
+                ],
+        }),
+        deliver: () => undefined,
+      }),
+    };
+    const actions = ['y', 'x'].map((value) => ({ do: 'propose', node: 'n1', value }) as const);
+    const replay = { format: 'paxcheck-schedule', version: 1, nodes: 3, seed: 1, actions } as const;
+    expect((await drive(nodes, { outcomesOnly, replay })).verdict).toBe(verdict);
+  });
+
   test('does not pass nodes that report no outcome', async () => {
     const nodes = raftModule('right', { profile: 'whole-log' });
     const report = await drive(nodes, { outcomesOnly, runs: 1, quietSteps: 0, nodes: 3 });

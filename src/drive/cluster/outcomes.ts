@@ -21,11 +21,12 @@ const isOutcomeKind = (kind: string, { adoptsWholeLog, hasMutableValue }: DriveP
   !PROTOCOL_KINDS.includes(kind) &&
   !(DECISION_KINDS.includes(kind) && (adoptsWholeLog || hasMutableValue));
 
-export const judgingOutcomes = (hello: HelloAnswer): JudgedHello => ({
-  ...hello,
-  complete: (hello.complete ?? []).filter((kind) => isOutcomeKind(kind, driveProfileOf(hello))),
-  outcomesOnly: true,
-});
+export function judgingOutcomes(hello: HelloAnswer): JudgedHello {
+  const kinds = (hello.complete ?? []).filter((kind) => isOutcomeKind(kind, driveProfileOf(hello)));
+  // A replica may apply a chosen value before any node reports the decision.
+  const complete = kinds.filter((kind) => kind !== 'decided' || !kinds.includes('applied'));
+  return { ...hello, complete, outcomesOnly: true };
+}
 
 /** Returns true if judging these events by their outcomes would leave some out. */
 export const showsProtocol = (events: readonly { readonly kind: string }[]): boolean =>
