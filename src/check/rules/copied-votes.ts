@@ -3,6 +3,7 @@ import { allows } from '../../../model/guard.js';
 import { hasVote, highestPromise, maxBal } from '../../../model/history.js';
 import { copiesChosenEntry } from '../../../model/rules/acceptor-rules.js';
 import type { Vote } from '../../../model/types.js';
+import { sameVote } from '../../../model/types.js';
 import type { Learning } from './awaited-decisions.js';
 import type { CheckerContext } from './context.js';
 import { isComplete, markException } from './context.js';
@@ -109,8 +110,10 @@ export function prerequisitesOfCopy(
   if (!looksCopied(checker, node, vote)) return [];
   const learning = learningOf(checker, node, vote);
   const decision = ownEvent('decided', node);
+  // With neither the decision nor the proposal in the trace, nothing speaks for a copy.
+  const mayBeInferred = checker.state.accepts.some((proposal) => sameVote(proposal, vote));
   if (wouldBeCopy(checker, node, vote, true))
-    return [{ ...decision, mayBeInferred: true, mayFollow: learning === 'unknown' }];
+    return [{ ...decision, mayBeInferred, mayFollow: learning === 'unknown' }];
   if (!isDecided(checker, node, vote)) return [];
   if (!mayKnow(learning) && isComplete(checker, 'decided')) return [decision];
   return quorumOfVotes(checker, vote.value, vote.ballot).map((votes) => ({
