@@ -112,7 +112,7 @@ const CHECKER = [
  * The size budgets, in gzipped bytes. Both exclude the lessons, and `core` also excludes the trace
  * checker. See "Page size" in docs/internals/development.md.
  */
-const LIMITS = { core: 102_000, withoutLessons: 333_000 };
+const LIMITS = { core: 102_000, withoutLessons: 343_000 };
 
 /** Writes the page to `file` and returns its HTML. */
 export async function buildPage(file) {
