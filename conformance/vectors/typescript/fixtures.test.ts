@@ -55,7 +55,12 @@ it.each([...runs, ...optionalRuns, ...modelRuns])(
 );
 
 it('shows the first failure of each rule', () => {
-  const failures = [...'aaabacd'].map((rule, step) => ({ id: '', step, rule, text: '' }));
+  const failures = ['a', 'a', 'a', 'b', 'a', 'c', 'd'].map((rule, step) => ({
+    id: '',
+    step,
+    rule,
+    text: '',
+  }));
   expect(firstOfEachRule(failures).map(({ step }) => step)).toEqual([0, 3, 5, 6]);
 });
 
