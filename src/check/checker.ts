@@ -17,6 +17,7 @@ import type { CheckOptions, CheckResult } from './pipeline.js';
 import { TraceCheck } from './pipeline.js';
 import { checkProfileOf } from './profiles/profiles.js';
 import type { Finding } from './rules/finding.js';
+import { isSafetyFailure } from './rules/finding.js';
 
 /**
  * A trace header in which only `nodes` is required. The defaults are single-decree Paxos, majority
@@ -131,12 +132,15 @@ function buildChecker(context: TraceContext, options: CheckOptions, series?: obj
   return {
     result,
     append: push,
-    add: (event) =>
-      push(event)
-        ? checkEvents(true).findings.filter(
-            (finding) => !finding.isProvisional && markReported(reportedKeys, finding),
-          )
-        : [],
+    add(event) {
+      if (!push(event)) return [];
+      const { findings } = checkEvents(true);
+      // Once the run has failed at another node, a vote that awaits its decision may be the cause.
+      const hasFailed = findings.some(isSafetyFailure);
+      return findings
+        .filter(({ isProvisional, at }) => !isProvisional || (hasFailed && at !== event.at))
+        .filter((finding) => markReported(reportedKeys, finding));
+    },
   };
 }
 
