@@ -15,7 +15,8 @@ import { learnTraits } from './probes.js';
 import type { WorkSplit } from './simulated-runs.js';
 import { SimulatedRuns } from './simulated-runs.js';
 
-const MAX_RUNS_WITHOUT_OUTCOME = 10;
+/** The search gives up after so many runs that report no outcome, or fail without harm. */
+const MAX_USELESS_RUNS = 10;
 
 export interface HarmSearch {
   /** The runs that reached their end without harm. */
@@ -55,7 +56,7 @@ export async function searchForHarm(
   let harmlessRuns = 0;
   try {
     while (runs.performedCount < runs.requiredCount && !options.isLate()) {
-      if (runs.performedCount === MAX_RUNS_WITHOUT_OUTCOME && !harness.hasDecided) break;
+      if (runs.performedCount - harmlessRuns >= MAX_USELESS_RUNS) break;
       progress(
         `searching for harm: ${count(runs.performedCount)} of ${plural(runs.requiredCount, 'run')}`,
       );
@@ -64,10 +65,14 @@ export async function searchForHarm(
         const { performedActions, setup } = run.cluster;
         const checked = await fullHarness.run(performedActions, 'none', true, setup);
         if (findHarm(checked) !== undefined) return { harmlessRuns, run: checked };
-      } else if ((run?.cluster.recorder.firstViolation ?? run?.error) === undefined) harmlessRuns++;
+      } else if (
+        harness.hasDecided &&
+        (run?.cluster.recorder.firstViolation ?? run?.error) === undefined
+      )
+        harmlessRuns++;
     }
   } finally {
     await runs.close();
   }
-  return { harmlessRuns: harness.hasDecided ? harmlessRuns : 0 };
+  return { harmlessRuns };
 }
