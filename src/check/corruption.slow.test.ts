@@ -193,10 +193,12 @@ function verdictOf(trace: Trace): string {
 const corpus = await Promise.all(
   storedTraces().map(async ({ file, ...storedTrace }) => {
     const bytes = bytesOf({ file, ...storedTrace });
+    const { traces } = await readFile(bytes);
     return {
       bytes,
+      traces,
       verdict: storedTrace.verdict,
-      meaning: (await readFile(bytes)).traces.map(contentOf),
+      meaning: traces.map(contentOf),
     };
   }),
 );
@@ -204,6 +206,22 @@ const corpus = await Promise.all(
 /** Detects hangs. CPU time, unlike elapsed time, does not depend on the load of the machine. */
 const MAX_CPU_SECONDS_PER_FILE = 20;
 const MAX_MEMORY_GROWTH_MB = 512;
+
+/** The oracle knows only `decided`, and `chosen` must obey the same rule. */
+const withPlainDecisions = (trace: Trace): Trace => ({
+  ...trace,
+  events: trace.events.map(({ event, line }) => ({
+    event: event.kind === 'chosen' ? { ...event, kind: 'decided' } : event,
+    line,
+  })),
+});
+
+const isExplained = (trace: Trace): boolean | undefined =>
+  trace.header.profile === 'synod' ? hasExplanation(withPlainDecisions(trace)) : undefined;
+
+/** The oracle does not know every exception, so it cannot judge variations of a run that needs one. */
+const isBeyondOracle = ({ verdict, traces }: (typeof corpus)[number]): boolean =>
+  verdict === 'conforms' && traces.some((trace) => isExplained(trace) === false);
 
 describe('corrupted files', () => {
   it.for(Object.keys(ENCODINGS))(
@@ -231,10 +249,10 @@ describe('corrupted files', () => {
             const verdict = verdictOf(trace);
             const hasSameContent = storedTrace.meaning.includes(contentOf(trace));
             if (hasSameContent) expect(verdict).toBe(storedTrace.verdict);
-            else if (verdict === 'conforms')
+            else if (verdict === 'conforms' && !isBeyondOracle(storedTrace))
               expect({
                 lines: trace.events.map(({ event }) => JSON.stringify(event)),
-                explained: trace.header.profile === 'synod' ? hasExplanation(trace) : undefined,
+                explained: isExplained(trace),
               }).not.toMatchObject({ explained: false });
             counts[hasSameContent ? 'same' : 'changed']++;
           }
