@@ -133,6 +133,33 @@ describe('outcomesOnly', () => {
     expect((await drive(nodes, { outcomesOnly, replay })).verdict).toBe(verdict);
   });
 
+  test.each(['synod', 'multi'] as const)('compares the decisions in %s states', async (profile) => {
+    const slot = profile === 'multi' ? { slot: 1 } : {};
+    const nodes: NodeModule = {
+      profiles: [profile],
+      createNode: () => ({
+        propose: (value) => ({
+          events: [{ kind: 'state', promised: 1, decided: [{ ...slot, value }] }],
+        }),
+        deliver: () => undefined,
+      }),
+    };
+    const verdictOf = async (...values: string[]): Promise<string> => {
+      const actions = values.map(
+        (value, index) => ({ do: 'propose', node: `n${index + 1}`, value }) as const,
+      );
+      const replay = {
+        format: 'paxcheck-schedule',
+        version: 1,
+        nodes: 3,
+        seed: 1,
+        actions,
+      } as const;
+      return (await drive(nodes, { outcomesOnly, replay })).verdict;
+    };
+    expect([await verdictOf('x', 'x'), await verdictOf('x', 'y')]).toEqual(['conforms', 'unsafe']);
+  });
+
   test('does not pass nodes that report no outcome', async () => {
     const nodes = raftModule('right', { profile: 'whole-log' });
     const report = await drive(nodes, { outcomesOnly, runs: 1, quietSteps: 0, nodes: 3 });

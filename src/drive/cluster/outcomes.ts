@@ -45,6 +45,8 @@ export class Outcomes {
   of(event: NodeEvent): NodeEvent | undefined {
     const { kind } = event;
     if (kind === 'accept' || kind === 'accepted') this.noteEntry(event);
+    if (kind === 'state' && event.decided !== undefined && isOutcomeKind('decided', this.profile))
+      return { kind, decided: event.decided };
     if (!isOutcomeKind(kind, this.profile)) return undefined;
     if (kind === 'restart') return { kind, ...(event.at !== undefined && { at: event.at }) };
     if (!DECISION_KINDS.includes(kind) && kind !== 'applied') return event;
