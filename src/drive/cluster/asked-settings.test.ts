@@ -13,12 +13,8 @@ import { recordedScheduleOf } from './report/recorded-schedule.js';
 import { describeClusterReport } from './report/report-text.js';
 import type { ClusterReport } from './report/report.js';
 import { driveClusterModule } from './search/drive.js';
-import { drawNodeSetup } from './simulation/node-setup.js';
-import {
-  CRASH_FREE_OFFSET,
-  FIRST_VARIED_RUN,
-  FIRST_WATCHED_RUN,
-} from './simulation/run-numbers.js';
+import { drawNodeSetup } from './simulation/parts/node-setup.js';
+import { CRASH_FREE_OFFSET, FIRST_VARIED_RUN, FIRST_WATCHED_RUN } from './simulation/run-id.js';
 
 const drive = (module: NodeModule, options = {}) =>
   driveClusterModule(module, 'nodes', {

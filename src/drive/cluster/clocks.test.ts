@@ -3,7 +3,7 @@ import { createThreeNodeHarness } from '../../../conformance/subjects/nodes/test
 import type { NodeAction } from '../../report/schedule/schedule.js';
 import type { NodeTimer } from '../../trace/wire/wire.js';
 import type { LocalNode, NodeModule } from '../adapter/module/node.js';
-import { LongTimers } from './long-timers.js';
+import { LongTimers } from './liveness/long-timers.js';
 import { driveClusterModule } from './search/drive.js';
 import type { PendingTimer } from './timers.js';
 

@@ -28,8 +28,8 @@ import type { StopCondition } from './trace-recorder.js';
 import { createRecorderFactory, declaredVerbatimOf } from './trace-recorder.js';
 import type { ClusterOptions } from './options.js';
 import { CLUSTER_DEFAULTS, clientValueAt } from './options.js';
-import type { LivenessPhase, StuckNode } from './liveness-phase.js';
-import { runLivenessPhase } from './liveness-phase.js';
+import type { LivenessPhase, StuckNode } from './liveness/phase.js';
+import { runLivenessPhase } from './liveness/phase.js';
 import type {
   LivenessCheck,
   NodeAction,
@@ -38,7 +38,7 @@ import type {
 } from '../../report/schedule/schedule.js';
 import { nodeIds } from '../../report/schedule/schedule.js';
 
-/** What search/probes.ts has learned of the nodes. */
+/** What probes/probes.ts has learned of the nodes. */
 export interface NodeTraits {
   /** If true, a liveness phase also waits for every replica. */
   readonly catchesUp: boolean;

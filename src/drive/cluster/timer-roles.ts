@@ -1,5 +1,5 @@
 /**
- * What the timers of an implementation do, as timer-probe/ has seen it. A timer may fire at any moment,
+ * What the timers of an implementation do, as probes/timer-probe.ts has seen it. A timer may fire at any moment,
  * so a wrong role wastes steps, but cannot cause a wrong verdict.
  */
 import { MAX_TICKS_PER_TIMEOUT } from './timers.js';

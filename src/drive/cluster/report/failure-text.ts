@@ -16,7 +16,7 @@ import { cutOf, keepsWrites } from '../../../report/schedule/schedule.js';
 import { formatNodeAction, formatWholeAction } from '../../../report/schedule/action-text.js';
 import { escapeControls } from '../../../trace/parse/show.js';
 import { ASSERTION } from '../node-failure.js';
-import { describeStall, livenessPropertyNamed } from '../liveness-properties.js';
+import { describeStall, livenessPropertyNamed } from '../liveness/properties.js';
 import { showsProtocol } from '../outcomes.js';
 import type { ClusterFinding } from './finding.js';
 import type { NodeFailure } from './node-failure.js';

@@ -11,7 +11,7 @@ import {
   layOutDriveReport,
 } from '../../../report/text/drive-layout.js';
 import { coverageLines } from './coverage-text.js';
-import { CONFIRMATION_FACTOR } from '../liveness-phase.js';
+import { CONFIRMATION_FACTOR } from '../liveness/phase.js';
 import { ASSERTION } from '../node-failure.js';
 import { MIN_RUNS, MIN_SCHEDULES } from '../search/budget.js';
 import { listEvidenceByKind } from './weak-search.js';

@@ -4,7 +4,7 @@ import { nodeModule } from '../../../../conformance/subjects/node.js';
 import type { NodeModule } from '../../adapter/module/node.js';
 import { recordedScheduleOf } from '../report/recorded-schedule.js';
 import type { ClusterReport } from '../report/report.js';
-import { FIRST_EVEN_RUN, FIRST_VARIED_RUN } from '../simulation/run-numbers.js';
+import { FIRST_EVEN_RUN, FIRST_VARIED_RUN } from '../simulation/run-id.js';
 import type { DriveClusterOptions } from './drive.js';
 import { driveClusterModule } from './drive.js';
 

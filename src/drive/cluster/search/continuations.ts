@@ -5,10 +5,10 @@
 import type { DrivenCluster } from '../cluster.js';
 import type { ClusterRun } from '../harness.js';
 import { ClusterHarness, runOf } from '../harness.js';
-import { runLivenessPhase } from '../liveness-phase.js';
+import { runLivenessPhase } from '../liveness/phase.js';
 import type { SimulationBounds } from '../options.js';
 import { workOf } from '../shrink/budget.js';
-import { generalRunNumberOf } from '../simulation/run-numbers.js';
+import { generalRunNumberOf } from '../simulation/run-id.js';
 import { simulateRun } from '../simulation/simulator.js';
 import type { Failure } from './failures.js';
 

@@ -6,7 +6,7 @@
 import { canonicalJson } from '../../../trace/wire/values.js';
 import type { ClusterHarness, ClusterRun } from '../harness.js';
 import { clientValueAt } from '../options.js';
-import { ALL_WAVES } from '../simulation/waves.js';
+import { ALL_WAVES } from '../simulation/policies/waves.js';
 import { FIRST_PAIR, SECOND_PAIR, runHandover, supportsHandovers } from './handovers.js';
 
 const EDGE_STRINGS = ['', '0', 'a b,\nü'];

@@ -6,8 +6,8 @@
 import type { ClusterHarness, ClusterRun } from '../harness.js';
 import { clientValueAt } from '../options.js';
 import { quorumsFor } from '../trace-recorder.js';
-import { Elections } from '../simulation/elections.js';
-import { ALL_WAVES, Waves } from '../simulation/waves.js';
+import { Elections } from '../simulation/policies/elections.js';
+import { ALL_WAVES, Waves } from '../simulation/policies/waves.js';
 import { createPlainNetwork } from './plain-network.js';
 
 interface ScriptedLeadership {

@@ -11,7 +11,7 @@ import { showsProtocol } from '../outcomes.js';
 import { simulateRun } from '../simulation/simulator.js';
 import type { ReportedFailure } from './failures.js';
 import { findHarm } from './harm.js';
-import { learnTraits } from './probes.js';
+import { learnTraits } from '../probes/probes.js';
 import type { WorkSplit } from './simulated-runs.js';
 import { SimulatedRuns } from './simulated-runs.js';
 

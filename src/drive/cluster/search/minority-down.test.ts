@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { NodeModule } from '../../adapter/module/node.js';
 import type { ClusterReport } from '../report/report.js';
-import { FIRST_VARIED_RUN } from '../simulation/run-numbers.js';
+import { FIRST_VARIED_RUN } from '../simulation/run-id.js';
 import type { DriveClusterOptions } from './drive.js';
 import { driveClusterModule } from './drive.js';
 

@@ -4,8 +4,13 @@
  */
 import { RandomChoices } from '../../../base/random-choices.js';
 import type { ClusterHarness, ClusterRun } from '../harness.js';
-import { finishChanges } from '../liveness-phase.js';
-import { actionsBeforeOutage, changesMembersUnasked, findLeader, listOutages } from '../outages.js';
+import { finishChanges } from '../liveness/phase.js';
+import {
+  actionsBeforeOutage,
+  changesMembersUnasked,
+  findLeader,
+  listOutages,
+} from '../liveness/outages.js';
 
 const MAX_REPEATED_ACTIONS = 200;
 

@@ -11,7 +11,7 @@ import type { Shard } from '../../../base/shard.js';
 import type { ClusterHarness, ClusterRun } from '../harness.js';
 import type { ClusterOptions, SimulationBounds } from '../options.js';
 import { CLUSTER_DEFAULTS } from '../options.js';
-import { addStatistics } from '../threads/statistics.js';
+import { addStatistics } from '../statistics.js';
 import type { WorkerSubject, WorkerTask } from '../threads/task.js';
 import { runCountOf, runNumberAt } from '../threads/task.js';
 import { WorkerPool } from '../threads/worker-pool.js';

@@ -1,7 +1,7 @@
 /** The runs whose liveness phase was cut off, kept until the search has time to finish it. */
 import type { ClusterHarness, ClusterRun } from '../harness.js';
 import type { NodeAction, RunSetup } from '../../../report/schedule/schedule.js';
-import type { LivenessProperty } from '../liveness-properties.js';
+import type { LivenessProperty } from '../liveness/properties.js';
 
 interface Suspect {
   /** The last action is the liveness phase. */

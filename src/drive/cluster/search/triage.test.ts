@@ -6,7 +6,7 @@ import { createTemporaryDisks } from '../../adapter/temp-folder.js';
 import type { ClusterRun } from '../harness.js';
 import { ClusterHarness } from '../harness.js';
 import { openHosts } from '../hosts.js';
-import { CONFIRMATION_FACTOR } from '../liveness-phase.js';
+import { CONFIRMATION_FACTOR } from '../liveness/phase.js';
 import type { ClusterOptions } from '../options.js';
 import { CLUSTER_DEFAULTS } from '../options.js';
 import type { NodeAction, Schedule } from '../../../report/schedule/schedule.js';

@@ -7,7 +7,7 @@ import { DriverError } from '../../adapter/error.js';
 import type { DrivenCluster } from '../cluster.js';
 import type { ClusterHarness, ClusterRun } from '../harness.js';
 import { runOf } from '../harness.js';
-import { describeStall } from '../liveness-properties.js';
+import { describeStall } from '../liveness/properties.js';
 import { isAssertion } from '../node-failure.js';
 import { reportsEachFailure, simulationBoundsFor } from '../options.js';
 import { DeterminismCheck } from './determinism.js';

@@ -10,7 +10,7 @@ import { delegateTo } from '../hosts.js';
 import { ClusterHarness } from '../harness.js';
 import type { ClusterOptions } from '../options.js';
 import { CLUSTER_DEFAULTS, clientValueAt } from '../options.js';
-import { runLivenessPhase } from '../liveness-phase.js';
+import { runLivenessPhase } from '../liveness/phase.js';
 import { DECLARE_REGISTER_ADVICE } from '../../undeclared-register.js';
 import type { ClusterReport } from '../report/report.js';
 

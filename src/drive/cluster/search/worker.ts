@@ -6,7 +6,7 @@ import { openHosts, withOutcomesOnly } from '../hosts.js';
 import { nodeIds } from '../../../report/schedule/schedule.js';
 import { withDisks } from '../../adapter/module/setup.js';
 import { prepareSubject } from '../threads/connect.js';
-import { resetHarness, statisticsOf } from '../threads/statistics.js';
+import { resetHarness, statisticsOf } from '../statistics.js';
 import type { WorkerResult, WorkerTask } from '../threads/task.js';
 import {
   NEXT_POSITION,

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { createHarnessOf } from '../../../../conformance/subjects/nodes/test-cluster.js';
 import type { NodeModule } from '../../adapter/module/node.js';
-import { FIRST_VARIED_RUN, FIRST_WATCHED_RUN } from './run-numbers.js';
+import { FIRST_VARIED_RUN, FIRST_WATCHED_RUN } from './run-id.js';
 import { simulateRun } from './simulator.js';
 
 /** A cluster of one node, which recognises a retry only among its latest requests. */

@@ -5,7 +5,7 @@ import type { ClusterHarness } from '../harness.js';
 import { clientValueAt } from '../options.js';
 import { wantsReads } from '../request-ids.js';
 import type { Network, NodeStep } from './network.js';
-import type { RunSettings } from './swarm.js';
+import type { RunSettings } from './policies/swarm.js';
 
 /** The probability that a request repeats a recent value, as a client does when it retries. */
 const RETRY_RATE = 0.1;

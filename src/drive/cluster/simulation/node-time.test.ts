@@ -10,12 +10,12 @@ import {
   oneTick,
 } from '../../../../conformance/subjects/nodes/timer-habits.js';
 import type { NodeModule } from '../../adapter/module/node.js';
-import { learnTraits } from '../search/probes.js';
+import { learnTraits } from '../probes/probes.js';
 import { splitClusterRuns } from '../search/split-cluster.js';
 import { DelayBoundedSearch } from '../search/systematic.js';
-import { FIRST_LEADERSHIP_RUN, FIRST_WATCHED_RUN } from './run-numbers.js';
+import { FIRST_LEADERSHIP_RUN, FIRST_WATCHED_RUN } from './run-id.js';
 import { simulateRun } from './simulator.js';
-import { ALL_WAVES, Waves } from './waves.js';
+import { ALL_WAVES, Waves } from './policies/waves.js';
 import type { TimeFaults } from './node-time.js';
 import { createPlainNetwork } from '../search/plain-network.js';
 

@@ -13,7 +13,7 @@ import { raftModule } from '../../../../conformance/subjects/nodes/raft.js';
 import { createHarnessOf } from '../../../../conformance/subjects/nodes/test-cluster.js';
 import { registerModule } from '../../../../conformance/subjects/registers/node.js';
 import type { NodeModule } from '../../adapter/module/node.js';
-import { learnTraits } from '../search/probes.js';
+import { learnTraits } from '../probes/probes.js';
 import { simulateRun } from './simulator.js';
 
 const SUBJECTS: Record<string, () => NodeModule> = {

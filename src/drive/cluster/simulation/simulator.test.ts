@@ -16,7 +16,7 @@ import {
   FIRST_VARIED_RUN,
   kindOf,
   runNumberOf,
-} from './run-numbers.js';
+} from './run-id.js';
 import { simulateRun } from './simulator.js';
 
 /** Nodes that broadcast a rising number on each request and timer. They never decide. */

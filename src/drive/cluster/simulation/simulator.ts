@@ -9,17 +9,17 @@ import { KILL_SHARES } from '../options.js';
 import type { Finding } from '../../../check/rules/finding.js';
 import { driveProfileOf } from '../../adapter/profiles.js';
 import { RandomChoices } from '../../../base/random-choices.js';
-import { drawNodeSetup } from './node-setup.js';
+import { drawNodeSetup } from './parts/node-setup.js';
 import { NodeTime, drawTimeFaults } from './node-time.js';
 import { UNWATCHED } from '../timer-roles.js';
 import { Clients } from './clients.js';
-import { startFaults } from './fault-list.js';
-import { raceLease } from './lease-race.js';
+import { startFaults } from './parts/parts.js';
+import { raceLease } from './parts/lease-takeovers.js';
 import { Network } from './network.js';
-import { OPERATED_SHARE, Operator } from './operator.js';
-import { drawOutage } from './rolling.js';
-import { PLANNERS, withoutResult } from './run-kinds.js';
-import type { RunKind } from './run-numbers.js';
+import { OPERATED_SHARE, Operator } from './parts/operator.js';
+import { drawOutage } from './policies/rolling.js';
+import { PLANNERS, withoutResult } from './policies/policies.js';
+import type { RunKind } from './run-id.js';
 import {
   CRASH_FREE_OFFSET,
   FIRST_AIMED_RUN,
@@ -29,9 +29,9 @@ import {
   FIRST_WATCHED_RUN,
   kindOf,
   streamOf,
-} from './run-numbers.js';
-import { Stage } from './stage.js';
-import { commandLaggard } from './successions.js';
+} from './run-id.js';
+import { Stage } from './policies/stage.js';
+import { commandLaggard } from './policies/successions.js';
 
 /** A run ends early if its nodes send messages much faster than they can be delivered. */
 const MAX_MESSAGES_IN_FLIGHT = 1000;

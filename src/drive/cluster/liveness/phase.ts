@@ -1,0 +1,423 @@
+/**
+ * The liveness phase (a `quiet` action in schedules): all faults end, except that some nodes may
+ * stay unreachable, and a client sends new requests until one completes, and then until
+ * the other properties hold (liveness/properties.ts).
+ *
+ * Paxos promises progress only on a network that is fast compared with the timeouts. Messages
+ * therefore arrive before the next timer fires, which also ends duels between equal timeouts. The
+ * phase uses no randomness, so a `quiet` action replays.
+ */
+import type { LivenessCheck } from '../../../report/schedule/schedule.js';
+import type { TraceEvent } from '../../../trace/wire/wire.js';
+import type { ClientRequest } from '../../../trace/client-request.js';
+import type { DrivenCluster } from '../cluster.js';
+import { MAX_MESSAGES_IN_FLIGHT } from '../cluster.js';
+import type { InFlightMessage } from '../in-flight.js';
+import type { LivenessProperty, Pending } from './properties.js';
+import { LIVENESS_PROPERTIES } from './properties.js';
+import { LongTimers } from './long-timers.js';
+import { isPreparedFor, stallCounts } from './outages.js';
+import type { Laggard } from '../replica-positions.js';
+import { ReplicaPositions } from '../replica-positions.js';
+import { RequestProgress } from '../request-progress.js';
+import type { PendingTimer } from '../timers.js';
+import type { StopCondition } from '../trace-recorder.js';
+import { MAX_EVENTS_PER_RUN } from '../trace-recorder.js';
+
+/** A liveness failure. `node` received the first request. */
+export interface StuckNode {
+  readonly property: LivenessProperty;
+  readonly node: string;
+  readonly steps: number;
+  readonly reason: string;
+  /** Set if a request has completed, but this replica does not catch up. */
+  readonly laggard?: Laggard;
+  /** Set if the phase was cut off while the nodes were busy, so they might still recover. */
+  readonly isUnconfirmed?: true;
+}
+
+/** `steps` are those that a healthy cluster is expected to need; see `CONFIRMATION_FACTOR`. */
+export interface LivenessPhase extends Omit<LivenessCheck, 'do'> {
+  /** The requests that the client cycles through. A value that is not new is replaced. */
+  readonly requests: readonly [ClientRequest, ...ClientRequest[]];
+  /** Given the steps so far, returns true if the phase must end without a result. */
+  readonly isCutOff: (steps: number) => boolean;
+}
+
+/**
+ * A busy cluster is stuck only after this multiple of the phase's steps. One slow recovery in
+ * thousands of runs must not fail a correct node, and a healthy cluster never uses the extra steps.
+ */
+export const CONFIRMATION_FACTOR = 40;
+
+/** An idle cluster is stuck once every node that the client asks has ignored this many requests. */
+const MAX_IGNORED_REQUESTS = 4;
+
+/** No timer need announce the end of a lease, so the first minutes may take some further step limits. */
+const LEASE_GRACE = { ms: 180_000, stepLimits: 3 };
+
+/** Nodes without timers get this long for a lease to end. */
+const IDLE_WAIT_MS = 3_600_000;
+
+/** The message delays that fit between two timers at first. Each retry of the client adds one. */
+const MIN_HOPS_BETWEEN_TIMERS = 12;
+
+/** The timers per node that the client waits for at first. Each retry adds one. */
+const MIN_TIMERS_PER_REQUEST = 2;
+
+/** After this many steps, the phase ends as soon as a request completes. */
+const SETTLING_STEPS = 60;
+
+/** The timers without `after` that may fire in a row before the clock advances. */
+const UNTIMED_FIRINGS_PER_NODE = 10;
+
+/** Each round completes a request, and a change may take effect only some slots later. */
+const MAX_ROUNDS_PER_CHANGE = 6;
+
+const isBallotEvent = ({ kind }: TraceEvent): boolean => kind === 'prepare' || kind === 'accept';
+
+/**
+ * Tests that a new request completes once all faults stop. Returns null if one does, or if the
+ * run's stop condition is met.
+ */
+export async function runLivenessPhase(
+  cluster: DrivenCluster,
+  phase: LivenessPhase,
+  stopCondition: StopCondition = 'consensus',
+): Promise<StuckNode | null> {
+  if (cluster.isRunningOutOfTime) return null;
+  await cluster.apply({ do: 'heal' });
+  for (const node of cluster.nodes)
+    if (cluster.crashedNodes.has(node)) await cluster.apply({ do: 'restart', node });
+  await cluster.apply({ do: 'synchronize' });
+  const { down = [] } = phase;
+  const others = cluster.nodes.filter((node) => !down.includes(node));
+  const followsCommands = down.length > 0 && !phase.sudden && cluster.takenCommands.length > 0;
+  if (followsCommands && !(await finishChanges(cluster, phase))) return null;
+  const finishedChanges = followsCommands ? cluster.membership.changeCount : 0;
+  if (followsCommands && !isPreparedFor(cluster, down, finishedChanges)) return null;
+  if (down.length > 0) await cluster.apply({ do: 'partition', groups: [others, down] });
+  const healed = new HealedCluster(cluster, others, phase, stopCondition);
+  const stuckNode = await healed.findStuckNode();
+  const { doubtfulSkip } = healed.longTimers;
+  if (stuckNode === null && doubtfulSkip === undefined) return null;
+  const isLag = stuckNode?.laggard !== undefined;
+  if (!stallCounts(cluster, { ...phase, isLag, finishedChanges })) {
+    cluster.hasExcusedStall = true;
+    return null;
+  }
+  if (stuckNode === null) cluster.doubtfulSkip ??= doubtfulSkip;
+  return stuckNode;
+}
+
+/**
+ * A change of members may need every node until all have learned of it. This runs the whole cluster
+ * up to that point, and returns false if it cannot tell that it has got there.
+ */
+export async function finishChanges(
+  cluster: DrivenCluster,
+  phase: LivenessPhase,
+): Promise<boolean> {
+  const { membership } = cluster;
+  const isCutOff = (steps: number): boolean => steps >= phase.steps || phase.isCutOff(steps);
+  const positions = new ReplicaPositions(cluster, cluster.nodes);
+  for (let round = 0; round < MAX_ROUNDS_PER_CHANGE && cluster.knowsMembers; round++) {
+    const { changeCount } = membership;
+    if ((await runLivenessPhase(cluster, { ...phase, down: [], isCutOff })) !== null) break;
+    if (membership.changeCount > changeCount) continue;
+    if (changeCount === 0 || positions.findLaggard(membership.position) === undefined) return true;
+  }
+  return false;
+}
+
+class HealedCluster {
+  private readonly firstStep: number;
+  private readonly firstEventIndex: number;
+  /** Null in single-decree Paxos, where no request after the first can be decided. */
+  private readonly progress: RequestProgress | null;
+  /** The number of timers without a delay that have fired since the clock last advanced. */
+  private untimedFiringCount = 0;
+  readonly longTimers: LongTimers;
+  /** The properties that do not hold yet. The phase waits for the first. */
+  private readonly properties: LivenessProperty[];
+  private findPending: (() => Pending | undefined) | undefined;
+  /** The steps that the earlier properties took. */
+  private earlierSteps = 0;
+  private readonly graceEndMs: number;
+  private graceSteps = 0;
+  private pending: Pending | undefined;
+
+  constructor(
+    private readonly cluster: DrivenCluster,
+    /** The reachable nodes. The others take no step. */
+    private readonly nodes: readonly string[],
+    private readonly phase: LivenessPhase,
+    private readonly stopCondition: StopCondition,
+  ) {
+    this.firstStep = cluster.performedActions.length;
+    this.firstEventIndex = cluster.recorder.events.length;
+    this.longTimers = new LongTimers(cluster);
+    this.graceEndMs = cluster.clocks === undefined ? 0 : cluster.nowMs + LEASE_GRACE.ms;
+    this.progress = cluster.profile.isSingleDecree ? null : new RequestProgress(cluster);
+    this.properties = LIVENESS_PROPERTIES.filter(({ appliesTo }) => appliesTo(phase, cluster));
+  }
+
+  async findStuckNode(): Promise<StuckNode | null> {
+    const { cluster, nodes, phase } = this;
+    const { recorder } = cluster;
+    let node = this.firstMemberFrom(nodes.indexOf(phase.node));
+    let [request] = phase.requests;
+    let ignoredCount = 0;
+    for (let attempt = 0; this.mayContinue; attempt++) {
+      if (cluster.nowMs < this.graceEndMs) this.graceSteps = this.steps;
+      // A log receives each request twice, to test retries. Each write to a register is unique.
+      if (attempt % 2 === 0 || cluster.profile.hasMutableValue) request = this.newRequest(attempt);
+      const [stepsBefore, eventsBefore] = [this.steps, recorder.events.length];
+      await cluster.apply({ do: 'propose', node, ...request });
+      if (await this.awaitCompletion(node, attempt)) return null;
+      if (phase.isCutOff(this.steps)) break;
+      if (this.knowsDecisionSilently(node, eventsBefore)) return null;
+      const staysAtNode = this.owesDecision(node);
+      ignoredCount = this.steps === stepsBefore + 1 ? ignoredCount + 1 : 0;
+      if (ignoredCount >= MAX_IGNORED_REQUESTS * (staysAtNode ? 1 : nodes.length))
+        return this.stuck(
+          staysAtNode
+            ? `${node} started a ballot, but sends no message and sets no timer, although its client retries`
+            : 'no node sends a message or sets a timer, although the client retries at each',
+        );
+      if (await this.waitIfIdle(node)) return null;
+      if (!staysAtNode) node = this.firstMemberFrom(nodes.indexOf(node) + 1);
+    }
+    if (recorder.shouldStop(this.stopCondition)) return null;
+    if (phase.isCutOff(this.steps))
+      return { ...this.stuck('the check was cut off'), isUnconfirmed: true };
+    // A run that reached the size limits early has not had the time to recover.
+    if (this.steps < phase.steps) return null;
+    return this.stuck(
+      this.progress?.hasDecidedRequest === true && this.pending?.request === undefined
+        ? 'a new request was decided, but no node applied or answered it'
+        : 'the nodes stay busy, but complete none of the requests that the client keeps sending',
+    );
+  }
+
+  /** Only timers would otherwise let a lease end. Returns true if a request completed first. */
+  private async waitIfIdle(node: string): Promise<boolean> {
+    const { cluster } = this;
+    if (cluster.clocks === undefined || cluster.inFlightCount > 0 || this.timers.length > 0)
+      return false;
+    if (await this.tryLeases(this.nodes)) return true;
+    await cluster.apply({ do: 'wait', node, ms: IDLE_WAIT_MS });
+    return false;
+  }
+
+  /** Asks nodes that may have just acquired a lease, before time ends it. Returns true if one served. */
+  private async tryLeases(nodes: readonly string[]): Promise<boolean> {
+    if (this.cluster.clocks === undefined || this.progress === null) return false;
+    for (const node of nodes) {
+      if (!this.mayContinue) break;
+      await this.cluster.apply({ do: 'propose', node, ...this.newRequest(0) });
+      await this.deliverMessages(MIN_HOPS_BETWEEN_TIMERS, null);
+      if (this.isComplete(node)) return true;
+    }
+    return false;
+  }
+
+  /** The client follows the changes that an operator has made, if they are known. */
+  private firstMemberFrom(index: number): string {
+    const { commandNames, knowsMembers, membership } = this.cluster;
+    const turns = [...this.nodes.slice(index), ...this.nodes];
+    const followsMembers = commandNames.length > 0 && knowsMembers;
+    return turns.find((node) => !followsMembers || membership.mayBeMember(node)) ?? turns[0]!;
+  }
+
+  private get steps(): number {
+    return this.cluster.performedActions.length - this.firstStep;
+  }
+
+  private get stepLimit(): number {
+    const { stepsPerAction } = this.properties[0]!;
+    const limit = CONFIRMATION_FACTOR * this.phase.steps + stepsPerAction * this.firstStep;
+    return (
+      limit + Math.max(this.earlierSteps, Math.min(this.graceSteps, LEASE_GRACE.stepLimits * limit))
+    );
+  }
+
+  private get timers(): readonly PendingTimer[] {
+    return this.cluster.timers.filter(({ node }) => this.nodes.includes(node));
+  }
+
+  /** The phase stays clear of the size limits of a run, which would blame the adapter. */
+  private get mayContinue(): boolean {
+    const { recorder, inFlightCount } = this.cluster;
+    return (
+      this.steps < this.stepLimit * this.longTimers.stepLimitFactor &&
+      recorder.events.length < 0.9 * MAX_EVENTS_PER_RUN &&
+      inFlightCount < 0.9 * MAX_MESSAGES_IN_FLIGHT &&
+      !recorder.shouldStop(this.stopCondition) &&
+      !this.phase.isCutOff(this.steps)
+    );
+  }
+
+  private stuck(reason: string): StuckNode {
+    const laggard = this.pending?.laggard;
+    return {
+      property: this.properties[0]!,
+      node: this.phase.node,
+      steps: this.steps,
+      reason,
+      ...(laggard && { laggard }),
+    };
+  }
+
+  private newRequest(index: number): ClientRequest {
+    const { requests } = this.phase;
+    const request = this.pending?.request ?? requests[index % requests.length]!;
+    return this.progress?.withUnusedValue(request) ?? request;
+  }
+
+  /** Runs the cluster until the client's patience ends. Returns true if a request completed. */
+  private async awaitCompletion(node: string, attempt: number): Promise<boolean> {
+    const { cluster } = this;
+    const nodeCount = this.nodes.length;
+    // Proposers that retry without a timer can duel forever if messages arrive in order. Every
+    // second attempt therefore gives one node the faster links, and each node gets such a turn.
+    const isFavoured = ((attempt % nodeCount) + Math.floor(attempt / nodeCount)) % 2 === 1;
+    const favouredNode = isFavoured ? node : null;
+    const timersAtStart = this.timers;
+    const patience = nodeCount * (MIN_TIMERS_PER_REQUEST + attempt);
+    const hasSent = cluster.inFlightCount > 0;
+    for (let waits = patience; ; waits--) {
+      await this.deliverMessages(MIN_HOPS_BETWEEN_TIMERS + attempt, favouredNode);
+      if (this.isComplete(node)) return true;
+      if (waits === patience && hasSent && (await this.tryLeases([node]))) return true;
+      if (waits === 0 || !this.mayContinue) break;
+      const timer = this.nextTimer(favouredNode);
+      const { inFlightCount } = cluster;
+      if (timer !== undefined) await this.fire(timer);
+      else if (inFlightCount === 0) break;
+      // What a timer sends soon after a request may be only that request, leaving an outbox.
+      if (cluster.inFlightCount > inFlightCount && waits <= patience / 2)
+        this.longTimers.noteHeartbeat(this.steps);
+    }
+    if (this.steps > this.phase.steps && this.mayContinue) {
+      // A timer is long if it has neither fired nor been reset during a whole attempt.
+      const timers = timersAtStart.filter((timer) => cluster.isPending(timer));
+      const longTimer = this.longTimers.chooseSkip(timers, this.steps, this.stepLimit);
+      if (longTimer === undefined) return false;
+      if (await this.tryLeases(this.nodes)) return true;
+      await this.fire(longTimer);
+    }
+    return false;
+  }
+
+  /**
+   * Delivers the messages in flight and their consequences, up to `hops` messages deep. Delivery
+   * briefly continues after a completed request, because other nodes may still decide differently.
+   */
+  private async deliverMessages(hops: number, favouredNode: string | null): Promise<void> {
+    const { cluster } = this;
+    for (let hop = 0; hop < hops && cluster.inFlightCount > 0; hop++) {
+      if (this.steps > SETTLING_STEPS && this.isServing()) return;
+      for (let left = cluster.inFlightCount; left > 0 && this.mayContinue; left--) {
+        const favouredMessage = favouredNode === null ? undefined : this.messageOf(favouredNode);
+        const message = favouredMessage ?? cluster.oldestInFlight()!;
+        const arrives = this.nodes.includes(message.from) && this.nodes.includes(message.to);
+        const outcome = cluster.applyToMessage(arrives ? 'deliver' : 'drop', message);
+        if (outcome instanceof Promise) await outcome;
+      }
+    }
+  }
+
+  /** Returns a message from or to the node that is first on its link. */
+  private messageOf(node: string): InFlightMessage | undefined {
+    const { cluster } = this;
+    for (const peer of cluster.nodes) {
+      const message = cluster.oldestOnLink(node, peer) ?? cluster.oldestOnLink(peer, node);
+      if (message !== undefined) return message;
+    }
+    return undefined;
+  }
+
+  /**
+   * Returns the earliest timer of any node. A timer without `after` is always the earliest, so it
+   * must not keep the other timers waiting forever.
+   */
+  private nextTimer(favouredNode: string | null): PendingTimer | undefined {
+    const { cluster } = this;
+    const earliest =
+      this.nodes.length === cluster.nodes.length ? cluster.earliestTimer() : this.timers[0];
+    if (earliest === undefined || earliest.afterMs > 0) return earliest;
+    if (this.untimedFiringCount >= UNTIMED_FIRINGS_PER_NODE * cluster.nodes.length) {
+      this.untimedFiringCount = 0;
+      return this.timers.find(({ afterMs }) => afterMs > 0) ?? earliest;
+    }
+    if (favouredNode === null || earliest.mayDeferReply) return earliest;
+    // A reply that waits for a disk flush must leave before the proposer times out.
+    const { timers } = this;
+    return (
+      timers.find(({ mayDeferReply }) => mayDeferReply) ??
+      timers.find(({ node }) => node === favouredNode) ??
+      earliest
+    );
+  }
+
+  private async fire({ node, timer, afterMs }: PendingTimer): Promise<void> {
+    this.untimedFiringCount = afterMs > 0 ? 0 : this.untimedFiringCount + 1;
+    await this.cluster.apply({ do: 'fire', node, timer });
+  }
+
+  private isServing(): boolean {
+    if (this.progress?.hasCompletedRequest() !== true) return false;
+    const { properties, phase, cluster, nodes } = this;
+    this.pending = this.findPending?.();
+    while (this.pending === undefined && properties.length > 1) {
+      properties.shift();
+      this.earlierSteps = this.steps;
+      this.findPending = properties[0]!.watch?.(phase, cluster, nodes);
+      this.pending = this.findPending?.();
+    }
+    return this.pending === undefined;
+  }
+
+  private isComplete(node: string): boolean {
+    if (this.progress !== null) return this.isServing();
+    return (
+      this.cluster.recorder.events.slice(this.firstEventIndex).some(this.isDecision) ||
+      this.eventsSinceRestart(node).some(this.isDecision)
+    );
+  }
+
+  /**
+   * Returns true if a single-decree node decided before its restart and started no ballot for the
+   * latest request. The node may have the decision on disk, and need not report it again.
+   */
+  private knowsDecisionSilently(node: string, requestEventIndex: number): boolean {
+    const { events } = this.cluster.recorder;
+    return (
+      this.progress === null &&
+      events.some((event) => event.at === node && this.isDecision(event)) &&
+      !events.slice(requestEventIndex).some((event) => event.at === node && isBallotEvent(event))
+    );
+  }
+
+  /**
+   * Returns true if the client should stay with a single-decree node that has started a ballot:
+   * another proposer would hide that this one never retries. A node that has handed over to a
+   * leader keeps the cluster busy, so the client moves on after the phase's steps.
+   */
+  private owesDecision(node: string): boolean {
+    return (
+      this.progress === null &&
+      this.steps < this.phase.steps &&
+      this.eventsSinceRestart(node).some(isBallotEvent)
+    );
+  }
+
+  private readonly isDecision = ({ kind }: TraceEvent): boolean =>
+    this.cluster.profile.completionKinds.includes(kind);
+
+  private eventsSinceRestart(node: string): readonly TraceEvent[] {
+    const events = this.cluster.recorder.events.filter(({ at }) => at === node);
+    return events.slice(events.map(({ kind }) => kind).lastIndexOf('restart') + 1);
+  }
+}

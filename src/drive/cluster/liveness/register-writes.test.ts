@@ -1,0 +1,121 @@
+import { expect, test } from 'vitest';
+import { createThreeNodeHarness } from '../../../../conformance/subjects/nodes/test-cluster.js';
+import { readSchedule, serializeSchedule } from '../../../report/schedule/schedule-file.js';
+import type { ClientDeed, NodeEvent } from '../../../trace/wire/wire.js';
+import type { Effects, NodeModule } from '../../adapter/module/node.js';
+import { recordedScheduleOf } from '../report/recorded-schedule.js';
+import { driveClusterModule } from '../search/drive.js';
+
+interface Design {
+  readonly refuses?: readonly ClientDeed[];
+  /** If true, it refuses with `unsupported`, and otherwise with `skip`. */
+  readonly declares?: boolean;
+  /** The operations that get an answer. The others show only as decisions, if at all. */
+  readonly answers?: 'all' | 'reads' | 'none';
+  readonly decides?: boolean;
+  readonly complete?: string[];
+  /** The only node that takes writes. */
+  readonly writer?: string;
+  /** What a frozen register answers to an update. */
+  readonly refusal?: Effects;
+}
+
+/** A register whose nodes share one variable. If `freezes`, only its first update succeeds. */
+function register(design: Design, freezes: boolean): NodeModule {
+  const { refuses = [], answers = 'all', decides = false, complete = [], writer } = design;
+  let [current, ballot]: [unknown, number] = [null, 0];
+  return {
+    profiles: ['register'],
+    complete,
+    createNode({ node }) {
+      if (node === 'n1') [current, ballot] = [null, 0];
+      return {
+        deliver: () => undefined,
+        propose(value, { does = 'write', expected, op } = {}) {
+          if (refuses.includes(does)) return { skip: { reason: 'not implemented' } };
+          const applied = does === 'write' || (does !== 'read' && expected === current);
+          if (applied && node !== (writer ?? node)) return { skip: { reason: 'not the writer' } };
+          if (applied && freezes && current !== null) return design.refusal;
+          if (applied) current = value;
+          const events: NodeEvent[] = [];
+          if (decides) events.push({ kind: 'decided', ballot: ++ballot, value: current });
+          if (answers === 'all' || (answers === 'reads' && does === 'read'))
+            events.push({
+              kind: 'returned',
+              op: op!,
+              ...(does === 'read' && { value: current }),
+              ...(does === 'compare-and-set' && { applied }),
+            });
+          return { events };
+        },
+      };
+    },
+  };
+}
+
+/** Returns the property that fails after the client has tried to write twice. */
+async function stallOf(design: Design, freezes: boolean, check: object = { write: true }) {
+  const harness = await createThreeNodeHarness(register(design, freezes));
+  if (design.declares)
+    for (const type of design.refuses!) harness.hosts.operationTypes.delete(type);
+  const update = design.refuses?.includes('write')
+    ? ({ does: 'compare-and-set', expected: null } as const)
+    : ({ does: 'write' } as const);
+  const { stuckNode, cluster, error } = await harness.run(
+    [
+      ...['x', 'y'].map((value) => ({ do: 'propose', node: 'n1', value, ...update }) as const),
+      { do: 'quiet', node: 'n1', steps: 50, ...check },
+    ],
+    'consensus',
+  );
+  expect(error ?? cluster.recorder.firstViolation).toBeUndefined();
+  return stuckNode?.property.name;
+}
+
+test.each<Design>([
+  { complete: ['returned'] },
+  {},
+  { refuses: ['write'] },
+  { refuses: ['write'], declares: true },
+  { writer: 'n1' },
+  { refusal: { skip: { reason: 'locked' } } },
+  { answers: 'none', decides: true },
+  { answers: 'reads', decides: true },
+])('a register with %j is stuck only if it answers reads alone', async (design) => {
+  expect(await stallOf(design, false)).toBeUndefined();
+  expect(await stallOf(design, true)).toBe('write check');
+});
+
+test.each<Design>([
+  { refuses: ['write', 'compare-and-set'], complete: ['returned'] },
+  { refuses: ['write', 'compare-and-set'], declares: true, complete: ['returned'] },
+  { refuses: ['write', 'read'], declares: true, answers: 'none', decides: true },
+  { answers: 'reads' },
+])('a register with %j need not show a new value', async (design) => {
+  expect(await stallOf(design, false)).toBeUndefined();
+});
+
+test('a write that is decided but never answered does not count if answers are complete', async () => {
+  const design: Design = { answers: 'reads', decides: true, complete: ['returned'] };
+  expect(await stallOf(design, false)).toBe('write check');
+});
+
+test.each(['n1', 'n2'])('the client finds %s, the only writer of two nodes', async (writer) => {
+  const design = { writer, complete: ['returned'] };
+  expect(await stallOf(design, false, { write: true, down: ['n3'] })).toBeUndefined();
+});
+
+test('a schedule of an earlier release needs no write', async () => {
+  expect(await stallOf({}, true, {})).toBeUndefined();
+});
+
+test('a search finds a frozen register, and its schedule fails until that is fixed', async () => {
+  const drive = (freezes: boolean, options: object) =>
+    driveClusterModule(register({ complete: ['returned'] }, freezes), 'nodes', options);
+  const report = await drive(true, { runs: 0, schedules: 3, shrinkRuns: 5 });
+  expect(report.verdict).toBe('deviates');
+  expect(report.summary).toContain('completes no further write');
+  const replay = readSchedule(serializeSchedule(recordedScheduleOf(report.findings[0]!, report)));
+  expect((await drive(true, { replay })).verdict).toBe('deviates');
+  expect((await drive(false, { replay })).findings).toEqual([]);
+});

@@ -1,0 +1,173 @@
+/** Learns how the nodes behave without faults, once for each search. */
+import { isSameJson } from '../../../base/objects.js';
+import { RandomChoices } from '../../../base/random-choices.js';
+import type { RunSetup } from '../../../report/schedule/schedule.js';
+import { canonicalJson } from '../../../trace/wire/values.js';
+import { driveProfileOf } from '../../adapter/profiles.js';
+import type { DrivenCluster } from '../cluster.js';
+import { firstMembersOf } from '../commands.js';
+import type { ClusterRun, NodeTraits } from '../harness.js';
+import { ClusterHarness } from '../harness.js';
+import { clientValueAt } from '../options.js';
+import { ReplicaPositions } from '../replica-positions.js';
+import { Elections } from '../simulation/policies/elections.js';
+import { Network } from '../simulation/network.js';
+import { FIRST_WATCHED_RUN } from '../simulation/run-id.js';
+import { Waves } from '../simulation/policies/waves.js';
+import { NodeTime } from '../simulation/node-time.js';
+import { serve, watchTimers } from './timer-probe.js';
+import type { TimerRoles } from '../timer-roles.js';
+import { UNWATCHED } from '../timer-roles.js';
+import { WatchedRun } from './watched-run.js';
+import { watchValues } from './value-probe.js';
+
+type CatchUp = Pick<NodeTraits, 'catchesUp' | 'witnesses'>;
+
+const NO_CATCH_UP: CatchUp = { catchesUp: false };
+const MAX_REQUESTS = 8;
+const EFFORT_PER_REQUEST = 100;
+
+/** `onlyRun` is the number of a single run. `onFailure` gets each run that a node's failure has ended. */
+export async function learnTraits(
+  harness: ClusterHarness,
+  onlyRun?: number,
+  onFailure?: (run: ClusterRun) => Promise<void>,
+): Promise<NodeTraits> {
+  async function probe<Result>(perform: () => Promise<Result>): Promise<Result | undefined> {
+    const outcome = await harness.attempt(async () => ({ result: await perform() }));
+    if ('result' in outcome) return outcome.result;
+    await onFailure?.(outcome);
+    return undefined;
+  }
+  const watchesTimers = (onlyRun ?? Infinity) >= FIRST_WATCHED_RUN;
+  const timers = (watchesTimers ? await probe(() => watchTimers(harness)) : undefined) ?? UNWATCHED;
+  const { runs, schedules } = harness.options;
+  if (runs + schedules === 0) return { timers, ...NO_CATCH_UP };
+  const catchUp = (await probe(() => expectsCatchUp(harness, timers))) ?? NO_CATCH_UP;
+  // The linearizability check compares a register's values.
+  const values =
+    !driveProfileOf(harness.hosts.hello).hasMutableValue &&
+    harness.hosts.hello.verbatim === undefined &&
+    (await probe(() => watchValues(harness, timers)));
+  const elections = runs > 0 && (await probe(() => watchElection(harness, timers)));
+  return {
+    timers,
+    ...catchUp,
+    ...values,
+    ...(elections && { elections: elections.style }),
+  };
+}
+
+async function watchElection(harness: ClusterHarness, timers: TimerRoles): Promise<Elections> {
+  const cluster = await harness.createCluster();
+  cluster.recorder.stopChecking();
+  const { seed, isLate } = harness.options;
+  const network = new Network(
+    cluster,
+    new RandomChoices(seed, 0),
+    new NodeTime(cluster, timers),
+    () => isLate(),
+  );
+  const sendRequestTo = async (node: string): Promise<void> =>
+    network.perform({ do: 'propose', node, ...harness.nextRequest(cluster) });
+  const elections = new Elections(new Waves(network), { sendRequestTo });
+  await elections.electWithoutFaults(firstMembersOf(harness.hosts.hello, cluster.nodes).at(-1)!);
+  return elections;
+}
+
+/** Its runs have the settings of another run. */
+class ConfiguredHarness extends ClusterHarness {
+  constructor(
+    { hosts, disks, options }: ClusterHarness,
+    private readonly setup: Partial<RunSetup>,
+  ) {
+    super(hosts, disks, options);
+  }
+
+  override createCluster(): Promise<DrivenCluster> {
+    return super.createCluster(this.setup);
+  }
+}
+
+/** Tells whether the settings of a failing run change a trait by which it was judged. */
+export class SettingProbes {
+  private readonly answers = new Map<string, boolean>();
+
+  constructor(private readonly harness: ClusterHarness) {}
+
+  /** Any violation counts, because its run is continued in search of harm. */
+  async changesValues({ cluster }: ClusterRun): Promise<boolean> {
+    const { header, firstViolation } = cluster.recorder;
+    const { timers, verbatim } = this.harness.traits;
+    if (!verbatim || header.verbatim === undefined || firstViolation === undefined) return false;
+    return this.changes('values', cluster, async (configured) =>
+      isSameJson((await watchValues(configured, timers)).verbatim, verbatim),
+    );
+  }
+
+  async changesCatchUp({ cluster, stuckNode }: ClusterRun): Promise<boolean> {
+    if (stuckNode?.laggard === undefined) return false;
+    const { timers, witnesses } = this.harness.traits;
+    return this.changes('catch-up', cluster, async (configured) => {
+      const own = await expectsCatchUp(configured, timers);
+      return own.catchesUp && isSameJson(own.witnesses ?? [], witnesses ?? []);
+    });
+  }
+
+  private async changes(
+    trait: string,
+    { settings }: DrivenCluster,
+    isSame: (configured: ClusterHarness) => Promise<boolean>,
+  ): Promise<boolean> {
+    const { harness, answers } = this;
+    const changed = settings.all.filter(({ index }) => index !== 0);
+    if (changed.length === 0) return false;
+    const key = canonicalJson([
+      trait,
+      Object.fromEntries(changed.map(({ name, ...choice }) => [name, choice])),
+    ]);
+    if (!answers.has(key)) {
+      const configured = new ConfiguredHarness(harness, {
+        settings: settings.pinnedSetup.settings!,
+      });
+      answers.set(key, (await configured.attempt(() => isSame(configured))) === false);
+    }
+    const isChanged = answers.get(key)!;
+    if (isChanged) harness.traits = { ...harness.traits, variesWithSettings: true };
+    return isChanged;
+  }
+}
+
+/** Paxos lets followers stay ignorant, so they must catch up only if they learn decisions unasked. */
+async function expectsCatchUp(harness: ClusterHarness, timers: TimerRoles): Promise<CatchUp> {
+  const { hosts, options } = harness;
+  if (options.quietSteps === 0 || !driveProfileOf(hosts.hello).hasSlots) return NO_CATCH_UP;
+  const { catchUp } = hosts.caps;
+  return catchUp === undefined ? watchFollowers(harness, timers) : { catchesUp: catchUp };
+}
+
+async function watchFollowers(harness: ClusterHarness, timers: TimerRoles): Promise<CatchUp> {
+  const cluster = await harness.createCluster();
+  const { nodes, recorder, membership } = cluster;
+  const run = new WatchedRun(cluster, timers, () => harness.options.isLate());
+  const positions = new ReplicaPositions(cluster, nodes);
+  const leader = (await serve(harness, run)) && positions.front;
+  if (leader === undefined) return NO_CATCH_UP;
+  const eventCount = recorder.events.length;
+  const listIgnorant = (): string[] => positions.membersBelow(leader.position + 1);
+  for (let count = 0; count < MAX_REQUESTS && listIgnorant().length > 0; count++) {
+    await run.request(leader.node, {
+      value: clientValueAt(harness.options.values + cluster.proposalCount),
+    });
+    await run.runFor(EFFORT_PER_REQUEST, () => listIgnorant().length === 0);
+  }
+  const witnesses = listIgnorant();
+  // A node that has led in the meantime may have learned only for that reason.
+  const proposals = recorder.events.slice(eventCount).filter(({ kind }) => kind === 'accept');
+  const others = new Set([leader.node, ...proposals.map(({ at }) => at), ...witnesses]);
+  const catchesUp =
+    !witnesses.includes(leader.node) &&
+    nodes.some((node) => membership.isMember(node) && !others.has(node));
+  const isSurprising = catchesUp || (positions.mustApply && !witnesses.includes(leader.node));
+  return { catchesUp, ...(isSurprising && witnesses.length > 0 && { witnesses }) };
+}

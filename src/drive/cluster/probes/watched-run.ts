@@ -1,0 +1,141 @@
+/** A run in which messages arrive at once and timers fire when they are due. It records each step. */
+import { RandomChoices } from '../../../base/random-choices.js';
+import type { ClientRequest } from '../../../trace/client-request.js';
+import type { DrivenCluster, PendingTimer } from '../cluster.js';
+import { Agenda } from '../simulation/agenda.js';
+import { shapeOf } from '../simulation/message-shape.js';
+import type { NodeStep } from '../simulation/network.js';
+import { Network } from '../simulation/network.js';
+import { ALL_WAVES } from '../simulation/policies/waves.js';
+import { NodeTime } from '../simulation/node-time.js';
+import type { TimerRoles } from '../timer-roles.js';
+
+export interface WatchedStep extends Pick<
+  NodeStep,
+  'node' | 'input' | 'fired' | 'received' | 'sent' | 'timers'
+> {
+  readonly atMs: number;
+  /** The step that set the fired timer, unless the node set it as it started. */
+  readonly parent: WatchedStep | undefined;
+  readonly sentShapes: readonly string[];
+  readonly eventKinds: readonly string[];
+}
+
+/** A node may count thousands of ticks before anything happens, so a silent one costs little. */
+const SILENT_TIMER_EFFORT = 0.1;
+const MAX_EFFORT = 3000;
+const MAX_EVENTS = 50_000;
+
+/** Enough for heartbeats, and for a polled outbox to complete an election. */
+const PERIODS_PER_LONG_TIMER = 20;
+
+/** A chain of timers ends once its delay has doubled so often, before a back-off can overflow. */
+const MAX_DOUBLINGS = 10;
+
+/** Where a timer comes from, and the delays at which its chain has doubled. */
+interface Origin {
+  readonly step: WatchedStep | undefined;
+  readonly growthMs: readonly number[];
+}
+
+export class WatchedRun {
+  readonly steps: WatchedStep[] = [];
+  /** Every timer that was set. */
+  readonly timers: PendingTimer[] = [];
+  /** Measures the run in steps, because its milliseconds may have any scale. */
+  effort = 0;
+  private nowMs = 0;
+  /** A timer that sets itself again is late if its delay is shorter than this. */
+  private minPeriodMs = 0;
+  private readonly network: Network;
+  private readonly dueTimers = new Agenda<PendingTimer>();
+  private readonly origins = new Map<PendingTimer, Origin>();
+
+  constructor(
+    readonly cluster: DrivenCluster,
+    roles: TimerRoles,
+    isLate: () => boolean,
+  ) {
+    const { recorder } = cluster;
+    recorder.stopChecking();
+    const mustStop = (): boolean =>
+      this.effort > MAX_EFFORT || recorder.events.length > MAX_EVENTS || isLate();
+    const time = new NodeTime(cluster, roles);
+    this.network = new Network(cluster, new RandomChoices(0, 0), time, mustStop);
+    this.network.maxSteps = Infinity;
+    this.network.onStep((step) => this.record(step));
+    for (const timer of cluster.timers) this.start(timer);
+  }
+
+  get isOver(): boolean {
+    return this.network.isOver();
+  }
+
+  async request(node: string, request: ClientRequest): Promise<void> {
+    await this.network.perform({ do: 'propose', node, ...request });
+  }
+
+  /** Runs the cluster for some effort, or until it is done or has nothing to do. Returns the steps. */
+  async runFor(effort: number, isDone = (): boolean => false): Promise<WatchedStep[]> {
+    const { cluster, network, steps } = this;
+    const [firstStep, lastEffort] = [steps.length, this.effort + effort];
+    while (this.effort < lastEffort && !this.isOver) {
+      for (let wave = 0; wave < ALL_WAVES && cluster.inFlightCount > 0; wave++)
+        for (const message of cluster.inFlightMessages) await network.deliver(message);
+      if (isDone() || (!(await this.fireNext()) && cluster.inFlightCount === 0)) break;
+    }
+    return steps.slice(firstStep);
+  }
+
+  /** Slows the frequent timers down, so that they do not use up the run before a long one is due. */
+  makeWayForLongTimer(): void {
+    const delays = this.cluster.timers
+      .map(({ afterMs }) => afterMs)
+      .filter((ms) => ms > this.nowMs);
+    if (delays.length > 0) this.minPeriodMs = Math.min(...delays) / PERIODS_PER_LONG_TIMER;
+  }
+
+  /** Fires the next timer that is wanted, and gives up those before it. Returns false if there is none. */
+  async fireNext(isWanted: (timer: PendingTimer) => boolean = () => true): Promise<boolean> {
+    const { dueTimers } = this;
+    while (dueTimers.nextTime < Infinity && !this.isOver) {
+      const dueMs = dueTimers.nextTime;
+      const timer = dueTimers.takeNext()!;
+      if (!this.cluster.isPending(timer) || !isWanted(timer)) continue;
+      this.nowMs = dueMs;
+      await this.network.fire(timer);
+      return true;
+    }
+    return false;
+  }
+
+  private start(timer: PendingTimer, step?: WatchedStep): void {
+    const earlierMs = (step?.fired && this.origins.get(step.fired)?.growthMs) ?? [];
+    const hasDoubled = timer.afterMs >= 2 * (earlierMs.at(-1) ?? 1);
+    const growthMs = hasDoubled ? [...earlierMs, timer.afterMs] : earlierMs;
+    if (growthMs.length > MAX_DOUBLINGS) return;
+    this.origins.set(timer, { step, growthMs });
+    this.timers.push(timer);
+    const minMs = timer.afterMs === step?.fired?.afterMs ? this.minPeriodMs : 0;
+    // A loop of timers without a delay must not stop the clock.
+    this.dueTimers.add(this.nowMs + Math.max(minMs, timer.afterMs || 1), timer);
+  }
+
+  private record({ node, input, fired, received, sent, timers, firstEventIndex }: NodeStep): void {
+    const step: WatchedStep = {
+      node,
+      input,
+      fired,
+      received,
+      sent,
+      timers,
+      atMs: this.nowMs,
+      parent: fired && this.origins.get(fired)?.step,
+      sentShapes: sent.map(({ message }) => shapeOf(message)),
+      eventKinds: this.cluster.recorder.events.slice(firstEventIndex).map(({ kind }) => kind),
+    };
+    this.steps.push(step);
+    this.effort += fired !== undefined && sent.length === 0 ? SILENT_TIMER_EFFORT : 1;
+    for (const timer of timers) this.start(timer, step);
+  }
+}

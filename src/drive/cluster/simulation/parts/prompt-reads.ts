@@ -1,0 +1,65 @@
+/**
+ * Reads at the moments when a wrong lease shows. Two leases may overlap for only a few
+ * milliseconds, which the clients' own reads would hardly ever hit.
+ */
+import type { RandomChoices } from '../../../../base/random-choices.js';
+import type { Clients } from '../clients.js';
+import type { Fault } from './part.js';
+import type { Network } from '../network.js';
+
+/** A read may teach a node that it is out of date, so some runs have none of these. */
+const SHARE_OF_RUNS = 0.8;
+
+/** A former leader is asked after so many inputs, any of which may seem to renew its lease. */
+const READS_AS_IT_RESUMES = 4;
+
+/** Each change of leader gets this many rounds of reads. Later writes get one at `LATER_RATE`. */
+const ROUNDS_PER_LEADER = 2;
+const LATER_RATE = 0.2;
+
+function readPromptly(network: Network, random: RandomChoices, clients: Clients): void {
+  const { cluster } = network;
+  if (!clients.mayMeetLease || !random.chance(SHARE_OF_RUNS)) return;
+  const { events } = cluster.recorder;
+  const readOps = new Set<unknown>();
+  const readsOwed = new Map<string, number>();
+  let [seenCount, roundCount] = [0, 0];
+  let leader: string | undefined;
+
+  /** Also sees the writes of a liveness phase, which bypasses the network. */
+  function hasNewAcknowledgement(): boolean {
+    let hasOne = false;
+    for (; seenCount < events.length; seenCount++) {
+      const event = events[seenCount]!;
+      if (event.kind === 'propose' && event.does === 'read') readOps.add(event.op);
+      if (event.kind !== 'returned' || readOps.has(event.op)) continue;
+      hasOne = true;
+      if (event.at === leader) continue;
+      if (leader !== undefined) readsOwed.set(leader, READS_AS_IT_RESUMES);
+      readsOwed.delete(event.at);
+      [leader, roundCount] = [event.at, 0];
+    }
+    return hasOne;
+  }
+
+  /** A paused node answers too, as if it resumed with this read ahead of its overdue timers. */
+  async function readAt(nodes: readonly string[]): Promise<void> {
+    for (const node of nodes) await clients.sendRead(node);
+  }
+
+  network.afterStep(({ node, input }) => {
+    if (hasNewAcknowledgement() && (roundCount++ < ROUNDS_PER_LEADER || random.chance(LATER_RATE)))
+      return readAt(cluster.nodes.filter((other) => other !== leader));
+    const owed = readsOwed.get(node) ?? 0;
+    if (owed === 0 || input === 'propose') return undefined;
+    readsOwed.set(node, owed - 1);
+    return readAt([node]);
+  });
+}
+
+export const PROMPT_READS: Fault = {
+  name: 'promptReads',
+  firstRun: 0,
+  start: readPromptly,
+  listUntested: () => [],
+};

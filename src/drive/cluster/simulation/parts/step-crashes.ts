@@ -1,0 +1,56 @@
+/**
+ * Chooses the crashes within steps (cut-steps.ts), for any kind of run. Most syncs store a vote,
+ * so a run picks some *places* in the storage code instead, which it tells apart by their keys.
+ */
+import { existsSync, readdirSync } from 'node:fs';
+import type { RandomChoices } from '../../../../base/random-choices.js';
+import type { NodeSync } from '../../../../trace/wire/wire.js';
+import { isHostTooOldForSyncs } from '../../host-version.js';
+import type { Fault } from './part.js';
+import type { Network } from '../network.js';
+
+const SHARE_OF_RUNS = 0.5;
+
+/** Each place draws one of these as the probability of a crash, until it has had one. */
+const PLACE_RATES = [0, 0, 0.1, 0.3, 1];
+
+const nameOf = (sync: NodeSync | undefined): string =>
+  sync?.keys?.[0]?.replaceAll(/\d+/g, '') ?? '';
+
+/** The writes to real files cannot be undone, so they would be ahead of the simulated disk. */
+const hasFiles = (folder: string): boolean => existsSync(folder) && readdirSync(folder).length > 0;
+
+function crashWithinSteps(network: Network, random: RandomChoices): void {
+  const { cluster } = network;
+  if (!cluster.canCutSteps || !random.chance(SHARE_OF_RUNS)) return;
+  const ratesByPlace = new Map<string, number>();
+  const chooseCut = (node: string, syncs: readonly NodeSync[]): number | undefined => {
+    if (!network.mayCrash() || cluster.recorder.firstViolation !== undefined) return undefined;
+    for (const [index, sync] of syncs.entries()) {
+      // A crash before anything has happened is one between two steps.
+      if (index + sync.out + sync.events === 0) continue;
+      const place = [nameOf(syncs[index - 1]), nameOf(sync), sync.out > 0, sync.events > 0].join();
+      if (!ratesByPlace.has(place)) ratesByPlace.set(place, random.pick(PLACE_RATES));
+      if (!random.chance(ratesByPlace.get(place)!)) continue;
+      ratesByPlace.set(place, 0);
+      return hasFiles(cluster.folderOf(node)) ? undefined : index + 1;
+    }
+    return undefined;
+  };
+  cluster.faultHooks.push({ chooseCut });
+}
+
+export const CRASHES_WITHIN_STEPS: Fault = {
+  name: 'crashesWithinSteps',
+  firstRun: 0,
+  start: crashWithinSteps,
+  listUntested(hello, hasOccurred) {
+    // For an old host, listUntestedByHost names the crashes within a step, with the remedy.
+    if (hasOccurred || isHostTooOldForSyncs(hello)) return ['torn writes and wiped disks'];
+    return [
+      hello.caps?.syncs === true
+        ? 'crashes within a step (none was made; one needs a sync of host.disk after an output or another sync, and no real files)'
+        : 'crashes within a step (the adapter does not declare caps.syncs)',
+    ];
+  },
+};

@@ -1,0 +1,144 @@
+/**
+ * Rolling outages: a chain of liveness phases, each with another minority cut off and no healing in
+ * between. A fault thus lasts until the others have served, so that logs grow and a bare quorum
+ * must work from whatever state the last outage has left.
+ */
+import type { RandomChoices } from '../../../../base/random-choices.js';
+import type { ClusterHarness, Outage, Stall } from '../../harness.js';
+import { findLeader, listOutages, mustProgress } from '../../liveness/outages.js';
+import type { Clients } from '../clients.js';
+import type { Network } from '../network.js';
+import type { Operator } from '../parts/operator.js';
+
+const RATES = {
+  /** The leader, or the node that is campaigning. */
+  leaderDown: [0.1, 0.4, 0.8],
+  /** A node that stays down falls far enough behind to need a snapshot. */
+  sameDown: [0, 0.4],
+  command: [0.2, 0.5, 0.9],
+  lateness: [0, 0.3],
+  timeout: [0, 0.3, 0.7],
+  loss: [0, 0.5, 1],
+  reboot: [0, 0.3],
+};
+
+const PHASES = [4, 8, 12];
+const MISSED_REQUESTS = [0, 1, 3, 10];
+const INTERRUPTED_REQUESTS = [1, 3, 8];
+const INTERRUPTED_WAVES = [0, 1, 2, 3];
+const DELIVERIES_PER_REQUEST = 40;
+
+/** Draws an outage, and counts it if the cluster must get through it. */
+export function drawOutage(
+  { traits, options }: ClusterHarness,
+  { cluster, faultCounts }: Network,
+  random: RandomChoices,
+  isWanted: (down: readonly string[]) => boolean = () => true,
+): { outage: Outage; isBinding: boolean } {
+  // A witness may hold no entries with which to help a lagging replica.
+  const outages = traits.catchesUp && traits.witnesses ? [] : listOutages(cluster, isWanted);
+  const down = outages.length === 0 ? [] : random.pick(outages);
+  const others = cluster.nodes.filter((id) => !down.includes(id));
+  const leader = findLeader(cluster);
+  const node = others.find((id) => id === leader) ?? random.pick(others);
+  if (down.length === 0) return { outage: { node }, isBinding: false };
+  const isBinding = options.quietSteps > 0 && mustProgress(cluster, down);
+  if (isBinding) faultCounts.outages++;
+  if (isBinding && cluster.membership.changeCount > 0) faultCounts.outagesAfterChanges++;
+  return {
+    outage: { node, down, sudden: true },
+    isBinding,
+  };
+}
+
+export class RollingOutages {
+  private readonly rates: Readonly<Record<keyof typeof RATES, number>>;
+  private down: readonly string[] = [];
+  private candidate: string | undefined;
+
+  constructor(
+    private readonly harness: ClusterHarness,
+    private readonly network: Network,
+    private readonly clients: Clients,
+    private readonly operator: Operator | undefined,
+    private readonly random = network.random,
+  ) {
+    this.rates = random.pickEach(RATES);
+  }
+
+  /** Returns the stall that has ended the run, if any. */
+  async run(): Promise<Stall | undefined> {
+    const { harness, network, random } = this;
+    const { cluster } = network;
+    // Single-decree Paxos serves only once.
+    const { isSingleDecree } = cluster.profile;
+    if (isSingleDecree) await this.startWork();
+    for (
+      let left = isSingleDecree ? 1 : random.pick(PHASES);
+      left > 0 && !network.isOver();
+      left--
+    ) {
+      const outage = this.nextOutage();
+      const stall = await cluster.withoutFaults(() =>
+        harness.findStall(cluster, outage, () => network.isOver()),
+      );
+      if (stall !== undefined) return this.wasCutShort(stall) ? undefined : stall;
+      // The stall did not count, but it must end with the outage.
+      if (cluster.hasExcusedStall) break;
+      await this.serveWithoutMinority();
+      await this.startWork();
+    }
+    return undefined;
+  }
+
+  /** Returns true if a limit of the run has ended the phase before the cluster was overdue. */
+  private wasCutShort({ stuckNode }: Stall): boolean {
+    return stuckNode?.isUnconfirmed === true && stuckNode.steps < this.harness.options.quietSteps;
+  }
+
+  private get leader(): string {
+    const { cluster } = this.network;
+    return findLeader(cluster) ?? this.random.pick(cluster.nodes);
+  }
+
+  private nextOutage(): Outage {
+    const { harness, network, random, rates, down: earlier } = this;
+    const leader = this.candidate ?? this.leader;
+    const hitsLeader = random.chance(rates.leaderDown);
+    const lasts = random.chance(rates.sameDown);
+    const { outage } = drawOutage(harness, network, random, (down) =>
+      lasts ? down.some((node) => earlier.includes(node)) : down.includes(leader) === hitsLeader,
+    );
+    this.down = outage.down ?? [];
+    return outage;
+  }
+
+  private async serveWithoutMinority(): Promise<void> {
+    const { network, random, leader } = this;
+    if (random.chance(this.rates.command)) await this.operator?.command(leader, Infinity);
+    for (let count = random.pick(MISSED_REQUESTS); count > 0; count--) {
+      await this.clients.sendRequestTo(leader);
+      await network.deliverOldest(DELIVERIES_PER_REQUEST);
+    }
+  }
+
+  /** Leaves requests or an election for the next outage to interrupt. */
+  private async startWork(): Promise<void> {
+    const { network, random, rates, leader } = this;
+    const { cluster } = network;
+    for (const message of cluster.inFlightMessages)
+      if (!network.isOver() && random.chance(rates.loss)) network.drop(message);
+    if (!network.isOver() && random.chance(0.5)) await cluster.apply({ do: 'heal' });
+    this.candidate = random.chance(rates.timeout) ? random.pick(cluster.nodes) : undefined;
+    if (this.candidate !== undefined) await network.waitFor('campaign', this.candidate);
+    else
+      for (let count = random.pick(INTERRUPTED_REQUESTS); count > 0; count--)
+        await this.clients.sendRequestTo(leader);
+    for (let count = random.pick(INTERRUPTED_WAVES); count > 0; count--)
+      for (const message of random.shuffled(cluster.inFlightMessages))
+        if (cluster.canDeliver(message) && !random.chance(rates.lateness))
+          await network.deliver(message);
+    if (random.chance(rates.reboot) && network.mayCrash())
+      await network.reboot(random.pick(cluster.nodes));
+  }
+}
