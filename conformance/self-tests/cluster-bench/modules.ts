@@ -8,7 +8,7 @@ import type { NodeModule } from '../../../src/drive/adapter/module/node.js';
 import { LocalClusterConnection } from '../../../src/drive/adapter/module/node.js';
 import { createDisksFor, withDisks } from '../../../src/drive/adapter/module/setup.js';
 import { classifyFailure } from '../../../src/drive/cluster/search/failures.js';
-import { runNumberOf } from '../../../src/drive/cluster/simulation/run-id.js';
+import { runNumberOf } from '../../../src/drive/cluster/simulation/mix.js';
 import { simulateRun } from '../../../src/drive/cluster/simulation/simulator.js';
 import type { Disks } from '../../../src/drive/adapter/temp-folder.js';
 import { BaselineRun } from './baseline.js';

@@ -1,5 +1,6 @@
 /** Test helpers: a cluster harness, and nodes that misread messages or report less. */
 import { openHosts } from '../../../src/drive/cluster/hosts.js';
+import type { HarnessModes } from '../../../src/drive/cluster/harness.js';
 import { ClusterHarness } from '../../../src/drive/cluster/harness.js';
 import type { ClusterOptions } from '../../../src/drive/cluster/options.js';
 import { CLUSTER_DEFAULTS } from '../../../src/drive/cluster/options.js';
@@ -14,6 +15,7 @@ export const createHarnessOf = async (
   nodeCount: number,
   module: NodeModule,
   options: Partial<ClusterOptions> = {},
+  modes: HarnessModes = {},
 ): Promise<ClusterHarness> =>
   new ClusterHarness(
     await openHosts(nodeIds(nodeCount), () => new LocalClusterConnection(module, 'a node')),
@@ -22,6 +24,7 @@ export const createHarnessOf = async (
       ...CLUSTER_DEFAULTS,
       ...options,
     },
+    modes,
   );
 
 export const createThreeNodeHarness = (

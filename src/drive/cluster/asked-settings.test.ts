@@ -13,8 +13,8 @@ import { recordedScheduleOf } from './report/recorded-schedule.js';
 import { describeClusterReport } from './report/report-text.js';
 import type { ClusterReport } from './report/report.js';
 import { driveClusterModule } from './search/drive.js';
-import { drawNodeSetup } from './simulation/parts/node-setup.js';
-import { CRASH_FREE_OFFSET, FIRST_VARIED_RUN, FIRST_WATCHED_RUN } from './simulation/run-id.js';
+import { simulateRun } from './simulation/simulator.js';
+import { numberRun } from './simulation/run-id.js';
 
 const drive = (module: NodeModule, options = {}) =>
   driveClusterModule(module, 'nodes', {
@@ -63,14 +63,15 @@ function withHook(step: 'start' | 'propose', hook: (init: LocalNodeInit) => unkn
 }
 
 test('only varied runs have their own seeds, and three in four draw settings', async () => {
-  const harness = await createThreeNodeHarness(logModule());
-  const setups = Array.from({ length: 1000 }, (_, run) =>
-    drawNodeSetup(harness, FIRST_VARIED_RUN + run),
-  );
+  const harness = await createThreeNodeHarness(logModule(), { quietSteps: 0 });
+  const setupOf = async (run: number) =>
+    (await simulateRun(harness, { runs: 1, sizes: [3], actions: 0 }, run)).cluster.setup;
+  const setups = [];
+  for (let index = 0; index < 1000; index++) setups.push(await setupOf(numberRun({ index })));
   expect(new Set(setups.map(({ seed }) => seed)).size).toBe(1000);
   expect(setups.filter(({ settings }) => settings).length / 1000).toBeCloseTo(0.75, 1);
-  expect(drawNodeSetup(harness, FIRST_VARIED_RUN + CRASH_FREE_OFFSET)).toEqual(setups[0]);
-  expect(drawNodeSetup(harness, FIRST_WATCHED_RUN)).toEqual({});
+  expect(await setupOf(numberRun({ isCrashFree: true }))).toEqual(setups[0]);
+  expect(await setupOf(numberRun({ version: 1 }))).toEqual({ nodes: 3, seed: 1 });
 });
 
 test('a setting cannot differ between nodes', () =>

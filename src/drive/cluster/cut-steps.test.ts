@@ -218,10 +218,10 @@ test('a search keeps a sync after a message to the sender alone, and its schedul
   const harness = await createHarnessOf(3, module);
   const { actions: recorded } = await harness.run(plain, 'none');
   expect(crashes.splice(0)).toEqual([2]);
-  harness.followsSavedRun = true;
-  await harness.run(recorded, 'none');
+  const replaying = await createHarnessOf(3, module, {}, { followsSavedRun: true });
+  await replaying.run(recorded, 'none');
   expect(crashes.splice(0)).toEqual([2]);
-  await harness.run(plain, 'none');
+  await replaying.run(plain, 'none');
   expect(crashes).toEqual([]);
 });
 

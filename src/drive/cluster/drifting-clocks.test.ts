@@ -212,7 +212,7 @@ test('a stall does not count once the clocks are about to run out', async () => 
   const run = await harness.run([{ do: 'fire', node: 'n1', timer: 'retry' }, QUIET], 'consensus');
   expect(run.stuckNode).toBeNull();
   await harness.finishRun(run.cluster, 'n1');
-  expect([harness.livenessPhaseCount, harness.reached.livenessChecks]).toEqual([0, 0]);
+  expect([harness.statistics.livenessPhaseCount, harness.reached.livenessChecks]).toEqual([0, 0]);
 });
 
 describe('a declaration is refused', () => {

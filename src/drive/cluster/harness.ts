@@ -2,9 +2,7 @@
  * The cluster test harness. It runs each schedule on a new cluster and keeps statistics over all
  * runs.
  */
-import { exceptionsIn } from '../../check/precheck/precheck.js';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { increment } from '../../base/counts.js';
 import type { ClientDeed, TraceHeader } from '../../trace/wire/wire.js';
 import type { ClientRequest } from '../../trace/client-request.js';
 import { DriverError } from '../adapter/error.js';
@@ -12,7 +10,6 @@ import type { Disks } from '../adapter/temp-folder.js';
 import { DrivenCluster } from './cluster.js';
 import type { ClusterCoverage, SimulatedCoverage } from './coverage.js';
 import {
-  NO_COVERAGE,
   asSimulatedRun,
   coverageOfRun,
   mergeCoverage,
@@ -22,6 +19,8 @@ import {
 import { requiredKindsOf } from './required-kinds.js';
 import type { NodeHosts } from './hosts.js';
 import { failedCommandOf, isRepeatable } from './node-failure.js';
+import type { RunStatistics } from './statistics.js';
+import { addRun, createStatistics } from './statistics.js';
 import type { TimerRoles } from './timer-roles.js';
 import { UNWATCHED } from './timer-roles.js';
 import type { StopCondition } from './trace-recorder.js';
@@ -82,6 +81,10 @@ export interface ClusterRun {
   readonly error?: DriverError;
 }
 
+export interface MeasuredRun extends ClusterRun {
+  readonly reached: ClusterCoverage;
+}
+
 /** The node that the client of a liveness phase asks first, and those that stay unreachable. */
 export type Outage = Omit<LivenessCheck, 'do' | 'steps'>;
 
@@ -100,47 +103,33 @@ export const runOf = (cluster: DrivenCluster): ClusterRun => ({
   impossibleActionIndex: null,
 });
 
+export interface HarnessModes {
+  /**
+   * If true, a final liveness check gives a busy cluster only the steps that a healthy one needs.
+   * Confirming that it is stuck costs as much as a hundred runs, so the search does that later.
+   */
+  readonly postponesConfirmation?: boolean;
+  /** If true, the actions come from a file or an earlier release, and must keep their meaning. */
+  readonly followsSavedRun?: boolean;
+  /** If false, every run goes to the checker from its first event. */
+  readonly usesPrecheck?: boolean;
+  /** What an earlier search has learned of the nodes. */
+  readonly sortsOutput?: boolean;
+  readonly traits?: Partial<NodeTraits>;
+}
+
 export class ClusterHarness {
   readonly nodes: readonly string[];
-  /** How often each rule has been exercised, and how many runs have used each exception. */
-  readonly exercisedCounts = new Map<string, number>();
-  readonly skipReasons = new Set<string>();
-  /** True once any node has decided a value. */
-  hasDecided = false;
-  /** The number of log lines that nodes have reported as lost. */
-  lostLineCount = 0;
-  /** The decided entries of all runs that were not compared with commands, by the reason. */
-  encodedEntryCount = 0;
-  commandlessEntryCount = 0;
-  /** The number of runs started. `stepCount` is their total number of steps. */
-  runCount = 0;
-  stepCount = 0;
-  livenessPhaseCount = 0;
-  /** That of the first run to have one. */
-  doubtfulSkip: DrivenCluster['doubtfulSkip'];
-  /** The number of crashes in finished runs. */
-  crashCount = 0;
-  /** What the runs of the search reached. Runs that shrink or replay a schedule do not count. */
-  reached: ClusterCoverage = NO_COVERAGE;
-  /**
-   * If true, `finishRun` gives a busy cluster only the steps that a healthy one needs. Confirming
-   * that it is stuck costs as much as a hundred runs, so the search does that later.
-   */
-  postponesConfirmation = false;
-  /** The share of the time limit at which a liveness phase is cut off. */
-  livenessTimeShare = 1;
-  /** If false, every run goes to the checker from its first event. */
-  usesPrecheck = true;
+  readonly statistics = createStatistics();
   /**
    * Set once the nodes have varied the order of their output (output-order.ts), which makes later
    * runs repeatable. Sorting always would change the run that a seed gives other nodes.
    */
-  sortsOutput = false;
-  /** Set if the actions come from a file or an earlier release, and must keep their meaning. */
-  followsSavedRun = false;
+  sortsOutput: boolean;
+  traits: NodeTraits;
   /** Is told of every run in which a node fails, including the trials for another failure. */
   onNodeFailure: ((run: ClusterRun) => void) | undefined;
-  traits: NodeTraits = { catchesUp: false, timers: UNWATCHED };
+  private usesPrecheck: boolean;
   private latestCluster: DrivenCluster | null = null;
   private readonly recorderFactories = new Map<string, ReturnType<typeof createRecorderFactory>>();
 
@@ -148,8 +137,23 @@ export class ClusterHarness {
     readonly hosts: NodeHosts,
     readonly disks: Disks,
     readonly options: ClusterOptions,
+    private readonly modes: HarnessModes = {},
   ) {
     this.nodes = nodeIds(options.nodes);
+    this.sortsOutput = modes.sortsOutput ?? false;
+    this.usesPrecheck = modes.usesPrecheck ?? true;
+    this.traits = { catchesUp: false, timers: UNWATCHED, ...modes.traits };
+  }
+
+  get reached(): ClusterCoverage {
+    return this.statistics.reached;
+  }
+
+  /** Returns the statistics, and counts from zero again. A new harness would cost more than a run. */
+  takeStatistics(): RunStatistics {
+    const taken = { ...this.statistics };
+    Object.assign(this.statistics, createStatistics());
+    return taken;
   }
 
   private get defaultSetup(): RunSetup {
@@ -169,7 +173,7 @@ export class ClusterHarness {
     const createRecorder =
       this.recorderFactories.get(key) ?? createRecorderFactory(this.hosts.hello, nodes, verbatim);
     this.recorderFactories.set(key, createRecorder);
-    this.runCount++;
+    this.statistics.runCount++;
     this.latestCluster = new DrivenCluster(
       this.hosts,
       nodes,
@@ -179,7 +183,7 @@ export class ClusterHarness {
       this.sortsOutput,
     );
     await this.latestCluster.start();
-    this.latestCluster.followsSavedRun = this.followsSavedRun;
+    this.latestCluster.followsSavedRun = this.modes.followsSavedRun === true;
     return this.latestCluster;
   }
 
@@ -223,7 +227,7 @@ export class ClusterHarness {
    * Returns true if a schedule may still crash a node. Crashes that kill a process are slow, so
    * their total is limited to the fraction `share` of `options.kills`.
    */
-  mayKill(share = 1, crashCount = this.crashCount): boolean {
+  mayKill(share = 1, crashCount = this.statistics.crashCount): boolean {
     const { hosts, options } = this;
     return hosts.caps.crash === true || crashCount < share * options.kills;
   }
@@ -241,7 +245,12 @@ export class ClusterHarness {
     );
   }
 
-  livenessPhaseAt(node: string, cluster: DrivenCluster, maxSteps = Infinity): LivenessPhase {
+  livenessPhaseAt(
+    node: string,
+    cluster: DrivenCluster,
+    maxSteps = Infinity,
+    timeShare = 1,
+  ): LivenessPhase {
     const {
       hosts,
       options: { quietSteps: steps, values, isLate },
@@ -251,7 +260,7 @@ export class ClusterHarness {
     return {
       node,
       steps,
-      isCutOff: (stepCount) => stepCount >= maxSteps || isLate(this.livenessTimeShare),
+      isCutOff: (stepCount) => stepCount >= maxSteps || isLate(timeShare),
       requests:
         hosts.operationTypes.size === 0
           ? [{ value: clientValueAt(values) }]
@@ -278,37 +287,40 @@ export class ClusterHarness {
         };
   }
 
-  /**
-   * Ends a run and updates the statistics. Unless consensus has been violated, the `ending` may be a
-   * liveness phase, given by its first node or its outage. `simulated` has the faults and
-   * the time that only a simulator knows of.
-   */
-  async finishRun(
-    cluster: DrivenCluster,
-    ending: string | Outage | Stall | null,
-    simulated?: SimulatedCoverage,
-  ): Promise<ClusterRun> {
-    const measured = coverageOfRun(cluster);
-    const { isRunningOutOfTime } = cluster;
-    const checksLiveness =
-      ending !== null && this.options.quietSteps > 0 && !cluster.recorder.shouldStop('consensus');
-    const run = checksLiveness
-      ? await this.checkLiveness(cluster, typeof ending === 'string' ? { node: ending } : ending)
-      : this.recordStatistics(runOf(cluster));
-    this.reached = mergeCoverage(this.reached, {
-      ...(simulated === undefined ? measured : asSimulatedRun(measured, simulated)),
-      livenessChecks: Number(checksLiveness && !isRunningOutOfTime),
-      ...(checksLiveness && requiredKindsOf(cluster)),
-      ...replicaJumpsOf(cluster),
-      ...wholeLogCoverageOf(cluster),
-    });
+  /** Ends a run, with a liveness check if its first `node` is given, and counts what it reached. */
+  async finishRun(cluster: DrivenCluster, node: string | null): Promise<ClusterRun> {
+    const run = await this.measureRun(cluster, node === null ? [] : [{ node }]);
+    this.count(run);
     return run;
   }
 
-  /** Adds the coverage of a simulated run that a node's failure kept from finishing. */
-  countFailedRun({ cluster }: ClusterRun, kind: string): void {
-    const simulated = { kind, faults: {}, virtualMs: cluster.nowMs };
-    this.reached = mergeCoverage(this.reached, asSimulatedRun(coverageOfRun(cluster), simulated));
+  /**
+   * Ends a run with liveness checks, or with one that has failed already. `simulated` has the faults
+   * and the time that only a simulator knows of.
+   */
+  async measureRun(
+    cluster: DrivenCluster,
+    ending: Iterable<Outage> | Stall,
+    simulated?: SimulatedCoverage,
+  ): Promise<MeasuredRun> {
+    const measured = coverageOfRun(cluster);
+    const { livenessPhaseCount } = this.statistics;
+    const run = await this.checkLiveness(cluster, ending);
+    const wasChecked =
+      this.statistics.livenessPhaseCount > livenessPhaseCount || run.stuckNode !== null;
+    const reached = {
+      ...(simulated === undefined ? measured : asSimulatedRun(measured, simulated)),
+      livenessChecks: Number(wasChecked),
+      ...(wasChecked && requiredKindsOf(cluster)),
+      ...replicaJumpsOf(cluster),
+      ...wholeLogCoverageOf(cluster),
+    };
+    return { ...run, reached };
+  }
+
+  /** Adds a run to what the search has reached. */
+  count({ reached }: MeasuredRun): void {
+    this.statistics.reached = mergeCoverage(this.reached, reached);
   }
 
   /** Says what a run's last liveness phase waits for once a request has completed. */
@@ -320,12 +332,17 @@ export class ClusterHarness {
     return catchesUp && nodes.length === this.nodes.length ? { catchUp: true, witnesses } : {};
   }
 
-  /** Ends a run with a liveness phase, unless one has failed already. */
-  async checkLiveness(cluster: DrivenCluster, ending: Outage | Stall): Promise<ClusterRun> {
-    const stall =
-      'stuckNode' in ending
-        ? ending
-        : await this.findStall(cluster, { ...ending, ...this.goalsIn(cluster) });
+  /** Ends a run with these liveness checks, up to the first that fails or violates a rule. */
+  async checkLiveness(
+    cluster: DrivenCluster,
+    ending: Iterable<Outage> | Stall,
+  ): Promise<ClusterRun> {
+    const mayCheck = this.options.quietSteps > 0 && !cluster.recorder.shouldStop('consensus');
+    let stall = mayCheck && 'stuckNode' in ending ? ending : undefined;
+    for (const check of !mayCheck || 'stuckNode' in ending ? [] : ending) {
+      stall = await this.findStall(cluster, { ...check, ...this.goalsIn(cluster) });
+      if (stall !== undefined || cluster.recorder.firstViolation !== undefined) break;
+    }
     cluster.settle();
     // A stall may be the consequence of a rule violation, which is then the better report.
     const isOnlyStuck = cluster.recorder.firstViolation === undefined;
@@ -342,11 +359,11 @@ export class ClusterHarness {
     const steps = this.options.quietSteps || CLUSTER_DEFAULTS.quietSteps;
     const quiet = { do: 'quiet', node, steps, ...outage } as const;
     const firstStep = cluster.performedActions.length;
-    const mayCutOff = this.postponesConfirmation || this.options.quietSteps === 0;
+    const mayCutOff = this.modes.postponesConfirmation === true || this.options.quietSteps === 0;
     const phase = this.livenessPhaseAt(node, cluster, mayCutOff ? steps : Infinity);
     const isCutOff = (stepCount: number): boolean => phase.isCutOff(stepCount) || mustStop();
-    if (this.options.quietSteps > 0 && !cluster.isRunningOutOfTime) this.livenessPhaseCount++;
-    const stuckNode = await runLivenessPhase(cluster, { ...phase, ...quiet, isCutOff });
+    const { hasRun, stuckNode } = await runLivenessPhase(cluster, { ...phase, ...quiet, isCutOff });
+    if (hasRun && this.options.quietSteps > 0) this.statistics.livenessPhaseCount++;
     if (stuckNode === null) return undefined;
     return { stuckNode, actions: [...cluster.performedActions.slice(0, firstStep), quiet] };
   }
@@ -354,7 +371,8 @@ export class ClusterHarness {
   /**
    * Runs a schedule until the stop condition holds. With `skipImpossible`, actions that cannot be
    * performed are omitted. Otherwise the run ends at the first such action. A function may choose
-   * each action from the state of the running cluster.
+   * each action from the state of the running cluster. Liveness phases are cut off at `timeShare` of
+   * the time limit.
    */
   run(...schedule: Parameters<ClusterHarness['perform']>): Promise<ClusterRun> {
     return this.attempt(() => this.perform(...schedule));
@@ -366,6 +384,7 @@ export class ClusterHarness {
     stopCondition: StopCondition,
     skipImpossible = false,
     setup: Partial<RunSetup> = {},
+    timeShare = 1,
   ): Promise<ClusterRun> {
     const cluster = await this.createCluster(setup);
     cluster.recorder.endsAtFirstViolation = stopCondition === 'rule';
@@ -373,11 +392,8 @@ export class ClusterHarness {
     let [stuckNode, impossibleActionIndex]: [StuckNode | null, number | null] = [null, null];
     for (const action of typeof actions === 'function' ? actions(cluster) : actions) {
       if (action.do === 'quiet') {
-        stuckNode = await runLivenessPhase(
-          cluster,
-          { ...this.livenessPhaseAt(action.node, cluster), ...action },
-          stopCondition,
-        );
+        const phase = this.livenessPhaseAt(action.node, cluster, Infinity, timeShare);
+        ({ stuckNode } = await runLivenessPhase(cluster, { ...phase, ...action }, stopCondition));
         completedActions.push(action);
       } else if (await cluster.apply(action))
         completedActions.push(cluster.performedActions.at(-1)!);
@@ -407,22 +423,8 @@ export class ClusterHarness {
   }
 
   private recordStatistics(run: ClusterRun): ClusterRun {
-    const { cluster } = run;
-    cluster.settle();
-    const summary = cluster.recorder.summary();
-    const { exercised, tested, lost } = summary;
-    for (const { reason, count } of summary.evidence?.passedOver ?? [])
-      if (reason === 'encoded-batch') this.encodedEntryCount += count;
-      else if (reason === 'no-command') this.commandlessEntryCount += count;
-    for (const id of exceptionsIn(summary)) increment(this.exercisedCounts, id);
-    for (const [rule, count] of Object.entries(exercised))
-      increment(this.exercisedCounts, rule, count);
-    for (const reason of cluster.skipReasons) this.skipReasons.add(reason);
-    this.hasDecided ||= tested || cluster.recorder.events.some(({ kind }) => kind === 'applied');
-    if (!cluster.recorder.hasOwnGap) this.lostLineCount += lost;
-    this.doubtfulSkip ??= cluster.doubtfulSkip;
-    this.crashCount += cluster.crashCount;
-    this.stepCount += cluster.performedActions.length;
+    run.cluster.settle();
+    addRun(this.statistics, run.cluster);
     return run;
   }
 }

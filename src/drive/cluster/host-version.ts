@@ -1,7 +1,7 @@
 /** Says what a project's copy of a cluster host leaves untested, if a newer one has been shipped. */
 import type { HelloAnswer } from '../../trace/wire/wire.js';
 
-const FIRST_HOST_WITH_SYNCS = 3;
+const FIRST_HOST_WITH = { syncs: 3, unsynced: 5 };
 const SHIPPED_VERSION = 6;
 
 /**
@@ -10,9 +10,9 @@ const SHIPPED_VERSION = 6;
  */
 const ADDITIONS: readonly { version: number; language?: string; tests: string }[] = [
   { version: 2, language: 'Java', tests: 'assert statements, unless java runs with -ea' },
-  { version: FIRST_HOST_WITH_SYNCS, tests: 'crashes between the syncs of one step' },
+  { version: FIRST_HOST_WITH.syncs, tests: 'crashes between the syncs of one step' },
   { version: 4, tests: "stalls that a jump of one node's clock ends" },
-  { version: 5, tests: 'crashes that keep unsynced writes' },
+  { version: FIRST_HOST_WITH.unsynced, tests: 'crashes that keep unsynced writes' },
 ];
 
 /** The first hosts sent no version, but named these capabilities. Modules also name `restart`. */
@@ -22,8 +22,11 @@ function hostVersionOf({ hostVersion, caps = {} }: HelloAnswer): number | undefi
   return hostVersion ?? (isFirstHost ? 1 : undefined);
 }
 
-export const isHostTooOldForSyncs = (hello: HelloAnswer): boolean =>
-  (hostVersionOf(hello) ?? Infinity) < FIRST_HOST_WITH_SYNCS;
+/** If true, `listUntestedByHost` names what is missing, with the remedy. */
+export const isHostTooOldFor = (
+  capability: keyof typeof FIRST_HOST_WITH,
+  hello: HelloAnswer,
+): boolean => (hostVersionOf(hello) ?? Infinity) < FIRST_HOST_WITH[capability];
 
 export function listUntestedByHost(hello: HelloAnswer): string[] {
   const version = hostVersionOf(hello) ?? Infinity;

@@ -1,44 +1,68 @@
-/** Moves the counters of a run from a worker's harness to the harness of the main thread. */
+/** What a harness counts over its runs. It is plain data, so that a worker can send it. */
 import { increment } from '../../base/counts.js';
+import { exceptionsIn } from '../../check/precheck/precheck.js';
+import type { DrivenCluster } from './cluster.js';
+import type { ClusterCoverage } from './coverage.js';
 import { NO_COVERAGE, mergeCoverage } from './coverage.js';
-import type { ClusterHarness } from './harness.js';
 
-const SUMMED_FIELDS = [
-  'lostLineCount',
-  'encodedEntryCount',
-  'commandlessEntryCount',
-  'runCount',
-  'stepCount',
-  'livenessPhaseCount',
-  'crashCount',
-] as const;
-const FIELDS = [
-  ...SUMMED_FIELDS,
-  'exercisedCounts',
-  'skipReasons',
-  'hasDecided',
-  'reached',
-] as const;
+const ZERO_COUNTS = {
+  /** The log lines that nodes have reported as lost. */
+  lostLineCount: 0,
+  /** The decided entries that were not compared with commands, by the reason. */
+  encodedEntryCount: 0,
+  commandlessEntryCount: 0,
+  /** The runs that were started. Steps and crashes count once their run has ended. */
+  runCount: 0,
+  stepCount: 0,
+  crashCount: 0,
+  livenessPhaseCount: 0,
+};
 
-export type RunStatistics = Pick<ClusterHarness, (typeof FIELDS)[number]>;
+type CountName = keyof typeof ZERO_COUNTS;
 
-export const statisticsOf = (harness: ClusterHarness): RunStatistics =>
-  Object.fromEntries(FIELDS.map((field) => [field, harness[field]])) as RunStatistics;
-
-/** Makes the harness count and behave like a new one, whose set-up would take longer than a run. */
-export function resetHarness(harness: ClusterHarness): void {
-  for (const field of SUMMED_FIELDS) harness[field] = 0;
-  harness.exercisedCounts.clear();
-  harness.skipReasons.clear();
-  harness.hasDecided = false;
-  harness.reached = NO_COVERAGE;
+export interface RunStatistics extends Record<CountName, number> {
+  /** How often each rule has been exercised, and how many runs have used each exception. */
+  readonly exercisedCounts: Map<string, number>;
+  readonly skipReasons: Set<string>;
+  /** True once any node has decided a value. */
+  hasDecided: boolean;
+  /** That of the first run to have one. */
+  doubtfulSkip: DrivenCluster['doubtfulSkip'];
+  /** What the runs of the search reached. Runs that shrink or replay a schedule do not count. */
+  reached: ClusterCoverage;
 }
 
-export function addStatistics(harness: ClusterHarness, statistics: RunStatistics): void {
-  for (const field of SUMMED_FIELDS) harness[field] += statistics[field];
-  for (const [rule, count] of statistics.exercisedCounts)
-    increment(harness.exercisedCounts, rule, count);
-  for (const reason of statistics.skipReasons) harness.skipReasons.add(reason);
-  harness.hasDecided ||= statistics.hasDecided;
-  harness.reached = mergeCoverage(harness.reached, statistics.reached);
+export const createStatistics = (): RunStatistics => ({
+  ...ZERO_COUNTS,
+  exercisedCounts: new Map(),
+  skipReasons: new Set(),
+  hasDecided: false,
+  doubtfulSkip: undefined,
+  reached: NO_COVERAGE,
+});
+
+export function addRun(total: RunStatistics, cluster: DrivenCluster): void {
+  const summary = cluster.recorder.summary();
+  const { exercised, tested, lost } = summary;
+  for (const { reason, count } of summary.evidence?.passedOver ?? [])
+    if (reason === 'encoded-batch') total.encodedEntryCount += count;
+    else if (reason === 'no-command') total.commandlessEntryCount += count;
+  for (const id of exceptionsIn(summary)) increment(total.exercisedCounts, id);
+  for (const [rule, count] of Object.entries(exercised))
+    increment(total.exercisedCounts, rule, count);
+  for (const reason of cluster.skipReasons) total.skipReasons.add(reason);
+  total.hasDecided ||= tested || cluster.recorder.events.some(({ kind }) => kind === 'applied');
+  if (!cluster.recorder.hasOwnGap) total.lostLineCount += lost;
+  total.doubtfulSkip ??= cluster.doubtfulSkip;
+  total.crashCount += cluster.crashCount;
+  total.stepCount += cluster.performedActions.length;
+}
+
+export function addStatistics(total: RunStatistics, more: RunStatistics): void {
+  for (const name of Object.keys(ZERO_COUNTS) as CountName[]) total[name] += more[name];
+  for (const [rule, count] of more.exercisedCounts) increment(total.exercisedCounts, rule, count);
+  for (const reason of more.skipReasons) total.skipReasons.add(reason);
+  total.hasDecided ||= more.hasDecided;
+  total.doubtfulSkip ??= more.doubtfulSkip;
+  total.reached = mergeCoverage(total.reached, more.reached);
 }

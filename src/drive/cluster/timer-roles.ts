@@ -39,7 +39,7 @@ export interface TimerRoles {
 
 /**
  * Without a probe, any timer may be the timeout or the heartbeat, and only the delays decide. The
- * runs below `FIRST_WATCHED_RUN` depend on exactly these values.
+ * runs of version 0 depend on exactly these values.
  */
 export const UNWATCHED: TimerRoles = {
   kinds: [],

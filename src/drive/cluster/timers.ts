@@ -31,9 +31,6 @@ const MAX_SYNCHRONIZED_TIME_MS = 1e12;
 const MIN_BACK_OFF_MAGNITUDES = 5;
 const MIN_LONG_DELAY_MS = 1000;
 
-/** Time passes as timers fire, but a lease must also end if nodes have none. Runs then wait this long. */
-export const IDLE_WAITS_MS: readonly number[] = [50, 500, 5000, 50_000];
-
 export const NUMBER_MARK = '#';
 
 /** Many adapters number their timers. A timer's *name* is its id without the numbers. */

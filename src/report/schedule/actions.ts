@@ -4,6 +4,7 @@
  */
 import { formatClientRequest } from '../../trace/client-request.js';
 import type { Envelope, NodeAction } from './schedule.js';
+import { joinWithAnd } from '../../base/join-with-and.js';
 
 /** action-fields.ts checks each type. The shrinker renames the fields of type `node`. */
 export type FieldType =
@@ -184,9 +185,6 @@ export const fieldsOf = (action: NodeAction): [name: string, type: FieldType][] 
 
 function formatFaultsEnd(down: readonly string[] = []): string {
   if (down.length === 0) return 'all faults end';
-  const subject =
-    down.length === 1
-      ? `${down[0]} stays`
-      : `${down.slice(0, -1).join(', ')} and ${down.at(-1)} stay`;
+  const subject = `${joinWithAnd(down)} ${down.length === 1 ? 'stays' : 'stay'}`;
   return `${subject} unreachable, all other faults end`;
 }

@@ -29,6 +29,7 @@ const MIN_HOUSEKEEPING_PERIOD_MS = 60_000;
 export class LongTimers {
   /** The first skip to what may be housekeeping. A recovery after it proves nothing. */
   doubtfulSkip: PendingTimer | undefined;
+  private doubtfulChoice: PendingTimer | undefined;
   private lastHeartbeatStep = -Infinity;
   private skippedMs = 0;
   private coveredWaitMs = 0;
@@ -49,6 +50,11 @@ export class LongTimers {
     this.lastHeartbeatStep = step;
   }
 
+  /** A chosen timer need not fire, because the cluster may recover just before. */
+  noteSkip(timer: PendingTimer): void {
+    if (timer === this.doubtfulChoice) this.doubtfulSkip ??= timer;
+  }
+
   /** Returns the timer to fire now, if any. `timers` are the long ones, earliest first. */
   chooseSkip(
     timers: readonly PendingTimer[],
@@ -63,7 +69,7 @@ export class LongTimers {
       const isDoubtful = this.mayBeHousekeeping(timer);
       const isLastResort =
         waitMs > reachMs && steps >= (isDoubtful ? DOUBTFUL_SKIP_SHARE : WARM_UP_SHARE) * stepLimit;
-      if (isLastResort && isDoubtful && !isSilent) this.doubtfulSkip ??= timer;
+      if (isLastResort && isDoubtful && !isSilent) this.doubtfulChoice = timer;
       if (waitMs === 0 || isSilent || isLastResort) {
         this.skippedMs += waitMs;
         // The nodes need some time to act on what the skip has ended.

@@ -13,7 +13,7 @@ import type { ClientRequest } from '../../../trace/client-request.js';
 import type { DrivenCluster } from '../cluster.js';
 import { MAX_MESSAGES_IN_FLIGHT } from '../cluster.js';
 import type { InFlightMessage } from '../in-flight.js';
-import type { LivenessProperty, Pending } from './properties.js';
+import type { LivenessProperty, Pending } from './property.js';
 import { LIVENESS_PROPERTIES } from './properties.js';
 import { LongTimers } from './long-timers.js';
 import { isPreparedFor, stallCounts } from './outages.js';
@@ -76,16 +76,22 @@ const MAX_ROUNDS_PER_CHANGE = 6;
 
 const isBallotEvent = ({ kind }: TraceEvent): boolean => kind === 'prepare' || kind === 'accept';
 
-/**
- * Tests that a new request completes once all faults stop. Returns null if one does, or if the
- * run's stop condition is met.
- */
+interface PhaseResult {
+  /** False if the clocks are about to run out, or the outage could not be prepared. */
+  readonly hasRun: boolean;
+  /** Null if the properties hold, if a stall does not count, or if the stop condition is met. */
+  readonly stuckNode: StuckNode | null;
+}
+
+const NOT_RUN: PhaseResult = { hasRun: false, stuckNode: null };
+
+/** Tests that a new request completes once all faults stop. */
 export async function runLivenessPhase(
   cluster: DrivenCluster,
   phase: LivenessPhase,
   stopCondition: StopCondition = 'consensus',
-): Promise<StuckNode | null> {
-  if (cluster.isRunningOutOfTime) return null;
+): Promise<PhaseResult> {
+  if (cluster.isRunningOutOfTime) return NOT_RUN;
   await cluster.apply({ do: 'heal' });
   for (const node of cluster.nodes)
     if (cluster.crashedNodes.has(node)) await cluster.apply({ do: 'restart', node });
@@ -93,21 +99,21 @@ export async function runLivenessPhase(
   const { down = [] } = phase;
   const others = cluster.nodes.filter((node) => !down.includes(node));
   const followsCommands = down.length > 0 && !phase.sudden && cluster.takenCommands.length > 0;
-  if (followsCommands && !(await finishChanges(cluster, phase))) return null;
+  if (followsCommands && !(await finishChanges(cluster, phase))) return NOT_RUN;
   const finishedChanges = followsCommands ? cluster.membership.changeCount : 0;
-  if (followsCommands && !isPreparedFor(cluster, down, finishedChanges)) return null;
+  if (followsCommands && !isPreparedFor(cluster, down, finishedChanges)) return NOT_RUN;
   if (down.length > 0) await cluster.apply({ do: 'partition', groups: [others, down] });
   const healed = new HealedCluster(cluster, others, phase, stopCondition);
   const stuckNode = await healed.findStuckNode();
   const { doubtfulSkip } = healed.longTimers;
-  if (stuckNode === null && doubtfulSkip === undefined) return null;
+  if (stuckNode === null && doubtfulSkip === undefined) return { hasRun: true, stuckNode };
   const isLag = stuckNode?.laggard !== undefined;
   if (!stallCounts(cluster, { ...phase, isLag, finishedChanges })) {
     cluster.hasExcusedStall = true;
-    return null;
+    return { hasRun: true, stuckNode: null };
   }
   if (stuckNode === null) cluster.doubtfulSkip ??= doubtfulSkip;
-  return stuckNode;
+  return { hasRun: true, stuckNode };
 }
 
 /**
@@ -123,7 +129,8 @@ export async function finishChanges(
   const positions = new ReplicaPositions(cluster, cluster.nodes);
   for (let round = 0; round < MAX_ROUNDS_PER_CHANGE && cluster.knowsMembers; round++) {
     const { changeCount } = membership;
-    if ((await runLivenessPhase(cluster, { ...phase, down: [], isCutOff })) !== null) break;
+    const { stuckNode } = await runLivenessPhase(cluster, { ...phase, down: [], isCutOff });
+    if (stuckNode !== null) break;
     if (membership.changeCount > changeCount) continue;
     if (changeCount === 0 || positions.findLaggard(membership.position) === undefined) return true;
   }
@@ -305,6 +312,7 @@ class HealedCluster {
       const longTimer = this.longTimers.chooseSkip(timers, this.steps, this.stepLimit);
       if (longTimer === undefined) return false;
       if (await this.tryLeases(this.nodes)) return true;
+      this.longTimers.noteSkip(longTimer);
       await this.fire(longTimer);
     }
     return false;

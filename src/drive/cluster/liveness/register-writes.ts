@@ -3,6 +3,8 @@ import type { ClientRequest } from '../../../trace/client-request.js';
 import { canonicalJson } from '../../../trace/wire/values.js';
 import type { DrivenCluster } from '../cluster.js';
 import { clientValueAt } from '../options.js';
+import { PROGRESS } from './progress.js';
+import type { LivenessProperty } from './property.js';
 
 /** Follows the writes that are sent from now on. A compare-and-set counts even if it does not match. */
 export class RegisterWrites {
@@ -79,3 +81,20 @@ export class RegisterWrites {
     }
   }
 }
+
+export const WRITES: LivenessProperty = {
+  ...PROGRESS,
+  name: 'write check',
+  appliesTo: ({ write = false }, { profile }) => write && profile.hasMutableValue,
+  watch(_check, cluster, nodes) {
+    const writes = new RegisterWrites(cluster, nodes);
+    return () => (writes.isPending ? { request: writes.nextRequest() } : undefined);
+  },
+  rank: -1,
+  problem: () => 'the register completes no further write',
+  advice: () =>
+    'Check what a write needs that a read does not, such as phase 2 or a lock. If the register ' +
+    'is read-only, answer write and compare-and-set with "skip". If it can be written only ' +
+    'once by design, test it as single-decree Paxos, without the profile "register".',
+  untested: () => false,
+};

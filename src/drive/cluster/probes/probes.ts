@@ -12,7 +12,7 @@ import { clientValueAt } from '../options.js';
 import { ReplicaPositions } from '../replica-positions.js';
 import { Elections } from '../simulation/policies/elections.js';
 import { Network } from '../simulation/network.js';
-import { FIRST_WATCHED_RUN } from '../simulation/run-id.js';
+import { parseRunNumber } from '../simulation/run-id.js';
 import { Waves } from '../simulation/policies/waves.js';
 import { NodeTime } from '../simulation/node-time.js';
 import { serve, watchTimers } from './timer-probe.js';
@@ -39,7 +39,7 @@ export async function learnTraits(
     await onFailure?.(outcome);
     return undefined;
   }
-  const watchesTimers = (onlyRun ?? Infinity) >= FIRST_WATCHED_RUN;
+  const watchesTimers = parseRunNumber(onlyRun).has('timerRoles');
   const timers = (watchesTimers ? await probe(() => watchTimers(harness)) : undefined) ?? UNWATCHED;
   const { runs, schedules } = harness.options;
   if (runs + schedules === 0) return { timers, ...NO_CATCH_UP };

@@ -1,5 +1,6 @@
 /** What limits a pass enough to stand in its headline. */
 import { count } from '../../../base/base.js';
+import { joinWithAnd } from '../../../base/join-with-and.js';
 import type { ClusterHarness } from '../harness.js';
 import { declaredVerbatimOf } from '../trace-recorder.js';
 
@@ -8,7 +9,11 @@ interface Caveat {
   readonly advice: string;
 }
 
-export function listCaveats({ traits, hosts, encodedEntryCount }: ClusterHarness): Caveat[] {
+export function listCaveats({
+  traits,
+  hosts,
+  statistics: { encodedEntryCount },
+}: ClusterHarness): Caveat[] {
   const { hidesValues, witnesses, variesWithSettings } = traits;
   const caveats: Caveat[] = [];
   if (hidesValues)
@@ -32,9 +37,9 @@ export function listCaveats({ traits, hosts, encodedEntryCount }: ClusterHarness
     });
   if (witnesses !== undefined)
     caveats.push({
-      headline: `${witnesses.join(' and ')} learned no new decision even without faults`,
+      headline: `${joinWithAnd(witnesses)} learned no new decision even without faults`,
       advice:
-        `If ${witnesses.join(' and ')} must catch up, declare "caps": {"catchUp": true}. For a ` +
+        `If ${joinWithAnd(witnesses)} must catch up, declare "caps": {"catchUp": true}. For a ` +
         'witness, declare nothing, so that the other followers are still checked. If any replica ' +
         'may stay behind by design, declare false.',
     });

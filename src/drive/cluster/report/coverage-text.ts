@@ -5,6 +5,8 @@ import type { ClusterCoverage } from '../coverage.js';
 
 interface CoveredReport {
   readonly reached: ClusterCoverage;
+  /** Merged shards have none. */
+  readonly bounds?: { readonly quiet: { readonly phases: number; readonly minorityDown?: number } };
   readonly outcomesOnly?: true;
   readonly rules: readonly { readonly exercised: number }[];
 }
@@ -35,7 +37,16 @@ const describeSetting = ([name, runsByValue]: [string, Readonly<Record<string, n
     .map(([value, runs]) => `${value} in ${plural(runs, 'run')}`)
     .join(', ');
 
-export function coverageLines({ reached, rules, outcomesOnly }: CoveredReport): string[] {
+function describeLivenessChecks({ bounds, reached }: CoveredReport): string {
+  if (bounds === undefined)
+    return `${plural(reached.livenessChecks, 'run')} ended with a liveness check`;
+  const { phases, minorityDown } = bounds.quiet;
+  const part = minorityDown === undefined ? '' : `, ${count(minorityDown)} of them with nodes down`;
+  return plural(phases, 'liveness check') + part;
+}
+
+export function coverageLines(report: CoveredReport): string[] {
+  const { reached, rules, outcomesOnly } = report;
   const sizes = Object.entries(reached.runsByClusterSize).map(
     ([size, runs]) => `${count(runs)} with ${plural(Number(size), 'node')}`,
   );
@@ -61,6 +72,6 @@ export function coverageLines({ reached, rules, outcomesOnly }: CoveredReport): 
       : [`not reported by the adapter: ${unreported.map(([, label]) => label).join(', ')}`]),
     `${exercisedCount} of ${plural(rules.length, 'rule')} exercised; ` +
       `evidence from ${plural(reached.evidenceRuns, 'run')} (${count(reached.simulatedEvidenceRuns)} simulated); ` +
-      plural(reached.livenessChecks, 'liveness check'),
+      describeLivenessChecks(report),
   ];
 }

@@ -1,24 +1,11 @@
 /** What a report says about leases. */
 import { LINEARIZABILITY_RULE } from '../../../../model/rules/rules.js';
 import { isSameJson } from '../../../base/objects.js';
-import type { HelloAnswer } from '../../../trace/wire/wire.js';
 import type { ClusterFinding } from './finding.js';
 
 export const LONG_LEASE_ADVICE =
   'If a lease lasts for thousands of ticks or heartbeats, the check may have ended before it. ' +
   'Shorten the lease, or search again with a higher --liveness-steps.';
-
-export function listUntestedClocks({ clocks }: HelloAnswer, hasTakenOver: boolean): string[] {
-  if (clocks === undefined) return [];
-  return [
-    'clocks that jump, change their rate or stand still while a node is down',
-    ...(hasTakenOver
-      ? []
-      : [
-          'a takeover as a lease ends (it needs three members, and a leader that answers reads by itself)',
-        ]),
-  ];
-}
 
 /** A correct lease also fails like this, as long as clocks are arbitrary. */
 function isStaleLocalRead(finding: ClusterFinding): boolean {

@@ -132,8 +132,6 @@ function boundsLines({ bounds, reached, cutShort, replay }: ClusterReport): stri
       random.runs > 0 &&
       `${plural(random.runs, 'simulated run')} (seed ${bounds.seed})`,
     scriptedRuns > 0 && `${plural(scriptedRuns, 'scripted run')}, such as changes of leader`,
-    bounds.quiet.minorityDown !== undefined &&
-      `${plural(bounds.quiet.minorityDown, 'liveness check')} with as many nodes down as the quorums tolerate`,
     cutShort === true &&
       'the clock ended the search early; allow more time with --max-seconds to run the rest',
     bounds.kills !== undefined &&
@@ -177,7 +175,7 @@ function statisticsLines({ bounds, reached }: ClusterReport): string[] {
     oneMore !== undefined &&
       `The suite was repeated with ${plural(bounds.nodes + 1, 'node')} to test recovery from ` +
         `fast-ballot collisions (${plural(oneMore, 'run')}).`,
-    `The liveness check ran ${plural(quiet.phases, 'time')}, and allowed a busy cluster ` +
+    `Each liveness check allowed a busy cluster ` +
       `at least ${plural(CONFIRMATION_FACTOR * quiet.steps, 'step')}.`,
   ].filter((line) => line !== false);
 }

@@ -3,6 +3,7 @@
  * `cluster` (spec/driver-protocol.md).
  */
 import { count } from '../../../base/base.js';
+import { joinWithAnd } from '../../../base/join-with-and.js';
 import { describeException, isExceptionId } from '../../../../model/rules/exceptions.js';
 import type { Verdict } from '../../../../model/rules/rules.js';
 import { SERVICE_RULES } from '../../../../model/rules/service-rules.js';
@@ -32,17 +33,16 @@ import type { Schedule } from '../../../report/schedule/schedule.js';
 import { ASSERTION, isAssertion } from '../node-failure.js';
 import { LIVENESS_PROPERTIES, describeStall } from '../liveness/properties.js';
 import { formatDrift } from '../../../report/schedule/clock-text.js';
-import { LONG_LEASE_ADVICE, adviseClocks, listUntestedClocks } from './lease-advice.js';
+import { LONG_LEASE_ADVICE, adviseClocks } from './lease-advice.js';
 import { listCaveats } from './caveats.js';
 import type { ClusterFinding } from './finding.js';
 import { buildFinding, worstFirst } from './finding.js';
 import type { SearchCoverage, ReportedFailure } from '../search/failures.js';
 import { SEARCH_TIME_SHARE, missingRuns } from '../search/budget.js';
 import { findingFor } from '../search/failures.js';
-import { listUntestedFaults } from '../simulation/parts/parts.js';
-import { listUntestedCommands } from '../commands.js';
+import { listUntestedParts } from '../simulation/parts/parts.js';
 import { adviseWeakSearch, describeWeakSearch } from './weak-search.js';
-import { KILL_SHARES, reportsEachFailure } from '../options.js';
+import { SYSTEMATIC_KILL_SHARE, reportsEachFailure } from '../options.js';
 import { describeJumps } from '../../../report/text/replica-jumps.js';
 
 /** How closely a replay followed the actions of its schedule. */
@@ -175,7 +175,7 @@ export function composeClusterReport(results: ClusterSuiteResults): ClusterRepor
     gaps: [...listGaps(results), ...eventGaps.map(({ reason }) => reason)],
     // A safety violation shows that the nodes were really tested, even if no node decided a value.
     tested:
-      (harness.hasDecided && !omitsDecisions) ||
+      (harness.statistics.hasDecided && !omitsDecisions) ||
       (replayed !== undefined && (replayed.decidesWithoutFaults || findings.length > 0)) ||
       findings.some(
         ({ rule, severity }) =>
@@ -230,11 +230,11 @@ export function composeClusterReport(results: ClusterSuiteResults): ClusterRepor
               'only to --role leader, because paxcheck cannot tell replies from requests here.',
           ]
         : []),
-      ...(mayPass(verdict) ? [...harness.exercisedCounts.keys()] : [])
+      ...(mayPass(verdict) ? [...harness.statistics.exercisedCounts.keys()] : [])
         .filter(isExceptionId)
         .sort()
         .map((id) => `In some runs, ${describeException(id)}.`),
-      ...[...harness.skipReasons]
+      ...[...harness.statistics.skipReasons]
         .sort()
         .map((reason) => `The adapter skipped some inputs: ${reason}`),
     ],
@@ -282,7 +282,9 @@ const describeChangedClocks = ({ changedClocks, mismatch }: Partial<ReplayFit> =
 
 /** A confirmed stall settles the question, whatever the trials that shrank it have needed. */
 function describeDoubtfulSkip({
-  harness: { doubtfulSkip: timer },
+  harness: {
+    statistics: { doubtfulSkip: timer },
+  },
   failures,
 }: ClusterSuiteResults): string | undefined {
   if (timer === undefined || failures.some(({ run }) => run.stuckNode !== null)) return undefined;
@@ -303,8 +305,8 @@ function listGaps(results: ClusterSuiteResults): string[] {
         (harness.options.isLate()
           ? 'time ran out before it failed again'
           : 'passed when repeated, so the nodes are not deterministic'),
-    harness.lostLineCount > 0 &&
-      `the nodes report that ${harness.lostLineCount} of their events were lost`,
+    harness.statistics.lostLineCount > 0 &&
+      `the nodes report that ${harness.statistics.lostLineCount} of their events were lost`,
     results.hasStuckSuspects === true &&
       'time ran out before it was clear whether a busy cluster is stuck',
   ].filter((gap) => typeof gap === 'string');
@@ -348,7 +350,7 @@ function summarize(
   const [primaryFinding] = findings;
   if (primaryFinding?.rule === ASSERTION)
     return `a node in a ${nodes}-node cluster fails an assertion: ${primaryFinding.got}`;
-  const guarantees = new Intl.ListFormat('en-GB').format(describeGuarantees(harness));
+  const guarantees = joinWithAnd(describeGuarantees(harness));
   const assumed = guarantees && `, assuming that ${guarantees}`;
   switch (verdict) {
     case 'unsafe':
@@ -412,8 +414,8 @@ const unknownImpacts = (failures: readonly ReportedFailure[]): UnknownImpact[] =
 /** Suggests the options that help when a limit was reached. */
 function suggestRaisingLimits(results: ClusterSuiteResults): string[] {
   const { harness, failures } = results;
-  const { options, lostLineCount } = harness;
-  if (lostLineCount > 0)
+  const { options, statistics } = harness;
+  if (statistics.lostLineCount > 0)
     return ['Make the nodes report every event, because a lost event can hide a violation.'];
   const impacts = unknownImpacts(failures);
   if (impacts.length === 0) return [];
@@ -446,7 +448,7 @@ function summarizeRules(
     ...SERVICE_RULES,
   ];
   return rules.flatMap((rule) => {
-    const exercisedCount = harness.exercisedCounts.get(rule.id);
+    const exercisedCount = harness.statistics.exercisedCounts.get(rule.id);
     if (exercisedCount === undefined) return [];
     const isBroken = violatedRules.has(rule.id);
     return [ruleResultOf(rule, Math.max(exercisedCount, Number(isBroken)), isBroken)];
@@ -460,7 +462,8 @@ function describeBounds(
   const { harness, replayed } = results;
   const { systematicResult, handoverRuns, randomRuns } = results.coverage;
   const minorityDown = countOutages(results);
-  const { options, hosts, livenessPhaseCount, runCount, stepCount } = harness;
+  const { options, hosts } = harness;
+  const { livenessPhaseCount, runCount, stepCount } = harness.statistics;
   const { nodes, values, actions, proposals, crashes, seed, quietSteps } = options;
   return {
     nodes: failingSize ?? nodes,
@@ -472,7 +475,7 @@ function describeBounds(
     ...(hosts.hello.clocks && { drift: hosts.hello.clocks.drift }),
     restarts: !hosts.canCrash ? 'none' : hosts.caps.crash === true ? 'crash' : 'kill',
     ...(replayed === undefined &&
-      !harness.mayKill(KILL_SHARES.systematic) && { kills: harness.crashCount }),
+      !harness.mayKill(SYSTEMATIC_KILL_SHARE) && { kills: harness.statistics.crashCount }),
     systematic: systematicResult && {
       schedules: systematicResult.scheduleCount,
       departures: options.departures,
@@ -505,9 +508,10 @@ function listUnchecked(results: ClusterSuiteResults, reached: ClusterCoverage): 
   );
   return [
     'schedules beyond these bounds, and other cluster sizes',
-    ...(canCrash
-      ? listUntestedFaults(hello, reached)
-      : ['restarts (the adapter declares neither caps.crash nor caps.restart)']),
+    canCrash
+      ? 'torn writes and wiped disks'
+      : 'restarts (the adapter declares neither caps.crash nor caps.restart)',
+    ...listUntestedParts(harness.hosts, reached, replayed === undefined),
     ...(hello.outcomesOnly ? ['the rules on ballots and votes (--outcomes-only)'] : []),
     ...(incompleteKinds.length > 0 && !hello.outcomesOnly
       ? [
@@ -523,15 +527,14 @@ function listUnchecked(results: ClusterSuiteResults, reached: ClusterCoverage): 
     ...(failure === undefined
       ? []
       : [`the value ${JSON.stringify(failure.value)}: ${failure.reason}`]),
-    ...(replayed === undefined
-      ? listUntestedCommands(hello, reached, 'outagesAfterChanges' in reached.faults)
+    ...(hello.clocks
+      ? ['clocks that jump, change their rate or stand still while a node is down']
       : []),
-    ...listUntestedClocks(hello, replayed !== undefined || 'leaseTakeovers' in reached.faults),
     ...listUntestedByHost(hello),
     ...listUncheckedValues(hello),
-    ...(harness.commandlessEntryCount > 0
+    ...(harness.statistics.commandlessEntryCount > 0
       ? [
-          `the commands of ${count(harness.commandlessEntryCount)} entries that show no request ` +
+          `the commands of ${count(harness.statistics.commandlessEntryCount)} entries that show no request ` +
             '(list the requests of each entry in "ops")',
         ]
       : []),

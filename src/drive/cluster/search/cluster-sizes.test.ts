@@ -4,7 +4,7 @@ import { nodeModule } from '../../../../conformance/subjects/node.js';
 import type { NodeModule } from '../../adapter/module/node.js';
 import { recordedScheduleOf } from '../report/recorded-schedule.js';
 import type { ClusterReport } from '../report/report.js';
-import { FIRST_EVEN_RUN, FIRST_VARIED_RUN } from '../simulation/run-id.js';
+import { numberRun } from '../simulation/run-id.js';
 import type { DriveClusterOptions } from './drive.js';
 import { driveClusterModule } from './drive.js';
 
@@ -91,7 +91,7 @@ test.each([
 });
 
 test('--nodes 3 keeps even an even run at three nodes', async () => {
-  const run = FIRST_VARIED_RUN + FIRST_EVEN_RUN;
+  const run = numberRun({ isEven: true });
   const { report, sizes } = await drive(nodeModule('right'), { nodes: 3, runs: 1, run });
   expect([sizes, namingNodes(report.notChecked).length]).toEqual([[3], 1]);
 });
@@ -116,7 +116,7 @@ function failingAmongFour(atRequests: boolean): NodeModule {
   };
 }
 
-const SAVED_RUN = { nodes: 3, runs: 1, run: FIRST_VARIED_RUN + 2_000_000_006, actions: 200 };
+const SAVED_RUN = { nodes: 3, runs: 1, run: 402_000_000_006, actions: 200 };
 
 test("a released --nodes 3 --run K still repeats a failure of Fast Paxos's second suite", async () => {
   await expect(drive(failingAmongFour(false), SAVED_RUN)).rejects.toMatchObject({

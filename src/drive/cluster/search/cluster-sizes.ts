@@ -137,8 +137,12 @@ export class ClusterSizes {
     const { nodes, options, disks, errorsBySize } = this;
     if (!this.hasExtraNode || this.isSizeFixed || options.runs === 0) return { sizes: [nodes] };
     await this.trySize(LARGE_CLUSTER_NODES, async (hosts) => {
-      const harness = new ClusterHarness(hosts, disks, { ...CLUSTER_DEFAULTS, ...options });
-      harness.postponesConfirmation = true;
+      const harness = new ClusterHarness(
+        hosts,
+        disks,
+        { ...CLUSTER_DEFAULTS, ...options },
+        { postponesConfirmation: true },
+      );
       const cluster = await harness.createCluster({ nodes: LARGE_CLUSTER_NODES });
       await harness.finishRun(cluster, cluster.nodes.at(-1)!);
     });

@@ -8,7 +8,7 @@ import { ClusterHarness, runOf } from '../harness.js';
 import { runLivenessPhase } from '../liveness/phase.js';
 import type { SimulationBounds } from '../options.js';
 import { workOf } from '../shrink/budget.js';
-import { generalRunNumberOf } from '../simulation/run-id.js';
+import { generalRunNumberOf } from '../simulation/mix.js';
 import { simulateRun } from '../simulation/simulator.js';
 import type { Failure } from './failures.js';
 
@@ -24,8 +24,12 @@ class ContinuingHarness extends ClusterHarness {
     private readonly parent: ClusterHarness,
     private readonly start: DrivenCluster,
   ) {
-    super(parent.hosts, parent.disks, { ...parent.options, quietSteps: 0, kills: 0 });
-    this.traits = parent.traits;
+    super(
+      parent.hosts,
+      parent.disks,
+      { ...parent.options, quietSteps: 0, kills: 0 },
+      { traits: parent.traits },
+    );
   }
 
   override async createCluster(): Promise<DrivenCluster> {

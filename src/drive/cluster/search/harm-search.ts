@@ -45,10 +45,11 @@ export async function searchForHarm(
   split: WorkSplit,
   progress: (text: string) => void,
 ): Promise<HarmSearch> {
-  const { hosts, disks, options } = fullHarness;
-  const harness = new ClusterHarness(withOutcomesOnly(hosts), disks, options);
-  harness.postponesConfirmation = true;
-  harness.sortsOutput = fullHarness.sortsOutput;
+  const { hosts, disks, options, sortsOutput } = fullHarness;
+  const harness = new ClusterHarness(withOutcomesOnly(hosts), disks, options, {
+    postponesConfirmation: true,
+    sortsOutput,
+  });
   harness.traits = await learnTraits(harness, undefined, () => Promise.resolve());
   const runs = new SimulatedRuns(harness, bounds, split);
   const simulate = (runNumber: number): Promise<ClusterRun> =>
@@ -66,7 +67,7 @@ export async function searchForHarm(
         const checked = await fullHarness.run(performedActions, 'none', true, setup);
         if (findHarm(checked) !== undefined) return { harmlessRuns, run: checked };
       } else if (
-        harness.hasDecided &&
+        harness.statistics.hasDecided &&
         (run?.cluster.recorder.firstViolation ?? run?.error) === undefined
       )
         harmlessRuns++;

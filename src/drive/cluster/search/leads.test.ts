@@ -29,7 +29,10 @@ async function follow(module: NodeModule, isElected: boolean) {
   expect(run.cluster.recorder.firstViolation).toBeUndefined();
   const leads = new Leads(harness, simulationBoundsFor({}), () => undefined);
   const continuation = await leads.follow(run);
-  return { rule: continuation?.cluster.recorder.firstViolation?.rule, runs: harness.runCount - 1 };
+  return {
+    rule: continuation?.cluster.recorder.firstViolation?.rule,
+    runs: harness.statistics.runCount - 1,
+  };
 }
 
 test('a resumed ballot is simplified until a forgotten proposal shows [ballot-owned]', async () =>

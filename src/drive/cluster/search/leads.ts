@@ -34,7 +34,7 @@ export class Leads {
   readonly wants = (id: ExceptionId): boolean => {
     const count = this.followedCounts.get(id) ?? 0;
     if (!isRefutable(id) || count >= MAX_LEADS_PER_EXCEPTION) return false;
-    return count === 0 || this.spentSteps < LEAD_SHARE * this.harness.stepCount;
+    return count === 0 || this.spentSteps < LEAD_SHARE * this.harness.statistics.stepCount;
   };
 
   /** Returns the first continuation that violates a safety rule, if any. Throws DriverError. */
@@ -44,9 +44,9 @@ export class Leads {
     const id = exceptionsIn(run.cluster.recorder.summary()).find(this.wants);
     if (id === undefined) return undefined;
     increment(this.followedCounts, id);
-    const stepsBefore = harness.stepCount;
+    const stepsBefore = harness.statistics.stepCount;
     const failing = await this.continueUntilViolation(await this.simplify(run, id));
-    this.spentSteps += harness.stepCount - stepsBefore;
+    this.spentSteps += harness.statistics.stepCount - stepsBefore;
     return failing;
   }
 

@@ -1,7 +1,6 @@
 import { expect, test } from 'vitest';
 import type { NodeModule } from '../../adapter/module/node.js';
 import type { ClusterReport } from '../report/report.js';
-import { FIRST_VARIED_RUN } from '../simulation/run-id.js';
 import type { DriveClusterOptions } from './drive.js';
 import { driveClusterModule } from './drive.js';
 
@@ -96,7 +95,7 @@ test.each([
   [3, 'liveness check with nodes down'],
 ])('in a rolling outage, waiting for %i of 3 nodes fails the %s', async (needed, trigger) => {
   const module = waitingFor((answered) => answered.size >= needed);
-  const run = FIRST_VARIED_RUN + 1_000_000_000;
+  const run = 401e9;
   const { findings } = await drive(module, { nodes: 3, run, quietSteps: 10 });
   expect(findings).toMatchObject([{ trigger }]);
 });

@@ -45,7 +45,7 @@ export async function runWithMinorityDown(
     if (outages.length === 0) return null;
     const down = random.pick(outages);
     const client = random.pick(nodes.filter((node) => !down.includes(node)));
-    return harness.checkLiveness(cluster, { node: client, down });
+    return harness.checkLiveness(cluster, [{ node: client, down }]);
   });
   return run?.stuckNode && changesMembersUnasked(run.cluster) ? null : run;
 }

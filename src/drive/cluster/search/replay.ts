@@ -42,16 +42,22 @@ export async function replaySchedule(
   schedule: Schedule,
   options: Partial<ClusterOptions> = {},
 ): Promise<ClusterReport> {
-  const harness = new ClusterHarness(hosts, disks, {
-    ...CLUSTER_DEFAULTS,
-    ...options,
-    nodes: schedule.nodes,
-    seed: schedule.seed,
-  });
-  harness.usesPrecheck = false;
-  harness.followsSavedRun = true;
-  harness.sortsOutput = schedule.sortsOutput === true;
-  harness.traits = { ...harness.traits, verbatim: schedule.verbatim };
+  const harness = new ClusterHarness(
+    hosts,
+    disks,
+    {
+      ...CLUSTER_DEFAULTS,
+      ...options,
+      nodes: schedule.nodes,
+      seed: schedule.seed,
+    },
+    {
+      usesPrecheck: false,
+      followsSavedRun: true,
+      sortsOutput: schedule.sortsOutput === true,
+      traits: { verbatim: schedule.verbatim },
+    },
+  );
   const changedClocks = findClockMismatch(schedule, hosts);
   // On arbitrary clocks, even a lease that has been fixed would fail.
   const refusal =
@@ -84,7 +90,7 @@ export async function replaySchedule(
   const hasFailed = error !== undefined || failures[0]?.result.verdict === 'unsafe';
   const runs = [run];
   const isEmpty = schedule.actions.length === 0 && schedule.settings === undefined;
-  if (!hasFailed && !isEmpty && (hasDiverged || !harness.hasDecided))
+  if (!hasFailed && !isEmpty && (hasDiverged || !harness.statistics.hasDecided))
     runs.push(await performWithoutFaults(probe, schedule));
   let mismatch = hasDiverged && !hasFailed ? findMismatch(schedule, counterparts, runs) : undefined;
   if (!hasFailed)
@@ -108,7 +114,7 @@ export async function replaySchedule(
         ...(mismatch !== undefined && { mismatch }),
         ...(changedClocks !== undefined && { changedClocks }),
       },
-      decidesWithoutFaults: probe.hasDecided,
+      decidesWithoutFaults: probe.statistics.hasDecided,
     },
   });
   const toleratesAssertions =
@@ -179,7 +185,7 @@ async function findSettingMismatch(
     if (!isSameJson(actual?.value, value))
       return `it has the setting ${formatSetting(name, value)}, which the nodes no longer ${actual ? 'offer' : 'ask for'}`;
   }
-  const harness = Object.assign(new ClusterHarness(hosts, disks, options), {
+  const harness = new ClusterHarness(hosts, disks, options, {
     sortsOutput,
     followsSavedRun: true,
   });

@@ -11,10 +11,11 @@ import { increment } from '../../../base/counts.js';
 import type { Disks } from '../../adapter/temp-folder.js';
 import { DriverError } from '../../adapter/error.js';
 import type { DrivenCluster } from '../cluster.js';
+import { asSimulatedRun, coverageOfRun } from '../coverage.js';
 import type { NodeHosts } from '../hosts.js';
-import type { ClusterRun, SearchSetup } from '../harness.js';
+import type { ClusterRun, MeasuredRun, SearchSetup } from '../harness.js';
 import { ClusterHarness, runOf } from '../harness.js';
-import { FAULT_TOLERANCE } from '../liveness/properties.js';
+import { FAULT_TOLERANCE } from '../liveness/fault-tolerance.js';
 import { isAssertion } from '../node-failure.js';
 import type { ClusterOptions, SimulationBounds } from '../options.js';
 import { CLUSTER_DEFAULTS, simulationBoundsFor } from '../options.js';
@@ -26,7 +27,7 @@ import { reusedBallotRuns } from './reused-ballot.js';
 import { KnownViolations } from './known-violations.js';
 import { splitClusterRuns } from './split-cluster.js';
 import { edgeValuesFor, valueAdoptionRuns } from './edge-values.js';
-import { CRASH_FREE_OFFSET, FIRST_VARIED_RUN, kindOf } from '../simulation/run-id.js';
+import { numberRun, parseRunNumber } from '../simulation/run-id.js';
 import { simulateRun } from '../simulation/simulator.js';
 import type { WorkSplit } from './simulated-runs.js';
 import { SimulatedRuns } from './simulated-runs.js';
@@ -72,9 +73,12 @@ export async function runClusterSuite(
   progress: (text: string) => void = () => undefined,
   bounds = simulationBoundsFor(options),
 ): Promise<ClusterReport> {
-  const harness = new ClusterHarness(hosts, disks, { ...CLUSTER_DEFAULTS, ...options });
-  harness.postponesConfirmation = true;
-  harness.followsSavedRun = (options.run ?? Infinity) < FIRST_VARIED_RUN;
+  const harness = new ClusterHarness(
+    hosts,
+    disks,
+    { ...CLUSTER_DEFAULTS, ...options },
+    { postponesConfirmation: true, followsSavedRun: !parseRunNumber(options.run).has('keptSyncs') },
+  );
   const budget = { ...startBudget(harness.options, Infinity), ...options };
   return new ClusterSuite(harness, bounds, options, budget, progress, options.onFindings).run();
 }
@@ -285,11 +289,11 @@ class ClusterSuite {
     // The first shard performs the schedules of all, so a round's runs are divided among the shards.
     for (let left = ROUND.runs / (this.split.shard?.shardCount ?? 1); left > 0; left--) {
       if (runs.performedCount === planned || this.mustStop()) return false;
-      const next = await runs.next((runNumber) => this.simulate(runNumber));
+      const next = await runs.next((runNumber) => this.simulateAndCount(runNumber));
       if (next !== null) {
         const { runNumber } = next;
         const run = await this.examine(next.run, runNumber);
-        if (this.harness.followsSavedRun)
+        if (!parseRunNumber(runNumber).has('rollingOutages'))
           await this.repeatWithMinorityDown(run, runNumber, runNumber);
         await this.repeatWithoutCrashes(run, runNumber);
       }
@@ -300,7 +304,16 @@ class ClusterSuite {
     return true;
   }
 
-  private async simulate(runNumber: number, setup: Partial<SearchSetup> = {}): Promise<ClusterRun> {
+  private async simulateAndCount(runNumber: number): Promise<ClusterRun> {
+    const run = await this.simulate(runNumber);
+    this.harness.count(run);
+    return run;
+  }
+
+  private async simulate(
+    runNumber: number,
+    setup: Partial<SearchSetup> = {},
+  ): Promise<MeasuredRun> {
     const { harness, stoppedRunsByRule } = this;
     // A frequent violation that is not known to be unsafe would end every run early and hide other
     // bugs, so later runs continue past it. A single run must get as far as it did in the search.
@@ -313,10 +326,12 @@ class ClusterSuite {
           (!harness.options.keepGoing && this.triage.hasUnsafeViolationOf(rule)))
       );
     };
+    let kind: string = parseRunNumber(runNumber).kind;
     const run = await harness.attempt(() =>
       simulateRun(harness, this.bounds, runNumber, {
         setup,
         stopsAt,
+        onPlay: (played) => void (kind = played),
         isViolationKnown: (cluster) => this.triage.knowsViolationOf(cluster),
         onRunStart: (cluster) => {
           // With tolerated failures, a second bug at the same site would change the exit code.
@@ -326,10 +341,12 @@ class ClusterSuite {
       }),
     );
     this.knownViolations.learn(run.cluster, this.triage.knowsViolationOf(run.cluster));
-    if (run.error !== undefined) harness.countFailedRun(run, kindOf(runNumber));
     const rule = run.cluster.recorder.firstViolation?.rule;
     if (rule !== undefined) increment(stoppedRunsByRule, rule);
-    return run;
+    if ('reached' in run) return run;
+    // A node's failure has kept the run from finishing.
+    const simulated = { kind, faults: {}, virtualMs: run.cluster.nowMs };
+    return { ...run, reached: asSimulatedRun(coverageOfRun(run.cluster), simulated) };
   }
 
   /**
@@ -339,8 +356,8 @@ class ClusterSuite {
   private async repeatWithoutCrashes(run: ClusterRun, runNumber: number): Promise<void> {
     if (this.isOver || this.split.run !== undefined) return;
     if (run.cluster.crashCount === 0 || !this.triage.failsSeverely(run)) return;
-    const crashFreeNumber = runNumber + CRASH_FREE_OFFSET;
-    await this.examine(await this.simulate(crashFreeNumber), crashFreeNumber);
+    const crashFreeNumber = numberRun({ ...parseRunNumber(runNumber), isCrashFree: true });
+    await this.examine(await this.simulateAndCount(crashFreeNumber), crashFreeNumber);
   }
 
   private async repeatWithMinorityDown(
@@ -352,22 +369,21 @@ class ClusterSuite {
     if (this.isOver || harness.options.quietSteps === 0 || this.suspects.covers(FAULT_TOLERANCE))
       return;
     if (this.triage.knowsViolationOf(original.cluster)) return;
+    const { livenessPhaseCount } = harness.statistics;
     const run = await runWithMinorityDown(harness, original, variant);
     if (run === null) return;
-    this.minorityDownCount++;
+    this.minorityDownCount += harness.statistics.livenessPhaseCount - livenessPhaseCount;
     if (classifyFailure(run) !== null) await this.examine(run, simulatedRun);
   }
 
   /** Judges a simulated run without the traits that its settings change. Others have the defaults. */
   private async withOwnTraits(original: ClusterRun, runNumber?: number): Promise<ClusterRun> {
-    const { harness, settingProbes } = this;
-    let run = original;
-    if (runNumber !== undefined && (await settingProbes.changesValues(run))) {
-      // The run has ended at the first value that looked damaged. It must not count twice.
-      const { reached } = harness;
-      run = await this.simulate(runNumber, { hidesValues: true });
-      harness.reached = reached;
-    }
+    const { settingProbes } = this;
+    // Such a run has ended at the first value that looked damaged.
+    const run =
+      runNumber !== undefined && (await settingProbes.changesValues(original))
+        ? await this.simulate(runNumber, { hidesValues: true })
+        : original;
     return (await settingProbes.changesCatchUp(run)) ? runOf(run.cluster) : run;
   }
 

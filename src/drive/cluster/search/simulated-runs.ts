@@ -86,7 +86,7 @@ export class SimulatedRuns {
     if (isUsable && result.failingSchedule === null && !isSample) {
       const exceptions = [...result.statistics.exercisedCounts.keys()].filter(isExceptionId);
       if (!exceptions.some(this.isLead)) {
-        addStatistics(harness, result.statistics);
+        addStatistics(harness.statistics, result.statistics);
         return null;
       }
     }

@@ -1,7 +1,7 @@
 /** The runs whose liveness phase was cut off, kept until the search has time to finish it. */
 import type { ClusterHarness, ClusterRun } from '../harness.js';
 import type { NodeAction, RunSetup } from '../../../report/schedule/schedule.js';
-import type { LivenessProperty } from '../liveness/properties.js';
+import type { LivenessProperty } from '../liveness/property.js';
 
 interface Suspect {
   /** The last action is the liveness phase. */
@@ -66,9 +66,7 @@ export class StuckSuspects {
     const { harness, pending } = this;
     const { actions, setup, simulatedRun } = pending[0]!;
     this.progress(`checking whether a busy cluster is stuck, in up to ${pending.length} more runs`);
-    harness.livenessTimeShare = timeShare;
-    const run = await harness.run(actions, 'consensus', true, setup);
-    harness.livenessTimeShare = 1;
+    const run = await harness.run(actions, 'consensus', true, setup, timeShare);
     if (!harness.options.isLate(timeShare)) pending.shift();
     const { recorder, performedActions } = run.cluster;
     const isOnlyStuck = run.stuckNode !== null && recorder.firstViolation === undefined;

@@ -13,7 +13,7 @@ import type { RandomNumbers } from '../../../base/random.js';
 import { randomBelow, randomSequence } from '../../../base/random.js';
 import type { DrivenCluster } from '../cluster.js';
 import type { ClusterHarness, ClusterRun } from '../harness.js';
-import { KILL_SHARES } from '../options.js';
+import { SYSTEMATIC_KILL_SHARE } from '../options.js';
 import type { Network } from '../simulation/network.js';
 import { actingNode } from '../../../report/schedule/schedule.js';
 import { createPlainNetwork } from './plain-network.js';
@@ -130,20 +130,20 @@ export class DelayBoundedSearch {
       if (
         branch.deviationCount > 1 &&
         branch.moves.some(({ move }) => move === 'crash' || move === 'bounce') &&
-        !this.harness.mayKill(KILL_SHARES.systematic, this.crashCount)
+        !this.harness.mayKill(SYSTEMATIC_KILL_SHARE, this.crashCount)
       ) {
         this.lowestSkippedLevel = Math.min(this.lowestSkippedLevel, branch.deviationCount);
         continue;
       }
       progress(`${++this.runCount} schedules with delay bound ${this.currentDelayBound}`);
-      const crashesBefore = this.harness.crashCount;
+      const crashesBefore = this.harness.statistics.crashCount;
       const run = await runBranch(this.harness, branch, this.visitedStates, (newBranch) =>
         (newBranch.isPromising
           ? this.promisingBranches
           : this.queuesByDeviationCount[newBranch.deviationCount]!
         ).push(newBranch),
       );
-      this.crashCount += this.harness.crashCount - crashesBefore;
+      this.crashCount += this.harness.statistics.crashCount - crashesBefore;
       if (run !== null) yield run;
     }
   }

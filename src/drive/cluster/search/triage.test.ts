@@ -20,6 +20,7 @@ import { describeClusterReport } from '../report/report-text.js';
 import type { ClusterReport } from '../report/report.js';
 import { composeClusterReport } from '../report/report.js';
 import { FailureTriage } from './triage.js';
+import { createPlainNetwork } from './plain-network.js';
 
 interface Habits {
   readonly links?: NodeModule['links'];
@@ -102,7 +103,7 @@ const examineLongRun = (
       for (let index = 1; index <= REQUEST_COUNT; index++) {
         const value = index === REQUEST_COUNT ? 'last' : `v${index}`;
         await cluster.apply({ do: 'propose', node: 'n1', value });
-        await cluster.deliverOldest(1);
+        await createPlainNetwork(harness, cluster).deliverOldest(1);
       }
       return harness.finishRun(cluster, null);
     },
@@ -208,7 +209,7 @@ const afterRequests =
     for (let index = 0; index < requestCount; index++)
       await cluster.apply({ do: 'propose', node: `n${1 + (index % 2)}`, value: `v${index}` });
     await cluster.apply({ do: 'partition', groups: [['n1', 'n2'], ['n3']] });
-    await cluster.deliverOldest(10);
+    await createPlainNetwork(harness, cluster).deliverOldest(10);
     return harness.finishRun(cluster, 'n1');
   };
 

@@ -13,6 +13,7 @@ import { CLUSTER_DEFAULTS, clientValueAt } from '../options.js';
 import { runLivenessPhase } from '../liveness/phase.js';
 import { DECLARE_REGISTER_ADVICE } from '../../undeclared-register.js';
 import type { ClusterReport } from '../report/report.js';
+import { createPlainNetwork } from './plain-network.js';
 
 /**
  * Returns true if, without faults, one node decides three client values in turn, each time knowing
@@ -23,12 +24,14 @@ async function behavesLikeRegister(harness: ClusterHarness): Promise<boolean> {
   const [node] = harness.nodes;
   for (const value of [0, 1, 2].map(clientValueAt))
     if (
-      (await runLivenessPhase(cluster, {
-        ...harness.livenessPhaseAt(node!, cluster),
-        // Steps bound this probe, because the deadline would hide a register.
-        isCutOff: (steps) => steps >= CLUSTER_DEFAULTS.quietSteps,
-        requests: [{ value }],
-      })) !== null
+      (
+        await runLivenessPhase(cluster, {
+          ...harness.livenessPhaseAt(node!, cluster),
+          // Steps bound this probe, because the deadline would hide a register.
+          isCutOff: (steps) => steps >= CLUSTER_DEFAULTS.quietSteps,
+          requests: [{ value }],
+        })
+      ).stuckNode !== null
     )
       return false;
   const { recorder } = cluster;
@@ -48,7 +51,7 @@ async function decidesAlone(harness: ClusterHarness): Promise<boolean> {
   const cluster = await harness.createCluster();
   await cluster.apply({ do: 'partition', groups: [[node!], otherNodes] });
   await cluster.apply({ do: 'propose', node: node!, value: clientValueAt(0) });
-  await cluster.deliverOldest(harness.options.actions);
+  await createPlainNetwork(harness, cluster).deliverOldest(harness.options.actions);
   return cluster.recorder.events.some(({ kind }) => kind === 'decided' || kind === 'chosen');
 }
 

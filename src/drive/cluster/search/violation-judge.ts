@@ -55,11 +55,11 @@ export class ViolationJudge {
       this.claimSample(failure, violation),
     );
     if (violations.length === 0) return undefined;
-    const stepsBefore = this.harness.stepCount;
+    const stepsBefore = this.harness.statistics.stepCount;
     const judged = judgeFailure(failure, quickLimits(this.limits));
     let unsafe = isUnsafe(judged) ? judged : undefined;
     for (const violation of violations) unsafe ??= await this.examineSimplified(failure, violation);
-    this.spentSteps += this.harness.stepCount - stepsBefore;
+    this.spentSteps += this.harness.statistics.stepCount - stepsBefore;
     return unsafe;
   }
 
@@ -107,7 +107,8 @@ export class ViolationJudge {
     const group = `${this.groupOf(failure)} ${violation.rule} ${simulatedRun === undefined}`;
     const signatures = this.signaturesByGroup.get(group) ?? new Set<string>();
     const { size } = signatures;
-    const isOverBudget = this.spentSteps > SIMPLIFYING_STEPS + this.harness.stepCount / 4;
+    const isOverBudget =
+      this.spentSteps > SIMPLIFYING_STEPS + this.harness.statistics.stepCount / 4;
     if (size >= MAX_SAMPLES_PER_RULE || (size > 0 && isOverBudget)) return false;
     this.signaturesByGroup.set(group, signatures.add(violationSignature(run, violation)));
     return signatures.size > size;
@@ -145,10 +146,10 @@ export class ViolationJudge {
   /** With no steps, only cuts the run off at its violation. Throws DriverError. */
   private async simplify(failure: Failure, target: ShrinkTarget, steps: number): Promise<Failure> {
     const { harness, progress } = this;
-    const lastStep = harness.stepCount + steps;
+    const lastStep = harness.statistics.stepCount + steps;
     const { shrunk, error } = await shrinkFailure(harness, failure, target, {
       isLate: harness.options.isLate,
-      claimRun: () => harness.stepCount < lastStep,
+      claimRun: () => harness.statistics.stepCount < lastStep,
       progress,
     });
     if (error !== undefined) throw error;

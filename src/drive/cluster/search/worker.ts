@@ -6,7 +6,6 @@ import { openHosts, withOutcomesOnly } from '../hosts.js';
 import { nodeIds } from '../../../report/schedule/schedule.js';
 import { withDisks } from '../../adapter/module/setup.js';
 import { prepareSubject } from '../threads/connect.js';
-import { resetHarness, statisticsOf } from '../statistics.js';
 import type { WorkerResult, WorkerTask } from '../threads/task.js';
 import {
   NEXT_POSITION,
@@ -34,16 +33,16 @@ function takePosition(): number | null {
 
 async function performRun(harness: ClusterHarness, position: number): Promise<WorkerResult> {
   const { hosts } = harness;
-  resetHarness(harness);
   const typesBefore = [...hosts.operationTypes];
   const run = await harness.attempt(() =>
     simulateRun(harness, bounds, runNumberAt(shard, position)),
   );
+  if ('reached' in run) harness.count(run);
   return {
     position,
     failingSchedule:
       classifyFailure(run) === null ? null : { ...run.cluster.setup, actions: run.actions },
-    statistics: statisticsOf(harness),
+    statistics: harness.takeStatistics(),
     operationTypes: typesBefore.length === hosts.operationTypes.size ? typesBefore.join() : null,
   };
 }
@@ -56,9 +55,12 @@ await withDisks(disks, async () => {
     assert.deepEqual(hosts.hello, hello);
     for (const type of hosts.operationTypes)
       if (!operationTypes.includes(type)) hosts.operationTypes.delete(type);
-    const harness = new ClusterHarness(hosts, disks, { ...options, isLate: () => false });
-    harness.postponesConfirmation = true;
-    harness.traits = traits;
+    const harness = new ClusterHarness(
+      hosts,
+      disks,
+      { ...options, isLate: () => false },
+      { postponesConfirmation: true, traits },
+    );
     for (let position = takePosition(); position !== null; position = takePosition())
       parentPort!.postMessage(await performRun(harness, position));
   } finally {

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { createHarnessOf } from '../../../../conformance/subjects/nodes/test-cluster.js';
 import type { NodeModule } from '../../adapter/module/node.js';
-import { FIRST_VARIED_RUN, FIRST_WATCHED_RUN } from './run-id.js';
+import { numberRun } from './run-id.js';
 import { simulateRun } from './simulator.js';
 
 /** A cluster of one node, which recognises a retry only among its latest requests. */
@@ -37,10 +37,10 @@ async function findViolatedRule(tableSize: number, firstRun: number): Promise<st
 }
 
 test('retries expose a table of only eight duplicates [executed-once]', async () =>
-  expect(await findViolatedRule(8, FIRST_VARIED_RUN)).toBe('executed-once'));
+  expect(await findViolatedRule(8, numberRun())).toBe('executed-once'));
 
 test('retries spare a node that remembers every request', async () =>
-  expect(await findViolatedRule(Infinity, FIRST_VARIED_RUN)).toBeUndefined());
+  expect(await findViolatedRule(Infinity, numberRun())).toBeUndefined());
 
 test('released runs retry only recent requests', async () =>
-  expect(await findViolatedRule(8, FIRST_WATCHED_RUN)).toBeUndefined());
+  expect(await findViolatedRule(8, numberRun({ version: 1 }))).toBeUndefined());

@@ -1,5 +1,4 @@
 /** The clients of a simulated run, which send a steady stream of requests. */
-import type { RandomChoices } from '../../../base/random-choices.js';
 import type { ClientRequest } from '../../../trace/client-request.js';
 import type { ClusterHarness } from '../harness.js';
 import { clientValueAt } from '../options.js';
@@ -9,10 +8,7 @@ import type { RunSettings } from './policies/swarm.js';
 
 /** The probability that a request repeats a recent value, as a client does when it retries. */
 const RETRY_RATE = 0.1;
-const RECENT_REQUESTS = 4;
-
-/** Each run draws the probability that a request repeats an older one. */
-const OLD_RETRY_RATES = [0, 0, 0.1, 0.3];
+export const RECENT_REQUESTS = 4;
 
 const ANSWER_KINDS: ReadonlySet<string> = new Set(['returned', 'unknown', 'failed']);
 
@@ -32,10 +28,11 @@ export const SCRIPTED_CLIENTS = {
 };
 
 export class Clients {
+  /** May return the index of an earlier request, which is then sent instead of the next one. */
+  chooseRetry: (() => number | undefined) | undefined;
   /** The steps in which the unanswered register operations began, oldest first. */
   private readonly openOperationsByNode = new Map<string, number[]>();
   private readCount = 0;
-  private oldRetries: { readonly rate: number; readonly random: RandomChoices } | undefined;
 
   constructor(
     private readonly harness: ClusterHarness,
@@ -45,11 +42,6 @@ export class Clients {
     private readonly random = network.random,
   ) {
     network.onStep((step) => this.observe(step));
-  }
-
-  /** Lets the clients also retry requests that a node's table of duplicates may have dropped. */
-  retryOldRequests(random: RandomChoices): void {
-    this.oldRetries = { rate: random.pick(OLD_RETRY_RATES), random };
   }
 
   private observe({ node, input, firstEventIndex }: NodeStep): void {
@@ -149,13 +141,6 @@ export class Clients {
     const index = random.chance(RETRY_RATE)
       ? Math.max(0, proposalCount - 1 - random.below(RECENT_REQUESTS))
       : proposalCount;
-    return { value: clientValueAt((this.pickOldRequest() ?? index) % this.limits.values) };
-  }
-
-  private pickOldRequest(): number | undefined {
-    const oldCount = this.network.cluster.proposalCount - RECENT_REQUESTS;
-    if (this.oldRetries === undefined || oldCount <= 0) return undefined;
-    const { rate, random } = this.oldRetries;
-    return random.chance(rate) ? random.below(oldCount) : undefined;
+    return { value: clientValueAt((this.chooseRetry?.() ?? index) % this.limits.values) };
   }
 }

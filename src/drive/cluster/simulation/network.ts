@@ -5,7 +5,6 @@
 import type { RandomChoices } from '../../../base/random-choices.js';
 import type { NodeAction } from '../../../report/schedule/schedule.js';
 import type { DrivenCluster, InFlightMessage, PendingTimer } from '../cluster.js';
-import { IDLE_WAITS_MS } from '../timers.js';
 import type { NodeTime, TimeGoal } from './node-time.js';
 
 type ActionAtNode = Exclude<
@@ -31,6 +30,9 @@ export interface NodeStep {
 /** Unlike an observer, this may perform further steps. */
 type Reaction = (step: NodeStep) => Promise<void> | undefined;
 
+/** Time passes as timers fire, but a lease must also end if nodes have none. Runs then wait this long. */
+const IDLE_WAITS_MS: readonly number[] = [50, 500, 5000, 50_000];
+
 /** A method that calls a node returns a promise only if it must wait, because awaiting is slow. */
 export class Network {
   /** The number of steps so far, in each of which a node handled one input. */
@@ -43,16 +45,7 @@ export class Network {
    */
   leaders: readonly string[] = [];
   /** The faults that cannot be told from the actions of the run. */
-  readonly faultCounts = {
-    partitions: 0,
-    oneWayPartitions: 0,
-    pauses: 0,
-    delays: 0,
-    earlyTimers: 0,
-    leaseTakeovers: 0,
-    outages: 0,
-    outagesAfterChanges: 0,
-  };
+  readonly faultCounts: Record<string, number> = {};
   readonly pausedNodes = new Set<string>();
   readonly droppedMessages = new Set<InFlightMessage>();
   private heldMessages: InFlightMessage[] = [];
@@ -73,6 +66,10 @@ export class Network {
       onSend: (message) => this.latestStep?.sent.push(message),
       onTimer: (timer) => this.latestStep?.timers.push(timer),
     };
+  }
+
+  count(fault: string, occurrences = 1): void {
+    this.faultCounts[fault] = (this.faultCounts[fault] ?? 0) + occurrences;
   }
 
   onStep(observer: (step: NodeStep) => void): void {
@@ -205,7 +202,7 @@ export class Network {
     await this.finishWork([node]);
     const timers = this.time.until(goal, node, this.random);
     let next = timers.next();
-    if (this.cluster.clocks === undefined) this.faultCounts.earlyTimers += Number(!next.done);
+    if (this.cluster.clocks === undefined) this.count('earlyTimers', Number(!next.done));
     else if (next.done && goal === 'campaign')
       await this.wait(node, this.random.pick(IDLE_WAITS_MS));
     const sent: InFlightMessage[] = (this.sentInWait = []);

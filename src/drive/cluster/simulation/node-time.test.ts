@@ -13,7 +13,7 @@ import type { NodeModule } from '../../adapter/module/node.js';
 import { learnTraits } from '../probes/probes.js';
 import { splitClusterRuns } from '../search/split-cluster.js';
 import { DelayBoundedSearch } from '../search/systematic.js';
-import { FIRST_LEADERSHIP_RUN, FIRST_WATCHED_RUN } from './run-id.js';
+import { numberRun } from './run-id.js';
 import { simulateRun } from './simulator.js';
 import { ALL_WAVES, Waves } from './policies/waves.js';
 import type { TimeFaults } from './node-time.js';
@@ -149,7 +149,7 @@ test('frequent housekeeping leaves a timed run its steps', async () => {
   const { harness } = await start(
     housekeeping({ id: 'poll', after: 1 }, false)(raftModule('right')),
   );
-  const { actions } = await simulateRun(harness, BOUNDS, FIRST_WATCHED_RUN);
+  const { actions } = await simulateRun(harness, BOUNDS, numberRun({ version: 1 }));
   const polls = actions.filter((action) => action.do === 'fire' && action.timer === 'poll');
   expect(polls.length).toBeGreaterThan(0);
   expect(polls.length).toBeLessThan(actions.length / 2);
@@ -173,13 +173,20 @@ describe('behind an outbox', () => {
   test('only the new run numbers depend on the probe', async () => {
     const { harness } = await start(outbox(logModule()));
     const unprobed = await createThreeNodeHarness(outbox(logModule()), { quietSteps: 0 });
-    const { actions } = await simulateRun(unprobed, BOUNDS, FIRST_LEADERSHIP_RUN);
+    const { actions } = await simulateRun(
+      unprobed,
+      BOUNDS,
+      numberRun({ version: 0, kind: 'leaderships' }),
+    );
     const runAt = async (offset: number) =>
-      (await simulateRun(harness, BOUNDS, offset + FIRST_LEADERSHIP_RUN)).actions;
+      (await simulateRun(harness, BOUNDS, offset + numberRun({ version: 0, kind: 'leaderships' })))
+        .actions;
     expect(await runAt(0)).toEqual(actions);
-    expect(await runAt(FIRST_WATCHED_RUN)).not.toEqual(actions);
+    expect(await runAt(numberRun({ version: 1 }))).not.toEqual(actions);
     // A script depends on the election that the probe sees.
-    expect((await learnTraits(harness, FIRST_LEADERSHIP_RUN)).timers.kinds).toEqual([]);
+    expect(
+      (await learnTraits(harness, numberRun({ version: 0, kind: 'leaderships' }))).timers.kinds,
+    ).toEqual([]);
   });
 });
 

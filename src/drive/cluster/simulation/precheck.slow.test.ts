@@ -1,7 +1,7 @@
 import { afterEach, expect, test, vi } from 'vitest';
 import { logModule } from '../../../../conformance/subjects/log-node.js';
 import { raftModule } from '../../../../conformance/subjects/nodes/raft.js';
-import { createThreeNodeHarness } from '../../../../conformance/subjects/nodes/test-cluster.js';
+import { createHarnessOf } from '../../../../conformance/subjects/nodes/test-cluster.js';
 import { registerModule } from '../../../../conformance/subjects/registers/node.js';
 import { Precheck } from '../../../check/precheck/precheck.js';
 import { simulationBoundsFor } from '../options.js';
@@ -14,12 +14,11 @@ const RUNS = 6;
 afterEach(() => vi.restoreAllMocks());
 
 async function ruleCountsOf(module: NodeModule, usesPrecheck: boolean) {
-  const harness = await createThreeNodeHarness(module);
-  harness.usesPrecheck = usesPrecheck;
+  const harness = await createHarnessOf(3, module, {}, { usesPrecheck });
   const bounds = simulationBoundsFor({ actions: 400 }, [3]);
   for (let runNumber = 0; runNumber < RUNS; runNumber++)
     await simulateRun(harness, bounds, runNumber);
-  return harness.exercisedCounts;
+  return harness.statistics.exercisedCounts;
 }
 
 test.each([
@@ -44,7 +43,7 @@ test('a sampled run exposes a faulty precheck, which later runs then do without'
     }),
     disks: 'names',
   };
-  const harness = await createThreeNodeHarness(inventingNodes, { seed: 199, quietSteps: 0 });
+  const harness = await createHarnessOf(3, inventingNodes, { seed: 199, quietSteps: 0 });
   const bounds = simulationBoundsFor({ actions: 20 }, [3]);
   const failures = [];
   for (const runNumber of [0, 1, 2])

@@ -35,12 +35,15 @@ const EARLIER_KINDS = [200, 202, 204, 206, 207, 208, 209, 214];
 
 /** Performs the runs as `--run` does, but without the final liveness check, which only extends one. */
 async function digestsOf(module: NodeModule, runs: number[], actions?: number): Promise<string> {
-  const harness = await createHarnessOf(5, module);
-  harness.postponesConfirmation = true;
-  harness.followsSavedRun = runs[0]! < 400e9;
+  const harness = await createHarnessOf(
+    5,
+    module,
+    {},
+    { postponesConfirmation: true, followsSavedRun: runs[0]! < 400e9 },
+  );
   harness.traits = await learnTraits(harness, runs[0]);
-  const finishRun = harness.finishRun.bind(harness);
-  harness.finishRun = (cluster) => finishRun(cluster, null);
+  const measureRun = harness.measureRun.bind(harness);
+  harness.measureRun = (cluster) => measureRun(cluster, []);
   const bounds = { runs: 1, sizes: [3, 3, 3, 5], evenSize: 4, ...(actions && { actions }) };
   let lines = '';
   for (const number of runs) {

@@ -9,14 +9,8 @@ import { CLUSTER_DEFAULTS, simulationBoundsFor } from '../options.js';
 import { nodeIds } from '../../../report/schedule/schedule.js';
 import type { NodeModule } from '../../adapter/module/node.js';
 import { LocalClusterConnection } from '../../adapter/module/node.js';
-import {
-  FIRST_AIMED_RUN,
-  FIRST_EVEN_RUN,
-  FIRST_LEADERSHIP_RUN,
-  FIRST_VARIED_RUN,
-  kindOf,
-  runNumberOf,
-} from './run-id.js';
+import { numberRun, parseRunNumber } from './run-id.js';
+import { runNumberOf } from './mix.js';
 import { simulateRun } from './simulator.js';
 
 /** Nodes that broadcast a rising number on each request and timer. They never decide. */
@@ -55,9 +49,10 @@ async function simulateRunsFrom(
   options: Partial<ClusterOptions> = {},
 ): Promise<ClusterRun[]> {
   const bounds = simulationBoundsFor({ actions: 200, ...options }, [3, 5]);
-  const runs: ClusterRun[] = [];
+  const runs = [];
   for (let runNumber = 0; runNumber < 30; runNumber++)
     runs.push(await simulateRun(harness, bounds, firstRun + runNumber));
+  for (const run of runs) harness.count(run);
   return runs;
 }
 
@@ -87,22 +82,24 @@ const range = (first: number, length: number): number[] =>
 it('gives a search each run once', () => {
   expect(
     range(0, 160)
-      .map((index) => runNumberOf(index) - FIRST_VARIED_RUN)
+      .map((index) => runNumberOf(index) - numberRun())
       .sort((a, b) => a - b),
   ).toEqual([
     ...range(0, 20),
     ...range(1e9, 20),
-    ...range(FIRST_LEADERSHIP_RUN, 10),
-    ...range(FIRST_AIMED_RUN, 55),
+    ...range(2e9, 10),
+    ...range(4e9, 55),
     ...[6e9, 7e9, 8e9, 9e9].flatMap((first) => range(first, 10)),
-    ...range(FIRST_EVEN_RUN, 3),
-    ...range(FIRST_EVEN_RUN + FIRST_LEADERSHIP_RUN, 6),
-    ...range(FIRST_EVEN_RUN + FIRST_AIMED_RUN, 6),
+    ...range(10e9, 3),
+    ...range(12e9, 6),
+    ...range(14e9, 6),
   ]);
 });
 
 it.each([2, 4, 5, 8, 16])('gives each of %i shards every kind of run', (shardCount) => {
-  const pairs = range(0, 600).map((index) => `${index % shardCount} ${kindOf(runNumberOf(index))}`);
+  const pairs = range(0, 600).map(
+    (index) => `${index % shardCount} ${parseRunNumber(runNumberOf(index)).kind}`,
+  );
   expect(new Set(pairs).size).toBe(8 * shardCount);
 });
 
@@ -127,8 +124,8 @@ it(
 
 describe.each([
   ['timed runs', 0, ['drops', 'partitions', 'oneWayPartitions', 'pauses']],
-  ['runs of short leaderships', FIRST_LEADERSHIP_RUN, []],
-  ['aimed runs', FIRST_AIMED_RUN, []],
+  ['runs of short leaderships', 2e9, []],
+  ['aimed runs', 4e9, []],
 ])('the simulator of %s', (_, firstRun, ownFaults) => {
   const simulateRuns = simulateRunsFrom.bind(null, firstRun);
   const bounds = simulationBoundsFor({ actions: 200 }, [3, 5]);

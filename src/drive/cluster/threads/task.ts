@@ -6,7 +6,7 @@ import type { DriverOptions } from '../../adapter/driver.js';
 import type { NodeTraits } from '../harness.js';
 import type { ClusterOptions, SimulationBounds } from '../options.js';
 import type { JudgedHello } from '../outcomes.js';
-import { runNumberOf } from '../simulation/run-id.js';
+import { runNumberOf } from '../simulation/mix.js';
 import type { RunStatistics } from '../statistics.js';
 
 export interface ModuleFile {

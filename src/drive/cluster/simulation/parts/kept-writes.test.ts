@@ -19,7 +19,7 @@ import type { NodeModule } from '../../../adapter/module/node.js';
 import { recordedScheduleOf } from '../../report/recorded-schedule.js';
 import { describeClusterReport } from '../../report/report-text.js';
 import { driveClusterModule } from '../../search/drive.js';
-import { CRASH_FREE_OFFSET, FIRST_VARIED_RUN, FIRST_WATCHED_RUN } from '../run-id.js';
+import { numberRun } from '../run-id.js';
 import { simulateRun } from '../simulator.js';
 
 const singleDecree = (store: StateStore) => nodeModule('right', store);
@@ -29,13 +29,15 @@ const drive = (module: NodeModule, options = {}) =>
   driveClusterModule(module, 'nodes', { runs: 60, schedules: 1, nodes: 3, threads: 1, ...options });
 
 test.each([
-  ['new runs do', FIRST_VARIED_RUN, true],
-  ['released runs do not', FIRST_WATCHED_RUN, false],
-  ['runs without crashes do not', FIRST_VARIED_RUN + CRASH_FREE_OFFSET, false],
+  ['new runs do', numberRun(), true],
+  ['released runs do not', numberRun({ version: 1 }), false],
+  ['runs without crashes do not', numberRun({ isCrashFree: true }), false],
 ])('%s keep unsynced writes', async (_, firstRun, expected) => {
   const harness = await createHarnessOf(3, withBufferedDisk(singleDecree), { quietSteps: 0 });
   for (let index = 0; index < 10; index++)
-    await simulateRun(harness, { runs: 10, sizes: [3], actions: 50 }, firstRun + index);
+    harness.count(
+      await simulateRun(harness, { runs: 10, sizes: [3], actions: 50 }, firstRun + index),
+    );
   expect('crashesKeepingWrites' in harness.reached.faults).toBe(expected);
 });
 

@@ -3,9 +3,9 @@
  * policy's, because only a crash that loses the writes reveals a missing sync.
  */
 import type { RandomChoices } from '../../../../base/random-choices.js';
-import type { Fault } from './part.js';
+import type { Part } from './part.js';
 import type { Network, NodeStep } from '../network.js';
-import { FIRST_VARIED_RUN } from '../run-id.js';
+import { isHostTooOldFor } from '../../host-version.js';
 
 const SHARE_OF_RUNS = 0.5;
 const MAX_CRASHES = 3;
@@ -34,13 +34,17 @@ function crashWithUnsyncedWrites(network: Network, random: RandomChoices): void 
   });
 }
 
-export const CRASHES_KEEPING_WRITES: Fault = {
+export const CRASHES_KEEPING_WRITES: Part = {
   name: 'crashesKeepingWrites',
-  firstRun: FIRST_VARIED_RUN,
-  start: crashWithUnsyncedWrites,
-  // Real files keep their writes anyway, and listUntestedByHost speaks for an old host.
-  listUntested: ({ caps, hostVersion }) =>
-    caps?.syncs === true && caps.unsynced !== true && hostVersion === undefined
-      ? ['crashes that keep unsynced writes (the adapter does not declare caps.unsynced)']
-      : [],
+  since: 2,
+  join: (random) => ({ start: ({ network }) => crashWithUnsyncedWrites(network, random) }),
+  listUntested: ({ hello, caps, hasOccurred }) => [
+    // Without caps.crash, the process is killed, and its files keep every write.
+    caps.crash === true &&
+      !hasOccurred &&
+      !isHostTooOldFor('unsynced', hello) &&
+      (caps.unsynced === true
+        ? 'crashes that keep unsynced writes (none was made; one needs a step that leaves a write unsynced)'
+        : 'crashes that keep unsynced writes, other than to real files (the adapter does not declare caps.unsynced)'),
+  ],
 };

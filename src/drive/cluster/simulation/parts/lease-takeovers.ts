@@ -6,7 +6,9 @@
 import { RequestProgress } from '../../request-progress.js';
 import type { Stage } from '../policies/stage.js';
 import { ALL_WAVES } from '../policies/waves.js';
+import type { Part } from './part.js';
 
+const SHARE_OF_RUNS = 0.2;
 const TAKEOVERS_PER_RUN = 5;
 const FAST_LEADER_SHARE = 0.3;
 
@@ -32,6 +34,22 @@ const TAKEOVER_CHOICES = {
 
 /** Any hop of a renewal may bring the grant, but mostly the first reply does. */
 const HOPS_BEFORE_DELAY = [0, 1, 1, 1, 1, 2, 2, 3, 3];
+
+export const LEASE_TAKEOVERS: Part = {
+  name: 'leaseTakeovers',
+  since: 0,
+  join: () => ({
+    // Released runs draw this from the policy's stream.
+    script: ({ clients, network }) =>
+      clients.mayMeetLease && network.random.chance(SHARE_OF_RUNS) ? raceLease : undefined,
+  }),
+  listUntested: ({ hello, isSearch, hasOccurred }) => [
+    isSearch &&
+      !hasOccurred &&
+      hello.clocks !== undefined &&
+      'a takeover as a lease ends (it needs three members, and a leader that answers reads by itself)',
+  ],
+};
 
 export async function raceLease(stage: Stage): Promise<void> {
   const { clocks, membership } = stage.network.cluster;
@@ -101,7 +119,7 @@ class LeaseRace {
       if (twist === 'restart' && network.mayCrash()) await network.reboot(node);
     await this.wait(wait * leaseMs, holder);
 
-    if (!network.isOver()) network.faultCounts.leaseTakeovers++;
+    if (!network.isOver()) network.count(LEASE_TAKEOVERS.name);
     waves.nextWave.push(...requests);
     await this.writeWithin([...rivals, ...grantors]);
     await stage.clients.sendRead(holder);

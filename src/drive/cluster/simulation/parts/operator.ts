@@ -4,9 +4,16 @@
  */
 import type { RandomChoices } from '../../../../base/random-choices.js';
 import type { Network, NodeStep } from '../network.js';
+import { listUntestedCommands } from '../../commands.js';
+import type { Stage } from '../policies/stage.js';
+import { ALL_WAVES } from '../policies/waves.js';
+import type { Part } from './part.js';
 
 /** Of the runs of an adapter with commands. The others keep testing fixed members. */
-export const OPERATED_SHARE = 0.7;
+const SHARE_OF_RUNS = 0.7;
+
+/** Of those, this share plays a script instead of its own policy. */
+const SCRIPTED_SHARE = 0.15;
 
 /** Each run draws the probability of a command at each moment. */
 const RATES = {
@@ -24,7 +31,29 @@ const MAX_COMMANDS = [2, 5, 12];
 const MAX_TRIES = 4;
 const SELF_RATE = 0.2;
 
-export class Operator {
+export const OPERATOR: Part = {
+  name: 'operator',
+  since: 0,
+  join(random, { hosts }) {
+    if (!hosts.hello.commands?.length || !random.chance(SHARE_OF_RUNS)) return undefined;
+    return {
+      // Members can only come and go if there is room.
+      minNodes: random.pick([3, 4, 5]),
+      wantsLiveness: true,
+      script: () => (random.chance(SCRIPTED_SHARE) ? commandLaggard : undefined),
+      start(simulation, hasScript) {
+        if (hasScript) return;
+        const operator = new Operator(simulation.network, random);
+        simulation.network.afterStep(operator.afterStep);
+        simulation.command = (node) => operator.command(node, Infinity);
+      },
+    };
+  },
+  listUntested: ({ hello, isSearch, reached }) =>
+    isSearch ? listUntestedCommands(hello, reached, 'outagesAfterChanges' in reached.faults) : [],
+};
+
+class Operator {
   private readonly rates: Readonly<Record<keyof typeof RATES, number>>;
   private readonly names: readonly string[];
   private readonly maxCommands: number;
@@ -69,4 +98,29 @@ export class Operator {
       if (takenCommands.length > takenCount && !random.chance(this.rates.command)) return;
     }
   }
+}
+
+/** A follower misses requests and a change. As it returns, it is the target of every command. */
+async function commandLaggard(stage: Stage): Promise<void> {
+  const { waves, network, random, nodes } = stage;
+  const { commandNames, membership } = network.cluster;
+  const members = stage.allBut().filter((node) => membership.isMember(node));
+  let leader = await stage.serve(await stage.elect(members), nodes);
+  const laggard = members.find((node) => node !== leader);
+  if (laggard === undefined) return;
+  const others = stage.allBut(laggard);
+  leader = await stage.serve(leader, others, random.pick([4, 5, 6, 12]));
+  for (const target of stage.allBut(laggard, leader))
+    for (const name of random.shuffled(commandNames)) {
+      if (membership.changeCount > 0) break;
+      await network.perform({ do: 'operate', node: leader, name, target });
+      await waves.spread(others, ALL_WAVES);
+      leader = network.leaders[0] ?? leader;
+    }
+  waves.endLeadership(leader);
+  for (const name of random.shuffled(commandNames))
+    await network.perform({ do: 'operate', node: leader, name, target: laggard });
+  await stage.beat(leader);
+  await waves.spread(random.chance(0.5) ? [leader, laggard] : nodes, ALL_WAVES);
+  await stage.reunite(leader);
 }

@@ -1,17 +1,48 @@
-/** A fault that watches the network and acts on it, so that it works in every kind of run. */
+/** A fault or workload that can join a simulated run of any policy. */
 import type { RandomChoices } from '../../../../base/random-choices.js';
-import type { HelloAnswer } from '../../../../trace/wire/wire.js';
-import type { Clients } from '../clients.js';
-import type { Network } from '../network.js';
-import type { StreamName } from '../run-id.js';
+import type { RunSetup } from '../../../../report/schedule/schedule.js';
+import type { ClusterCoverage } from '../../coverage.js';
+import type { ClusterHarness, Outage } from '../../harness.js';
+import type { NodeHosts } from '../../hosts.js';
+import type { Simulation } from '../policies/policy.js';
+import type { Script } from '../policies/stage.js';
 
-export interface Fault {
+export interface Part {
   /** Names its random stream, and its count in a report. */
-  readonly name: StreamName;
-  /** Runs with lower numbers were released without this fault. */
-  readonly firstRun: number;
-  /** Adds the fault's hooks to the network or its cluster, if this run is to have it. */
-  start(network: Network, random: RandomChoices, clients: Clients): void;
-  /** Says what a search has left untested, given whether the fault ever occurred. */
-  listUntested(hello: HelloAnswer, hasOccurred: boolean): string[];
+  readonly name: string;
+  /** The first and the last version of the simulator that have it (run-id.ts). */
+  readonly since: number;
+  readonly until?: number;
+  /** Returns undefined if this run goes without it. */
+  join(random: RandomChoices, harness: ClusterHarness): PartInRun | undefined;
+  /** Says what it could not test, and why. */
+  listUntested?(result: TestResult): (string | false)[];
+}
+
+/** The simulator uses these in their order. */
+export interface PartInRun {
+  readonly minNodes?: number;
+  readonly setup?: Partial<RunSetup>;
+  /** If true, the run is more likely to end with a liveness check. */
+  readonly wantsLiveness?: boolean;
+  /** May replace the policy. The first part to answer decides. */
+  script?(simulation: Simulation): Script | undefined;
+  /** Adds its hooks to the network, the cluster or the clients. */
+  start?(simulation: Simulation, hasScript: boolean): void;
+  /** Yields liveness checks for the end of the run. Each is made before the next is drawn. */
+  finalChecks?(simulation: Simulation, wishes: LivenessWishes): Iterable<Outage>;
+}
+
+/** What the policy and the parts of a run ask for. */
+export interface LivenessWishes {
+  readonly livenessRate: number;
+  readonly wantsLiveness: boolean;
+}
+
+export interface TestResult extends Pick<NodeHosts, 'hello' | 'caps' | 'canCrash'> {
+  readonly reached: ClusterCoverage;
+  /** False for the replay of a schedule. */
+  readonly isSearch: boolean;
+  /** True if the part's name is among the counted faults. */
+  readonly hasOccurred: boolean;
 }

@@ -1,28 +1,41 @@
-/** The faults that come on top of a run's policy. */
-import { RandomChoices } from '../../../../base/random-choices.js';
-import type { HelloAnswer } from '../../../../trace/wire/wire.js';
+/** The faults and workloads, in the order in which they react to a step. */
 import type { ClusterCoverage } from '../../coverage.js';
-import type { Clients } from '../clients.js';
-import type { Fault } from './part.js';
+import type { NodeHosts } from '../../hosts.js';
+import type { RunId } from '../run-id.js';
+import { parseRunNumber } from '../run-id.js';
+import { FINAL_CHECK, FINAL_CHECK_OR_OUTAGE } from './final-check.js';
 import { CRASHES_KEEPING_WRITES } from './kept-writes.js';
-import type { Network } from '../network.js';
+import { LEASE_TAKEOVERS } from './lease-takeovers.js';
+import { NODE_SETUP } from './node-setup.js';
+import { OLD_RETRIES } from './old-retries.js';
+import { OPERATOR } from './operator.js';
+import type { Part } from './part.js';
 import { PROMPT_READS } from './prompt-reads.js';
-import { CRASH_FREE_OFFSET, streamOf } from '../run-id.js';
 import { CRASHES_WITHIN_STEPS } from './step-crashes.js';
 
-const FAULTS: readonly Fault[] = [CRASHES_WITHIN_STEPS, CRASHES_KEEPING_WRITES, PROMPT_READS];
+const PARTS: readonly Part[] = [
+  NODE_SETUP,
+  OLD_RETRIES,
+  CRASHES_WITHIN_STEPS,
+  CRASHES_KEEPING_WRITES,
+  PROMPT_READS,
+  OPERATOR,
+  LEASE_TAKEOVERS,
+  FINAL_CHECK,
+  FINAL_CHECK_OR_OUTAGE,
+];
 
-export function startFaults(
-  network: Network,
-  clients: Clients,
-  seed: number,
-  fullRunNumber: number,
-): void {
-  const runNumber = fullRunNumber % CRASH_FREE_OFFSET;
-  for (const fault of FAULTS)
-    if (fullRunNumber >= fault.firstRun)
-      fault.start(network, new RandomChoices(seed, streamOf(fault.name, runNumber)), clients);
-}
+export const partsOf = ({ version }: RunId): Part[] =>
+  PARTS.filter(({ since, until = Infinity }) => since <= version && version <= until);
 
-export const listUntestedFaults = (hello: HelloAnswer, { faults }: ClusterCoverage): string[] =>
-  FAULTS.flatMap((fault) => fault.listUntested(hello, fault.name in faults));
+export const listUntestedParts = (
+  { hello, caps, canCrash }: NodeHosts,
+  reached: ClusterCoverage,
+  isSearch: boolean,
+): string[] =>
+  partsOf(parseRunNumber())
+    .flatMap((part) => {
+      const hasOccurred = part.name in reached.faults;
+      return part.listUntested?.({ hello, caps, canCrash, reached, isSearch, hasOccurred }) ?? [];
+    })
+    .filter((text) => text !== false);

@@ -34,11 +34,8 @@ describe.each(['multi', 'register'] as const)('under the profile %s', (profile) 
     const random = Object.assign(new RandomChoices(1, 0), { chance: (rate: number) => rate > 0.5 });
     const network = new Network(cluster, random, new NodeTime(cluster, UNWATCHED), () => false);
     const limits = { proposals: 100, values: 100 };
-    PROMPT_READS.start(
-      network,
-      random,
-      new Clients(harness, network, random.pickEach(SCRIPTED_CLIENTS), limits),
-    );
+    const clients = new Clients(harness, network, random.pickEach(SCRIPTED_CLIENTS), limits);
+    PROMPT_READS.join(random, harness)!.start!({ harness, network, clients }, false);
     return {
       write: async (node: string) => {
         const does = profile === 'register' && { does: 'write' as const };

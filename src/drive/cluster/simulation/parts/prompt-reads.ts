@@ -4,7 +4,7 @@
  */
 import type { RandomChoices } from '../../../../base/random-choices.js';
 import type { Clients } from '../clients.js';
-import type { Fault } from './part.js';
+import type { Part } from './part.js';
 import type { Network } from '../network.js';
 
 /** A read may teach a node that it is out of date, so some runs have none of these. */
@@ -44,6 +44,7 @@ function readPromptly(network: Network, random: RandomChoices, clients: Clients)
 
   /** A paused node answers too, as if it resumed with this read ahead of its overdue timers. */
   async function readAt(nodes: readonly string[]): Promise<void> {
+    network.count(PROMPT_READS.name, nodes.length);
     for (const node of nodes) await clients.sendRead(node);
   }
 
@@ -57,9 +58,14 @@ function readPromptly(network: Network, random: RandomChoices, clients: Clients)
   });
 }
 
-export const PROMPT_READS: Fault = {
+export const PROMPT_READS: Part = {
   name: 'promptReads',
-  firstRun: 0,
-  start: readPromptly,
-  listUntested: () => [],
+  since: 0,
+  join: (random) => ({ start: ({ network, clients }) => readPromptly(network, random, clients) }),
+  listUntested: ({ hello, isSearch, hasOccurred }) => [
+    isSearch &&
+      !hasOccurred &&
+      hello.clocks !== undefined &&
+      'reads just after a write elsewhere (the nodes must answer reads, and report "returned")',
+  ],
 };

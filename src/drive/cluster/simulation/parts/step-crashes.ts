@@ -5,8 +5,8 @@
 import { existsSync, readdirSync } from 'node:fs';
 import type { RandomChoices } from '../../../../base/random-choices.js';
 import type { NodeSync } from '../../../../trace/wire/wire.js';
-import { isHostTooOldForSyncs } from '../../host-version.js';
-import type { Fault } from './part.js';
+import { isHostTooOldFor } from '../../host-version.js';
+import type { Part } from './part.js';
 import type { Network } from '../network.js';
 
 const SHARE_OF_RUNS = 0.5;
@@ -40,17 +40,16 @@ function crashWithinSteps(network: Network, random: RandomChoices): void {
   cluster.faultHooks.push({ chooseCut });
 }
 
-export const CRASHES_WITHIN_STEPS: Fault = {
+export const CRASHES_WITHIN_STEPS: Part = {
   name: 'crashesWithinSteps',
-  firstRun: 0,
-  start: crashWithinSteps,
-  listUntested(hello, hasOccurred) {
-    // For an old host, listUntestedByHost names the crashes within a step, with the remedy.
-    if (hasOccurred || isHostTooOldForSyncs(hello)) return ['torn writes and wiped disks'];
-    return [
-      hello.caps?.syncs === true
+  since: 0,
+  join: (random) => ({ start: ({ network }) => crashWithinSteps(network, random) }),
+  listUntested: ({ hello, caps, canCrash, hasOccurred }) => [
+    canCrash &&
+      !hasOccurred &&
+      !isHostTooOldFor('syncs', hello) &&
+      (caps.syncs === true
         ? 'crashes within a step (none was made; one needs a sync of host.disk after an output or another sync, and no real files)'
-        : 'crashes within a step (the adapter does not declare caps.syncs)',
-    ];
-  },
+        : 'crashes within a step (the adapter does not declare caps.syncs)'),
+  ],
 };

@@ -98,10 +98,10 @@ export class Clock {
   }
 
   private send(message: InFlightMessage, step = this.network.stepCount): void {
-    const { random, faultCounts } = this.network;
+    const { random } = this.network;
     const { delayRate, delaySteps, latency } = this.settings;
     if (random.chance(delayRate)) {
-      faultCounts.delays++;
+      this.network.count('delays');
       this.delayedMessages.add(step + random.exponential(delaySteps), message);
     } else {
       const linkFactor = this.linkFactors.get(message.from)!.get(message.to)!;

@@ -4,7 +4,7 @@ import { createThreeNodeHarness } from '../../../../../conformance/subjects/node
 import { RandomChoices } from '../../../../base/random-choices.js';
 import type { DriveProfile } from '../../../adapter/profiles.js';
 import { drawAimedSettings } from './leadership-settings.js';
-import { FIRST_AIMED_RUN, FIRST_VARIED_RUN } from '../run-id.js';
+import { numberRun, parseRunNumber } from '../run-id.js';
 import { simulateRun } from '../simulator.js';
 
 test.each([1, 2, 3])(
@@ -13,7 +13,7 @@ test.each([1, 2, 3])(
     const harness = await createThreeNodeHarness(nodeModule('reuses-ballot'), { seed });
     let rule: string | undefined;
     for (let index = 9; index < 100 && rule === undefined; index += 10) {
-      const runNumber = FIRST_VARIED_RUN + FIRST_AIMED_RUN + index;
+      const runNumber = numberRun({ kind: 'aimed', index });
       const { cluster } = await simulateRun(harness, { runs: 100, sizes: [3] }, runNumber);
       rule = cluster.recorder.firstViolation?.rule;
     }
@@ -26,7 +26,7 @@ test('the settings of a released run follow from its draws alone', () => {
     drawAimedSettings(
       new RandomChoices(1, 1),
       { isSingleDecree: true } as DriveProfile,
-      FIRST_AIMED_RUN + index,
+      parseRunNumber(4e9 + index),
     );
   expect(draw(9)).toEqual(draw(0));
 });

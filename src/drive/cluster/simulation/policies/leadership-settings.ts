@@ -4,7 +4,7 @@
  */
 import type { DriveProfile } from '../../../adapter/profiles.js';
 import type { RandomChoices } from '../../../../base/random-choices.js';
-import { FIRST_VARIED_RUN } from '../run-id.js';
+import type { RunId } from '../run-id.js';
 
 /** The values from which a run draws each setting. A `Rate` is a probability. */
 const CHOICES = {
@@ -301,12 +301,12 @@ const FORGETFUL_PROPOSERS_INTERVAL = 10;
 export function drawAimedSettings(
   random: RandomChoices,
   profile: DriveProfile,
-  runNumber: number,
+  id: RunId,
 ): LeadershipSettings {
   if (!profile.isSingleDecree)
     return random.pickEach({ ...CHOICES, ...AIM_CHOICES, ...random.pick(AIMED_THEMES) });
   const hasTheme =
-    runNumber >= FIRST_VARIED_RUN && (runNumber + 1) % FORGETFUL_PROPOSERS_INTERVAL === 0;
+    id.has('forgetfulProposers') && (id.index + 1) % FORGETFUL_PROPOSERS_INTERVAL === 0;
   return {
     ...drawLeadershipSettings(random, profile),
     ...random.pickEach(AIM_CHOICES),

@@ -6,14 +6,14 @@ import {
   reportingOnlyDecisions,
 } from '../../../../../conformance/subjects/nodes/test-cluster.js';
 import type { NodeModule } from '../../../adapter/module/node.js';
-import { FIRST_LEADERSHIP_RUN } from '../run-id.js';
+import { numberRun } from '../run-id.js';
 import { simulateRun } from '../simulator.js';
 
 /** Returns the first consensus rule that a run violates. Runs go on past other violations. */
 async function findConsensusViolation(
   module: NodeModule,
   runs: number,
-  firstRun = FIRST_LEADERSHIP_RUN,
+  firstRun = numberRun({ version: 0, kind: 'leaderships' }),
 ) {
   const harness = await createThreeNodeHarness(module, { seed: 1, quietSteps: 0 });
   for (let index = 0; index < runs; index++) {

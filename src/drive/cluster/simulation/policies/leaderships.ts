@@ -4,18 +4,44 @@
  * which independent faults almost never produce.
  */
 import type { Clients } from '../clients.js';
+import { AimedWaves } from './aimed-waves.js';
 import { Elections } from './elections.js';
 import type { LeadershipSettings } from './leadership-settings.js';
+import { drawAimedSettings, drawLeadershipSettings } from './leadership-settings.js';
 import type { NodeStep } from '../network.js';
-import type { Waves } from './waves.js';
-import { ALL_WAVES } from './waves.js';
+import type { Policy } from './policy.js';
+import { ALL_WAVES, Waves } from './waves.js';
 
 /** The waves of a burst that is cut short. An odd number leaves the followers' replies in flight. */
 const FEW_WAVES = [1, 1, 2, 2, 3, 4];
 
 const COMPACTION_KINDS = ['snapshot', 'trim'];
 
-export class Leaderships {
+export const LEADERSHIPS: Policy = {
+  killShare: 0.2,
+  plan(random, { profile }) {
+    const settings = drawLeadershipSettings(random, profile);
+    return {
+      ...settings,
+      play: ({ network, clients }) =>
+        new Leaderships(new Waves(network, settings), clients, settings).run(),
+    };
+  },
+};
+
+export const AIMED: Policy = {
+  killShare: 0,
+  plan(random, { profile, id }) {
+    const settings = drawAimedSettings(random, profile, id);
+    return {
+      ...settings,
+      play: ({ network, clients }) =>
+        new Leaderships(new AimedWaves(network, settings), clients, settings).run(),
+    };
+  },
+};
+
+class Leaderships {
   private readonly nodes: readonly string[];
   private readonly majority: number;
   private readonly elections: Elections;

@@ -5,11 +5,12 @@ import { createHarnessOf } from '../../../../../conformance/subjects/nodes/test-
 import type { NodeModule } from '../../../adapter/module/node.js';
 import type { SimulationBounds } from '../../options.js';
 import { MIN_RUNS } from '../../search/budget.js';
-import { kindOf, runNumberOf } from '../run-id.js';
+import { parseRunNumber } from '../run-id.js';
+import { runNumberOf } from '../mix.js';
 import { simulateRun } from '../simulator.js';
 
 const RUNS_OF_A_PASS = Array.from({ length: MIN_RUNS }, (_, index) => runNumberOf(index)).filter(
-  (runNumber) => kindOf(runNumber) === 'overtaking',
+  (runNumber) => parseRunNumber(runNumber).kind === 'overtaking',
 );
 
 /** These runs expose the bugs in every design. */

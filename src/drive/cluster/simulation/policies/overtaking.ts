@@ -8,11 +8,12 @@
 import type { Clients } from '../clients.js';
 import { SCRIPTED_CLIENTS } from '../clients.js';
 import type { Network } from '../network.js';
+import type { Policy } from './policy.js';
 import { Rounds } from './rounds.js';
 import { Waves } from './waves.js';
 
 /** Most settings are guesses at how the nodes work. A wrong guess only wastes the run. */
-export const OVERTAKING_CHOICES = {
+const OVERTAKING_CHOICES = {
   /** A leader that votes for its own proposal at once can hide it only among five nodes. */
   nodeCount: [3, 5, 5],
   /** Pre-vote adds a round, and so does a first ballot that is too low. */
@@ -32,7 +33,15 @@ const CHALLENGE_ATTEMPTS = 3;
 /** Enough for both phases, and for a leader that first commits a no-op. */
 const ROUNDS_TO_DECIDE = 4;
 
-export async function overtake(
+export const OVERTAKING: Policy = {
+  killShare: 0,
+  plan(random) {
+    const settings = random.pickEach(OVERTAKING_CHOICES);
+    return { ...settings, play: ({ network, clients }) => overtake(network, clients, settings) };
+  },
+};
+
+async function overtake(
   network: Network,
   clients: Clients,
   settings: Readonly<Record<keyof typeof OVERTAKING_CHOICES, number>>,

@@ -2,11 +2,11 @@ import { expect, test } from 'vitest';
 import { logModule } from '../../../../../conformance/subjects/log-node.js';
 import { createHarnessOf } from '../../../../../conformance/subjects/nodes/test-cluster.js';
 import type { NodeModule } from '../../../adapter/module/node.js';
-import { FAULT_TOLERANCE } from '../../liveness/properties.js';
-import { FIRST_VARIED_RUN, kindOf } from '../run-id.js';
+import { FAULT_TOLERANCE } from '../../liveness/fault-tolerance.js';
+import { numberRun, parseRunNumber } from '../run-id.js';
 import { simulateRun } from '../simulator.js';
 
-const FIRST_RUN = FIRST_VARIED_RUN + 1_000_000_000;
+const FIRST_RUN = numberRun({ kind: 'rolling' });
 const correct = () => logModule({ catchesUp: true, trimsOwnDecisions: true });
 
 /** Once n3 has missed several slots, it never votes again, which two others can hide. */
@@ -36,6 +36,7 @@ async function roll(module: NodeModule) {
   const harness = await createHarnessOf(3, module, { quietSteps: 30 });
   for (let index = 0; index < 4; index++) {
     const run = await simulateRun(harness, { runs: 1, sizes: [3], crashes: 0 }, FIRST_RUN + index);
+    harness.count(run);
     if (run.stuckNode !== null) return { harness, stall: run };
   }
   return { harness };
@@ -55,7 +56,7 @@ test('a bare quorum needs the node that the last outage has left behind', async 
 });
 
 test('released run numbers keep their kind', () =>
-  expect([FIRST_RUN, FIRST_RUN - FIRST_VARIED_RUN].map(kindOf)).toEqual(['rolling', 'timed']));
+  expect([401e9, 1e9].map((number) => parseRunNumber(number).kind)).toEqual(['rolling', 'timed']));
 
 test.each([
   [{ steps: 5 }, true],

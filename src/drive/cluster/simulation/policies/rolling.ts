@@ -3,12 +3,14 @@
  * between. A fault thus lasts until the others have served, so that logs grow and a bare quorum
  * must work from whatever state the last outage has left.
  */
-import type { RandomChoices } from '../../../../base/random-choices.js';
 import type { ClusterHarness, Outage, Stall } from '../../harness.js';
-import { findLeader, listOutages, mustProgress } from '../../liveness/outages.js';
+import { findLeader } from '../../liveness/outages.js';
 import type { Clients } from '../clients.js';
 import type { Network } from '../network.js';
-import type { Operator } from '../parts/operator.js';
+import { SCRIPTED_CLIENTS } from '../clients.js';
+import { drawOutage } from '../draw-outage.js';
+import type { Policy, Simulation } from './policy.js';
+import { TIMED } from './timed.js';
 
 const RATES = {
   /** The leader, or the node that is campaigning. */
@@ -28,30 +30,25 @@ const INTERRUPTED_REQUESTS = [1, 3, 8];
 const INTERRUPTED_WAVES = [0, 1, 2, 3];
 const DELIVERIES_PER_REQUEST = 40;
 
-/** Draws an outage, and counts it if the cluster must get through it. */
-export function drawOutage(
-  { traits, options }: ClusterHarness,
-  { cluster, faultCounts }: Network,
-  random: RandomChoices,
-  isWanted: (down: readonly string[]) => boolean = () => true,
-): { outage: Outage; isBinding: boolean } {
-  // A witness may hold no entries with which to help a lagging replica.
-  const outages = traits.catchesUp && traits.witnesses ? [] : listOutages(cluster, isWanted);
-  const down = outages.length === 0 ? [] : random.pick(outages);
-  const others = cluster.nodes.filter((id) => !down.includes(id));
-  const leader = findLeader(cluster);
-  const node = others.find((id) => id === leader) ?? random.pick(others);
-  if (down.length === 0) return { outage: { node }, isBinding: false };
-  const isBinding = options.quietSteps > 0 && mustProgress(cluster, down);
-  if (isBinding) faultCounts.outages++;
-  if (isBinding && cluster.membership.changeCount > 0) faultCounts.outagesAfterChanges++;
-  return {
-    outage: { node, down, sudden: true },
-    isBinding,
-  };
-}
+export const ROLLING: Policy = {
+  killShare: 0,
+  plan(random, facts) {
+    const { bounds, options } = facts;
+    // The phases need new values, but only a liveness check may exceed the user's bounds.
+    if (options.quietSteps === 0 && (bounds.values ?? bounds.proposals) !== undefined)
+      return { ...TIMED.plan(random, facts), kind: 'timed' };
+    return {
+      ...random.pickEach({ ...SCRIPTED_CLIENTS, nodeCount: [3, 3, 3, 5] }),
+      livenessRate: 1,
+      isIrreplaceable: true,
+      play: async ({ harness, network, clients, command }) => ({
+        stall: await new RollingOutages(harness, network, clients, command).run(),
+      }),
+    };
+  },
+};
 
-export class RollingOutages {
+class RollingOutages {
   private readonly rates: Readonly<Record<keyof typeof RATES, number>>;
   private down: readonly string[] = [];
   private candidate: string | undefined;
@@ -60,7 +57,7 @@ export class RollingOutages {
     private readonly harness: ClusterHarness,
     private readonly network: Network,
     private readonly clients: Clients,
-    private readonly operator: Operator | undefined,
+    private readonly command: Simulation['command'],
     private readonly random = network.random,
   ) {
     this.rates = random.pickEach(RATES);
@@ -115,7 +112,7 @@ export class RollingOutages {
 
   private async serveWithoutMinority(): Promise<void> {
     const { network, random, leader } = this;
-    if (random.chance(this.rates.command)) await this.operator?.command(leader, Infinity);
+    if (random.chance(this.rates.command)) await this.command?.(leader);
     for (let count = random.pick(MISSED_REQUESTS); count > 0; count--) {
       await this.clients.sendRequestTo(leader);
       await network.deliverOldest(DELIVERIES_PER_REQUEST);

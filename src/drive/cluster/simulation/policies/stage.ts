@@ -1,11 +1,31 @@
-/** The moves of which the scripts in successions.ts consist. */
+/** The moves of which scripts consist, for changes of leader that chance almost never produces. */
+import type { RandomChoices } from '../../../../base/random-choices.js';
 import type { InFlightMessage } from '../../cluster.js';
 import type { NodeTraits } from '../../harness.js';
 import type { Clients } from '../clients.js';
+import { SCRIPTED_CLIENTS } from '../clients.js';
 import { Elections } from './elections.js';
 import { shapeOf } from '../message-shape.js';
 import type { Network } from '../network.js';
+import type { Play, RunPlan } from './policy.js';
 import { ALL_WAVES, Waves } from './waves.js';
+
+export type Script = (stage: Stage) => Promise<void>;
+
+export const onStage =
+  (script: Script): Play =>
+  ({ network, clients, harness }) =>
+    script(new Stage(network, clients, harness.traits));
+
+/** The cluster's size is drawn from `nodeCount`. */
+export const planScript = (
+  random: RandomChoices,
+  nodeCount: readonly number[],
+  script: Script,
+): RunPlan => ({
+  ...random.pickEach({ ...SCRIPTED_CLIENTS, nodeCount }),
+  play: onStage(script),
+});
 
 export class Stage {
   readonly waves: Waves;

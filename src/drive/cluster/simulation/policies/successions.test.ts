@@ -8,7 +8,8 @@ import {
 import type { NodeModule } from '../../../adapter/module/node.js';
 import { learnTraits } from '../../probes/probes.js';
 import type { RunKind } from '../run-id.js';
-import { kindOf, runNumberOf } from '../run-id.js';
+import { parseRunNumber } from '../run-id.js';
+import { runNumberOf } from '../mix.js';
 import { simulateRun } from '../simulator.js';
 
 const BOUNDS = { runs: 600, sizes: [3, 5], evenSize: 4 };
@@ -18,7 +19,7 @@ async function findViolation(module: NodeModule, kind: RunKind, seed: number) {
   const harness = await createHarnessOf(5, module, { seed, quietSteps: 0 });
   harness.traits = await learnTraits(harness);
   const runNumbers = Array.from({ length: BOUNDS.runs }, (_, index) => runNumberOf(index));
-  for (const runNumber of runNumbers.filter((number) => kindOf(number) === kind)) {
+  for (const runNumber of runNumbers.filter((number) => parseRunNumber(number).kind === kind)) {
     const { actions, cluster } = await simulateRun(harness, BOUNDS, runNumber);
     if (cluster.recorder.firstViolation === undefined) continue;
     const replay = await harness.run(actions, 'none', false, cluster.setup);

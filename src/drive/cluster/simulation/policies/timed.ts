@@ -10,13 +10,29 @@ import { Clock } from './clock.js';
 import type { RandomChoices } from '../../../../base/random-choices.js';
 import type { Network, NodeStep } from '../network.js';
 import type { FaultKind, RunSettings } from './swarm.js';
+import { drawSettings } from './swarm.js';
+import type { Policy } from './policy.js';
 
 const MEAN_STEPS_TO_HEAL = 20;
 
 /** Faults that prevent all progress for this long test little, so the run ends. */
 const MAX_STEPS_WITHOUT_PROGRESS = 500;
 
-export class TimedRun {
+export const TIMED: Policy = {
+  killShare: 0.3,
+  plan(random, { profile, bounds: { actions, sizes } }) {
+    const drawn = drawSettings(random, profile);
+    const settings = { ...drawn, steps: actions ?? drawn.steps, nodeCount: random.pick(sizes) };
+    return {
+      ...settings,
+      play: async ({ network, clients }) => ({
+        virtualMs: await new TimedRun(network, clients, settings).run(),
+      }),
+    };
+  },
+};
+
+class TimedRun {
   private readonly clock: Clock;
   private readonly random: RandomChoices;
   /** Aimed faults and the ends of faults, by the step in which they are due. */
@@ -149,7 +165,7 @@ export class TimedRun {
       }
       case 'pause':
         if (!this.mayStopNode()) return;
-        network.faultCounts.pauses++;
+        network.count('pauses');
         network.pausedNodes.add(node);
         this.planEnd(() => this.clock.resume(node));
         return this.hastenTakeover([node]);
@@ -184,7 +200,7 @@ export class TimedRun {
   }
 
   private partition(direction: 'partitions' | 'oneWayPartitions', isCut: LinkTest): void {
-    this.network.faultCounts[direction]++;
+    this.network.count(direction);
     this.partitionCount++;
     this.clock.cutLinks(isCut);
     this.planHeal(this.settings.faultSteps);

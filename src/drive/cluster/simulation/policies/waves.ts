@@ -136,7 +136,7 @@ export class Waves {
   }
 
   async deliverLate(messages: readonly InFlightMessage[]): Promise<void> {
-    this.network.faultCounts.delays += messages.length;
+    this.network.count('delays', messages.length);
     for (const message of messages) await this.arrive(message, false);
   }
 

@@ -1,0 +1,31 @@
+/** Every reachable replica of a log gets as far as the others. */
+import { ReplicaPositions } from '../replica-positions.js';
+import type { LivenessProperty } from './property.js';
+
+export const CATCH_UP: LivenessProperty = {
+  name: 'catch-up check',
+  appliesTo: ({ catchUp = false }, { profile, knowsMembers }) =>
+    catchUp && profile.hasSlots && knowsMembers,
+  watch({ witnesses }, cluster, nodes) {
+    const positions = new ReplicaPositions(cluster, nodes);
+    const { goal } = positions;
+    return () => {
+      const laggard = positions.findLaggard(goal, witnesses);
+      return laggard && { laggard };
+    };
+  },
+  stepsPerAction: 2,
+  group: 'lag',
+  rank: -2,
+  shrinking: { phaseShare: 0.02, maxSteps: Infinity },
+  problem: (laggard) => `replica ${laggard!.node} does not catch up`,
+  stepsLabel: 'Repeats',
+  advice: () =>
+    'Check how a replica gets the entries or the snapshot that it has missed, also if those ' +
+    'are lost. If replicas need not catch up by design, declare "caps": {"catchUp": false}.',
+  untested: ({ excusesReplicas }) =>
+    excusesReplicas !== undefined &&
+    (excusesReplicas === 'declared'
+      ? 'whether replicas catch up (the adapter declares caps.catchUp false)'
+      : 'whether replicas catch up (followers were not seen to learn decisions unasked; declare caps.catchUp to require it)'),
+};

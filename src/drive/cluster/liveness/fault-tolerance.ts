@@ -1,0 +1,19 @@
+/** A new request completes while a minority is unreachable. */
+import { PROGRESS } from './progress.js';
+import type { LivenessProperty } from './property.js';
+
+export const FAULT_TOLERANCE: LivenessProperty = {
+  ...PROGRESS,
+  name: 'liveness check with nodes down',
+  appliesTo: ({ down = [] }) => down.length > 0,
+  rank: -1,
+  advice: () =>
+    'Check that a node waits only for a quorum, that its calls time out, and that another ' +
+    'node can take over from the leader. If the protocol needs more nodes by design, ' +
+    'declare its "quorums" in the answer to hello.',
+  untested: ({ hasChecks, hasOutages }) =>
+    hasChecks &&
+    (hasOutages
+      ? 'liveness on a slow or lossy network, or if a quorum needs a node that is recovering'
+      : 'liveness during faults or on a slow network'),
+};

@@ -1,0 +1,50 @@
+/** A property that a liveness phase checks. A stall names its record, which says all about it. */
+import type { LivenessCheck } from '../../../report/schedule/schedule.js';
+import type { ClientRequest } from '../../../trace/client-request.js';
+import type { DrivenCluster } from '../cluster.js';
+import type { Laggard } from '../replica-positions.js';
+
+type Check = Omit<LivenessCheck, 'do'>;
+
+/** What a search knows when it lists what it has not tested. */
+interface LivenessFacts {
+  readonly hasChecks: boolean;
+  readonly hasOutages: boolean;
+  /** Set if a log's replicas were not expected to catch up, although liveness was checked. */
+  readonly excusesReplicas: 'declared' | 'observed' | undefined;
+}
+
+/** What a property still waits for. */
+export interface Pending {
+  readonly laggard?: Laggard;
+  /** The client sends this instead of its usual requests. */
+  readonly request?: ClientRequest;
+}
+
+export interface LivenessProperty {
+  /** The `trigger` of its findings. */
+  readonly name: string;
+  readonly appliesTo: (check: Check, cluster: DrivenCluster) => boolean;
+  /**
+   * Every property needs a completed request. One that needs more is watched from then on, by a
+   * function that returns what is still pending among the reachable `nodes`.
+   */
+  readonly watch?: (
+    check: Check,
+    cluster: DrivenCluster,
+    nodes: readonly string[],
+  ) => () => Pending | undefined;
+  /** A longer run leaves more to recover from, so each of its actions adds to the step limit. */
+  readonly stepsPerAction: number;
+  /** A search reports the failure with the highest rank in each group. */
+  readonly group: string;
+  readonly rank: number;
+  /** The share of the usual steps that a trial's phase gets, and the work for all trials. */
+  readonly shrinking: { readonly phaseShare: number; readonly maxSteps: number };
+  readonly problem: (laggard: Laggard | undefined) => string;
+  /** Labels the steps of the phase that a report shows. */
+  readonly stepsLabel: string;
+  /** `isIdleFromStart` is true if the nodes did nothing in a run without faults. */
+  readonly advice: (isIdleFromStart: boolean) => string | false;
+  readonly untested: (facts: LivenessFacts) => string | false;
+}

@@ -1,0 +1,31 @@
+/** Ends some runs with a liveness check, of the whole cluster or with a minority down. */
+import { drawOutage } from '../draw-outage.js';
+import type { Part } from './part.js';
+
+/** With commands or catching up, this share of the runs gets a check that the policy did not want. */
+const CATCH_UP_RATE = 0.5;
+
+/** Of the remaining runs, this share ends with a minority down. */
+const OUTAGE_RATE = 0.4;
+
+const withOutageRate =
+  (outageRate: number): Part['join'] =>
+  (random) => ({
+    *finalChecks({ harness, network }, { livenessRate, wantsLiveness }) {
+      const catchUpRate = harness.traits.catchesUp || wantsLiveness ? CATCH_UP_RATE : 0;
+      if (network.random.chance(livenessRate) || random.chance(catchUpRate))
+        yield { node: network.random.pick(network.cluster.nodes) };
+      else if (random.chance(outageRate)) {
+        const { outage, isBinding } = drawOutage(harness, network, random);
+        if (isBinding) yield outage;
+      }
+    },
+  });
+
+// The liveness properties say what these have left untested.
+export const FINAL_CHECK: Part = { name: 'outages', since: 0, until: 1, join: withOutageRate(0) };
+export const FINAL_CHECK_OR_OUTAGE: Part = {
+  name: 'outages',
+  since: 2,
+  join: withOutageRate(OUTAGE_RATE),
+};

@@ -1,0 +1,51 @@
+/** A policy chooses the deliveries, timeouts and requests of a simulated run. */
+import type { RandomChoices } from '../../../../base/random-choices.js';
+import type { DriveProfile } from '../../../adapter/profiles.js';
+import type { ClusterHarness, Stall } from '../../harness.js';
+import type { ClusterOptions, SimulationBounds } from '../../options.js';
+import type { Clients, ClientSettings } from '../clients.js';
+import type { Network } from '../network.js';
+import type { RunId, RunKind } from '../run-id.js';
+
+/** A run in progress, as its policy and its parts see it. */
+export interface Simulation {
+  readonly harness: ClusterHarness;
+  readonly network: Network;
+  readonly clients: Clients;
+  /** Sends an operator's command to a node. Set if the run has an operator. */
+  command?: (node: string) => Promise<void>;
+}
+
+interface PlayResult {
+  /** The time that has passed, if the policy has a clock of its own. */
+  readonly virtualMs?: number;
+  /** Set if one of the policy's own liveness phases has failed. */
+  readonly stall?: Stall | undefined;
+}
+
+export type Play = (simulation: Simulation) => Promise<PlayResult | undefined> | Promise<void>;
+
+export interface RunPlan extends ClientSettings {
+  /** Set if another kind of run stands in for the one that the number names. */
+  readonly kind?: RunKind;
+  readonly nodeCount: number;
+  /** The probability that the run ends with a liveness phase. */
+  readonly livenessRate?: number;
+  /** Set if no part may play its script instead. */
+  readonly isIrreplaceable?: true;
+  readonly play: Play;
+}
+
+interface RunFacts {
+  readonly id: RunId;
+  readonly profile: DriveProfile;
+  readonly bounds: SimulationBounds;
+  readonly options: ClusterOptions;
+}
+
+export interface Policy {
+  /** The share of `--max-kills` for the runs of this kind. */
+  readonly killShare: number;
+  /** Draws the settings of one run. */
+  plan(random: RandomChoices, facts: RunFacts): RunPlan;
+}
