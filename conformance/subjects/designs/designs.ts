@@ -6,6 +6,7 @@ import type { NodeModule } from '../../../src/drive/adapter/module/node.js';
 import { batches } from './batches.js';
 import { instances } from './instances.js';
 import { members } from './members.js';
+import { POLLING_BUGS, polling } from './polling.js';
 import { SCOUTS_SAFETY_BUGS, scouts } from './scouts.js';
 
 interface Design {
@@ -61,6 +62,13 @@ export const DESIGNS: readonly Design[] = [
     bug: 'safety',
     create: () => members({ alpha: 3, bug: 'garble' }),
   },
+
+  { name: 'polling', create: () => polling() },
+  ...POLLING_BUGS.map((bug): Design => ({
+    name: `polling ${bug}`,
+    bug: 'safety',
+    create: () => polling(bug),
+  })),
 
   { name: 'instances', create: () => instances() },
   { name: 'instances first-vote', bug: 'safety', create: () => instances({ bug: 'first-vote' }) },

@@ -66,7 +66,6 @@ export function findCommandProblem(
 export function listUntestedCommands(
   hello: HelloAnswer,
   reached: { readonly commands?: CommandCoverage; readonly runsByClusterSize: object },
-  hasOutageAfterChange = false,
 ): string[] {
   const { commands = [], spares = 0, complete = [] } = hello;
   if (commands.length === 0) return [];
@@ -81,10 +80,6 @@ export function listUntestedCommands(
     refused.length > 0 && `commands that were always refused, or never sent: ${refused.join(', ')}`,
     spares > 0 && !hadSpares && `spares (they need more than ${MIN_FIRST_MEMBERS} nodes)`,
     reportsMembers && changes === 0 && 'membership changes (none was completed)',
-    reportsMembers &&
-      changes > 0 &&
-      !hasOutageAfterChange &&
-      'a minority down after a change (it needs a run in which a quorum of the members learns later decisions)',
     !reportsMembers &&
       'catching up and a minority down, after a command (the membership is unknown, because ' +
         '"configure" is not listed under "complete")',

@@ -51,6 +51,14 @@ export interface NodeTraits {
   readonly variesWithSettings?: true;
   readonly elections?: ElectionStyle;
   readonly timers: TimerRoles;
+  readonly pace?: Pace;
+}
+
+export interface Pace {
+  /** A request takes this many times the usual steps. */
+  readonly slowness: number;
+  /** True if requests are decided without a broadcast. A node then waits for each reply, or for its call to time out. */
+  readonly callsOneByOne: boolean;
 }
 
 export interface ElectionStyle {

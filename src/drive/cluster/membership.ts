@@ -41,6 +41,7 @@ export class Membership {
   private readEventCount = 0;
   private settledCount = 0;
   private settledAt = 0;
+  private addedMembers: readonly string[] = [];
 
   constructor(
     private readonly recorder: Pick<TraceRecorder, 'events' | 'header' | 'profile'>,
@@ -64,6 +65,12 @@ export class Membership {
   /** The position from which the current configuration holds. */
   get position(): number {
     return this.candidates[0]!.position;
+  }
+
+  /** The members that were added or promoted last. */
+  get newcomers(): string[] {
+    this.readEvents();
+    return this.addedMembers.filter((node) => this.isMember(node));
   }
 
   isMember(node: string): boolean {
@@ -166,6 +173,8 @@ export class Membership {
     )
       this.settledCount++;
     if (rank > this.settled.rank) this.settledAt = this.readEventCount;
+    const added = configuration.members.filter((node) => !this.settled.members.includes(node));
+    if (rank > this.settled.rank && added.length > 0) this.addedMembers = added;
     this.settled = configuration;
     this.open = this.open.filter((other) => other.rank > rank);
   }

@@ -19,6 +19,7 @@ import { serve, watchTimers } from './timer-probe.js';
 import type { TimerRoles } from '../timer-roles.js';
 import { UNWATCHED } from '../timer-roles.js';
 import { WatchedRun } from './watched-run.js';
+import { watchPace } from './pace-probe.js';
 import { watchValues } from './value-probe.js';
 
 type CatchUp = Pick<NodeTraits, 'catchesUp' | 'witnesses'>;
@@ -50,8 +51,10 @@ export async function learnTraits(
     harness.hosts.hello.verbatim === undefined &&
     (await probe(() => watchValues(harness, timers)));
   const elections = runs > 0 && (await probe(() => watchElection(harness, timers)));
+  const pace = runs > 0 && timers !== UNWATCHED && (await probe(() => watchPace(harness, timers)));
   return {
     timers,
+    ...(pace && { pace }),
     ...catchUp,
     ...values,
     ...(elections && { elections: elections.style }),

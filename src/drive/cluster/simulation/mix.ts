@@ -31,7 +31,7 @@ const MIX: Readonly<Record<RunKind | 'even', number>> = {
   leaderships: 2,
   even: 3,
   rivals: 2,
-  deposed: 2,
+  deposed: 4,
   laggard: 2,
   overtaking: 2,
 };

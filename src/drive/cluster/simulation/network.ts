@@ -5,6 +5,7 @@
 import type { RandomChoices } from '../../../base/random-choices.js';
 import type { NodeAction } from '../../../report/schedule/schedule.js';
 import type { DrivenCluster, InFlightMessage, PendingTimer } from '../cluster.js';
+import type { Pace } from '../harness.js';
 import type { NodeTime, TimeGoal } from './node-time.js';
 
 type ActionAtNode = Exclude<
@@ -33,12 +34,16 @@ type Reaction = (step: NodeStep) => Promise<void> | undefined;
 /** Time passes as timers fire, but a lease must also end if nodes have none. Runs then wait this long. */
 const IDLE_WAITS_MS: readonly number[] = [50, 500, 5000, 50_000];
 
+const USUAL_MAX_STEPS = 1500;
+
+const LEARNING_KINDS = ['chosen', 'decided', 'applied', 'executed', 'snapshot'];
+
 /** A method that calls a node returns a promise only if it must wait, because awaiting is slow. */
 export class Network {
   /** The number of steps so far, in each of which a node handled one input. */
   stepCount = 0;
   /** Ends the run of very talkative nodes. A policy may move the limit. */
-  maxSteps = 1500;
+  maxSteps: number;
   /**
    * The latest two nodes that broadcast in response to a message or request, as leaders do. The
    * second may be a deposed leader that still serves clients.
@@ -47,7 +52,8 @@ export class Network {
   /** The faults that cannot be told from the actions of the run. */
   readonly faultCounts: Record<string, number> = {};
   readonly pausedNodes = new Set<string>();
-  readonly droppedMessages = new Set<InFlightMessage>();
+  /** The messages that were dropped or delivered out of turn. A policy may still list them. */
+  readonly goneMessages = new Set<InFlightMessage>();
   private heldMessages: InFlightMessage[] = [];
   private readonly observers: ((step: NodeStep) => void)[] = [];
   private readonly reactions: Reaction[] = [];
@@ -61,7 +67,9 @@ export class Network {
     readonly time: NodeTime,
     private readonly mustStop: () => boolean,
     private readonly maxCrashes = Infinity,
+    readonly pace: Pace = { slowness: 1, callsOneByOne: false },
   ) {
+    this.maxSteps = USUAL_MAX_STEPS * pace.slowness;
     cluster.listener = {
       onSend: (message) => this.latestStep?.sent.push(message),
       onTimer: (timer) => this.latestStep?.timers.push(timer),
@@ -105,6 +113,10 @@ export class Network {
     return this.hasReported(step, this.cluster.profile.completionKinds);
   }
 
+  hasLearned(step: NodeStep): boolean {
+    return this.hasReported(step, LEARNING_KINDS);
+  }
+
   hold(message: InFlightMessage): void {
     this.heldMessages.push(message);
   }
@@ -117,7 +129,7 @@ export class Network {
   }
 
   drop(message: InFlightMessage): void {
-    this.droppedMessages.add(message);
+    this.goneMessages.add(message);
     void this.cluster.applyToMessage('drop', message);
   }
 
@@ -132,7 +144,7 @@ export class Network {
    */
   clearWayFor(message: InFlightMessage): boolean {
     if (this.cluster.links.fifo !== true) return true;
-    if (this.droppedMessages.has(message)) return false;
+    if (this.goneMessages.has(message)) return false;
     while (!this.isOver() && this.nextInLine(message) !== message)
       this.drop(this.nextInLine(message));
     return true;
@@ -141,12 +153,23 @@ export class Network {
   /** Returns the oldest message of a FIFO link, and on any other link the message itself. */
   nextInLine(message: InFlightMessage): InFlightMessage {
     const { cluster } = this;
-    return cluster.links.fifo === true ? cluster.oldestOnLink(message.from, message.to)! : message;
+    return (
+      (cluster.links.fifo === true && cluster.oldestOnLink(message.from, message.to)) || message
+    );
   }
 
   deliver(message: InFlightMessage): Promise<void> | undefined {
     const step = this.beginStep(message.to, 'deliver', message);
     return this.endStep(step, !this.isOver() && this.cluster.applyToMessage('deliver', message));
+  }
+
+  /** Delivers a message that the policy holds or has yet to deliver. If possible, the policy keeps a copy. */
+  async deliverOutOfTurn(held: InFlightMessage): Promise<void> {
+    const message = this.nextInLine(held);
+    if (!this.isRunning(message.to) || !this.cluster.canDeliver(message)) return;
+    const copy = this.cluster.links.fifo === true ? undefined : this.copy(message);
+    if (copy === undefined) this.goneMessages.add(message);
+    await this.deliver(copy ?? message);
   }
 
   /** Delivers up to `maxMessages` deliverable messages, oldest first. */

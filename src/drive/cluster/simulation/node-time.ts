@@ -49,6 +49,11 @@ const GOALS = {
   },
   'next message': { rank: beforeHousekeeping, choose: (timers) => timers[0]! },
   'any message': { rank: beforeHousekeeping, choose: (timers, random) => random.pick(timers) },
+  /** A poll or a status report may look like housekeeping, and yet spread decisions. */
+  'routine message': {
+    rank: ({ isTimeout }) => (isTimeout ? 0 : 1),
+    choose: (timers, random) => random.pick(timers),
+  },
 } satisfies Record<string, Goal>;
 
 export type TimeGoal = keyof typeof GOALS;
@@ -172,6 +177,7 @@ export class NodeTime {
   }
 
   private reaches(goal: TimeGoal, step: Step): boolean {
+    if (goal === 'routine message') return step.sent.length > 0;
     return GOALS[goal].rank(this.roleOf(step.fired!)) > 0
       ? this.hasNews(step)
       : step.sent.some(({ message }) => this.roles.campaignShapes.includes(shapeOf(message)));

@@ -4,7 +4,7 @@
  */
 
 /** Searches use this version. It rises at most once for each release. */
-const VERSION = 2;
+const VERSION = 3;
 
 /** The first version with each change to a policy or to the simulator. Parts state their own. */
 const CHANGES = {
@@ -13,6 +13,10 @@ const CHANGES = {
   rollingOutages: 2,
   contestedElections: 2,
   forgetfulProposers: 2,
+  finishedChanges: 3,
+  drawnCuts: 3,
+  pacedRuns: 3,
+  sharedKills: 3,
 };
 
 const RUNS_PER_VERSION = 200_000_000_000;

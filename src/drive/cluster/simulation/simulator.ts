@@ -18,7 +18,7 @@ import { partsOf } from './parts/parts.js';
 import { POLICIES } from './policies/policies.js';
 import type { Play, RunPlan, Simulation } from './policies/policy.js';
 import { onStage } from './policies/stage.js';
-import type { RunId } from './run-id.js';
+import type { RunId, RunKind } from './run-id.js';
 import { parseRunNumber, streamOf } from './run-id.js';
 
 /** A run ends early if its nodes send messages much faster than they can be delivered. */
@@ -36,14 +36,27 @@ const MAX_SINGLE_DECREE_REQUESTS = 6;
 /** Killing a process is slow, so the first runs share a part of `--max-kills`, a few kills each. */
 const KILLS_PER_RUN = 2;
 
+/** Even runs get this part of their policy's kills. */
+const EVEN_KILL_SHARE = 0.15;
+
+/** Before every policy had a share, these had them all. */
+const FORMER_KILL_SHARES: Partial<Record<RunKind, number>> = { timed: 0.3, leaderships: 0.2 };
+
 /** One run in this many goes to the checker even if the precheck passes it. The seed says which. */
 const AUDIT_INTERVAL = 200;
+
+function killShareOf({ kind, isEven, has }: RunId): number {
+  if (!has('sharedKills')) return isEven ? 0 : (FORMER_KILL_SHARES[kind] ?? 0);
+  return POLICIES[kind].killShare * (isEven ? EVEN_KILL_SHARE : 1 - EVEN_KILL_SHARE);
+}
 
 function maxCrashesOf({ hosts, options }: ClusterHarness, id: RunId): number {
   if (id.isCrashFree) return 0;
   if (hosts.caps.crash === true) return Infinity;
-  const share = id.isEven ? 0 : POLICIES[id.kind].killShare;
-  return Math.min(KILLS_PER_RUN, Math.floor(options.kills * share) - KILLS_PER_RUN * id.index);
+  return Math.min(
+    KILLS_PER_RUN,
+    Math.floor(options.kills * killShareOf(id)) - KILLS_PER_RUN * id.index,
+  );
 }
 
 function sizeOf({ sizes, evenSize }: SimulationBounds, { isEven }: RunId, drawn: number): number {
@@ -138,7 +151,8 @@ export async function simulateRun(
     drawTimeFaults(new RandomChoices(options.seed, streamOf('time', id))),
   );
   const maxCrashes = Math.min(crashes, maxCrashesOf(harness, id));
-  const network = new Network(cluster, random, time, mustStop, maxCrashes);
+  const pace = id.has('pacedRuns') ? harness.traits.pace : undefined;
+  const network = new Network(cluster, random, time, mustStop, maxCrashes, pace);
   const clients = new Clients(harness, network, plan, { proposals, values });
   const simulation: Simulation = { harness, network, clients };
   const script = plan.isIrreplaceable ? undefined : findScript(parts, simulation);

@@ -16,7 +16,7 @@ const withOutageRate =
       if (network.random.chance(livenessRate) || random.chance(catchUpRate))
         yield { node: network.random.pick(network.cluster.nodes) };
       else if (random.chance(outageRate)) {
-        const { outage, isBinding } = drawOutage(harness, network, random);
+        const { outage, isBinding } = drawOutage({ harness, network }, random);
         if (isBinding) yield outage;
       }
     },

@@ -50,7 +50,7 @@ export const OPERATOR: Part = {
     };
   },
   listUntested: ({ hello, isSearch, reached }) =>
-    isSearch ? listUntestedCommands(hello, reached, 'outagesAfterChanges' in reached.faults) : [],
+    isSearch ? listUntestedCommands(hello, reached) : [],
 };
 
 class Operator {

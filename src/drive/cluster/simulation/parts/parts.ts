@@ -5,12 +5,15 @@ import type { RunId } from '../run-id.js';
 import { parseRunNumber } from '../run-id.js';
 import { FINAL_CHECK, FINAL_CHECK_OR_OUTAGE } from './final-check.js';
 import { CRASHES_KEEPING_WRITES } from './kept-writes.js';
+import { KILLS } from './kills.js';
 import { LEASE_TAKEOVERS } from './lease-takeovers.js';
 import { NODE_SETUP } from './node-setup.js';
 import { OLD_RETRIES } from './old-retries.js';
 import { OPERATOR } from './operator.js';
+import { OUTAGES_AFTER_CHANGES } from './outage-after-change.js';
 import type { Part } from './part.js';
 import { PROMPT_READS } from './prompt-reads.js';
+import { RELEASES_AFTER_CATCH_UP } from './stale-messages.js';
 import { CRASHES_WITHIN_STEPS } from './step-crashes.js';
 
 const PARTS: readonly Part[] = [
@@ -18,11 +21,14 @@ const PARTS: readonly Part[] = [
   OLD_RETRIES,
   CRASHES_WITHIN_STEPS,
   CRASHES_KEEPING_WRITES,
+  KILLS,
   PROMPT_READS,
   OPERATOR,
   LEASE_TAKEOVERS,
+  RELEASES_AFTER_CATCH_UP,
   FINAL_CHECK,
   FINAL_CHECK_OR_OUTAGE,
+  OUTAGES_AFTER_CHANGES,
 ];
 
 export const partsOf = ({ version }: RunId): Part[] =>

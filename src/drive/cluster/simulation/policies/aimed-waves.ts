@@ -191,7 +191,7 @@ export class AimedWaves extends Waves {
   }
 
   private shapesIn(messages: readonly InFlightMessage[]): string[] {
-    const inFlight = messages.filter((message) => !this.network.droppedMessages.has(message));
+    const inFlight = messages.filter((message) => !this.network.goneMessages.has(message));
     return [...new Set(inFlight.map((message) => this.cachedShapeOf(message)))];
   }
 

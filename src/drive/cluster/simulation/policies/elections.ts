@@ -35,8 +35,11 @@ export class Elections {
     if (step.input === 'restart') return;
     if (step.sent.length > 1) this.broadcaster = step.node;
     this.hasDecided ||= this.network.hasCompleted(step);
-    if (step.input === 'deliver' && this.network.hasReported(step, PROPOSAL_KINDS))
-      this.provenLeader ??= step.node;
+    // Without a broadcast or a reported proposal, a decision is the first sign of a leader.
+    const hasWon =
+      this.network.hasReported(step, PROPOSAL_KINDS) ||
+      (this.network.pace.callsOneByOne && this.network.hasCompleted(step));
+    if (step.input === 'deliver' && hasWon) this.provenLeader ??= step.node;
   }
 
   /** Lets the whole cluster elect a leader, to learn what its elections look like. */
@@ -90,7 +93,11 @@ export class Elections {
   private async collectVotes(group: readonly string[], maxBroadcasts: number): Promise<string[]> {
     const { waves } = this;
     const broadcasters: string[] = [];
-    for (let wave = 0; wave < ALL_WAVES && broadcasters.length < maxBroadcasts; wave++) {
+    for (
+      let wave = 0;
+      wave < ALL_WAVES * waves.wavesPerHop && broadcasters.length < maxBroadcasts;
+      wave++
+    ) {
       this.beginWave();
       if (this.provenLeader !== undefined || !(await waves.deliverWave(group))) break;
       // A broadcast that announces a decision is no longer part of the election.

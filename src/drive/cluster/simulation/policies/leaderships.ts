@@ -18,7 +18,7 @@ const FEW_WAVES = [1, 1, 2, 2, 3, 4];
 const COMPACTION_KINDS = ['snapshot', 'trim'];
 
 export const LEADERSHIPS: Policy = {
-  killShare: 0.2,
+  killShare: 0.09,
   plan(random, { profile }) {
     const settings = drawLeadershipSettings(random, profile);
     return {
@@ -30,7 +30,7 @@ export const LEADERSHIPS: Policy = {
 };
 
 export const AIMED: Policy = {
-  killShare: 0,
+  killShare: 0.14,
   plan(random, { profile, id }) {
     const settings = drawAimedSettings(random, profile, id);
     return {

@@ -34,7 +34,7 @@ const CHALLENGE_ATTEMPTS = 3;
 const ROUNDS_TO_DECIDE = 4;
 
 export const OVERTAKING: Policy = {
-  killShare: 0,
+  killShare: 0.055,
   plan(random) {
     const settings = random.pickEach(OVERTAKING_CHOICES);
     return { ...settings, play: ({ network, clients }) => overtake(network, clients, settings) };

@@ -8,7 +8,7 @@ import { findLeader } from '../../liveness/outages.js';
 import type { Clients } from '../clients.js';
 import type { Network } from '../network.js';
 import { SCRIPTED_CLIENTS } from '../clients.js';
-import { drawOutage } from '../draw-outage.js';
+import { drawOutage, drawOutageAfterChange } from '../draw-outage.js';
 import type { Policy, Simulation } from './policy.js';
 import { TIMED } from './timed.js';
 
@@ -24,6 +24,9 @@ const RATES = {
   reboot: [0, 0.3],
 };
 
+/** After a command, the probability that the cluster may finish its change before the next outage. */
+const FINISHING_RATE = 0.4;
+
 const PHASES = [4, 8, 12];
 const MISSED_REQUESTS = [0, 1, 3, 10];
 const INTERRUPTED_REQUESTS = [1, 3, 8];
@@ -31,9 +34,9 @@ const INTERRUPTED_WAVES = [0, 1, 2, 3];
 const DELIVERIES_PER_REQUEST = 40;
 
 export const ROLLING: Policy = {
-  killShare: 0,
+  killShare: 0.035,
   plan(random, facts) {
-    const { bounds, options } = facts;
+    const { bounds, options, id } = facts;
     // The phases need new values, but only a liveness check may exceed the user's bounds.
     if (options.quietSteps === 0 && (bounds.values ?? bounds.proposals) !== undefined)
       return { ...TIMED.plan(random, facts), kind: 'timed' };
@@ -42,7 +45,9 @@ export const ROLLING: Policy = {
       livenessRate: 1,
       isIrreplaceable: true,
       play: async ({ harness, network, clients, command }) => ({
-        stall: await new RollingOutages(harness, network, clients, command).run(),
+        stall: await new RollingOutages(harness, network, clients, command).run(
+          id.has('finishedChanges') ? FINISHING_RATE : 0,
+        ),
       }),
     };
   },
@@ -51,6 +56,7 @@ export const ROLLING: Policy = {
 class RollingOutages {
   private readonly rates: Readonly<Record<keyof typeof RATES, number>>;
   private down: readonly string[] = [];
+  private finishedCommandCount = 0;
   private candidate: string | undefined;
 
   constructor(
@@ -64,7 +70,7 @@ class RollingOutages {
   }
 
   /** Returns the stall that has ended the run, if any. */
-  async run(): Promise<Stall | undefined> {
+  async run(finishingRate: number): Promise<Stall | undefined> {
     const { harness, network, random } = this;
     const { cluster } = network;
     // Single-decree Paxos serves only once.
@@ -75,11 +81,14 @@ class RollingOutages {
       left > 0 && !network.isOver();
       left--
     ) {
-      const outage = this.nextOutage();
-      const stall = await cluster.withoutFaults(() =>
-        harness.findStall(cluster, outage, () => network.isOver()),
-      );
-      if (stall !== undefined) return this.wasCutShort(stall) ? undefined : stall;
+      for (const outage of this.nextChecks(finishingRate)) {
+        this.down = outage.down ?? [];
+        const stall = await cluster.withoutFaults(() =>
+          harness.findStall(cluster, outage, () => network.isOver()),
+        );
+        if (stall !== undefined) return this.wasCutShort(stall) ? undefined : stall;
+        if (network.isOver()) break;
+      }
       // The stall did not count, but it must end with the outage.
       if (cluster.hasExcusedStall) break;
       await this.serveWithoutMinority();
@@ -98,15 +107,23 @@ class RollingOutages {
     return findLeader(cluster) ?? this.random.pick(cluster.nodes);
   }
 
+  private nextChecks(finishingRate: number): Iterable<Outage> {
+    const { harness, network, random } = this;
+    const { takenCommands, knowsMembers } = network.cluster;
+    const isChanging = knowsMembers && takenCommands.length > this.finishedCommandCount;
+    if (!isChanging || !random.chance(finishingRate)) return [this.nextOutage()];
+    this.finishedCommandCount = takenCommands.length;
+    return drawOutageAfterChange({ harness, network }, random);
+  }
+
   private nextOutage(): Outage {
     const { harness, network, random, rates, down: earlier } = this;
     const leader = this.candidate ?? this.leader;
     const hitsLeader = random.chance(rates.leaderDown);
     const lasts = random.chance(rates.sameDown);
-    const { outage } = drawOutage(harness, network, random, (down) =>
+    const { outage } = drawOutage({ harness, network }, random, (down) =>
       lasts ? down.some((node) => earlier.includes(node)) : down.includes(leader) === hitsLeader,
     );
-    this.down = outage.down ?? [];
     return outage;
   }
 

@@ -31,6 +31,8 @@ export class Stage {
   readonly waves: Waves;
   readonly nodes: readonly string[];
   readonly majority: number;
+  /** The nodes that have reported a decision since `forgetCompletions`. */
+  readonly learners = new Set<string>();
   private readonly elections: Elections;
   /** How often the electors time out first, because many refuse to vote while they trust a leader. */
   private readonly timeoutsBeforeCampaign: number;
@@ -49,6 +51,7 @@ export class Stage {
     this.timeoutsBeforeCampaign = random.pick([0, 1, 2]);
     network.onStep((step) => {
       if (network.hasCompleted(step)) this.firstCompleter ??= step.node;
+      if (network.hasLearned(step)) this.learners.add(step.node);
     });
   }
 
@@ -58,6 +61,7 @@ export class Stage {
 
   forgetCompletions(): void {
     this.firstCompleter = undefined;
+    this.learners.clear();
   }
 
   /** Lists the other nodes in random order. */

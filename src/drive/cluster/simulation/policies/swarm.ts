@@ -106,3 +106,15 @@ export function drawSettings(random: RandomChoices, profile: DriveProfile): RunS
   const faultKinds = FAULT_KINDS.filter((kind) => random.chance(FAULT_SHARES[kind]));
   return { ...numbers, faultKinds: faultKinds.length > 0 ? faultKinds : FAULT_KINDS };
 }
+
+/** Gives a protocol that takes `slowness` times the usual steps as many requests and faults as others. */
+export const slowedDown = (settings: RunSettings, slowness: number): RunSettings => ({
+  ...settings,
+  steps: settings.steps * slowness,
+  delaySteps: settings.delaySteps * slowness,
+  faultSteps: settings.faultSteps * slowness,
+  requestRate: settings.requestRate / slowness,
+  faultRate: settings.faultRate / slowness,
+  lossRate: settings.lossRate / slowness,
+  delayRate: settings.delayRate / slowness,
+});

@@ -10,7 +10,7 @@ import { Clock } from './clock.js';
 import type { RandomChoices } from '../../../../base/random-choices.js';
 import type { Network, NodeStep } from '../network.js';
 import type { FaultKind, RunSettings } from './swarm.js';
-import { drawSettings } from './swarm.js';
+import { drawSettings, slowedDown } from './swarm.js';
 import type { Policy } from './policy.js';
 
 const MEAN_STEPS_TO_HEAL = 20;
@@ -19,14 +19,18 @@ const MEAN_STEPS_TO_HEAL = 20;
 const MAX_STEPS_WITHOUT_PROGRESS = 500;
 
 export const TIMED: Policy = {
-  killShare: 0.3,
+  killShare: 0.12,
   plan(random, { profile, bounds: { actions, sizes } }) {
     const drawn = drawSettings(random, profile);
     const settings = { ...drawn, steps: actions ?? drawn.steps, nodeCount: random.pick(sizes) };
     return {
       ...settings,
       play: async ({ network, clients }) => ({
-        virtualMs: await new TimedRun(network, clients, settings).run(),
+        virtualMs: await new TimedRun(
+          network,
+          clients,
+          slowedDown(settings, network.pace.slowness),
+        ).run(),
       }),
     };
   },
@@ -50,8 +54,16 @@ class TimedRun {
   ) {
     this.random = network.random;
     this.clock = new Clock(network, settings);
-    network.maxSteps = Math.min(settings.steps, MAX_STEPS_WITHOUT_PROGRESS + 1);
+    network.maxSteps = this.stepLimit;
     network.onStep((step) => this.observe(step));
+  }
+
+  private get stepLimit(): number {
+    const { stepCount, pace } = this.network;
+    return Math.min(
+      this.settings.steps,
+      stepCount + MAX_STEPS_WITHOUT_PROGRESS * pace.slowness + 1,
+    );
   }
 
   /** Returns the virtual milliseconds that have passed. */
@@ -126,7 +138,7 @@ class TimedRun {
   /** Once one side of a partition has moved on, the sides differ, and their reunion is a test. */
   private noteProgress(): void {
     const { network, random, settings } = this;
-    network.maxSteps = Math.min(settings.steps, network.stepCount + MAX_STEPS_WITHOUT_PROGRESS + 1);
+    network.maxSteps = this.stepLimit;
     if (random.chance(settings.healRate)) this.planHeal(MEAN_STEPS_TO_HEAL);
   }
 

@@ -29,6 +29,10 @@ const isWithin = (group: readonly string[], { from, to }: InFlightMessage): bool
 export class Waves {
   /** If true, a wave holds the messages that a node sends to itself, as a slow disk would. */
   holdsOwnMessages = false;
+  /** The waves that stand for one hop of a usual protocol. */
+  readonly wavesPerHop: number;
+  /** The latest call of each node that calls one by one. Unlike a reply, it comes with a timeout. */
+  private readonly callsByNode = new Map<string, InFlightMessage>();
   nextWave: InFlightMessage[];
   protected readonly lateMessagesByNode: ReadonlyMap<string, InFlightMessage[]>;
   /** The late messages that went to a leader in its own leadership, which are mostly replies. */
@@ -39,8 +43,11 @@ export class Waves {
     readonly settings = NO_FAULTS,
     protected readonly random = network.random,
   ) {
-    const { cluster } = network;
-    network.onStep(({ sent }) => {
+    const { cluster, pace } = network;
+    this.wavesPerHop = pace.slowness * (pace.callsOneByOne ? cluster.nodes.length - 1 : 1);
+    network.onStep(({ node, sent, timers }) => {
+      if (pace.callsOneByOne && sent.length > 0 && timers.length > 0)
+        this.callsByNode.set(node, sent.at(-1)!);
       for (const message of sent) this.nextWave.push(message);
     });
     this.nextWave = [...cluster.inFlightMessages];
@@ -53,7 +60,7 @@ export class Waves {
   }
 
   async spread(group: readonly string[], waves: number, shouldStop?: () => boolean): Promise<void> {
-    for (let wave = 0; wave < waves; wave++)
+    for (let wave = 0; wave < waves * this.wavesPerHop; wave++)
       if (!(await this.deliverWave(group, shouldStop))) return;
   }
 
@@ -77,7 +84,18 @@ export class Waves {
       if (outcome !== undefined) await outcome;
     }
     if (this.awaitsWork(group, shouldStop)) await network.finishWork(group);
+    if (network.stepCount === stepCount && shouldStop?.() !== true)
+      await this.endCalls(group, wave);
     return network.stepCount > stepCount;
+  }
+
+  /** A node whose call was held would never turn to the nodes that it can reach. */
+  private async endCalls(
+    group: readonly string[],
+    held: readonly InFlightMessage[],
+  ): Promise<void> {
+    for (const [node, call] of [...this.callsByNode])
+      if (group.includes(node) && held.includes(call)) await this.waitFor('end of call', node);
   }
 
   /** Work that the run holds back stays pending for as long as the group can go on without it. */
