@@ -56,22 +56,23 @@ function buildGo(module: string, modFileStem: string, buildCommand: readonly str
   run('go', ...buildCommand, '-buildvcs=false', '-o', '../node', '.');
 }
 
-function buildOmnipaxos(): void {
+function buildRust(crate: string): void {
   const manifest = join(ADAPTER_COPY, 'Cargo.toml');
   writeFileSync(manifest, readFileSync('Cargo.toml', 'utf8').replace('"src/', '"../../../src/'));
   cpSync('Cargo.lock', join(ADAPTER_COPY, 'Cargo.lock'));
   const { packages } = JSON.parse(run('cargo', 'metadata', '--locked', '--format-version=1')) as {
     packages: { name: string; manifest_path: string }[];
   };
-  const source = dirname(packages.find(({ name }) => name === 'omnipaxos')!.manifest_path);
+  const source = dirname(packages.find(({ name }) => name === crate)!.manifest_path);
   copyAndEdit(source, (commit) => `std::env::var("${SWITCH}").is_ok_and(|fix| fix == "${commit}")`);
-  appendFileSync(manifest, '[patch.crates-io]\nomnipaxos = { path = "../library" }\n');
+  appendFileSync(manifest, `[patch.crates-io]\n${crate} = { path = "../library" }\n`);
   run('cargo', 'build', '--quiet', '--target-dir', '../../target');
-  cpSync('build/target/debug/omnipaxos-node', join(OUTPUT, 'node'));
+  cpSync(`build/target/debug/${library}-node`, join(OUTPUT, 'node'));
 }
 
 const BUILDS: Record<Library, () => void> = {
-  omnipaxos: buildOmnipaxos,
+  omnipaxos: () => buildRust('omnipaxos'),
+  'tikv-raft': () => buildRust('raft'),
   'etcd-raft': () => buildGo('go.etcd.io/raft/v3', 'raft-3.7.0', ['build']),
   'hashicorp-raft': () =>
     buildGo('github.com/hashicorp/raft', 'go', ['run', './repeatable', 'build']),

@@ -5,6 +5,7 @@ export const LIBRARIES = {
   omnipaxos: { release: 'omnipaxos@0.2.4', repository: 'haraldng/omnipaxos' },
   'etcd-raft': { release: 'etcd-raft@3.7.0', repository: 'etcd-io/raft' },
   'hashicorp-raft': { release: 'hashicorp-raft@1.8.0', repository: 'hashicorp/raft' },
+  'tikv-raft': { release: 'tikv-raft@0.7.0', repository: 'tikv/raft-rs' },
 } as const;
 
 export type Library = keyof typeof LIBRARIES;
@@ -166,6 +167,99 @@ export const FIXES: readonly Fix[] = [
         198,
         'my_promise.cmp(&message_ballot)',
         'if UNDONE { message_ballot.cmp(&my_promise) } else { $& }',
+      ],
+    ],
+  },
+  // The ten newest fixes up to 0.7.0 whose bug was in a tagged release, can be put back by a small
+  // edit, and causes a safety violation, a panic, a lasting stall or an unanswered request.
+  // Left out: 74f6aa4, 2672ac5 and 3012d3c, because the search was tuned on etcd's versions of those
+  // bugs, and 326716a and 40157d8, which need a configuration that 0.7.0 refuses.
+  {
+    library: 'tikv-raft',
+    commit: 'f737667', // The bug is in 0.6.0.
+    title: 'a requested snapshot replaces entries that the follower has acknowledged',
+    group: 'untuned',
+    edits: [
+      [
+        'src/raft.rs',
+        2433,
+        'self.raft_log.last_index()',
+        'if UNDONE { self.raft_log.committed } else { $& }',
+      ],
+      ['src/raft.rs', 2435, 'self.term', 'UNDONE || $&'],
+      ['src/raft.rs', 2851, 'self.r.send', 'if UNDONE { m.log_term = 0 } $&'],
+    ],
+  },
+  {
+    library: 'tikv-raft',
+    commit: 'c7c230f', // The bug is in 0.5.0.
+    title: 'no node can win an election while a change is not known to be committed',
+    group: 'untuned',
+    edits: [['src/raft.rs', 2175, 'm.commit == 0', 'UNDONE || $&']],
+  },
+  {
+    library: 'tikv-raft',
+    commit: '4764a3b', // The bug is in 0.5.0.
+    title: 'a read that is forwarded twice is answered to the wrong node',
+    group: 'untuned',
+    edits: [['src/raft.rs', 619, 'm.from', 'UNDONE || $&']],
+  },
+  {
+    library: 'tikv-raft',
+    commit: '2f5d963', // The bug is in 0.5.0.
+    title: 'the application is not told to sync new entries',
+    group: 'untuned',
+    edits: [['src/raw_node.rs', 540, '= true', '|= !UNDONE']],
+  },
+  {
+    library: 'tikv-raft',
+    commit: '513b82c', // The bug is in 0.5.0.
+    title: 'waiting reads are not answered when a removal shrinks the quorum',
+    group: 'untuned',
+    edits: [['src/raft.rs', 2713, 'last_pending_request_ctx()', '$&.filter(|_| !UNDONE)']],
+  },
+  {
+    library: 'tikv-raft',
+    commit: '0e6fe65', // The bug is in 0.5.0.
+    title: "the only voter never answers a learner's reads",
+    group: 'untuned',
+    edits: [['src/raft.rs', 2112, 'let read_index', 'if UNDONE { m.from = INVALID_ID } $&']],
+  },
+  {
+    library: 'tikv-raft',
+    commit: 'e6784ab', // The bug is in 0.5.0.
+    title: 'of the forwarded reads that one heartbeat confirms, only the last is answered',
+    group: 'untuned',
+    edits: [
+      ['src/raft.rs', 1862, 'for rs', 'let earlier = self.msgs.len(); $&'],
+      ['src/raft.rs', 1864, 'self.r.send', 'if UNDONE { self.msgs.truncate(earlier) } $&'],
+    ],
+  },
+  {
+    library: 'tikv-raft',
+    commit: '37ad3a1', // The bug is in 0.3.0.
+    title: "a pre-candidate still honours its lost leader's lease",
+    group: 'untuned',
+    edits: [['src/raft.rs', 1181, 'self.leader_id = INVALID_ID;', 'if !UNDONE { $& }']],
+  },
+  {
+    library: 'tikv-raft',
+    commit: '2f8ed16', // The bug is in 0.3.0.
+    title: 'a pre-candidate keeps the answers to its previous campaign',
+    group: 'untuned',
+    edits: [['src/raft.rs', 1178, 'self.prs.reset_votes();', 'if !UNDONE { $& }']],
+  },
+  {
+    library: 'tikv-raft',
+    commit: 'a362370', // The bug is in 0.1.0.
+    title: 'a learner that has missed its promotion does not vote',
+    group: 'untuned',
+    edits: [
+      [
+        'src/raft.rs',
+        1464,
+        'let can_vote',
+        'if UNDONE && self.prs.conf().learners().contains(&self.id) { return Ok(()); } $&',
       ],
     ],
   },

@@ -38,6 +38,13 @@ const hashicorpRaft = (...flags: string[]): Release => ({
   command: [join(ADAPTERS, 'hashicorp-raft/build/node'), ...flags],
 });
 
+const tikvRaft = (...flags: string[]): Release => ({
+  folder: 'tikv-raft-cluster',
+  installer: cargoBuild,
+  role: 'cluster',
+  command: [join(ADAPTERS, 'tikv-raft-cluster/build/debug/tikv-raft-node'), ...flags],
+});
+
 const pySyncObj = (version: string, ...flags: string[]): Release => ({
   folder: 'pysyncobj',
   installer: pipInstall(`requirements-${version}.txt`, `build/${version}`),
@@ -80,6 +87,7 @@ const PUBLISHED = {
   'hashicorp-raft@1.8.0+compact': hashicorpRaft('-compact'),
   'hashicorp-raft@1.8.0+hasty-removals': hashicorpRaft('-commands', '-hasty-removals'),
   'hashicorp-raft@1.8.0+hasty-transfers': hashicorpRaft('-commands', '-hasty-transfers'),
+  'tikv-raft@0.7.0': { ...tikvRaft(), mustConform: true },
   'pysyncobj@0.3.11': pySyncObj('0.3.11'),
   'pysyncobj@0.3.11+one-assertion': pySyncObj('0.3.11', '--one-assertion'),
   'pysyncobj@0.3.12': pySyncObj('0.3.12'),
