@@ -7,7 +7,7 @@ import { ToolError } from '../../../src/tools/bench/peers/tools.js';
 import { log, print, withStopwatch } from '../../../src/tools/bench/script.js';
 import { installWithFixes } from './install.js';
 import type { ReleaseName } from './releases.js';
-import { RELEASE_NAMES, releaseOf } from './releases.js';
+import { RELEASE_NAMES, selectorsOf } from './releases.js';
 import type { Check } from './replay.js';
 import { checkRelease, hasChecks, summarizeChecks } from './replay.js';
 import { recordSchedules } from './schedules.js';
@@ -15,12 +15,6 @@ import { missedGoals, scoresOf } from './score.js';
 import type { Search, Setup } from './search.js';
 import { MAX_SEARCH_SECONDS, searchRelease } from './search.js';
 import { describeSearch, markdownTables } from './text.js';
-
-/** A release is selected by its own name or by its library's, but an undone fix by its group's. */
-const selectorsOf = (name: ReleaseName): string[] => [
-  releaseOf(name).undoneFix?.group ?? name.split('@')[0]!,
-  name,
-];
 
 function fail(reason: string): void {
   print(`FAIL ${reason}`);

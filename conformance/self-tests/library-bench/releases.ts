@@ -40,9 +40,9 @@ const hashicorpRaft = (...flags: string[]): Release => ({
 
 const tikvRaft = (...flags: string[]): Release => ({
   folder: 'tikv-raft-cluster',
-  installer: cargoBuild,
+  installer: { ...cargoBuild, command: ['sh', 'build.sh'] },
   role: 'cluster',
-  command: [join(ADAPTERS, 'tikv-raft-cluster/build/debug/tikv-raft-node'), ...flags],
+  command: [join(ADAPTERS, 'tikv-raft-cluster/build/node'), ...flags],
 });
 
 const pySyncObj = (version: string, ...flags: string[]): Release => ({
@@ -88,6 +88,8 @@ const PUBLISHED = {
   'hashicorp-raft@1.8.0+hasty-removals': hashicorpRaft('-commands', '-hasty-removals'),
   'hashicorp-raft@1.8.0+hasty-transfers': hashicorpRaft('-commands', '-hasty-transfers'),
   'tikv-raft@0.7.0': { ...tikvRaft(), mustConform: true },
+  'tikv-raft@0.7.0+duplicate-reads': tikvRaft('--duplicate-reads'),
+  'tikv-raft@0.7.0+endless-resync': tikvRaft('--endless-resync'),
   'pysyncobj@0.3.11': pySyncObj('0.3.11'),
   'pysyncobj@0.3.11+one-assertion': pySyncObj('0.3.11', '--one-assertion'),
   'pysyncobj@0.3.12': pySyncObj('0.3.12'),
@@ -128,3 +130,9 @@ const RELEASES: Readonly<Record<string, Release>> = {
 export const RELEASE_NAMES = Object.keys(RELEASES) as ReleaseName[];
 
 export const releaseOf = (name: ReleaseName): Release => RELEASES[name]!;
+
+/** The words of `--only` that select a release. A library's name alone selects no undone fix. */
+export function selectorsOf(name: ReleaseName): string[] {
+  const fix = releaseOf(name).undoneFix;
+  return fix ? [fix.group, `undo-${fix.library}`, name] : [name.split('@')[0]!, name];
+}
