@@ -59,6 +59,7 @@ export function reportingOnlyDecisions(module: NodeModule): NodeModule {
     createNode: async (init) => {
       const node = await module.createNode(init);
       return {
+        start: async () => keepOnlyDecisions(await node.start?.()),
         propose: async (value) => keepOnlyDecisions(await node.propose(value)),
         deliver: async (message, from) => keepOnlyDecisions(await node.deliver(message, from)),
         fire: async (timer) => keepOnlyDecisions(await node.fire!(timer)),

@@ -180,6 +180,15 @@ describe('after 5,000 steps of 1 ms each, with heartbeats', () => {
     return { clock, longTimers, skips };
   }
 
+  test('a skip is doubtful only once it is made', () => {
+    const { clock, longTimers } = setUp();
+    const timer = { dueTimeMs: clock.nowMs + 30_000, afterMs: 60_000 } as PendingTimer;
+    expect(longTimers.chooseSkip([timer], 5000, 5000)).toBe(timer);
+    expect(longTimers.doubtfulSkip).toBeUndefined();
+    longTimers.noteSkip(timer);
+    expect(longTimers.doubtfulSkip).toBe(timer);
+  });
+
   test.each([
     ['an overdue timer', true, -1, {}],
     ['a timer that the default steps reach', false, 20_000, {}],

@@ -89,3 +89,12 @@ test('no Multi-Paxos node may go down until every member knows of a change', () 
   expect(knownTo(FIRST).tolerates(['n1'])).toBe(false);
   expect(knownTo(members).tolerates(['n1'])).toBe(true);
 });
+
+test('the newcomers are the members that were added last, until they leave', () => {
+  const newcomersAfter = (...lists: string[][]) =>
+    after('apply', ...lists.map((members, from) => ({ kind: 'configure', from, members })))
+      .newcomers;
+  expect(newcomersAfter([...FIRST, 'n4'])).toEqual([]);
+  expect(newcomersAfter(FIRST, [...FIRST, 'n4'], ['n1', 'n2', 'n4'])).toEqual(['n4']);
+  expect(newcomersAfter(FIRST, [...FIRST, 'n4'], FIRST)).toEqual([]);
+});

@@ -31,3 +31,16 @@ test('a log that decides only no-ops does not pass', async () => {
     await driveClusterModule(module, 'a node', { ...SMALL_BUDGET, quietSteps: 0 }),
   ).toMatchObject({ verdict: 'inconclusive', tooLittleEvidence: true });
 });
+
+test('a report gives one total of liveness checks, and the part with nodes down', async () => {
+  // A single-decree rolling run has one outage, and then a check of the whole cluster.
+  const report = await driveClusterModule(nodeModule('right'), 'a node', {
+    nodes: 3,
+    crashes: 0,
+    run: 401e9,
+  });
+  const text = describeClusterReport(report, { verbose: true }).join('\n');
+  expect(text.match(/\d+ liveness check.*/g)).toEqual([
+    '2 liveness checks, 1 of them with nodes down',
+  ]);
+});

@@ -81,7 +81,7 @@ const range = (first: number, length: number): number[] =>
 
 it('gives a search each run once', () => {
   expect(
-    range(0, 160)
+    range(0, 170)
       .map((index) => runNumberOf(index) - numberRun())
       .sort((a, b) => a - b),
   ).toEqual([
@@ -89,7 +89,9 @@ it('gives a search each run once', () => {
     ...range(1e9, 20),
     ...range(2e9, 10),
     ...range(4e9, 55),
-    ...[6e9, 7e9, 8e9, 9e9].flatMap((first) => range(first, 10)),
+    ...range(6e9, 10),
+    ...range(7e9, 20),
+    ...[8e9, 9e9].flatMap((first) => range(first, 10)),
     ...range(10e9, 3),
     ...range(12e9, 6),
     ...range(14e9, 6),

@@ -4,15 +4,15 @@
  */
 import type { Part } from './part.js';
 
-/** The steps that the policy gets to place a crash of its own. */
-const MEAN_WAITING_STEPS = 30;
+/** The steps that the policy gets to place a crash of its own. Some scripts are short. */
+const WAITING_STEPS = [4, 8, 16, 32, 64];
 
 export const KILLS: Part = {
   name: 'kills',
   since: 3,
   join(random, { hosts }) {
     if (hosts.caps.crash === true) return undefined;
-    const firstStep = random.exponential(MEAN_WAITING_STEPS);
+    const firstStep = random.pick(WAITING_STEPS);
     return {
       start: ({ network }) =>
         network.afterStep(({ node, input, sent }) => {

@@ -5,7 +5,7 @@ import { planScript } from './stage.js';
 import { ALL_WAVES } from './waves.js';
 
 export const RIVALS: Policy = {
-  killShare: 0.02,
+  killShare: 0.03,
   plan: (random, { id }) =>
     planScript(random, [3, 4, 4, 4, 5], async (stage) => {
       await splitBetweenRivals(stage);

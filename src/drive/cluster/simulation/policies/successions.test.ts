@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { POLLING_BUGS, polling } from '../../../../../conformance/subjects/designs/polling.js';
 import type { LogDesign } from '../../../../../conformance/subjects/log-designs.js';
 import { logModule } from '../../../../../conformance/subjects/log-node.js';
 import {
@@ -46,4 +47,17 @@ describe.each<[NonNullable<LogDesign['bug']>, RunKind, LogDesign, string]>([
 
 test('a correct leader survives being deposed', { tags: 'long' }, async () =>
   expect(await findViolation(logModule(), 'deposed', 1)).toBeUndefined(),
+);
+
+test.each(POLLING_BUGS)(
+  'a minority that catches up across the cut shows the bug %s',
+  async (bug) => {
+    expect(await findViolation(reportingOnlyDecisions(polling(bug)), 'deposed', 1)).toBe(
+      'agreement',
+    );
+  },
+);
+
+test('a correct minority may catch up', { tags: 'long' }, async () =>
+  expect(await findViolation(polling(), 'deposed', 1)).toBeUndefined(),
 );

@@ -19,7 +19,7 @@ const MEAN_STEPS_TO_HEAL = 20;
 const MAX_STEPS_WITHOUT_PROGRESS = 500;
 
 export const TIMED: Policy = {
-  killShare: 0.12,
+  killShare: 0.11,
   plan(random, { profile, bounds: { actions, sizes } }) {
     const drawn = drawSettings(random, profile);
     const settings = { ...drawn, steps: actions ?? drawn.steps, nodeCount: random.pick(sizes) };
