@@ -40,8 +40,9 @@ export async function learnTraits(
     await onFailure?.(outcome);
     return undefined;
   }
-  const watchesTimers = parseRunNumber(onlyRun).has('timerRoles');
-  const timers = (watchesTimers ? await probe(() => watchTimers(harness)) : undefined) ?? UNWATCHED;
+  const { has } = parseRunNumber(onlyRun);
+  const timers =
+    (has('timerRoles') ? await probe(() => watchTimers(harness)) : undefined) ?? UNWATCHED;
   const { runs, schedules } = harness.options;
   if (runs + schedules === 0) return { timers, ...NO_CATCH_UP };
   const catchUp = (await probe(() => expectsCatchUp(harness, timers))) ?? NO_CATCH_UP;
@@ -51,7 +52,11 @@ export async function learnTraits(
     harness.hosts.hello.verbatim === undefined &&
     (await probe(() => watchValues(harness, timers)));
   const elections = runs > 0 && (await probe(() => watchElection(harness, timers)));
-  const pace = runs > 0 && timers !== UNWATCHED && (await probe(() => watchPace(harness, timers)));
+  const pace =
+    runs > 0 &&
+    has('pacedRuns') &&
+    timers !== UNWATCHED &&
+    (await probe(() => watchPace(harness, timers)));
   return {
     timers,
     ...(pace && { pace }),

@@ -41,6 +41,6 @@ test('a report gives one total of liveness checks, and the part with nodes down'
   });
   const text = describeClusterReport(report, { verbose: true }).join('\n');
   expect(text.match(/\d+ liveness check.*/g)).toEqual([
-    '2 liveness checks, 1 of them with nodes down',
+    '2 liveness checks, 1 of which required progress with nodes down',
   ]);
 });

@@ -41,7 +41,10 @@ function describeLivenessChecks({ bounds, reached }: CoveredReport): string {
   if (bounds === undefined)
     return `${plural(reached.livenessChecks, 'run')} ended with a liveness check`;
   const { phases, minorityDown } = bounds.quiet;
-  const part = minorityDown === undefined ? '' : `, ${count(minorityDown)} of them with nodes down`;
+  const part =
+    minorityDown === undefined
+      ? ''
+      : `, ${count(minorityDown)} of which required progress with nodes down`;
   return plural(phases, 'liveness check') + part;
 }
 

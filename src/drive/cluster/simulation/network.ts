@@ -276,13 +276,23 @@ export class Network {
     const { node, input, sent } = step;
     this.sentInWait?.push(...sent);
     this.stepCount++;
-    if (sent.length > 1 && input !== 'fire' && node !== this.leaders[0])
+    const seemsToLead = this.pace.callsOneByOne
+      ? this.leadsWithoutBroadcast(step)
+      : sent.length > 1;
+    if (seemsToLead && input !== 'fire' && node !== this.leaders[0])
       this.leaders = [node, ...this.leaders.slice(0, 1)];
     for (const observer of this.observers) observer(step);
     // A node that has crashed within the step restarts at once, so no policy needs to know.
     return this.cluster.crashedNodes.has(node)
       ? this.perform({ do: 'restart', node })
       : this.react(step);
+  }
+
+  /** Such a leader proposes, or calls a peer as soon as another has replied. */
+  private leadsWithoutBroadcast(step: NodeStep): boolean {
+    const { received, sent } = step;
+    const callsNext = received !== undefined && sent.some(({ to }) => to !== received.from);
+    return callsNext || this.hasReported(step, ['accept']);
   }
 
   private react(step: NodeStep, index = 0): Promise<void> | undefined {

@@ -45,18 +45,18 @@ const FORMER_KILL_SHARES: Partial<Record<RunKind, number>> = { timed: 0.3, leade
 /** One run in this many goes to the checker even if the precheck passes it. The seed says which. */
 const AUDIT_INTERVAL = 200;
 
-function killShareOf({ kind, isEven, has }: RunId): number {
-  if (!has('sharedKills')) return isEven ? 0 : (FORMER_KILL_SHARES[kind] ?? 0);
-  return POLICIES[kind].killShare * (isEven ? EVEN_KILL_SHARE : 1 - EVEN_KILL_SHARE);
+/** Returns the kills for all runs of this one's kind. */
+function killsOf({ kind, isEven, has }: RunId, maxKills: number): number {
+  if (!has('sharedKills'))
+    return isEven ? 0 : Math.floor(maxKills * (FORMER_KILL_SHARES[kind] ?? 0));
+  const share = POLICIES[kind].killShare * (isEven ? EVEN_KILL_SHARE : 1 - EVEN_KILL_SHARE);
+  return Math.round(maxKills * share);
 }
 
 function maxCrashesOf({ hosts, options }: ClusterHarness, id: RunId): number {
   if (id.isCrashFree) return 0;
   if (hosts.caps.crash === true) return Infinity;
-  return Math.min(
-    KILLS_PER_RUN,
-    Math.floor(options.kills * killShareOf(id)) - KILLS_PER_RUN * id.index,
-  );
+  return Math.min(KILLS_PER_RUN, killsOf(id, options.kills) - KILLS_PER_RUN * id.index);
 }
 
 function sizeOf({ sizes, evenSize }: SimulationBounds, { isEven }: RunId, drawn: number): number {

@@ -23,12 +23,12 @@ export const OUTAGES_AFTER_CHANGES: Part = {
       return [];
     if (!hasOccurred)
       return [
-        'a minority down after a change (it needs a run in which a quorum of the members learns later decisions)',
+        'a minority down after a change (it needs liveness checks, and a run in which a quorum of the members learns later decisions)',
       ];
     return 'outagesNeedingNewMembers' in reached.faults
       ? []
       : [
-          'a quorum that needs a new member (it needs a run in which one is added, and learns later decisions)',
+          'a quorum that needs a new member (it needs liveness checks, and a run in which one is added, and learns later decisions)',
         ];
   },
 };

@@ -66,6 +66,6 @@ export const PROMPT_READS: Part = {
     isSearch &&
       !hasOccurred &&
       hello.clocks !== undefined &&
-      'reads just after a write elsewhere (the nodes must answer reads, and report "returned")',
+      'reads just after a write elsewhere (they need simulated runs of nodes that answer reads and report "returned")',
   ],
 };

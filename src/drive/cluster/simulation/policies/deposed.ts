@@ -5,7 +5,7 @@ import { planScript } from './stage.js';
 import { ALL_WAVES } from './waves.js';
 
 export const DEPOSED: Policy = {
-  killShare: 0.02,
+  killShare: 0.025,
   plan: (random, { id, profile }) =>
     id.has('drawnCuts') && profile.hasSlots && random.chance(0.5)
       ? planScript(random, [3, 5, 5, 5], deposeWithMinority)

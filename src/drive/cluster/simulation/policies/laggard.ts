@@ -5,7 +5,7 @@ import { planScript } from './stage.js';
 import { ALL_WAVES } from './waves.js';
 
 export const LAGGARD: Policy = {
-  killShare: 0.02,
+  killShare: 0.025,
   plan: (random) => planScript(random, [3, 5], electLaggard),
 };
 

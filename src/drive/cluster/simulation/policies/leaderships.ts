@@ -30,7 +30,7 @@ export const LEADERSHIPS: Policy = {
 };
 
 export const AIMED: Policy = {
-  killShare: 0.14,
+  killShare: 0.13,
   plan(random, { profile, id }) {
     const settings = drawAimedSettings(random, profile, id);
     return {

@@ -107,13 +107,16 @@ class RollingOutages {
     return findLeader(cluster) ?? this.random.pick(cluster.nodes);
   }
 
-  private nextChecks(finishingRate: number): Iterable<Outage> {
+  private *nextChecks(finishingRate: number): Iterable<Outage> {
     const { harness, network, random } = this;
     const { takenCommands, knowsMembers } = network.cluster;
     const isChanging = knowsMembers && takenCommands.length > this.finishedCommandCount;
-    if (!isChanging || !random.chance(finishingRate)) return [this.nextOutage()];
-    this.finishedCommandCount = takenCommands.length;
-    return drawOutageAfterChange({ harness, network }, random);
+    if (isChanging && random.chance(finishingRate)) {
+      this.finishedCommandCount = takenCommands.length;
+      yield* drawOutageAfterChange({ harness, network }, random);
+      if (this.down.length > 0) return;
+    }
+    yield this.nextOutage();
   }
 
   private nextOutage(): Outage {
