@@ -24,8 +24,8 @@ const RATES = {
   reboot: [0, 0.3],
 };
 
-/** After a command, the probability that the cluster may finish its change before the next outage. */
-const FINISHING_RATE = 0.4;
+/** One run in this many lets changes of members finish. Some bugs need one change to interrupt another. */
+const FINISHING_INTERVAL = 3;
 
 const PHASES = [4, 8, 12];
 const MISSED_REQUESTS = [0, 1, 3, 10];
@@ -46,7 +46,7 @@ export const ROLLING: Policy = {
       isIrreplaceable: true,
       play: async ({ harness, network, clients, command }) => ({
         stall: await new RollingOutages(harness, network, clients, command).run(
-          id.has('finishedChanges') ? FINISHING_RATE : 0,
+          id.has('finishedChanges') && id.index % FINISHING_INTERVAL === 0,
         ),
       }),
     };
@@ -70,7 +70,7 @@ class RollingOutages {
   }
 
   /** Returns the stall that has ended the run, if any. */
-  async run(finishingRate: number): Promise<Stall | undefined> {
+  async run(finishesChanges: boolean): Promise<Stall | undefined> {
     const { harness, network, random } = this;
     const { cluster } = network;
     // Single-decree Paxos serves only once.
@@ -81,7 +81,7 @@ class RollingOutages {
       left > 0 && !network.isOver();
       left--
     ) {
-      for (const outage of this.nextChecks(finishingRate)) {
+      for (const outage of this.nextChecks(finishesChanges)) {
         this.down = outage.down ?? [];
         const stall = await cluster.withoutFaults(() =>
           harness.findStall(cluster, outage, () => network.isOver()),
@@ -107,11 +107,11 @@ class RollingOutages {
     return findLeader(cluster) ?? this.random.pick(cluster.nodes);
   }
 
-  private *nextChecks(finishingRate: number): Iterable<Outage> {
+  private *nextChecks(finishesChanges: boolean): Iterable<Outage> {
     const { harness, network, random } = this;
     const { takenCommands, knowsMembers } = network.cluster;
     const isChanging = knowsMembers && takenCommands.length > this.finishedCommandCount;
-    if (isChanging && random.chance(finishingRate)) {
+    if (isChanging && finishesChanges) {
       this.finishedCommandCount = takenCommands.length;
       yield* drawOutageAfterChange({ harness, network }, random);
       if (this.down.length > 0) return;
