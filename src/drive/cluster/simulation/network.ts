@@ -153,9 +153,8 @@ export class Network {
   /** Returns the oldest message of a FIFO link, and on any other link the message itself. */
   nextInLine(message: InFlightMessage): InFlightMessage {
     const { cluster } = this;
-    return (
-      (cluster.links.fifo === true && cluster.oldestOnLink(message.from, message.to)) || message
-    );
+    if (cluster.links.fifo !== true) return message;
+    return cluster.oldestOnLink(message.from, message.to) ?? message;
   }
 
   deliver(message: InFlightMessage): Promise<void> | undefined {
