@@ -29,6 +29,7 @@ type Message = { readonly slot: number; readonly ballot: number } & (
 );
 
 interface Disk {
+  /** Slots count from 1, so the first entry is unused. */
   readonly log: unknown[];
   promised: number;
   vote?: Vote | undefined;
@@ -53,7 +54,7 @@ class PollingNode implements LocalNode {
     private readonly init: LocalNodeInit,
     private readonly bug?: Bug,
   ) {
-    this.disk = (init.memory!.disk ??= { log: [], promised: 0 }) as Disk;
+    this.disk = (init.memory!.disk ??= { log: [null], promised: 0 }) as Disk;
   }
 
   start(): Effects {
