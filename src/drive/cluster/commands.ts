@@ -68,7 +68,10 @@ export function listUntestedCommands(
   reached: { readonly commands?: CommandCoverage; readonly runsByClusterSize: object },
 ): string[] {
   const { commands = [], spares = 0, complete = [] } = hello;
-  if (commands.length === 0) return [];
+  if (commands.length === 0)
+    return driveProfileOf(hello).hasSlots
+      ? ['changes of members by an operator (the adapter declares no commands)']
+      : [];
   const { sent = 0, taken = {}, changes = 0 } = reached.commands ?? {};
   if (sent === 0) return ['commands (none was sent; only simulated runs have them)'];
   const refused = commands.filter((name) => !Object.hasOwn(taken, name));

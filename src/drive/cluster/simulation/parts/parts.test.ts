@@ -52,6 +52,12 @@ test.each<[string, NodeModule, RegExp]>([
   ).not.toMatch(text);
 });
 
+test('a search of a log without commands says that it made no change of members', async () => {
+  const { hosts } = await createHarnessOf(3, polling());
+  expect(listUntestedParts(hosts, NO_COVERAGE, true).join()).toMatch(/declares no commands/);
+  expect(listUntestedParts(hosts, NO_COVERAGE, false).join()).not.toMatch(/commands/);
+});
+
 /** Counts in two successive runs, because one may end before its kill. */
 async function countKills({ index = 0, ...id }: Partial<RunId>, kills = 140): Promise<number> {
   const { hosts, disks, options } = await createHarnessOf(3, logModule(), { quietSteps: 0, kills });
