@@ -68,6 +68,17 @@ function removeUnreachableTypes() {
   }
 }
 
+/** Throws unless the main bundle and both command scripts work. */
+function tryCommands() {
+  const commands = [
+    ['--help'],
+    ['explore', '--acceptors', '1', '--ballots', '1', '--values', '1'],
+    ['check', '--help'],
+  ];
+  for (const args of commands)
+    execFileSync(process.execPath, ['dist/src/cli/main.js', ...args], { encoding: 'utf8' });
+}
+
 rmSync('dist', { recursive: true, force: true });
 try {
   execFileSync(process.execPath, [tsc, '--project', 'src/tools/build/tsconfig.build.json'], {
@@ -81,4 +92,6 @@ keepReleasedTypes();
 await bundle('dist');
 copyAdapters();
 chmodSync('dist/src/cli/main.js', 0o755);
+// The page comes last, because prepare.mjs takes it as the sign of a finished build.
+tryCommands();
 await buildPage('dist/src/web/page.html');

@@ -2,7 +2,7 @@
 // than to run them. Entry points that users, workers and adapters refer to keep their source paths.
 // Shared chunks go to dist/parts.
 import { cpSync, readFileSync, readdirSync } from 'node:fs';
-import { dirname, relative } from 'node:path';
+import { isAbsolute, join, posix, relative, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { rolldown } from 'rolldown';
 
@@ -26,7 +26,8 @@ const subjectFiles = ['conformance/subjects', 'conformance/adapters/typescript']
 );
 export const entries = [...FIXED_ENTRY_POINTS, ...subjectFiles];
 
-const outputName = (file) => file.replace(/ts$/, 'js');
+/** Output names become parts of URLs, so they have forward slashes on every system. */
+const outputName = (file) => file.replaceAll(sep, '/').replace(/ts$/, 'js');
 
 /**
  * Plugin that rewrites `import.meta.url` to the module's source location, so that relative paths
@@ -46,7 +47,7 @@ const preserveSourceUrls = (chunkUrlExpression) => ({
     return code.replace(/urlOfSource\("([^"]*)"\)/g, (_, sourcePath) =>
       sourcePath === fileName
         ? chunkUrlExpression
-        : `new URL(${JSON.stringify(relative(dirname(fileName), sourcePath))}, ${chunkUrlExpression}).href`,
+        : `new URL(${JSON.stringify(posix.relative(posix.dirname(fileName), sourcePath))}, ${chunkUrlExpression}).href`,
     );
   },
 });
@@ -83,7 +84,7 @@ const CHUNK_GROUPS = Object.entries({
   trace: /^src.trace(?!-generator)/,
 }).map(([name, pattern]) => ({ name, test: (id) => pattern.test(id.replace(root, '')) }));
 
-const isExternal = (id) => /^[^./\0]/.test(id) && !(id in LAZY_BUILTINS);
+const isExternal = (id) => /^[^.\0]/.test(id) && !isAbsolute(id) && !(id in LAZY_BUILTINS);
 
 /**
  * Packages that are inlined into the command scripts. Their licences are appended to each script.
@@ -101,8 +102,8 @@ const readLicences = () =>
 async function bundleCommandScript(folder, command) {
   const entry = `\0${command}`;
   const entrySource =
-    `import ${JSON.stringify(`${root}src/cli/${command}/${command}.ts`)}; ` +
-    `export * from ${JSON.stringify(`${root}src/cli/start.ts`)};`;
+    `import ${JSON.stringify(join(root, `src/cli/${command}/${command}.ts`))}; ` +
+    `export * from ${JSON.stringify(join(root, 'src/cli/start.ts'))};`;
   const singleCommandPlugin = {
     name: 'alone',
     resolveId: (id, importer, { kind }) =>
@@ -152,8 +153,9 @@ export async function bundle(folder) {
   });
   await build.close();
   for (const command of ['explore', 'check']) await bundleCommandScript(folder, command);
+  // Without a filter, Node 22 on Windows crashes on a path that is not ASCII.
   for (const dataFolder of ['spec/schema', 'src/map/maps'])
-    cpSync(root + dataFolder, `${folder}/${dataFolder}`, { recursive: true });
+    cpSync(root + dataFolder, `${folder}/${dataFolder}`, { recursive: true, filter: () => true });
 }
 
 if (process.argv[1] === fileURLToPath(import.meta.url)) await bundle(process.argv[2]);

@@ -29,7 +29,7 @@ function install(folder, description, selection) {
   const options = [
     'ci',
     selection,
-    `--prefix=${folder}`,
+    '--prefix=.',
     '--ignore-scripts',
     '--no-dry-run',
     '--loglevel=error',
@@ -40,7 +40,9 @@ function install(folder, description, selection) {
   const npm = process.env.npm_execpath ?? '';
   const [command, args] = npm.endsWith('npm-cli.js')
     ? [process.execPath, [npm, ...options]]
-    : ['npm', options];
+    : process.platform === 'win32'
+      ? ['cmd.exe', ['/d', '/c', 'npm', ...options]]
+      : ['npm', options];
   const { status, error, stdout, stderr } = spawnSync(command, args, {
     cwd: folder,
     encoding: 'utf8',
