@@ -77,7 +77,7 @@ function createWatchedFolder(parentFolder: string): { root: string; unwatch: () 
 }
 
 function createRootFolder(): { root: string; unwatch: () => void } {
-  if (process.env.TMPDIR === undefined) {
+  if (process.platform === 'linux' && process.env.TMPDIR === undefined) {
     try {
       return createWatchedFolder(SHARED_MEMORY_PATH);
     } catch {
@@ -87,8 +87,17 @@ function createRootFolder(): { root: string; unwatch: () => void } {
   return writingBelow(tmpdir(), () => createWatchedFolder(tmpdir()));
 }
 
-const forceRemove = (path: string): void =>
-  rmSync(path, { recursive: true, force: true, maxRetries: 3 });
+/** The errors with which Windows refuses to remove an open file, or its folder. */
+const IN_USE_CODES: readonly unknown[] = ['EBUSY', 'EPERM', 'EACCES', 'ENOTEMPTY'];
+
+/** Leaves files that are in use. They go with the root folder, after their process has ended. */
+function forceRemove(path: string, maxRetries = 3): void {
+  try {
+    rmSync(path, { recursive: true, force: true, maxRetries });
+  } catch (error) {
+    if (!IN_USE_CODES.includes((error as NodeJS.ErrnoException).code)) throw error;
+  }
+}
 
 /** Calls `work` with a private folder, and then removes the folder. */
 export function withTemporaryFolder<T>(work: (folder: string) => T): T {
@@ -116,7 +125,7 @@ function removeDisk(path: string, mayBeEmpty = false, subfolders: readonly strin
     } else removeFolder(path);
     return mayBeEmpty;
   } catch {
-    forceRemove(path);
+    forceRemove(path, 0);
     return false;
   }
 }
@@ -156,7 +165,12 @@ export function createTemporaryDisks(): Disks {
   const withWriteErrors = <T>(action: () => T): T => writingBelow(dirname(root), action);
   const copy = (sourcePath: string, destinationPath: string): void =>
     withWriteErrors(() =>
-      cpSync(sourcePath, destinationPath, { recursive: true, verbatimSymlinks: true }),
+      // Without a filter, Node 22 on Windows crashes on a path that is not ASCII.
+      cpSync(sourcePath, destinationPath, {
+        recursive: true,
+        verbatimSymlinks: true,
+        filter: () => true,
+      }),
     );
   const pathOf = (diskNumber: number): string => `${root}${sep}disk-${diskNumber}`;
   const createDisksUpTo = (diskNumber: number): void =>
