@@ -110,7 +110,7 @@ export function validateAnswer(
     );
   const validAnswer = answer as DriveAnswer;
   if (!('error' in validAnswer)) return validAnswer;
-  const reported = validAnswer.error.message.slice(0, MAX_ERROR_CHARS);
+  const reported = validAnswer.error.message.slice(0, MAX_ERROR_CHARS).replaceAll('\r\n', '\n');
   const error = fail('ADAPTER_ERROR', `answered ${command.command} with an error: ${reported}`);
   error.reported = reported;
   if (validAnswer.settings !== undefined) error.settings = validAnswer.settings;

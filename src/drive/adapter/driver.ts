@@ -24,7 +24,13 @@ import { withExactNumbers } from './exact-answer.js';
 import { adviseOnFatalLimit } from './host-limits.js';
 import { isNestedDeeperThan } from '../../base/objects.js';
 import { escapeLineSeparators } from './line-buffer.js';
-import { StderrTail, describeExit, describeInput, describeSpawnError } from './process-failure.js';
+import {
+  StderrTail,
+  describeExit,
+  describeInput,
+  describeSpawnError,
+  survivalError,
+} from './process-failure.js';
 import type { ProcessGroup } from './process-group.js';
 import { killMarkedProcesses, startProcessGroup } from './process-group.js';
 import type { AnsweringRole } from './validate.js';
@@ -86,6 +92,8 @@ export class AdapterProcess implements Connection {
   private lastCommand: string | undefined;
   private readonly groupMarker = randomUUID();
   private killStrayProcesses: (() => void) | undefined;
+  /** Stays set, so that a suite which tolerates errors cannot restart the adapter and pass. */
+  private hasSurvivor = false;
   private lastCommandId = 0;
   /** An adapter that has answered once is known to flush its output. */
   private hasAnswered = false;
@@ -113,7 +121,7 @@ export class AdapterProcess implements Connection {
     try {
       this.processGroup = this.takeSpareGroup() ?? this.startGroup();
     } catch (error) {
-      // `spawn` throws synchronously for an empty or malformed program name.
+      // A malformed command throws at once.
       throw this.fail('ADAPTER_NOT_FOUND', `cannot be started: ${(error as Error).message}`);
     }
     this.attachListeners(this.processGroup);
@@ -246,7 +254,8 @@ export class AdapterProcess implements Connection {
     this.pipelinedCommands = [];
     this.deadline.clear();
     this.options.record?.({ killed: true });
-    await processGroup?.kill();
+    if ((await processGroup?.kill()) === false) this.hasSurvivor = true;
+    if (this.hasSurvivor) throw survivalError('The adapter');
   }
 
   async close(): Promise<void> {

@@ -3,6 +3,7 @@ import type { ChildProcess } from 'node:child_process';
 import { stringifyExactJson } from '../../base/exact-json.js';
 import { truncateText } from '../../report/text/lines.js';
 import type { DriveCommand } from '../../trace/wire/wire.js';
+import { DriverError } from './error.js';
 
 const MAX_STDERR_LINES = 20;
 const MAX_SHOWN_STDERR_CHARS = 8192;
@@ -25,7 +26,7 @@ export class StderrTail {
   lines(): string[] {
     return this.text
       .slice(-MAX_SHOWN_STDERR_CHARS)
-      .split('\n')
+      .split(/\r?\n/)
       .filter((line) => line.trim() !== '')
       .slice(-MAX_STDERR_LINES);
   }
@@ -44,6 +45,15 @@ export function describeInput(command: DriveCommand): string {
   const sender = command.from === undefined ? '' : ` from ${command.from}`;
   return `the message ${show(command.message)}${sender}`;
 }
+
+export const survivalError = (subject: string): DriverError =>
+  new DriverError(
+    'ADAPTER_TIMEOUT',
+    `${subject} was killed, but a process that it started is still running`,
+    {},
+    'A process that shuts down in good order may save what a crash would lose. ' +
+      'Start the program directly, without a launcher that detaches it.',
+  );
 
 /** Explains why the program could not be started. */
 export function describeSpawnError(

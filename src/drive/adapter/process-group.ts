@@ -4,9 +4,13 @@
 import type { ChildProcessWithoutNullStreams } from 'node:child_process';
 import { spawn } from 'node:child_process';
 import { readFileSync, readdirSync } from 'node:fs';
+import type { Readable } from 'node:stream';
+import { PassThrough } from 'node:stream';
+import { launchOf } from '../../base/launch.js';
 import { cleanUpAtExit } from './cleanup.js';
 import type { DirectPipes } from './direct-pipes.js';
 import { watchGroup } from './watchdog.js';
+import { killWindowsTree, startOneAtATime } from './windows-processes.js';
 
 export interface ProcessGroup {
   readonly child: ChildProcessWithoutNullStreams;
@@ -19,17 +23,27 @@ export interface ProcessGroup {
   whileSuspended(action: () => void): boolean;
   /** Suspends or resumes the group. Does nothing if the platform cannot, or the group has ended. */
   setSuspended(isSuspended: boolean): void;
-  /** Sends SIGKILL to the group and resolves when the child has exited. Safe to call repeatedly. */
-  kill(): Promise<void>;
+  /**
+   * Kills the group and waits for its end. Resolves to false if a process that has the child's
+   * stdout is still running. Safe to call repeatedly.
+   */
+  kill(): Promise<boolean>;
 }
 
-const hasProcessGroups = process.platform !== 'win32';
+export const hasProcessGroups = process.platform !== 'win32';
+
+/** If stdout is open this long after a kill, the search for processes outside the group begins. */
+const STRAY_AFTER_MS = 20;
+/** A large process on a busy machine may need seconds to die. */
+const SURVIVOR_AFTER_MS = 5000;
+
+let startedCount = 0;
 
 function signalGroup(child: ChildProcessWithoutNullStreams, signal: NodeJS.Signals): void {
   if (child.pid === undefined) return;
   try {
     if (hasProcessGroups) process.kill(-child.pid, signal);
-    else if (signal === 'SIGKILL') child.kill(signal);
+    else if (signal === 'SIGKILL') killWindowsTree(child);
   } catch {
     // ESRCH: the group has no processes left.
   }
@@ -37,11 +51,11 @@ function signalGroup(child: ChildProcessWithoutNullStreams, signal: NodeJS.Signa
 
 /**
  * Environment variable that all descendants inherit. It identifies processes that left the group
- * with setsid.
+ * with setsid. The sample acceptors also take it as the sign of a test.
  */
 const MARKER_VARIABLE = 'PAXCHECK_GROUP';
 
-/** Sends SIGKILL to every process whose environment has this marker. Works only on Linux. */
+/** Sends SIGKILL to every process whose marker starts with this one. Works only on Linux. */
 export function killMarkedProcesses(marker: string): void {
   if (process.platform !== 'linux') return;
   for (const pid of readdirSync('/proc')
@@ -51,7 +65,7 @@ export function killMarkedProcesses(marker: string): void {
       if (
         readFileSync(`/proc/${pid}/environ`, 'latin1')
           .split('\0')
-          .includes(`${MARKER_VARIABLE}=${marker}`)
+          .some((entry) => entry.startsWith(`${MARKER_VARIABLE}=${marker}`))
       )
         process.kill(pid, 'SIGKILL');
     } catch {
@@ -60,8 +74,20 @@ export function killMarkedProcesses(marker: string): void {
   }
 }
 
+function closesWithin(stream: Readable, timeoutMs: number): Promise<boolean> {
+  if (stream.closed) return Promise.resolve(true);
+  return new Promise((resolve) => {
+    // If this process was busy, it must first read what has arrived.
+    const timer = setTimeout(() => setImmediate(() => resolve(stream.destroyed)), timeoutMs);
+    stream.resume().once('close', () => {
+      clearTimeout(timer);
+      resolve(true);
+    });
+  });
+}
+
 /**
- * Starts the command without a shell. The child's `error` event reports a failure to start.
+ * Starts the command, whose arguments stay text. The child's `error` event reports a failure to start.
  * `marker` is put into the child's environment so that `killMarkedProcesses` can find its
  * descendants.
  */
@@ -70,15 +96,19 @@ export function startProcessGroup(
   marker: string,
   pipes?: DirectPipes,
 ): ProcessGroup {
-  const [file = '', ...args] = command;
+  const { file, args, options: launchOptions } = launchOf(command);
+  const ownMarker = `${marker}/${++startedCount}/`;
   const options = {
+    ...launchOptions,
     detached: hasProcessGroups,
     windowsHide: true,
-    env: { ...process.env, [MARKER_VARIABLE]: marker },
+    env: { ...process.env, [MARKER_VARIABLE]: ownMarker },
   };
   const child =
     pipes?.connect((stdio) => spawn(file, args, { ...options, stdio })) ??
-    spawn(file, args, options);
+    (hasProcessGroups
+      ? spawn(file, args, options)
+      : startOneAtATime(() => spawn(file, args, options)));
   const exitPromise = new Promise<void>((resolve) => {
     child.once('exit', () => resolve());
     child.once('error', () => resolve());
@@ -91,6 +121,19 @@ export function startProcessGroup(
   });
   // Descendants may outlive the child process, so kill the whole group when the child exits.
   child.once('exit', cleanup);
+  const kill = async (): Promise<boolean> => {
+    const { stdin, stdout, stderr } = child;
+    // Node closes `child.stdin` when the child exits. A process behind a launcher would then shut
+    // down in good order, and save what a crash should lose.
+    child.stdin = new PassThrough();
+    cleanup();
+    await exitPromise;
+    if (!(await closesWithin(stdout, STRAY_AFTER_MS))) killMarkedProcesses(ownMarker);
+    const hasEnded = await closesWithin(stdout, SURVIVOR_AFTER_MS);
+    for (const stream of [stdin, stdout, stderr]) stream.destroy();
+    return hasEnded;
+  };
+  let killed: Promise<boolean> | undefined;
   return {
     child,
     pipes,
@@ -108,11 +151,6 @@ export function startProcessGroup(
       if (child.exitCode === null && child.signalCode === null)
         signalGroup(child, isSuspended ? 'SIGSTOP' : 'SIGCONT');
     },
-    async kill() {
-      cleanup();
-      await exitPromise;
-      // A process that left the group could keep the pipes open forever.
-      for (const stream of [child.stdin, child.stdout, child.stderr]) stream.destroy();
-    },
+    kill: () => (killed ??= kill()),
   };
 }

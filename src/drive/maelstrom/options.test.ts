@@ -1,7 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { resolveOptions } from './options.js';
 
-const faultsOf = (faults?: string): readonly string[] => resolveOptions({ faults }).faultKinds;
+const faultsOf = (faults?: string): readonly string[] =>
+  resolveOptions({ faults }, true).faultKinds;
 
 describe('the options of a Maelstrom test', () => {
   it('leaves out the faults that Maelstrom never injects', () => {
@@ -41,4 +42,12 @@ describe('the options of a Maelstrom test', () => {
   ])('refuses %o', (options) => {
     expect(() => resolveOptions(options)).toThrow(RangeError);
   });
+});
+
+it.each([
+  ['pause,loss', true, ['pause', 'loss'], false],
+  ['pause,loss', false, ['loss'], true],
+  ['loss', false, ['loss'], false],
+])('plans %s where suspending is possible: %s', (faults, canSuspend, faultKinds, lacksPause) => {
+  expect(resolveOptions({ faults }, canSuspend)).toMatchObject({ faultKinds, lacksPause });
 });

@@ -1,4 +1,5 @@
 /** Validates the options of a Maelstrom test and fills in their defaults. */
+import { hasProcessGroups } from '../adapter/process-group.js';
 import type { MaelstromFaultKind, MaelstromOptions } from './types.js';
 
 export const DEFAULT_FAULT_KINDS: readonly MaelstromFaultKind[] = [
@@ -57,11 +58,16 @@ export interface MaelstromSettings {
   readonly keyCount: number | undefined;
   readonly latencyMs: number;
   readonly faultKinds: readonly MaelstromFaultKind[];
+  /** True if `pause` is wanted, but this system cannot suspend a process. */
+  readonly lacksPause: boolean;
   readonly timeoutMs: number;
 }
 
 /** Throws a RangeError, with a message for the user, if an option is invalid. */
-export function resolveOptions(options: MaelstromOptions): MaelstromSettings {
+export function resolveOptions(
+  options: MaelstromOptions,
+  canSuspend = hasProcessGroups,
+): MaelstromSettings {
   const {
     seed = MAELSTROM_DEFAULTS.seed,
     timeLimit = MAELSTROM_DEFAULTS.timeLimit,
@@ -103,8 +109,9 @@ export function resolveOptions(options: MaelstromOptions): MaelstromSettings {
     latencyMs: latency,
     faultKinds: faultKinds.filter(
       // A single node has no links to disturb.
-      (kind) => nodeCount !== 1 || kind === 'pause' || kind === 'crash',
+      (kind) => (kind === 'pause' ? canSuspend : nodeCount !== 1 || kind === 'crash'),
     ),
+    lacksPause: !canSuspend && faultKinds.includes('pause'),
     timeoutMs: timeoutMs ?? Math.max(baseTimeoutMs, 10 * latency),
   };
 }

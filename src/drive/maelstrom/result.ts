@@ -112,6 +112,8 @@ function findCaveats(run: Run): string[] {
   for (const { round, nodes, counts } of rounds)
     if (counts.succeeded === 0)
       caveats.push(`No operation succeeded in round ${round}, with ${nodes.length} nodes.`);
+  if (settings.lacksPause)
+    caveats.push('paxcheck cannot suspend a process on Windows, so pause is untested.');
   const injectedKinds = new Set(rounds.flatMap(({ faults }) => faults.map(({ kind }) => kind)));
   const missingKinds = settings.faultKinds.filter((kind) => !injectedKinds.has(kind));
   if (missingKinds.length > 0)

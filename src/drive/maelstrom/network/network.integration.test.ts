@@ -188,6 +188,14 @@ describe('routing', () => {
     await network.close();
     expect(network.failure).toBeUndefined();
   });
+
+  it.runIf(process.platform === 'linux')('fails if a crash cannot reach a node', async () => {
+    const command = ['env', '-i', 'setsid', '--wait', 'sh', '-c', `${ANSWER_INIT}; cat`];
+    const { network } = open({ command, nodeCount: 1 });
+    await network.start();
+    await network.kill('n0');
+    expect(network.failure?.message).toContain('is still running');
+  });
 });
 
 describe('failing nodes', () => {

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { showText } from '../../../trace/parse/show.js';
 import { Deadline } from '../../adapter/deadline.js';
 import type { DriverError } from '../../adapter/error.js';
+import { survivalError } from '../../adapter/process-failure.js';
 import { CappedFile } from './capped-file.js';
 import { Clients } from './clients.js';
 import { FloodMeter, NETWORK_LIMITS, formatBytes } from './limits.js';
@@ -99,7 +100,9 @@ class ProcessNetwork implements Network {
     const node = this.nodes.get(id)!;
     node.isRunning = false;
     node.endInit?.();
-    await node.process?.kill();
+    const isCrash = !this.isStopped;
+    if ((await node.process?.kill()) === false && isCrash)
+      this.onFailure(survivalError(`Node ${id}`));
   }
 
   async restart(id: string): Promise<void> {

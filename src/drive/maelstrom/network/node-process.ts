@@ -86,7 +86,7 @@ export class NodeProcess {
       this.group.child.on('error', failToStart);
       this.attachListeners(this.group);
     } catch (error) {
-      // `spawn` throws synchronously for an empty or malformed program name.
+      // A malformed command throws at once.
       failToStart(error as Error);
     }
   }
@@ -131,15 +131,16 @@ export class NodeProcess {
     });
   }
 
-  /** Kills the process and its descendants. Safe to call repeatedly. */
-  async kill(): Promise<void> {
+  /** Kills the process and its descendants. Resolves to false if one survives. Safe to repeat. */
+  async kill(): Promise<boolean> {
     // Killing a process must not hide that it had already ended or failed.
     if (this.endConfirmed !== undefined) await this.endConfirmed;
     if (this.failureReported !== undefined) await this.failureReported;
     this.isActive = false;
-    await this.group?.kill();
+    const hasEnded = (await this.group?.kill()) ?? true;
     this.killStrayProcesses?.();
     if (this.lineBuffers.stderr.hasPartialLine) this.onStderr(NEWLINE);
+    return hasEnded;
   }
 
   private get isInputFull(): boolean {

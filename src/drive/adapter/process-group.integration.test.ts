@@ -1,0 +1,49 @@
+import { existsSync, mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { setTimeout } from 'node:timers/promises';
+import { describe, expect, onTestFinished, test } from 'vitest';
+import { AdapterProcess } from './driver.js';
+
+const HELLO = { version: 1, implementation: { name: 'saves at exit' }, roles: ['acceptor'] };
+const SAVES_AT_EXIT = `
+  process.stdin.once('data', (line) =>
+    console.log(JSON.stringify({ id: JSON.parse(line).id, ...${JSON.stringify(HELLO)} })));
+  process.stdin.on('end', () => require('node:fs').writeFileSync(process.argv[1], ''));`;
+
+async function startBehind(launcher: readonly string[]) {
+  const folder = mkdtempSync(join(tmpdir(), 'paxcheck-kill-'));
+  const savedFile = join(folder, 'saved');
+  const command = [...launcher, process.execPath, '-e', SAVES_AT_EXIT, savedFile];
+  const adapter = new AdapterProcess(command, { startTimeout: 60_000 });
+  onTestFinished(async () => {
+    await adapter.close();
+    rmSync(folder, { recursive: true });
+  });
+  await adapter.start();
+  return { adapter, hasSaved: () => existsSync(savedFile) };
+}
+
+// conformance/self-tests/windows has the launchers of Windows.
+describe.runIf(process.platform === 'linux')('a kill', () => {
+  test.each([
+    ['sh', '-c', '"$@"; exit', 'sh'],
+    ['sh', '-c', 'timeout 100 "$@"; exit', 'sh'],
+    ['setsid', '--wait'],
+  ])('lets no program save behind %s %s %s', async (...launcher) => {
+    const { adapter, hasSaved } = await startBehind(launcher);
+    adapter.startSpareProcess();
+    await adapter.kill();
+    await adapter.start();
+    await setTimeout(300);
+    expect(hasSaved()).toBe(false);
+  });
+
+  test('ends the test for good if it cannot reach the program', async () => {
+    const { adapter, hasSaved } = await startBehind(['env', '-i', 'setsid', '--wait']);
+    const survived = 'a process that it started is still running';
+    await expect(adapter.kill()).rejects.toThrow(survived);
+    await expect(adapter.restartAfterFailure()).rejects.toThrow(survived);
+    await expect.poll(hasSaved, { timeout: 60_000 }).toBe(true);
+  });
+});
