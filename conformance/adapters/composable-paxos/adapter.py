@@ -87,7 +87,7 @@ def answer(command):
     save()
     return result
 
-for line in sys.stdin:
+for line in sys.stdin.buffer:  # json reads bytes as UTF-8, whatever the locale
     command = json.loads(line)
     if command["command"] == "stop":
         break

@@ -71,7 +71,7 @@ def answer(command):
         return {"out": deliver(command["message"])}
     return {"out": persist()} if name == "persist" else {"unsupported": True}
 
-for line in sys.stdin:
+for line in sys.stdin.buffer:  # json reads bytes as UTF-8, whatever the locale
     command = json.loads(line)
     if command["command"] == "stop":
         break

@@ -35,17 +35,18 @@ public final class Acceptor {
         Files.move(created, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
     }
 
+    /** Formats numbers with %s, because %d writes the locale's digits, which JSON may not allow. */
     private String deliver(String message) throws IOException {
         String kind = unquoted(field(message, "kind"));
         if (!kind.equals("prepare") && !kind.equals("accept")) return "\"unsupported\":true";
         long ballot = Long.parseLong(field(message, "ballot"));
         if (ballot < promised || kind.equals("prepare") && ballot == promised) {
-            return "\"out\":[{\"kind\":\"nack\",\"ballot\":%d,\"of\":\"%s\",\"promised\":%d}]".formatted(ballot, kind, promised);
+            return "\"out\":[{\"kind\":\"nack\",\"ballot\":%s,\"of\":\"%s\",\"promised\":%s}]".formatted(ballot, kind, promised);
         }
         promised = ballot;
-        String answer = "\"out\":[{\"kind\":\"promise\",\"ballot\":%d,\"votes\":[%s]}]".formatted(ballot, vote);
+        String answer = "\"out\":[{\"kind\":\"promise\",\"ballot\":%s,\"votes\":[%s]}]".formatted(ballot, vote);
         if (kind.equals("accept")) {
-            vote = "{\"ballot\":%d,\"value\":%s}".formatted(ballot, field(message, "value"));
+            vote = "{\"ballot\":%s,\"value\":%s}".formatted(ballot, field(message, "value"));
             answer = "\"out\":[{\"kind\":\"accepted\"," + vote.substring(1) + "]";
         }
         save();

@@ -39,18 +39,19 @@ public final class LogAcceptor {
         Files.move(created, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
     }
 
+    /** Formats numbers with %s, because %d writes the locale's digits, which JSON may not allow. */
     private String deliver(String message) throws IOException {
         String kind = unquoted(field(message, "kind"));
         boolean prepare = kind.equals("prepare");
         if (!prepare && !kind.equals("accept")) return "\"unsupported\":true";
         long ballot = Long.parseLong(field(message, "ballot")), slot = prepare ? floor : Long.parseLong(field(message, "slot"));
         if (ballot < promised || prepare && ballot == promised || slot < floor) {
-            return "\"out\":[{\"kind\":\"nack\",\"ballot\":%d,\"of\":\"%s\",\"promised\":%d}]".formatted(ballot, kind, promised);
+            return "\"out\":[{\"kind\":\"nack\",\"ballot\":%s,\"of\":\"%s\",\"promised\":%s}]".formatted(ballot, kind, promised);
         }
         promised = ballot;
-        String answer = "\"out\":[{\"kind\":\"promise\",\"ballot\":%d,\"votes\":[%s],\"floor\":%d}]".formatted(ballot, String.join(",", votes.values()), floor);
+        String answer = "\"out\":[{\"kind\":\"promise\",\"ballot\":%s,\"votes\":[%s],\"floor\":%s}]".formatted(ballot, String.join(",", votes.values()), floor);
         if (!prepare) {
-            String vote = "{\"slot\":%d,\"ballot\":%d,\"value\":%s}".formatted(slot, ballot, field(message, "value"));
+            String vote = "{\"slot\":%s,\"ballot\":%s,\"value\":%s}".formatted(slot, ballot, field(message, "value"));
             votes.put(slot, vote);
             answer = "\"out\":[{\"kind\":\"accepted\"," + vote.substring(1) + "]";
         }

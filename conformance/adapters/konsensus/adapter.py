@@ -52,7 +52,7 @@ def answer(command):
         return {"ok": True}
     return {"out": deliver(command["message"])} if command["command"] == "deliver" else {"unsupported": True}
 
-for line in sys.stdin:
+for line in sys.stdin.buffer:  # json reads bytes as UTF-8, whatever the locale
     command = json.loads(line)
     if command["command"] == "stop":
         break

@@ -66,7 +66,7 @@ def answer(command):
         return {"unsupported": True}
     return {"out": out}
 
-for line in sys.stdin:
+for line in sys.stdin.buffer:  # json reads bytes as UTF-8, whatever the locale
     command, out = json.loads(line), []
     if command["command"] == "stop":
         break

@@ -10,7 +10,7 @@ def save():  # before the answer; once renamed, the file survives this process; 
             os.fsync(file.fileno())
     os.replace(path + ".new", path)
 
-for line in sys.stdin:
+for line in sys.stdin.buffer:  # json reads bytes as UTF-8, whatever the locale
     command = json.loads(line)
     name, answer = command["command"], {"id": command["id"]}
     if name == "hello":

@@ -59,6 +59,6 @@ def check(folder: Path) -> None:
     """Fails with paxcheck's report unless the trace conforms. --strict assumes that every event was logged."""
     __tracebackhide__ = True
     command = os.environ.get("PAXCHECK", "npx --no paxcheck")
-    result = subprocess.run(f'{command} check --strict "{folder}"', shell=True, capture_output=True, encoding="utf-8", check=False)
+    result = subprocess.run(f'{command} check --strict "{folder}"', shell=True, capture_output=True, encoding="utf-8", errors="replace", check=False)
     if result.returncode != 0:
         raise AssertionError(f"paxcheck exited with code {result.returncode}\n{result.stdout}{result.stderr}")

@@ -182,7 +182,7 @@ class Case {
     const filledInput = JSON.parse(JSON.stringify(input), fillBallot) as Message;
     if (input.command === 'restart') await this.adapter.closeNode?.();
     const sent = [...(await this.adapter(filledInput))];
-    sent.sort((a, b) => String(a.kind).localeCompare(String(b.kind)));
+    sent.sort((a, b) => String(a.kind).localeCompare(String(b.kind), 'en'));
     this.history.push({ label, name, sent });
     if (outcomes) return this.checkOutcomes(sent, outcomes);
     for (const message of sent)

@@ -16,9 +16,14 @@ PROJECT = ADAPTER.parent.parent
 SCHEDULES = sorted(PROJECT.glob("paxos-schedules/*.json"))
 
 
+def quote_for_cmd(arguments: list[str]) -> str:
+    """subprocess.list2cmdline would leave the & in a path to the shell."""
+    return " ".join(f'"{argument}"' for argument in arguments)
+
+
 def drive(*options: str) -> None:
     paxcheck = os.environ.get("PAXCHECK", "npx --no paxcheck")
-    quote = subprocess.list2cmdline if os.name == "nt" else shlex.join
+    quote = quote_for_cmd if os.name == "nt" else shlex.join
     # Gives sets of strings one order, also in the commands that a report prints.
     env = [] if os.name == "nt" else ["env", "PYTHONHASHSEED=0"]
     arguments = quote([*options, "--", *env, sys.executable, str(ADAPTER)])
@@ -26,8 +31,10 @@ def drive(*options: str) -> None:
         f"{paxcheck} drive --role cluster --strict {arguments}",
         shell=True,
         cwd=PROJECT,
+        env=os.environ | {"PYTHONHASHSEED": "0"},  # Windows has no `env` command
         capture_output=True,
         encoding="utf-8",
+        errors="replace",  # the shell's own messages follow the locale
         check=False,
     )
     if result.returncode != 0:

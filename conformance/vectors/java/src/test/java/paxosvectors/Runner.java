@@ -51,7 +51,7 @@ final class Runner {
 
     @Override
     public String toString() {
-      String format = "%d completed, %d ended, %d skipped, %d failed";
+      String format = "%s completed, %s ended, %s skipped, %s failed";
       return format.formatted(completed, ended, skipped, failures.size());
     }
   }

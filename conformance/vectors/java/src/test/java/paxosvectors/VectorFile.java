@@ -142,7 +142,7 @@ record VectorFile(Table table, OwnBallots ownBallots) {
     List<String> lines = new ArrayList<>();
     for (String name : counts.keySet()) {
       String label = abilities.contains(name) ? "Assumption" : "Undeclared ability";
-      String line = "%s \"%s\" (%d skipped). ".formatted(label, name, counts.get(name));
+      String line = "%s \"%s\" (%s skipped). ".formatted(label, name, counts.get(name));
       lines.add((line + sentences.getOrDefault(name, "")).strip());
     }
     return lines;

@@ -13,6 +13,7 @@ import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.InputStreamReader;
+import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.lang.management.ManagementFactory;
@@ -212,6 +213,8 @@ public final class Host {
     }
     var input = new BufferedReader(new InputStreamReader(System.in, UTF_8));
     var output = new FileOutputStream(FileDescriptor.out);
+    // paxcheck reads what the nodes print as UTF-8, whatever the locale.
+    System.setErr(new PrintStream(System.err, true, UTF_8));
     System.setOut(System.err);
     NodeFactory factory =
         prepareFactory(createNode, hello(options).at("/caps/cluster").asBoolean());
