@@ -53,17 +53,17 @@ class Node:
 
     def on_message(self, sender: str, body: Json) -> None:
         ballot = body["ballot"]
-        match body["kind"]:
-            case "prepare":
-                messages = self.acceptor.on_prepare(ballot)
-            case "accept":
-                messages = self.acceptor.on_accept(ballot, body["value"])
-            case "promise":
-                messages = self.leader.on_promise(sender, ballot, body["votes"])
-            case "nack":
-                messages = self.leader.on_nack(sender, ballot, body["promised"])
-            case _:
-                messages = self.learner.on_accepted(sender, ballot, body["value"])
+        kind = body["kind"]
+        if kind == "prepare":
+            messages = self.acceptor.on_prepare(ballot)
+        elif kind == "accept":
+            messages = self.acceptor.on_accept(ballot, body["value"])
+        elif kind == "promise":
+            messages = self.leader.on_promise(sender, ballot, body["votes"])
+        elif kind == "nack":
+            messages = self.leader.on_nack(sender, ballot, body["promised"])
+        else:
+            messages = self.learner.on_accepted(sender, ballot, body["value"])
         self.send(messages, sender)
 
     def send(self, messages: list[Json], reply_to: str) -> None:
@@ -71,14 +71,13 @@ class Node:
             kind = message["kind"]
             if kind != "nack":
                 self.host.report.event(kind, message)
-            match kind:
-                case "promise" | "nack":
-                    self.host.send(reply_to, message)
-                case "prepare" | "accept" | "accepted":
-                    for node in self.host.nodes:
-                        self.host.send(node, message)
-                case "decided":
-                    self.has_decided = True
-                    self.host.cancel_timer("retry")
-                case _:
-                    raise ValueError(f"The assignment has no message of kind {kind!r}")
+            if kind in ("promise", "nack"):
+                self.host.send(reply_to, message)
+            elif kind in ("prepare", "accept", "accepted"):
+                for node in self.host.nodes:
+                    self.host.send(node, message)
+            elif kind == "decided":
+                self.has_decided = True
+                self.host.cancel_timer("retry")
+            else:
+                raise ValueError(f"The assignment has no message of kind {kind!r}")

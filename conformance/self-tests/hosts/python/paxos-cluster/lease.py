@@ -1,5 +1,7 @@
 """The lease node that ../../README.md describes."""
 
+from __future__ import annotations
+
 import asyncio
 import random
 import sys

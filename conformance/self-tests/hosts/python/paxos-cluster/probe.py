@@ -1,5 +1,7 @@
 """A node that runs the steps in its requests, as the README of these tests says."""
 
+from __future__ import annotations
+
 import asyncio
 import itertools
 import sys
@@ -40,65 +42,63 @@ class Probe:
 
     async def run_step(self, step: Json) -> None:
         host = self.host
-        match step["do"]:
-            case "send":
-                host.send(step["to"], step["body"])
-            case "identify":
-                self.note({"id": host.id, "nodes": host.nodes, "dir": host.dir})
-            case "request":
-                self.note([self.request.op, self.request.does, self.request.expected])
-            case "count":
-                self.note(next(counter))
-            case "propose":
-                host.report.propose(step["value"])
-            case "now":
-                self.note(host.now())
-            case "random":
-                self.note(host.random.random())
-            case "choose":
-                self.note(host.choose(step["name"], step["choices"]))
-            case "setTimer":
-                host.set_timer(
-                    step["name"], step["ms"], lambda: self.run(step["steps"])
-                )
-            case "cancelTimer":
-                host.cancel_timer(step["name"])
-            case "report":
-                self.report(step.get("slot"))
-            case "event":
-                host.report.event(step["kind"], step["fields"])
-            case "print":
-                print(step["text"])
-            case "fail":
-                raise RuntimeError(step["text"])
-            case "write":
-                host.disk.write(step["key"], step["value"])
-            case "read":
-                self.note([host.disk.read(step["key"])])
-            case "sync":
-                host.disk.sync()
-            case "mutate":
-                value = [1]
-                host.disk.write(step["key"], value)
-                value[0] = 2
-                host.disk.read(step["key"])[0] = 3
-            case "sleep":
-                await asyncio.sleep(step["ms"] / 1000)
-            case "call":
-                try:
-                    self.note(await host.call(step["to"], step["body"], step["ms"]))
-                except asyncio.TimeoutError:  # noqa: UP041 (distinct in Python 3.10)
-                    self.note("timeout")
-            case "parallel":
-                for branch in asyncio.as_completed(map(self.run, step["branches"])):
-                    await branch
-            case "try":
-                try:
-                    await self.run(step["steps"])
-                finally:
-                    await self.run(step["cleanup"])
-            case unknown:
-                raise ValueError(f"Unknown step {unknown}")
+        kind = step["do"]
+        if kind == "send":
+            host.send(step["to"], step["body"])
+        elif kind == "identify":
+            self.note({"id": host.id, "nodes": host.nodes, "dir": host.dir})
+        elif kind == "request":
+            self.note([self.request.op, self.request.does, self.request.expected])
+        elif kind == "count":
+            self.note(next(counter))
+        elif kind == "propose":
+            host.report.propose(step["value"])
+        elif kind == "now":
+            self.note(host.now())
+        elif kind == "random":
+            self.note(host.random.random())
+        elif kind == "choose":
+            self.note(host.choose(step["name"], step["choices"]))
+        elif kind == "setTimer":
+            host.set_timer(step["name"], step["ms"], lambda: self.run(step["steps"]))
+        elif kind == "cancelTimer":
+            host.cancel_timer(step["name"])
+        elif kind == "report":
+            self.report(step.get("slot"))
+        elif kind == "event":
+            host.report.event(step["kind"], step["fields"])
+        elif kind == "print":
+            print(step["text"])
+        elif kind == "fail":
+            raise RuntimeError(step["text"])
+        elif kind == "write":
+            host.disk.write(step["key"], step["value"])
+        elif kind == "read":
+            self.note([host.disk.read(step["key"])])
+        elif kind == "sync":
+            host.disk.sync()
+        elif kind == "mutate":
+            value = [1]
+            host.disk.write(step["key"], value)
+            value[0] = 2
+            host.disk.read(step["key"])[0] = 3
+        elif kind == "sleep":
+            await asyncio.sleep(step["ms"] / 1000)
+        elif kind == "call":
+            try:
+                self.note(await host.call(step["to"], step["body"], step["ms"]))
+            except asyncio.TimeoutError:  # noqa: UP041 (distinct in Python 3.10)
+                self.note("timeout")
+        elif kind == "parallel":
+            for branch in asyncio.as_completed(map(self.run, step["branches"])):
+                await branch
+        elif kind == "try":
+            try:
+                await self.run(step["steps"])
+            finally:
+                await self.run(step["cleanup"])
+        else:
+            raise ValueError(f"Unknown step {kind}")
 
     def report(self, slot: int | None) -> None:
         report = self.host.report
