@@ -8,6 +8,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { LineBuffer, escapeLineSeparators } from '../../src/drive/adapter/line-buffer.js';
 import type { DriveOptions } from '../../src/drive/drive.js';
 import { driveCommandLine } from '../../src/drive/drive.js';
+import { OTHER_LOCALE_ENV } from './hosts/locale.js';
 
 const ROOT = fileURLToPath(new URL('../..', import.meta.url));
 const buildDir = join(tmpdir(), `paxcheck-languages-${process.pid}`);
@@ -125,7 +126,10 @@ async function exchangeAndKill(
   [command, ...args]: readonly string[],
   lines: readonly object[],
 ): Promise<unknown[]> {
-  const child = spawn(command!, args, { stdio: ['pipe', 'pipe', 'inherit'] });
+  const child = spawn(command!, args, {
+    env: OTHER_LOCALE_ENV,
+    stdio: ['pipe', 'pipe', 'inherit'],
+  });
   const answers: unknown[] = [];
   const output = new LineBuffer();
   child.stdout.on('data', (chunk: Buffer) => output.push(chunk));
@@ -149,6 +153,22 @@ const initCommand = (dir: string) => ({
   dir,
   seed: 1,
 });
+
+const canTrace: boolean = spawnSync('strace', ['true']).status === 0;
+
+function syncsItsPromise(command: readonly string[], group: string | undefined): boolean {
+  const lines = [
+    initCommand(mkdtempSync(join(buildDir, 'sync-'))),
+    { id: 2, command: 'deliver', message: { kind: 'prepare', ballot: 1 } },
+  ];
+  const { stdout, stderr } = spawnSync('strace', ['-f', '-e', 'fsync', ...command], {
+    input: lines.map((line) => `${JSON.stringify(line)}\n`).join(''),
+    env: { ...process.env, PAXCHECK_GROUP: group },
+    encoding: 'utf8',
+  });
+  expect(stdout).toContain('"promise"');
+  return stderr.includes('fsync(');
+}
 
 const VALUES = [
   'x',
@@ -262,6 +282,14 @@ describe('the example acceptor in each language (built first)', () => {
             { id: 3, out: [{ kind: 'nack', ballot: 12, of: 'accept', promised: 13 }] },
           ]),
         );
+      },
+    );
+
+    test.skipIf(isToolMissing || !canTrace).each([language.file, language.multiPaxosFile])(
+      '%s syncs unless paxcheck started it (needs: apt-get install strace)',
+      (file) => {
+        expect(syncsItsPromise(commandOf(language, file), undefined)).toBe(true);
+        expect(syncsItsPromise(commandOf(language, file), 'group')).toBe(false);
       },
     );
 

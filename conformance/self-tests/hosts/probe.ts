@@ -4,6 +4,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { closeSync, mkdirSync, mkdtempSync, openSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
+import { OTHER_LOCALE_ENV } from './locale.js';
 
 export const NODES = ['n1', 'n2', 'n3'];
 const HANG_MS = 60_000;
@@ -46,7 +47,11 @@ export class Probe {
   ) {
     // Unlike a pipe, a file shows whether a print was flushed before the answer.
     const stderr = openSync(join(folder, 'stderr'), 'w');
-    this.child = spawn('bash', ['-c', command], { cwd: folder, stdio: ['pipe', 'pipe', stderr] });
+    this.child = spawn('bash', ['-c', command], {
+      cwd: folder,
+      env: OTHER_LOCALE_ENV,
+      stdio: ['pipe', 'pipe', stderr],
+    });
     closeSync(stderr);
     this.child.stdin!.on('error', () => this.stop());
     this.lines = createInterface({ input: this.child.stdout! })[Symbol.asyncIterator]();

@@ -357,8 +357,8 @@ export const SCENARIOS: Scenarios = {
     await expectState(n1, ['n1', null]);
   },
   async 'prints reach stderr before the answer'(probe) {
-    deepEqual(await probe.n1.run({ do: 'print', text: 'printed by n1' }, note(1)), [1]);
-    match(probe.stderr, /printed by n1/);
+    deepEqual(await probe.n1.run({ do: 'print', text: 'printed by n1 → é' }, note(1)), [1]);
+    match(probe.stderr, /printed by n1 → é/);
   },
   async 'errors in handlers and timers are answered, and spare the next run'(probe) {
     await rejects(probe.n1.run(note('lost'), FAIL), FAILURE);
@@ -653,10 +653,10 @@ export const ISOLATED_SCENARIOS: Scenarios = {
   },
   async 'a node can print, and propose a value of its own'(probe) {
     const value = [
-      { do: 'print', text: 'printed by n1' },
+      { do: 'print', text: 'printed by n1 → é' },
       { do: 'propose', value: 'x' },
     ];
     deepEqual((await probe.n1.ask('propose', { value })).events, [{ kind: 'propose', value: 'x' }]);
-    match(probe.stderr, /printed by n1/);
+    match(probe.stderr, /printed by n1 → é/);
   },
 };

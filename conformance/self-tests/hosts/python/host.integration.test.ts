@@ -1,21 +1,31 @@
 // What only the Python host has to handle: asyncio's timers and tasks, blocking, and the garbage collector.
 import { spawnSync } from 'node:child_process';
-import { cpSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { findLanguages } from '../languages.js';
 import { Probe, type ProbeNode } from '../probe.js';
+import { ISOLATED_SCENARIOS } from '../scenarios.js';
 
 const python = findLanguages(['python'])[0]!;
 const hasTaskGroups = spawnSync('python3', ['-c', 'from asyncio import TaskGroup']).status === 0;
 
-/** Starts a node that runs these lines on each request. */
-async function nodeThatRuns(...lines: string[]): Promise<ProbeNode> {
+function startProgram(source: string): Probe {
   const folder = mkdtempSync(join(tmpdir(), 'paxcheck-host-'));
   cpSync(join(python.starterFolder, 'paxos-cluster'), folder, { recursive: true });
-  writeFileSync(
-    join(folder, 'main.py'),
+  writeFileSync(join(folder, 'main.py'), source);
+  const probe = new Probe('python3 main.py', folder);
+  onTestFinished(() => {
+    probe.stop();
+    rmSync(folder, { recursive: true });
+  });
+  return probe;
+}
+
+/** Starts a node that runs these lines on each request. */
+async function nodeThatRuns(...lines: string[]): Promise<ProbeNode> {
+  const probe = startProgram(
     `import asyncio, gc, os, threading, time, weakref
 from paxos_host import serve
 class Nack(Exception):
@@ -35,11 +45,6 @@ class Node:
         ${lines.join('\n        ')}
 serve({}, Node)`,
   );
-  const probe = new Probe('python3 main.py', folder);
-  onTestFinished(() => {
-    probe.stop();
-    rmSync(folder, { recursive: true });
-  });
   await probe.newRun();
   return probe.n1;
 }
@@ -136,6 +141,20 @@ describe.runIf(spawnSync('bash', ['-c', python.requires]).status === 0)('the Pyt
     await node.restart();
     await expect(node.run()).rejects.toThrow(/a limit: .*"cluster": False/);
   });
+
+  test.each(Object.entries(ISOLATED_SCENARIOS))(
+    'with a lambda and no fork, %s',
+    async (_title, scenario) => {
+      const source = readFileSync(join(python.probeFolder, 'paxos-cluster/probe.py'), 'utf8');
+      const probe = startProgram(`${source.slice(0, source.indexOf('caps = '))}
+import os
+del os.fork
+os.chdir("..")
+serve({"name": "probe", "caps": {"cluster": False}}, lambda host: Probe(host))`);
+      await probe.newRun(1, [probe.n1]);
+      await scenario(probe);
+    },
+  );
 
   test("a crashed node's finalizer does not write after its restart", async () => {
     const node = await nodeThatRuns(
