@@ -1,0 +1,93 @@
+// Installs Windows builds of Node and Python, and runs commands with them under wine.
+import assert from 'node:assert/strict';
+import { execFileSync, spawnSync } from 'node:child_process';
+import { closeSync, existsSync, openSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { newFolder } from '../package/user-shell.mjs';
+
+const home = newFolder();
+const tools = join(home, 'tools');
+
+/** @param {string} path */
+export const windowsPath = (path) => `Z:${path.replaceAll('/', '\\')}`;
+
+const env = {
+  HOME: home,
+  PATH: process.env.PATH,
+  LC_ALL: 'C.UTF-8',
+  NO_COLOR: '1',
+  COLUMNS: '80',
+  WINEPREFIX: join(home, 'prefix'),
+  WINEPATH: [tools, join(tools, 'Library/bin')].map(windowsPath).join(';'),
+  WINEDEBUG: '-all',
+  // Wine would offer to download these.
+  WINEDLLOVERRIDES: 'mscoree,mshtml=',
+  // Without a title, Node aborts in wine's hidden consoles.
+  NODE_OPTIONS: '--title=node',
+  npm_config_offline: 'true',
+  npm_config_update_notifier: 'false',
+};
+
+/** Wine 8 lacks the library from which Go and Rust programs, such as the bundler, get random bytes. */
+function addRandomLibrary() {
+  const library = join(env.WINEPREFIX, 'drive_c/windows/system32/bcryptprimitives.dll');
+  if (existsSync(library)) return;
+  const definition = join(home, 'random.def');
+  writeFileSync(
+    definition,
+    'LIBRARY bcryptprimitives.dll\nEXPORTS\nProcessPrng = advapi32.SystemFunction036\n',
+  );
+  execFileSync('ld', ['-m', 'i386pep', '--shared', '-e', '0', '-o', library, definition]);
+}
+
+/** @returns {string | undefined} the reason if this machine cannot run Windows programs */
+export function installWindows() {
+  if (process.arch !== 'x64' || spawnSync('wine', ['--version']).status !== 0)
+    return 'no wine for x86-64; on Debian: apt-get install wine wine64 binutils';
+  const options = ['--yes', '--prefix', tools, '--channel=conda-forge', '--platform=win-64'];
+  if (spawnSync('micromamba', ['create', ...options, 'nodejs=22.22.2', 'python=3.12']).status !== 0)
+    return 'micromamba is missing or cannot install Node for Windows; see mamba.readthedocs.io';
+  // The server of this prefix must end before its folder is removed.
+  process.prependListener('exit', () => spawnSync('wineserver', ['--kill'], { env }));
+  execFileSync('wine', ['winecfg', '-v', 'win10'], { env, stdio: 'ignore' });
+  addRandomLibrary();
+  return undefined;
+}
+
+/**
+ * Runs one line in cmd.exe and returns its output. Throws unless it ends with the expected code.
+ * @param {string} folder
+ * @param {string} line
+ */
+export function runOnWindows(folder, line, expectedStatus = 0) {
+  const outputFile = join(home, 'output');
+  const file = openSync(outputFile, 'w+');
+  const relay = windowsPath(fileURLToPath(new URL('relay.mjs', import.meta.url)));
+  const { status } = spawnSync('wine', ['node.exe', relay], {
+    cwd: folder,
+    env: { ...env, COMMAND_LINE: line },
+    stdio: [file, file, file],
+  });
+  closeSync(file);
+  const output = readFileSync(outputFile, 'utf8');
+  assert.equal(status, expectedStatus, `Exit code ${status} of ${line}\n${output}`);
+  return output;
+}
+
+/**
+ * Runs an installing command of npm on Linux, because npm cannot install under wine. Then adds the
+ * batch files that npm writes on Windows, with npm's own library.
+ * @param {string} folder
+ * @param {string[]} args
+ */
+export function installPackages(folder, args) {
+  const options = ['--os=win32', '--cpu=x64', '--ignore-scripts', '--no-audit', '--prefer-offline'];
+  execFileSync('npm', [...args, ...options], { cwd: folder });
+  const library = join(tools, 'node_modules/npm/node_modules/cmd-shim');
+  const script = `for (const name of fs.readdirSync('.'))
+    require(process.argv[1])(fs.realpathSync(name), path.resolve(name))`;
+  execFileSync(process.execPath, ['-e', script, library], {
+    cwd: join(folder, 'node_modules/.bin'),
+  });
+}
