@@ -8,6 +8,7 @@ import { Command } from '@commander-js/extra-typings';
 import { usageHintFor } from './terminal/usage-hints.js';
 import { VERSION } from './terminal/version.js';
 import { printError } from './terminal/print.js';
+import { expandWildcards } from './terminal/wildcards.js';
 
 const GROUPS = {
   start: 'Get started:',
@@ -137,6 +138,7 @@ export async function createProgram(commandName: string | undefined): Promise<Co
     .configureHelp({ subcommandTerm: (command) => command.name() })
     .configureOutput(ERROR_OUTPUT)
     .showSuggestionAfterError()
+    .hook('preAction', (_, command) => expandWildcards(command))
     .exitOverride();
   for (const [name, { group, summary, load }] of Object.entries(COMMANDS)) {
     const isRequested =

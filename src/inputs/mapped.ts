@@ -5,6 +5,7 @@
  */
 import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
+import { isMacMetadata } from '../base/mac-metadata.js';
 import { plural } from '../base/base.js';
 import { distinguishingNames } from '../map/file-names.js';
 import { builtInMap } from '../map/built-in-maps.js';
@@ -91,6 +92,7 @@ export async function* mappedSources(
 export const listFilesRecursively = (path: string): string[] =>
   statSync(path, { throwIfNoEntry: false })?.isDirectory() === true
     ? readdirSync(path)
+        .filter((name) => !isMacMetadata(name))
         .sort()
         .flatMap((name) => listFilesRecursively(join(path, name)))
     : [path];

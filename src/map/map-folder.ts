@@ -1,10 +1,12 @@
 /** Reads the files of the built-in maps. Requires Node. */
 import { readdirSync, readFileSync } from 'node:fs';
+import { isMacMetadata } from '../base/mac-metadata.js';
 
 const MAPS_FOLDER = new URL('maps/', import.meta.url);
 
 export const builtInMapNames = (): string[] =>
   readdirSync(MAPS_FOLDER)
+    .filter((name) => !isMacMetadata(name))
     .filter((file) => file.endsWith('.yaml'))
     .map((file) => file.slice(0, -'.yaml'.length))
     .sort();

@@ -35,6 +35,7 @@ describe.each([
     [['node.py', '.venv/a.c', 'env/lib/site-packages/b.c', 'node_modules/c/d.js'], 'python'],
     [['go.mod', ...fiveFiles('.c')], 'go'],
     [['paxos.mjs'], 'javascript'],
+    [['paxos.mjs', '._old.py', '__MACOSX/old.c'], 'javascript'],
   ])('takes %j for %s', async (names, language) => {
     expect(await init(projectWith(names))).toMatchObject({ language });
   });

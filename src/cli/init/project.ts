@@ -2,6 +2,7 @@
 import { existsSync, readFileSync, readdirSync, statSync } from 'node:fs';
 import type { Dirent } from 'node:fs';
 import { dirname, join, posix, relative, resolve, sep } from 'node:path';
+import { isMacMetadata } from '../../base/mac-metadata.js';
 
 /** Returns the text of a file in the folder, or undefined if it does not exist. */
 export function readProjectFile(folder: string, file: string): string | undefined {
@@ -24,7 +25,7 @@ const MAX_LISTED_FOLDERS = 2000;
 
 function readFolder(path: string): Dirent[] {
   try {
-    return readdirSync(path, { withFileTypes: true });
+    return readdirSync(path, { withFileTypes: true }).filter(({ name }) => !isMacMetadata(name));
   } catch {
     // An unreadable folder says nothing about the project's language.
     return [];

@@ -2,6 +2,7 @@
 import { closeSync, openSync, readSync, statSync } from 'node:fs';
 import { readdir, realpath } from 'node:fs/promises';
 import { basename, join, sep } from 'node:path';
+import { isMacMetadata } from '../../base/mac-metadata.js';
 import { detectEncoding } from './encoding.js';
 import { fieldOf } from '../wire/field-names.js';
 
@@ -57,6 +58,7 @@ export async function listFolder(folder: string): Promise<FolderListing> {
   const root = `${await realpath(folder)}${sep}`;
   const walk = async (parentFolder: string): Promise<void> => {
     for (const entry of await readdir(parentFolder, { withFileTypes: true })) {
+      if (isMacMetadata(entry.name)) continue;
       const file = join(parentFolder, entry.name);
       if (entry.isDirectory()) await walk(file);
       else if (entry.isFile()) files.push(file);

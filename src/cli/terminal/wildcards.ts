@@ -1,0 +1,47 @@
+/** Expands wildcards in the input paths of every command, because Windows shells pass them on. */
+import type { CommandUnknownOpts } from '@commander-js/extra-typings';
+import { UsageError } from '../../base/usage-error.js';
+import { findMatches, hasWildcard } from '../../inputs/glob.js';
+import { printError } from './print.js';
+
+/** The names of the arguments and options that hold input paths, in whichever command. */
+const INPUT_NAMES: ReadonlySet<string> = new Set([
+  'paths',
+  'files',
+  'logs',
+  'map',
+  'module',
+  'replay',
+  'load',
+  'knownFailures',
+]);
+
+/** As in sh, a pattern without a match remains, so the command fails as for any missing file. */
+function expandPath(path: string): string[] {
+  if (!hasWildcard(path)) return [path];
+  const matches = findMatches(path);
+  if (matches.length > 0) return matches;
+  printError(`paxcheck: no file matches ${path}`);
+  return [path];
+}
+
+function expandValue(value: string | string[]): string | string[] {
+  if (Array.isArray(value)) return value.flatMap(expandPath);
+  const paths = expandPath(value);
+  if (paths.length > 1)
+    throw new UsageError(
+      `${value} matches ${paths.length} files, but only one can be given here.`,
+      `Name one of them, such as ${paths[0]!}.`,
+    );
+  return paths[0]!;
+}
+
+/** Replaces the patterns in a parsed command by their matches. */
+export function expandWildcards(command: CommandUnknownOpts): void {
+  const values = command.processedArgs as (string | string[])[];
+  for (const [index, argument] of command.registeredArguments.entries())
+    if (INPUT_NAMES.has(argument.name())) values[index] = expandValue(values[index]!);
+  for (const [name, value] of Object.entries(command.opts()))
+    if (INPUT_NAMES.has(name) && typeof value === 'string')
+      command.setOptionValueWithSource(name, expandValue(value), 'cli');
+}
