@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { quoteArgument } from './shell.js';
+import { protectSeparators, pythonName, quoteArgument, tempVariableName } from './shell.js';
 
 describe('quoting a shell argument', () => {
   it.each([
@@ -15,8 +15,31 @@ describe('quoting a shell argument', () => {
   it.each([
     [String.raw`C:\logs\n1.ndjson`, String.raw`C:\logs\n1.ndjson`],
     [String.raw`C:\my logs`, String.raw`"C:\my logs"`],
+    ['my logs\\', String.raw`"my logs\\"`],
+    [String.raw`a\"b`, String.raw`"a\\""b"`],
+    ['50%', '"50%"'],
+    ['a%20b%20c', '"a%20b%20c"'],
+    ['a%OS%b', '"a"%"OS"%"b"'],
+    ['@args', '"@args"'],
+    ['-Da.b', '"-Da.b"'],
     ['a "b"', '"a ""b"""'],
   ])('writes %j as %s on Windows', (text, quoted) => {
     expect(quoteArgument(text, 'win32')).toBe(quoted);
   });
+});
+
+it.each([
+  ['darwin', 'python3', 'TMPDIR'],
+  ['win32', 'python', 'TEMP'],
+])('advice on %s names %s and %s', (platform, python, variable) => {
+  expect([pythonName(platform), tempVariableName(platform)]).toEqual([python, variable]);
+});
+
+it.each([
+  ['drive -- java -cp .', 'win32', 'drive "--" java -cp .'],
+  ['drive -- java -cp .', 'linux', 'drive -- java -cp .'],
+  ['--seed 1 -- python my-node.py', 'win32', '--seed 1 -- python my-node.py'],
+  ['"a -- b" -v', 'win32', '"a -- b" -v'],
+])('writes the separator of %s on %s as in %s', (line, platform, expected) => {
+  expect(protectSeparators(line, platform)).toBe(expected);
 });

@@ -12,8 +12,38 @@ export function quoteForSh(text: string): string {
   return /["$`\\!]/.test(text) ? singleQuote(text) : `"${text}"`;
 }
 
-/** Quotes one argument for the user's shell if it contains special characters. */
-export function quoteArgument(text: string, platform: string = process.platform): string {
-  if (platform !== 'win32') return quoteForSh(text);
-  return /^[\w./\\:@+-]+$/.test(text) ? text : `"${text.replaceAll('"', '""')}"`;
+/** Windows programs halve the backslashes before a quote, including the closing one. */
+const doubleQuote = (text: string): string =>
+  `"${text.replace(/\\+(?="|$)/g, '$&$&').replaceAll('"', '""')}"`;
+
+/** Quotes one argument for cmd and, where one spelling suits both, for PowerShell. */
+function quoteForWindows(text: string): string {
+  // PowerShell expands `@name`, and splits `-Da.b` at the dot.
+  if (/^(?!@|-\w.*[.:])[\w./\\:@+-]+$/.test(text)) return text;
+  // cmd expands %NAME% even between quotes, but leaves the undefined %"NAME"% alone.
+  return /%[a-z_].*%/i.test(text) ? text.split('%').map(doubleQuote).join('%') : doubleQuote(text);
 }
+
+/** The teaching page has no `process`. */
+const PLATFORM = (globalThis as { process?: { platform: string } }).process?.platform ?? 'browser';
+
+/** Quotes one argument for the user's shell if it contains special characters. */
+export const quoteArgument = (text: string, platform: string = PLATFORM): string =>
+  platform === 'win32' ? quoteForWindows(text) : quoteForSh(text);
+
+/**
+ * PowerShell drops a bare `--` when it calls a script such as npx.ps1. This quotes each one that an
+ * option follows, because that option would reach the wrong program.
+ */
+export const protectSeparators = (line: string, platform: string = PLATFORM): string =>
+  platform === 'win32'
+    ? line.replace(/"[^"]*"|(?<!\S)--(?= )(?=.* "?-)/g, (word) => (word === '--' ? '"--"' : word))
+    : line;
+
+/** The usual name of Python 3, for examples. */
+export const pythonName = (platform: string = PLATFORM): string =>
+  platform === 'win32' ? 'python' : 'python3';
+
+/** The environment variable from which Node takes the temporary folder. */
+export const tempVariableName = (platform: string = PLATFORM): string =>
+  platform === 'win32' ? 'TEMP' : 'TMPDIR';

@@ -1,3 +1,5 @@
+import { tempVariableName } from './shell.js';
+
 /** Explanations of system error codes, for messages about the temporary folder. */
 const REASONS: Readonly<Record<string, string>> = {
   ENOENT: 'the folder does not exist',
@@ -26,8 +28,8 @@ export class TempFolderError extends Error {
     super(`Temporary files cannot be written in ${folder}: ${REASONS[code] ?? text}`);
     this.isFull = code === 'ENOSPC' || code === 'EDQUOT';
     this.hint = this.isFull
-      ? 'free some disk space, or set the environment variable TMPDIR to another folder'
-      : 'set the environment variable TMPDIR to a writable folder';
+      ? `free some disk space, or set the environment variable ${tempVariableName()} to another folder`
+      : `set the environment variable ${tempVariableName()} to a writable folder`;
   }
 }
 

@@ -104,5 +104,6 @@ export const unconfirmedMessage = (event: ModelEvent): ModelGap => ({
 export const MEMORY_LIMIT: ModelGap = {
   kind: 'memory-limit',
   message: "The check stopped at Node's heap limit.",
-  remedy: 'Raise it with NODE_OPTIONS=--max-old-space-size=MB, or record a shorter run.',
+  remedy:
+    'Raise it with --max-old-space-size=MB in the variable NODE_OPTIONS, or record a shorter run.',
 };

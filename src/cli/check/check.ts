@@ -194,7 +194,7 @@ function createOrderFile(file: string, inputs: readonly string[]): OrderFile {
   if (file === '-')
     throw new UsageError(
       '--linearize cannot write to "-", because the report goes to standard output.',
-      'give a file name, or /dev/stdout to print both',
+      'give a file name, or /dev/stdout to print both (not on Windows)',
     );
   assertNotAnInput('--linearize', file, inputs);
   return new OrderFile(file);

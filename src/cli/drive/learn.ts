@@ -43,6 +43,7 @@ import {
   SUITE_OPTIONS,
   withSuiteOptions,
 } from './suite-options.js';
+import { pythonName } from '../../base/shell.js';
 import { UsageError } from '../../base/usage-error.js';
 import { createAcceptorTarget } from './subject-module.js';
 import { printError } from '../terminal/print.js';
@@ -52,7 +53,7 @@ const HELP: HelpPage = {
   examples: [
     [
       'Learn an acceptor and save its state machine',
-      'paxcheck learn -o machine.json -- python3 my_adapter.py',
+      `paxcheck learn -o machine.json -- ${pythonName()} my_adapter.py`,
     ],
     [
       'Model-check the saved machine with five acceptors',
@@ -212,7 +213,7 @@ function checkUsage(
   if (givenSources.length === 0)
     throw new UsageError(
       'No acceptor to learn was given.',
-      'Put the adapter command after --, for example: paxcheck learn -- python3 my_adapter.py',
+      `Put the adapter command after --, for example: paxcheck learn -- ${pythonName()} my_adapter.py`,
     );
   if (givenSources.length > 1)
     throw new UsageError(

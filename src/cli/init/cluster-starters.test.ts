@@ -12,7 +12,7 @@ it.each(['python', 'go', 'rust', 'java', 'typescript', 'javascript'])(
   'adds a cluster test and its job beside the other %s templates',
   { tags: 'long' },
   async (language) => {
-    const options = { dir: createProject({}), language, ci: 'github' } as const;
+    const options = { dir: createProject({}), language, ci: 'github', platform: 'linux' } as const;
     await initProject({ ...options, what: 'logs' });
     await initProject({ ...options, what: 'acceptor' });
     const { written, kept, next } = await initProject({ ...options, what: 'cluster' });
@@ -50,7 +50,7 @@ it('gives CI a recent Go, whatever go.mod says', async () => {
 
 it('adds no second top-level package to a Python package', async () => {
   const dir = createProject({ 'pyproject.toml': '', 'kvlog/__init__.py': '' });
-  const { next } = await initProject({ dir, what: 'cluster' });
+  const { next } = await initProject({ dir, what: 'cluster', platform: 'linux' });
   expect(existsSync(join(dir, 'paxos-cluster/paxos_host.py'))).toBe(true);
   expect(next.at(-1)).toBe('python3 -m pytest paxos-cluster');
 });

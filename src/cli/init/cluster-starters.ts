@@ -26,7 +26,6 @@ export const pythonCluster = (folder: string): Starter => ({
 
 export const goCluster = (): Starter => ({
   files: clusterFiles('go'),
-  setup: ['The test needs Go 1.25 or later.'],
   goToolchain: 'go1.25.0',
   // Go's test cache does not notice a new version of paxcheck.
   run: ['go test -count=1 ./paxoscluster'],
@@ -44,7 +43,7 @@ export const rustCluster = (folder: string): Starter => ({
 export const javaCluster = (folder: string): Starter => ({
   files: clusterFiles('java'),
   setup: [
-    'The test is a separate Maven build for Java 17 or later.\nTo call your code, add it as a dependency in paxos-cluster/pom.xml.',
+    'The test is a separate Maven build.\nTo call your code, add it as a dependency in paxos-cluster/pom.xml.',
   ],
   run: [`${hasAnyFile(folder, ['mvnw']) ? './mvnw' : 'mvn'} -f paxos-cluster test`],
 });

@@ -20,7 +20,7 @@ async function runInit(
   what: 'logs' | 'acceptor' = 'logs',
 ) {
   const dir = createProject(files);
-  const { language, written, next } = await initProject({ dir, what });
+  const { language, written, next } = await initProject({ dir, what, platform: 'linux' });
   return [
     language,
     ...written.map((path) => relative(dir, path).replaceAll('\\', '/')),
@@ -32,7 +32,7 @@ describe('paxcheck init detects the language and the test folder', () => {
   it.each([
     [
       { 'pyproject.toml': '' },
-      ['python', 'paxos_trace.py', 'test_paxos_trace.py', 'pytest test_paxos_trace.py'],
+      ['python', 'paxos_trace.py', 'test_paxos_trace.py', 'python3 -m pytest test_paxos_trace.py'],
     ],
     [
       { 'setup.py': '', 'tests/__init__.py': '' },
@@ -40,7 +40,7 @@ describe('paxcheck init detects the language and the test folder', () => {
         'python',
         'tests/paxos_trace.py',
         'tests/test_paxos_trace.py',
-        'pytest tests/test_paxos_trace.py',
+        'python3 -m pytest tests/test_paxos_trace.py',
       ],
     ],
     [
@@ -49,7 +49,7 @@ describe('paxcheck init detects the language and the test folder', () => {
         'python',
         'tests/paxos_trace.py',
         'tests/test_paxos_trace.py',
-        'pytest tests/test_paxos_trace.py',
+        'python3 -m pytest tests/test_paxos_trace.py',
       ],
     ],
     [
@@ -113,7 +113,7 @@ describe('paxcheck init detects the language and the test folder', () => {
     ],
     [
       { 'package.json': '{"devDependencies":{"paxcheck":"1"}}', 'node.py': '' },
-      ['python', 'paxos_trace.py', 'test_paxos_trace.py', 'pytest test_paxos_trace.py'],
+      ['python', 'paxos_trace.py', 'test_paxos_trace.py', 'python3 -m pytest test_paxos_trace.py'],
     ],
   ])('for a project with %j', async (files, expected) => {
     expect(await runInit(files)).toEqual(expected);
@@ -152,7 +152,12 @@ describe('paxcheck init detects the language and the test folder', () => {
 describe('the output of paxcheck init', () => {
   it.each(Object.keys(LANGUAGES))('includes an acceptor in %s', async (language) => {
     const dir = createProject({});
-    const { written, next } = await initProject({ dir, what: 'acceptor', language });
+    const { written, next } = await initProject({
+      dir,
+      what: 'acceptor',
+      language,
+      platform: 'linux',
+    });
     expect(written).toHaveLength(1);
     expect(readFileSync(written[0]!, 'utf8')).toContain('paxos-drive');
     expect(next.at(-1)).toContain(' drive -- ');
@@ -171,10 +176,11 @@ describe('the output of paxcheck init', () => {
   it('uses npx if paxcheck is installed in the project, and a full command otherwise', async () => {
     expect(
       (await initProject({ dir: createProject({ 'go.mod': '' }), what: 'logs' })).next[1],
-    ).toMatch(/^(export |\$env:)PAXCHECK.*(--prefix|main\.js)/);
+    ).toMatch(/^(export |set )PAXCHECK.*(--prefix|main\.js)/);
     const { next } = await initProject({
       dir: createProject({ 'setup.py': '', 'node_modules/.bin/paxcheck': '' }),
       what: 'acceptor',
+      platform: 'linux',
     });
     expect(next.slice(1)).toEqual(['npx paxcheck drive -- python3 paxcheck/acceptor.py']);
   });
@@ -227,13 +233,15 @@ describe('the generated CI job', () => {
   });
 
   it('quotes a project folder with special characters', async () => {
-    const root = createProject({ '.git/config': '', 'my svc: #1/go.mod': '' });
-    const dir = join(root, 'my svc: #1');
+    // Windows allows no colon in a name.
+    const name = process.platform === 'win32' ? 'my svc #1' : 'my svc: #1';
+    const root = createProject({ '.git/config': '', [`${name}/go.mod`]: '' });
+    const dir = join(root, name);
     const { gitlab } = await initProject({ dir, what: 'logs', ci: 'gitlab' });
-    expect(parse(gitlab!).paxcheck.script).toContain('cd "./my svc: #1"');
+    expect(parse(gitlab!).paxcheck.script).toContain(`cd "./${name}"`);
     await initProject({ dir, what: 'logs', ci: 'github' });
     const { jobs } = parse(readFileSync(join(root, '.github/workflows/paxcheck.yml'), 'utf8'));
-    expect(jobs.paxcheck.steps.at(-1)['working-directory']).toBe('my svc: #1');
+    expect(jobs.paxcheck.steps.at(-1)['working-directory']).toBe(name);
   });
 
   it.each([
@@ -285,7 +293,7 @@ describe('the generated CI job', () => {
 it.skipIf(process.platform === 'win32').each(['/a b/c', "/it's", '/$HOME/"x"!'])(
   'the path %s survives the suggested PAXCHECK command',
   (path) => {
-    const script = `${setPaxcheckVariable(`printf %s ${quoteForSh(path)}`)}; sh -c "$PAXCHECK"`;
+    const script = `${setPaxcheckVariable(`printf %s ${quoteForSh(path)}`, 'linux')}; sh -c "$PAXCHECK"`;
     expect(execFileSync('sh', ['-c', script], { encoding: 'utf8' })).toBe(path);
   },
 );

@@ -6,9 +6,10 @@
  * to invoke paxcheck there. vectors.ts and vector-starters.ts implement `--vectors`.
  */
 import { existsSync } from 'node:fs';
-import { join, normalize, relative, resolve } from 'node:path';
+import { join, normalize, relative } from 'node:path';
+import { pathToFileURL } from 'node:url';
 import { Command, Option } from '@commander-js/extra-typings';
-import { quoteArgument } from '../../base/shell.js';
+import { protectSeparators, quoteArgument } from '../../base/shell.js';
 import type { HelpPage } from '../terminal/help.js';
 import { withHelp } from '../terminal/help.js';
 import { collectRepeated } from '../terminal/options.js';
@@ -20,9 +21,11 @@ import { ciInstallFor } from './ci-install.js';
 import { CI_JOB_GENERATORS } from './ci.js';
 import { STARTER_KINDS, LANGUAGES, languagesFor } from './languages.js';
 import type { StarterKind } from './languages.js';
-import { paxcheckCommandFor, setPaxcheckVariable } from './paxcheck-command.js';
+import { enterFolder, localCommand } from './local-commands.js';
+import { paxcheckCommandFor, powerShellAdvice, setPaxcheckVariable } from './paxcheck-command.js';
 import { CI_SERVICES, repositoryOf, detectCiService } from './project.js';
 import type { CiService } from './project.js';
+import { requirementsOf } from './requirements.js';
 import type { Starter } from './starter.js';
 import { initVectors, printVectorsResult } from './vectors.js';
 import { filesOf, printFiles, requireProjectFolder, writeNewFiles } from './write-files.js';
@@ -129,13 +132,15 @@ interface InitOptions {
   readonly what: StarterKind;
   readonly ci?: CiService | 'none' | undefined;
   readonly dir: string;
+  /** The system on which the user runs the suggested commands. */
+  readonly platform?: string;
 }
 
 interface InitResult extends WrittenFiles {
   readonly language: string;
   readonly what: StarterKind;
-  /** Changes to the project's build that the user must make by hand. */
-  readonly setup?: readonly string[];
+  /** The required versions, and changes to the build that the user must make by hand. */
+  readonly setup: readonly string[];
   /** The shell commands that the user should run next. */
   readonly next: readonly string[];
   /** The job to add to .gitlab-ci.yml. */
@@ -155,7 +160,7 @@ const workflowPath = (kind: StarterKind): string => `.github/workflows/${jobName
  * UsageError if the language is neither given nor detectable.
  */
 export async function initProject(
-  { language: requestedLanguage, what, ci, dir }: InitOptions,
+  { language: requestedLanguage, what, ci, dir, platform = process.platform }: InitOptions,
   canPrompt = false,
 ): Promise<InitResult> {
   requireProjectFolder(dir);
@@ -186,15 +191,15 @@ export async function initProject(
     language,
     what,
     ...writeNewFiles(files),
-    ...(starter.setup !== undefined && { setup: starter.setup }),
+    setup: [...(starter.setup ?? []), ...requirementsOf(language, what, dir)],
     next: [
-      ...(resolve(dir) === resolve('.') ? [] : [`cd ${quoteArgument(dir)}`]),
+      ...enterFolder(dir, platform),
       ...(LANGUAGES[language]!.createBuildFile?.(dir) ?? []),
       ...(neededArchive === undefined || existsSync(join(dir, neededArchive.file))
         ? []
         : [neededArchive.create]),
-      ...(starter.install ?? []),
-      ...listRunCommands(starter, what, dir),
+      ...(starter.install ?? []).map((line) => localCommand(line, platform)),
+      ...listRunCommands(starter, what, dir, platform),
     ],
     ...(ciService === 'gitlab' && job !== undefined && { gitlab: job }),
     ...(neededArchive !== undefined && { missesUrl: true, archive: neededArchive.file }),
@@ -213,11 +218,19 @@ function selectStarter(language: string, kind: StarterKind, folder: string): Sta
 }
 
 /** Returns the commands that run the sample, from the project's folder. */
-function listRunCommands({ run }: Starter, kind: StarterKind, folder: string): string[] {
+function listRunCommands(
+  { run }: Starter,
+  kind: StarterKind,
+  folder: string,
+  platform: string,
+): string[] {
   const { command, isInstalled } = paxcheckCommandFor(folder);
   return [
-    ...(kind !== 'acceptor' && !isInstalled ? [setPaxcheckVariable(command)] : []),
-    ...run.map((line) => addTypeScriptLoader(line.replace(/^paxcheck(?= )/, () => command))),
+    ...(kind !== 'acceptor' && !isInstalled ? [setPaxcheckVariable(command, platform)] : []),
+    ...run
+      .map((line) => localCommand(line, platform))
+      .map((line) => addTypeScriptLoader(line.replace(/^paxcheck(?= )/, () => command)))
+      .map((line) => protectSeparators(line, platform)),
   ];
 }
 
@@ -229,9 +242,11 @@ function addTypeScriptLoader(line: string): string {
     packagePath(`${folder}/cli/loader/register.mjs`),
   );
   const loaderPath = loaderPaths.find((path) => existsSync(path)) ?? loaderPaths[0]!;
+  // --import would take the drive of a Windows path for a URL scheme.
+  const loaderUrl = pathToFileURL(loaderPath).href;
   return runsTypeScript
     ? line
-    : line.replace(/ node (?=\S+\.mts$)/, () => ` node --import ${quoteArgument(loaderPath)} `);
+    : line.replace(/ node (?=\S+\.mts$)/, () => ` node --import ${quoteArgument(loaderUrl)} `);
 }
 
 const NEXT_STEP: Readonly<Record<StarterKind, string>> = {
@@ -244,11 +259,12 @@ const NEXT_STEP: Readonly<Record<StarterKind, string>> = {
 };
 
 function printResult(result: InitResult): void {
-  const { what, written, setup = [], next, gitlab, archive } = result;
+  const { what, written, setup, next, gitlab, archive } = result;
   printFiles(result);
   if (gitlab !== undefined) print(`\nAdd this job to .gitlab-ci.yml:\n\n${gitlab.trimEnd()}`);
   for (const change of setup) print(`\n${change}`);
   print(`\nRun next:\n${next.map((line) => `  ${line}`).join('\n')}`);
+  for (const advice of next.flatMap(powerShellAdvice)) print(`\n${advice}`);
   print(`\n${NEXT_STEP[what]}`);
   const hasNewJob =
     gitlab !== undefined || written.some((path) => path.endsWith(normalize(workflowPath(what))));

@@ -73,7 +73,7 @@ function pythonStarter(folder: string): Starter {
       // The template is not named test_*.py, so that pytest never collects it from node_modules.
       ['starters/python/sample.py', testPath],
     ],
-    run: [`pytest ${testPath}`],
+    run: [`python3 -m pytest ${testPath}`],
     allTests: ['python3 -m pytest'],
   };
 }

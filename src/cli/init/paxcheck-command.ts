@@ -15,11 +15,18 @@ function isInstalled(folder: string): boolean {
   );
 }
 
+const CMD_ASSIGNMENT = 'set PAXCHECK=';
+
 /** Returns the shell command that tells the starters how to run paxcheck. */
-export const setPaxcheckVariable = (command: string): string =>
-  process.platform === 'win32'
-    ? `$env:PAXCHECK = '${command.replaceAll("'", "''")}'`
-    : `export PAXCHECK=${singleQuote(command)}`;
+export const setPaxcheckVariable = (command: string, platform: string): string =>
+  platform === 'win32' ? CMD_ASSIGNMENT + command : `export PAXCHECK=${singleQuote(command)}`;
+
+/** No assignment works in both Windows shells, and npx hides which of them started paxcheck. */
+export function powerShellAdvice(line: string): string[] {
+  if (!line.startsWith(CMD_ASSIGNMENT)) return [];
+  const value = line.slice(CMD_ASSIGNMENT.length).replaceAll("'", "''");
+  return [`In PowerShell, replace the "set" line with: $env:PAXCHECK = '${value}'`];
+}
 
 /** Returns a shell command that starts paxcheck from this folder. */
 export function paxcheckCommandFor(folder: string): { command: string; isInstalled: boolean } {

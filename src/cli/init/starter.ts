@@ -30,8 +30,9 @@ export const SCRIPT_TEST_PATTERN = /\.(test|spec)\.[cm]?[jt]sx?$/;
 
 export const PYTEST_SETTINGS_FILES = ['pyproject.toml', 'pytest.ini', 'setup.cfg', 'tox.ini'];
 
+/** On macOS and Windows, `pip` and `pytest` are often not on the PATH. */
 export const installPytest = (folder: string): string[] =>
-  mentions(folder, PYTEST_SETTINGS_FILES, 'pytest') ? [] : ['pip install pytest'];
+  mentions(folder, PYTEST_SETTINGS_FILES, 'pytest') ? [] : ['python3 -m pip install pytest'];
 
 export const installSerdeJson = (folder: string): string[] =>
   mentions(folder, ['Cargo.toml'], 'serde_json') ? [] : ['cargo add --dev serde_json'];

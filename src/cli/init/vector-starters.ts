@@ -86,7 +86,7 @@ export const goVectors = (): VectorStarter => ({
   // Go ignores a folder whose name starts with an underscore.
   modelAdapter: 'go/_model/adapter.go',
   install: [],
-  setup: ['The test needs "go 1.21" or later in go.mod, and no other module.'],
+  setup: [],
   // Without -v, Go hides the summaries of passing tests.
   run: ['go test -v ./paxosvectors'],
   image: 'golang:1',
@@ -138,7 +138,6 @@ function mavenSetup(folder: string): string[] {
       ? []
       : [`Add to <dependencies> in pom.xml:\n${dependencies.join('\n')}`]),
     ...(mentions(folder, ['pom.xml'], 'maven-surefire-plugin') ? [] : [SUREFIRE_SETUP]),
-    'The test needs Java 17 or later.',
   ];
 }
 
@@ -150,7 +149,7 @@ function gradleSetup(folder: string): string[] {
     ...(dependencies.length === 0
       ? []
       : [`Add to the dependencies of your Gradle build:\n${dependencies.join('\n')}`]),
-    'The test needs Java 17, useJUnitPlatform() in the test task, and\ntestRuntimeOnly("org.junit.platform:junit-platform-launcher").',
+    'The test needs useJUnitPlatform() in the test task, and\ntestRuntimeOnly("org.junit.platform:junit-platform-launcher").',
   ];
 }
 

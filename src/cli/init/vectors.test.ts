@@ -29,7 +29,7 @@ describe('paxcheck init --vectors', () => {
     [
       { 'setup.py': '' },
       'tests/paxos_vectors/test_paxos_vectors.py',
-      ['pip install pytest', 'python3 -m pytest tests/paxos_vectors'],
+      ['python3 -m pip install pytest', 'python3 -m pytest tests/paxos_vectors'],
     ],
     [
       { 'pytest.ini': '[pytest]', 'test/test_a.py': '' },
@@ -59,7 +59,7 @@ describe('paxcheck init --vectors', () => {
     ],
   ])('adds a test to a project with %j', async (files, test, commands) => {
     const dir = createProject(files);
-    const { written, adapter, next } = await initVectors({ dir });
+    const { written, adapter, next } = await initVectors({ dir, platform: 'linux' });
     expect(written).toContain(join(dir, test));
     expect(written).toContain(adapter);
     expect(next.slice(1)).toEqual(commands);
@@ -86,6 +86,11 @@ describe('paxcheck init --vectors', () => {
       expect(output).toContain(`Kept     ${join(dir, file)}`);
     }
     expect(output).toContain('To update the vectors, delete ');
+  });
+
+  it('ignores Mac metadata among the existing vectors', async () => {
+    const dir = createProject({ 'go.mod': '', 'paxos-vectors/._p1.json': '"profile":"model"' });
+    expect((await initVectors({ dir })).kept).toEqual([]);
   });
 
   it('prints one object with --json', async () => {
@@ -180,7 +185,7 @@ describe('the CI job for the vectors', () => {
   async function jobsFor(language: string) {
     const root = createProject({ '.git/config': '', '.github/x': '', 'service/pom.xml': '' });
     const dir = join(root, 'service');
-    const { next } = await initVectors({ dir, language });
+    const { next } = await initVectors({ dir, language, platform: 'linux' });
     const { gitlab } = await initVectors({ dir, language, ci: 'gitlab' });
     const github = readFileSync(join(root, '.github/workflows/paxos-vectors.yml'), 'utf8');
     return { github, gitlab: gitlab!, testCommand: next.at(-1)! };

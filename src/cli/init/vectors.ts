@@ -1,16 +1,19 @@
 /** `paxcheck init --vectors`: copies the test vectors and a runner into the user's project. */
 import { existsSync, readFileSync, readdirSync, statSync } from 'node:fs';
-import { join, relative, resolve } from 'node:path';
-import { quoteArgument } from '../../base/shell.js';
+import { join, relative } from 'node:path';
+import { isMacMetadata } from '../../base/mac-metadata.js';
+import { protectSeparators, quoteArgument } from '../../base/shell.js';
 import { print } from '../terminal/print.js';
 import { packagePath } from '../terminal/shipped.js';
 import { UsageError } from '../../base/usage-error.js';
 import { adviceWithoutTemplate, chooseLanguage } from './choose-language.js';
 import { VECTOR_JOB_GENERATORS } from './ci.js';
 import { LANGUAGES, languagesFor } from './languages.js';
+import { enterFolder, localCommand } from './local-commands.js';
 import { paxcheckCommandFor } from './paxcheck-command.js';
 import { detectCiService, repositoryOf } from './project.js';
 import type { CiService } from './project.js';
+import { requirementsOf } from './requirements.js';
 import { forModel } from './vector-starters.js';
 import type { VectorStarter } from './vector-starters.js';
 import { filesOf, printFiles, requireProjectFolder, writeNewFiles } from './write-files.js';
@@ -23,6 +26,8 @@ interface VectorOptions {
   readonly language?: string | undefined;
   readonly ci?: CiService | 'none' | undefined;
   readonly dir: string;
+  /** The system on which the user runs the suggested commands. */
+  readonly platform?: string;
   /** The user's model. Without it, the project gets the built-in vectors. */
   readonly module?: string | undefined;
   readonly param?: readonly string[];
@@ -49,10 +54,13 @@ interface VectorResult extends WrittenFiles {
   };
 }
 
+const listPathsIn = (folder: string): string[] =>
+  readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter((path) => !isMacMetadata(path));
+
 /** Returns the vector files and their documentation. Only authors of runners need the fixtures. */
 function vectorFiles(targetFolder: string): NewFile[] {
   const source = packagePath('traces/vectors');
-  return readdirSync(source, { recursive: true, encoding: 'utf8' })
+  return listPathsIn(source)
     .filter((name) => !name.startsWith('fixtures') && statSync(join(source, name)).isFile())
     .sort()
     .map((name) => ({
@@ -66,7 +74,7 @@ function requireSameKind(vectors: string, isForModel: boolean): void {
   if (!existsSync(vectors) || !statSync(vectors).isDirectory()) return;
   const isFromModel = (name: string): boolean =>
     /"profile":\s*"model"/.test(readFileSync(join(vectors, name), 'utf8'));
-  const hasOtherKind = readdirSync(vectors, { recursive: true, encoding: 'utf8' })
+  const hasOtherKind = listPathsIn(vectors)
     .filter((name) => name.endsWith('.json') && !name.endsWith('.schema.json'))
     .some((name) => isFromModel(name) !== isForModel);
   if (hasOtherKind)
@@ -86,7 +94,7 @@ async function generateFromModel(module: string, param: readonly string[], dir: 
   return {
     files: [...texts].map(([name, text]) => ({ path: join(dir, VECTOR_FOLDER, name), text })),
     roles,
-    model: { coverage: summaryLines, update },
+    model: { coverage: summaryLines, update: protectSeparators(update) },
   };
 }
 
@@ -102,7 +110,14 @@ function selectStarter(language: string, folder: string): VectorStarter {
 
 /** Writes the files that the project does not have yet. */
 export async function initVectors(
-  { language: requestedLanguage, ci, dir, module, param = [] }: VectorOptions,
+  {
+    language: requestedLanguage,
+    ci,
+    dir,
+    module,
+    param = [],
+    platform = process.platform,
+  }: VectorOptions,
   canPrompt = false,
 ): Promise<VectorResult> {
   requireProjectFolder(dir);
@@ -130,12 +145,11 @@ export async function initVectors(
     ...writeNewFiles(files),
     vectors,
     adapter: join(dir, starter.adapter),
-    setup: starter.setup,
+    setup: [...starter.setup, ...requirementsOf(language, 'vectors', dir)],
     next: [
-      ...(resolve(dir) === resolve('.') ? [] : [`cd ${quoteArgument(dir)}`]),
+      ...enterFolder(dir, platform),
       ...(LANGUAGES[language]!.createBuildFile?.(dir) ?? []),
-      ...starter.install,
-      ...starter.run,
+      ...[...starter.install, ...starter.run].map((line) => localCommand(line, platform)),
     ],
     ...(ciService === 'gitlab' && { gitlab: VECTOR_JOB_GENERATORS.gitlab(job) }),
     ...(generated && { model: generated.model }),

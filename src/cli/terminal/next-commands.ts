@@ -1,6 +1,7 @@
 /** Builds the commands that a report suggests for a trace with a violation. */
 import { readdirSync } from 'node:fs';
-import { quoteArgument } from '../../base/shell.js';
+import { isMacMetadata } from '../../base/mac-metadata.js';
+import { protectSeparators, quoteArgument } from '../../base/shell.js';
 import type { CheckResult } from '../../check/pipeline.js';
 import type { HistoryOptions } from '../../history/options.js';
 import { commonFolder, headerPlace, inputFilesOf, isMapped } from '../../report/check/places.js';
@@ -23,7 +24,8 @@ function shortestPaths(files: readonly string[]): readonly string[] {
   const folder = commonFolder(files);
   if (files.length < 2 || folder === '') return files;
   try {
-    return readdirSync(folder).every((name) => files.includes(folder + name)) ? [folder] : files;
+    const names = readdirSync(folder).filter((name) => !isMacMetadata(name));
+    return names.every((name) => files.includes(folder + name)) ? [folder] : files;
   } catch {
     return files;
   }
@@ -63,7 +65,7 @@ export function nextCommandsFor(
   // The report would escape such characters, and the escaped command would name other files.
   if (words.some((word) => toPrintable(word) !== word || word.includes('##['))) return [];
   const command = (name: string): string =>
-    [programName(), name, ...words.map((word) => quoteArgument(word))].join(' ');
+    protectSeparators([programName(), name, ...words.map((word) => quoteArgument(word))].join(' '));
   const commands: NextCommand[] = [];
   const { header, headerLine } = result.trace;
   // A violation by the header needs no events, so there is nothing to minimize.

@@ -52,7 +52,7 @@ const LIMIT_ADVICE: Partial<Record<StopReason, string>> = {
   states: 'Raise --max-states',
   time: 'Raise --max-seconds',
   memory:
-    "Raise --max-memory and, if needed, Node's heap limit (NODE_OPTIONS=--max-old-space-size=MB)",
+    "Raise --max-memory and, if needed, Node's heap limit (--max-old-space-size=MB in the variable NODE_OPTIONS)",
 };
 
 /** Says nothing if every order was compared, or if a sample cannot weaken the verdict. */

@@ -1,7 +1,7 @@
 /** The layout that the text reports of `drive` and `learn` share, for every role. */
 import type { Verdict } from '../../../model/rules/rules.js';
 import { plural } from '../../base/base.js';
-import { quoteArgument } from '../../base/shell.js';
+import { protectSeparators, quoteArgument } from '../../base/shell.js';
 import { toPrintable } from '../../trace/parse/show.js';
 import type { HelloAnswer } from '../../trace/wire/wire.js';
 import { explainFormula } from './formula.js';
@@ -67,7 +67,7 @@ interface DriveReportSections {
 }
 
 export const formatCommand = (words: readonly string[]): string =>
-  words.map((word) => quoteArgument(word)).join(' ');
+  protectSeparators(words.map((word) => quoteArgument(word)).join(' '));
 
 const LABEL_WIDTH = 'Reproduce: '.length;
 

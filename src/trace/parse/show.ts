@@ -2,6 +2,7 @@
  * Sanitizes untrusted text for messages: short, on one line, and free of terminal control
  * characters.
  */
+import { quoteArgument } from '../../base/shell.js';
 import { stringifyExactJson } from '../../base/exact-json.js';
 import { escapeConfusables, escapeCodeUnits } from './confusables.js';
 
@@ -86,7 +87,4 @@ export function showPath(path: FieldPath): string {
 }
 
 /** Formats a path as one argument of a suggested shell command. */
-export function showArgument(text: string): string {
-  if (/^[\w@%+=:,./-]+$/.test(text)) return text;
-  return `'${toPrintable(text).replaceAll("'", String.raw`'\''`)}'`;
-}
+export const showArgument = (text: string): string => quoteArgument(toPrintable(text));

@@ -192,7 +192,7 @@ describe('a file that cannot be parsed', () => {
     expect(error.code).toBe(code);
     expect(error.text).toContain('The format of this file is not recognised.');
     expect(error.text).toContain(`: ${builtInMapNames().join(', ')}.`);
-    expect(error.text).toMatch(/paxcheck map new '.*my logs \d+.n1\.log'$/);
+    expect(error.text).toMatch(/paxcheck map new ".*my logs \d+.n1\.log"$/);
     expect(error.text).not.toContain(code);
   });
 

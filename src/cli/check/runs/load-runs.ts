@@ -73,7 +73,7 @@ async function* whileMemoryLasts(
       throw new LimitError(
         'TOO_MANY_EVENTS',
         `more events in ${toPrintable(file)} than this command can hold in memory`,
-        "use a shorter trace, or raise Node's heap limit with NODE_OPTIONS=--max-old-space-size=MB",
+        "use a shorter trace, or raise Node's heap limit with --max-old-space-size=MB in the variable NODE_OPTIONS",
       );
     yield chunk;
   }
