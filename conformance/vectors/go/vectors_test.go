@@ -38,8 +38,8 @@ func TestVectors(t *testing.T) {
 }
 
 func vectorFileNames(folder string) []string {
-	names, _ := fs.Glob(os.DirFS(folder), "*.json")
-	colocated, _ := fs.Glob(os.DirFS(folder), "colocated/*.json")
+	names, _ := fs.Glob(os.DirFS(folder), "[^.]*.json")
+	colocated, _ := fs.Glob(os.DirFS(folder), "colocated/[^.]*.json")
 	return append(names, colocated...)
 }
 

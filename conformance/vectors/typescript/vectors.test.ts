@@ -1,6 +1,6 @@
 /** Replays each file in paxos-vectors/, or in the folder that PAXOS_VECTORS names. */
 import { existsSync, readdirSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { expect, test } from 'vitest';
 import { ABILITIES, PROFILES, ROLES, start } from './adapter.js';
 import { describeSkips, describeSummary, firstOfEachRule, load, run } from './runner.js';
@@ -12,7 +12,7 @@ const files = [FOLDER, join(FOLDER, 'colocated')]
   .flatMap((folder) =>
     existsSync(folder) ? readdirSync(folder).map((name) => join(folder, name)) : [],
   )
-  .filter((path) => path.endsWith('.json'))
+  .filter((path) => path.endsWith('.json') && !basename(path).startsWith('.'))
   .map(load)
   .filter(
     ({ init }) => ROLES.includes(String(init.role)) && PROFILES.includes(String(init.profile)),

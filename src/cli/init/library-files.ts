@@ -42,7 +42,7 @@ export function differenceOf(kept: string, shipped: string): Reason | undefined 
 const DESCRIPTIONS: Readonly<Record<Reason, string>> = {
   older: 'is older than the host that this paxcheck ships.',
   newer: 'is newer than the host that this paxcheck ships. Upgrade paxcheck, or replace the host.',
-  edited: 'differs from the shipped host of the same version, so it was probably edited.',
+  edited: 'differs from the shipped host of the same version: it was edited, or lacks a later fix.',
   unknown: 'differs from the shipped file: it was edited, or comes from another release.',
 };
 

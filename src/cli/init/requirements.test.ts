@@ -8,7 +8,7 @@ import { initVectors } from './vectors.js';
 it('names the oldest version for each template', async () => {
   const dir = createProject({});
   const cluster = await initProject({ dir, language: 'python', what: 'cluster' });
-  expect(cluster.setup).toEqual(['The test needs Python 3.10 or later.']);
+  expect(cluster.setup).toEqual(['The test needs Python 3.9 or later.']);
   const vectors = await initVectors({ dir, language: 'go' });
   expect(vectors.setup).toEqual(['The test needs Go 1.21 or later.']);
 });

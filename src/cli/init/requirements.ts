@@ -5,7 +5,7 @@ import { goModuleOf, readProjectFile } from './project.js';
 type OldestVersions = { readonly usual: string } & Partial<Record<TemplateKind, string>>;
 
 const OLDEST_VERSIONS: Readonly<Record<string, OldestVersions>> = {
-  python: { usual: 'Python 3.9', cluster: 'Python 3.10' },
+  python: { usual: 'Python 3.9' },
   go: { usual: 'Go 1.18', vectors: 'Go 1.21', cluster: 'Go 1.25' },
   rust: { usual: 'Rust 1.82' },
   java: { usual: 'Java 17' },

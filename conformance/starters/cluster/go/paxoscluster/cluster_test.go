@@ -25,7 +25,7 @@ func TestCluster(t *testing.T) {
 	if len(output) > 0 {
 		t.Logf("%s", output)
 	}
-	schedules, _ := filepath.Glob("paxos-schedules/*.json")
+	schedules, _ := filepath.Glob("paxos-schedules/[^.]*.json")
 	for _, schedule := range schedules {
 		t.Run(filepath.Base(schedule), func(t *testing.T) { drive(t, program, "--replay", filepath.Join(folder, schedule)) })
 	}

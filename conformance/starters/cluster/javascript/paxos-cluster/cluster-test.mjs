@@ -22,7 +22,7 @@ function drive(options) {
 }
 
 for (const name of existsSync(SCHEDULES) ? readdirSync(SCHEDULES) : []) {
-  if (name.endsWith('.json'))
+  if (name.endsWith('.json') && !name.startsWith('.'))
     void test(`the cluster conforms in ${name}`, () => drive(`--replay "${SCHEDULES}/${name}"`));
 }
 

@@ -13,7 +13,7 @@ import pytest
 
 ADAPTER = Path(__file__).with_name("paxos_main.py")
 PROJECT = ADAPTER.parent.parent
-SCHEDULES = sorted(PROJECT.glob("paxos-schedules/*.json"))
+SCHEDULES = sorted(PROJECT.glob("paxos-schedules/[!.]*.json"))
 
 
 def quote_for_cmd(arguments: list[str]) -> str:

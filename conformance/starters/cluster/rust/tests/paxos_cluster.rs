@@ -15,9 +15,9 @@ fn survives_saved_schedules() {
         return;
     };
     let node = build_node();
-    for entry in entries {
-        let path = entry.unwrap().path().display().to_string();
-        if path.ends_with(".json") {
+    for entry in entries.map(Result::unwrap) {
+        let path = entry.path().display().to_string();
+        if path.ends_with(".json") && !entry.file_name().to_string_lossy().starts_with('.') {
             drive("--replay", &path, &node);
         }
     }

@@ -18,7 +18,9 @@ fn vector_files() -> Vec<PathBuf> {
     let colocated_entries = fs::read_dir(folder.join("colocated")).into_iter().flatten();
     let mut paths: Vec<PathBuf> = entries
         .chain(colocated_entries)
-        .map(|entry| entry.expect("a readable folder").path())
+        .map(|entry| entry.expect("a readable folder"))
+        .filter(|entry| !entry.file_name().to_string_lossy().starts_with('.'))
+        .map(|entry| entry.path())
         .filter(|path| path.extension() == Some("json".as_ref()))
         .collect();
     assert!(!paths.is_empty(), "no vector files in {}", folder.display());

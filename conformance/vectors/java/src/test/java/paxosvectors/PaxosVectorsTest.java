@@ -35,7 +35,10 @@ class PaxosVectorsTest {
     List<VectorFile> files = new ArrayList<>();
     try (Stream<Path> entries = Files.list(folder)) {
       for (Path path :
-          entries.filter(path -> path.toString().endsWith(".json")).sorted().toList()) {
+          entries
+              .filter(path -> path.getFileName().toString().matches("[^.].*\\.json"))
+              .sorted()
+              .toList()) {
         files.add(VectorFile.load(path));
       }
     }

@@ -29,6 +29,7 @@ class PaxosClusterTest {
     }
     try (Stream<Path> files = Files.list(folder)) {
       return files
+          .filter(path -> !path.getFileName().toString().startsWith("."))
           .map(Path::toString)
           .filter(file -> file.endsWith(".json"))
           .sorted()
