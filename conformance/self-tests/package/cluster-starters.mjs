@@ -83,6 +83,7 @@ function checkGeneratedTest(shell, { name, test, faults }) {
       const path = join(shell.folder, failure);
       checkReproduceLine(shell, report, dirname(path));
       cpSync(path, join(dirname(path), 'paxos-schedules', SAVED_SCHEDULE));
+      writeFileSync(join(dirname(path), 'paxos-schedules/._from-macos.json'), '\0');
       const output = expectViolation(fault, { isQuick: true });
       assert(output.includes(SAVED_SCHEDULE), `The test must replay the schedule:\n${output}`);
     });

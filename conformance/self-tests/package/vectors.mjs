@@ -210,6 +210,7 @@ function testProject(language) {
   const initCommand = `PATH="${pathWithNode}" "${resolve(paxcheck)}" init --vectors --json 2>/dev/null`;
   const result = JSON.parse(shell.run(initCommand));
   assert.equal(result.language, language);
+  writeFileSync(join(shell.folder, result.vectors, '._from-macos.json'), '\0');
   if (!needsNode) shell.run('command -v node', 1);
   const output = shell.run(result.next.join('\n'));
   for (const id of vectorIds)

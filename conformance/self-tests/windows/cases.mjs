@@ -30,6 +30,11 @@ const CASES = {
     assert.match(paxcheck('check .\\run-*.ndjson', 1), /2 traces: 2 unsafe/);
   },
 
+  'the command that init prints for a Python acceptor works'({ folder, paxcheck }) {
+    const { next } = JSON.parse(paxcheck('init --template acceptor --language python --json'));
+    assert.match(runOnWindows(folder, next.at(-1).replace(' drive ', ` ${CRASH} `)), /CONFORMS/);
+  },
+
   'a traceback has plain line ends'({ paxcheck }) {
     assert.match(paxcheck(`${DRIVE} -- python -c 1/0`, 4), /division by zero\n/);
   },

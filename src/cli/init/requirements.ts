@@ -11,7 +11,7 @@ const OLDEST_VERSIONS: Readonly<Record<string, OldestVersions>> = {
   java: { usual: 'Java 17' },
   typescript: { usual: 'Node 20.19' },
   javascript: { usual: 'Node 20.19' },
-  c: { usual: 'C99' },
+  c: { usual: 'a POSIX system (WSL on Windows) with C99' },
 };
 
 /** Go assumes 1.16 if go.mod declares no version. */

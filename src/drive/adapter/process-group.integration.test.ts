@@ -29,6 +29,8 @@ describe.runIf(process.platform === 'linux')('a kill', () => {
   test.each([
     ['sh', '-c', '"$@"; exit', 'sh'],
     ['sh', '-c', 'timeout 100 "$@"; exit', 'sh'],
+    ['sh', '-c', 'timeout 100 "$@" | cat', 'sh'],
+    ['sh', '-c', 'cat | timeout 100 "$@"', 'sh'],
     ['setsid', '--wait'],
   ])('lets no program save behind %s %s %s', async (...launcher) => {
     const { adapter, hasSaved } = await startBehind(launcher);

@@ -32,8 +32,6 @@ export interface ProcessGroup {
 
 export const hasProcessGroups = process.platform !== 'win32';
 
-/** If stdout is open this long after a kill, the search for processes outside the group begins. */
-const STRAY_AFTER_MS = 20;
 /** A large process on a busy machine may need seconds to die. */
 const SURVIVOR_AFTER_MS = 5000;
 
@@ -55,23 +53,32 @@ function signalGroup(child: ChildProcessWithoutNullStreams, signal: NodeJS.Signa
  */
 const MARKER_VARIABLE = 'PAXCHECK_GROUP';
 
-/** Sends SIGKILL to every process whose marker starts with this one. Works only on Linux. */
-export function killMarkedProcesses(marker: string): void {
-  if (process.platform !== 'linux') return;
-  for (const pid of readdirSync('/proc')
-    .map(Number)
-    .filter((candidatePid) => candidatePid > 1 && candidatePid !== process.pid)) {
-    try {
-      if (
-        readFileSync(`/proc/${pid}/environ`, 'latin1')
-          .split('\0')
-          .some((entry) => entry.startsWith(`${MARKER_VARIABLE}=${marker}`))
-      )
-        process.kill(pid, 'SIGKILL');
-    } catch {
-      // The process has exited or belongs to another user.
-    }
+/** Calls `action`, which fails if its process has exited or belongs to another user. */
+function ifAccessible<T>(action: () => T): T | undefined {
+  try {
+    return action();
+  } catch {
+    return undefined;
   }
+}
+
+/**
+ * Kills every process whose marker starts with this one. Works only on Linux. To save time, it skips
+ * the processes that are older than `firstPid`.
+ */
+export function killMarkedProcesses(marker: string, firstPid = 2): void {
+  if (process.platform !== 'linux') return;
+  const read = (name: string): string =>
+    ifAccessible(() => readFileSync(`/proc/${name}`, 'latin1')) ?? '';
+  const newestPid = Number(read('loadavg').split(' ').at(-1));
+  const haveIdsWrapped = newestPid < firstPid;
+  const marked = readdirSync('/proc')
+    .map(Number)
+    .filter((pid) => pid >= (haveIdsWrapped ? 2 : firstPid))
+    .filter((pid) => read(`${pid}/environ`).includes(`${MARKER_VARIABLE}=${marker}`));
+  // All are stopped first, so that none can react to the death of another.
+  for (const signal of ['SIGSTOP', 'SIGKILL'])
+    for (const pid of marked) ifAccessible(() => process.kill(pid, signal));
 }
 
 function closesWithin(stream: Readable, timeoutMs: number): Promise<boolean> {
@@ -121,14 +128,19 @@ export function startProcessGroup(
   });
   // Descendants may outlive the child process, so kill the whole group when the child exits.
   child.once('exit', cleanup);
+  const setSuspended = (isSuspended: boolean): void => {
+    if (child.exitCode === null && child.signalCode === null)
+      signalGroup(child, isSuspended ? 'SIGSTOP' : 'SIGCONT');
+  };
   const kill = async (): Promise<boolean> => {
     const { stdin, stdout, stderr } = child;
     // Node closes `child.stdin` when the child exits. A process behind a launcher would then shut
     // down in good order, and save what a crash should lose.
     child.stdin = new PassThrough();
+    setSuspended(true);
+    killMarkedProcesses(ownMarker, child.pid);
     cleanup();
     await exitPromise;
-    if (!(await closesWithin(stdout, STRAY_AFTER_MS))) killMarkedProcesses(ownMarker);
     const hasEnded = await closesWithin(stdout, SURVIVOR_AFTER_MS);
     for (const stream of [stdin, stdout, stderr]) stream.destroy();
     return hasEnded;
@@ -147,10 +159,7 @@ export function startProcessGroup(
       }
       return true;
     },
-    setSuspended(isSuspended) {
-      if (child.exitCode === null && child.signalCode === null)
-        signalGroup(child, isSuspended ? 'SIGSTOP' : 'SIGCONT');
-    },
+    setSuspended,
     kill: () => (killed ??= kill()),
   };
 }

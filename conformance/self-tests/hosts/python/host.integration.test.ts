@@ -156,6 +156,16 @@ serve({"name": "probe", "caps": {"cluster": False}}, lambda host: Probe(host))`)
     },
   );
 
+  test('without fork, a program that cannot run again ends the test', async () => {
+    const probe = startProgram(`import os
+from paxos_host import serve
+del os.fork
+assert "HAS_RUN" not in os.environ
+os.environ["HAS_RUN"] = "yes"
+serve({"name": "probe", "caps": {"cluster": False}}, lambda host: None)`);
+    await expect(probe.newRun(1, [probe.n1])).rejects.toThrow(/exited|ended/);
+  });
+
   test("a crashed node's finalizer does not write after its restart", async () => {
     const node = await nodeThatRuns(
       'gc.collect()',
