@@ -84,13 +84,15 @@ export function assertWritable(
  */
 export function assertNotAnInput(option: string, file: string, inputs: readonly string[]): void {
   if (!existsSync(file)) return;
-  const outputStats = statSync(file);
-  const path = realpathSync(file);
+  // A file's id on Windows has 64 bits, so a number would round neighbouring ids to the same value.
+  const outputStats = statSync(file, { bigint: true });
   const isInput = inputs.some((input) => {
     if (input === '-' || !outputStats.isFile() || !existsSync(input)) return false;
-    const stats = statSync(input);
+    const stats = statSync(input, { bigint: true });
     if (!stats.isDirectory()) return stats.dev === outputStats.dev && stats.ino === outputStats.ino;
-    return path.startsWith(`${realpathSync(input)}${sep}`) && mayBeTrace(path);
+    // Only the native function corrects the case of a name, which macOS and Windows ignore.
+    const path = realpathSync.native(file);
+    return path.startsWith(`${realpathSync.native(input)}${sep}`) && mayBeTrace(path);
   });
   if (isInput)
     throw new UsageError(
