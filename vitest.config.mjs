@@ -2,6 +2,7 @@
 import { fileURLToPath } from 'node:url';
 import { defaultExclude, defineConfig } from 'vitest/config';
 import { bundled } from './src/testing/bundled.mjs';
+import { capabilityTags } from './src/testing/capabilities.mjs';
 import { fileTimesReporter } from './src/testing/file-times-reporter.mjs';
 import { QuickReporter } from './src/testing/quick-reporter.mjs';
 import { v8FlagsForShortTests } from './src/testing/v8-flags.mjs';
@@ -22,10 +23,14 @@ const selectsTests =
   process.env.VITEST_VSCODE !== undefined ||
   process.argv.slice(2).some((argument) => /^--project|\.(test|slow|integration)\b/.test(argument));
 
+// An npm script has no way to set a variable that works in both sh and cmd.exe.
+if (process.argv.includes('--mode=exhaustive')) process.env.PAXCHECK_SLOW = 'all';
+
 const sharedSettings = {
   root,
   tags: [
     { name: 'long', description: 'A search that is too long for npm test', skip: !selectsTests },
+    ...capabilityTags(),
   ],
   setupFiles: ['src/testing/fast-check.mjs'],
   // The timeouts only catch hangs: on a busy machine a test can take ten times as long.

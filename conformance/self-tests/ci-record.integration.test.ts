@@ -28,40 +28,48 @@ function run(...lines: string[]) {
 
 const step = (name: string, command = 'true') => `step ${name} 'echo ${name} >&3; ${command}'`;
 
-test('resumes with the steps that failed, skipped a part, or prepare others', () => {
-  const steps = [
-    step('passes'),
-    step('fails', 'false'),
-    step('skips', 'echo skipped: no go'),
-    `always ${step('builds')}`,
-  ];
-  expect(run('open_record', ...steps).ran).toEqual(['passes', 'fails', 'skips', 'builds']);
-  const { ran, status, stdout } = run(RESUME, ...steps);
-  expect(ran).toEqual(['fails', 'skips', 'builds']);
-  expect(status).toBe(1);
-  expect(stdout).toContain('skipped skips: no go');
-  expect(stdout).toContain('3 passed, 1 failed, 1 skipped');
-});
+test(
+  'resumes with the steps that failed, skipped a part, or prepare others',
+  { tags: 'needs-unix-tools' },
+  () => {
+    const steps = [
+      step('passes'),
+      step('fails', 'false'),
+      step('skips', 'echo skipped: no go'),
+      `always ${step('builds')}`,
+    ];
+    expect(run('open_record', ...steps).ran).toEqual(['passes', 'fails', 'skips', 'builds']);
+    const { ran, status, stdout } = run(RESUME, ...steps);
+    expect(ran).toEqual(['fails', 'skips', 'builds']);
+    expect(status).toBe(1);
+    expect(stdout).toContain('skipped skips: no go');
+    expect(stdout).toContain('3 passed, 1 failed, 1 skipped');
+  },
+);
 
-test('a plain run neither writes nor reads the record, and --only does not read it', () => {
-  for (const opening of ['', RESUME, '', 'open_record'])
-    expect(run(opening, step('a')).ran).toEqual(['a']);
-});
+test(
+  'a plain run neither writes nor reads the record, and --only does not read it',
+  { tags: 'needs-unix-tools' },
+  () => {
+    for (const opening of ['', RESUME, '', 'open_record'])
+      expect(run(opening, step('a')).ran).toEqual(['a']);
+  },
+);
 
-test('starts over with other files or another seed', () => {
+test('starts over with other files or another seed', { tags: 'needs-unix-tools' }, () => {
   run(RESUME, step('a'));
   expect(run('export PAXCHECK_SEED=77', RESUME, step('a')).ran).toEqual(['a']);
   writeFileSync(join(cwd, 'untracked.ts'), '');
   expect(run(RESUME, step('a')).ran).toEqual(['a']);
 });
 
-test('does not record a step during which the files changed', () => {
+test('does not record a step during which the files changed', { tags: 'needs-unix-tools' }, () => {
   run(RESUME, step('a', 'touch edited.ts'));
   rmSync(join(cwd, 'edited.ts'));
   expect(run(RESUME, step('a')).ran).toEqual(['a']);
 });
 
-test('repeats a step that has failed since it passed', () => {
+test('repeats a step that has failed since it passed', { tags: 'needs-unix-tools' }, () => {
   run(RESUME, step('a'));
   run('open_record', step('a', 'false'));
   expect(run(RESUME, step('a')).ran).toEqual(['a']);

@@ -101,16 +101,20 @@ describe('paxcheck drive --maelstrom', () => {
     expect(stderr).toContain('init');
   });
 
-  test('ends all nodes on Ctrl-C, also those that outlive their input', async () => {
-    const folder = createFolder();
-    const node = scriptedNode(`
+  test(
+    'ends all nodes on Ctrl-C, also those that outlive their input',
+    { tags: 'needs-signals' },
+    async () => {
+      const folder = createFolder();
+      const node = scriptedNode(`
       setInterval(() => {}, 1000);
       require('node:fs').writeFileSync(${JSON.stringify(folder)} + '/' + process.pid, '');`);
-    const { child, finished } = startDrive('--time-limit 25', node);
-    await vi.waitUntil(() => readdirSync(folder).length === 3, { timeout: 20_000 });
-    child.kill('SIGINT');
-    expect((await finished).status).not.toBe(0);
-    const processIds = readdirSync(folder).map(Number);
-    await vi.waitUntil(() => !processIds.some(isRunning), { timeout: 10_000 });
-  });
+      const { child, finished } = startDrive('--time-limit 25', node);
+      await vi.waitUntil(() => readdirSync(folder).length === 3, { timeout: 20_000 });
+      child.kill('SIGINT');
+      expect((await finished).status).not.toBe(0);
+      const processIds = readdirSync(folder).map(Number);
+      await vi.waitUntil(() => !processIds.some(isRunning), { timeout: 10_000 });
+    },
+  );
 });

@@ -105,7 +105,8 @@ async function initProject({
     mkdirSync(join(dir, file, '..'), { recursive: true });
     writeFileSync(join(dir, file), text);
   }
-  if (language === 'typescript') symlinkSync(join(ROOT, 'node_modules'), join(dir, 'node_modules'));
+  if (language === 'typescript')
+    symlinkSync(join(ROOT, 'node_modules'), join(dir, 'node_modules'), 'junction');
   const outcome = await writeStarter({ dir, what: 'logs' });
   expect(outcome.language).toBe(language);
   // Both the paxcheck command and the trace folder have a space in their paths.

@@ -106,7 +106,7 @@ describe('paxcheck web', () => {
     );
   });
 
-  it('shuts down on Ctrl-C', async () => {
+  it('shuts down on Ctrl-C', { tags: 'needs-signals' }, async () => {
     const code =
       `const { servePage } = await import('./src/cli/terminal/web-server.ts'); const { ` +
       `address, close, closed } = await servePage(''); process.once('SIGINT', close); ` +

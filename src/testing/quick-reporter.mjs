@@ -1,16 +1,23 @@
 // Vitest counts the tests that `npm test` leaves out as skipped, which reads like a broken
-// installation. This reporter names the commands that run them instead.
+// installation. This reporter names the commands that run them instead. It does count and list
+// the tests that this machine cannot run (capabilities.mjs).
 import { DotReporter } from 'vitest/node';
+
+/** @type {(task: import('vitest').RunnerTask) => import('vitest').RunnerTask[]} */
+function unsupportedTestsIn(task) {
+  if ('tasks' in task) return task.tasks.flatMap(unsupportedTestsIn);
+  return 'missingCapability' in task.meta ? [task] : [];
+}
 
 /**
  * @template {import('vitest').RunnerTask} Task
  * @param {readonly Task[]} tasks
  * @returns {Task[]}
  */
-const withoutSkipped = (tasks) =>
+const withoutLeftOut = (tasks) =>
   tasks
-    .filter(({ mode }) => mode !== 'skip')
-    .map((task) => ('tasks' in task ? { ...task, tasks: withoutSkipped(task.tasks) } : task));
+    .map((task) => ('tasks' in task ? { ...task, tasks: withoutLeftOut(task.tasks) } : task))
+    .filter((task) => task.mode !== 'skip' || unsupportedTestsIn(task).length > 0);
 
 export class QuickReporter extends DotReporter {
   /**
@@ -24,7 +31,9 @@ export class QuickReporter extends DotReporter {
     const hasOtherSkips =
       this.ctx.config.testNamePattern !== undefined ||
       files.some(({ result }) => result?.state === 'fail');
-    super.reportTestSummary(hasOtherSkips ? files : withoutSkipped(files), errors, leakCount);
+    super.reportTestSummary(hasOtherSkips ? files : withoutLeftOut(files), errors, leakCount);
+    for (const { fullName, meta } of files.flatMap(unsupportedTestsIn))
+      this.log(`Skipped for lack of ${meta.missingCapability}: ${fullName}`);
     this.log('Left out the longer tests: npm run test:long, test:integration and test:slow.');
   }
 }

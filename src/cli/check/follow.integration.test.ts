@@ -9,6 +9,7 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
+import { tempFolderVariable } from '../../base/temp-error.js';
 import { startPaxcheck } from '../../testing/cli.js';
 import { logEntries, ruleEntries } from '../../trace-generator/rule-entries.js';
 import { writeTrace } from '../../trace/write.js';
@@ -33,7 +34,7 @@ interface RunningCheck {
 function startCheck(args: readonly string[]): RunningCheck {
   const child = startPaxcheck(['check', ...args], {
     cwd: folder,
-    env: { INIT_CWD: folder, NO_COLOR: '1', TMPDIR: folder },
+    env: { INIT_CWD: folder, NO_COLOR: '1', [tempFolderVariable()]: folder },
   });
   let stdout = '';
   let notifyOutput: () => void = () => undefined;
@@ -59,6 +60,7 @@ function startCheck(args: readonly string[]): RunningCheck {
 describe('checking a log that is still being written', () => {
   it.each(['rule-promise-kept-broken', 'rule-promise-covers-slots-broken'])(
     '%s: reports the violation while following, waits for incomplete lines, and stops on Ctrl-C',
+    { tags: 'needs-signals' },
     async (id) => {
       const file = join(folder, `${id}.ndjson`);
       const text = corpusTraceText(id);
@@ -85,37 +87,41 @@ describe('checking a log that is still being written', () => {
   it.each([
     [['--map', 'ceph'], 'named'],
     [[], 'recognised'],
-  ])('rereads mapped log files when any of them grows (%j)', async (mapArguments, subfolder) => {
-    mkdirSync(join(folder, subfolder));
-    const logs = ['mon.a.log', 'mon.b.log', 'mon.c.log'].map((name) =>
-      join(folder, subfolder, name),
-    );
-    const appendLogLines = (nodeIndex: number, ...lines: readonly string[]): void =>
-      appendFileSync(
-        logs[nodeIndex]!,
-        lines
-          .map(
-            (line) =>
-              `10 mon.${'abc'[nodeIndex]!}@${nodeIndex}(leader).paxos(paxos updating c 1..5) ${line}\n`,
-          )
-          .join(''),
+  ])(
+    'rereads mapped log files when any of them grows (%j)',
+    { tags: 'needs-signals' },
+    async (mapArguments, subfolder) => {
+      mkdirSync(join(folder, subfolder));
+      const logs = ['mon.a.log', 'mon.b.log', 'mon.c.log'].map((name) =>
+        join(folder, subfolder, name),
       );
-    appendLogLines(0, 'collect with pn 100', 'begin for 6 297 bytes');
-    appendLogLines(1, 'accepting value for 6 pn 100');
-    appendLogLines(2, 'collect with pn 202');
-    const runningCheck = startCheck(['--follow', ...mapArguments, '--json', ...logs]);
-    appendLogLines(0, 'commit 6');
-    appendLogLines(2, 'begin for 6 300 bytes', 'commit 6');
-    appendLogLines(1, 'accepting value for 6 pn 202');
-    await runningCheck.waitForOutput('"verdict":"unsafe"');
-    const { code, stdout } = await runningCheck.end('SIGINT');
-    expect([code, JSON.parse(stdout.trim().split('\n').at(-1)!)]).toEqual([
-      1,
-      expect.objectContaining({ verdict: 'unsafe' }),
-    ]);
-  });
+      const appendLogLines = (nodeIndex: number, ...lines: readonly string[]): void =>
+        appendFileSync(
+          logs[nodeIndex]!,
+          lines
+            .map(
+              (line) =>
+                `10 mon.${'abc'[nodeIndex]!}@${nodeIndex}(leader).paxos(paxos updating c 1..5) ${line}\n`,
+            )
+            .join(''),
+        );
+      appendLogLines(0, 'collect with pn 100', 'begin for 6 297 bytes');
+      appendLogLines(1, 'accepting value for 6 pn 100');
+      appendLogLines(2, 'collect with pn 202');
+      const runningCheck = startCheck(['--follow', ...mapArguments, '--json', ...logs]);
+      appendLogLines(0, 'commit 6');
+      appendLogLines(2, 'begin for 6 300 bytes', 'commit 6');
+      appendLogLines(1, 'accepting value for 6 pn 202');
+      await runningCheck.waitForOutput('"verdict":"unsafe"');
+      const { code, stdout } = await runningCheck.end('SIGINT');
+      expect([code, JSON.parse(stdout.trim().split('\n').at(-1)!)]).toEqual([
+        1,
+        expect.objectContaining({ verdict: 'unsafe' }),
+      ]);
+    },
+  );
 
-  it('notices a log file that grows inside a folder', async () => {
+  it('notices a log file that grows inside a folder', { tags: 'needs-signals' }, async () => {
     const logs = join(folder, 'growing');
     mkdirSync(logs);
     const commit = (node: string, rank: number, slot: number): void => {

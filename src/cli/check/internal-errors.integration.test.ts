@@ -100,7 +100,7 @@ describe('an internal error', () => {
     expect(status).toBe(70);
   });
 
-  it('does not stop --follow', async () => {
+  it('does not stop --follow', { tags: 'needs-signals' }, async () => {
     const child = startPaxcheck(['check', '--follow', '--json', SHARED_FILE], launchOptions());
     let stdout = '';
     child.stdout.setEncoding('utf8').on('data', (text: string) => {

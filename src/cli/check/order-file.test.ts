@@ -114,7 +114,7 @@ describe('the output file of --linearize', () => {
     ]);
   });
 
-  it('writes through a symbolic link to its target', () => {
+  it('writes through a symbolic link to its target', { tags: 'needs-symlinks' }, () => {
     writeFileSync(tempFilePath('real'), '');
     symlinkSync(tempFilePath('real'), tempFilePath('link'));
     const file = new OrderFile(tempFilePath('link'));
@@ -126,7 +126,7 @@ describe('the output file of --linearize', () => {
     ]);
   });
 
-  it.skipIf(!existsSync('/dev/null'))('can be a device, which is not replaced', () => {
+  it('can be a device, which is not replaced', { tags: 'needs-dev-null' }, () => {
     const file = new OrderFile('/dev/null');
     appendTrace(file, buildTrace(prepare(1)));
     file.save();
@@ -140,31 +140,41 @@ describe('the output file of --linearize', () => {
 });
 
 describe('an output file', () => {
-  it('is refused if it is an input file, even through a link', () => {
+  beforeEach(() => {
     mkdirSync(tempFilePath('logs/deep'), { recursive: true });
     writeFileSync(tempFilePath('logs/deep/a.ndjson'), 'x');
     writeFileSync(tempFilePath('logs/notes.txt'), 'x');
-    linkSync(tempFilePath('logs/deep/a.ndjson'), tempFilePath('hard'));
+  });
+
+  const isRefused = (file: string, ...inputs: string[]): boolean => {
+    try {
+      assertNotAnInput(
+        '-o',
+        tempFilePath(file),
+        inputs.map((input) => (input === '-' ? input : tempFilePath(input))),
+      );
+      return false;
+    } catch (error) {
+      expect(error).toBeInstanceOf(UsageError);
+      return true;
+    }
+  };
+
+  it('is refused if it is a symbolic link to an input file', { tags: 'needs-symlinks' }, () => {
     symlinkSync(tempFilePath('logs/deep/a.ndjson'), tempFilePath('soft'));
-    const isRefused = (file: string, ...inputs: string[]): boolean => {
-      try {
-        assertNotAnInput(
-          '-o',
-          tempFilePath(file),
-          inputs.map((input) => (input === '-' ? input : tempFilePath(input))),
-        );
-        return false;
-      } catch (error) {
-        expect(error).toBeInstanceOf(UsageError);
-        return true;
-      }
-    };
-    for (const file of ['logs/deep/a.ndjson', 'hard', 'soft'])
+    expect(isRefused('soft', '-', 'none', 'logs/deep/a.ndjson')).toBe(true);
+    expect(isRefused('soft', 'logs')).toBe(true);
+  });
+
+  it('is refused under a name in another case, if the file system ignores case', () => {
+    expect(isRefused('LOGS/deep/a.ndjson', 'logs')).toBe(existsSync(tempFilePath('LOGS')));
+  });
+
+  it('is refused if it is an input file, even through a hard link', () => {
+    linkSync(tempFilePath('logs/deep/a.ndjson'), tempFilePath('hard'));
+    for (const file of ['logs/deep/a.ndjson', 'hard'])
       expect([file, isRefused(file, '-', 'none', 'logs/deep/a.ndjson')]).toEqual([file, true]);
-    expect([isRefused('logs/deep/a.ndjson', 'logs'), isRefused('soft', 'logs')]).toEqual([
-      true,
-      true,
-    ]);
+    expect(isRefused('logs/deep/a.ndjson', 'logs')).toBe(true);
     expect([
       isRefused('logs/notes.txt', 'logs'),
       isRefused('logs/new.ndjson', 'logs'),

@@ -175,35 +175,39 @@ describe.each(ORDERS)('every profile in %s order', (order) => {
   // per-node logs.
   const entryPointNames =
     order === 'total' ? 'check, --follow, checkAll and createChecker' : 'check and checkAll';
-  it(`${entryPointNames} agree on a trace with an event count`, async () => {
-    const logs = sampleLogs(order).map((log) => ({
-      ...log,
-      hasEventCount: true,
-      complete: log.complete.filter((kind) => log.events.some((event) => event.kind === kind)),
-    }));
-    const text = logs.map(singleFile).join('') + END_MARKER;
-    const paths = writeFiles(`${order}-callers`, [{ name: 'runs.ndjson', text }]);
-    const checkOutcomes = await runCheck(['--threads', '1', ...paths]);
-    const followOutcomes =
-      order === 'total' && (await runCheck(['--follow', ...paths], '"end-marker"'));
+  it(
+    `${entryPointNames} agree on a trace with an event count`,
+    { tags: 'needs-signals' },
+    async () => {
+      const logs = sampleLogs(order).map((log) => ({
+        ...log,
+        hasEventCount: true,
+        complete: log.complete.filter((kind) => log.events.some((event) => event.kind === kind)),
+      }));
+      const text = logs.map(singleFile).join('') + END_MARKER;
+      const paths = writeFiles(`${order}-callers`, [{ name: 'runs.ndjson', text }]);
+      const checkOutcomes = await runCheck(['--threads', '1', ...paths]);
+      const followOutcomes =
+        order === 'total' && (await runCheck(['--follow', ...paths], '"end-marker"'));
 
-    const branches = new BranchCounts(logs.length);
-    for (const log of logs) {
-      const expected = await checkWithLibrary(log);
-      branches.add(expected.verdict);
-      const outcomeByCaller = {
-        check: checkOutcomes.get(log.id!),
-        ...(followOutcomes && {
-          '--follow': followOutcomes.get(log.id!),
-          createChecker: checkIncrementally(log),
-        }),
-      };
-      for (const [caller, outcome] of Object.entries(outcomeByCaller))
-        expect(summarize(outcome), `${caller} differs from checkAll\n${singleFile(log)}`).toBe(
-          summarize(expected),
-        );
-    }
-    branches.assertReached('conforms', 10);
-    branches.assertReached('unsafe', 10);
-  });
+      const branches = new BranchCounts(logs.length);
+      for (const log of logs) {
+        const expected = await checkWithLibrary(log);
+        branches.add(expected.verdict);
+        const outcomeByCaller = {
+          check: checkOutcomes.get(log.id!),
+          ...(followOutcomes && {
+            '--follow': followOutcomes.get(log.id!),
+            createChecker: checkIncrementally(log),
+          }),
+        };
+        for (const [caller, outcome] of Object.entries(outcomeByCaller))
+          expect(summarize(outcome), `${caller} differs from checkAll\n${singleFile(log)}`).toBe(
+            summarize(expected),
+          );
+      }
+      branches.assertReached('conforms', 10);
+      branches.assertReached('unsafe', 10);
+    },
+  );
 });

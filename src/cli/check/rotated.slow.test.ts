@@ -287,16 +287,20 @@ describe('a folder with a correct trace', () => {
     ]);
   });
 
-  it('is inconclusive if a symbolic link points to a trace outside the folder', async () => {
-    const outsidePath = `${folder}.ndjson`;
-    writeFileSync(outsidePath, toNdjson(header(), ...FIRST_ROUND));
-    symlinkSync(outsidePath, join(folder, 'link.log'));
-    try {
-      expect((await check(CORRECT_FILES)).code).toBe(2);
-    } finally {
-      rmSync(outsidePath);
-    }
-  });
+  it(
+    'is inconclusive if a symbolic link points to a trace outside the folder',
+    { tags: 'needs-symlinks' },
+    async () => {
+      const outsidePath = `${folder}.ndjson`;
+      writeFileSync(outsidePath, toNdjson(header(), ...FIRST_ROUND));
+      symlinkSync(outsidePath, join(folder, 'link.log'));
+      try {
+        expect((await check(CORRECT_FILES)).code).toBe(2);
+      } finally {
+        rmSync(outsidePath);
+      }
+    },
+  );
 
   it.each([
     ['other.log.gz', gzipSync(toNdjson(header(), ...SECOND_ROUND)).subarray(0, 30)],

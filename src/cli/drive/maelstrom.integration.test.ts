@@ -2,6 +2,7 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'no
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
+import { tempFolderVariable } from '../../base/temp-error.js';
 import { runPaxcheck } from '../../testing/cli.js';
 import { driveCommand } from './drive.js';
 
@@ -23,7 +24,10 @@ function driveNode(answer: string, ...options: string[]) {
       ...['drive', '--maelstrom', '--node-count', '1', ...options],
       ...['--', process.execPath, 'node.cjs'],
     ],
-    { cwd: folder, env: { TMPDIR: folder, INIT_CWD: folder, GITHUB_STEP_SUMMARY: '' } },
+    {
+      cwd: folder,
+      env: { [tempFolderVariable()]: folder, INIT_CWD: folder, GITHUB_STEP_SUMMARY: '' },
+    },
   );
 }
 

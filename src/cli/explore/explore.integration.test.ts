@@ -54,21 +54,25 @@ describe('the text report of paxcheck explore', () => {
 });
 
 describe('paxcheck explore reports partial results as inconclusive, with exit code 2, when interrupted', () => {
-  it.each(['1', '2'])('with %s threads (A=6 B=4 V=2, grid quorums)', async (threads) => {
-    // With grid quorums the acceptors are not interchangeable, so symmetry reduction cannot
-    // shorten the search. It is therefore certain to be still running when the test interrupts it
-    // after 5 seconds.
-    const { status, stdout } = await explore(
-      ['-a', '6', '-b', '4', '--quorums', '2x3', '-t', threads, '--json'],
-      5000,
-    );
-    expect(status).toBe(2);
-    expect(JSON.parse(stdout)).toMatchObject({
-      verdict: 'inconclusive',
-      limit: 'interrupt',
-      complete: false,
-    });
-  });
+  it.each(['1', '2'])(
+    'with %s threads (A=6 B=4 V=2, grid quorums)',
+    { tags: 'needs-signals' },
+    async (threads) => {
+      // With grid quorums the acceptors are not interchangeable, so symmetry reduction cannot
+      // shorten the search. It is therefore certain to be still running when the test interrupts it
+      // after 5 seconds.
+      const { status, stdout } = await explore(
+        ['-a', '6', '-b', '4', '--quorums', '2x3', '-t', threads, '--json'],
+        5000,
+      );
+      expect(status).toBe(2);
+      expect(JSON.parse(stdout)).toMatchObject({
+        verdict: 'inconclusive',
+        limit: 'interrupt',
+        complete: false,
+      });
+    },
+  );
 });
 
 describe('--max-seconds during tabulation', () => {

@@ -1,6 +1,5 @@
 import {
   chmodSync,
-  existsSync,
   mkdtempSync,
   readFileSync,
   readdirSync,
@@ -80,15 +79,18 @@ describe('explore --graph', () => {
     expect(readdirSync(folder)).toEqual(['graph.dot']);
   });
 
-  it('follows a symbolic link, and writes to a device without replacing it', () => {
+  it('follows a symbolic link', { tags: 'needs-symlinks' }, () => {
     writeFileSync(join(folder, 'real'), 'old');
     symlinkSync(join(folder, 'real'), join(folder, 'link'));
     saveGraph(protocol, 'full', join(folder, 'link'));
     expect(readFileSync(join(folder, 'real'), 'utf8')).toContain('paxcheck-graph');
-    if (!existsSync('/dev/null')) return;
+    expect(readdirSync(folder).sort()).toEqual(['link', 'real']);
+  });
+
+  it('does not replace a device', { tags: ['needs-symlinks', 'needs-dev-null'] }, () => {
     symlinkSync('/dev/null', join(folder, 'null'));
     saveGraph(protocol, 'full', join(folder, 'null'));
-    expect(readdirSync(folder).sort()).toEqual(['link', 'null', 'real']);
+    expect(readdirSync(folder)).toEqual(['null']);
   });
 
   it('throws UsageError for a folder, a missing folder and a read-only file', () => {

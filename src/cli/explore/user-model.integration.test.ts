@@ -417,15 +417,19 @@ describe('a search that cannot finish is inconclusive', () => {
     });`,
   );
 
-  it.each([[[]], [['--random', '1000000000']]])('after Ctrl-C, with %j', async (args) => {
-    expect(
-      await exploreJson(['--module', endless, '--param', 'message=interrupt me', ...args]),
-    ).toMatchObject({
-      status: 2,
-      verdict: 'inconclusive',
-      limit: 'interrupt',
-    });
-  });
+  it.each([[[]], [['--random', '1000000000']]])(
+    'after Ctrl-C, with %j',
+    { tags: 'needs-signals' },
+    async (args) => {
+      expect(
+        await exploreJson(['--module', endless, '--param', 'message=interrupt me', ...args]),
+      ).toMatchObject({
+        status: 2,
+        verdict: 'inconclusive',
+        limit: 'interrupt',
+      });
+    },
+  );
 
   it("when Node's heap is full", async () => {
     expect(

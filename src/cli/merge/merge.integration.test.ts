@@ -148,7 +148,7 @@ describe('paxcheck merge', () => {
     );
   });
 
-  it('Ctrl-C ends a check and its threads', async () => {
+  it('Ctrl-C ends a check and its threads', { tags: 'needs-signals' }, async () => {
     const child = startPaxcheck(['check', '--verbose', '--threads', '2', 'logs', '-'], {
       cwd: folder,
     });

@@ -58,16 +58,20 @@ async function interrupt(args: string[], signal: NodeJS.Signals, awaitedFile: st
 test.each([
   ['SIGINT', 'continue'],
   ['SIGTERM', 'loop'],
-] as const)('%s keeps the finding of a module that is told to %s', async (signal, THEN) => {
-  const SAVED = `${signal}.json`;
-  const args = [...MODULE, ...ENDLESS, '--json', '--shard', '1/1', '--save', SAVED];
-  const input = await interrupt(args, signal, `${SAVED}.seen`, { SAVED, THEN });
-  expect(JSON.parse(input)).toMatchObject({ verdict: 'unsafe', interrupted: signal });
-  const merged = runPaxcheck(['merge', '-'], { input });
-  expect(merged).toMatchObject({ status: 1, stdout: expect.stringContaining('validity') });
-  const replayed = runPaxcheck([...MODULE, '--replay', SAVED], { cwd, env: { SAVED: 'none' } });
-  expect(replayed).toMatchObject({ status: 1, stdout: expect.stringContaining('validity') });
-});
+] as const)(
+  '%s keeps the finding of a module that is told to %s',
+  { tags: 'needs-signals' },
+  async (signal, THEN) => {
+    const SAVED = `${signal}.json`;
+    const args = [...MODULE, ...ENDLESS, '--json', '--shard', '1/1', '--save', SAVED];
+    const input = await interrupt(args, signal, `${SAVED}.seen`, { SAVED, THEN });
+    expect(JSON.parse(input)).toMatchObject({ verdict: 'unsafe', interrupted: signal });
+    const merged = runPaxcheck(['merge', '-'], { input });
+    expect(merged).toMatchObject({ status: 1, stdout: expect.stringContaining('validity') });
+    const replayed = runPaxcheck([...MODULE, '--replay', SAVED], { cwd, env: { SAVED: 'none' } });
+    expect(replayed).toMatchObject({ status: 1, stdout: expect.stringContaining('validity') });
+  },
+);
 
 test.runIf(process.platform === 'linux')('an interrupted test leaves no process', async () => {
   const args = [...DRIVE, ...ENDLESS, '--save', 'bug.json', '--', process.execPath, 'process.cjs'];

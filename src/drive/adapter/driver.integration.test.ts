@@ -1,9 +1,10 @@
-import { execFileSync } from 'node:child_process';
-import { existsSync, mkdtempSync, readFileSync, readdirSync, rmSync } from 'node:fs';
+import { existsSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
+import { processesWith } from '../../testing/processes.js';
+import { tempFolderVariable } from '../../base/temp-error.js';
 import { bundled } from '../../testing/bundled.mjs';
 import { startPaxcheck } from '../../testing/cli.js';
 import { AdapterProcess } from './driver.js';
@@ -22,25 +23,6 @@ const misbehavingAdapter = (faultName: string, ...args: string[]): string[] => [
   faultName,
   ...args,
 ];
-
-/** Lists the processes, except zombies, whose command line contains the text. */
-function processesWith(text: string): string[] {
-  const ownPid = String(process.pid);
-  try {
-    return readdirSync('/proc').filter((pid) => {
-      if (!/^\d+$/.test(pid) || pid === ownPid) return false;
-      try {
-        return readFileSync(`/proc/${pid}/cmdline`, 'utf8').includes(text);
-      } catch {
-        return false;
-      }
-    });
-  } catch {
-    return execFileSync('ps', ['-A', '-o', 'args='], { encoding: 'utf8' })
-      .split('\n')
-      .filter((line) => line.includes(text));
-  }
-}
 
 /**
  * Waits until the condition holds once; a count of processes may change again at any time. Allows
@@ -137,6 +119,7 @@ describe('adapter failures are reported as adapter errors, not as violations', (
   ];
   test.concurrent.each(cases)(
     'reports a %s adapter as %s and leaves no process running',
+    { tags: 'needs-unix-tools' },
     async (faultName, code, message, options) => {
       const marker = createMarker();
       const error = await runSession(misbehavingAdapter(faultName, '--mark', marker), options);
@@ -150,28 +133,36 @@ describe('adapter failures are reported as adapter errors, not as violations', (
     },
   );
 
-  test.concurrent('kills the processes that an adapter forked', async () => {
-    const marker = createMarker();
-    expect(await runSession(misbehavingAdapter('fork', '--mark', marker))).toBeNull();
-    await waitUntil(() => processesWith(marker).length === 0);
-  });
+  test.concurrent(
+    'kills the processes that an adapter forked',
+    { tags: 'needs-unix-tools' },
+    async () => {
+      const marker = createMarker();
+      expect(await runSession(misbehavingAdapter('fork', '--mark', marker))).toBeNull();
+      await waitUntil(() => processesWith(marker).length === 0);
+    },
+  );
 
-  test('does not time out on an answer that arrived while paxcheck was suspended', async () => {
-    const driver = new AdapterProcess(
-      ['sh', '-c', `read command; echo '${HELLO}'; exec sleep 60`],
-      {
-        startTimeout: 1000,
-      },
-    );
-    try {
-      const hello = driver.start();
-      // Block this process while the clock advances, as Ctrl-Z followed by `fg` would.
-      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 2000);
-      expect(await hello).toMatchObject({ version: 1 });
-    } finally {
-      await driver.close();
-    }
-  });
+  test(
+    'does not time out on an answer that arrived while paxcheck was suspended',
+    { tags: 'needs-unix-tools' },
+    async () => {
+      const driver = new AdapterProcess(
+        ['sh', '-c', `read command; echo '${HELLO}'; exec sleep 60`],
+        {
+          startTimeout: 1000,
+        },
+      );
+      try {
+        const hello = driver.start();
+        // Block this process while the clock advances, as Ctrl-Z followed by `fg` would.
+        Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 2000);
+        expect(await hello).toMatchObject({ version: 1 });
+      } finally {
+        await driver.close();
+      }
+    },
+  );
 
   test.each<[string, string, RegExp]>([
     [
@@ -247,32 +238,40 @@ describe('adapter failures are reported as adapter errors, not as violations', (
     });
   });
 
-  test('reports an adapter that exits between two commands or closes its input', async () => {
-    const adapterRunningAfterHello = (code: string): string[] => [
-      process.execPath,
-      '-e',
-      `process.stdin.once('data', () => { console.log('${HELLO}'); ${code} })`,
-    ];
-    expect(await runSession(adapterRunningAfterHello('process.exit(0)'))).toMatchObject({
-      code: 'ADAPTER_EXITED',
-      message: expect.stringContaining('exited with code 0'),
-    });
-    expect(
-      await runSession(['sh', '-c', `read command; exec 0<&-; echo '${HELLO}'; exec sleep 60`]),
-    ).toMatchObject({
-      code: 'ADAPTER_EXITED',
-      message: expect.stringContaining('closed its input'),
-    });
-  });
+  test(
+    'reports an adapter that exits between two commands or closes its input',
+    { tags: 'needs-unix-tools' },
+    async () => {
+      const adapterRunningAfterHello = (code: string): string[] => [
+        process.execPath,
+        '-e',
+        `process.stdin.once('data', () => { console.log('${HELLO}'); ${code} })`,
+      ];
+      expect(await runSession(adapterRunningAfterHello('process.exit(0)'))).toMatchObject({
+        code: 'ADAPTER_EXITED',
+        message: expect.stringContaining('exited with code 0'),
+      });
+      expect(
+        await runSession(['sh', '-c', `read command; exec 0<&-; echo '${HELLO}'; exec sleep 60`]),
+      ).toMatchObject({
+        code: 'ADAPTER_EXITED',
+        message: expect.stringContaining('closed its input'),
+      });
+    },
+  );
 
-  test('tells silent failures apart by how the process ended', async () => {
-    const signatures: string[] = [];
-    for (const ending of ['exit 3', 'exit 3', 'kill -TERM $$', 'kill -KILL $$']) {
-      const script = `read hello; echo '${HELLO}'; read init; ${ending}`;
-      signatures.push(signatureOf((await runSession(['sh', '-c', script]))!));
-    }
-    expect(signatures.map((signature) => signatures.indexOf(signature))).toEqual([0, 0, 2, 3]);
-  });
+  test(
+    'tells silent failures apart by how the process ended',
+    { tags: 'needs-unix-tools' },
+    async () => {
+      const signatures: string[] = [];
+      for (const ending of ['exit 3', 'exit 3', 'kill -TERM $$', 'kill -KILL $$']) {
+        const script = `read hello; echo '${HELLO}'; read init; ${ending}`;
+        signatures.push(signatureOf((await runSession(['sh', '-c', script]))!));
+      }
+      expect(signatures.map((signature) => signatures.indexOf(signature))).toEqual([0, 0, 2, 3]);
+    },
+  );
 
   test('reports an error answer, an unsupported protocol version and a non-object answer', async () => {
     const adapterAnswering = (answer: string): string[] => [
@@ -300,12 +299,13 @@ describe('adapter failures are reported as adapter errors, not as violations', (
 
 describe('cleanup of adapter processes and temporary folders', () => {
   const spawnDrive = (args: readonly string[], tempDir: string) =>
-    startPaxcheck(['drive', ...args], { env: { TMPDIR: tempDir } });
+    startPaxcheck(['drive', ...args], { env: { [tempFolderVariable()]: tempDir } });
   const leftoverFolders = (tempDir: string): string[] =>
     readdirSync(tempDir).filter((name) => name.startsWith('paxcheck-'));
 
   test.concurrent.each(['SIGINT', 'SIGTERM'] as const)(
     'leaves no processes, forked or not, and no folders after %s during a run',
+    { tags: 'needs-unix-tools' },
     async (signal) => {
       const [marker, tempDir] = [createMarker(), mkdtempSync(join(tmpdir(), 'driver-test-'))];
       const driveProcess = spawnDrive(
@@ -327,27 +327,31 @@ describe('cleanup of adapter processes and temporary folders', () => {
     },
   );
 
-  test('leaves no hanging adapter, forked process or folder after SIGKILL', async () => {
-    const [marker, tempDir] = [createMarker(), mkdtempSync(join(tmpdir(), 'driver test-'))];
-    const readyFile = join(tempDir, 'asked');
-    const hangingAdapter = [
-      'sh',
-      '-c',
-      `trap '' HUP TERM; read command; sleep 300 & : >"$1"; sleep 300; exit`,
-      marker,
-      readyFile,
-    ];
-    const driveProcess = spawnDrive(['--start-timeout', '300', '--', ...hangingAdapter], tempDir);
-    // Wait for a file rather than counting processes, because a forked child shows paxcheck's
-    // command line until it calls exec.
-    await waitUntil(() => existsSync(readyFile));
-    expect(leftoverFolders(tempDir)).toHaveLength(1);
-    driveProcess.kill('SIGKILL');
-    await waitUntil(
-      () => processesWith(marker).length === 0 && leftoverFolders(tempDir).length === 0,
-    );
-    rmSync(tempDir, { recursive: true });
-  });
+  test(
+    'leaves no hanging adapter, forked process or folder after SIGKILL',
+    { tags: 'needs-unix-tools' },
+    async () => {
+      const [marker, tempDir] = [createMarker(), mkdtempSync(join(tmpdir(), 'driver test-'))];
+      const readyFile = join(tempDir, 'asked');
+      const hangingAdapter = [
+        'sh',
+        '-c',
+        `trap '' HUP TERM; read command; sleep 300 & : >"$1"; sleep 300; exit`,
+        marker,
+        readyFile,
+      ];
+      const driveProcess = spawnDrive(['--start-timeout', '300', '--', ...hangingAdapter], tempDir);
+      // Wait for a file rather than counting processes, because a forked child shows paxcheck's
+      // command line until it calls exec.
+      await waitUntil(() => existsSync(readyFile));
+      expect(leftoverFolders(tempDir)).toHaveLength(1);
+      driveProcess.kill('SIGKILL');
+      await waitUntil(
+        () => processesWith(marker).length === 0 && leftoverFolders(tempDir).length === 0,
+      );
+      rmSync(tempDir, { recursive: true });
+    },
+  );
 
   test("escapes terminal control codes in an adapter's error message and truncates it", async () => {
     const tempDir = mkdtempSync(join(tmpdir(), 'driver-test-'));
@@ -371,6 +375,7 @@ describe('cleanup of adapter processes and temporary folders', () => {
 
   test.concurrent(
     'exits with code 4 and one message, leaving nothing behind, if the adapter hangs',
+    { tags: 'needs-unix-tools' },
     async () => {
       const [marker, tempDir] = [createMarker(), mkdtempSync(join(tmpdir(), 'driver-test-'))];
       const driveProcess = spawnDrive(

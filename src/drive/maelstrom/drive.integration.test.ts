@@ -97,13 +97,17 @@ describe('the verdict on Maelstrom nodes', () => {
     expect(result.gaps.join()).toContain('another type');
   });
 
-  it('is inconclusive if the node serves only before the first fault', async () => {
-    const result = await driveNode(
-      `if (process.listenerCount('SIGCONT') === 0) process.on('SIGCONT', () => store.set('stuck'));
+  it(
+    'is inconclusive if the node serves only before the first fault',
+    { tags: 'needs-signals' },
+    async () => {
+      const result = await driveNode(
+        `if (process.listenerCount('SIGCONT') === 0) process.on('SIGCONT', () => store.set('stuck'));
        if (!store.has('stuck')) reply(apply(body))`,
-      { faults: 'pause', timeLimit: 5 },
-    );
-    expect(result.verdict).toBe('inconclusive');
-    expect(result.rounds[0]?.servedOnlyBeforeFaults).toBe(true);
-  });
+        { faults: 'pause', timeLimit: 5 },
+      );
+      expect(result.verdict).toBe('inconclusive');
+      expect(result.rounds[0]?.servedOnlyBeforeFaults).toBe(true);
+    },
+  );
 });

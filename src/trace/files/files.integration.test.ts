@@ -33,9 +33,6 @@ beforeAll(() => {
     'elsewhere/d.ndjson',
   ])
     writeFileSync(join(folder, path), path);
-  symlinkSync(join(folder, 'elsewhere'), join(folder, 'logs/outside'));
-  symlinkSync(join(folder, 'elsewhere/d.ndjson'), join(folder, 'logs/outside.ndjson'));
-  symlinkSync(join(folder, 'logs'), join(folder, 'logs/b/loop'));
 });
 
 afterAll(() => {
@@ -90,73 +87,88 @@ describe('opening input files', () => {
     }
   });
 
-  test("lists a folder's *.ndjson files recursively and sorted, without following links", async () => {
-    const expected = ['logs/a.ndjson', 'logs/b.ndjson', 'logs/b/deep/c.ndjson'].map((path) => [
-      join(folder, path),
-      path,
-    ]);
-    expect(await contentsOf(join(folder, 'logs'))).toEqual(expected);
-  });
+  test(
+    "lists a folder's *.ndjson files recursively and sorted, without following links",
+    { tags: 'needs-symlinks' },
+    async () => {
+      symlinkSync(join(folder, 'elsewhere'), join(folder, 'logs/outside'));
+      symlinkSync(join(folder, 'elsewhere/d.ndjson'), join(folder, 'logs/outside.ndjson'));
+      symlinkSync(join(folder, 'logs'), join(folder, 'logs/b/loop'));
+      const expected = ['logs/a.ndjson', 'logs/b.ndjson', 'logs/b/deep/c.ndjson'].map((path) => [
+        join(folder, path),
+        path,
+      ]);
+      expect(await contentsOf(join(folder, 'logs'))).toEqual(expected);
+    },
+  );
 
-  test('finds traces by content regardless of name, and gives a reason for each skipped file', async () => {
-    const header = '{"format":"paxos-trace"}\n';
-    const [traceFolder, otherFolder] = [join(folder, 'names/read'), join(folder, 'names/other')];
-    for (const path of [traceFolder, otherFolder]) mkdirSync(path, { recursive: true });
-    const traceFiles = {
-      'A.NDJSON': '',
-      'b.jsonl': header,
-      'c.log': `\n \n${header}`,
-      'd.ndjson.1': `\ufeff${header}`,
-      'e.json': JSON.stringify({ version: '1.0', format: 'paxos-trace' }, null, 2),
-      'f.log.2': '{"at":"a1","kind":"crash"}\n',
-      'g.1.gz': gzipSync(header),
-      h: Buffer.from(`\ufeff${header}`, 'utf16le'),
-    };
-    for (const [name, text] of Object.entries(traceFiles))
-      writeFileSync(join(traceFolder, name), text);
-    const otherFiles = {
-      'i.json': '{"format":"paxcheck-corpus"}',
-      'j.md': `An example:\n${header}`,
-      'k.log': 'listening',
-      'l.gz': gzipSync('text'),
-      m: '',
-    };
-    for (const [name, text] of Object.entries(otherFiles))
-      writeFileSync(join(otherFolder, name), text);
-    symlinkSync(join(folder, 'elsewhere/d.ndjson'), join(otherFolder, 'n.ndjson'));
-    symlinkSync(join(traceFolder, 'b.jsonl'), join(otherFolder, 'o.jsonl'));
-    const files: string[] = [];
-    const skippedFiles: SkippedFile[] = [];
-    for await (const { file } of openTraces(join(folder, 'names'), {
-      onSkippedFiles: (entries) => skippedFiles.push(...entries),
-    }))
-      files.push(file);
-    expect(files).toEqual(Object.keys(traceFiles).map((name) => join(traceFolder, name)));
-    expect(skippedFiles.map(({ file }) => file)).toEqual(
-      [...Object.keys(otherFiles), 'n.ndjson'].map((name) => join(otherFolder, name)),
-    );
-    expect(new Set(skippedFiles.map(({ reason }) => reason))).toEqual(
-      new Set([
-        'not a trace',
-        'a symbolic link that leaves the folder; pass it as an argument to read it',
-      ]),
-    );
-  });
+  test(
+    'finds traces by content regardless of name, and gives a reason for each skipped file',
+    { tags: 'needs-symlinks' },
+    async () => {
+      const header = '{"format":"paxos-trace"}\n';
+      const [traceFolder, otherFolder] = [join(folder, 'names/read'), join(folder, 'names/other')];
+      for (const path of [traceFolder, otherFolder]) mkdirSync(path, { recursive: true });
+      const traceFiles = {
+        'A.NDJSON': '',
+        'b.jsonl': header,
+        'c.log': `\n \n${header}`,
+        'd.ndjson.1': `\ufeff${header}`,
+        'e.json': JSON.stringify({ version: '1.0', format: 'paxos-trace' }, null, 2),
+        'f.log.2': '{"at":"a1","kind":"crash"}\n',
+        'g.1.gz': gzipSync(header),
+        h: Buffer.from(`\ufeff${header}`, 'utf16le'),
+      };
+      for (const [name, text] of Object.entries(traceFiles))
+        writeFileSync(join(traceFolder, name), text);
+      const otherFiles = {
+        'i.json': '{"format":"paxcheck-corpus"}',
+        'j.md': `An example:\n${header}`,
+        'k.log': 'listening',
+        'l.gz': gzipSync('text'),
+        m: '',
+      };
+      for (const [name, text] of Object.entries(otherFiles))
+        writeFileSync(join(otherFolder, name), text);
+      symlinkSync(join(folder, 'elsewhere/d.ndjson'), join(otherFolder, 'n.ndjson'));
+      symlinkSync(join(traceFolder, 'b.jsonl'), join(otherFolder, 'o.jsonl'));
+      const files: string[] = [];
+      const skippedFiles: SkippedFile[] = [];
+      for await (const { file } of openTraces(join(folder, 'names'), {
+        onSkippedFiles: (entries) => skippedFiles.push(...entries),
+      }))
+        files.push(file);
+      expect(files).toEqual(Object.keys(traceFiles).map((name) => join(traceFolder, name)));
+      expect(skippedFiles.map(({ file }) => file)).toEqual(
+        [...Object.keys(otherFiles), 'n.ndjson'].map((name) => join(otherFolder, name)),
+      );
+      expect(new Set(skippedFiles.map(({ reason }) => reason))).toEqual(
+        new Set([
+          'not a trace',
+          'a symbolic link that leaves the folder; pass it as an argument to read it',
+        ]),
+      );
+    },
+  );
 
-  test('opens an explicitly named file regardless of its name, even through a link', async () => {
-    expect(await contentsOf(join(folder, 'logs/notes.txt'))).toEqual([
-      [join(folder, 'logs/notes.txt'), 'logs/notes.txt'],
-    ]);
-    expect(await contentsOf(join(folder, 'logs/outside.ndjson'))).toEqual([
-      [join(folder, 'logs/outside.ndjson'), 'elsewhere/d.ndjson'],
-    ]);
-  });
+  test(
+    'opens an explicitly named file regardless of its name, even through a link',
+    { tags: 'needs-symlinks' },
+    async () => {
+      expect(await contentsOf(join(folder, 'logs/notes.txt'))).toEqual([
+        [join(folder, 'logs/notes.txt'), 'logs/notes.txt'],
+      ]);
+      const link = join(folder, 'link.ndjson');
+      symlinkSync(join(folder, 'elsewhere/d.ndjson'), link);
+      expect(await contentsOf(link)).toEqual([[link, 'elsewhere/d.ndjson']]);
+    },
+  );
 
   test('reads standard input for "-"', async () => {
     expect(await contentsOf('-', bytesOf('from stdin'))).toEqual([['-', 'from stdin']]);
   });
 
-  test.skipIf(process.platform === 'win32')('can read a named pipe a second time', async () => {
+  test('can read a named pipe a second time', { tags: 'needs-unix-tools' }, async () => {
     const pipe = join(folder, 'pipe');
     execFileSync('sh', ['-c', 'mkfifo "$0"', pipe]);
     const writer = writeFile(pipe, 'from a pipe');
@@ -208,8 +220,9 @@ describe('opening input files', () => {
     }
   });
 
-  test.skipIf(process.getuid?.() === 0)(
+  test(
     'reports a file without read permission as FILE_NOT_READABLE',
+    { tags: 'needs-permissions' },
     async () => {
       const file = join(folder, 'secret.ndjson');
       writeFileSync(file, '');

@@ -25,7 +25,9 @@ async function find(files: Record<string, string | Buffer>) {
     mayHaveTextState: false,
   });
   const names = found.runs.map((run) =>
-    run.flatMap((log) => log.files.map(({ file }) => relative(folder, file))).join(' '),
+    run
+      .flatMap((log) => log.files.map(({ file }) => relative(folder, file).replaceAll('\\', '/')))
+      .join(' '),
   );
   return { ...found, names };
 }

@@ -43,9 +43,17 @@ describe('explore --module --threads', () => {
     ['--continue', { verdict: 'conforms', distinct: 60_001, depth: 31, transitions: 118_000 }],
     ['--param event=violate', { verdict: 'unsafe', violation: { length: 25 } }],
     ['--max-states 55000', { verdict: 'inconclusive', limit: 'states' }],
-    ['--param event=interrupt --param levels=1e9', { verdict: 'inconclusive', limit: 'interrupt' }],
   ])('with %s gives %j', (args, expected) => {
     expect(JSON.parse(explore(args).stdout)).toMatchObject({ ...expected, threads: 2 });
+  });
+
+  it('is inconclusive after Ctrl-C', { tags: 'needs-signals' }, () => {
+    const { stdout } = explore('--param event=interrupt --param levels=1e9');
+    expect(JSON.parse(stdout)).toMatchObject({
+      verdict: 'inconclusive',
+      limit: 'interrupt',
+      threads: 2,
+    });
   });
 
   it.each([

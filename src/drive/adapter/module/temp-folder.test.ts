@@ -11,17 +11,36 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, test, vi } from 'vitest';
-import { TempFolderError } from '../../../base/temp-error.js';
+import { TempFolderError, tempFolderVariable } from '../../../base/temp-error.js';
 import { DriverError } from '../error.js';
 import { withDisks } from './setup.js';
 import { createNameOnlyDisks, createTemporaryDisks } from '../temp-folder.js';
 
+type FillDisk = (disk: string, outsideFolder: string) => void;
+
+function expectRemoval(fillDisk: FillDisk): void {
+  const outsideFolder = mkdtempSync(join(tmpdir(), 'disks-test-'));
+  writeFileSync(join(outsideFolder, 'mine'), '');
+  const disks = createTemporaryDisks();
+  try {
+    const firstDisk = disks.next();
+    fillDisk(firstDisk, outsideFolder);
+    const secondDisk = disks.next();
+    expect(readdirSync(disks.root)).toEqual([secondDisk.slice(disks.root.length + 1)]);
+    expect(readdirSync(secondDisk)).toEqual([]);
+    expect(readdirSync(outsideFolder)).toEqual(['mine']);
+  } finally {
+    disks.remove();
+    rmSync(outsideFolder, { recursive: true });
+  }
+  expect(existsSync(disks.root)).toBe(false);
+}
+
 describe('temporary disks', () => {
-  test.each<[string, (disk: string, outsideFolder: string) => void]>([
+  test.each<[string, FillDisk]>([
     ['nothing', () => undefined],
     ['a file', (disk) => writeFileSync(join(disk, 'state'), '1')],
     ['folders', (disk) => mkdirSync(join(disk, 'a', 'b'), { recursive: true })],
-    ['a link to a folder', (disk, outsideFolder) => symlinkSync(outsideFolder, join(disk, 'link'))],
     ['nothing, and is gone', (disk) => rmdirSync(disk)],
     [
       'nothing, and is a file',
@@ -30,6 +49,13 @@ describe('temporary disks', () => {
         writeFileSync(disk, '');
       },
     ],
+  ])(
+    'removes a disk that holds %s when the next one is created, and nothing outside it',
+    (_, fillDisk) => expectRemoval(fillDisk),
+  );
+
+  test.each<[string, FillDisk]>([
+    ['a link to a folder', (disk, outsideFolder) => symlinkSync(outsideFolder, join(disk, 'link'))],
     [
       'nothing, and is a link to a folder',
       (disk, outsideFolder) => {
@@ -38,24 +64,9 @@ describe('temporary disks', () => {
       },
     ],
   ])(
-    'removes a disk that holds %s when the next one is created, and nothing outside it',
-    (_, fillDisk) => {
-      const outsideFolder = mkdtempSync(join(tmpdir(), 'disks-test-'));
-      writeFileSync(join(outsideFolder, 'mine'), '');
-      const disks = createTemporaryDisks();
-      try {
-        const firstDisk = disks.next();
-        fillDisk(firstDisk, outsideFolder);
-        const secondDisk = disks.next();
-        expect(readdirSync(disks.root)).toEqual([secondDisk.slice(disks.root.length + 1)]);
-        expect(readdirSync(secondDisk)).toEqual([]);
-        expect(readdirSync(outsideFolder)).toEqual(['mine']);
-      } finally {
-        disks.remove();
-        rmSync(outsideFolder, { recursive: true });
-      }
-      expect(existsSync(disks.root)).toBe(false);
-    },
+    'removes a disk that holds %s, but not that folder',
+    { tags: 'needs-symlinks' },
+    (_, fillDisk) => expectRemoval(fillDisk),
   );
 
   test('removes the folders of nodes, whether or not they were used', () => {
@@ -72,18 +83,24 @@ describe('temporary disks', () => {
   });
 
   test.each([
-    ['missing/below', /missing\/below: the folder does not exist/],
-    ['file', /file: the path is not a folder/],
-  ])('reports the problem and a hint if TMPDIR is %s', (name, message) => {
+    ['missing/below', /missing[\\/]below: the folder does not exist/],
+    // Windows has one error code for both cases.
+    [
+      'file',
+      process.platform === 'win32'
+        ? /file: the folder does not exist/
+        : /file: the path is not a folder/,
+    ],
+  ])('reports the problem and a hint if the temporary folder is %s', (name, message) => {
     const parentFolder = mkdtempSync(join(tmpdir(), 'disks-test-'));
     writeFileSync(join(parentFolder, 'file'), '');
-    vi.stubEnv('TMPDIR', join(parentFolder, name));
+    vi.stubEnv(tempFolderVariable(), join(parentFolder, name));
     try {
       expect(() => createTemporaryDisks()).toThrow(
         expect.objectContaining({
           name: 'TempFolderError',
           message: expect.stringMatching(message),
-          hint: expect.stringContaining('TMPDIR'),
+          hint: expect.stringContaining(tempFolderVariable()),
           isFull: false,
         }),
       );

@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { afterAll, describe, expect, it } from 'vitest';
+import { tempFolderVariable } from '../../../base/temp-error.js';
 import { bundled } from '../../../testing/bundled.mjs';
 import { runPaxcheck, startPaxcheck } from '../../../testing/cli.js';
 import type { ClusterReport } from '../report/report.js';
@@ -107,12 +108,12 @@ describe('drive --threads', () => {
     expect(stderr).toBe(singleThreaded.stdout);
   });
 
-  it('ends on Ctrl-C and leaves no folder behind', async () => {
+  it('ends on Ctrl-C and leaves no folder behind', { tags: 'needs-signals' }, async () => {
     const temporaryFolder = join(folder, 'temporary');
     mkdirSync(temporaryFolder);
     const child = startPaxcheck(
       `${DRIVE} --runs 1000000 --threads 2 --module node.mjs`.split(' '),
-      { cwd: folder, env: { TMPDIR: temporaryFolder } },
+      { cwd: folder, env: { [tempFolderVariable()]: temporaryFolder } },
     );
     await once(child.stderr, 'data');
     child.kill('SIGINT');

@@ -7,6 +7,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, describe, expect, test } from 'vitest';
+import { processesWith } from '../../../testing/processes.js';
+import { tempFolderVariable } from '../../../base/temp-error.js';
 import { bundled } from '../../../testing/bundled.mjs';
 import { resultOf, startPaxcheck } from '../../../testing/cli.js';
 import { driveClusterCommand } from './drive.js';
@@ -47,17 +49,6 @@ for await (const line of createInterface({ input: process.stdin })) {
   return file;
 }
 
-/** Lists the processes whose command line contains the text. */
-const processesWith = (text: string): string[] =>
-  readdirSync('/proc').filter((pid) => {
-    if (!/^\d+$/.test(pid) || pid === String(process.pid)) return false;
-    try {
-      return readFileSync(`/proc/${pid}/cmdline`, 'utf8').includes(text);
-    } catch {
-      return false;
-    }
-  });
-
 async function waitUntil(condition: () => boolean): Promise<void> {
   const deadlineMs = Date.now() + 120_000;
   while (!condition() && Date.now() < deadlineMs)
@@ -69,7 +60,7 @@ async function waitUntil(condition: () => boolean): Promise<void> {
 async function runDriveCommand(...args: string[]) {
   const folder = mkdtempSync(join(tempDir, 'run-'));
   const driveProcess = startPaxcheck(['drive', '--role', 'cluster', ...args], {
-    env: { TMPDIR: folder },
+    env: { [tempFolderVariable()]: folder },
   });
   return {
     ...(await resultOf(driveProcess)),
@@ -207,6 +198,7 @@ describe('clusters of processes', () => {
   ];
   test.concurrent.each(ADAPTER_FAULTS)(
     '%s: exits with code 4 and leaves no process or folder of five nodes behind',
+    { tags: 'needs-unix-tools' },
     async (name, faultCode, options, code) => {
       const file = writeFaultyAdapter(name, faultCode);
       const { status, stdout, leftoverFolders } = await runDriveCommand(

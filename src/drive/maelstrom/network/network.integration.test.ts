@@ -90,20 +90,28 @@ describe('routing', () => {
   }
   const LOG_NEXT_LINE = 'read line; echo "$line" >&2';
 
-  it('delivers service replies during init, and other messages after init_ok', async () => {
-    const askService = `echo '{"src":"n0","dest":"lin-tso","body":{"type":"ts"}}'`;
-    const script = ANSWER_INIT.replace(';', () => `; ${askService}; ${LOG_NEXT_LINE};`);
-    expect(await stderrAfterEarlyRequest(`${script}; ${LOG_NEXT_LINE}`, PATIENCE_MS)).toEqual([
-      expect.stringContaining('ts_ok'),
-      expect.stringContaining('early'),
-    ]);
-  });
+  it(
+    'delivers service replies during init, and other messages after init_ok',
+    { tags: 'needs-unix-tools' },
+    async () => {
+      const askService = `echo '{"src":"n0","dest":"lin-tso","body":{"type":"ts"}}'`;
+      const script = ANSWER_INIT.replace(';', () => `; ${askService}; ${LOG_NEXT_LINE};`);
+      expect(await stderrAfterEarlyRequest(`${script}; ${LOG_NEXT_LINE}`, PATIENCE_MS)).toEqual([
+        expect.stringContaining('ts_ok'),
+        expect.stringContaining('early'),
+      ]);
+    },
+  );
 
-  it('delivers other messages after half the timeout to a node that awaits them in init', async () => {
-    expect(await stderrAfterEarlyRequest(`read init; ${LOG_NEXT_LINE}`, 4000)).toEqual([
-      expect.stringContaining('early'),
-    ]);
-  });
+  it(
+    'delivers other messages after half the timeout to a node that awaits them in init',
+    { tags: 'needs-unix-tools' },
+    async () => {
+      expect(await stderrAfterEarlyRequest(`read init; ${LOG_NEXT_LINE}`, 4000)).toEqual([
+        expect.stringContaining('early'),
+      ]);
+    },
+  );
 
   it('relays bodies unchanged despite blank lines, CRLF and split characters', async () => {
     const { ask, print, received } = await start();
@@ -158,7 +166,7 @@ describe('routing', () => {
     expect(fatesOf('first')).toEqual(['held', 'delivered']);
   });
 
-  it('loses messages instead of queueing without bound', async () => {
+  it('loses messages instead of queueing without bound', { tags: 'needs-signals' }, async () => {
     const { network, print, received, fatesOf } = await start({
       linkPolicy: ({ body }) => (body.type === 'held' ? 'hold' : 0),
       limits: { unreadBytes: 1_000_000, inFlightBytes: 250_000 },
@@ -223,15 +231,19 @@ describe('failing nodes', () => {
     ["yes why | tr -d '\\n' >&2", 'ADAPTER_FLOOD', '100,000 bytes to stderr'],
     ['yes "why $(printf %01000d 0)" >&2', 'ADAPTER_FLOOD', 'stderr: it wrote more than 1 MiB'],
     [`seq 100 | sed 's/.*/${SERVICE_WRITE}/'`, 'ADAPTER_FLOOD', 'store more than 10,000 bytes'],
-  ])('stops `%s` with %s and its stderr', async (script, code, text) => {
-    const error = await failureOf(`echo why >&2; ${script}; sleep 60`, { limits });
-    expect(error.message).toContain(text);
-    expect(error.message).toMatch(/^Node n0 /);
-    expect(error.code).toBe(code);
-    expect(error.stderr.join('\n')).toContain('why');
-  });
+  ])(
+    'stops `%s` with %s and its stderr',
+    { tags: 'needs-unix-tools' },
+    async (script, code, text) => {
+      const error = await failureOf(`echo why >&2; ${script}; sleep 60`, { limits });
+      expect(error.message).toContain(text);
+      expect(error.message).toMatch(/^Node n0 /);
+      expect(error.code).toBe(code);
+      expect(error.stderr.join('\n')).toContain('why');
+    },
+  );
 
-  it('stops a node that never answers init', async () => {
+  it('stops a node that never answers init', { tags: 'needs-unix-tools' }, async () => {
     expect(await failureOf('sleep 60', { initTimeoutMs: 50 })).toMatchObject({
       code: 'ADAPTER_TIMEOUT',
       message: 'Node n0 did not answer init within 0.05 s',
@@ -250,21 +262,25 @@ describe('failing nodes', () => {
     expect(network.failure?.code).toBe('ADAPTER_GARBAGE');
   });
 
-  it('saves stderr, including a last line without a newline', async () => {
-    const stderrFolder = mkdtempSync(join(tmpdir(), 'paxcheck-test-'));
-    onTestFinished(() => rmSync(stderrFolder, { recursive: true }));
-    const lines: string[] = [];
-    const { network } = open({
-      command: ['sh', '-c', `printf 'one\\ntwo' >&2; ${ANSWER_INIT}; sleep 60`],
-      nodeCount: 1,
-      stderrFolder,
-      onStderrLine: (node, text) => lines.push(`${node} ${text}`),
-    });
-    await network.start();
-    await network.close();
-    expect(lines).toEqual(['n0 one', 'n0 two']);
-    expect(readFileSync(join(stderrFolder, 'n0.log'), 'utf8')).toBe('one\ntwo\n');
-  });
+  it(
+    'saves stderr, including a last line without a newline',
+    { tags: 'needs-unix-tools' },
+    async () => {
+      const stderrFolder = mkdtempSync(join(tmpdir(), 'paxcheck-test-'));
+      onTestFinished(() => rmSync(stderrFolder, { recursive: true }));
+      const lines: string[] = [];
+      const { network } = open({
+        command: ['sh', '-c', `printf 'one\\ntwo' >&2; ${ANSWER_INIT}; sleep 60`],
+        nodeCount: 1,
+        stderrFolder,
+        onStderrLine: (node, text) => lines.push(`${node} ${text}`),
+      });
+      await network.start();
+      await network.close();
+      expect(lines).toEqual(['n0 one', 'n0 two']);
+      expect(readFileSync(join(stderrFolder, 'n0.log'), 'utf8')).toBe('one\ntwo\n');
+    },
+  );
 });
 
 describe.runIf(process.platform === 'linux')('ending processes', () => {
