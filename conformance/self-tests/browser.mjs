@@ -9,7 +9,7 @@ import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { buildPage } from '../../src/tools/build/page.mjs';
 
@@ -36,7 +36,7 @@ const findInstalledChromium = () =>
   );
 
 const resolveExecutable = (name) =>
-  name.includes('/')
+  basename(name) !== name
     ? name
     : spawnSync('sh', ['-c', `command -v ${name}`], { encoding: 'utf8' }).stdout.trim();
 
@@ -55,14 +55,14 @@ async function runPageTests(executablePath, page, extraArguments) {
   });
   const namesFiles = extraArguments.some((argument) => /^[^-].*\.test\.ts$/.test(argument));
   const vitestArguments = [
-    'vitest',
+    fileURLToPath(new URL('../../node_modules/vitest/vitest.mjs', import.meta.url)),
     'run',
     '--project',
     'integration',
     ...(namesFiles ? [] : ['src/web/chromium']),
     ...extraArguments,
   ];
-  const vitestProcess = spawn('npx', vitestArguments, {
+  const vitestProcess = spawn(process.execPath, vitestArguments, {
     stdio: 'inherit',
     env: { ...process.env, PAXCHECK_PAGE: page, PAXCHECK_BROWSER: server.wsEndpoint() },
   });
@@ -101,7 +101,7 @@ const isFindOnly = process.argv.includes('--find');
 if (chromium === undefined) {
   console.log(
     'skipped: no chromium; on Debian: apt-get install chromium-headless-shell, elsewhere: ' +
-      'PAXCHECK_CHROMIUM=/path/to/chromium npm run test:page',
+      'set the environment variable PAXCHECK_CHROMIUM to its path',
   );
   process.exitCode = isFindOnly ? 1 : 0;
 } else if (!isFindOnly) {

@@ -10,10 +10,13 @@ import { fileURLToPath } from 'node:url';
 
 export const ADAPTERS = fileURLToPath(new URL('../adapters/', import.meta.url));
 
+/** @type {Installer['command']} On Windows, npm is a batch file. */
+const NPM = process.platform === 'win32' ? ['cmd', '/c', 'npm'] : ['npm'];
+
 /** @type {Installer} */
 const npmInstall = {
   tools: {},
-  command: ['npm', 'ci', '--ignore-scripts', '--no-audit', '--no-fund'],
+  command: [...NPM, 'ci', '--ignore-scripts', '--no-audit', '--no-fund'],
 };
 
 /** @type {Installer} */

@@ -4,6 +4,7 @@
 //
 //   --install    Only installs.
 import { spawnSync } from 'node:child_process';
+import { fileURLToPath } from 'node:url';
 import { SUBJECTS, install } from './installers.mjs';
 
 for (const [name, subject] of Object.entries(SUBJECTS)) {
@@ -13,7 +14,7 @@ for (const [name, subject] of Object.entries(SUBJECTS)) {
 
 if (!process.argv.includes('--install')) {
   const vitestArguments = [
-    'vitest',
+    fileURLToPath(new URL('../../node_modules/vitest/vitest.mjs', import.meta.url)),
     'run',
     '--project',
     'integration',
@@ -24,7 +25,7 @@ if (!process.argv.includes('--install')) {
     'conformance/self-tests/vectors/third-party.integration.test.ts',
     'conformance/self-tests/whole-logs.integration.test.ts',
   ];
-  const { status } = spawnSync('npx', vitestArguments, {
+  const { status } = spawnSync(process.execPath, vitestArguments, {
     stdio: 'inherit',
     env: { ...process.env, PAXCHECK_SUBJECTS: '1' },
   });

@@ -11,6 +11,7 @@ import { copyFileSync, mkdirSync, mkdtempSync, readdirSync, rmSync } from 'node:
 import { constants, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
+import { exitOnWindows } from '../../../src/tools/bench/script.js';
 import { PAXOS_VARIANTS } from './cassandra-node.js';
 import { cassandra } from './cassandra.js';
 import { CEPH } from './ceph.js';
@@ -29,6 +30,8 @@ function refuse(message: string): never {
   process.stderr.write(`${message}\n`);
   process.exit(USAGE_ERROR);
 }
+
+exitOnWindows('The real systems need Linux');
 
 const { values: options, positionals } = parseArgs({
   allowPositionals: true,

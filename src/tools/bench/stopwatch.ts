@@ -105,7 +105,8 @@ export class Stopwatch {
     try {
       process.kill(-this.#runningProcess.pid, signal);
     } catch {
-      // The process has already exited.
+      // The process has already exited, or this is Windows, which has no process groups.
+      this.#runningProcess.kill(signal);
     }
   }
 }

@@ -24,6 +24,9 @@ import '../../cli/loader/register.mjs';
 // TypeScript can be imported only once the loader is registered.
 const { withMutantLists } = await import('./mutant-lists.ts');
 const { structureProblems } = await import('./structure.ts');
+const { exitOnWindows } = await import('../bench/script.ts');
+
+exitOnWindows("The manual's sample output comes from a Unix shell");
 
 const root = fileURLToPath(new URL('../../..', import.meta.url));
 const pagesIn = (folder) =>

@@ -21,10 +21,12 @@ const isExecutableFile = (file: string): boolean => {
   }
 };
 
+const PROGRAM_SUFFIX = process.platform === 'win32' ? '.exe' : '';
+
 const isInstalled = (program: string): boolean =>
   (process.env.PATH ?? '')
     .split(delimiter)
-    .some((folder) => folder !== '' && isExecutableFile(join(folder, program)));
+    .some((folder) => folder !== '' && isExecutableFile(join(folder, program + PROGRAM_SUFFIX)));
 
 /**
  * Returns a message that names the missing programs and how to install them, or undefined.
