@@ -17,7 +17,7 @@ export async function peekInput(
     if (nextChunk.done === true) break;
     head = head.length === 0 ? nextChunk.value : concatBytes(head, nextChunk.value);
   }
-  return { head, fullInput: prepend(head, { [Symbol.asyncIterator]: () => chunks }) };
+  return { head, fullInput: prepend(head, chunks) };
 }
 
 function concatBytes(firstBytes: Uint8Array, secondBytes: Uint8Array): Uint8Array {
@@ -29,8 +29,13 @@ function concatBytes(firstBytes: Uint8Array, secondBytes: Uint8Array): Uint8Arra
 
 async function* prepend(
   leadingBytes: Uint8Array,
-  remainingInput: AsyncIterable<Uint8Array>,
+  remainingChunks: AsyncIterator<Uint8Array>,
 ): AsyncGenerator<Uint8Array> {
-  if (leadingBytes.length > 0) yield leadingBytes;
-  yield* remainingInput;
+  try {
+    if (leadingBytes.length > 0) yield leadingBytes;
+    yield* { [Symbol.asyncIterator]: () => remainingChunks };
+  } finally {
+    // A reader that stops within the leading bytes must close the file too.
+    await remainingChunks.return?.();
+  }
 }
