@@ -1,6 +1,6 @@
 // A test that cannot run on every machine names what it needs, as in `{ tags: 'needs-symlinks' }`.
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, readlinkSync, rmSync, statSync, symlinkSync } from 'node:fs';
+import { existsSync, mkdtempSync, readlinkSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import process from 'node:process';
@@ -21,7 +21,8 @@ const isUnix = () => process.platform !== 'win32';
 /** @type {Record<string, () => boolean>} */
 const PROBES = {
   symlinks: canCreateSymlink,
-  'dev-null': () => statSync('/dev/null').isCharacterDevice(),
+  // Wine shows the host's device at this path, but cannot use it as one.
+  'dev-null': () => isUnix() && existsSync('/dev/null'),
   // The superuser ignores file modes, and Windows has no mode that forbids reading.
   permissions: () => isUnix() && process.getuid?.() !== 0,
   // On Windows, sending a signal kills the process without calling its handlers.

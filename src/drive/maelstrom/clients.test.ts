@@ -10,7 +10,10 @@ test.each([1, 100])(
   '%i clients retry at a silent node without a fixed period',
   async (concurrency) => {
     const run = new Run(['node'], { concurrency });
-    onTestFinished(() => rmSync(run.files.folder, { recursive: true }));
+    onTestFinished(() => {
+      run.messageLog.close();
+      rmSync(run.files.folder, { recursive: true });
+    });
     let nowMs = 0;
     run.nowMs = () => nowMs;
     const timeouts = new Map<number, (reply: undefined) => void>();

@@ -4,7 +4,9 @@ import { formatCommand, formatHeadline, violationDetails } from './drive-layout.
 describe('the layout of drive reports', () => {
   it('quotes arguments with spaces or shell syntax', () => {
     expect(formatCommand(['node', 'my adapter.mjs', "$(it's)", ''])).toBe(
-      `node "my adapter.mjs" '$(it'\\''s)' ""`,
+      process.platform === 'win32'
+        ? `node "my adapter.mjs" "$(it's)" ""`
+        : `node "my adapter.mjs" '$(it'\\''s)' ""`,
     );
   });
 
