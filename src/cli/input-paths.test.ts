@@ -39,7 +39,7 @@ it('matches only folders before a final separator', async () => {
   expect(paths!.map((path) => resolve(path))).toEqual([join(folder, 'n1')]);
 });
 
-it.skipIf(process.platform === 'win32')('matches a link to a folder, even in a cycle', async () => {
+it('matches a link to a folder, even in a cycle', { tags: 'needs-symlinks' }, async () => {
   const folder = folderWith('a.log');
   const link = join(folder, 'latest');
   symlinkSync(folder, link);

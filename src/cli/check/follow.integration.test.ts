@@ -9,7 +9,7 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { tempFolderVariable } from '../../base/temp-error.js';
+import { tempVariableName } from '../../base/shell.js';
 import { startPaxcheck } from '../../testing/cli.js';
 import { logEntries, ruleEntries } from '../../trace-generator/rule-entries.js';
 import { writeTrace } from '../../trace/write.js';
@@ -34,7 +34,7 @@ interface RunningCheck {
 function startCheck(args: readonly string[]): RunningCheck {
   const child = startPaxcheck(['check', ...args], {
     cwd: folder,
-    env: { INIT_CWD: folder, NO_COLOR: '1', [tempFolderVariable()]: folder },
+    env: { INIT_CWD: folder, NO_COLOR: '1', [tempVariableName()]: folder },
   });
   let stdout = '';
   let notifyOutput: () => void = () => undefined;

@@ -2,7 +2,7 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'no
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { tempFolderVariable } from '../../base/temp-error.js';
+import { tempVariableName } from '../../base/shell.js';
 import { runPaxcheck } from '../../testing/cli.js';
 import { driveCommand } from './drive.js';
 
@@ -26,7 +26,7 @@ function driveNode(answer: string, ...options: string[]) {
     ],
     {
       cwd: folder,
-      env: { [tempFolderVariable()]: folder, INIT_CWD: folder, GITHUB_STEP_SUMMARY: '' },
+      env: { [tempVariableName()]: folder, INIT_CWD: folder, GITHUB_STEP_SUMMARY: '' },
     },
   );
 }

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
 import { processesWith } from '../../testing/processes.js';
-import { tempFolderVariable } from '../../base/temp-error.js';
+import { tempVariableName } from '../../base/shell.js';
 import { bundled } from '../../testing/bundled.mjs';
 import { startPaxcheck } from '../../testing/cli.js';
 import { AdapterProcess } from './driver.js';
@@ -299,7 +299,7 @@ describe('adapter failures are reported as adapter errors, not as violations', (
 
 describe('cleanup of adapter processes and temporary folders', () => {
   const spawnDrive = (args: readonly string[], tempDir: string) =>
-    startPaxcheck(['drive', ...args], { env: { [tempFolderVariable()]: tempDir } });
+    startPaxcheck(['drive', ...args], { env: { [tempVariableName()]: tempDir } });
   const leftoverFolders = (tempDir: string): string[] =>
     readdirSync(tempDir).filter((name) => name.startsWith('paxcheck-'));
 

@@ -11,7 +11,8 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, test, vi } from 'vitest';
-import { TempFolderError, tempFolderVariable } from '../../../base/temp-error.js';
+import { tempVariableName } from '../../../base/shell.js';
+import { TempFolderError } from '../../../base/temp-error.js';
 import { DriverError } from '../error.js';
 import { withDisks } from './setup.js';
 import { createNameOnlyDisks, createTemporaryDisks } from '../temp-folder.js';
@@ -94,13 +95,13 @@ describe('temporary disks', () => {
   ])('reports the problem and a hint if the temporary folder is %s', (name, message) => {
     const parentFolder = mkdtempSync(join(tmpdir(), 'disks-test-'));
     writeFileSync(join(parentFolder, 'file'), '');
-    vi.stubEnv(tempFolderVariable(), join(parentFolder, name));
+    vi.stubEnv(tempVariableName(), join(parentFolder, name));
     try {
       expect(() => createTemporaryDisks()).toThrow(
         expect.objectContaining({
           name: 'TempFolderError',
           message: expect.stringMatching(message),
-          hint: expect.stringContaining(tempFolderVariable()),
+          hint: expect.stringContaining(tempVariableName()),
           isFull: false,
         }),
       );

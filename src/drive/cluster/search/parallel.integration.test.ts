@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { afterAll, describe, expect, it } from 'vitest';
-import { tempFolderVariable } from '../../../base/temp-error.js';
+import { tempVariableName } from '../../../base/shell.js';
 import { bundled } from '../../../testing/bundled.mjs';
 import { runPaxcheck, startPaxcheck } from '../../../testing/cli.js';
 import type { ClusterReport } from '../report/report.js';
@@ -113,7 +113,7 @@ describe('drive --threads', () => {
     mkdirSync(temporaryFolder);
     const child = startPaxcheck(
       `${DRIVE} --runs 1000000 --threads 2 --module node.mjs`.split(' '),
-      { cwd: folder, env: { [tempFolderVariable()]: temporaryFolder } },
+      { cwd: folder, env: { [tempVariableName()]: temporaryFolder } },
     );
     await once(child.stderr, 'data');
     child.kill('SIGINT');

@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, describe, expect, test } from 'vitest';
 import { processesWith } from '../../../testing/processes.js';
-import { tempFolderVariable } from '../../../base/temp-error.js';
+import { tempVariableName } from '../../../base/shell.js';
 import { bundled } from '../../../testing/bundled.mjs';
 import { resultOf, startPaxcheck } from '../../../testing/cli.js';
 import { driveClusterCommand } from './drive.js';
@@ -60,7 +60,7 @@ async function waitUntil(condition: () => boolean): Promise<void> {
 async function runDriveCommand(...args: string[]) {
   const folder = mkdtempSync(join(tempDir, 'run-'));
   const driveProcess = startPaxcheck(['drive', '--role', 'cluster', ...args], {
-    env: { [tempFolderVariable()]: folder },
+    env: { [tempVariableName()]: folder },
   });
   return {
     ...(await resultOf(driveProcess)),
