@@ -66,7 +66,8 @@ export function launchOf(command: readonly string[], system = THIS_SYSTEM): Laun
   const line = [found, ...args].map(quoteForBatchFile).join(' ');
   return {
     file: system.env.ComSpec ?? 'cmd.exe',
-    args: ['/d', '/v:off', '/s', '/c', `"${line}"`],
+    // With /q, a batch file does not echo its commands into the adapter's answers.
+    args: ['/d', '/q', '/v:off', '/s', '/c', `"${line}"`],
     options: { windowsVerbatimArguments: true },
   };
 }

@@ -1,7 +1,7 @@
 // Installs Windows builds of Node and Python, and runs commands with them under wine.
 import assert from 'node:assert/strict';
 import { execFileSync, spawnSync } from 'node:child_process';
-import { closeSync, existsSync, openSync, readFileSync, writeFileSync } from 'node:fs';
+import { closeSync, existsSync, openSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { newFolder } from '../package/user-shell.mjs';
@@ -70,7 +70,8 @@ export function runOnWindows(folder, line, expectedStatus = 0) {
     stdio: [file, file, file],
   });
   closeSync(file);
-  const output = readFileSync(outputFile, 'utf8');
+  // Wine's cmd echoes the comment with which npx.cmd begins.
+  const output = readFileSync(outputFile, 'utf8').replace(/^\s*.*>:: .*\r?\n/, '');
   assert.equal(status, expectedStatus, `Exit code ${status} of ${line}\n${output}`);
   return output;
 }
@@ -87,7 +88,9 @@ export function installPackages(folder, args) {
   const library = join(tools, 'node_modules/npm/node_modules/cmd-shim');
   const script = `for (const name of fs.readdirSync('.'))
     require(process.argv[1])(fs.realpathSync(name), path.resolve(name))`;
-  execFileSync(process.execPath, ['-e', script, library], {
-    cwd: join(folder, 'node_modules/.bin'),
-  });
+  const programs = join(folder, 'node_modules/.bin');
+  execFileSync(process.execPath, ['-e', script, library], { cwd: programs });
+  // These files use a failing goto on purpose, at which wine's cmd stops with exit code 0.
+  for (const file of readdirSync(programs).map((name) => join(programs, name)))
+    writeFileSync(file, readFileSync(file, 'utf8').replace(/^endLocal .*%COMSPEC% & /m, ''));
 }

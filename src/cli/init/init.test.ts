@@ -290,8 +290,9 @@ describe('the generated CI job', () => {
   });
 });
 
-it.skipIf(process.platform === 'win32').each(['/a b/c', "/it's", '/$HOME/"x"!'])(
+it.each(['/a b/c', "/it's", '/$HOME/"x"!'])(
   'the path %s survives the suggested PAXCHECK command',
+  { tags: 'needs-unix-tools' },
   (path) => {
     const script = `${setPaxcheckVariable(`printf %s ${quoteForSh(path)}`, 'linux')}; sh -c "$PAXCHECK"`;
     expect(execFileSync('sh', ['-c', script], { encoding: 'utf8' })).toBe(path);
