@@ -1,7 +1,7 @@
 /**
  * `--seed S --run K` must keep the runs that searches make, which depend on the probes. The files in
- * searched-runs/ were recorded from be50adb, with a line for each run. docs/internals/development.md
- * says when they may be recorded again.
+ * searched-runs/ were recorded from the release that introduced each version of the simulator, with a
+ * line for each run. docs/internals/development.md says when they may be recorded again.
  */
 import { createHash } from 'node:crypto';
 import { describe, expect, test } from 'vitest';
@@ -67,5 +67,14 @@ describe.each(Object.entries(SUBJECTS))('the node %s', (name, create) => {
     const digests =
       (await digestsOf(create(), runs)) + (await digestsOf(create(), numbers(EARLIER_KINDS, [1])));
     await expect(digests).toMatchFileSnapshot(`searched-runs/${name}.txt`);
+  });
+
+  test('keeps the runs of 0.4.0', { tags: 'long' }, async () => {
+    const runs = [...numbers(KINDS, [0, 3]), ...numbers(EVEN_AND_CRASH_FREE, [1])];
+    const digests = await digestsOf(
+      create(),
+      runs.map((number) => number + 200e9),
+    );
+    await expect(digests).toMatchFileSnapshot(`searched-runs/${name}-version-3.txt`);
   });
 });
