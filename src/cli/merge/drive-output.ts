@@ -2,8 +2,7 @@
 import { plural } from '../../base/base.js';
 import { ASSERTION, coverageLines } from '../../drive/drive.js';
 import { formatHeadline, labelledLines } from '../../report/text/drive-layout.js';
-import { toPrintableJson } from '../../report/text/terminal.js';
-import { toPrintable } from '../../trace/parse/show.js';
+import { toPrintableJson, toReportLine } from '../../report/text/terminal.js';
 import { exitCodeOf } from '../../base/exit-code.js';
 import { paintVerdict } from '../terminal/terminal.js';
 import type { MergedDrive } from './drive-merger.js';
@@ -37,13 +36,13 @@ function describeMergedDrive(merged: MergedDrive): string[] {
       { ...merged, implementation: implementation ?? { name: 'adapter' } },
       { paint: paintVerdict },
     ),
-    ...body.map(toPrintable),
+    ...body.map(toReportLine),
   ];
 }
 
 export function printMergedDrive(merged: MergedDrive, isJson: boolean): void {
   for (const reason of merged.incomplete.slice(0, MAX_LISTED_LINES))
-    printError(toPrintable(`paxcheck: incomplete: ${reason}`));
+    printError(toReportLine(`paxcheck: incomplete: ${reason}`));
   if (merged.duplicates > 0)
     printError(
       `paxcheck: Ignored ${plural(merged.duplicates, 'repeated result')}; each shard counts once.`,

@@ -1,5 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import { formatCommand, formatHeadline, violationDetails } from './drive-layout.js';
+import {
+  formatCommand,
+  formatHeadline,
+  layOutDriveReport,
+  violationDetails,
+} from './drive-layout.js';
 
 describe('the layout of drive reports', () => {
   it('quotes arguments with spaces or shell syntax', () => {
@@ -17,6 +22,30 @@ describe('the layout of drive reports', () => {
   ])('explains exactly the variables of the condition "%s"', (formula, explained) => {
     const violation = { expected: '', got: '', formula, numbers: '' };
     expect(violationDetails(violation, '', true)).toContainEqual(['Requires', explained]);
+  });
+
+  it('lets no name from the adapter act as a command of a CI runner', () => {
+    const lines = layOutDriveReport(
+      {
+        verdict: 'unsafe',
+        implementation: { name: '##[error]' },
+        summary: '',
+        rules: [],
+        assumptions: [],
+        notChecked: [],
+        next: [],
+      },
+      {
+        failure: ['Settings: ##[error] = 1.', '  ::stop'],
+        commands: [],
+        otherViolations: [],
+        bounds: [],
+        statistics: [],
+      },
+      {},
+    );
+    expect(lines).toContain('Settings: ##\\u005berror] = 1.');
+    expect(lines.join('\n')).not.toMatch(/^\s*::|##\[/m);
   });
 
   it("keeps the verdict's colour, and escapes the implementation's name", () => {

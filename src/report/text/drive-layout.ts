@@ -2,7 +2,7 @@
 import type { Verdict } from '../../../model/rules/rules.js';
 import { plural } from '../../base/base.js';
 import { protectSeparators, quoteArgument } from '../../base/shell.js';
-import { toPrintable } from '../../trace/parse/show.js';
+import { toReportLine } from './terminal.js';
 import type { HelloAnswer } from '../../trace/wire/wire.js';
 import { explainFormula } from './formula.js';
 import { formatImplementation, indent, titledList } from './lines.js';
@@ -80,7 +80,7 @@ export const formatHeadline = (
   { paint = (text) => text }: DriveTextOptions,
 ): string =>
   `${paint(verdict).replace(verdict, verdict.toUpperCase())}  ` +
-  toPrintable(`${formatImplementation(implementation)}: ${summary}`);
+  toReportLine(`${formatImplementation(implementation)}: ${summary}`);
 
 type DetailField = 'rules' | 'assumptions' | 'notChecked' | 'next';
 
@@ -171,7 +171,7 @@ export function layOutDriveReport(
       ? ['', 'Rules:', ...indent(rules.map(formatRule)), ...titledList('Statistics:', statistics)]
       : []),
   ];
-  return [formatHeadline(report, options), ...body.map(toPrintable)];
+  return [formatHeadline(report, options), ...body.map(toReportLine)];
 }
 
 /** The parts in which the reports on an acceptor, a leader and a learner differ. */

@@ -2,7 +2,7 @@
  * Prepares report lines for a terminal or CI log, by wrapping them and escaping workflow commands.
  */
 import { stringifyExactJson } from '../../base/exact-json.js';
-import { escapeControls } from '../../trace/parse/show.js';
+import { escapeControls, toPrintable } from '../../trace/parse/show.js';
 
 /** Matches the prefix of a line: its indentation and an optional label, number or arrow. */
 const LINE_PREFIX = /^ *(?:[a-z]+ {2,}|\d+\. |=> )?/;
@@ -42,6 +42,9 @@ export function wrapLine(line: string, width: number, prefixLength?: number): st
  */
 export const escapeWorkflowCommands = (line: string): string =>
   line.replace(/^(\s*)::/gm, '$1\\u003a:').replaceAll('##[', '##\\u005b');
+
+/** Makes a line that quotes the user's text safe for terminals and CI runners. */
+export const toReportLine = (line: string): string => escapeWorkflowCommands(toPrintable(line));
 
 /**
  * Serializes JSON that is safe to print: control characters and `##[` are written as escapes,

@@ -13,7 +13,7 @@ import type { SuiteFindings } from '../suite/findings.js';
 import { formatMachineDot } from '../learn/machine-dot.js';
 import { toMachineFile } from '../learn/machine-file.js';
 import type { DriveTextOptions } from '../../../report/text/drive-layout.js';
-import { toPrintable } from '../../../trace/parse/show.js';
+import { toReportLine } from '../../../report/text/terminal.js';
 import { describeReport } from './report-text.js';
 
 export interface LearnReport extends Omit<AcceptorReport, 'format'> {
@@ -63,7 +63,7 @@ export function composeLearnResult(
 /** Formats the learn report as lines of text. */
 export const describeLearned = (report: LearnReport, options: DriveTextOptions = {}): string[] => [
   ...describeReport({ ...report, format: 'paxcheck-drive' }, options),
-  ...[...differenceLines(report), ...dialectLines(report)].map(toPrintable),
+  ...[...differenceLines(report), ...dialectLines(report)].map(toReportLine),
 ];
 
 function differenceLines({ differences: foundDifferences, machine }: LearnReport): string[] {

@@ -27,7 +27,7 @@ import type { AcceptorAnswer, AcceptorSubject } from '../acceptor.js';
 import { formatAcceptorStep } from '../format.js';
 import { formatDetail, formatHeadline } from '../../../report/text/drive-layout.js';
 import { explainFormula } from '../../../report/text/formula.js';
-import { toPrintable } from '../../../trace/parse/show.js';
+import { toReportLine } from '../../../report/text/terminal.js';
 import type { Impact } from '../../verdict.js';
 import { verdictRowFor } from '../../verdict.js';
 import { ruleSentence } from '../report/report-text.js';
@@ -319,6 +319,6 @@ export function describeCaseReport(report: CaseReport): string[] {
   ];
   return [
     formatHeadline({ ...report, summary: summarizeCase(report) }, {}),
-    ...body.map(toPrintable),
+    ...body.map(toReportLine),
   ];
 }
