@@ -1,4 +1,5 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, writeFileSync } from 'node:fs';
+import { rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, expect, it, vi } from 'vitest';
@@ -10,7 +11,8 @@ import { exitCodeForTally } from './tally.js';
 
 let folder = '';
 beforeAll(() => void (folder = mkdtempSync(join(tmpdir(), 'histories-test-'))));
-afterAll(() => rmSync(folder, { recursive: true }));
+// Streams close in the background, and Windows cannot remove the folder of an open file.
+afterAll(() => rm(folder, { recursive: true, maxRetries: 3 }));
 afterEach(() => void vi.restoreAllMocks());
 
 interface VerdictLine {

@@ -1,4 +1,5 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, writeFileSync } from 'node:fs';
+import { rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
@@ -6,7 +7,8 @@ import { asConvertEvent } from './convert-event.js';
 import { findRuns } from './find-runs.js';
 
 const folder = mkdtempSync(join(tmpdir(), 'convert-event-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+// Streams close in the background, and Windows cannot remove the folder of an open file.
+afterAll(() => rm(folder, { recursive: true, maxRetries: 3 }));
 
 type Convert = (event: Record<string, unknown>) => unknown;
 
