@@ -6,7 +6,7 @@ import { CLUSTER_DEFAULTS } from '../options.js';
 /** The work of one round. Rounds are counted in runs, so every machine finds the same failure. */
 export const ROUND = { schedules: 20, runs: 100 };
 
-/** docs/reference/cluster-tests.md gives the reason for this number. */
+/** Enough to find most of the planted bugs on which the simulator was tuned. */
 export const MIN_RUNS = 600;
 export const MIN_SCHEDULES = (MIN_RUNS / ROUND.runs) * ROUND.schedules;
 
