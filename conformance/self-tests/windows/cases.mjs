@@ -96,7 +96,7 @@ const CASES = {
   },
 
   "Maelstrom's pause is listed as untested"({ paxcheck }) {
-    const options = '--maelstrom --faults pause --time-limit 10 --start-timeout 120';
+    const options = '--maelstrom --out results --faults pause --time-limit 10 --start-timeout 120';
     assert.match(
       paxcheck(`drive ${options} -- node ${ADAPTERS}/maelstrom/caspaxos.mjs`),
       /pause\s+is\s+untested/,
