@@ -153,7 +153,10 @@ describe('the text report', () => {
     const rerunOf = (...adapterArguments: string[]) =>
       textOf(reportOf(), { invocation: { boundArguments: [], adapterArguments } });
     expect(rerunOf('--seed', '3', '--', 'x')).toContain('--maelstrom --seed 3 -- x\n');
-    expect(rerunOf('--', 'x', '--seed', '9')).toContain('--maelstrom --seed 3 -- x --seed 9\n');
+    const separator = process.platform === 'win32' ? '"--"' : '--';
+    expect(rerunOf('--', 'x', '--seed', '9')).toContain(
+      `--maelstrom --seed 3 ${separator} x --seed 9\n`,
+    );
   });
 });
 
