@@ -5,6 +5,7 @@
  */
 import { statSync } from 'node:fs';
 import { win32 } from 'node:path';
+import { doubleQuote } from './shell.js';
 
 export interface Launch {
   readonly file: string;
@@ -45,7 +46,6 @@ function findWindowsProgram(program: string, system: System): string | undefined
     .find((path) => system.isFile(path));
 }
 
-/** A doubled quote keeps the text inside quotes, however often a batch file passes it on. */
 function quoteForBatchFile(text: string): string {
   if (/[%\r\n]/.test(text))
     throw new Error(
@@ -53,9 +53,7 @@ function quoteForBatchFile(text: string): string {
         'Name the program that it starts instead, such as node or java',
     );
   // Batch files compare their arguments with unquoted words.
-  return /^[\w./\\:@+-]+$/.test(text)
-    ? text
-    : `"${text.replace(/(?<!\\)(\\*)("|$)/g, '$1$1$2$2')}"`;
+  return /^[\w./\\:@+-]+$/.test(text) ? text : doubleQuote(text);
 }
 
 /** Throws if an argument cannot reach the program unchanged. */

@@ -1,7 +1,21 @@
 import { describe, expect, it } from 'vitest';
-import { protectSeparators, pythonName, quoteArgument, tempVariableName } from './shell.js';
+import {
+  formatCommand,
+  protectSeparators,
+  pythonName,
+  quoteArgument,
+  tempVariableName,
+} from './shell.js';
 
 describe('quoting a shell argument', () => {
+  it('quotes arguments with spaces or shell syntax', () => {
+    expect(formatCommand(['node', 'my adapter.mjs', "$(it's)", ''])).toBe(
+      process.platform === 'win32'
+        ? `node "my adapter.mjs" "$(it's)" ""`
+        : `node "my adapter.mjs" '$(it'\\''s)' ""`,
+    );
+  });
+
   it.each([
     ['logs/n1.ndjson', 'logs/n1.ndjson'],
     ['', '""'],

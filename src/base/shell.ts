@@ -12,9 +12,12 @@ export function quoteForSh(text: string): string {
   return /["$`\\!]/.test(text) ? singleQuote(text) : `"${text}"`;
 }
 
-/** Windows programs halve the backslashes before a quote, including the closing one. */
-const doubleQuote = (text: string): string =>
-  `"${text.replace(/\\+(?="|$)/g, '$&$&').replaceAll('"', '""')}"`;
+/**
+ * Quotes text for a Windows program, which halves the backslashes before a quote, including the
+ * closing one. A doubled quote keeps the text inside quotes, however often cmd passes it on.
+ */
+export const doubleQuote = (text: string): string =>
+  `"${text.replace(/(?<!\\)(\\*)("|$)/g, '$1$1$2$2')}"`;
 
 /** Quotes one argument for cmd and, where one spelling suits both, for PowerShell. */
 function quoteForWindows(text: string): string {
@@ -39,6 +42,10 @@ export const protectSeparators = (line: string, platform: string = PLATFORM): st
   platform === 'win32'
     ? line.replace(/"[^"]*"|(?<!\S)--(?= )(?=.* "?-)/g, (word) => (word === '--' ? '"--"' : word))
     : line;
+
+/** Joins the words of a command, or of a part of one, for the user's shell. */
+export const formatCommand = (words: readonly string[]): string =>
+  protectSeparators(words.map((word) => quoteArgument(word)).join(' '));
 
 /** The usual name of Python 3, for examples. */
 export const pythonName = (platform: string = PLATFORM): string =>

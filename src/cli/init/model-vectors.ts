@@ -1,7 +1,7 @@
 /** Loads and checks a user's model for `vectors --module` and `init --vectors --module`. */
 import { basename } from 'node:path';
 import { count, LimitError, plural } from '../../base/base.js';
-import { quoteArgument } from '../../base/shell.js';
+import { formatCommand } from '../../base/shell.js';
 import { nodeHeap } from '../../engine/general/heap.nodejs.js';
 import { ModelError } from '../../engine/general/model-error.js';
 import type { ProtocolSearchResult } from '../../engine/general/protocol.js';
@@ -35,9 +35,7 @@ export interface ModelVectorFiles {
 const MAX_STATES = 20_000_000;
 
 const moduleArguments = (file: string, param: readonly string[]): string =>
-  ['--module', file, ...param.flatMap((assignment) => ['--param', assignment])]
-    .map((argument) => quoteArgument(argument))
-    .join(' ');
+  formatCommand(['--module', file, ...param.flatMap((assignment) => ['--param', assignment])]);
 
 /** The command names no folder, so that the README is the same on every machine. */
 const repeatCommand = (file: string, { param, seed, maxSize }: ModelVectorRequest): string =>

@@ -1,7 +1,7 @@
 /** Builds the commands that a report suggests for a trace with a violation. */
 import { readdirSync } from 'node:fs';
 import { isMacMetadata } from '../../base/mac-metadata.js';
-import { protectSeparators, quoteArgument } from '../../base/shell.js';
+import { formatCommand } from '../../base/shell.js';
 import type { CheckResult } from '../../check/pipeline.js';
 import type { HistoryOptions } from '../../history/options.js';
 import { commonFolder, headerPlace, inputFilesOf, isMapped } from '../../report/check/places.js';
@@ -64,8 +64,7 @@ export function nextCommandsFor(
   ];
   // The report would escape such characters, and the escaped command would name other files.
   if (words.some((word) => toPrintable(word) !== word || word.includes('##['))) return [];
-  const command = (name: string): string =>
-    protectSeparators([programName(), name, ...words.map((word) => quoteArgument(word))].join(' '));
+  const command = (name: string): string => `${programName()} ${formatCommand([name, ...words])}`;
   const commands: NextCommand[] = [];
   const { header, headerLine } = result.trace;
   // A violation by the header needs no events, so there is nothing to minimize.

@@ -12,8 +12,7 @@ import type { EvidenceGap } from '../../check/evidence/types.js';
 import type { SourcePosition } from '../../trace/parse/errors.js';
 import { isInternalError } from '../../trace/parse/errors.js';
 import type { Trace } from '../../trace/trace.js';
-import { toPrintable } from '../../trace/parse/show.js';
-import { escapeWorkflowCommands } from '../text/terminal.js';
+import { toReportLine } from '../text/terminal.js';
 import { describeVerdict } from './check-report.js';
 import { describeGap } from './evidence.js';
 import { MAX_EVIDENCE_ROWS, formatNote } from './evidence-rows.js';
@@ -150,7 +149,7 @@ export const listStrictErrors = ({ file, warnings }: Trace): StrictError[] =>
   }));
 
 export const formatStrictError = ({ place, code, message }: StrictError): string =>
-  escapeWorkflowCommands(toPrintable(`${place.file}:${place.line}: ${message} [${code}]`));
+  toReportLine(`${place.file}:${place.line}: ${message} [${code}]`);
 
 /** Returns the JSON verdict for a trace that `--strict` rejects, located at its first warning. */
 export function strictErrorJson(trace: Trace): object {

@@ -1,20 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import {
-  formatCommand,
-  formatHeadline,
-  layOutDriveReport,
-  violationDetails,
-} from './drive-layout.js';
+import { formatHeadline, layOutDriveReport, violationDetails } from './drive-layout.js';
 
 describe('the layout of drive reports', () => {
-  it('quotes arguments with spaces or shell syntax', () => {
-    expect(formatCommand(['node', 'my adapter.mjs', "$(it's)", ''])).toBe(
-      process.platform === 'win32'
-        ? `node "my adapter.mjs" "$(it's)" ""`
-        : `node "my adapter.mjs" '$(it'\\''s)' ""`,
-    );
-  });
-
   it.each([
     ['c < b', "c < b (b is this event's ballot, c is the ballot that the value is taken from)"],
     ['1..B, 0..V-1', '1..B, 0..V-1 (B is the highest ballot used, V is the number of values)'],

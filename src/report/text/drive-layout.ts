@@ -1,7 +1,6 @@
 /** The layout that the text reports of `drive` and `learn` share, for every role. */
 import type { Verdict } from '../../../model/rules/rules.js';
 import { plural } from '../../base/base.js';
-import { protectSeparators, quoteArgument } from '../../base/shell.js';
 import { toReportLine } from './terminal.js';
 import type { HelloAnswer } from '../../trace/wire/wire.js';
 import { explainFormula } from './formula.js';
@@ -65,9 +64,6 @@ interface DriveReportSections {
   readonly reached?: readonly string[];
   readonly statistics: readonly string[];
 }
-
-export const formatCommand = (words: readonly string[]): string =>
-  protectSeparators(words.map((word) => quoteArgument(word)).join(' '));
 
 const LABEL_WIDTH = 'Reproduce: '.length;
 

@@ -3,7 +3,7 @@ import { basename } from 'node:path';
 import { clusterBehind } from '../../../../model/nodes/node-protocol.js';
 import type { Protocol } from '../../../../model/protocol.js';
 import { plural } from '../../../base/base.js';
-import { quoteArgument } from '../../../base/shell.js';
+import { formatCommand } from '../../../base/shell.js';
 import { UsageError } from '../../../base/usage-error.js';
 import type { Limits } from '../../../check/evidence/limits.js';
 import { limitOf } from '../../../check/evidence/limits.js';
@@ -137,7 +137,7 @@ function webCommandFor(
     ...(strict === true ? ['--strict'] : []),
     ...paths,
   ];
-  return words.map((word) => quoteArgument(word)).join(' ');
+  return formatCommand(words);
 }
 
 /** Any other error is the model's, and ends the command. */

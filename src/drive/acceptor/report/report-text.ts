@@ -4,6 +4,7 @@
  */
 import { ruleNamed } from '../../../../model/rules/rules.js';
 import { count, plural } from '../../../base/base.js';
+import { formatCommand } from '../../../base/shell.js';
 import type {
   DriveTextOptions,
   LabelledDetail,
@@ -11,7 +12,6 @@ import type {
 } from '../../../report/text/drive-layout.js';
 import {
   PLACEHOLDER_INVOCATION,
-  formatCommand,
   formatDetail,
   violationDetails,
   consequenceSection,

@@ -1,10 +1,10 @@
 /** Formats the failures in a cluster report: their cause, their schedule and how to replay them. */
 import { extname } from 'node:path';
 import { count, plural } from '../../../base/base.js';
+import { formatCommand } from '../../../base/shell.js';
 import type { DriveTextOptions, LabelledDetail } from '../../../report/text/drive-layout.js';
 import {
   PLACEHOLDER_INVOCATION,
-  formatCommand,
   formatDetail,
   labelledLines,
 } from '../../../report/text/drive-layout.js';

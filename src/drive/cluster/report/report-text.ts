@@ -3,10 +3,10 @@
  * checker's explanation.
  */
 import { count, plural } from '../../../base/base.js';
+import { formatCommand } from '../../../base/shell.js';
 import type { DriveTextOptions, LabelledDetail } from '../../../report/text/drive-layout.js';
 import {
   PLACEHOLDER_INVOCATION,
-  formatCommand,
   formatDetail,
   layOutDriveReport,
 } from '../../../report/text/drive-layout.js';

@@ -2,13 +2,9 @@
 import { relative } from 'node:path';
 import { LINEARIZABILITY_RULE } from '../../../../model/rules/rules.js';
 import { count, plural } from '../../../base/base.js';
+import { formatCommand } from '../../../base/shell.js';
 import type { DriveTextOptions, LabelledDetail } from '../../../report/text/drive-layout.js';
-import {
-  formatCommand,
-  formatDetail,
-  formatHeadline,
-  labelledLines,
-} from '../../../report/text/drive-layout.js';
+import { formatDetail, formatHeadline, labelledLines } from '../../../report/text/drive-layout.js';
 import { indent, titledList } from '../../../report/text/lines.js';
 import { escapeWorkflowCommands } from '../../../report/text/terminal.js';
 import { toPrintable } from '../../../trace/parse/show.js';
