@@ -3,6 +3,7 @@
  * checker's explanation.
  */
 import { count, plural } from '../../../base/base.js';
+import { joinWithAnd } from '../../../base/join-with-and.js';
 import { formatCommand } from '../../../base/shell.js';
 import type { DriveTextOptions, LabelledDetail } from '../../../report/text/drive-layout.js';
 import {
@@ -124,8 +125,10 @@ function boundsLines({ bounds, reached, cutShort, replay }: ClusterReport): stri
   const scriptedRuns = reached.runs - systematicRuns - (random?.runs ?? 0);
   const crashText =
     restarts === 'none' ? 'no crashes' : `${crashes} ${crashes === 1 ? 'crash' : 'crashes'}`;
+  const sizes = Object.keys(reached.runsByClusterSize);
+  const sizeText = sizes.length > 1 ? `${joinWithAnd(sizes)} nodes` : plural(bounds.nodes, 'node');
   return [
-    `${plural(bounds.nodes, 'node')}, ${plural(bounds.values, 'value')}; per systematic run up to ` +
+    `${sizeText}, ${plural(bounds.values, 'value')}; per systematic run up to ` +
       `${plural(bounds.actions, 'action')}, ${plural(bounds.proposals, 'client request')}, ${crashText}`,
     systematic !== null && systematic.schedules > 0 && describeSystematicBounds(systematic),
     random !== null &&

@@ -3,6 +3,7 @@ import { fastNode } from '../../../../conformance/subjects/fast/node.js';
 import { nodeModule } from '../../../../conformance/subjects/node.js';
 import type { NodeModule } from '../../adapter/module/node.js';
 import { recordedScheduleOf } from '../report/recorded-schedule.js';
+import { describeClusterReport } from '../report/report-text.js';
 import type { ClusterReport } from '../report/report.js';
 import { numberRun } from '../simulation/run-id.js';
 import type { DriveClusterOptions } from './drive.js';
@@ -31,6 +32,15 @@ test('--nodes tests only that size, and lists even sizes as untested', async () 
   const { report, sizes } = await drive(nodeModule('half'), { nodes: 3 });
   expect([report.verdict, sizes]).toEqual(['conforms', [3]]);
   expect(namingNodes(report.notChecked)).toEqual([expect.stringMatching(/^even .* --nodes 4/)]);
+});
+
+test.each([
+  [{ runs: 12 }, [3, 4, 5], '3, 4 and 5 nodes'],
+  [{ nodes: 5 }, [5], '5 nodes'],
+])('with %j, the text names the tested sizes %j', async (options, tested, text) => {
+  const { report, sizes } = await drive(nodeModule('right'), options);
+  expect(sizes).toEqual(tested);
+  expect(describeClusterReport(report).join('\n')).toContain(`Checked:   ${text}, `);
 });
 
 test('the default finds a bug at an even size, names --nodes, and replays it', async () => {
