@@ -77,10 +77,13 @@ describe('a search with commands', { tags: 'long' }, () => {
   test.runIf(process.env.PAXCHECK_SLOW)('shrinks, shows, saves and replays a command', async () => {
     const faulty = () => reconfiguringModule('counts-removed-votes');
     const report = await drive(faulty(), { shrinkRuns: 1000 });
-    expect(report.findings[0]!.actions.length).toBeLessThan(60);
+    const [unshrunk] = (await drive(faulty())).findings;
+    expect(report.findings[0]!.harm?.observed).toBe(true);
+    expect(report.findings[0]!.actions.length).toBeLessThan(unshrunk!.actions.length / 4);
     expect(describeClusterReport(report).join('\n')).toMatch(/command "remove" for n\d at n\d/);
     const text = serializeSchedule(recordedScheduleOf(report.findings[0]!, report));
     const replay = readRecordedSchedule(text) as Schedule;
+    expect(replay.continuedAfter).toBeLessThan(60);
     const [finding] = (await drive(faulty(), { replay })).findings;
     expect(finding!.cause ?? finding!.rule).toBe('decision-has-quorum');
     expect((await drive(reconfiguringModule(), { replay })).verdict).toBe('conforms');
