@@ -4,9 +4,9 @@ import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
 import { runPaxcheck } from '../../testing/cli.js';
 
-/** The server keeps about 100 kB for each request. */
+/** The server keeps about 90 kB for each request. Only two such blocks fit in a page of V8's heap. */
 const MODEL = `import { nodeProtocol } from 'paxcheck/model';
-const keep = (rest) => ({ rest, block: Buffer.alloc(1e5, 'x').toString() });
+const keep = (rest) => ({ rest, block: Buffer.alloc(9e4, 'x').toString() });
 export default nodeProtocol({
   nodes: {
     clients: { names: ['c'], initial: 0 },
@@ -24,6 +24,7 @@ const cwd = mkdtempSync(join(tmpdir(), 'model-limits-'));
 afterAll(() => rmSync(cwd, { recursive: true }));
 writeFileSync(join(cwd, 'model.mjs'), MODEL);
 writeFileSync(join(cwd, 'long.ndjson'), traceOf(1200));
+writeFileSync(join(cwd, 'longer.ndjson'), traceOf(4000));
 writeFileSync(join(cwd, 'short.ndjson'), traceOf(100));
 
 const check = (heapMegabytes: number, ...args: string[]) =>
@@ -37,6 +38,12 @@ it('names the heap limit, checks the next run, and passes with a larger heap', (
   expect(stdout).toMatch(/^INCONCLUSIVE[^]*--max-old-space-size[^]*CONFORMS/);
   expect(status).toBe(2);
   expect(check(400, 'long.ndjson').status).toBe(0);
+});
+
+it('stops in time if the pages of the heap run out before its bytes do', () => {
+  const { status, stdout } = check(256, 'longer.ndjson');
+  expect(stdout).toMatch(/^INCONCLUSIVE[^]*--max-old-space-size/);
+  expect(status).toBe(2);
 });
 
 it('takes no message on trust with --strict', () => {

@@ -9,6 +9,8 @@ export const defaultMemoryBytes = (): number =>
 
 /** V8 gives up when several collections in a row leave the old generation more than 80% full. */
 const MAX_HEAP_FRACTION = 0.75;
+/** V8 also gives up when it cannot add a page, and big objects can leave a third of each page empty. */
+const MAX_PAGE_FRACTION = 0.85;
 /**
  * The heap limit includes three semispaces for young objects. Node reports only their current size,
  * which starts below the usual maximum of 16 MB each.
@@ -24,14 +26,27 @@ function requestedLimitBytes(): number {
 
 const REQUESTED_LIMIT_BYTES = requestedLimitBytes();
 
-function measureHeap(): { readonly oldBytes: number; readonly youngGenerationBytes: number } {
+interface HeapSizes {
+  readonly oldBytes: number;
+  /** The room that the old generation needs if all young objects survive. */
+  readonly pageBytes: number;
+  readonly youngGenerationBytes: number;
+}
+
+function measureHeap(): HeapSizes {
   let oldBytes = 0;
+  let pageBytes = 0;
   let youngGenerationBytes = MIN_YOUNG_GENERATION_BYTES;
   for (const { space_name, space_size, space_used_size } of getHeapSpaceStatistics()) {
-    if (space_name !== 'new_space') oldBytes += space_used_size;
-    else youngGenerationBytes = Math.max(youngGenerationBytes, 1.5 * space_size);
+    if (space_name === 'new_space') {
+      pageBytes += space_used_size;
+      youngGenerationBytes = Math.max(youngGenerationBytes, 1.5 * space_size);
+    } else {
+      oldBytes += space_used_size;
+      pageBytes += space_size;
+    }
   }
-  return { oldBytes, youngGenerationBytes };
+  return { oldBytes, pageBytes, youngGenerationBytes };
 }
 
 /** Counts only objects that survived a collection, because most young objects are garbage. */
@@ -41,9 +56,12 @@ export const nodeHeap: Heap = {
 };
 
 function exceeds(fraction: number): boolean {
-  const { oldBytes, youngGenerationBytes } = measureHeap();
-  const limitBytes = getHeapStatistics().heap_size_limit - youngGenerationBytes;
-  return oldBytes > fraction * Math.min(limitBytes, REQUESTED_LIMIT_BYTES);
+  const { oldBytes, pageBytes, youngGenerationBytes } = measureHeap();
+  const limitBytes = Math.min(
+    getHeapStatistics().heap_size_limit - youngGenerationBytes,
+    REQUESTED_LIMIT_BYTES,
+  );
+  return oldBytes > fraction * limitBytes || pageBytes > MAX_PAGE_FRACTION * limitBytes;
 }
 
 /** Confirms a nearly full heap by a collection, because an earlier task may have left it full of garbage. */
