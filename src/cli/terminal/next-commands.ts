@@ -11,12 +11,12 @@ import { isFastPaxos, isWholeLog } from '../../trace/wire/profiles.js';
 import { isFile } from '../../inputs/paths.js';
 
 /** Returns the command that started paxcheck, because a project's copy is not on the PATH. */
-function programName(): string {
+function programWords(): string[] {
   const { npm_lifecycle_event: event, npm_lifecycle_script: script = '' } = process.env;
-  if (event === 'npx' && /^"?paxcheck\b/.test(script)) return 'npx paxcheck';
+  if (event === 'npx' && /^"?paxcheck\b/.test(script)) return ['npx', 'paxcheck'];
   return event === 'start' && process.env.npm_package_name === 'paxcheck'
-    ? 'npm start --'
-    : 'paxcheck';
+    ? ['npm', 'start', '--']
+    : ['paxcheck'];
 }
 
 /** Replaces the files by their folder if the folder contains nothing else. */
@@ -64,7 +64,7 @@ export function nextCommandsFor(
   ];
   // The report would escape such characters, and the escaped command would name other files.
   if (words.some((word) => toPrintable(word) !== word || word.includes('##['))) return [];
-  const command = (name: string): string => `${programName()} ${formatCommand([name, ...words])}`;
+  const command = (name: string): string => formatCommand([...programWords(), name, ...words]);
   const commands: NextCommand[] = [];
   const { header, headerLine } = result.trace;
   // A violation by the header needs no events, so there is nothing to minimize.
