@@ -34,7 +34,7 @@ export interface ModelVectorFiles {
 /** An infinite model ends here, after about a minute, instead of filling the memory. */
 const MAX_STATES = 20_000_000;
 
-const moduleArguments = (file: string, param: readonly string[]): string =>
+export const moduleArguments = (file: string, param: readonly string[]): string =>
   formatCommand(['--module', file, ...param.flatMap((assignment) => ['--param', assignment])]);
 
 /** The command names no folder, so that the README is the same on every machine. */

@@ -2,7 +2,7 @@
 import { existsSync, readFileSync, readdirSync, statSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { isMacMetadata } from '../../base/mac-metadata.js';
-import { formatCommand, protectSeparators } from '../../base/shell.js';
+import { protectSeparators } from '../../base/shell.js';
 import { print } from '../terminal/print.js';
 import { packagePath } from '../terminal/shipped.js';
 import { UsageError } from '../../base/usage-error.js';
@@ -85,14 +85,10 @@ function requireSameKind(vectors: string, isForModel: boolean): void {
 }
 
 async function generateFromModel(module: string, param: readonly string[], dir: string) {
-  const { modelVectorFiles } = await import('./model-vectors.js');
+  const { modelVectorFiles, moduleArguments } = await import('./model-vectors.js');
   const { texts, roles, summaryLines } = await modelVectorFiles(module, { param });
-  const options = [
-    '--module',
-    relative(dir, module),
-    ...param.flatMap((text) => ['--param', text]),
-  ];
-  const update = `${paxcheckCommandFor(dir).command} vectors ${formatCommand(options)} --out ${VECTOR_FOLDER}`;
+  const options = moduleArguments(relative(dir, module), param);
+  const update = `${paxcheckCommandFor(dir).command} vectors ${options} --out ${VECTOR_FOLDER}`;
   return {
     files: [...texts].map(([name, text]) => ({ path: join(dir, VECTOR_FOLDER, name), text })),
     roles,

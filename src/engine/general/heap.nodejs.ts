@@ -49,8 +49,8 @@ function measureHeap(): HeapSizes {
   return { oldBytes, pageBytes, youngGenerationBytes };
 }
 
-/** Counts only objects that survived a collection, because most young objects are garbage. */
 export const nodeHeap: Heap = {
+  // Counts only objects that survived a collection, because most young objects are garbage.
   usedBytes: () => measureHeap().oldBytes,
   isNearlyFull: () => exceeds(MAX_HEAP_FRACTION),
 };
