@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { runPaxcheck } from '../../testing/cli.js';
+import { CLI_MAIN, runPaxcheck } from '../../testing/cli.js';
 import { TraceError } from '../../trace/parse/errors.js';
 import { shrinkCommand } from './shrink.js';
 import { UsageError } from '../../base/usage-error.js';
@@ -289,6 +289,19 @@ describe('paxcheck shrink', () => {
     const file = resolve(`traces/rejected/${name}.ndjson`);
     expect(runCli(['shrink', file]).status === 0).toBe(canShrink);
     expect(runCli(['check', file]).stdout.includes('Minimize:')).toBe(canShrink);
+  });
+
+  it.each([
+    ['linux', 'npm start -- shrink --strict '],
+    // PowerShell would drop a bare separator, and npm would take the option for its own.
+    ['win32', 'npm start "--" shrink --strict '],
+  ])('is suggested after npm start on %s as %s', (platform, command) => {
+    const setPlatform = `Object.defineProperty(process, 'platform', { value: '${platform}' })`;
+    const { stdout } = runPaxcheck(['check', '--strict', 'traces/rejected/mutant-A2.ndjson'], {
+      nodeArgs: ['--import', `data:text/javascript,${setPlatform}`, CLI_MAIN],
+      env: { npm_lifecycle_event: 'start', npm_package_name: 'paxcheck', INIT_CWD: resolve() },
+    });
+    expect(stdout).toContain(command);
   });
 
   it('writes a trace that violates the same rule, and reports how many events remain', () => {
