@@ -1,5 +1,6 @@
 import { totalmem } from 'node:os';
 import { getHeapSpaceStatistics, getHeapStatistics, setFlagsFromString } from 'node:v8';
+import type { HeapSpaceInfo } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import type { Heap } from './memory.js';
 
@@ -33,11 +34,11 @@ interface HeapSizes {
   readonly youngGenerationBytes: number;
 }
 
-function measureHeap(): HeapSizes {
+function measureHeap(spaces: readonly HeapSpaceInfo[]): HeapSizes {
   let oldBytes = 0;
   let pageBytes = 0;
   let youngGenerationBytes = MIN_YOUNG_GENERATION_BYTES;
-  for (const { space_name, space_size, space_used_size } of getHeapSpaceStatistics()) {
+  for (const { space_name, space_size, space_used_size } of spaces) {
     if (space_name === 'new_space') {
       pageBytes += space_used_size;
       youngGenerationBytes = Math.max(youngGenerationBytes, 1.5 * space_size);
@@ -51,16 +52,17 @@ function measureHeap(): HeapSizes {
 
 export const nodeHeap: Heap = {
   // Counts only objects that survived a collection, because most young objects are garbage.
-  usedBytes: () => measureHeap().oldBytes,
+  usedBytes: () => measureHeap(getHeapSpaceStatistics()).oldBytes,
   isNearlyFull: () => exceeds(MAX_HEAP_FRACTION),
 };
 
-function exceeds(fraction: number): boolean {
-  const { oldBytes, pageBytes, youngGenerationBytes } = measureHeap();
-  const limitBytes = Math.min(
-    getHeapStatistics().heap_size_limit - youngGenerationBytes,
-    REQUESTED_LIMIT_BYTES,
-  );
+export function exceeds(
+  fraction: number,
+  spaces: readonly HeapSpaceInfo[] = getHeapSpaceStatistics(),
+  heapLimitBytes: number = getHeapStatistics().heap_size_limit,
+): boolean {
+  const { oldBytes, pageBytes, youngGenerationBytes } = measureHeap(spaces);
+  const limitBytes = Math.min(heapLimitBytes - youngGenerationBytes, REQUESTED_LIMIT_BYTES);
   return oldBytes > fraction * limitBytes || pageBytes > MAX_PAGE_FRACTION * limitBytes;
 }
 
