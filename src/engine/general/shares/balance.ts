@@ -37,17 +37,24 @@ const MAX_BLOCK_STATES = 32;
  * Returns disjoint groups of the `width` numbers from `start`, with these sizes. Each group is
  * spread evenly over the level, so that all threads' shares grow alike in later levels.
  */
-export function spreadGroups(start: number, width: number, counts: readonly number[]): number[][] {
-  const groups = counts.map((): number[] => []);
+export function spreadGroups(
+  start: number,
+  width: number,
+  counts: readonly number[],
+): Int32Array[] {
+  const groups = counts.map((count) => new Int32Array(count));
   const keptCount = counts.reduce((rest, count) => rest - count, width);
   const blockCount = Math.ceil(Math.max(...counts) / MAX_BLOCK_STATES);
+  const countBefore = (block: number, count: number): number =>
+    Math.floor((count * block) / blockCount);
   let state = start;
   for (let block = 0; block < blockCount; block++) {
-    const partOf = (count: number): number =>
-      Math.floor((count * (block + 1)) / blockCount) - Math.floor((count * block) / blockCount);
-    state += partOf(keptCount);
-    for (const [index, group] of groups.entries())
-      for (let left = partOf(counts[index]!); left > 0; left--) group.push(state++);
+    state += countBefore(block + 1, keptCount) - countBefore(block, keptCount);
+    for (const group of groups) {
+      const end = countBefore(block + 1, group.length);
+      for (let index = countBefore(block, group.length); index < end; index++)
+        group[index] = state++;
+    }
   }
   return groups;
 }

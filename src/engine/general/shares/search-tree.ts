@@ -1,4 +1,5 @@
 /** Records the step by which a thread first reached each of its states. */
+import { IntList } from '../nodes/tables.js';
 
 const CHUNK_BITS = 12;
 const CHUNK_LENGTH = 1 << CHUNK_BITS;
@@ -79,8 +80,9 @@ export class SearchTree {
   }
 
   /** Returns the paths to distinct states that are `length` steps from the initial state. */
-  pathsTo(states: readonly number[], length: number): StepPaths {
-    const pairs: number[] = [];
+  pathsTo(states: Iterable<number>, length: number): StepPaths {
+    // The paths to a wide level could fill the JavaScript heap between two checks of its limit.
+    const pairs = new IntList();
     const path = new Int32Array(length).fill(this.size);
     for (let state of states) {
       let position = length;
@@ -90,7 +92,7 @@ export class SearchTree {
       }
       for (; position < length; position++) pairs.push(position, this.stepTo(path[position]!));
     }
-    return new Int32Array(pairs);
+    return pairs.items.slice(0, pairs.length);
   }
 
   private stepTo(state: number): number {
