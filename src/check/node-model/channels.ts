@@ -4,7 +4,7 @@
  */
 import { isFifo, keepsOneCopy } from '../../../model/nodes/network.js';
 import type { NodeEnvelope, NodeNetwork } from '../../../model/nodes/types.js';
-import { ABSENT, PairMap } from '../../engine/general/nodes/tables.js';
+import { ABSENT, PairMap } from '../../engine/general/tables.js';
 import { Queue } from './queue.js';
 import { isSameJson } from '../../base/objects.js';
 import { hashOf } from './values.js';

@@ -1,6 +1,6 @@
 /** The distinct messages that one node has sent, by which a retransmission is recognised. */
 import { isSameJson } from '../../base/objects.js';
-import { ABSENT, PairMap } from '../../engine/general/nodes/tables.js';
+import { ABSENT, PairMap } from '../../engine/general/tables.js';
 import type { ModelSend } from './types.js';
 import { hashOf } from './values.js';
 

@@ -3,7 +3,7 @@ import type { Cluster } from '../../../../model/nodes/cluster.js';
 import type { Effect } from '../../../../model/nodes/local-steps.js';
 import { isFifo } from '../../../../model/nodes/network.js';
 import type { NodeEnvelope } from '../../../../model/nodes/types.js';
-import { ABSENT, PairMap } from './tables.js';
+import { ABSENT, PairMap } from '../tables.js';
 import type { ValueIds } from './values.js';
 
 export interface NumberedEffect {

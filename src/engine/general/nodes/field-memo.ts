@@ -14,7 +14,7 @@ import {
 } from './inputs.js';
 import { ReadTree } from './read-tree.js';
 import type { NumberedInputs } from './read-tree.js';
-import { ABSENT } from './tables.js';
+import { ABSENT } from '../tables.js';
 import type { ValueIds } from './values.js';
 
 /** A miss costs a second evaluation, so the memo gives up at this many more misses than hits. */

@@ -18,7 +18,7 @@ import { EffectLists } from './effects.js';
 import type { NumberedEffect } from './effects.js';
 import type { InboxIds } from './inboxes.js';
 import type { CallLog, RecordedCall } from './orders/recorded-call.js';
-import { ABSENT, IntList, PairMap } from './tables.js';
+import { ABSENT, IntList, PairMap } from '../tables.js';
 import type { ValueIds } from './values.js';
 
 /** One handler of one node. After the local state, it may read an inbox or an envelope. */

@@ -6,7 +6,7 @@ import { hashOfPair, hashOfText } from '../fingerprint.js';
 import type { Hash } from '../fingerprint.js';
 import { canonicalText } from '../plain-data.js';
 import type { Argument } from './orders/recorded-call.js';
-import { ABSENT, IntList, PairMap, RowMap } from './tables.js';
+import { ABSENT, IntList, PairMap, RowMap } from '../tables.js';
 import { refuseMutation, ValueIds } from './values.js';
 
 export const EMPTY_INBOX = 0;

@@ -4,7 +4,7 @@
  * form a decision tree, and no declaration of what it reads has to be trusted.
  */
 import { notDeterministic } from '../properties.js';
-import { ABSENT, IntList, PairMap } from './tables.js';
+import { ABSENT, IntList, PairMap } from '../tables.js';
 
 const FALSE_LEAF = -2;
 const TRUE_LEAF = -3;

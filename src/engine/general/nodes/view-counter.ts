@@ -2,7 +2,7 @@
  * The coverage of a memoised search. The search only counts how often it expands each view, and
  * this file multiplies those counts by the view's moves.
  */
-import { ABSENT } from './tables.js';
+import { ABSENT } from '../tables.js';
 import type { Views } from './views.js';
 import {
   COVERAGE_ROW,

@@ -6,7 +6,7 @@ import type { NodeAction } from '../../../../model/nodes/types.js';
 import type { ProtocolProperty } from '../../../../model/protocol.js';
 import { FieldWatch } from '../fields/field-watch.js';
 import type { FieldUse } from '../fields/missing-fields.js';
-import { ABSENT } from './tables.js';
+import { ABSENT } from '../tables.js';
 import type { Views } from './views.js';
 import { CRASHES, INBOX, LOCAL, MOVES, OWNER, TARGET, VIEW_WIDTH } from './views.js';
 

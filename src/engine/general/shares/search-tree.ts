@@ -1,5 +1,5 @@
 /** Records the step by which a thread first reached each of its states. */
-import { IntList } from '../nodes/tables.js';
+import { IntList } from '../tables.js';
 
 const CHUNK_BITS = 12;
 const CHUNK_LENGTH = 1 << CHUNK_BITS;

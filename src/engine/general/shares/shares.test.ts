@@ -4,7 +4,7 @@ import type { NodeGroup } from '../../../../model/nodes/types.js';
 import type { Protocol } from '../../../../model/protocol.js';
 import { randomBelow, randomSequence } from '../../../base/random.js';
 import { commitNodes, paxosNodes } from '../../../tools/bench/peers/node-models.js';
-import { RowQueue } from '../nodes/tables.js';
+import { RowQueue } from '../tables.js';
 import type { ProtocolOptions } from '../protocol.js';
 import { exploreProtocol } from '../protocol.js';
 import { exploreNaively } from '../../reference-explorer.js';

@@ -3,7 +3,7 @@
  * reachable state. For a step that reads the inbox, each inbox is an input of its own.
  */
 import { causeOf, idOf, RECEIVE, tagOf } from '../causes.js';
-import { ABSENT, addPair, PairMap } from '../tables.js';
+import { ABSENT, addPair, PairMap } from '../../tables.js';
 import type { Views } from '../views.js';
 import { CAUSE, LOCAL, MOVE_END, MOVES, SENDS, TARGET } from '../views.js';
 import type { NodeMachine } from './node-machine.js';

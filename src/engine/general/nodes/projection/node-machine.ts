@@ -5,7 +5,7 @@ import { CRASH, causeOf, DUPLICATE, idOf, LOSE, RECEIVE, STEP, tagOf } from '../
 import type { NumberedEffect } from '../effects.js';
 import { EffectLists } from '../effects.js';
 import { EMPTY_INBOX } from '../inboxes.js';
-import { ABSENT, PairMap } from '../tables.js';
+import { ABSENT, PairMap } from '../../tables.js';
 import type { Views } from '../views.js';
 import { INBOX, LOCAL } from '../views.js';
 import type { NodeInput } from './lifted-call.js';

@@ -5,7 +5,7 @@ import type { RandomNumbers } from '../../../../base/random.js';
 import { randomBelow } from '../../../../base/random.js';
 import { visitPaced } from '../../pacer.js';
 import { RECEIVE, tagOf } from '../causes.js';
-import { ABSENT } from '../tables.js';
+import { ABSENT } from '../../tables.js';
 import { CAUSE, COVERAGE_ROW, CRASHES, MOVES, Views } from '../views.js';
 import type { RecordedRuns } from './run-recorder.js';
 import { RunTree } from './run-recorder.js';

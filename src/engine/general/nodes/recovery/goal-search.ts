@@ -8,7 +8,7 @@
  */
 import type { ClusterState } from '../../../../../model/nodes/exchanges.js';
 import type { Outage, Recovery } from '../../frontier.js';
-import { ABSENT } from '../tables.js';
+import { ABSENT } from '../../tables.js';
 import { RowTable } from './row-table.js';
 import { DELIVERIES, STEPS } from './spare-model.js';
 import type { SpareModel } from './spare-model.js';

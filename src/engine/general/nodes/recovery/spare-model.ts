@@ -16,7 +16,7 @@ import { EMPTY_INBOX } from '../inboxes.js';
 import { MoveCheck } from '../symmetry/move-check.js';
 import { PropertyCheck } from '../symmetry/property-check.js';
 import { ViewColumns } from '../symmetry/view-columns.js';
-import { ABSENT, IntList } from '../tables.js';
+import { ABSENT, IntList } from '../../tables.js';
 import { CAUSE, INBOX, LOCAL, MOVES, Views } from '../views.js';
 import { ViewFields } from '../view-fields.js';
 import { ImagesWithDown, MemoisedGoal } from './down-column.js';

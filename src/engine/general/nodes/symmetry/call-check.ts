@@ -7,7 +7,7 @@ import type { Cluster } from '../../../../../model/nodes/cluster.js';
 import { networkEvents } from '../../../../../model/nodes/network.js';
 import { assertOrbitFits } from '../../symmetry.js';
 import type { NumberedEffect } from '../effects.js';
-import { ABSENT, PairMap } from '../tables.js';
+import { ABSENT, PairMap } from '../../tables.js';
 import { INBOX, LOCAL, OWNER } from '../views.js';
 import type { Views } from '../views.js';
 import type { Images } from './images.js';

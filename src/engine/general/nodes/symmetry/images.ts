@@ -9,7 +9,7 @@ import {
   symmetricPairsOf,
 } from '../../../../../model/nodes/exchanges.js';
 import type { NodePair } from '../../../../../model/nodes/exchanges.js';
-import { ABSENT, PairMap } from '../tables.js';
+import { ABSENT, PairMap } from '../../tables.js';
 import { EMPTY_INBOX } from '../inboxes.js';
 import { INBOX, LOCAL, OWNER } from '../views.js';
 import type { Views } from '../views.js';

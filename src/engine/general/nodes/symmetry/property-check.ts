@@ -9,7 +9,7 @@ import { assertOrbitFits, keyOf, notInterchangeable } from '../../symmetry.js';
 import { movedInput, wholeOf } from '../inputs.js';
 import type { ClusterProperty, MemoisedProperties } from '../properties.js';
 import { ReadTree } from '../read-tree.js';
-import { ABSENT, PairMap } from '../tables.js';
+import { ABSENT, PairMap } from '../../tables.js';
 import type { Images } from './images.js';
 import type { MoveCheck } from './move-check.js';
 

@@ -5,7 +5,7 @@
  */
 import type { Cluster } from '../../../../../model/nodes/cluster.js';
 import { hashOfPair, hashOfText } from '../../fingerprint.js';
-import { ABSENT } from '../tables.js';
+import { ABSENT } from '../../tables.js';
 import { INBOX, LOCAL, OWNER } from '../views.js';
 import type { Views } from '../views.js';
 import { ViewColumns } from './view-columns.js';

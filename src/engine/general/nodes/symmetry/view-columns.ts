@@ -1,4 +1,4 @@
-import { ABSENT } from '../tables.js';
+import { ABSENT } from '../../tables.js';
 import { VIEW_WIDTH } from '../views.js';
 
 /** Further columns for each view, which only a search with symmetry pays for. They start `ABSENT`. */

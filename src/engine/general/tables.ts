@@ -1,4 +1,4 @@
-/** Integer containers outside the JavaScript heap, for the memoised search of node models. */
+/** Integer containers outside the JavaScript heap. */
 
 function doubled(items: Int32Array): Int32Array<ArrayBuffer> {
   const larger = new Int32Array(2 * items.length);

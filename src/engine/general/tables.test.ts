@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { randomBelow, randomSequence } from '../../../base/random.js';
+import { randomBelow, randomSequence } from '../../base/random.js';
 import { ABSENT, RowMap } from './tables.js';
 
 it.each([2, 4, 8] as const)(
