@@ -12,6 +12,8 @@ export const defaultMemoryBytes = (): number =>
 const MAX_HEAP_FRACTION = 0.75;
 /** V8 also gives up when it cannot add a page, and big objects can leave a third of each page empty. */
 const MAX_PAGE_FRACTION = 0.85;
+/** With less room than this leaves, the next collection would follow almost at once. */
+const MAX_FILL_AFTER_COLLECTION = 0.95;
 /**
  * The heap limit includes three semispaces for young objects. Node reports only their current size,
  * which starts below the usual maximum of 16 MB each.
@@ -53,23 +55,24 @@ function measureHeap(spaces: readonly HeapSpaceInfo[]): HeapSizes {
 export const nodeHeap: Heap = {
   // Counts only objects that survived a collection, because most young objects are garbage.
   usedBytes: () => measureHeap(getHeapSpaceStatistics()).oldBytes,
-  isNearlyFull: () => exceeds(MAX_HEAP_FRACTION),
+  isNearlyFull: () => isHeapFull(),
 };
 
-export function exceeds(
+/** Returns the heap's size relative to the nearer of its two limits, in bytes and in pages. */
+export function heapFill(
   fraction: number,
   spaces: readonly HeapSpaceInfo[] = getHeapSpaceStatistics(),
   heapLimitBytes: number = getHeapStatistics().heap_size_limit,
-): boolean {
+): number {
   const { oldBytes, pageBytes, youngGenerationBytes } = measureHeap(spaces);
   const limitBytes = Math.min(heapLimitBytes - youngGenerationBytes, REQUESTED_LIMIT_BYTES);
-  return oldBytes > fraction * limitBytes || pageBytes > MAX_PAGE_FRACTION * limitBytes;
+  return Math.max(oldBytes / fraction, pageBytes / MAX_PAGE_FRACTION) / limitBytes;
 }
 
-/** Confirms a nearly full heap by a collection, because an earlier task may have left it full of garbage. */
+/** Confirms a nearly full heap by a collection, because much of it may be garbage. */
 export function isHeapFull(fraction = MAX_HEAP_FRACTION): boolean {
-  if (!exceeds(fraction)) return false;
+  if (heapFill(fraction) <= 1) return false;
   setFlagsFromString('--expose-gc');
   runInNewContext('globalThis.gc?.()');
-  return exceeds(fraction);
+  return heapFill(fraction) > MAX_FILL_AFTER_COLLECTION;
 }

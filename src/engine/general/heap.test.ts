@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest';
-import { exceeds } from './heap.nodejs.js';
+import { heapFill } from './heap.nodejs.js';
 
 const MB = 2 ** 20;
 /** Leaves 100 MB to the old generation, after three semispaces of 16 MB. */
 const HEAP_LIMIT_BYTES = 148 * MB;
 
-const space = (name, megabytes, usedMegabytes) => ({
+const space = (name: string, megabytes: number, usedMegabytes: number) => ({
   space_name: name,
   space_size: megabytes * MB,
   space_used_size: usedMegabytes * MB,
@@ -23,6 +23,6 @@ it.each([
   'with $used MB in $pages MB of pages and $young MB of young objects, a heap of 100 MB is full: $isFull',
   ({ pages, used, young, isFull }) => {
     const spaces = [space('old_space', pages, used), space('new_space', 32, young)];
-    expect(exceeds(0.75, spaces, HEAP_LIMIT_BYTES)).toBe(isFull);
+    expect(heapFill(0.75, spaces, HEAP_LIMIT_BYTES) > 1).toBe(isFull);
   },
 );
