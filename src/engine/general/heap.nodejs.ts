@@ -66,6 +66,7 @@ export function heapFill(
 ): number {
   const { oldBytes, pageBytes, youngGenerationBytes } = measureHeap(spaces);
   const limitBytes = Math.min(heapLimitBytes - youngGenerationBytes, REQUESTED_LIMIT_BYTES);
+  if (limitBytes <= 0) return Infinity;
   return Math.max(oldBytes / fraction, pageBytes / MAX_PAGE_FRACTION) / limitBytes;
 }
 

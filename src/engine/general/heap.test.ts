@@ -26,3 +26,7 @@ it.each([
     expect(heapFill(0.75, spaces, HEAP_LIMIT_BYTES) > 1).toBe(isFull);
   },
 );
+
+it('takes a heap for full if it has no room beside the usual young generation', () => {
+  expect(heapFill(0.75, [space('old_space', 10, 10)], 35 * MB)).toBeGreaterThan(1);
+});
