@@ -39,33 +39,6 @@ export const promiseKept: Guard<VoteContext> = {
   },
 };
 
-export interface CopyContext {
-  readonly vote: Vote;
-  /** The lowest ballot in which the value is chosen without this vote, or Infinity. */
-  readonly chosenIn: Ballot;
-  /** True if the node has learned the decision, which it may report just after the vote. */
-  readonly knowsDecision: boolean;
-}
-
-/**
- * The exception to rules S1 and S4: a node may copy a chosen entry from a peer, whatever it has
- * promised. Every proposal from `chosenIn` upwards has that value, so the copy misleads no leader,
- * even if it replaces a higher vote. substitute-reports.slow.test.ts model-checks this.
- */
-export const copiesChosenEntry: Guard<CopyContext> = {
-  'copy-is-chosen': {
-    formula: 'v is already chosen in b or a lower ballot',
-    holds: ({ vote, chosenIn }) => chosenIn <= vote.ballot,
-    numbers: ({ vote }, names) => `${showVote(vote, names)} is not chosen`,
-  },
-  // Agreement does not need this, but a node that ignores its promise is otherwise right by luck.
-  'node-knows-decision': {
-    formula: 'the node has learned that v is decided',
-    holds: ({ knowsDecision }) => knowsDecision,
-    numbers: ({ vote }, names) => `the node has not decided ${names.value(vote.value)}`,
-  },
-};
-
 /**
  * A vote that first becomes visible now, but that the acceptor may have cast at any earlier time
  * without logging it.

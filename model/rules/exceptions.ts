@@ -17,7 +17,11 @@ interface Exception {
 export const EXCEPTIONS = {
   'copied-vote': {
     rule: 'promise-kept',
-    text: 'a node voted below its promise only to copy an entry that it knew to be decided',
+    text: 'a node that stored an entry for which it could not vote knew it to be decided',
+  },
+  'adopted-entry': {
+    rule: 'promise-kept',
+    text: 'a candidate that stored an entry below its promise took it from a promise that it received',
   },
   'resumed-ballot': {
     rule: 'ballot-owned',

@@ -134,12 +134,7 @@ function buildChecker(context: TraceContext, options: CheckOptions, series?: obj
     append: push,
     add(event) {
       if (!push(event)) return [];
-      const { findings } = checkEvents(true);
-      // Once the run has failed at another node, a vote that awaits its decision may be the cause.
-      const hasFailed = findings.some(isSafetyFailure);
-      return findings
-        .filter(({ isProvisional, at }) => !isProvisional || (hasFailed && at !== event.at))
-        .filter((finding) => markReported(reportedKeys, finding));
+      return checkEvents(true).findings.filter((finding) => markReported(reportedKeys, finding));
     },
   };
 }

@@ -16,7 +16,9 @@ import type { Vote } from '../../../model/types.js';
 import type { BallotToken, TraceEvent } from '../../trace/wire/wire.js';
 import type { CheckerContext } from '../rules/context.js';
 import { isComplete, valuesProposedIn } from '../rules/context.js';
-import { awaitsChoice } from '../rules/copied-votes.js';
+import type { Leadership } from '../rules/own-steps.js';
+import { hasPresumedProposal, openedByPromise, proposesByVote } from '../rules/own-steps.js';
+import { awaitsSource, sourceIfStored } from '../rules/stored-entries.js';
 import { mayOmitSlot } from './trimmed-slots.js';
 import type { DecisionEvent } from '../rules/learner.js';
 import { translateDecision, isBareReply, isEmptyResult } from '../rules/learner.js';
@@ -34,12 +36,14 @@ export const isSafetyRule: RuleFilter = (rule) => isSafetySeverity(ruleNamed(rul
 
 /**
  * Returns true if all the messages that the event depends on have been sent. It considers only the
- * selected rules, and only the message kinds that are logged completely.
+ * selected rules, and only the message kinds that are logged completely. With `isWrite`, a promise or
+ * `accepted` may be a write to storage that answers no message, even if nothing shows that.
  */
 export function isEventEnabled(
   checker: CheckerContext,
   event: TraceEvent,
   isRuleRelevant: RuleFilter,
+  isWrite = false,
 ): boolean {
   const { symbols, state } = checker;
   switch (event.kind) {
@@ -62,7 +66,8 @@ export function isEventEnabled(
         allows(promiseHasPrepare, {
           ballot: symbols.rankOf(event.ballot),
           prepares: state.prepares,
-        });
+        }) ||
+        isLeader(openedByPromise(checker, event), isWrite);
       if (olderSubstitutes(checker, event).some(({ isProposed }) => !isProposed)) return false;
       const substitute = neededSubstitute(checker, event);
       if (substitute !== undefined && allowsSubstitute(substitute)) return hasPrepare;
@@ -86,6 +91,7 @@ export function isEventEnabled(
             mayBeUnloggedVote(checker, acceptor, vote),
           ),
           isRuleRelevant,
+          isWrite,
         )
       );
     }
@@ -93,9 +99,12 @@ export function isEventEnabled(
       return isProposalJustified(checker, translateVote(checker, event), event, isRuleRelevant);
     case 'accepted': {
       const vote = translateVote(checker, event);
-      // The votes that choose a copied entry may still come. Otherwise this vote is the violation.
-      if (isRuleRelevant === everyRule && awaitsChoice(checker, event.at, vote)) return false;
-      return isVoteEnabled(checker, event.at, vote, isRuleRelevant);
+      if (isWrite && sourceIfStored(checker, event.at, vote) !== undefined) return true;
+      // The source of a stored entry may still come. Otherwise this vote is the violation.
+      const isOwn = isLeader(proposesByVote(checker, event.at, vote), isWrite);
+      if (isRuleRelevant === everyRule && !isOwn && awaitsSource(checker, event.at, vote))
+        return false;
+      return isVoteEnabled(checker, event.at, vote, isRuleRelevant, isWrite);
     }
     case 'restart':
     case 'state': {
@@ -106,8 +115,13 @@ export function isEventEnabled(
         ...(event.kind === 'state' ? (event.decided ?? []) : []),
       ];
       return (
-        areVotesEnabled(checker, event.at, translateVotes(symbols, votes), isRuleRelevant) &&
-        decisions.every(({ value }) => isDecisionEnabled(checker, { value }))
+        areVotesEnabled(
+          checker,
+          event.at,
+          translateVotes(symbols, votes),
+          isRuleRelevant,
+          isWrite,
+        ) && decisions.every(({ value }) => isDecisionEnabled(checker, { value }))
       );
     }
     case 'nack': {
@@ -138,6 +152,9 @@ export function isEventEnabled(
   }
 }
 
+const isLeader = (leadership: Leadership | undefined, isWrite: boolean): boolean =>
+  leadership === 'shown' || (isWrite && leadership === 'presumed');
+
 const translateVote = (
   { symbols }: CheckerContext,
   { ballot, value }: { readonly ballot: BallotToken; readonly value?: unknown },
@@ -152,22 +169,28 @@ export const areVotesEnabled = (
   nodeId: string,
   votes: readonly Vote[],
   isRuleRelevant: RuleFilter,
-): boolean => votes.every((vote) => isVoteEnabled(checker, nodeId, vote, isRuleRelevant));
+  isWrite: boolean,
+): boolean =>
+  votes.every(
+    (vote) =>
+      checker.state.hasStored(checker.symbols.acceptors.indexOf(nodeId), vote) ||
+      isVoteEnabled(checker, nodeId, vote, isRuleRelevant, isWrite),
+  );
 
 function isVoteEnabled(
   checker: CheckerContext,
   nodeId: string,
   vote: Vote,
   isRuleRelevant: RuleFilter,
+  isWrite: boolean,
 ): boolean {
   const { symbols, state } = checker;
   const history = state.acceptors[symbols.acceptors.indexOf(nodeId)]?.history;
-  if (
-    history === undefined ||
-    hasVote(history, vote) ||
-    valuesProposedIn(checker, vote.ballot).includes(vote.value)
-  )
-    return true;
+  if (history === undefined || hasVote(history, vote)) return true;
+  if (valuesProposedIn(checker, vote.ballot).includes(vote.value))
+    return !hasPresumedProposal(checker, nodeId, vote.ballot);
+  if (isLeader(proposesByVote(checker, nodeId, vote), isWrite))
+    return isProposalJustified(checker, vote, { at: nodeId }, isRuleRelevant);
   return isComplete(checker, 'accept')
     ? allows(voteHasProposal, { accepts: state.accepts, vote, any: symbols.fast?.anyValue })
     : isProposalJustified(checker, vote, undefined, isRuleRelevant);

@@ -29,7 +29,7 @@ import { isUnknownVotesMarker } from '../rules/hidden-votes.js';
 import type { Prerequisite } from '../rules/prerequisites.js';
 import { eventOf, mergeNodes, sortCursors } from './merge.js';
 import { LoggedCauses } from './logged-causes.js';
-import { isDecision, needsEvent, rootCauses, waitsFor } from './root-causes.js';
+import { findWriter, isDecision, needsEvent, rootCauses, waitsFor } from './root-causes.js';
 
 /** The result of merging per-node logs into a total order. */
 export interface MergedTrace {
@@ -97,12 +97,12 @@ export function linearize(parts: PartsToMerge, visibility?: Visibility): MergedT
   const order: PartEvent[] = [];
   const proposals: TraceEvent[] = [];
   const waitChainByLine = new Map<number, WaitChain>();
-  const isEnabled = (cursor: NodeCursor, isRuleRelevant: RuleFilter): boolean => {
+  const isEnabled = (cursor: NodeCursor, isRuleRelevant: RuleFilter, isWrite = false): boolean => {
     const event = eventOf(cursor);
     return (
       isCauseMerged(event, cursors, parts) &&
-      isEventEnabled(checker, event, isRuleRelevant) &&
-      areVotesEnabled(checker, event.at, crashLostVotes.get(event) ?? [], isRuleRelevant)
+      isEventEnabled(checker, event, isRuleRelevant, isWrite) &&
+      areVotesEnabled(checker, event.at, crashLostVotes.get(event) ?? [], isRuleRelevant, isWrite)
     );
   };
   const rankOf = ({ ballot }: TraceEvent & { readonly ballot?: BallotToken }): number =>
@@ -122,6 +122,12 @@ export function linearize(parts: PartsToMerge, visibility?: Visibility): MergedT
   const prioritize = (activeCursors: NodeCursor[]): NodeCursor[] =>
     sortBy(sortBy(activeCursors, rankOf), priorityOf);
   const chooseWhenBlocked = (blockedCursors: NodeCursor[]): NodeCursor => {
+    const writer = findWriter(
+      sortBy(blockedCursors, rankOf),
+      (cursor) => isEnabled(cursor, everyRule, true),
+      () => checker.state.chosenOrDecided.length > 0,
+    );
+    if (writer !== undefined) return writer;
     const isSafe = (cursor: NodeCursor): boolean => isEnabled(cursor, isSafetyRule);
     const suspects = withProposersFirst(sortBy(blockedCursors, rankOf), proposals);
     const cursor = chooseForcedCursor(checker, suspects, classifier, isSafe);

@@ -46,7 +46,9 @@ export class LoggedCauses {
         named === undefined ? ANYONE : setOf(named.map((id) => acceptors.indexOf(id)));
       const isAwaited =
         areAwaited([this.promises.get(ballot)], counted) ||
-        (event.kind === 'accepted' && areAwaited([this.proposals.get(ballot)]));
+        (event.kind === 'accepted' &&
+          areAwaited([this.proposals.get(ballot)]) &&
+          !this.symbols.usersOf!(ballot).proposals.some(({ at }) => at === event.at));
       return isAwaited ? ballot : undefined;
     }
     if (!isDecision(event) || !('value' in event)) return undefined;

@@ -42,6 +42,42 @@ export function waitsFor(cursor: NodeCursor, otherCursor: NodeCursor): boolean {
   return otherCursor.upcoming(LOOKAHEAD_EVENTS).some((later) => needsEvent(event, later.event));
 }
 
+/** A leader mostly sends within this many events what it has stored. */
+const SEND_DELAY_EVENTS = 16;
+
+/**
+ * Finds a blocked node whose next event is a write to its storage, and answers no message. That is
+ * the last resort, because the message may still be ahead at another node. `isWrite` tells whether
+ * the event is valid as a write, and `isSettled` whether its slot has a chosen value.
+ */
+export function findWriter(
+  blockedCursors: readonly NodeCursor[],
+  isWrite: (cursor: NodeCursor) => boolean,
+  isSettled: (event: TraceEvent) => boolean,
+): NodeCursor | undefined {
+  const writers = blockedCursors.filter(isWrite);
+  const sendsWithin = (count: number) => (cursor: NodeCursor) =>
+    cursor.upcoming(count).some(({ event }) => isRequestFor(eventOf(cursor), event));
+  const isIndependent = (cursor: NodeCursor): boolean =>
+    blockedCursors.every((other) => other === cursor || !waitsFor(cursor, other));
+  // A decision may be stored under a ballot whose leader needs a later event of the same node.
+  const precedesProposal = (cursor: NodeCursor): boolean =>
+    eventOf(cursor).kind === 'accepted' &&
+    isSettled(eventOf(cursor)) &&
+    rootCauses(blockedCursors, waitsFor).includes(cursor);
+  return (
+    writers.find(sendsWithin(SEND_DELAY_EVENTS)) ??
+    writers.find(sendsWithin(LOOKAHEAD_EVENTS)) ??
+    writers.find(isIndependent) ??
+    writers.find(precedesProposal)
+  );
+}
+
+const isRequestFor = (answer: TraceEvent & MessageFields, event: TraceEvent): boolean =>
+  answer.kind === 'promise'
+    ? event.kind === 'prepare' && sameBallot(answer, event) && sameSlot(answer, event)
+    : proposes(event, answer);
+
 export const isDecision = ({ kind }: TraceEvent): boolean =>
   kind === 'chosen' || kind === 'decided' || kind === 'applied' || kind === 'returned';
 

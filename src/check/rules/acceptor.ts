@@ -4,9 +4,10 @@
  *
  * This file has the textbook case. The others are in trimmed-promises.ts (compacted slots),
  * promise-reports.ts (reports besides the highest vote), revealed-votes.ts (unlogged votes),
- * copied-votes.ts (entries copied from a peer) and shared-ballots.ts (competing leaders).
+ * own-steps.ts (a leader's own promise and vote), stored-entries.ts (entries that are no votes) and
+ * shared-ballots.ts (competing leaders).
  */
-import { highestPromise, highestVote, highestVoteBelow } from '../../../model/history.js';
+import { highestPromise, highestVote, highestVoteBelow, maxBal } from '../../../model/history.js';
 import {
   hiddenVoteWasPossible,
   promiseKept,
@@ -16,8 +17,9 @@ import {
   voteMonotone,
 } from '../../../model/rules/acceptor-rules.js';
 import { promiseHasPrepare } from '../../../model/rules/cluster-rules.js';
+import type { Vote } from '../../../model/types.js';
 import { showVote } from '../../../model/types.js';
-import type { AcceptedEvent, NackEvent, PromiseEvent } from '../../trace/wire/wire.js';
+import type { AcceptedEvent, AcceptEvent, NackEvent, PromiseEvent } from '../../trace/wire/wire.js';
 import {
   earlierVotePrerequisite,
   firstPromiseAbove,
@@ -25,31 +27,37 @@ import {
 } from './acceptor-prerequisites.js';
 import type { CheckerContext, EventSite } from './context.js';
 import { checkRule, highestPromiseLine, isComplete, voteLine } from './context.js';
-import {
-  isCopy,
-  lacksOnlyDecision,
-  mayBecomeCopy,
-  noteCopy,
-  prerequisitesOfCopy,
-} from './copied-votes.js';
 import { floorAdvice } from './forgotten-votes.js';
 import { hiddenVoteContext, mayBeUnloggedVote } from './hidden-votes.js';
+import {
+  hasPresumedProposal,
+  openedByPromise,
+  proposeByVote,
+  proposesByVote,
+  revealOwnVotes,
+} from './own-steps.js';
 import type { Prerequisite } from './prerequisites.js';
 import { leaderMessage, ownEvent } from './prerequisites.js';
 import type { ParsedPromise } from './promise-reports.js';
 import { checkOtherReports, parsePromise } from './promise-reports.js';
 import { checkSharedPromise } from './shared-ballots.js';
+import {
+  mayBeStored,
+  prerequisitesOfStoring,
+  sourceIfStored,
+  storedEntryAdvice,
+  storeEntry,
+} from './stored-entries.js';
 import { chosenFlagAdvice } from './substitute-reports.js';
 import { handlePromiseWithoutSlot } from './trimmed-promises.js';
 import { markLatePromise, markLateVote } from './used-exceptions.js';
+import type { Alternative } from './votes.js';
 import { checkVoteValue, recordVote } from './votes.js';
-
-const UNLESS_COPIED =
-  '; a node that copies a decided entry must log "decided" before or right after it';
 
 /** Phase 1b: a promise answers a prepare, reports the highest vote, and is below no earlier one. */
 export function onPromise(checker: CheckerContext, event: PromiseEvent, line: number): void {
   if (handlePromiseWithoutSlot(checker, event, line)) return;
+  revealOwnVotes(checker, event, line);
   const parsed = parsePromise(checker, event, line);
   const { acceptor, reportsOwnVote } = parsed;
   if (isComplete(checker, 'prepare')) checkHasPrepare(checker, parsed);
@@ -66,24 +74,50 @@ export function onPromise(checker: CheckerContext, event: PromiseEvent, line: nu
   else checker.state.recordPromiseKeepingVote(acceptor, promise, line);
 }
 
-/** Phase 2b: a vote keeps the acceptor's promises, matches a proposal, and is below no earlier one. */
+/** An `accepted` event is a stored entry or a vote, and a leader's vote may be its proposal too. */
 export function onAccepted(checker: CheckerContext, event: AcceptedEvent, line: number): void {
-  const { symbols, state } = checker;
-  const { names } = symbols;
+  const { rankOf, valueOf, names } = checker.symbols;
   const { at } = event;
-  const acceptor = symbols.acceptors.indexOf(at);
-  const { history } = state.acceptors[acceptor]!;
-  const vote = { ballot: symbols.rankOf(event.ballot), value: symbols.valueOf(event.value) };
-  const eventSite: EventSite = { line, at, got: () => `a vote for ${showVote(vote, names)}` };
-  if (isCopy(checker, at, vote)) {
-    noteCopy(checker, at, vote);
-    checkVoteValue(checker, acceptor, vote, eventSite);
-    state.recordReply(acceptor, { kind: 'accepted', ...vote }, line);
+  const vote = { ballot: rankOf(event.ballot), value: valueOf(event.value) };
+  const source = sourceIfStored(checker, at, vote);
+  if (source !== undefined) {
+    storeEntry(checker, at, vote, source);
     return;
   }
+  const leadership = proposesByVote(checker, at, vote);
+  if (leadership !== undefined) proposeByVote(checker, vote, leadership, { at, line });
+  else if (hasPresumedProposal(checker, at, vote.ballot))
+    checker.suspect?.('vote-has-proposal', line);
+  checkVote(checker, vote, { line, at, got: () => `a vote for ${showVote(vote, names)}` });
+}
+
+/** A leader that stores a decided value under its ballot, and then proposes it, has voted for it. */
+export function countStoredProposal(
+  checker: CheckerContext,
+  event: AcceptEvent,
+  line: number,
+): void {
+  const { symbols, state } = checker;
+  const acceptor = symbols.acceptors.indexOf(event.at);
+  const vote = { ballot: symbols.rankOf(event.ballot), value: symbols.valueOf(event.value) };
+  if (state.hasStored(acceptor, vote) && vote.ballot >= maxBal(state.acceptors[acceptor]!.history))
+    state.recordReply(acceptor, { kind: 'accepted', ...vote }, line);
+}
+
+/** Phase 2b: a vote keeps the acceptor's promises, matches a proposal, and is below no earlier one. */
+function checkVote(checker: CheckerContext, vote: Vote, eventSite: EventSite): void {
+  const { symbols, state } = checker;
+  const { names } = symbols;
+  const { at, line } = eventSite;
+  const acceptor = symbols.acceptors.indexOf(at);
+  const { history } = state.acceptors[acceptor]!;
+  const asStoredEntry: Alternative = {
+    needs: () => prerequisitesOfStoring(checker, at, vote),
+    advice: () => storedEntryAdvice(checker, at, vote),
+  };
   const needs = (): Prerequisite[] => [
     ...earlierVotePrerequisite(checker, acceptor, vote),
-    ...prerequisitesOfCopy(checker, at, vote),
+    ...asStoredEntry.needs(),
   ];
   // If the trace can lack votes, this event may repeat one that was cast before the latest promise.
   const isCastNow = !mayBeUnloggedVote(checker, acceptor, vote);
@@ -98,13 +132,12 @@ export function onAccepted(checker: CheckerContext, event: AcceptedEvent, line: 
       got: eventSite.got(),
       expected:
         `no new vote below ballot ${names.ballot(highestPromise(history))}` +
-        (lacksOnlyDecision(checker, at, vote) ? UNLESS_COPIED : ''),
+        asStoredEntry.advice(),
       needs,
-      isProvisional: mayBecomeCopy(checker, at, vote),
       because: [highestPromiseLine(checker, acceptor)],
     }),
   });
-  checkVoteValue(checker, acceptor, vote, eventSite);
+  checkVoteValue(checker, acceptor, vote, eventSite, asStoredEntry);
   if (isCastNow)
     checkRule(checker, {
       rule: 'vote-monotone',
@@ -117,15 +150,16 @@ export function onAccepted(checker: CheckerContext, event: AcceptedEvent, line: 
         return {
           at,
           got: eventSite.got(),
-          expected: `ballot ${names.ballot(highestCastVote?.ballot ?? 0)} or higher`,
+          expected: `ballot ${names.ballot(highestCastVote?.ballot ?? 0)} or higher${asStoredEntry.advice()}`,
           needs,
-          isProvisional: mayBecomeCopy(checker, at, vote),
           because: [voteLine(checker, acceptor, highestCastVote)],
         };
       },
     });
   markLateVote(checker, acceptor, vote);
-  recordVote(checker, acceptor, vote, isCastNow, eventSite);
+  if (mayBeStored(checker, at, vote))
+    state.recordReply(acceptor, { kind: 'accepted', ...vote }, line);
+  else recordVote(checker, acceptor, vote, isCastNow, eventSite);
 }
 
 /** A refusal is always safe, but a needless one can prevent progress. */
@@ -152,13 +186,20 @@ export function onNack(checker: CheckerContext, event: NackEvent, line: number):
   });
 }
 
-function checkHasPrepare(checker: CheckerContext, { promise, eventSite }: ParsedPromise): void {
+function checkHasPrepare(
+  checker: CheckerContext,
+  { event, promise, eventSite }: ParsedPromise,
+): void {
   const { at, line, got } = eventSite;
   const { ballot } = promise;
+  const { prepares } = checker.state;
+  const leadership = prepares.includes(ballot) ? undefined : openedByPromise(checker, event);
+  if (leadership === 'presumed' && checker.symbols.header.ballots.shared !== true)
+    checker.onPresumedLeader?.(ballot);
   checkRule(checker, {
     rule: 'promise-has-prepare',
     guard: promiseHasPrepare,
-    context: { ballot, prepares: checker.state.prepares },
+    context: { ballot, prepares: leadership === undefined ? prepares : [ballot] },
     line,
     describeViolation: () => ({
       at,

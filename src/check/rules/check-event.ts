@@ -8,15 +8,16 @@ import type { LostEvent, StateEvent, TraceEvent } from '../../trace/wire/wire.js
 import { loggedEventOf } from '../../trace/logged-event.js';
 import type { CheckerContext } from './context.js';
 import { markExercised, isComplete, checkRule } from './context.js';
-import { onAccepted, onNack, onPromise } from './acceptor.js';
-import { onCrash, onRestart, checkRecoveredState, checkStoredChosenValue } from './recovery.js';
+import { countStoredProposal, onAccepted, onNack, onPromise } from './acceptor.js';
+import { onCrash, onRestart, checkRecoveredState, checkOtherEntries } from './recovery.js';
 import { isBareReply, isEmptyResult, onApplied, onDecided, onReplied } from './learner.js';
 import { onAccept, onPrepare } from './leader.js';
+import { reviewPresumedLeader } from './own-steps.js';
 import { ownEvent } from './prerequisites.js';
 import { isUnknownVotesMarker } from './hidden-votes.js';
 
 function onState(checker: CheckerContext, event: StateEvent, line: number): void {
-  const loggedState = checkStoredChosenValue(checker, event, line);
+  const loggedState = checkOtherEntries(checker, event, line);
   const shown = checkRecoveredState(checker, event.at, loggedState, line, 'a state with');
   // A register's acceptor that deletes a key continues from the state that it shows.
   if (shown !== undefined && 'x-deletion' in event)
@@ -94,13 +95,16 @@ export function checkNodeEvent(checker: CheckerContext, event: TraceEvent, line:
 export function checkDecreeEvent(checker: CheckerContext, event: TraceEvent, line: number): void {
   switch (event.kind) {
     case 'prepare':
+      reviewPresumedLeader(checker, event, line);
       onPrepare(checker, event, line);
       break;
     case 'promise':
       onPromise(checker, event, line);
       break;
     case 'accept':
+      reviewPresumedLeader(checker, event, line);
       onAccept(checker, event, line);
+      countStoredProposal(checker, event, line);
       break;
     case 'accepted':
       onAccepted(checker, event, line);

@@ -22,7 +22,8 @@ import type {
   TraceEvent,
   TraceHeader,
 } from '../../trace/wire/wire.js';
-import { findLearnings } from './awaited-decisions.js';
+import { assumesSources, DECISION_KINDS, findLearnings } from './awaited-decisions.js';
+import { findBallotUsers, leaderNamedBy } from './ballot-leaders.js';
 import type { Notation, SymbolTable } from './symbol-table.js';
 import { isNoBallot } from './symbol-table.js';
 
@@ -249,9 +250,11 @@ export function compileTrace(trace: TraceWithNotation): CompiledTrace {
   );
   let ballotsWithEvents: Set<number> | undefined;
   let learnings: SymbolTable['learningAfter'];
+  let users: SymbolTable['usersOf'];
+  let lowestBallot: Ballot | undefined;
   const isNoop = (value: Value): boolean =>
     header.noop !== undefined && value === valueOf(header.noop);
-  return {
+  const compiledTrace: CompiledTrace = {
     trace,
     header,
     acceptors,
@@ -278,7 +281,11 @@ export function compileTrace(trace: TraceWithNotation): CompiledTrace {
     isInOrder,
     crashesAfter: (acceptor, line) =>
       (lastCrashLines.get(acceptors[acceptor]!) ?? 0) > (isInOrder ? line : 0),
-    learningAfter: (node, ballot) => (learnings ??= findLearnings(trace, rankOf))(node, ballot),
+    learningAfter: (node, entry) =>
+      (learnings ??= findLearnings(trace, rankOf, valueOf))(node, entry),
+    assumesSources: assumesSources(header),
+    namedLeaderOf: (ballot) => leaderNamedBy(tokens.get(ballot)),
+    usersOf: (ballot) => (users ??= findBallotUsers(events, rankOf, valueOf))(ballot),
     ...(!isInOrder && { isProposedLater: (value: Value) => requestedValues.has(value) }),
     // A no-op needs no client request, and a batch needs only those of its commands.
     proposed: (value) => (isNoop(value) || proposedBatches.has(value) ? [value] : []),
@@ -287,7 +294,28 @@ export function compileTrace(trace: TraceWithNotation): CompiledTrace {
       (ballotsWithEvents ??= new Set(
         bareEvents.flatMap((event) => ('ballot' in event ? [rankOf(event.ballot)] : [])),
       )).has(ballot),
-    needsPhase1: (ballot) => needsPhase1(ballot, 1, header.ballots.shared),
+    needsPhase1: (ballot) =>
+      needsPhase1(ballot, (lowestBallot ??= lowestLedBallot(compiledTrace)), header.ballots.shared),
     hasInferredReports: bareEvents.some(hasInferredReport),
   };
+  return compiledTrace;
+}
+
+/** Returns the lowest ballot, unless nodes only store the decision under it, as they may under 0. */
+function lowestLedBallot(compiledTrace: CompiledTrace): Ballot {
+  const { trace, rankOf, valueOf, isInOrder, isComplete, learningAfter } = compiledTrace;
+  const decided = new Set<Value>();
+  let isStoredUnder = false;
+  for (const { event } of trace.events) {
+    if (DECISION_KINDS.has(event.kind) && 'value' in event) decided.add(valueOf(event.value));
+    if (!ballotsIn(event).some((token) => rankOf(token) === 1)) continue;
+    if (event.kind === 'accepted') {
+      const entry = { ballot: 1, value: valueOf(event.value) };
+      isStoredUnder =
+        decided.has(entry.value) ||
+        (!isInOrder && isComplete('accept') && learningAfter!(event.at, entry) === 'next');
+    } else if ('ballot' in event && rankOf(event.ballot) === 1) return 1;
+    if (!isStoredUnder) return 1;
+  }
+  return 2;
 }

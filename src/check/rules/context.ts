@@ -8,7 +8,7 @@ import { highestPromise } from '../../../model/history.js';
 import type { ExceptionId } from '../../../model/rules/exceptions.js';
 import type { RuleId } from '../../../model/rules/rules.js';
 import { CHECKED_RULE_IDS, ruleNamed } from '../../../model/rules/rules.js';
-import type { Vote } from '../../../model/types.js';
+import type { Ballot, Vote } from '../../../model/types.js';
 import type { TraceEvent } from '../../trace/wire/wire.js';
 import type { Finding } from './finding.js';
 import { CheckState } from './state.js';
@@ -51,8 +51,12 @@ export interface CheckerContext<T extends SymbolTable = SymbolTable> {
   readonly shortQuorums?: Map<Finding, ShortQuorum>;
   /** Called for a proposal whose value the promises of its own ballot do not justify. */
   readonly onUnreportedValue?: (proposal: Vote, line: number) => void;
-  /** Called for a vote that is valid only if its node reports the decision next. */
+  /** Called for a stored entry that is valid only if its node reports the decision next. */
   readonly onAwaitedDecision?: () => void;
+  /** Called for a leader's own vote that counts as its proposal. */
+  readonly onOwnProposal?: (proposal: Vote) => void;
+  /** Called for an event that is valid only if its node leads the ballot, which nothing shows yet. */
+  readonly onPresumedLeader?: (ballot: Ballot) => void;
   /** Called for a promise that is valid only as a report of a substitute for the node's vote. */
   readonly onSubstituteReport?: (proposal: Vote) => void;
 }
@@ -73,7 +77,6 @@ export interface ViolationDetails {
    */
   readonly needs?: () => readonly Prerequisite[];
   readonly shortQuorum?: () => ShortQuorum | undefined;
-  readonly isProvisional?: boolean;
 }
 
 /** Creates the checker context as it is before the first event. */
@@ -123,15 +126,7 @@ function recordViolation<C>(checker: CheckerContext, check: RuleCheck<C>): void 
     checker.suspect(rule, line);
     return;
   }
-  const {
-    at,
-    got,
-    expected,
-    because = [],
-    needs,
-    shortQuorum,
-    isProvisional,
-  } = describeViolation();
+  const { at, got, expected, because = [], needs, shortQuorum } = describeViolation();
   const lines = [
     ...new Set(
       because.filter(
@@ -148,7 +143,6 @@ function recordViolation<C>(checker: CheckerContext, check: RuleCheck<C>): void 
     expected,
     got,
     because: lines,
-    ...(isProvisional === true && { isProvisional }),
   };
   checker.findings.push(finding);
   const usedQuorum = checker.shortQuorums && shortQuorum?.();

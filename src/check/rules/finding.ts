@@ -31,7 +31,7 @@ export interface Finding {
    * probable cause of the `unsafe` verdict.
    */
   readonly unresolved?: true;
-  /** Set if the node's next event, should the run go on, can still make the event valid. */
+  /** @deprecated Never set: no later event can make a vote valid. */
   readonly isProvisional?: true;
 }
 

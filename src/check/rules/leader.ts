@@ -48,6 +48,9 @@ export interface ReplayedPrepare {
   readonly leader?: string;
 }
 
+/** The node that makes a proposal, and the quorum that it names. */
+type Proposer = Pick<AcceptEvent, 'at' | 'quorum'>;
+
 export function onPrepare(
   checker: CheckerContext,
   event: PrepareEvent & ReplayedPrepare,
@@ -73,14 +76,13 @@ export function onPrepare(
  */
 function checkOwnership(
   checker: CheckerContext,
-  { at, ballot: token, leader }: (PrepareEvent | AcceptEvent) & ReplayedPrepare,
+  { at, leader }: Proposer & ReplayedPrepare,
   { ballot, value }: Partial<Vote> & Pick<Vote, 'ballot'>,
   site: EventSite,
 ): void {
   const { symbols, state } = checker;
   const node = leader ?? state.nodes.incarnationOf(at);
-  const declaredOwner =
-    symbols.header.ballots.kind === 'pair' && Array.isArray(token) ? token[1] : undefined;
+  const declaredOwner = symbols.namedLeaderOf(ballot);
   const isShared = symbols.header.ballots.shared === true;
   const knownOwner = state.ownerOf(ballot);
   const hasRestarted = knownOwner !== undefined && knownOwner.node !== node && knownOwner.at === at;
@@ -129,6 +131,14 @@ export function onAccept(checker: CheckerContext, event: AcceptEvent, line: numb
   checkProposal(checker, vote, site, event);
 }
 
+/** Checks a leader's own vote as a proposal. Only a message or a second value claims the ballot. */
+export function checkOwnProposal(checker: CheckerContext, vote: Vote, site: EventSite): void {
+  const proposer = { at: site.at };
+  if (valuesProposedIn(checker, vote.ballot).length > 0)
+    checkOwnership(checker, proposer, vote, site);
+  checkProposal(checker, vote, site, proposer);
+}
+
 const CLASSIC_LEADER = usingKnownValues(endingPhase1Early(lenientLeader, endsPhase1));
 
 /**
@@ -144,7 +154,7 @@ const leaderGuard = ({ symbols: { fast } }: CheckerContext, id: string): Guard<P
   fast === undefined ? LEADER_GUARDS[id]! : { [id]: fast.leader.mayAccept[id]! };
 
 /** The acceptors that a proposal names as its quorum, if any. */
-const namedQuorumOf = ({ symbols }: CheckerContext, event?: AcceptEvent): number[] | undefined =>
+const namedQuorumOf = ({ symbols }: CheckerContext, event?: Proposer): number[] | undefined =>
   event?.quorum?.map((id) => symbols.acceptors.indexOf(id));
 
 const EXPECTED_IN_TRIMMED_SLOT =
@@ -156,18 +166,14 @@ export function checkProposal(
   checker: CheckerContext,
   vote: Vote,
   site: EventSite,
-  event?: AcceptEvent,
+  event?: Proposer,
 ): void {
   const { state } = checker;
   const usedAcceptors = namedQuorumOf(checker, event);
   const context = proposalContextOf(checker, vote, site.line, event);
   const hasForgotten = (acceptor: number): boolean =>
     state.lineOf('forgotten', acceptor, vote.ballot) !== undefined;
-  for (const { id, isExercised } of applicableRules(
-    checker,
-    context,
-    usedAcceptors !== undefined,
-  )) {
+  for (const { id, isExercised } of applicableRules(checker, context, event)) {
     // A leader that counts a promise without a floor is misled by it.
     const isMisled =
       id === 'accept-has-quorum' &&
@@ -311,11 +317,11 @@ function prerequisitesOfRepeatedChoice(
 export function isProposalJustified(
   checker: CheckerContext,
   vote: Vote,
-  event: AcceptEvent | undefined,
-  isRuleRelevant: (rule: string) => boolean,
+  event: Proposer | undefined,
+  isRuleRelevant: (rule: string) => boolean = () => true,
 ): boolean {
   const context = proposalContextOf(checker, vote, 0, event);
-  return applicableRules(checker, context, event?.quorum !== undefined).every(
+  return applicableRules(checker, context, event).every(
     ({ id }) =>
       id === 'one-value-per-ballot' ||
       !isRuleRelevant(id) ||
@@ -332,7 +338,7 @@ function proposalContextOf(
   checker: CheckerContext,
   vote: Vote,
   line: number,
-  event: AcceptEvent | undefined,
+  event: Proposer | undefined,
 ): ProposalContext {
   const { state } = checker;
   const usedAcceptors = namedQuorumOf(checker, event);
@@ -406,7 +412,7 @@ interface ApplicableRule {
 function applicableRules(
   checker: CheckerContext,
   { ballot, proposed, heard }: ProposalContext,
-  namesQuorum: boolean,
+  proposer: Proposer | undefined,
 ): ApplicableRule[] {
   const rules: ApplicableRule[] = [
     { id: 'one-value-per-ballot', isExercised: proposed.length > 0 },
@@ -417,12 +423,23 @@ function applicableRules(
     isComplete(checker, 'accepted'),
   ];
   const hasReportedVote = heard.some((messages) => messages.some(({ vote }) => vote !== null));
-  if (isComplete(checker, 'prepare')) rules.unshift({ id: 'ballot-opened', isExercised: true });
-  if (arePromisesComplete || namesQuorum)
+  if (isComplete(checker, 'prepare') && !isOpenedByOwnPromise(checker, proposer?.at, ballot))
+    rules.unshift({ id: 'ballot-opened', isExercised: true });
+  if (arePromisesComplete || proposer?.quorum !== undefined)
     rules.push({ id: 'accept-has-quorum', isExercised: true });
   if (arePromisesComplete || areVotesComplete)
     rules.push({ id: 'accept-takes-highest-vote', isExercised: hasReportedVote });
   return rules;
+}
+
+function isOpenedByOwnPromise(
+  { symbols, state }: CheckerContext,
+  leader: string | undefined,
+  ballot: number,
+): boolean {
+  if (leader === undefined || state.prepares.includes(ballot)) return false;
+  const record = state.acceptors[symbols.acceptors.indexOf(leader)];
+  return record !== undefined && lenientLeader.hears(record.history, ballot).length > 0;
 }
 
 function describeExpectedProposal(

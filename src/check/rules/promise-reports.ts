@@ -21,6 +21,7 @@ import { checkChosenReport } from './learner.js';
 import { effectiveChosenReports, markIfConclusive } from './reports.js';
 import { revealVote } from './revealed-votes.js';
 import type { CheckedPromise } from './state.js';
+import { standsForVote } from './stored-entries.js';
 import { doubtfulChosenReports, neededSubstitute, olderSubstitutes } from './substitute-reports.js';
 import { translateVotes } from './symbol-table.js';
 
@@ -35,7 +36,7 @@ export interface ParsedPromise {
   readonly chosenValues: readonly Value[];
   /** Set if the highest report could be valid only as a substitute. */
   readonly substitute: SubstituteContext | undefined;
-  /** False if a chosen value or a valid substitute takes the place of the highest vote. */
+  /** False if a chosen value, stored entry or substitute takes the place of the highest vote. */
   readonly reportsOwnVote: boolean;
 }
 
@@ -78,9 +79,12 @@ export function parsePromise(
       `a promise for ballot ${names.ballot(promise.ballot)} that ` +
       `reports ${chosenValue === undefined ? showVote(promise.vote, names) : `${chosenValues.map(names.value).join(' and ')} as chosen`}`,
   };
-  const substitute = chosenValue === undefined ? neededSubstitute(checker, event) : undefined;
+  const ownVote = highestVoteBelow(state.acceptors[acceptor]!.history, ballot);
+  const needsVote =
+    chosenValue === undefined && !standsForVote(checker, acceptor, promise.vote, ownVote);
+  const substitute = needsVote ? neededSubstitute(checker, event) : undefined;
   const isSubstitute = substitute !== undefined && allowsSubstitute(substitute);
-  const reportsOwnVote = chosenValue === undefined && !isSubstitute;
+  const reportsOwnVote = needsVote && !isSubstitute;
   return { event, eventSite, acceptor, promise, votes, chosenValues, substitute, reportsOwnVote };
 }
 
@@ -92,7 +96,11 @@ export function checkOtherReports(checker: CheckerContext, parsed: ParsedPromise
     ...olderSubstitutes(checker, event).flatMap(({ vote, isProposed }) => (isProposed ? vote : [])),
     ...(isSubstitute ? [substitute.promise.vote] : []),
   ];
-  const ownVotes = votes.filter((vote) => !substitutes.some((other) => sameVote(vote, other)));
+  const ownVotes = votes.filter(
+    (vote) =>
+      !checker.state.hasStored(acceptor, vote) &&
+      !substitutes.some((other) => sameVote(vote, other)),
+  );
   checkReportedVotes(checker, acceptor, ownVotes, promise, eventSite);
   for (const value of chosenValues)
     checkChosenReport(checker, 'promise-reports-highest-vote', value, eventSite);

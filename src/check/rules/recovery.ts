@@ -14,15 +14,26 @@ import { isNoBallot, translateVotes } from './symbol-table.js';
 import { ownEvent, proposalFor } from './prerequisites.js';
 import { checkChosenReport } from './learner.js';
 import { effectiveChosenReports } from './reports.js';
+import { mayBeLeader } from './leader-knowledge.js';
+import { highestLedBallot } from './node-facts.js';
+import { revealOwnVotes } from './own-steps.js';
+import { standsForVote } from './stored-entries.js';
 import { revealVote } from './revealed-votes.js';
 
 type LoggedState = Pick<StateEvent, 'promised' | 'votes'>;
 
 /** Records that the acceptor may have stored a vote and crashed before logging it. */
 export function onCrash(checker: CheckerContext, nodeId: string): void {
-  const acceptor = checker.symbols.acceptors.indexOf(nodeId);
-  if (acceptor >= 0 && isComplete(checker, 'accepted'))
-    checker.state.crash(acceptor, isComplete(checker, 'accept') && checker.symbols.isInOrder);
+  const { symbols, state } = checker;
+  const acceptor = symbols.acceptors.indexOf(nodeId);
+  if (acceptor < 0 || !isComplete(checker, 'accepted')) return;
+  state.crash(acceptor, isComplete(checker, 'accept') && symbols.isInOrder);
+  const record = state.acceptors[acceptor]!;
+  if (mayBeLeader(symbols.header, nodeId))
+    record.ballotAtCrash = Math.max(
+      record.state.promised,
+      highestLedBallot(state.ballotOwners, nodeId),
+    );
 }
 
 export function onRestart(checker: CheckerContext, event: RestartEvent, line: number): void {
@@ -33,7 +44,7 @@ export function onRestart(checker: CheckerContext, event: RestartEvent, line: nu
   // and second crash may have followed the logged crash.
   if (state.acceptors[acceptor]?.isDown !== true || !isComplete(checker, 'restart'))
     onCrash(checker, event.at);
-  const recoveredFields = checkStoredChosenValue(
+  const recoveredFields = checkOtherEntries(
     checker,
     hasNoDurableState
       ? { ...event, promised: event.promised ?? [], votes: event.votes ?? [] }
@@ -57,14 +68,20 @@ export function onRestart(checker: CheckerContext, event: RestartEvent, line: nu
     checker.state.acceptors[restoredAcceptor.acceptor]!.state = restoredAcceptor.state;
 }
 
-/** Checks a chosen value that the acceptor stores in place of its vote. Returns the other fields. */
-export function checkStoredChosenValue(
+/** Checks what a node holds in place of a logged vote. Returns the state that is left to check. */
+export function checkOtherEntries(
   checker: CheckerContext,
   event: RestartEvent | StateEvent,
   line: number,
 ): LoggedState {
+  const { symbols, state } = checker;
+  const acceptor = symbols.acceptors.indexOf(event.at);
+  if (acceptor < 0) return event;
+  revealOwnVotes(checker, event, line);
   const reports = effectiveChosenReports(checker, event);
-  if (reports.length === 0) return event;
+  const entry = highestVoteAmong(translateVotes(symbols, event.votes ?? []));
+  const vote = highestVote(state.acceptors[acceptor]!.history);
+  if (reports.length === 0 && !standsForVote(checker, acceptor, entry, vote)) return event;
   for (const value of reports.map((report) => checker.symbols.valueOf(report.value))) {
     const got = (): string => `${checker.symbols.names.value(value)} stored as chosen`;
     checkChosenReport(checker, 'restart-remembers', value, { line, at: event.at, got });
@@ -103,7 +120,7 @@ export function checkRecoveredState(
     (vote === undefined ? 'votes not logged' : showVote(vote, names));
   const wasPossible = vote == null || hasVote(record.history, vote) || isPossible(vote);
   // A recovered vote was cast, even if the crash prevented it from being logged.
-  for (const recoveredVote of votes ?? [])
+  for (const recoveredVote of votes?.filter((entry) => !state.hasStored(acceptor, entry)) ?? [])
     if (
       !isComplete(checker, 'accepted') ||
       recoveredVote.ballot > (highestVote(record.history)?.ballot ?? 0)

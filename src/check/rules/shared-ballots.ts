@@ -24,6 +24,7 @@ export function checkSharedPrepare(
   const rival = state.ballotOwners.find((each) => each.ballot === ballot && each.at !== at);
   state.recordCandidate(ballot, at);
   if (rival === undefined) return;
+  if (state.ownerOf(ballot) === undefined) reclaimOwnPromise(checker, at, ballot);
   markException(checker, 'shared-ballot');
   const { repeater } = rival;
   if (repeater === undefined) return;
@@ -39,6 +40,17 @@ export function checkSharedPrepare(
       because: [state.lineOf('promise', repeater, ballot)],
     }),
   });
+}
+
+/** A promise that seemed to answer a rival may be the one with which its node opened the ballot. */
+function reclaimOwnPromise({ state, symbols }: CheckerContext, node: string, ballot: Ballot): void {
+  const record = state.acceptors[symbols.acceptors.indexOf(node)];
+  if (record === undefined) return;
+  const promises = record.history.promises.map((promise: CheckedPromise) => {
+    const { to: _to, isToInferred, ...unaddressed } = promise;
+    return promise.ballot === ballot && isToInferred ? unaddressed : promise;
+  });
+  record.history = { ...record.history, promises };
 }
 
 /** Checks that the ballot is promised to only one leader. Returns the promise with that leader. */
@@ -81,5 +93,6 @@ export function checkSharedPromise(
   }
   // In a reconstructed order, the prepare that was answered may only be merged later.
   const knownLeader = symbols.isInOrder ? to : event.to;
-  return knownLeader === undefined ? promise : { ...promise, to: knownLeader };
+  if (knownLeader === undefined) return promise;
+  return { ...promise, to: knownLeader, ...(event.to === undefined && { isToInferred: true }) };
 }

@@ -27,6 +27,8 @@ export interface CheckedPromise extends PromiseMessage {
   readonly endsPhase1?: true;
   /** In a shared ballot, the only leader that may count the promise, if the trace shows it. */
   readonly to?: string;
+  /** Set if the promise names no leader, and `to` is the only one that had prepared the ballot. */
+  readonly isToInferred?: true;
 }
 
 export interface AcceptorRecord {
@@ -40,6 +42,10 @@ export interface AcceptorRecord {
   crashLostVotes: CrashLostVotes;
   /** Set once the acceptor has violated `promiseMonotone`. */
   hasLoweredPromise?: true;
+  /** The entries that the node has stored without voting for them. */
+  storedEntries?: readonly Vote[];
+  /** The highest ballot that the node had promised or led at its last crash. */
+  ballotAtCrash?: Ballot;
 }
 
 /**
@@ -166,6 +172,8 @@ export class CheckState {
         nacks: nacks.map(renumber),
       };
       record.state = { promised: renumber(promised), vote: renumberVote(vote) };
+      if (record.storedEntries) record.storedEntries = record.storedEntries.map(renumberItem);
+      if (record.ballotAtCrash) record.ballotAtCrash = renumber(record.ballotAtCrash);
       record.crashLostVotes = {
         votes: crashLostVotes.votes.map(renumberItem),
         highestPossibleBallot: renumber(crashLostVotes.highestPossibleBallot),
@@ -271,7 +279,7 @@ export class CheckState {
         history: {
           ...history,
           promises: history.promises.map(
-            ({ endsPhase1: _, to: __, ...promise }: CheckedPromise) => promise,
+            ({ endsPhase1: _, to: __, isToInferred: ___, ...promise }: CheckedPromise) => promise,
           ),
         },
       })),
@@ -311,6 +319,21 @@ export class CheckState {
     const { vote } = record.state;
     this.recordReply(acceptor, promise, line);
     record.state = { ...record.state, vote };
+  }
+
+  store(acceptor: number, entry: Vote): void {
+    const record = this.acceptors[acceptor]!;
+    if (!this.hasStored(acceptor, entry))
+      record.storedEntries = [...(record.storedEntries ?? []), entry];
+  }
+
+  /** Returns true if the node has stored the entry, and has not voted for it. */
+  hasStored(acceptor: number, entry: Vote): boolean {
+    const record = this.acceptors[acceptor];
+    return (
+      record?.storedEntries?.some((stored) => sameVote(stored, entry)) === true &&
+      !hasVote(record.history, entry)
+    );
   }
 
   private countVote(acceptor: number, { ballot, value }: Vote): void {
@@ -529,9 +552,10 @@ export function ballotsInState({
   const addBallotsOf = (items: readonly WithBallot[]): void => {
     for (const { ballot } of items) ballots.add(ballot);
   };
-  for (const { history, state, crashLostVotes } of acceptors) {
+  for (const { history, state, crashLostVotes, storedEntries, ballotAtCrash } of acceptors) {
+    if (storedEntries) addBallotsOf(storedEntries);
     ballots.add(state.promised).add(state.vote?.ballot ?? 0);
-    ballots.add(crashLostVotes.highestPossibleBallot);
+    ballots.add(crashLostVotes.highestPossibleBallot).add(ballotAtCrash ?? 0);
     for (const ballot of history.nacks) ballots.add(ballot);
     for (const { ballot, vote } of history.promises) ballots.add(ballot).add(vote?.ballot ?? 0);
     addBallotsOf(history.votes);

@@ -55,6 +55,7 @@ function mayBeCast(
   const acceptor = checker.symbols.acceptors.indexOf(node);
   return (
     hasVote(history, vote) ||
+    checker.state.hasStored(acceptor, vote) ||
     (mayBeUnloggedVote(checker, acceptor, vote) &&
       allows(hiddenVoteWasPossible, hiddenVoteContext(checker, acceptor, vote)))
   );
@@ -104,7 +105,7 @@ export function substituteContextOf(
   const mayBeUnloggedProposal =
     !isComplete(checker, 'accept') &&
     valuesProposedIn(checker, vote.ballot).length === 0 &&
-    isProposalJustified(checker, vote, undefined, () => true);
+    isProposalJustified(checker, vote, undefined);
   const hasLoggedDecision = state.decisionOf(node) === vote.value;
   const chosenIn = lowestChoosingBallot(checker, vote, hasLoggedDecision);
   return {

@@ -7,6 +7,7 @@ import type { Quorums } from '../../../model/quorum.js';
 import type { Ballot, Names, Value, Vote } from '../../../model/types.js';
 import type { BallotToken, PromiseVote, TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
 import type { Learning } from './awaited-decisions.js';
+import type { BallotUsers } from './ballot-leaders.js';
 import { ordinaryVotes } from '../../trace/wire/promise-votes.js';
 
 /**
@@ -50,8 +51,14 @@ export interface SymbolTable {
    * Absent for a streamed trace.
    */
   readonly crashesAfter?: (acceptor: number, line: number) => boolean;
-  /** Tells whether the node decides just after its vote in the ballot. Absent for a streamed trace. */
-  readonly learningAfter?: (node: string, ballot: Ballot) => Learning;
+  /** Tells whether the node decides just after it stores the entry. Absent for a streamed trace. */
+  readonly learningAfter?: (node: string, entry: Vote) => Learning;
+  /** True if a stored entry's source may be missing from the trace. */
+  readonly assumesSources?: boolean;
+  /** Returns the owner of a `[counter, owner]` ballot. A stream knows those of the current event. */
+  readonly namedLeaderOf: (ballot: Ballot) => string | undefined;
+  /** Absent for a streamed trace. */
+  readonly usersOf?: (ballot: Ballot) => BallotUsers;
   /**
    * True if some promise event omits the vote that it reported, so that the vote was inferred from
    * the acceptor's logged votes.

@@ -7,7 +7,14 @@ import { acceptLines, checkRule, isComplete, valuesProposedIn, voteLine } from '
 import { narrowJustificationsByVote } from './hidden-promises.js';
 import { checkProposal } from './leader.js';
 import { checkChosenAfterVote } from './learner.js';
+import type { Prerequisite } from './prerequisites.js';
 import { proposalFor } from './prerequisites.js';
+
+/** Another way in which an event that is no valid vote could have been valid. */
+export interface Alternative {
+  readonly needs: () => Prerequisite[];
+  readonly advice: () => string;
+}
 
 /**
  * Checks the rules that apply to a vote regardless of when it was cast: one value per ballot, and a
@@ -18,6 +25,7 @@ export function checkVoteValue(
   acceptor: number,
   vote: Vote,
   eventSite: EventSite,
+  alternative?: Alternative,
 ): void {
   const { symbols, state } = checker;
   const { names } = symbols;
@@ -34,6 +42,7 @@ export function checkVoteValue(
       got: describeEvent(),
       expected: "the same value as the acceptor's earlier vote in this ballot",
       because: [voteLine(checker, acceptor, vote)],
+      needs: () => alternative?.needs() ?? [],
     }),
   });
   if (isComplete(checker, 'accept')) {
@@ -45,9 +54,9 @@ export function checkVoteValue(
       describeViolation: () => ({
         at,
         got: describeEvent(),
-        expected: 'an earlier accept with this ballot and value',
+        expected: `an earlier accept with this ballot and value${alternative?.advice() ?? ''}`,
         because: acceptLines(checker, vote.ballot),
-        needs: () => proposalFor(checker, vote),
+        needs: () => [...proposalFor(checker, vote), ...(alternative?.needs() ?? [])],
       }),
     });
   } else if (!valuesProposedIn(checker, vote.ballot).includes(vote.value)) {

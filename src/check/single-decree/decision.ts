@@ -27,7 +27,7 @@ import {
   withoutGuessedCounterexample,
   withoutUnknownValues,
 } from './guessed-values.js';
-import { withLearning } from '../rules/awaited-decisions.js';
+import { assumingSources } from '../rules/awaited-decisions.js';
 import { withHiddenEvents } from './hidden-events.js';
 import { readDecision } from './reading.js';
 import { readWithRememberedProposals } from './remembered-proposals.js';
@@ -171,11 +171,10 @@ const withViolationsOf = (
 function checkWithAllKindsIncomplete(trace: Trace, options: CheckOptions): Analysis {
   const loggedTrace = asLogged(trace);
   const events = isFastPaxos(trace.header) ? onlyDecisions(loggedTrace.events) : loggedTrace.events;
-  const nodes = trace.header.nodes.map(({ id }) => id);
   const openTrace = inferOmittedFields({
     ...loggedTrace,
     events,
-    header: withLearning({ ...loggedTrace.header, complete: [] }, nodes, 'assumed'),
+    header: assumingSources({ ...loggedTrace.header, complete: [] }),
   });
   return withHiddenEvents(readDecision(openTrace, options), options);
 }

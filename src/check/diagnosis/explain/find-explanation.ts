@@ -20,7 +20,8 @@ import type { Leniency } from './choices.js';
 import type { TraceFacts } from './facts.js';
 import { extractFacts } from './facts.js';
 import { searchHiddenSteps } from './search.js';
-import { substituteReadings, withoutCopies } from './substitutes.js';
+import { substituteReadings } from './substitutes.js';
+import { textbookEvents } from './textbook-events.js';
 import type { Witness } from './witness.js';
 import { violationsInWitness, buildWitness } from './witness.js';
 import type { EvidenceGap } from '../../evidence/types.js';
@@ -106,6 +107,21 @@ export function findExplanation(
   budget: ExplanationBudget,
   leniency: Leniency = {},
 ): ExplanationOutcome {
+  const strictEvents = textbookEvents(compiledTrace, events);
+  const outcome = explainEvents(compiledTrace, strictEvents, budget, leniency);
+  if (outcome.kind !== 'contradiction') return outcome;
+  const fewerEvents = textbookEvents(compiledTrace, events, true);
+  return fewerEvents.length < strictEvents.length
+    ? explainEvents(compiledTrace, fewerEvents, budget, leniency)
+    : outcome;
+}
+
+function explainEvents(
+  compiledTrace: CompiledTrace,
+  events: readonly TracedEvent[],
+  budget: ExplanationBudget,
+  leniency: Leniency,
+): ExplanationOutcome {
   for (const substitutes of substituteReadings(compiledTrace, events)) {
     const outcome = explainFacts(
       extractFacts(compiledTrace, events, substitutes),
@@ -114,10 +130,7 @@ export function findExplanation(
     );
     if (outcome.kind !== 'contradiction') return outcome;
   }
-  const otherEvents = withoutCopies(compiledTrace, events);
-  return otherEvents.length < events.length
-    ? findExplanation(compiledTrace, otherEvents, budget, leniency)
-    : { kind: 'contradiction' };
+  return { kind: 'contradiction' };
 }
 
 /** If votes are unlogged, a proposal that a node passed on looks like a vote that broke a promise. */

@@ -10,7 +10,6 @@ import type { PromiseEvent } from '../../../trace/wire/wire.js';
 import { checkEvent } from '../../rules/check-event.js';
 import type { CompiledTrace } from '../../rules/compile.js';
 import { createCheckerContext } from '../../rules/context.js';
-import { isCopy } from '../../rules/copied-votes.js';
 import {
   mayReportSubstitutes,
   olderSubstitutes,
@@ -25,23 +24,6 @@ export interface Substitute extends Vote {
 
 /** The substitutes by the index of their promise event. */
 export type Substitutes = ReadonlyMap<number, readonly Substitute[]>;
-
-/** The search knows only votes that keep promises. A report of a removed copy is a substitute. */
-export function withoutCopies(
-  compiledTrace: CompiledTrace,
-  events: readonly TracedEvent[],
-): TracedEvent[] {
-  const { rankOf, valueOf } = compiledTrace;
-  const checker = createCheckerContext(compiledTrace);
-  return events.filter(({ event, line }) => {
-    if (event.kind === 'accepted') {
-      const vote = { ballot: rankOf(event.ballot), value: valueOf(event.value) };
-      if (isCopy(checker, event.at, vote)) return false;
-    }
-    checkEvent(checker, event, line);
-    return true;
-  });
-}
 
 /**
  * Yields ever more lenient readings: no substitutes, those that the rules need, also the reports of

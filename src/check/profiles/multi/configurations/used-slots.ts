@@ -23,17 +23,13 @@ export class SlotUsage {
     this.tracksProposals = complete.includes('configure');
   }
 
-  /**
-   * Records that an event refers to a slot. Only the highest slot is remembered, unless
-   * `tracksProposals` is set.
-   */
+  recordProposal(slot: number, node: string, line: number): void {
+    if (this.tracksProposals && slot > (this.proposals.get(node)?.slot ?? -1))
+      this.proposals.set(node, { slot, line });
+  }
+
+  /** Records that an event refers to a slot. Only the highest slot is remembered. */
   record(slot: number, event: TraceEvent, line: number): void {
-    if (
-      this.tracksProposals &&
-      event.kind === 'accept' &&
-      slot > (this.proposals.get(event.at)?.slot ?? -1)
-    )
-      this.proposals.set(event.at, { slot, line });
     if (slot <= this.highestSlot) return;
     const { votes, decided } = event as {
       votes?: readonly unknown[];

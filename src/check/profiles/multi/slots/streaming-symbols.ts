@@ -9,6 +9,7 @@ import type { Ballot, Names, Value } from '../../../../../model/types.js';
 import { PLAIN_NAMES } from '../../../../../model/types.js';
 import { canonicalJson } from '../../../../trace/wire/values.js';
 import type { BallotToken, TraceEvent, TraceHeader } from '../../../../trace/wire/wire.js';
+import { leaderNamedBy } from '../../../rules/ballot-leaders.js';
 import { acceptorsOf, ballotsIn, quorumsOf } from '../../../rules/compile.js';
 import { localNumberOf } from './slot-ballots.js';
 import { BallotRanks } from './ranks.js';
@@ -56,6 +57,7 @@ export class StreamingSymbols implements SymbolTable {
   readonly ranks: BallotRanks;
   readonly isInOrder: boolean;
   private readonly complete: ReadonlySet<string>;
+  private readonly namedLeaders: (string | undefined)[] = [];
   private lastLookup: {
     readonly ballot: BallotToken | undefined;
     readonly ranks: readonly Ballot[];
@@ -103,8 +105,11 @@ export class StreamingSymbols implements SymbolTable {
   readonly rankOf = (token: BallotToken): Ballot => {
     const rank = localNumberOf(this.ballots, this.ranks.rankOf(token));
     if (rank < this.lowestBallot) this.lowestBallot = rank;
+    this.namedLeaders[rank] = leaderNamedBy(token);
     return rank;
   };
+
+  readonly namedLeaderOf = (ballot: Ballot): string | undefined => this.namedLeaders[ballot];
 
   readonly valueOf = (value: unknown): Value => {
     const key = keyOfValue(value);

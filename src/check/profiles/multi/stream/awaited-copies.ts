@@ -1,25 +1,26 @@
 /**
- * The first pass takes a vote for a copy before it sees whether the node's decision follows. If none
- * does, the slot becomes suspect here.
+ * The first pass over per-node traces takes an `accepted` for a stored decision before it sees
+ * whether the node's own decision follows. If none does, the slot becomes suspect here.
  */
 import type { TraceEvent, TraceHeader } from '../../../../trace/wire/wire.js';
-import { AwaitedDecisions, withLearning } from '../../../rules/awaited-decisions.js';
+import type { Learning, NextStep } from '../../../rules/awaited-decisions.js';
+import { AwaitedDecisions, withLearnings } from '../../../rules/awaited-decisions.js';
 import type { CheckerContext } from '../../../rules/context.js';
 import { markException } from '../../../rules/context.js';
 import type { TransitionOutcome } from '../slots/state-cache.js';
 import type { CandidateViolations } from './candidate-violations.js';
 
 export class AwaitedCopies {
-  private readonly decisions: AwaitedDecisions;
-  private readonly lateLearnersBySlot = new Map<number, Set<string>>();
-  private isAtEnd = false;
+  private readonly decisions = new AwaitedDecisions();
+  private readonly learningsBySlot = new Map<number, Map<string, Learning>>();
+  /** For each entry whose decision has not followed, a function that judges it at the end. */
+  private readonly unconfirmed = new Set<() => void>();
 
   constructor(
     private readonly checker: CheckerContext,
     private readonly candidates: CandidateViolations,
-  ) {
-    this.decisions = new AwaitedDecisions(checker.symbols.isInOrder);
-  }
+    private readonly isDecided: (slot: number) => boolean,
+  ) {}
 
   feed(event: TraceEvent): void {
     this.decisions.feed(event);
@@ -27,33 +28,41 @@ export class AwaitedCopies {
 
   add(slot: number, event: TraceEvent, line: number, outcome: TransitionOutcome): void {
     const { nextState } = outcome.transition;
-    const hasSource = !this.checker.symbols.isInOrder || nextState.state.decisionsByNode.length > 0;
-    const settle = (isLearned: boolean): void => {
-      if (isLearned) {
-        markException(this.checker, 'copied-vote');
-        return;
-      }
-      const suspicion = { suspectedRules: ['promise-kept'], isCertain: false, nextState };
-      this.candidates.add(slot, { event, line }, suspicion, outcome.slotBallots.active);
-      if (this.isAtEnd) return;
-      const lateLearners = this.lateLearnersBySlot.get(slot) ?? new Set();
-      this.lateLearnersBySlot.set(slot, lateLearners.add(event.at));
+    const suspicion = { suspectedRules: ['promise-kept'], isCertain: false, nextState };
+    let nextStep: NextStep | undefined;
+    const judge = (): void => {
+      this.unconfirmed.delete(judge);
+      const isLearned =
+        nextStep === 'interruption'
+          ? this.isDecided(slot)
+          : nextStep === 'decision' || nextStep === 'snapshot';
+      if (isLearned) markException(this.checker, 'copied-vote');
+      else this.candidates.add(slot, { event, line }, suspicion, outcome.slotBallots.active);
     };
-    this.decisions.add(event.at, { slot, hasSource, settle });
+    const settle = (next: NextStep): void => {
+      nextStep = next;
+      if (next === 'snapshot') this.recordLearning(slot, event.at, 'next');
+      if (next === 'other') this.recordLearning(slot, event.at, 'not next');
+      // After a crash, another node's decision counts, and that may be merged later.
+      if (next !== 'interruption') judge();
+    };
+    this.unconfirmed.add(judge);
+    this.decisions.add(event.at, { slot, settle });
   }
 
-  /** Leaves the remaining votes to the second pass. They stay pending, as more events may follow. */
+  private recordLearning(slot: number, node: string, learning: Learning): void {
+    const learnings = this.learningsBySlot.get(slot) ?? new Map<string, Learning>();
+    if (learnings.get(node) !== 'not next')
+      this.learningsBySlot.set(slot, learnings.set(node, learning));
+  }
+
   end(): void {
-    this.isAtEnd = true;
-    for (const { settle } of this.decisions.pending) settle(false);
-    this.isAtEnd = false;
+    for (const judge of this.unconfirmed) judge();
   }
 
   /** Adds to a slot's header what the slot's own events do not show. */
   markHeader(slot: number, header: TraceHeader): TraceHeader {
-    const lateLearners = this.lateLearnersBySlot.get(slot);
-    return lateLearners === undefined
-      ? header
-      : withLearning(header, [...lateLearners], 'not next');
+    const learnings = this.learningsBySlot.get(slot);
+    return learnings === undefined ? header : withLearnings(header, learnings);
   }
 }

@@ -1,0 +1,170 @@
+/**
+ * Applies model/rules/own-steps.ts: recognizes the promises and votes with which a leader opens its
+ * ballot or proposes, before it sends any message.
+ *
+ * A whole trace shows who leads a ballot. A stream may not show it yet, so there the first node to
+ * answer the ballot is presumed to lead it, and the slot becomes suspect if another node uses it too.
+ */
+import { allows } from '../../../model/guard.js';
+import { didNotVoteAt } from '../../../model/history.js';
+import { promisesForBallot } from '../../../model/leader.js';
+import { isFastIn } from '../../../model/quorum.js';
+import { hiddenVoteWasPossible } from '../../../model/rules/acceptor-rules.js';
+import { leadsBallot } from '../../../model/rules/own-steps.js';
+import type { Ballot, Vote } from '../../../model/types.js';
+import { showVote } from '../../../model/types.js';
+import type {
+  AcceptEvent,
+  PrepareEvent,
+  PromiseEvent,
+  RestartEvent,
+  StateEvent,
+} from '../../trace/wire/wire.js';
+import { leadersInLog } from './ballot-leaders.js';
+import type { CheckerContext, EventSite } from './context.js';
+import { isComplete, markException, valuesProposedIn } from './context.js';
+import { mayBeLeader } from './leader-knowledge.js';
+import { checkOwnProposal, isProposalJustified } from './leader.js';
+import { translateVotes } from './symbol-table.js';
+import { recordVote } from './votes.js';
+
+/** A node is `presumed` to lead a ballot if nothing speaks for or against that. */
+export type Leadership = 'shown' | 'presumed';
+
+function shownLeadersOf({ symbols, state }: CheckerContext, ballot: Ballot): readonly string[] {
+  const leader = symbols.namedLeaderOf(ballot) ?? state.ownerOf(ballot)?.at;
+  if (leader !== undefined) return [leader];
+  const { leaders = [], proposals = [] } = symbols.usersOf?.(ballot) ?? {};
+  return symbols.header.ballots.shared === true ? proposals.map(({ at }) => at) : leaders;
+}
+
+function leadershipOf(
+  checker: CheckerContext,
+  node: string,
+  ballot: Ballot,
+  answerers: readonly string[],
+): Leadership | undefined {
+  const { header, tokenOf } = checker.symbols;
+  const leaders = shownLeadersOf(checker, ballot);
+  if (!mayBeLeader(header, node) || !allows(leadsBallot, { node, leaders, answerers }))
+    return undefined;
+  if (leaders.length > 0) return 'shown';
+  const inOtherSlots = { node, leaders: leadersInLog(header, tokenOf?.(ballot)), answerers };
+  return allows(leadsBallot, inOtherSlots) ? 'presumed' : undefined;
+}
+
+const promisersOf = ({ symbols, state }: CheckerContext, ballot: Ballot): string[] =>
+  symbols.acceptors.filter(
+    (_, acceptor) => promisesForBallot(state.acceptors[acceptor]!.history, ballot).length > 0,
+  );
+
+/** Tells whether the ballot is opened by its leader's own promise: this one, or an earlier one. */
+export function openedByPromise(
+  checker: CheckerContext,
+  event: PromiseEvent,
+): Leadership | undefined {
+  const { symbols } = checker;
+  const { at, to = at } = event;
+  const ballot = symbols.rankOf(event.ballot);
+  // Every leader may compete for a shared ballot.
+  if (symbols.header.ballots.shared === true)
+    return to === at && mayBeLeader(symbols.header, at) ? 'presumed' : undefined;
+  const promisers = promisersOf(checker, ballot);
+  if (shownLeadersOf(checker, ballot).some((leader) => promisers.includes(leader))) return 'shown';
+  if (to !== at) return undefined;
+  return leadershipOf(checker, at, ballot, symbols.usersOf?.(ballot).promisers ?? promisers);
+}
+
+/** Tells whether a vote that has no proposal yet comes from the ballot's leader, and so is one. */
+export function proposesByVote(
+  checker: CheckerContext,
+  node: string,
+  vote: Vote,
+): Leadership | undefined {
+  const { symbols, state } = checker;
+  const proposed = valuesProposedIn(checker, vote.ballot);
+  if (proposed.includes(vote.value) || !isComplete(checker, 'accept')) return undefined;
+  if (isFastIn(state.quorums, vote.ballot)) return undefined;
+  const { proposals = [], voters = [] } = symbols.usersOf?.(vote.ballot) ?? {};
+  if (proposals.some(({ at, value }) => at === node && value === vote.value)) return 'shown';
+  // A vote that differs from the ballot's proposal, and is never sent, is just a wrong vote.
+  if (proposed.length > 0) return undefined;
+  const leadership = leadershipOf(checker, node, vote.ballot, voters);
+  // No node is blamed as a leader unless it is shown to be one.
+  return leadership === 'presumed' && !isProposalJustified(checker, vote, { at: node })
+    ? undefined
+    : leadership;
+}
+
+export function proposeByVote(
+  checker: CheckerContext,
+  vote: Vote,
+  leadership: Leadership,
+  { at, line }: Omit<EventSite, 'got'>,
+): void {
+  const got = (): string =>
+    `the leader's own vote for ${showVote(vote, checker.symbols.names)}, which counts as its proposal`;
+  checkOwnProposal(checker, vote, { at, line, got });
+  checker.onOwnProposal?.(vote);
+  if (leadership === 'presumed') checker.onPresumedLeader?.(vote.ballot);
+}
+
+/** Records the votes in a report that a leader stored just before a crash, and never logged or sent. */
+export function revealOwnVotes(
+  checker: CheckerContext,
+  { at, votes = [] }: PromiseEvent | RestartEvent | StateEvent,
+  line: number,
+): void {
+  const { symbols, state } = checker;
+  const acceptor = symbols.acceptors.indexOf(at);
+  const record = state.acceptors[acceptor];
+  if (record?.ballotAtCrash === undefined) return;
+  for (const vote of translateVotes(symbols, votes)) {
+    if (valuesProposedIn(checker, vote.ballot).length > 0 || state.hasStored(acceptor, vote))
+      continue;
+    const leadership = proposesByVote(checker, at, vote);
+    const wasPossible =
+      leadership !== undefined &&
+      (vote.ballot <= record.ballotAtCrash || !symbols.needsPhase1(vote.ballot)) &&
+      allows(hiddenVoteWasPossible, { history: record.history, vote, cameLate: false }) &&
+      isProposalJustified(checker, vote, { at });
+    if (!wasPossible) continue;
+    const site = { at, line, got: () => `a report of ${showVote(vote, symbols.names)}` };
+    markException(checker, 'interrupted-vote');
+    proposeByVote(checker, vote, leadership, site);
+    recordVote(checker, acceptor, vote, false, site);
+  }
+}
+
+/** Returns true if a stream has only presumed that another node's vote is the ballot's proposal. */
+export function hasPresumedProposal(
+  checker: CheckerContext,
+  node: string,
+  ballot: Ballot,
+): boolean {
+  const { symbols, state } = checker;
+  if (symbols.usersOf !== undefined || !isComplete(checker, 'accept')) return false;
+  const history = state.acceptors[symbols.acceptors.indexOf(node)]?.history;
+  return (
+    shownLeadersOf(checker, ballot).length === 0 &&
+    valuesProposedIn(checker, ballot).length > 0 &&
+    (history === undefined || didNotVoteAt(history, ballot))
+  );
+}
+
+/** A leader's message refutes what a stream has presumed about any other node. */
+export function reviewPresumedLeader(
+  checker: CheckerContext,
+  event: PrepareEvent | AcceptEvent,
+  line: number,
+): void {
+  const { symbols, state, suspect } = checker;
+  if (suspect === undefined) return;
+  const ballot = symbols.rankOf(event.ballot);
+  const isShared = symbols.header.ballots.shared === true;
+  if (isShared && event.kind === 'prepare') return;
+  if (hasPresumedProposal(checker, event.at, ballot)) suspect('vote-has-proposal', line);
+  if (isShared || !isComplete(checker, 'prepare') || state.prepares.includes(ballot)) return;
+  const promisers = promisersOf(checker, ballot);
+  if (promisers.length === 1 && promisers[0] !== event.at) suspect('promise-has-prepare', line);
+}

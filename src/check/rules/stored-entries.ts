@@ -1,0 +1,232 @@
+/** Applies model/rules/stored-entries.ts to the `accepted` events that cannot be votes. */
+import { allows } from '../../../model/guard.js';
+import { hasVote, highestVote, maxBal } from '../../../model/history.js';
+import { promisesForBallot } from '../../../model/leader.js';
+import { hiddenVoteWasPossible } from '../../../model/rules/acceptor-rules.js';
+import {
+  showsStoredEntry,
+  storesDecision,
+  storesReport,
+} from '../../../model/rules/stored-entries.js';
+import type { Ballot, Vote } from '../../../model/types.js';
+import type { Learning } from './awaited-decisions.js';
+import type { CheckerContext } from './context.js';
+import { isComplete, markException, valuesProposedIn } from './context.js';
+import { hiddenVoteContext, mayBeUnloggedVote } from './hidden-votes.js';
+import { isProposalJustified } from './leader.js';
+import { highestLedBallot } from './node-facts.js';
+import { proposesByVote } from './own-steps.js';
+import type { Prerequisite } from './prerequisites.js';
+import { anyDecision, ownEvent, quorumOfVotes } from './prerequisites.js';
+import { allowsShortcuts } from './reports.js';
+import { isForRival } from './shared-ballots.js';
+import type { AcceptorRecord } from './state.js';
+import { lowestChoosingBallot } from './substitute-reports.js';
+
+/** Where an entry comes from. A stream must still see whether an `awaited decision` follows. */
+export type Source = 'decision' | 'awaited decision' | 'report';
+
+const recordOf = ({ symbols, state }: CheckerContext, node: string): AcceptorRecord =>
+  state.acceptors[symbols.acceptors.indexOf(node)]!;
+
+/**
+ * A mere acceptor hears neither decisions nor promises. A node that also promises below its promise
+ * has more likely forgotten it.
+ */
+function mayStore(checker: CheckerContext, node: string): boolean {
+  const { header } = checker.symbols;
+  const roles = header.nodes.find(({ id }) => id === node)?.roles ?? [];
+  return (
+    allowsShortcuts(header) &&
+    (roles.includes('leader') || roles.includes('learner')) &&
+    recordOf(checker, node).hasLoweredPromise !== true
+  );
+}
+
+function canBeVote(checker: CheckerContext, node: string, vote: Vote): boolean {
+  const acceptor = checker.symbols.acceptors.indexOf(node);
+  const { history } = recordOf(checker, node);
+  if (hasVote(history, vote)) return true;
+  const isInTime = mayBeUnloggedVote(checker, acceptor, vote)
+    ? allows(hiddenVoteWasPossible, hiddenVoteContext(checker, acceptor, vote))
+    : vote.ballot >= maxBal(history);
+  if (!isInTime) return false;
+  const proposed = valuesProposedIn(checker, vote.ballot);
+  if (proposed.length > 0) return proposed.includes(vote.value);
+  if (!isComplete(checker, 'accept')) return isProposalJustified(checker, vote, undefined);
+  return (
+    proposesByVote(checker, node, vote) === 'shown' &&
+    isProposalJustified(checker, vote, { at: node })
+  );
+}
+
+const needsSource = (checker: CheckerContext, node: string, entry: Vote): boolean =>
+  !canBeVote(checker, node, entry) && mayStore(checker, node);
+
+/** A stream of per-node traces has no later events yet, so it assumes that the decision follows. */
+const learningOf = ({ symbols }: CheckerContext, node: string, entry: Vote): Learning =>
+  symbols.learningAfter?.(node, entry) ?? (symbols.isInOrder ? 'not next' : 'next');
+
+/** Per-node traces cannot show who knew first, so there only the node's own decision counts. */
+function decisionAsSource(checker: CheckerContext, node: string, entry: Vote): Source | undefined {
+  const { state, symbols } = checker;
+  const decided = symbols.isInOrder ? state.decided : [state.decisionOf(node) ?? []].flat();
+  if (allows(storesDecision, { entry, decided })) return 'decision';
+  const decidesNext = learningOf(checker, node, entry) === 'next';
+  if (symbols.assumesSources !== true && (symbols.isInOrder || !decidesNext)) return undefined;
+  // If votes are unlogged, the rule for decisions checks that the value can be chosen.
+  const isChosen =
+    state.chosenOrDecided.includes(entry.value) ||
+    (decidesNext && !isComplete(checker, 'accepted'));
+  if (!isChosen) return undefined;
+  return symbols.learningAfter === undefined ? 'awaited decision' : 'decision';
+}
+
+function campaignsFor({ symbols, state }: CheckerContext, node: string, ballot: Ballot): boolean {
+  return (
+    state.ballotOwners.some((owner) => owner.ballot === ballot && owner.at === node) ||
+    (symbols.usersOf !== undefined &&
+      (symbols.namedLeaderOf(ballot) === node || symbols.usersOf(ballot).leaders.includes(node)))
+  );
+}
+
+function reportsTo(checker: CheckerContext, node: string): Vote[] {
+  const own = recordOf(checker, node);
+  return checker.state.acceptors
+    .flatMap((peer) => (peer === own ? [] : peer.history.promises))
+    .filter((promise) => campaignsFor(checker, node, promise.ballot) && !isForRival(promise, node))
+    .flatMap(({ vote }) => vote ?? []);
+}
+
+const takesReport = (
+  checker: CheckerContext,
+  node: string,
+  entry: Vote,
+  reports = [entry],
+): boolean =>
+  allows(storesReport, { entry, reports, vote: highestVote(recordOf(checker, node).history) });
+
+/** Returns the peers that have voted for the entry, but not yet promised the node's latest ballot. */
+function possibleReporters(checker: CheckerContext, node: string, entry: Vote): string[] {
+  const ballot = highestLedBallot(checker.state.ballotOwners, node);
+  if (ballot <= entry.ballot || !takesReport(checker, node, entry)) return [];
+  return checker.symbols.acceptors.filter((peer) => {
+    const { history } = recordOf(checker, peer);
+    return hasVote(history, entry) && promisesForBallot(history, ballot).length === 0;
+  });
+}
+
+function sourceOf(checker: CheckerContext, node: string, entry: Vote): Source | undefined {
+  const decision = decisionAsSource(checker, node, entry);
+  if (decision === 'decision') return decision;
+  const isReported =
+    takesReport(checker, node, entry, reportsTo(checker, node)) ||
+    (checker.symbols.assumesSources === true && possibleReporters(checker, node, entry).length > 0);
+  return isReported ? 'report' : decision;
+}
+
+/** Returns the source of an `accepted` event that is a stored entry and no vote. */
+export const sourceIfStored = (
+  checker: CheckerContext,
+  node: string,
+  entry: Vote,
+): Source | undefined =>
+  needsSource(checker, node, entry) ? sourceOf(checker, node, entry) : undefined;
+
+/**
+ * Returns true if only unlogged events can tell a vote from a stored entry. Such an event must not
+ * rule out the promises on which a higher proposal relies.
+ */
+export function mayBeStored(checker: CheckerContext, node: string, entry: Vote): boolean {
+  const isOrderUnknown = !isComplete(checker, 'promise') || !isComplete(checker, 'accepted');
+  return (
+    isOrderUnknown &&
+    checker.state.chosenOrDecided.includes(entry.value) &&
+    checker.state.accepts.some(({ ballot }) => ballot > entry.ballot) &&
+    mayStore(checker, node) &&
+    decisionAsSource(checker, node, entry) !== undefined
+  );
+}
+
+export function storeEntry(
+  checker: CheckerContext,
+  node: string,
+  entry: Vote,
+  source: Source,
+): void {
+  checker.state.store(checker.symbols.acceptors.indexOf(node), entry);
+  if (source === 'awaited decision') checker.onAwaitedDecision?.();
+  else markException(checker, source === 'report' ? 'adopted-entry' : 'copied-vote');
+}
+
+/** Returns true if the node has stored the entry, and may show it in place of `vote`. */
+export function standsForVote(
+  checker: CheckerContext,
+  acceptor: number,
+  entry: Vote | null,
+  vote: Vote | null,
+): boolean {
+  const { state } = checker;
+  if (entry === null || !state.hasStored(acceptor, entry)) return false;
+  const chosenIn = lowestChoosingBallot(checker, entry, state.decided.includes(entry.value));
+  return allows(showsStoredEntry, { entry, vote, chosenIn });
+}
+
+/** Returns true if events that other nodes have yet to log can be the entry's source. */
+export function awaitsSource(checker: CheckerContext, node: string, entry: Vote): boolean {
+  if (!needsSource(checker, node, entry)) return false;
+  const source = sourceOf(checker, node, entry);
+  if (source !== undefined) return false;
+  const mayBeReported =
+    takesReport(checker, node, entry) &&
+    recordOf(checker, node).history.promises.some(
+      ({ ballot }) => ballot > entry.ballot && campaignsFor(checker, node, ballot),
+    );
+  const mayBeChosen =
+    learningOf(checker, node, entry) !== 'not next' &&
+    !checker.state.chosenOrDecided.includes(entry.value);
+  return mayBeReported || mayBeChosen;
+}
+
+/** Says what to log if the event lacks only a decision to be a stored entry. */
+export const storedEntryAdvice = (checker: CheckerContext, node: string, entry: Vote): string =>
+  checker.state.chosenOrDecided.includes(entry.value) && needsSource(checker, node, entry)
+    ? '; a node that stores a decided entry must log "decided" before it'
+    : '';
+
+/** Returns the missing events with which the event would be a stored entry. */
+export function prerequisitesOfStoring(
+  checker: CheckerContext,
+  node: string,
+  entry: Vote,
+): Prerequisite[] {
+  if (!needsSource(checker, node, entry)) return [];
+  const ballot = highestLedBallot(checker.state.ballotOwners, node);
+  return [
+    ...prerequisitesOfDecision(checker, node, entry),
+    ...possibleReporters(checker, node, entry).map((peer) => ownEvent('promise', peer, ballot)),
+  ];
+}
+
+function prerequisitesOfDecision(
+  checker: CheckerContext,
+  node: string,
+  entry: Vote,
+): Prerequisite[] {
+  const { state, symbols } = checker;
+  const learning = learningOf(checker, node, entry);
+  if (state.chosenOrDecided.includes(entry.value)) {
+    const decision = symbols.isInOrder ? anyDecision(checker) : ownEvent('decided', node);
+    // With neither the node's decision nor a proposal in the trace, nothing speaks for a copy.
+    const mayBeInferred = state.accepts.some(({ value }) => value === entry.value);
+    return [
+      { ...decision, mayBeInferred, mayFollow: !symbols.isInOrder && learning === 'unknown' },
+    ];
+  }
+  // Only the node's decision is a sign of missing votes.
+  if (learning !== 'next') return [];
+  return quorumOfVotes(checker, entry.value).map((votes) => ({
+    ...votes,
+    nodes: votes.nodes.filter((peer) => peer !== node),
+  }));
+}
