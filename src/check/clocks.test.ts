@@ -86,7 +86,10 @@ describe.each([
   });
 
   test.each<readonly [string, readonly TraceEvent[]]>([
-    ['a node votes before its own proposal', [vote('a'), accept('a'), vote('b'), chosenEvent]],
+    [
+      'a node votes for another value than it then proposes',
+      [vote('a', 'y'), accept('a'), vote('b'), chosenEvent],
+    ],
     [
       'a leader decides before it has the votes, which needs no clock skew',
       [accept('a'), vote('a'), chosenEvent, vote('b'), vote('c')],

@@ -123,7 +123,10 @@ test('a promise is not blamed for a prepare that may have been sent before the t
     complete: ['prepare', 'promise', 'accept', 'accepted'],
   };
   expect(await outcomeOf(events, fields)).not.toMatch(/^violates/);
-  expect(await outcomeOf(events, { ...fields, since: 0 })).toContain('promise-has-prepare');
+  expect(await outcomeOf(events, { ...fields, since: 0 })).toBe('conforms');
+  const withoutPrepare = events.filter(({ kind }) => kind !== 'prepare');
+  expect(await outcomeOf(withoutPrepare, fields)).not.toMatch(/^violates/);
+  expect(await outcomeOf(withoutPrepare, { ...fields, since: 0 })).toContain('promise-has-prepare');
 });
 
 describe.each<Partial<TraceHeader>>([
@@ -154,8 +157,10 @@ describe.each<Partial<TraceHeader>>([
     );
   });
 
-  test('does not pass with such a vote even if the acceptor knows the decision', async () => {
-    expect(await check(decision('c', 20), ...election, vote('c', 20, 1))).toMatch(/^may violate/);
+  test('may store such an entry if the acceptor knows the decision', async () => {
+    expect(await check(decision('c', 20), ...election, vote('c', 20, 1))).not.toMatch(
+      /^violates|promise-kept/,
+    );
   });
 
   test('may have a vote that is resent after the promise that reported it', async () => {

@@ -79,8 +79,8 @@ export class LogStart {
   readonly newNodes = new Set<string>();
   /** True if the node begins outside the initial configuration, and then receives its entries. */
   joinsLater = false;
-  /** True if a promise before the first decision has no earlier prepare among these events. */
-  lacksPrepare = false;
+  /** For each ballot that was promised before any prepare, the node that did so, or null for several. */
+  private readonly earlyPromisers = new Map<string, string | null>();
   private readonly preparedBallots = new Set<string>();
   private isOutsider = false;
   private knowsDecision = false;
@@ -97,6 +97,11 @@ export class LogStart {
   /** False for events that name no slot and no ballot, such as a client's. */
   get hasStartingPoint(): boolean {
     return this.firstSlot !== undefined || this.firstBallot !== undefined;
+  }
+
+  /** True if a promise before the first decision answers a prepare that is not among these events. */
+  get lacksPrepare(): boolean {
+    return this.earlyPromisers.size > 0;
   }
 
   recordEvent(event: TraceEvent): void {
@@ -119,10 +124,27 @@ export class LogStart {
   }
 
   private recordPhase1(event: TraceEvent): void {
-    if (this.preparedBallots.size > MAX_FIRST_ELECTIONS) return;
-    if (event.kind === 'prepare') this.preparedBallots.add(String(event.ballot));
-    else if (event.kind === 'promise')
-      this.lacksPrepare ||= !this.preparedBallots.has(String(event.ballot));
+    if (event.kind !== 'prepare' && event.kind !== 'promise') return;
+    const { preparedBallots, earlyPromisers } = this;
+    const ballot = String(event.ballot);
+    if (
+      preparedBallots.has(ballot) ||
+      preparedBallots.size + earlyPromisers.size > MAX_FIRST_ELECTIONS
+    )
+      return;
+    if (event.kind === 'promise') {
+      // A whole-log promise never opens a ballot.
+      const mayBeOwn = !earlyPromisers.has(ballot) && !('last' in event);
+      earlyPromisers.set(ballot, mayBeOwn ? event.at : null);
+      return;
+    }
+    preparedBallots.add(ballot);
+    if (earlyPromisers.get(ballot) !== event.at) return;
+    // The leader's own promise was the beginning of its election.
+    earlyPromisers.delete(ballot);
+    if (this.firstKind !== 'promise' || String(this.firstBallot) !== ballot) return;
+    this.firstKind = 'prepare';
+    this.initialKind &&= 'prepare';
   }
 
   private recordJoining(event: TraceEvent): void {

@@ -529,7 +529,12 @@ test('a leader that was cut off may precede an election of fresh acceptors', () 
     proposal(3, 4),
     ...['b', 'c'].map((at): TraceEvent => ({ at, kind: 'promise', ballot: 8, votes: [] })),
   ];
-  expect(checkLines(events, undefined, ['accept'])).toMatchObject({
+  // Its own vote needs no earlier proposal, but a follower's vote does.
+  expect(checkLines(events, undefined, ['accept']).verdict).toBe('conforms');
+  const asFollower = events.map((event) =>
+    event.kind === 'accept' ? { ...event, at: 'b' } : event,
+  );
+  expect(checkLines(asFollower, undefined, ['accept'])).toMatchObject({
     verdict: 'inconclusive',
     findings: [],
   });
@@ -550,7 +555,7 @@ describe('empty promises do not show that phase 1 began within the trace', () =>
     [
       'prepare',
       'promise-has-prepare',
-      [prepare('c', 7), ...promises(8, 'a', 'b'), prepare('a', 8)],
+      [prepare('c', 7), ...promises(8, 'a', 'b'), proposal(1, 8), prepare('a', 8)],
     ],
     [
       'promise',

@@ -30,9 +30,13 @@ export class Opening {
   highestSlot = -1;
   /** The ballot of the opening's latest proposal or vote in a new slot. */
   ballot: BallotToken | undefined;
-  /** True if the first round names a slot before the events that lead up to it. */
-  skipsAhead = false;
   proposesFirstSlot = false;
+  private readonly skippedSlots = new Set<number>();
+  /** The votes that first named a slot. One begins the slot if its own node then proposes there. */
+  private readonly firstVotes = new Map<
+    number,
+    { readonly at: string; readonly isNext: boolean }
+  >();
   private hasDecision = false;
   private roundCount = 0;
   private newSlotCount = 0;
@@ -45,9 +49,15 @@ export class Opening {
     return this.roundCount >= OPENING_ROUNDS || this.newSlotCount > MAX_SLOTS_IN_PROGRESS;
   }
 
+  /** True if the first round names a slot before the events that lead up to it. */
+  get skipsAhead(): boolean {
+    return this.skippedSlots.size > 0;
+  }
+
   /** `slot` is the highest slot that the event names. */
   recordEvent(event: TraceEvent, slot: number): void {
     if (slot > this.highestSlot) this.recordNewSlot(event, slot);
+    else this.recordKnownSlot(event, slot);
     this.proposesFirstSlot ||= event.kind === 'accept' && slot <= HIGHEST_INITIAL_NUMBER;
     const { round } = this;
     if (round === undefined || slot < round.slot) return;
@@ -71,12 +81,31 @@ export class Opening {
     const isBeginning = beginningKinds.length === 0 || beginningKinds.includes(event.kind);
     // A whole-log leader may append any number of entries at once.
     const isBatch = event.kind === 'accept' && 'upto' in event;
-    const isNext = isBeginning && (isBatch || slot === this.highestSlot + 1);
-    this.skipsAhead ||= this.roundCount === 0 && slot > HIGHEST_INITIAL_NUMBER && !isNext;
+    const isNext = isBatch || slot === this.highestSlot + 1;
+    const skips =
+      this.roundCount === 0 && slot > HIGHEST_INITIAL_NUMBER && !(isBeginning && isNext);
+    if (skips && this.skippedSlots.size <= MAX_SLOTS_IN_PROGRESS) this.skippedSlots.add(slot);
     this.highestSlot = slot;
-    if (!isBeginning) return;
+    if (isBeginning) this.beginSlot(event, slot, []);
+    else if (
+      event.kind === 'accepted' &&
+      'slot' in event &&
+      this.firstVotes.size < MAX_SLOTS_IN_PROGRESS
+    )
+      this.firstVotes.set(slot, { at: event.at, isNext });
+  }
+
+  private recordKnownSlot(event: TraceEvent, slot: number): void {
+    const vote = this.firstVotes.get(slot);
+    this.firstVotes.delete(slot);
+    if (event.kind !== 'accept' || vote?.at !== event.at) return;
+    if (vote.isNext) this.skippedSlots.delete(slot);
+    this.beginSlot(event, slot, [vote.at]);
+  }
+
+  private beginSlot(event: TraceEvent, slot: number, voters: readonly string[]): void {
     this.newSlotCount += 1;
     if ('ballot' in event) this.ballot = event.ballot;
-    this.round ??= { slot, voters: new Set() };
+    this.round ??= { slot, voters: new Set(voters) };
   }
 }

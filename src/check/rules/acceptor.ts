@@ -43,6 +43,7 @@ import { checkOtherReports, parsePromise } from './promise-reports.js';
 import { checkSharedPromise } from './shared-ballots.js';
 import {
   mayBeStored,
+  mayTakeReport,
   prerequisitesOfStoring,
   sourceIfStored,
   storedEntryAdvice,
@@ -86,8 +87,11 @@ export function onAccepted(checker: CheckerContext, event: AcceptedEvent, line: 
   }
   const leadership = proposesByVote(checker, at, vote);
   if (leadership !== undefined) proposeByVote(checker, vote, leadership, { at, line });
-  else if (hasPresumedProposal(checker, at, vote.ballot))
+  else if (hasPresumedProposal(checker, at, vote.ballot)) {
     checker.suspect?.('vote-has-proposal', line);
+    if (checker.symbols.isInOrder) checker.onUnknownLeader?.();
+  }
+  if (checker.onUnknownLeader && mayTakeReport(checker, at, vote)) checker.onUnknownLeader();
   checkVote(checker, vote, { line, at, got: () => `a vote for ${showVote(vote, names)}` });
 }
 

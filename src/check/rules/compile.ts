@@ -305,6 +305,16 @@ export function compileTrace(trace: TraceWithNotation): CompiledTrace {
 function lowestLedBallot(compiledTrace: CompiledTrace): Ballot {
   const { trace, rankOf, valueOf, isInOrder, isComplete, learningAfter } = compiledTrace;
   const decided = new Set<Value>();
+  // If the entries may be votes for an unlogged proposal, the next ballot must have the same value.
+  const nextValues = new Set(
+    trace.events.flatMap(({ event }) =>
+      (event.kind === 'accept' || event.kind === 'accepted') && rankOf(event.ballot) === 2
+        ? valueOf(event.value)
+        : [],
+    ),
+  );
+  const hidesNoProposal = (value: Value): boolean =>
+    isComplete('accept') || (nextValues.size === 1 && nextValues.has(value));
   let isStoredUnder = false;
   for (const { event } of trace.events) {
     if (DECISION_KINDS.has(event.kind) && 'value' in event) decided.add(valueOf(event.value));
@@ -313,7 +323,7 @@ function lowestLedBallot(compiledTrace: CompiledTrace): Ballot {
       const entry = { ballot: 1, value: valueOf(event.value) };
       isStoredUnder =
         decided.has(entry.value) ||
-        (!isInOrder && isComplete('accept') && learningAfter!(event.at, entry) === 'next');
+        (!isInOrder && hidesNoProposal(entry.value) && learningAfter!(event.at, entry) === 'next');
     } else if ('ballot' in event && rankOf(event.ballot) === 1) return 1;
     if (!isStoredUnder) return 1;
   }

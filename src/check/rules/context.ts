@@ -57,6 +57,8 @@ export interface CheckerContext<T extends SymbolTable = SymbolTable> {
   readonly onOwnProposal?: (proposal: Vote) => void;
   /** Called for an event that is valid only if its node leads the ballot, which nothing shows yet. */
   readonly onPresumedLeader?: (ballot: Ballot) => void;
+  /** Called if the event's violations may vanish once the trace shows who leads a ballot. */
+  readonly onUnknownLeader?: () => void;
   /** Called for a promise that is valid only as a report of a substitute for the node's vote. */
   readonly onSubstituteReport?: (proposal: Vote) => void;
 }

@@ -134,7 +134,9 @@ describe('a decided value [accept-has-quorum]', () => {
 
   it('needs a quorum if those votes are for the ballot of another leader', async () => {
     const run = [...CHOSEN_X, 'n2 decided x', 'n2 prepare 5', 'n2 accept 5 x', 'n2 accepted 5 x'];
-    expect(await outcomesOf(run, [[], ['accept']])).toEqual(['accept-has-quorum']);
+    expect(await outcomesOf(run)).toEqual(['accept-has-quorum']);
+    // Without its proposal, n2 may only have stored the decision under its ballot.
+    expect(await outcomesOf(run, [['accept']])).toEqual(['conforms']);
   });
 
   it('needs no promises if an acceptor has trimmed the slot', async () => {

@@ -58,7 +58,7 @@ const promisersOf = ({ symbols, state }: CheckerContext, ballot: Ballot): string
     (_, acceptor) => promisesForBallot(state.acceptors[acceptor]!.history, ballot).length > 0,
   );
 
-/** Tells whether the ballot is opened by its leader's own promise: this one, or an earlier one. */
+/** Tells whether a promise that has no prepare comes from the ballot's leader, and so opens it. */
 export function openedByPromise(
   checker: CheckerContext,
   event: PromiseEvent,
@@ -66,13 +66,16 @@ export function openedByPromise(
   const { symbols } = checker;
   const { at, to = at } = event;
   const ballot = symbols.rankOf(event.ballot);
+  if (to !== at) return undefined;
   // Every leader may compete for a shared ballot.
   if (symbols.header.ballots.shared === true)
-    return to === at && mayBeLeader(symbols.header, at) ? 'presumed' : undefined;
-  const promisers = promisersOf(checker, ballot);
-  if (shownLeadersOf(checker, ballot).some((leader) => promisers.includes(leader))) return 'shown';
-  if (to !== at) return undefined;
-  return leadershipOf(checker, at, ballot, symbols.usersOf?.(ballot).promisers ?? promisers);
+    return mayBeLeader(symbols.header, at) ? 'presumed' : undefined;
+  return leadershipOf(
+    checker,
+    at,
+    ballot,
+    symbols.usersOf?.(ballot).promisers ?? promisersOf(checker, ballot),
+  );
 }
 
 /** Tells whether a vote that has no proposal yet comes from the ballot's leader, and so is one. */

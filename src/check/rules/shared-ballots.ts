@@ -23,8 +23,9 @@ export function checkSharedPrepare(
   if (state.candidatesFor(ballot).includes(at)) return;
   const rival = state.ballotOwners.find((each) => each.ballot === ballot && each.at !== at);
   state.recordCandidate(ballot, at);
+  if (symbols.isInOrder && state.ownerOf(ballot) === undefined)
+    reclaimOwnPromise(checker, at, ballot);
   if (rival === undefined) return;
-  if (state.ownerOf(ballot) === undefined) reclaimOwnPromise(checker, at, ballot);
   markException(checker, 'shared-ballot');
   const { repeater } = rival;
   if (repeater === undefined) return;
@@ -42,13 +43,16 @@ export function checkSharedPrepare(
   });
 }
 
-/** A promise that seemed to answer a rival may be the one with which its node opened the ballot. */
-function reclaimOwnPromise({ state, symbols }: CheckerContext, node: string, ballot: Ballot): void {
+/** A candidate's earlier promise is to itself or, if a rival had prepared the ballot, to either. */
+function reclaimOwnPromise(checker: CheckerContext, node: string, ballot: Ballot): void {
+  const { state, symbols } = checker;
   const record = state.acceptors[symbols.acceptors.indexOf(node)];
   if (record === undefined) return;
   const promises = record.history.promises.map((promise: CheckedPromise) => {
-    const { to: _to, isToInferred, ...unaddressed } = promise;
-    return promise.ballot === ballot && isToInferred ? unaddressed : promise;
+    const { to, isToInferred, ...unaddressed } = promise;
+    if (promise.ballot !== ballot || (to !== undefined && !isToInferred)) return promise;
+    const isAlone = isComplete(checker, 'prepare') && state.candidatesFor(ballot).length === 1;
+    return isAlone ? { ...unaddressed, to: node } : unaddressed;
   });
   record.history = { ...record.history, promises };
 }

@@ -1,7 +1,8 @@
-/** A node may copy an entry below its promise if it knows that the entry is chosen. */
+/** An `accepted` that cannot be a vote is a stored entry if the trace shows its source. */
 import { describe, expect, it } from 'vitest';
-import type { TraceEvent } from '../../trace/wire/wire.js';
+import type { TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
 import { createChecker } from '../checker.js';
+import type { Trust } from '../evidence/types.js';
 import { OMISSIONS, outcomesOf } from '../testing/outcomes.js';
 
 const VOTED_X = [
@@ -18,11 +19,50 @@ const ADOPTS_X = [...CAMPAIGN, 'n2 promise 3 1:x', 'n1 accept 3 x', 'n1 accepted
 const COPY = ['n1 accepted 1 x', 'n1 decided x'];
 const REPORT = ['n3 prepare 5', 'n1 promise 5 1:x'];
 
-describe('a copied entry [promise-kept]', () => {
+const DECIDED_Y = [
+  ...[...VOTED_X, 'n3 prepare 2', 'n3 promise 2', 'n1 promise 2'],
+  ...['n3 accept 2 y', 'n3 accepted 2 y', 'n1 accepted 2 y', 'n3 decided y'],
+];
+
+/** Returns the outcomes in total order, and then those of per-node traces. */
+async function byOrder(run: string[], omitted: string[] = [], trust: Trust = 'harness') {
+  const outcomes = await outcomesOf(
+    run,
+    [omitted],
+    ({ trace, first, verdict }) => `${trace.header.linearized ?? false} ${first?.rule ?? verdict}`,
+    {},
+    trust,
+  );
+  return outcomes.map((outcome) => outcome.split(' ')[1]);
+}
+
+describe('a stored decision [promise-kept]', () => {
   describe.each(
     Object.entries({
       'below a promise': [...DECIDED_X, ...CAMPAIGN, ...COPY],
       'in place of a higher vote': [...DECIDED_X, ...ADOPTS_X, ...COPY, ...REPORT],
+      'under ballot 0': [
+        ...DECIDED_X,
+        ...CAMPAIGN,
+        'n1 accepted 0 x',
+        'n1 decided x',
+        'n3 prepare 5',
+        'n1 promise 5 0:x',
+      ],
+      "under the node's own ballot": [...DECIDED_X, ...CAMPAIGN, 'n1 accepted 3 x', 'n1 decided x'],
+      'under a ballot that it has promised': [
+        ...[...DECIDED_X, 'n3 prepare 3', 'n1 promise 3', 'n1 accepted 3 x', 'n1 decided x'],
+        ...['n1 crash', 'n1 restart 3:x', 'n2 prepare 5', 'n1 promise 5 3:x'],
+        ...['n2 promise 5 1:x', 'n2 accept 5 x'],
+      ],
+      'under the ballot of its vote for another value': [
+        ...[...DECIDED_Y, 'n2 accepted 1 y', 'n2 decided y'],
+        ...['n3 prepare 5', 'n2 promise 5 1:y'],
+      ],
+      'below a first leader that had no phase 1': [
+        ...['n2 accept 1 x', 'n2 accepted 1 x', 'n3 accepted 1 x', 'n2 decided x'],
+        ...['n1 accepted 0 x', 'n1 decided x'],
+      ],
       'after a restart': [...DECIDED_X, ...CAMPAIGN, 'n1 crash', 'n1 restart', ...COPY],
       'from a later ballot than the one that chose it': [
         ...[...DECIDED_X, 'n3 prepare 2', 'n3 promise 2 1:x', 'n2 promise 2 1:x', 'n3 accept 2 x'],
@@ -51,11 +91,11 @@ describe('a copied entry [promise-kept]', () => {
     expect(rules).toEqual(['promise-kept']);
   });
 
-  it('is not assumed if the vote is only below another vote', async () => {
+  it('needs its source even if it is only below another vote', async () => {
     const election = ['n3 prepare 2', 'n3 promise 2 1:x', 'n2 promise 2 1:x', 'n3 accept 2 x'];
-    const run = [...DECIDED_X, ...election, 'n1 accepted 2 x', ...COPY];
-    const rules = await outcomesOf(run, [[]], ({ findings }) => findings.at(-1)!.rule);
-    expect(rules).toEqual(['vote-monotone']);
+    const votes = [...election, 'n1 accepted 2 x', 'n1 accepted 1 x'];
+    expect(await outcomesOf([...CHOSEN_X, ...votes])).toEqual(['vote-monotone']);
+    expect(await outcomesOf([...DECIDED_X, ...votes, 'n1 decided x'])).toEqual(['conforms']);
   });
 
   it('is not blamed if the votes that chose it were lost', async () => {
@@ -84,16 +124,39 @@ describe('a copied entry [promise-kept]', () => {
       expect(await outcomesAfter('n1 accepted 1 x', 'n1 prepare 4')).toEqual(['promise-kept']));
   });
 
-  it('must be reported like any vote', async () => {
+  it('may be reported or left out, since it is no vote', async () => {
     const run = [...DECIDED_X, ...CAMPAIGN, ...COPY];
     expect(await outcomesOf([...run, ...REPORT], [[], ['accept']])).toEqual(['conforms']);
-    expect(await outcomesOf([...run, 'n3 prepare 5', 'n1 promise 5'])).not.toContain('conforms');
+    expect(await outcomesOf([...run, 'n3 prepare 5', 'n1 promise 5'])).toEqual(['conforms']);
+  });
+
+  it.each([
+    ['promise-reports-highest-vote', ['n2 prepare 5', 'n1 promise 5 0:y']],
+    ['restart-remembers', ['n1 restart 0:y']],
+  ])('never hides a higher vote [%s]', async (rule, steps) =>
+    expect(await outcomesOf([...DECIDED_Y, 'n1 accepted 0 y', 'n1 decided y', ...steps])).toEqual([
+      rule,
+    ]),
+  );
+
+  it('must have the decided value', async () =>
+    expect(
+      await outcomesOf([...DECIDED_X, ...CAMPAIGN, 'n1 accepted 0 y', 'n1 decided x']),
+    ).toEqual(['promise-kept']));
+
+  it('is not assumed of a mere acceptor', async () => {
+    const nodes: TraceHeader['nodes'] = [
+      { id: 'n1', roles: ['acceptor'] },
+      { id: 'n2', roles: ['acceptor', 'leader', 'learner'] },
+      { id: 'n3', roles: ['acceptor', 'leader'] },
+    ];
+    const run = [...DECIDED_X, 'n3 prepare 3', 'n1 promise 3', 'n1 accepted 1 x'];
+    expect(await outcomesOf(run, [[]], undefined, { nodes })).toEqual(['promise-kept']);
   });
 
   it.each(
     Object.entries({
       'it completes the quorum itself': [...VOTED_X, ...CAMPAIGN, ...COPY, 'n2 decided x'],
-      'only a higher ballot chose it': [...VOTED_X, ...ADOPTS_X, 'n2 accepted 3 x', ...COPY],
       'its quorum needs another copy': [
         ...VOTED_X,
         ...CAMPAIGN,
@@ -124,7 +187,13 @@ describe('a vote for a chosen value below a promise [promise-kept]', () => {
     Object.entries({
       'has decided it': [...PAST, DECISION, VOTE],
       'applies it next': [...PAST, VOTE, 'n1 applied x'],
-      'is the first to decide it, at once': [...CHOSEN_X, ...CAMPAIGN, VOTE, DECISION],
+      'has installed a snapshot of it': [
+        ...PAST,
+        'n1 snapshot upto=1 installed=true',
+        VOTE,
+        'n1 prepare 4',
+      ],
+      'installs one next': [...PAST, VOTE, 'n1 snapshot upto=1 installed=true', 'n1 prepare 4'],
       'decides it next, while others go on': [...PAST, VOTE, 'n3 decided x', DECISION],
       'stores two entries before it decides them': [
         ...TWO_SLOTS,
@@ -149,7 +218,19 @@ describe('a vote for a chosen value below a promise [promise-kept]', () => {
         VOTE,
         'n1 crash',
       ],
+    }),
+  )('is a violation if %s', async (_, run) =>
+    expect(await outcomesOf(run)).toEqual(['promise-kept']),
+  );
+
+  it.each(
+    Object.entries({
       'only another node knows': [...PAST, VOTE],
+      'its snapshot ends before the slot': [
+        ...TWO_SLOTS,
+        'n1 snapshot upto=1 installed=true',
+        VOTE_2,
+      ],
       'the node campaigns before it decides': [...PAST, VOTE, 'n1 prepare 4', DECISION],
       'it acts in another slot before it decides': [...PAST, VOTE, 'n1 prepare 4 from=2', DECISION],
       'it decides another slot, and votes again first': [
@@ -157,78 +238,135 @@ describe('a vote for a chosen value below a promise [promise-kept]', () => {
         ...[VOTE, DECISION_2, VOTE_2, DECISION],
       ],
     }),
-  )('is a violation if %s', async (_, run) =>
-    expect(await outcomesOf(run)).toEqual(['promise-kept']),
+  )('is a violation only in per-node traces if %s', async (_, run) =>
+    expect(await byOrder(run)).toEqual(['conforms', 'promise-kept']),
   );
 
-  it('is a violation in total order if the node hears of the choice only later', async () => {
-    const run = [...CHOSEN_X, ...CAMPAIGN, VOTE, 'n2 decided x', DECISION];
-    const outcomes = await outcomesOf(
-      run,
-      [[]],
-      ({ trace, first, verdict }) =>
-        `${trace.header.linearized ?? false} ${first?.rule ?? verdict}`,
-    );
-    expect(outcomes).toEqual(['false promise-kept', 'true conforms']);
-  });
+  it.each(
+    Object.entries({
+      'the node hears of the choice only later': [
+        ...CHOSEN_X,
+        ...CAMPAIGN,
+        VOTE,
+        'n2 decided x',
+        DECISION,
+      ],
+      'the node is the first to decide it': [...CHOSEN_X, ...CAMPAIGN, VOTE, DECISION],
+      'a higher ballot chose it, and nobody knows yet': [
+        ...VOTED_X,
+        ...ADOPTS_X,
+        'n2 accepted 3 x',
+        ...COPY,
+      ],
+    }),
+  )('is a violation only in total order if %s', async (_, run) =>
+    expect(await byOrder(run)).toEqual(['promise-kept', 'conforms']),
+  );
 
   it('does not pass if decisions or promises are not logged', async () => {
     for (const trust of ['log', 'harness'] as const)
       expect(await outcomesOf([...PAST, VOTE], [['decided']], undefined, {}, trust)).toEqual([
         'inconclusive',
       ]);
-    const afterHigherVote = [...DECIDED_X, ...ADOPTS_X, VOTE];
+    const afterHigherVote = [...CHOSEN_X, ...ADOPTS_X, VOTE];
     expect(await outcomesOf(afterHigherVote, [['promise']])).not.toContain('conforms');
   });
 
   it('is unresolved if the trace may be cut just before the decision', async () =>
-    expect(await outcomesOf([...PAST, VOTE], [[]], undefined, {}, 'log')).toEqual([
-      'inconclusive',
-    ]));
+    expect(await byOrder([...PAST, VOTE], [], 'log')).toEqual(['conforms', 'inconclusive']));
 
   it('is a violation in a trace that may be cut if nobody knows, or the node goes on', async () => {
-    for (const run of [
-      [...CHOSEN_X, ...CAMPAIGN, VOTE],
-      [...PAST, VOTE, 'n1 prepare 4'],
-    ])
-      expect(await outcomesOf(run, [[]], undefined, {}, 'log')).toEqual(['promise-kept']);
+    const rival = ['n3 prepare 3', 'n1 promise 3', VOTE];
+    expect(await byOrder([...CHOSEN_X, ...rival], [], 'log')).toEqual([
+      'promise-kept',
+      'promise-kept',
+    ]);
+    expect(await byOrder([...DECIDED_X, ...rival, 'n1 prepare 4'], [], 'log')).toEqual([
+      'conforms',
+      'promise-kept',
+    ]);
   });
 
   it('is not blamed if the decision was lost', async () =>
     expect(await outcomesOf([...PAST, 'n1 lost', VOTE, 'n1 prepare 4'])).toEqual(['inconclusive']));
 
-  it.each(['synod', 'multi'] as const)(
-    'is reported by a live %s checker once it is certain',
-    (profile) => {
-      const nodes = ['n1', 'n2', 'n3'].map((id) => ({
-        id,
-        roles: ['acceptor' as const, 'leader' as const, 'learner' as const],
-      }));
-      const slot = profile === 'multi' ? { slot: 1 } : {};
-      const vote = { ballot: 1, value: 'x', ...slot };
-      const rulesAfter = (last: TraceEvent, isKnown = true): string[][] => {
-        const checker = createChecker({
-          profile,
-          nodes,
-          complete: ['promise', 'accept', 'accepted', 'decided'],
-        });
-        const events: TraceEvent[] = [
-          // With a failed request, a single-decree checker looks at the whole run after each vote.
-          { at: 'n3', kind: 'propose', value: 'z', op: 'r1' },
-          { at: 'n3', kind: 'failed', op: 'r1' },
-          { at: 'n2', kind: 'accept', ...vote },
-          { at: 'n2', kind: 'accepted', ...vote },
-          { at: 'n3', kind: 'accepted', ...vote },
-          ...(isKnown ? [{ at: 'n2', kind: 'decided' as const, value: 'x', ...slot }] : []),
-          { at: 'n1', kind: 'promise', ballot: 3, votes: [] },
-          { at: 'n1', kind: 'accepted', ...vote },
-          last,
-        ];
-        return events.map((event) => checker.add(event).map(({ rule }) => rule)).slice(-2);
-      };
-      const decision = { at: 'n1', kind: 'decided' as const, value: 'x', ...slot };
-      for (const isKnown of [true, false]) expect(rulesAfter(decision, isKnown)).toEqual([[], []]);
-      expect(rulesAfter({ at: 'n1', kind: 'prepare', ballot: 4 })).toEqual([[], ['promise-kept']]);
+  it.each(['synod', 'multi'] as const)('is reported by a live %s checker at once', (profile) => {
+    const nodes = ['n1', 'n2', 'n3'].map((id) => ({
+      id,
+      roles: ['acceptor' as const, 'leader' as const, 'learner' as const],
+    }));
+    const slot = profile === 'multi' ? { slot: 1 } : {};
+    const vote = { ballot: 1, value: 'x', ...slot };
+    const rulesAfter = (last: TraceEvent, isKnown = true): string[][] => {
+      const checker = createChecker({
+        profile,
+        nodes,
+        complete: ['promise', 'accept', 'accepted', 'decided'],
+      });
+      const events: TraceEvent[] = [
+        // With a failed request, a single-decree checker looks at the whole run after each vote.
+        { at: 'n3', kind: 'propose', value: 'z', op: 'r1' },
+        { at: 'n3', kind: 'failed', op: 'r1' },
+        { at: 'n2', kind: 'accept', ...vote },
+        { at: 'n2', kind: 'accepted', ...vote },
+        { at: 'n3', kind: 'accepted', ...vote },
+        ...(isKnown ? [{ at: 'n2', kind: 'decided' as const, value: 'x', ...slot }] : []),
+        { at: 'n1', kind: 'promise', ballot: 3, votes: [] },
+        { at: 'n1', kind: 'accepted', ...vote },
+        last,
+      ];
+      return events.map((event) => checker.add(event).map(({ rule }) => rule)).slice(-2);
+    };
+    const decision = { at: 'n1', kind: 'decided' as const, value: 'x', ...slot };
+    expect(rulesAfter(decision)).toEqual([[], []]);
+    expect(rulesAfter({ at: 'n1', kind: 'prepare', ballot: 4 })).toEqual([[], []]);
+    expect(rulesAfter(decision, false)).toEqual([['promise-kept'], []]);
+  });
+});
+
+describe('an entry that a promise reports [promise-kept]', () => {
+  const ENTRY = 'n1 accepted 1 x';
+  const MERGED = [...VOTED_X, ...CAMPAIGN, 'n2 promise 3 1:x', ENTRY];
+
+  it.each([[[]], [['prepare']], [['accept']], [['promise']]])(
+    'may be stored by the candidate, with %j unlogged',
+    async (omitted) => {
+      const run = [
+        ...MERGED,
+        'n1 accepted 3 x',
+        'n1 accept 3 x',
+        'n3 accepted 3 x',
+        'n1 decided x',
+      ];
+      expect(await outcomesOf(run, [omitted])).toEqual(['conforms']);
     },
   );
+
+  it('may be recovered and reported', async () =>
+    expect(await outcomesOf([...MERGED, 'n1 restart 1:x', ...REPORT])).toEqual(['conforms']));
+
+  it('counts toward no quorum [decision-has-quorum]', async () =>
+    expect(await outcomesOf([...MERGED, 'n1 decided x'])).toEqual(['decision-has-quorum']));
+
+  it.each(
+    Object.entries({
+      'the promise reports nothing': [...VOTED_X, ...CAMPAIGN, 'n3 promise 3', ENTRY],
+      'the promise goes to another node': [
+        ...VOTED_X,
+        'n3 prepare 3',
+        'n1 promise 3',
+        'n2 promise 3 1:x',
+        ENTRY,
+      ],
+      'it replaces a higher vote': [...VOTED_X, ...ADOPTS_X, ENTRY],
+    }),
+  )('is a violation if %s', async (_, run) =>
+    expect(await outcomesOf(run, [[], ['prepare']])).toEqual(['promise-kept']),
+  );
+
+  it("is unresolved if the promise may follow the end of its node's file", async () =>
+    expect(await byOrder([...VOTED_X, ...CAMPAIGN, ENTRY], [], 'log')).toEqual([
+      'promise-kept',
+      'inconclusive',
+    ]));
 });

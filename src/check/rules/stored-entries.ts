@@ -125,6 +125,14 @@ function sourceOf(checker: CheckerContext, node: string, entry: Vote): Source | 
   return isReported ? 'report' : decision;
 }
 
+/** Returns true if a promise may turn out to have reported the entry to this node. */
+export function mayTakeReport(checker: CheckerContext, node: string, entry: Vote): boolean {
+  const mayCampaign =
+    !isComplete(checker, 'prepare') ||
+    highestLedBallot(checker.state.ballotOwners, node) > entry.ballot;
+  return mayCampaign && needsSource(checker, node, entry) && takesReport(checker, node, entry);
+}
+
 /** Returns the source of an `accepted` event that is a stored entry and no vote. */
 export const sourceIfStored = (
   checker: CheckerContext,

@@ -110,7 +110,7 @@ describe.each(['total', 'per-node'] as const)('a promise in pages, in %s order',
     [
       'an unrequested page of unused slots',
       'promise-has-prepare',
-      [page({ ballot: 3, from: 7, upto: 8 }, [])],
+      [page({ ballot: 3, from: 7, upto: 8, to: 'n3' }, [])],
     ],
   ])('rejects %s [%s]', async (_, rule, events) => {
     expect((await check(events)).first?.rule).toBe(rule);
