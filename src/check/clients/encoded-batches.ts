@@ -1,6 +1,7 @@
 /**
  * Tells an encoded batch from a damaged one, if neither shows any of its commands. An encoded batch
- * has data in their place, which ids, empty lists and the fields of every entry are not.
+ * has data in their place, which ids, empty lists, other requests' commands and the fields of every
+ * entry are not.
  */
 import { isObject } from '../../base/objects.js';
 
@@ -19,6 +20,8 @@ interface Batch {
   readonly commands: readonly unknown[];
   /** The names of its requests, of the nodes and of the no-op. */
   readonly ids: readonly string[];
+  /** Returns true for the command of any request. */
+  readonly isCommand: (part: unknown) => boolean;
 }
 
 interface Datum {
@@ -38,12 +41,15 @@ const WORDS = /^[\W_]*(?:(?:[A-Z]?[a-z]{3,}|[A-Z]{3,})(?:[\W_]+|$))+$/;
 export function isEncodedBatch(batch: Batch, plain: PlainEntry | undefined): boolean {
   const { value, size, commands, ids } = batch;
   const usualPlaces = new Set(plain && metadataOf(plain));
-  const data = dataIn(value)
-    .filter(({ place, content }) => !usualPlaces.has(place) && exceedsIds(content, ids))
-    .map(({ content }) => content);
+  const unusualDataIn = (part: unknown): Datum['content'][] =>
+    dataIn(part)
+      .filter(({ place, content }) => !usualPlaces.has(place) && exceedsIds(content, ids))
+      .map(({ content }) => content);
+  const data = unusualDataIn(withoutCommands(batch, plain));
+  const holdsOtherCommands = data.length < unusualDataIn(value).length;
   // Go writes an empty list as null.
   if (hasNull(value) && data.every((content) => typeof content === 'number')) return false;
-  if (size !== undefined && !hasListOf(size, value) && !hasListOf(0, value))
+  if (size !== undefined && !holdsOtherCommands && !hasListOf(size, value) && !hasListOf(0, value))
     return data.some((content) => !isLabel(content, commands));
   // The value has the shape of a damaged entry, so only the look of its data can excuse it.
   if (dataIn([commands, plain?.command]).some(({ content }) => isOpaque(content))) return false;
@@ -59,9 +65,28 @@ export function isEncodedBatch(batch: Batch, plain: PlainEntry | undefined): boo
 
 export const hasData = (value: unknown): boolean => dataIn(value).length > 0;
 
-function metadataOf({ value, path }: PlainEntry): string[] {
-  const commandPlace = path.map((key) => (typeof key === 'string' ? `${key}/` : '')).join('');
-  return dataIn(value)
+const commandPlaceOf = ({ path }: PlainEntry): string =>
+  path.map((key) => (typeof key === 'string' ? `${key}/` : '')).join('');
+
+/** A count or a byte can equal a command by chance, so a number must also stand where commands do. */
+function withoutCommands({ value, isCommand }: Batch, plain: PlainEntry | undefined): unknown {
+  const commandPlace = plain && commandPlaceOf(plain);
+  function strip(part: unknown, place: string, isInList: boolean): unknown {
+    const mayBeCommand = typeof part !== 'number' || isInList || place === commandPlace;
+    if (mayBeCommand && isCommand(part)) return undefined;
+    if (isBytes(part)) return part;
+    if (Array.isArray(part)) return part.map((item) => strip(item, place, true));
+    if (!isObject(part)) return part;
+    return Object.fromEntries(
+      Object.entries(part).map(([key, field]) => [key, strip(field, `${place}${key}/`, false)]),
+    );
+  }
+  return strip(value, '', false);
+}
+
+function metadataOf(plain: PlainEntry): string[] {
+  const commandPlace = commandPlaceOf(plain);
+  return dataIn(plain.value)
     .map(({ place }) => place)
     .filter((place) => !place.startsWith(commandPlace));
 }

@@ -158,6 +158,37 @@ describe.each([{}, WHOLE_LOG])('with %j', (profile) => {
     expect(outcomeOf(header, [request, plain, entryIn(2, value, ['rx', 'ry'])])).toBe(outcome);
   });
 
+  const OTHER_REQUESTS = ['z', 'gzip', 2, 8, { put: 'k' }, HASHES[0]].map((value, index) => ({
+    kind: 'propose',
+    op: `o${index}`,
+    value,
+  }));
+
+  test.each([
+    [['z'], 'validity'],
+    ['z', 'validity'],
+    [[2], 'validity'],
+    [[{ put: 'k' }], 'validity'],
+    [[HASHES[0]], 'validity'],
+    [{ term: 7, commands: [{ op: 'o0', command: 'z' }] }, 'validity'],
+    [{ codec: 'gzip', data: GZIP }, '1 encoded-batch'],
+    [{ count: 2, data: 'x+y' }, '1 encoded-batch'],
+    [[31, 139, 8, 0, 0, 0, 0, 2], '1 encoded-batch'],
+  ])('the commands of other requests encode no batch: %j', (value, outcome) => {
+    expect(outcomeOf(header, [...OTHER_REQUESTS, entryIn(1, value, ['rx', 'ry'])])).toBe(outcome);
+  });
+
+  test('a batch may not repeat an older entry', () => {
+    const plain = [entryIn(1, [{ add: 2 }], ['o2']), entryIn(2, [{ add: 8 }], ['o3'])];
+    const stale = entryIn(3, [{ add: 2 }], ['rx', 'ry']);
+    expect(outcomeOf(header, [...OTHER_REQUESTS, ...plain, stale])).toBe('validity');
+  });
+
+  test('an encoded batch that a node proposes is no command', () => {
+    const events = [{ kind: 'propose', value: GZIP }, entryIn(1, GZIP, ['rx', 'ry'])];
+    expect(outcomeOf(header, events)).toBe('1 encoded-batch');
+  });
+
   test('commands that look encoded themselves are compared', () => {
     const requests = HASHES.map((value, index) => ({ kind: 'propose', op: `h${index}`, value }));
     const cut = HASHES.map((hash) => hash.slice(2));

@@ -92,6 +92,8 @@ export class VerbatimCommands {
   /** Each condition has its own, because missing events can excuse only one of them. */
   private readonly violations = new Map<string, Map<Slot, ClientViolation>>();
   private readonly requests: RecentMap<string, Proposal>;
+  /** Unlike `proposedValues`, these include no batch that a node has proposed itself. */
+  private readonly requestedCommands: RecentMap<string, true>;
   private readonly proposedValues = new Set<string>();
   private readonly slots: RecentMap<number, Slot>;
   /** The slots in which each request was proposed, decided, executed or answered. */
@@ -111,6 +113,7 @@ export class VerbatimCommands {
   ) {
     this.path = header.verbatim === true ? undefined : header.verbatim;
     this.requests = new RecentMap(window);
+    this.requestedCommands = new RecentMap(window);
     this.slotsByRequest = new RecentMap(window);
     this.slots = new RecentMap(window, (slot) => countIfUncompared(slot, this.forgottenEntries));
     this.logsSteps = this.isComplete('executed') || this.isComplete('skipped');
@@ -165,8 +168,9 @@ export class VerbatimCommands {
     // Without a path, it matters only whether there are enough values for a batch.
     if (this.path !== undefined || this.proposedValues.size < 2)
       this.proposedValues.add(canonicalJson(value));
-    if (op !== undefined && does !== 'read' && this.requests.get(op) === undefined)
-      this.requests.set(op, proposal);
+    if (op === undefined || does === 'read' || this.requests.get(op) !== undefined) return;
+    this.requests.set(op, proposal);
+    this.requestedCommands.set(canonicalJson(value), true);
   }
 
   private noteProposal(proposal: TracedEvent): void {
@@ -303,7 +307,12 @@ export class VerbatimCommands {
       ...(typeof noop === 'string' ? [noop] : []),
     ];
     const commands = requests.map(({ event }) => event.value);
-    return isEncodedBatch({ value, size: ops?.length, commands, ids: names }, this.plainEntry);
+    const isCommand = (part: unknown): boolean =>
+      this.requestedCommands.get(canonicalJson(part)) === true;
+    return isEncodedBatch(
+      { value, size: ops?.length, commands, ids: names, isCommand },
+      this.plainEntry,
+    );
   }
 
   /**
