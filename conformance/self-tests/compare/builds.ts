@@ -9,6 +9,7 @@ const ROOT = fileURLToPath(new URL('../../..', import.meta.url));
 
 export interface Build {
   readonly name: string;
+  readonly root: string;
   readonly dist: string;
   /** The file that caches its outcomes. The checkout has none. */
   readonly cacheFile?: string;
@@ -43,7 +44,7 @@ export function buildCheckout(): Build {
   const dist = bundled('');
   process.once('exit', () => rmSync(dist, { recursive: true, force: true }));
   bundle(ROOT, dist);
-  return { name: 'the checkout', dist };
+  return { name: 'the checkout', root: ROOT, dist };
 }
 
 function installPackages(checkout: string): void {
@@ -68,5 +69,5 @@ export function buildCommit(commit: string): Build {
     bundle(checkout, `${dist}-partial`);
     renameSync(`${dist}-partial`, dist);
   }
-  return { name: commit.slice(0, 7), dist, cacheFile: `${checkout}.ndjson` };
+  return { name: commit.slice(0, 7), root: checkout, dist, cacheFile: `${checkout}.ndjson` };
 }

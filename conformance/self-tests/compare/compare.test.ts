@@ -1,4 +1,4 @@
-import { appendFileSync, mkdtempSync, rmSync } from 'node:fs';
+import { appendFileSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
@@ -7,6 +7,7 @@ import type { Runner } from './compare.js';
 import { compareOn } from './compare.js';
 import { judge } from './judge.js';
 import { composeReport } from './report.js';
+import { readFolder, readReleasedTraces } from './stored.js';
 import type { Outcome, Subject } from './subject.js';
 
 const NODE: Subject = { group: 'nodes', name: 'a node' };
@@ -39,6 +40,8 @@ describe('a trace', () => {
     [TRACE, 'inconclusive', 'deviates'],
     [TRACE, 'deviates', 'unsafe'],
     [TRACE, 'unsafe', 'error'],
+    [{ ...TRACE, rightVerdict: 'deviates' }, 'deviates', 'conforms'],
+    [{ ...TRACE, rightVerdict: 'deviates' }, 'deviates', 'unsafe'],
   ] as const)('%j is better off with %s than with %s', async (subject, good, bad) => {
     const [better, worse] = [build({ verdict: good }), build({ verdict: bad })];
     expect(await changesOf(subject, better, worse)).toEqual(['worse verdict']);
@@ -56,6 +59,33 @@ describe('a trace', () => {
   ])('that goes from %j to %j has %j', async (before, after, changes) => {
     expect(await changesOf(FAULTY_TRACE, build(before), build(after))).toEqual(changes);
   });
+
+  test.each([
+    [TRACE, 'deviates', ['worse hint']],
+    [TRACE, 'conforms', ['better verdict']],
+    [FAULTY_TRACE, 'deviates', []],
+  ] as const)('%j that loses its hint and %s has %j', async (subject, verdict, changes) => {
+    const earlier = build({ verdict: 'deviates', hasHint: true });
+    expect(await changesOf(subject, earlier, build({ verdict }))).toEqual(changes);
+  });
+
+  test.each([
+    [TRACE, false, 'inconclusive', true],
+    [TRACE, true, 'inconclusive', false],
+    [TRACE, true, 'unsafe', true],
+    [FAULTY_TRACE, false, 'conforms', true],
+    [FAULTY_TRACE, true, 'conforms', false],
+    [FAULTY_TRACE, true, 'error', true],
+  ] as const)(
+    '%j (may show too little: %s) with %s in both builds is named: %s',
+    async (trace, mayShowTooLittle, verdict, isNamed) => {
+      const both = build({ verdict });
+      const comparison = await compareOn({ ...trace, mayShowTooLittle }, both, both);
+      expect(composeReport([comparison], 'old', 'new').lines).toContain(
+        isNamed ? `  traces: a trace: ${verdict}` : '  1 trace that may show too little',
+      );
+    },
+  );
 
   test('is timed again, without the cache, before it counts as slower', async () => {
     const earlier: Runner = (subject, seed, isFresh) =>
@@ -127,6 +157,26 @@ test('correct nodes may use up their runs once a false alarm is gone', async () 
 test('a bug that both builds miss is listed', async () => {
   const comparison = await compareOn(FAULTY_NODE, build(MISS), build(MISS));
   expect(composeReport([comparison], 'old', 'new').lines).toContain('  nodes: a node: 2 conforms');
+});
+
+test("the truth about a file is in its name, or in its release's manifest", () => {
+  const folder = mkdtempSync(join(tmpdir(), 'paxcheck-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  mkdirSync(join(folder, 'traces'));
+  const traces = [
+    { id: 'a', file: 'a.ndjson', verdict: 'deviates' },
+    { id: 'b', file: 'b-bug.ndjson', verdict: 'unsafe' },
+  ];
+  for (const { id, file } of traces) writeFileSync(join(folder, 'traces', file), id);
+  writeFileSync(join(folder, 'traces/manifest.json'), JSON.stringify({ traces }));
+  expect(readFolder('recordings', folder)).toEqual([
+    { group: 'correct recordings', name: 'traces/a', files: ['a'] },
+    { group: 'faulty recordings', name: 'traces/b-bug', bug: 'safety', files: ['b'] },
+  ]);
+  expect(readReleasedTraces(folder)).toMatchObject([
+    { bug: undefined, rightVerdict: 'deviates', files: ['a'] },
+    { bug: 'safety', rightVerdict: 'unsafe', files: ['b'] },
+  ]);
 });
 
 test('the cache answers only for the same code, subject and seed', async () => {

@@ -9,7 +9,7 @@ export interface Comparison {
 }
 
 export interface Change {
-  readonly aspect: 'verdict' | 'first rule' | 'harm' | 'runs' | 'CPU time';
+  readonly aspect: 'verdict' | 'first rule' | 'hint' | 'harm' | 'runs' | 'CPU time';
   readonly direction: 'worse' | 'better' | 'different';
   readonly before: string;
   readonly after: string;
@@ -36,8 +36,13 @@ const MIN_LOST_SEEDS = 3;
 export const sum = (numbers: readonly number[]): number => numbers.reduce((a, b) => a + b, 0);
 const mean = (numbers: readonly number[]): number => sum(numbers) / numbers.length;
 
-const rankOf = ({ bug }: Subject, { verdict }: Outcome): number =>
-  RANKINGS[bug ?? 'none'].indexOf(verdict);
+function rankingOf({ bug, rightVerdict }: Subject): readonly Outcome['verdict'][] {
+  const ranking = RANKINGS[bug ?? 'none'];
+  return rightVerdict === undefined ? ranking : [...new Set([rightVerdict, ...ranking])];
+}
+
+const rankOf = (subject: Subject, { verdict }: Outcome): number =>
+  rankingOf(subject).indexOf(verdict);
 
 export const countWorseSeeds = (
   subject: Subject,
@@ -86,7 +91,7 @@ export const describeVerdicts = (outcomes: readonly Outcome[]): string =>
 
 /** One false alarm or exception is certain, but a bug may be missed by chance. */
 function judgeVerdict({ subject, before, after }: Comparison): Change[] {
-  const passRank = RANKINGS[subject.bug ?? 'none'].findIndex(
+  const passRank = rankingOf(subject).findIndex(
     (verdict) => verdict === 'conforms' || verdict === 'missed',
   );
   const worstOf = (outcomes: readonly Outcome[]): Measure => ({
@@ -135,6 +140,16 @@ function judgeHarm({ subject, before, after }: Comparison): Change[] {
   return changeOf('harm', measureHarm(earlier), measureHarm(later), { amount: 0.5 });
 }
 
+/** Correct nodes that fail need a hint on what to log. */
+function judgeHint({ subject, before, after }: Comparison): Change[] {
+  if (subject.bug || rightOnes(subject, [...before, ...after]).length > 0) return [];
+  const measure = (outcomes: readonly Outcome[]): Measure =>
+    outcomes.some(({ hasHint }) => hasHint)
+      ? { cost: 0, text: 'given' }
+      : { cost: 1, text: 'none' };
+  return changeOf('hint', measure(before), measure(after));
+}
+
 /** The planted bug does not say which rule is the right one, so another is neither better nor worse. */
 function judgeRule({ before, after }: Comparison): Change[] {
   const rulesOf = (outcomes: readonly Outcome[]): string[] =>
@@ -163,6 +178,7 @@ export function judge(comparison: Comparison): Change[] {
   ).filter(({ direction }) => verdict.length === 0 && direction !== runs[0]?.direction);
   return [
     ...(verdict.length > 0 ? verdict : judgeRule(comparison)),
+    ...judgeHint(comparison),
     ...judgeHarm(comparison),
     ...runs,
     ...time,

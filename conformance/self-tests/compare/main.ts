@@ -16,12 +16,13 @@ import { judge } from './judge.js';
 import { LIBRARIES } from './libraries.js';
 import { NODES } from './nodes.js';
 import { composeReport } from './report.js';
+import { readReleasedTraces, readStoredTraces } from './stored.js';
 import type { Outcome, Subject } from './subject.js';
 import { titleOf } from './subject.js';
 import { listTraces } from './traces.js';
 import type { Job } from './worker.js';
 
-const LAST_RELEASE = 'be50adb';
+const LAST_RELEASE = 'fe6db9b5';
 const PROGRESS_INTERVAL_MS = 15_000;
 
 const command = new Command('npm run compare --')
@@ -137,7 +138,13 @@ for (const signal of ['SIGINT', 'SIGTERM'] as const)
   process.once(signal, () => process.exit(128 + constants.signals[signal]));
 process.stderr.write('Building, and simulating the traces\n');
 const [earlier, later] = [build(command.processedArgs[0]), build(command.processedArgs[1])];
-const subjects = select([...LIBRARIES, ...NODES, ...(await listTraces())]).filter(isInstalled);
+const subjects = select([
+  ...LIBRARIES,
+  ...NODES,
+  ...(await listTraces()),
+  ...readStoredTraces(),
+  ...readReleasedTraces(earlier.root),
+]).filter(isInstalled);
 if (subjects.length === 0) command.error('error: None of these subjects could be installed.');
 const comparisons = await compareAll(subjects, [earlier, later]);
 const { lines, isWorse } = composeReport(comparisons, earlier.name, later.name);

@@ -13,9 +13,9 @@ export async function observeTrace(
   const traces: Trace[] = [];
   for (const [index, text] of files.entries())
     for await (const trace of paxcheck.readTraces(text, `${index + 1}.ndjson`)) traces.push(trace);
-  const { verdict, first, findings } = (await paxcheck.checkAll(traces))[0]!;
+  const { verdict, first, findings, slips } = (await paxcheck.checkAll(traces))[0]!;
   const isHarmObserved = findings.some(({ severity }) => severity === 'consensus');
-  return { verdict, rule: first?.rule, isHarmObserved };
+  return { verdict, rule: first?.rule, isHarmObserved, hasHint: slips !== undefined };
 }
 
 /** No limit depends on the clock, so that a seed gives the same result under any load. */

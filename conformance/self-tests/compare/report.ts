@@ -39,12 +39,23 @@ function describeCleared(comparisons: readonly Comparison[]): string[] {
   return lines.length === 0 ? [] : ['', 'Worse at first, but not with more seeds:', ...lines];
 }
 
-/** Traces are listed only for an exception, because many show too little for the right verdict. */
+/** Missing evidence explains neither an exception nor a false alarm. */
+const mayLackEvidence = ({ subject, after }: Comparison): boolean =>
+  subject.mayShowTooLittle === true &&
+  after.every(({ verdict }) => (subject.bug ? verdict !== 'error' : verdict === 'inconclusive'));
+
 function describeUnguarded(comparisons: readonly Comparison[]): string[] {
-  const lines = comparisons
-    .filter(({ subject, before, after }) => rightOnes(subject, [...before, ...after]).length === 0)
-    .filter(({ subject, after }) => !subject.files || after[0]!.verdict === 'error')
-    .map(({ subject, after }) => `  ${titleOf(subject)}: ${describeVerdicts(after)}`);
+  const wrong = comparisons.filter(
+    ({ subject, before, after }) => rightOnes(subject, [...before, ...after]).length === 0,
+  );
+  const lines = wrong
+    .filter((each) => !mayLackEvidence(each))
+    .map(({ subject, after }) => {
+      const hint = after.some(({ hasHint }) => hasHint) ? ', with a hint' : '';
+      return `  ${titleOf(subject)}: ${describeVerdicts(after)}${hint}`;
+    });
+  const unlisted = wrong.length - lines.length;
+  if (unlisted > 0) lines.push(`  ${plural(unlisted, 'trace')} that may show too little`);
   return lines.length === 0 ? [] : ['', 'Right in neither build:', ...lines];
 }
 

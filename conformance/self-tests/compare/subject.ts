@@ -20,6 +20,8 @@ export interface Observation {
   readonly rule?: string | undefined;
   /** Absent if the build does not say. */
   readonly isHarmObserved?: boolean | undefined;
+  /** True if a trace's report names a slip in reporting that would explain its failure. */
+  readonly hasHint?: boolean;
   /** The simulated runs up to the failure, or all of them if there was none. */
   readonly runs?: number | undefined;
 }
@@ -32,6 +34,10 @@ export interface Subject {
   readonly group: string;
   readonly name: string;
   readonly bug?: Bug | undefined;
+  /** Takes precedence over the verdict that follows from `bug`. */
+  readonly rightVerdict?: Verdict | undefined;
+  /** Set if the trace may lack the events that show its bug, or that a pass needs. */
+  readonly mayShowTooLittle?: boolean;
   /** Set if it runs only when the command line selects it. */
   readonly isOptional?: boolean;
   /** The texts of a trace's files. A subject without them is searched, with several seeds. */

@@ -1,5 +1,4 @@
-/** The traces of the comparison: simulated runs, whole and cut, and those stored in traces/. */
-import { readFileSync } from 'node:fs';
+/** The generated traces: simulated runs, whole and cut, and the scripts of exceptions.ts. */
 import fc from 'fast-check';
 import { randomSequence } from '../../../src/base/random.js';
 import type { LogBug } from '../../../src/testing/multi-paxos-simulator.js';
@@ -18,12 +17,6 @@ const RUNS_PER_SOURCE = 8;
 const RUNS_PER_BUG = 4;
 /** Many bugs act in few runs. */
 const MAX_SEEDS = 100;
-
-const STORED_TRACES: Readonly<Record<string, Bug | undefined>> = {
-  copied: undefined,
-  'ignored-promise': 'safety',
-  'two-chosen': 'safety',
-};
 
 const STORE_BUGS = [
   'ignores-promise',
@@ -109,7 +102,7 @@ async function tracesOf(
     const files = textsOf(run, order, erasures);
     if (bug && files.join() === textsOf(healthyRun, order, erasures).join()) return [];
     const name = `${source.name}, seed ${seed}, ${order}, ${part}`;
-    return { group: groupOf(bug), name, bug, files };
+    return { group: groupOf(bug), name, bug, files, mayShowTooLittle: true };
   });
 }
 
@@ -128,12 +121,7 @@ export async function sampleTraces(
 }
 
 export async function listTraces(): Promise<Subject[]> {
-  const traces = Object.entries(STORED_TRACES).map(([name, bug]): Subject => ({
-    group: groupOf(bug),
-    name,
-    bug,
-    files: [readFileSync(new URL(`traces/${name}.ndjson`, import.meta.url), 'utf8')],
-  }));
+  const traces: Subject[] = [];
   for (const source of [...SOURCES, SEPARATE_ROLES])
     traces.push(...(await sampleTraces(source, RUNS_PER_SOURCE)));
   for (const source of [...SOURCES, IGNORED_PROMISES])

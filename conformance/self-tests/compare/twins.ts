@@ -85,6 +85,8 @@ export function subjectsOf(exception: Exception): ScriptedSubject[] {
       group: title in twins ? 'twins of exceptions' : 'exceptions',
       name: `${name}, ${title}, ${profile}, ${order}`,
       bug: title in twins ? 'safety' : undefined,
+      rightVerdict: title in twins ? undefined : exception.verdict,
+      mayShowTooLittle: script.passesBecause !== undefined,
       title,
       files: filesOf({
         run: runOf(profile, script, header),
