@@ -8,7 +8,7 @@ import type { TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
 import type { FailedRun, Reading } from './reading.js';
 import { eventsOfKind, placeOfDeclarations, rewriteEvents } from './reading.js';
 
-const nodeAndBallot = ({ at, ballot }: { at: string; ballot?: unknown }): string =>
+export const nodeAndBallot = ({ at, ballot }: { at: string; ballot?: unknown }): string =>
   canonicalJson([at, ballot ?? null]);
 
 const ledBallots = (run: FailedRun): Set<string> =>
@@ -17,6 +17,8 @@ const ledBallots = (run: FailedRun): Set<string> =>
 export function slotForFrom(run: FailedRun): Reading | undefined {
   const withSlot = eventsOfKind(run, 'prepare', 'promise').filter(({ slot }) => slot !== undefined);
   if (!isMultiPaxos(run.header) || withSlot.length === 0) return undefined;
+  // A wider promise would omit the same vote.
+  if (run.cause.rule === 'promise-reports-highest-vote') return undefined;
   return {
     events: rewriteEvents(run, (event) => {
       if (event.kind !== 'prepare' && event.kind !== 'promise') return event;

@@ -32,6 +32,9 @@ const decide = (value: string, slot = 1): string =>
     ['n1 accept', 'n1 accepted', 'n2 accepted', 'n1 decided'],
     `ballot=2 slot=${slot} value=${value}`,
   );
+const N3_CAMPAIGNS = 'n3 prepare ballot=3; n3 promise 3 votes=[]';
+const decideAtN3 = (fields: string): string =>
+  steps(['n3 accept', 'n3 accepted', 'n2 accepted', 'n3 decided'], fields);
 const X = 'ballot=2 slot=1 value="x"';
 const reportOf = (slot: number, value: string): string =>
   `votes=[{"slot":${slot},"ballot":2,"value":"${value}"}]`;
@@ -44,7 +47,7 @@ const EXAMPLES: Readonly<Record<string, Example>> = {
   'shared-ballots': {
     script: `${START}; n3 prepare ballot=2; n3 promise 2 votes=[]; ${elect()}; ${decide('"x"')}
       n3 prepare ballot=3; n3 promise 3 votes=[]; n2 promise 3 ${reportOf(1, 'x')}
-      ${steps(['n3 accept', 'n3 accepted', 'n2 accepted', 'n3 decided'], 'ballot=3 slot=1 value="x"')}`,
+      ${decideAtN3('ballot=3 slot=1 value="x"')}`,
     declares: { ballots: { kind: 'integer', shared: true } },
   },
   'history-stamp': {
@@ -66,6 +69,17 @@ const EXAMPLES: Readonly<Record<string, Example>> = {
   'unmarked-pages': {
     script: `${ELECTED}; ${decide('"x"')}; ${decide('"y"', 2)}; n3 prepare ballot=3
       n2 promise 3 <|upto=1> ${reportOf(1, 'x')}; n2 promise 3 from=2 ${reportOf(2, 'y')}`,
+  },
+  // The decided slot lies above an open one, so no "from" could describe this promise.
+  'decisions-beside-promise': {
+    script: `${ELECTED}; ${decide('"y"', 2)}; n2 decided slot=2 value="y"; ${N3_CAMPAIGNS}
+      n2 promise 3 votes=[<|{"slot":2,"value":"y","chosen":true}>]
+      ${decideAtN3('ballot=3 slot=1 value="x"')}`,
+  },
+  'promise-of-log-end': {
+    script: `${ELECTED}; ${decide('"x"')}; ${N3_CAMPAIGNS}; n2 promise 3 <|from=2> votes=[]
+      n3 prepare ballot=6 slot=1; n3 promise 6 slot=1 votes=[]; n2 promise 6 slot=1 ${reportOf(1, 'x')}
+      ${decideAtN3('ballot=6 slot=1 value="x"')}; ${decideAtN3('ballot=3 slot=2 value="y"')}`,
   },
   'unreported-own-promise': {
     script: `${START}; n1 prepare ballot=2; <|n1 promise 2 votes=[]>; n2 promise 2 votes=[]; ${decide('"x"')}`,
@@ -141,6 +155,23 @@ describe.each(SLIP_IDS)('%s', (id) => {
       ]);
     },
   );
+});
+
+test.each([
+  ['<|from=2> votes=[]', 'n2 decided slot=1 value="x"'],
+  ['<|from=2> votes=[]', ''],
+  ['votes=[<|{"slot":1,"value":"x","chosen":true}>]', 'n2 decided slot=1 value="x"'],
+])('the remedy %s after "%s" spares no leader that reuses the slot', async (report, decision) => {
+  async function outcomesOf(slot: number, isCorrected: boolean) {
+    const script = `${ELECTED}; ${decide('"x"')}; ${decision}; ${N3_CAMPAIGNS}
+      n2 promise 3 ${report}; ${decideAtN3(`ballot=3 slot=${slot} value="y"`)}`;
+    const results = await check({ script }, isCorrected, ['strict', KINDS]);
+    return results.map(({ verdict, slips }) => (slips ? 'hint' : verdict));
+  }
+  expect(await outcomesOf(2, false)).toEqual(['hint', 'hint']);
+  expect(await outcomesOf(2, true)).toEqual(['conforms', 'conforms']);
+  expect(await outcomesOf(1, false)).toEqual(['unsafe', 'unsafe']);
+  expect(await outcomesOf(1, true)).toEqual(['unsafe', 'unsafe']);
 });
 
 test('the loser of a shared ballot may retry, in a trace that need not show decisions', async () => {

@@ -29,8 +29,27 @@ const vote = (value: string, slot = 1, voters = ['n1', 'n2']): string =>
     .join(';');
 const DECIDE = 'n1 decided slot=1 value="x"';
 const FORGET = 'n2 crash; n2 restart; n2 promise 3 votes=[]';
+const THREE_VOTES = [elect(), ...[1, 2, 3].map((slot) => vote('"x"', slot))].join(';');
+const report = (slot: number): string => `{"slot":${slot},"ballot":2,"value":"x"}`;
 
 describe.each([
+  ['decisions-beside-promise', `${THREE_VOTES}; ${DECIDE}; n1 promise 3 slot=1 votes=[]`],
+  [
+    'decisions-beside-promise',
+    `${THREE_VOTES}; n2 applied slot=1 value="x"; n2 promise 3 votes=[${report(2)},${report(3)}]`,
+  ],
+  [
+    'unmarked-pages',
+    `${THREE_VOTES}; n2 decided slot=3 value="x"; n2 promise 3 votes=[${report(1)},${report(2)}]; n2 promise 3 from=3 votes=[${report(3)}]`,
+  ],
+  [
+    'decisions-beside-promise',
+    `${THREE_VOTES}; n2 decided slot=3 value="x"; n2 promise 3 from=3 votes=[]`,
+  ],
+  ['promise-of-log-end', `${THREE_VOTES}; n2 promise 3 votes=[]`],
+  ['promise-of-log-end', `${THREE_VOTES}; ${DECIDE}; n1 promise 3 votes=[]`],
+  ['promise-of-log-end', `${THREE_VOTES}; n2 promise 3 votes=[${report(3)}]`],
+  ['promise-of-log-end', `${THREE_VOTES}; ${DECIDE}; ${FORGET}; n1 promise 3 votes=[]`],
   ['slot-for-from', `${elect('slot=1 ')}; ${vote('"x"', 2)}`],
   ['report-before-sync', `${elect()}; ${vote('"x"')}; ${vote('"y"', 2)}; ${FORGET}`],
   ['undeclared-batch', `${elect()}; ${vote('["x","y"]')}`],
@@ -62,7 +81,14 @@ describe.each([
 test.each([
   ['a proposal below the promised slot', `${elect('slot=2 ')}; ${vote('"x"')}`],
   ['a lost vote that was counted', `${elect()}; ${vote('"x"')}; ${DECIDE}; ${FORGET}`],
-  ['a vote hidden without a crash', `${elect()}; ${vote('"x"')}; n2 promise 3 votes=[]`],
+  [
+    'a vote hidden in the only slot of a promise',
+    `${elect()}; ${vote('"x"')}; n2 promise 3 slot=1 votes=[]`,
+  ],
+  [
+    'a vote hidden between two reports',
+    `${THREE_VOTES}; n2 promise 3 votes=[${report(1)},${report(3)}]`,
+  ],
   ['a batch with a foreign command', `${elect()}; ${vote('["x","z"]')}`],
   ['a leader without any promise', `${START}; ${vote('"x"')}`],
   [

@@ -11,6 +11,7 @@ import { checkProfileOf } from '../profiles/profiles.js';
 import type { NodeLog, OrderedEventConsumer } from '../types/profile.js';
 import { isSafetyFinding } from '../rules/finding.js';
 import type { CheckOptions, CheckResult, Slip } from '../types/result.js';
+import { decisionsBesidePromise, promiseOfLogEnd } from './promise-readings.js';
 import {
   asShared,
   historyStamp,
@@ -33,6 +34,8 @@ const READINGS: Readonly<Record<string, (run: FailedRun) => Reading | undefined>
   'history-stamp': historyStamp,
   'unelected-first-ballot': unelectedFirstBallot,
   'report-before-sync': reportBeforeSync,
+  'decisions-beside-promise': decisionsBesidePromise,
+  'promise-of-log-end': promiseOfLogEnd,
   'slot-for-from': slotForFrom,
   'unmarked-pages': unmarkedPages,
   'unreported-own-promise': (run) => unreportedOwn('promise', run),
