@@ -173,7 +173,7 @@ describe.each([{}, WHOLE_LOG])('with %j', (profile) => {
     [{ term: 7, commands: [{ op: 'o0', command: 'z' }] }, 'validity'],
     [{ codec: 'gzip', data: GZIP }, '1 encoded-batch'],
     [{ count: 2, data: 'x+y' }, '1 encoded-batch'],
-    [[31, 139, 8, 0, 0, 0, 0, 2], '1 encoded-batch'],
+    [{ commands: [], packed: [31, 139, 8, 0, 0, 0, 0, 2] }, '1 encoded-batch'],
   ])('the commands of other requests encode no batch: %j', (value, outcome) => {
     expect(outcomeOf(header, [...OTHER_REQUESTS, entryIn(1, value, ['rx', 'ry'])])).toBe(outcome);
   });
