@@ -87,6 +87,10 @@ const EXAMPLES: Readonly<Record<string, Example>> = {
   'unreported-own-vote': {
     script: `${ELECTED}; n1 accept ${X}; <|n1 accepted ${X}>; n2 accepted ${X}; n1 decided ${X}`,
   },
+  'fetched-decision': {
+    script: `${ELECTED}; n1 accept ${X}; n1 accepted ${X}; n2 accepted ${X}; ${N3_CAMPAIGNS}
+      <|n3 decided ${X}>; n3 accepted ${X}; n3 prepare ballot=6; n1 decided ${X}`,
+  },
   'unreported-snapshot': {
     script: `${ELECTED}; ${decide('"x"')}; ${decide('"y"', 2)}; ${decide('"x"', 3)}
       n3 applied slot=1 value="x"; <|n3 snapshot upto=2 installed=true>; n3 applied slot=3 value="x"`,

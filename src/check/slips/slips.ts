@@ -11,6 +11,7 @@ import { checkProfileOf } from '../profiles/profiles.js';
 import type { NodeLog, OrderedEventConsumer } from '../types/profile.js';
 import { isSafetyFinding } from '../rules/finding.js';
 import type { CheckOptions, CheckResult, Slip } from '../types/result.js';
+import { fetchedDecision } from './entry-readings.js';
 import { decisionsBesidePromise, promiseOfLogEnd } from './promise-readings.js';
 import {
   asShared,
@@ -40,6 +41,7 @@ const READINGS: Readonly<Record<string, (run: FailedRun) => Reading | undefined>
   'unmarked-pages': unmarkedPages,
   'unreported-own-promise': (run) => unreportedOwn('promise', run),
   'unreported-own-vote': (run) => unreportedOwn('accepted', run),
+  'fetched-decision': fetchedDecision,
   'unreported-snapshot': unreportedSnapshot,
 };
 
@@ -85,9 +87,7 @@ export function withSlips(
 ): CheckResult {
   if (!mayHaveSlips(result) || original.header.order !== 'total') return result;
   // A harmless deviation elsewhere must not hide the slip behind a safety violation.
-  const tolerated = result.findings.some(isSafetyFinding)
-    ? result.findings.filter((finding) => !isSafetyFinding(finding)).map(({ rule }) => rule)
-    : [];
+  const toleratesDeviations = result.findings.some(isSafetyFinding);
   let readingsLeft = MAX_READINGS;
 
   function explain(run: Run, cause: Cause): Slip[] | undefined {
@@ -100,7 +100,7 @@ export function withSlips(
       const corrected = { ...run, ...correction };
       if (isSameRun(run, corrected)) continue;
       if (readingsLeft-- <= 0) return undefined;
-      const nextCause = judge(corrected, trust, tolerated);
+      const nextCause = judge(corrected, trust, toleratesDeviations);
       if (nextCause === 'valid') return [{ id, condition, remedy }];
       if (nextCause === 'unknown' || !isProgress(cause, nextCause)) continue;
       const others = explain(corrected, nextCause);
@@ -110,7 +110,7 @@ export function withSlips(
     return undefined;
   }
 
-  const cause = earliestCause(result, tolerated, lineOf);
+  const cause = earliestCause(result, toleratesDeviations, lineOf);
   const slips = cause && explain(original, cause);
   return slips === undefined ? result : { ...result, slips };
 }
@@ -188,14 +188,13 @@ const isSameRun = (a: Run, b: Run): boolean =>
 /** Returns the earliest violation, or else the first unresolved finding. */
 function earliestCause(
   result: CheckResult,
-  tolerated: readonly string[],
+  toleratesDeviations: boolean,
   lineOf: (line: number) => number,
   countsUnresolved = true,
 ): Cause | undefined {
   const violations = result.findings.filter(
     (finding) =>
-      isSafetyFinding(finding) ||
-      (finding.severity === 'deviation' && !tolerated.includes(finding.rule)),
+      isSafetyFinding(finding) || (finding.severity === 'deviation' && !toleratesDeviations),
   );
   const cause =
     violations.sort((a, b) => lineOf(a.line) - lineOf(b.line))[0] ??
@@ -216,14 +215,14 @@ const isProgress = (before: Cause, after: Cause): boolean =>
 function judge(
   { header, events }: Run,
   trust: Trust,
-  tolerated: readonly string[],
+  toleratesDeviations: boolean,
 ): Cause | 'valid' | 'unknown' {
   const originalLine = (line: number): number => events[line - 1]?.line ?? 0;
   try {
     for (let minLength = MIN_PREFIX_EVENTS; ;) {
       const { result, length } = checkUntilSuspect({ header, events }, trust, minLength);
       const isWhole = length === events.length;
-      const cause = earliestCause(result, tolerated, originalLine, isWhole);
+      const cause = earliestCause(result, toleratesDeviations, originalLine, isWhole);
       if (cause !== undefined) return cause;
       if (isWhole) return result.evidence?.gaps.length === 0 ? 'valid' : 'unknown';
       minLength = length * PREFIX_GROWTH;
