@@ -555,7 +555,7 @@ describe('empty promises do not show that phase 1 began within the trace', () =>
     [
       'prepare',
       'promise-has-prepare',
-      [prepare('c', 7), ...promises(8, 'a', 'b'), proposal(1, 8), prepare('a', 8)],
+      [prepare('c', 7), { ...promises(8, 'a')[0]!, to: 'c' }, ...promises(8, 'b'), prepare('a', 8)],
     ],
     [
       'promise',

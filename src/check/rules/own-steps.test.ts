@@ -150,9 +150,10 @@ describe('a shared ballot', () => {
   it('is won by a leader that stores first, even after a rival has prepared it', async () =>
     expect(await check([...DECIDED_X, 'n3 accepted 1 x'])).toEqual(['conforms']));
 
-  it('is not won with a promise that names the rival [accept-has-quorum]', async () =>
+  it('is not won with the promises of its rival, where their order shows them [accept-has-quorum]', async () =>
     expect(await check(['n2 promise 1 >n3', ...DECIDED_X.slice(1)])).toEqual([
       'accept-has-quorum',
+      'conforms',
     ]));
 
   it('has one leader in all slots [ballot-owned]', async () =>

@@ -59,10 +59,6 @@ describe('a stored decision [promise-kept]', () => {
         ...[...DECIDED_Y, 'n2 accepted 1 y', 'n2 decided y'],
         ...['n3 prepare 5', 'n2 promise 5 1:y'],
       ],
-      'below a first leader that had no phase 1': [
-        ...['n2 accept 1 x', 'n2 accepted 1 x', 'n3 accepted 1 x', 'n2 decided x'],
-        ...['n1 accepted 0 x', 'n1 decided x'],
-      ],
       'after a restart': [...DECIDED_X, ...CAMPAIGN, 'n1 crash', 'n1 restart', ...COPY],
       'from a later ballot than the one that chose it': [
         ...[...DECIDED_X, 'n3 prepare 2', 'n3 promise 2 1:x', 'n2 promise 2 1:x', 'n3 accept 2 x'],
@@ -138,6 +134,13 @@ describe('a stored decision [promise-kept]', () => {
       rule,
     ]),
   );
+
+  it('does not make its ballot the lowest, which needs no phase 1', async () => {
+    const run = [...DECIDED_X.slice(3), 'n1 accepted 0 x', 'n1 decided x'];
+    expect(await outcomesOf(run, [[], ['prepare'], ['promise']])).toEqual(['conforms']);
+    expect((await byOrder(run, ['accept']))[0]).toBe('conforms');
+    expect(await outcomesOf([...run, 'n1 prepare 0'])).not.toContain('conforms');
+  });
 
   it('must have the decided value', async () =>
     expect(

@@ -42,6 +42,8 @@ export function* unseenBallotOptions({
   compiledTrace,
 }: TraceFacts): Generator<UnseenBallots> {
   yield { gapCapacities: [], lowestBallot: 1 };
+  // The trace's first ballot may hold only stored entries.
+  if (!compiledTrace.needsPhase1(2)) yield { gapCapacities: [], lowestBallot: 2 };
   const mayLackVotes =
     mayBeUnlogged.votes || acceptors.some(({ crashIndices }) => crashIndices.length > 0);
   if (!mayBeUnlogged.proposals || !(mayLackVotes || mayBeUnlogged.promises)) return;
