@@ -159,6 +159,14 @@ test('a bug that both builds miss is listed', async () => {
   expect(composeReport([comparison], 'old', 'new').lines).toContain('  nodes: a node: 2 conforms');
 });
 
+test.each([
+  [FAULTY_TRACE, '  1 trace that may show too little'],
+  [FAULTY_NODE, '  nodes: a node: 2 deviates [promise-kept]'],
+])('a harmless violation by %j is listed as "%s"', async (subject, line) => {
+  const both = build({ verdict: 'deviates', rule: 'promise-kept' });
+  expect(composeReport([await compareOn(subject, both, both)], 'old', 'new').lines).toContain(line);
+});
+
 test("the truth about a file is in its name, or in its release's manifest", () => {
   const folder = mkdtempSync(join(tmpdir(), 'paxcheck-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));

@@ -40,9 +40,15 @@ function describeCleared(comparisons: readonly Comparison[]): string[] {
 }
 
 /** Missing evidence explains neither an exception nor a false alarm. */
-const mayLackEvidence = ({ subject, after }: Comparison): boolean =>
-  subject.mayShowTooLittle === true &&
-  after.every(({ verdict }) => (subject.bug ? verdict !== 'error' : verdict === 'inconclusive'));
+function mayLackEvidence({ subject, after }: Comparison): boolean {
+  const { bug, files, mayShowTooLittle = false } = subject;
+  const { verdict, rule } = after[0]!;
+  if (files === undefined || verdict === 'error') return false;
+  // A bug may violate a rule where that can do no harm.
+  return bug
+    ? mayShowTooLittle || rule !== undefined
+    : mayShowTooLittle && verdict === 'inconclusive';
+}
 
 function describeUnguarded(comparisons: readonly Comparison[]): string[] {
   const wrong = comparisons.filter(
