@@ -2,7 +2,7 @@
  * A node that keeps one replicated log for all its roles also writes entries to it for which it does
  * not vote: decisions that it fetches, and what the promises for its own ballot report. Such a
  * *stored entry* is exempt from the rules for votes, and counts toward no quorum. Fast Paxos and
- * registers have none.
+ * registers have none. substitute-reports.slow.test.ts model-checks these guards.
  */
 import type { Guard } from '../guard.js';
 import type { Ballot, Value, Vote } from '../types.js';
@@ -31,6 +31,8 @@ export const storesReport: Guard<EntryContext & { readonly reports: readonly Vot
     holds: ({ entry, reports }) => reports.some((report) => sameVote(report, entry)),
     numbers: ({ entry }, names) => `no promise has reported ${showVote(entry, names)}`,
   },
+  // Agreement does not need this condition as long as every report meets `showsStoredEntry`. It
+  // exposes a node that overwrites a higher vote, before a promise shows the loss.
   'entry-is-above-vote': {
     formula: "c > the ballot of the node's highest vote",
     holds: ({ entry, vote }) => entry.ballot > (vote?.ballot ?? NO_BALLOT),

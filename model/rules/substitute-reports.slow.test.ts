@@ -8,26 +8,33 @@ import { allows, without } from '../guard.js';
 import type { History } from '../history.js';
 import { EMPTY_HISTORY, addReply, hasVote, highestVote, maxBal } from '../history.js';
 import type { Leader } from '../leader.js';
-import { lenientLeader, promisesForBallot } from '../leader.js';
+import { lenientLeader, promisesForBallot, reportedVotes } from '../leader.js';
 import { distinct } from '../learner.js';
 import type { Quorums } from '../quorum.js';
 import { flexible, includesQuorum, majorities, setOf } from '../quorum.js';
-import type { Ballot, Reply, Vote } from '../types.js';
+import type { Ballot, Reply, Value, Vote } from '../types.js';
 import { sameVote } from '../types.js';
 import { range } from '../util/lists.js';
-import type { CopyContext } from './acceptor-rules.js';
-import { copiesChosenEntry, promiseReportsHighestVote } from './acceptor-rules.js';
+import { promiseReportsHighestVote } from './acceptor-rules.js';
 import { NO_KNOWLEDGE, usingKnownValues } from './known-values.js';
 import { endingPhase1Early, isConclusive } from './report-rules.js';
+import { showsStoredEntry, storesDecision, storesReport } from './stored-entries.js';
 import type { SubstituteContext } from './substitute-reports.js';
 import { keepsChosenVote, passesOnProposal } from './substitute-reports.js';
+
+/**
+ * Tells whether a node can have stored the entry by now. Only a report shows a stored entry, and no
+ * source ever dries up, so storing needs no step of its own.
+ */
+type Source = (entry: Vote, state: State, decided: readonly Value[]) => boolean;
 
 interface Design {
   readonly quorums: Quorums;
   readonly ballots: number;
   readonly leader: Leader;
   readonly exceptions: readonly Guard<SubstituteContext>[];
-  readonly mayCopy: (context: CopyContext) => boolean;
+  readonly sources: readonly Source[];
+  readonly showsEntry: typeof showsStoredEntry;
   readonly countsAsVote: (history: History, vote: Vote) => boolean;
 }
 
@@ -37,20 +44,26 @@ interface State {
 }
 
 /** Visits every reachable state, and counts the exceptions that allowed an otherwise forbidden reply. */
-function modelCheck({ quorums, ballots, leader, exceptions, mayCopy, countsAsVote }: Design) {
-  const allVotes = range(1, ballots).flatMap((ballot) =>
-    [0, 1].map((value) => ({ ballot, value })),
-  );
-  const usedExceptions = new Set<Guard<SubstituteContext> | Design['mayCopy']>();
+function modelCheck(design: Design) {
+  const { quorums, ballots, leader, exceptions, sources, showsEntry, countsAsVote } = design;
+  const withValues = (ballot: Ballot): Vote[] => [0, 1].map((value) => ({ ballot, value }));
+  const allVotes = range(1, ballots).flatMap(withValues);
+  const allEntries = range(0, ballots + 1).flatMap(withValues);
+  const usedExceptions = new Set<Guard<SubstituteContext> | Source>();
 
-  function repliesOf(history: History, proposals: readonly Vote[], choices: Vote[]): Reply[] {
+  function repliesOf(history: History, state: State, choices: Vote[]): Reply[] {
+    const { proposals } = state;
+    const ownVote = highestVote(history);
+    const decided = choices.map(({ value }) => value);
     const chosenIn = (vote: Vote): Ballot =>
       choices.find(({ value }) => value === vote.value)?.ballot ?? Infinity;
-    const isCopy = (vote: Vote): boolean => {
-      const isAllowed = mayCopy({ vote, chosenIn: chosenIn(vote), knowsDecision: true });
-      if (isAllowed) usedExceptions.add(mayCopy);
-      return isAllowed;
-    };
+    const storedEntries = allEntries.filter((entry) => {
+      if (sameVote(entry, ownVote)) return false;
+      if (!allows(showsEntry, { entry, vote: ownVote, chosenIn: chosenIn(entry) })) return false;
+      const source = sources.find((mayStore) => mayStore(entry, state, decided));
+      if (source !== undefined) usedExceptions.add(source);
+      return source !== undefined;
+    });
     const isSubstitute = (ballot: Ballot, vote: Vote): boolean => {
       const context: SubstituteContext = {
         history,
@@ -67,14 +80,12 @@ function modelCheck({ quorums, ballots, leader, exceptions, mayCopy, countsAsVot
     };
     return [
       ...range(maxBal(history) + 1, ballots).flatMap((ballot) =>
-        [highestVote(history), ...allVotes.filter((vote) => isSubstitute(ballot, vote))].map(
+        [ownVote, ...storedEntries, ...allVotes.filter((vote) => isSubstitute(ballot, vote))].map(
           (vote): Reply => ({ kind: 'promise', ballot, vote }),
         ),
       ),
       ...proposals
-        .filter(
-          (vote) => !hasVote(history, vote) && (vote.ballot >= maxBal(history) || isCopy(vote)),
-        )
+        .filter((vote) => !hasVote(history, vote) && vote.ballot >= maxBal(history))
         .map((vote): Reply => ({ kind: 'accepted', ...vote })),
     ];
   }
@@ -91,7 +102,7 @@ function modelCheck({ quorums, ballots, leader, exceptions, mayCopy, countsAsVot
 
   /** Acceptors are interchangeable, and a ballot's promises are not read after its proposal. */
   function keyOf({ proposals, histories }: State): string {
-    const code = (vote: Vote | null): number => (vote ? vote.ballot * 2 + vote.value : 0);
+    const code = (vote: Vote | null): number => (vote ? vote.ballot * 2 + vote.value : -1);
     const acceptorKeys = histories.map((history) =>
       JSON.stringify([
         maxBal(history),
@@ -122,7 +133,7 @@ function modelCheck({ quorums, ballots, leader, exceptions, mayCopy, countsAsVot
     const chosen = distinct(choices.map(({ value }) => value));
     if (chosen.length > 1) return { isSafe: false };
     for (const [acceptor, history] of histories.entries())
-      for (const reply of repliesOf(history, proposals, choices))
+      for (const reply of repliesOf(history, state, choices))
         visit({
           proposals,
           histories: histories.map((old, index) =>
@@ -142,7 +153,8 @@ const DESIGN: Design = {
   ballots: 3,
   leader: lenientLeader,
   exceptions: [passesOnProposal, keepsChosenVote],
-  mayCopy: () => false,
+  sources: [],
+  showsEntry: showsStoredEntry,
   countsAsVote: hasVote,
 };
 const INFORMED_LEADER = usingKnownValues(
@@ -167,20 +179,58 @@ describe.each([
   });
 });
 
+const fromDecision =
+  (guard = storesDecision): Source =>
+  (entry, _, decided) =>
+    allows(guard, { entry, decided });
+
+/** The node may have stored the entry before it cast any vote. */
+const fromReport =
+  (guard = storesReport): Source =>
+  (entry, { histories }) => {
+    const reports = histories.flatMap(({ promises }) => reportedVotes(promises));
+    return allows(guard, { entry, reports, vote: null });
+  };
+
+/** Covers the promises that `keyOf` forgets: every report is a proposal or a decided value. */
+const fromAnyReport: Source = (entry, { proposals }) =>
+  allows(storesReport, { entry, reports: proposals, vote: null });
+
+const countingReports: Design['countsAsVote'] = (history, vote) =>
+  hasVote(history, vote) || history.promises.some((promise) => sameVote(promise.vote, vote));
+
+// The exceptions only add steps, so this also covers stored entries without them.
 it.each([
-  ['majorities (A=3 B=3 V=2)', majorities(3)],
-  ['phase 2 quorums of one (A=2 B=3 V=2)', flexible(2, 2, 1)],
-])('copies of chosen entries keep agreement beside all other exceptions, with %s', (_, quorums) => {
-  const mayCopy: Design['mayCopy'] = (context) => allows(copiesChosenEntry, context);
-  expect(modelCheck({ ...DESIGN, quorums, leader: INFORMED_LEADER, mayCopy })).toEqual({
+  ['majorities (A=3 B=3 V=2)', majorities(3), 3],
+  [`phase 1 quorums of one (A=2 B=${BALLOTS} V=2)`, flexible(2, 1, 2), BALLOTS],
+  [`phase 2 quorums of one (A=2 B=${BALLOTS} V=2)`, flexible(2, 2, 1), BALLOTS],
+])('stored entries keep agreement beside all other exceptions, with %s', (_, quorums, ballots) => {
+  const sources = [fromDecision(), fromAnyReport];
+  expect(modelCheck({ ...DESIGN, quorums, ballots, leader: INFORMED_LEADER, sources })).toEqual({
     isSafe: true,
-    usedExceptions: 3,
+    usedExceptions: 4,
   });
 });
 
-it('copies of entries that are not chosen lose agreement (A=3 B=2 V=2)', () => {
-  const design = { ...DESIGN, ballots: 2, exceptions: [], mayCopy: () => true };
-  expect(modelCheck(design).isSafe).toBe(false);
+const HIDING_VOTES = without(showsStoredEntry, 'entry-hides-no-vote');
+
+it.each<[string, Partial<Design>]>([
+  [
+    'the value is undecided',
+    { sources: [fromDecision(without(storesDecision, 'value-is-decided'))], ballots: 2 },
+  ],
+  [
+    'no promise reported them',
+    { sources: [fromReport(without(storesReport, 'entry-was-reported'))], ballots: 2 },
+  ],
+  ['a decision hides a higher vote', { sources: [fromDecision()], showsEntry: HIDING_VOTES }],
+  [
+    'a reported entry replaces a higher vote',
+    { sources: [fromReport()], showsEntry: HIDING_VOTES },
+  ],
+  ['they count toward a quorum', { sources: [fromReport()], countsAsVote: countingReports }],
+])('stored entries lose agreement if %s (A=3 B≤3 V=2)', (_, mutation) => {
+  expect(modelCheck({ ...DESIGN, exceptions: [], ...mutation }).isSafe).toBe(false);
 });
 
 describe('substitute reports lose agreement', () => {
@@ -195,8 +245,6 @@ describe('substitute reports lose agreement', () => {
   });
 
   it('if they count as votes (A=3 B=3 V=2)', () => {
-    const countsAsVote: Design['countsAsVote'] = (history, vote) =>
-      hasVote(history, vote) || history.promises.some((promise) => sameVote(promise.vote, vote));
-    expect(modelCheck({ ...DESIGN, countsAsVote }).isSafe).toBe(false);
+    expect(modelCheck({ ...DESIGN, countsAsVote: countingReports }).isSafe).toBe(false);
   });
 });
