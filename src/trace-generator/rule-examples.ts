@@ -37,6 +37,15 @@ const CONTESTED_1 = [
   'a3 promise 1',
 ];
 
+const COLOCATED_A3: Partial<TraceHeader> = {
+  nodes: SYNOD_HEADER.nodes.map((node) =>
+    node.id === 'a3' ? { ...node, roles: ['acceptor', 'leader', 'learner'] } : node,
+  ),
+};
+
+/** a3 wins ballot 2, and hears of the vote of a1 for x. */
+const A3_ELECTED = ['a3 prepare 2', 'a3 promise 2', 'a1 promise 2 1:x'];
+
 export const RULE_EXAMPLES: readonly RuleExample[] = [
   {
     rule: 'promise-kept',
@@ -51,16 +60,52 @@ export const RULE_EXAMPLES: readonly RuleExample[] = [
   {
     rule: 'promise-kept',
     name: 'copied-entry',
-    header: {
-      nodes: SYNOD_HEADER.nodes.map((node) =>
-        node.id === 'a3' ? { ...node, roles: ['acceptor', 'leader', 'learner'] } : node,
-      ),
-    },
+    header: COLOCATED_A3,
     keeps: [...CHOSEN_X, 'p2 prepare 2', 'a3 promise 2', 'a3 decided x', 'a3 accepted 1 x'],
     breaks: [...VOTED_X, ...OPEN_2_FREE, 'a3 accepted 1 x'],
     line: 10,
     verdict: 'unsafe',
     because: 'x was not chosen before a3 copied it, so the leader of ballot 2 can choose y',
+  },
+  {
+    rule: 'promise-kept',
+    name: 'adopted-entry',
+    header: COLOCATED_A3,
+    keeps: [...VOTED_X, ...A3_ELECTED, 'a3 accepted 1 x', 'a3 accept 2 x'],
+    breaks: [...VOTED_X, 'a3 prepare 2', 'a3 promise 2', 'a2 promise 2', 'a3 accepted 1 x'],
+    line: 10,
+    verdict: 'unsafe',
+    because: 'no promise reported x to a3, so its vote chooses x while ballot 2 can choose y',
+  },
+  {
+    rule: 'vote-has-proposal',
+    name: 'stored-decision',
+    header: COLOCATED_A3,
+    keeps: [...CHOSEN_X, 'p2 prepare 2', 'a3 promise 2', 'a3 decided x', 'a3 accepted 2 x'],
+    breaks: [...CHOSEN_X, 'p2 prepare 2', 'a3 promise 2', 'a3 decided x', 'a3 accepted 2 y'],
+    line: 11,
+    verdict: 'unsafe',
+    because: 'a3 stores y although x is decided, so a new leader can adopt y from it',
+  },
+  {
+    rule: 'accept-takes-highest-vote',
+    name: 'own-vote',
+    header: COLOCATED_A3,
+    keeps: [...CHOSEN_X, ...A3_ELECTED, 'a3 accepted 2 x', 'a3 accept 2 x'],
+    breaks: [...CHOSEN_X, ...A3_ELECTED, 'a3 accepted 2 y', 'a3 accept 2 y'],
+    line: 11,
+    verdict: 'unsafe',
+    because: "x is chosen and was reported, but the leader's own vote proposes y",
+  },
+  {
+    rule: 'promise-has-prepare',
+    name: 'own-promise',
+    header: COLOCATED_A3,
+    keeps: [...VOTED_X, 'a3 promise 2', 'a3 prepare 2', 'a1 promise 2 1:x'],
+    breaks: ['p1 prepare 1', 'a3 promise 1', 'a3 promise 2', 'a3 prepare 2', 'a1 promise 3'],
+    line: 6,
+    verdict: 'deviates',
+    because: 'a3 may open a ballot with its own promise, but a1 is no leader',
   },
   {
     rule: 'promise-reports-highest-vote',
