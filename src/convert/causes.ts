@@ -5,6 +5,7 @@
 import type { AcceptorSet } from '../../model/quorum.js';
 import { includesQuorum } from '../../model/quorum.js';
 import type { CompiledTrace } from '../check/rules/compile.js';
+import { findStoredLines } from '../check/rules/stored-lines.js';
 import type { TraceEvent } from '../trace/wire/wire.js';
 import type { ConvertedEventFields } from './convert.js';
 
@@ -55,16 +56,22 @@ const eventKey = (at: string, i: number | string): string => `${i} ${at}`;
 
 /**
  * Returns, for each event of a single-decree trace, the ascending indices of the events that caused
- * it.
+ * it. A stored entry answers no proposal, and causes no decision.
  */
-export function findSingleDecreeCauses(compiledTrace: CompiledTrace): number[][] {
+export function findSingleDecreeCauses(
+  compiledTrace: CompiledTrace,
+  storedLines = findStoredLines(compiledTrace),
+): number[][] {
   const sentMessages = new SentMessages();
-  return compiledTrace.trace.events.map(({ event }, eventIndex) => {
+  return compiledTrace.trace.events.map(({ event, line }, eventIndex) => {
+    const isMessage = !storedLines.has(line);
     const causes = new Set([
-      ...messageCauses(event, compiledTrace, sentMessages),
+      ...(isMessage ? messageCauses(event, compiledTrace, sentMessages) : []),
       ...explicitCauses(event, sentMessages),
     ]);
-    recordMessage(event, eventIndex, compiledTrace, sentMessages);
+    if (event.i !== undefined)
+      recordFirst(sentMessages.positionByEventKey, eventKey(event.at, event.i), eventIndex);
+    if (isMessage) recordMessage(event, eventIndex, compiledTrace, sentMessages);
     return [...causes].sort((a, b) => a - b);
   });
 }
@@ -173,8 +180,6 @@ function recordMessage(
   compiledTrace: CompiledTrace,
   sentMessages: SentMessages,
 ): void {
-  if (event.i !== undefined)
-    recordFirst(sentMessages.positionByEventKey, eventKey(event.at, event.i), eventIndex);
   switch (event.kind) {
     case 'prepare':
       recordFirst(sentMessages.prepareIndexByBallot, ballotKey(event, compiledTrace), eventIndex);

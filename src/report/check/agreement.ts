@@ -4,6 +4,7 @@ import { checkEvent } from '../../check/rules/check-event.js';
 import { compileTrace } from '../../check/rules/compile.js';
 import { createCheckerContext } from '../../check/rules/context.js';
 import type { Finding } from '../../check/rules/finding.js';
+import { findStoredLines } from '../../check/rules/stored-lines.js';
 import type { Trace } from '../../trace/trace.js';
 import { ballotOrder } from '../../trace/wire/ballots.js';
 import { isMultiPaxos } from '../../trace/wire/profiles.js';
@@ -22,9 +23,11 @@ export interface ConflictingValue {
 function describeChoice(trace: Trace, lastVote: AcceptedEvent, lastLine: number): string {
   const { key } = ballotOrder(trace.header);
   const value = formatValue(lastVote.value);
+  const storedLines = findStoredLines(compileTrace(trace));
   const placeByVoter = new Map<string, string>();
   for (const { event, line } of trace.events) {
     if (line > lastLine) break;
+    if (storedLines.has(line)) continue;
     if (event.kind !== 'accepted' || key(event.ballot) !== key(lastVote.ballot)) continue;
     if (event.value !== undefined && formatValue(event.value) === value)
       placeByVoter.set(event.at, formatShortPlace(trace, line));

@@ -25,6 +25,9 @@ import type { Playback } from './playback.js';
 import { aliasedValueText, followersOf } from './playback.js';
 import { buildBallotTable } from './ballot-table.js';
 import type { LoadedTrace } from './trace-file.js';
+import { projectSlot } from '../../convert/one-slot.js';
+import { traceIn } from '../../testing/stored.nodejs.js';
+import { playbackOfTrace } from './trace-playback.js';
 import { loadLogs } from './trace-file.js';
 
 /**
@@ -44,6 +47,20 @@ async function loadCorpusTrace(file: string): Promise<LoadedTrace> {
   if (result.kind === 'error') throw new Error(result.message);
   return result.trace;
 }
+
+it.each([
+  ['a stored entry as a local step', 'rule-adopted-entry-kept', 'other'],
+  ['a stored entry in a slot as a local step', 'rule-adopted-entry-kept-multi', 'other'],
+  ["a leader's own vote as a vote", 'rule-own-vote-kept', 'vote'],
+])('draws %s', (_, id, shape) => {
+  const file = traceIn(bytesOf(`accepted/${id}.ndjson`));
+  const { rows } = playbackOfTrace(
+    [],
+    id.endsWith('multi') ? projectSlot(file, 1) : file,
+    undefined,
+  );
+  expect(rows.at(-2)).toMatchObject({ shape, causeStepIndexes: [] });
+});
 
 describe("loading a user's trace", () => {
   it('rejects two different files with the same header instead of passing them as two runs', async () => {

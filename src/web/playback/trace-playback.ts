@@ -12,6 +12,7 @@ import type { CheckResult } from '../../check/pipeline.js';
 import { compileTrace } from '../../check/rules/compile.js';
 import type { CompiledTrace } from '../../check/rules/compile.js';
 import { checkEvent } from '../../check/rules/check-event.js';
+import { findStoredLines } from '../../check/rules/stored-lines.js';
 import { findSingleDecreeCauses } from '../../convert/causes.js';
 import { describeEvent, describeEventWithSource } from '../../report/text/event.js';
 import { indexOfLine } from '../../report/check/event-lookup.js';
@@ -40,6 +41,9 @@ const SHAPE_BY_EVENT: Readonly<Partial<Record<TraceEvent['kind'], GlyphShape>>> 
   crash: 'crash',
   restart: 'act',
 };
+
+/** A stored entry is drawn as a local step, because it is neither a vote nor a reply. */
+const STORED_ENTRY = { shape: 'other', reply: undefined, value: null } as const;
 
 export interface TracePlayback extends Playback {
   /** Labels values, so that a run which continues from the trace can use the same labels. */
@@ -74,7 +78,8 @@ export function playbackOfTrace(
   );
   const names: Names = { ...compiledTrace.names, value: (value) => labelValue(fullValueOf(value)) };
   const lanes = lanesOf(trace);
-  const causes = findSingleDecreeCauses(compiledTrace);
+  const storedLines = findStoredLines(compiledTrace);
+  const causes = findSingleDecreeCauses(compiledTrace, storedLines);
   const violationsByLine = new Map<number, string[]>();
   for (const { line, rule, severity } of findings)
     violationsByLine.set(line, [
@@ -84,6 +89,7 @@ export function playbackOfTrace(
   const laneByNode = new Map(lanes.map(({ id }, index) => [id, index]));
   const rows = trace.events.map((tracedEvent, eventIndex): PlaybackRow => ({
     ...buildPlaybackRow(tracedEvent, compiledTrace, trace, labelValue),
+    ...(storedLines.has(tracedEvent.line) && STORED_ENTRY),
     laneIndex: laneByNode.get(tracedEvent.event.at) ?? lanes.length - 1,
     causeStepIndexes: causes[eventIndex]!,
     violations: violationsByLine.get(tracedEvent.line) ?? [],
