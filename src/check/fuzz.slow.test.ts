@@ -53,12 +53,53 @@ const isChosen = (trace: CompiledTrace, { accepts, acceptors }: Cluster, entry: 
       ),
   );
 
-/** Returns true if the node copies a chosen entry, which the reference acceptor would not vote for. */
-const isCopy = (trace: CompiledTrace, cluster: Cluster, node: string, entry: Vote): boolean =>
-  isLeader(trace, node) &&
-  entry.ballot < maxBal(cluster.acceptors[trace.acceptors.indexOf(node)]!.history) &&
-  cluster.accepts.some((vote) => sameVote(vote, entry)) &&
-  isChosen(trace, cluster, entry);
+/** Returns true if the node sends the ballot's requests, or none is sent and it alone answers. */
+function leads(trace: CompiledTrace, node: string, ballot: number, answer: string): boolean {
+  const nodesThatLog = (...kinds: string[]): string[] =>
+    trace.trace.events.flatMap(({ event }) =>
+      kinds.includes(event.kind) && trace.rankOf((event as PromiseEvent).ballot) === ballot
+        ? event.at
+        : [],
+    );
+  const senders = nodesThatLog('prepare', 'accept');
+  return (
+    isLeader(trace, node) &&
+    (senders.length > 0 ? senders.includes(node) : nodesThatLog(answer).every((at) => at === node))
+  );
+}
+
+/** Returns true if the entry cannot be a vote, but a decision or a promise to the node has it. */
+function isStoredEntry(
+  trace: CompiledTrace,
+  { acceptors, accepts }: Cluster,
+  decided: readonly number[],
+  node: string,
+  entry: Vote,
+): boolean {
+  const { history } = acceptors[trace.acceptors.indexOf(node)]!;
+  const canBeVote =
+    entry.ballot >= maxBal(history) && accepts.some((vote) => sameVote(vote, entry));
+  const isAdopted =
+    history.votes.every(({ ballot }) => ballot < entry.ballot) &&
+    acceptors
+      .flatMap((peer) => peer.history.promises)
+      .some(({ ballot, vote }) => sameVote(vote, entry) && leads(trace, node, ballot, 'promise'));
+  return isLeader(trace, node) && !canBeVote && (decided.includes(entry.value) || isAdopted);
+}
+
+/** Adds the prepare or proposal for which a leader's own reply stands. */
+function withOwnRequest(
+  trace: CompiledTrace,
+  cluster: Cluster,
+  node: string,
+  reply: Reply,
+): Cluster {
+  const { ballot } = reply;
+  if (!leads(trace, node, ballot, reply.kind)) return cluster;
+  return reply.kind === 'accepted'
+    ? { ...cluster, accepts: [...cluster.accepts, { ballot, value: reply.value }] }
+    : { ...cluster, prepares: distinct([...cluster.prepares, ballot]) };
+}
 
 /**
  * Returns the reported vote, or the node's own vote if the report is a safe substitute for it. The
@@ -68,16 +109,21 @@ function voteBehindReport(
   trace: CompiledTrace,
   cluster: Cluster,
   { at, ballot, votes = [] }: PromiseEvent,
+  storedEntries: readonly Vote[],
 ): Vote | null {
   const { accepts, acceptors } = cluster;
   const report = highestVoteAmong(translateVotes(trace, votes));
-  if (report === null || !isLeader(trace, at) || !accepts.some((vote) => sameVote(vote, report)))
+  if (
+    report === null ||
+    !isLeader(trace, at) ||
+    ![...accepts, ...storedEntries].some((vote) => sameVote(vote, report))
+  )
     return report;
   const ownVote = highestVoteBelow(
     acceptors[trace.acceptors.indexOf(at)]!.history,
     trace.rankOf(ballot),
   );
-  return isChosen(trace, cluster, report) || report.ballot > (ownVote?.ballot ?? 0)
+  return isChosen(trace, cluster, report) || report.ballot >= (ownVote?.ballot ?? 0)
     ? ownVote
     : report;
 }
@@ -105,15 +151,24 @@ function violatedInvariants(trace: Trace): string[] {
       history: EMPTY_HISTORY,
     })),
   };
+  const entriesByNode = new Map<string, Vote[]>();
   const violatedNames = new Set<string>();
   const properties = PROPERTIES.filter(
     ({ name }) => !['CanChoose', 'FreshBallotDecides', 'TypeOK'].includes(name),
   );
   for (const { event } of trace.events) {
     const clusterBefore = cluster;
+    const storedEntries = entriesByNode.get(event.at) ?? [];
     let transition: Transition | undefined;
     const sendReply = (reply: Reply): void => {
-      if (reply.kind === 'accepted' && isCopy(compiledTrace, cluster, event.at, reply)) return;
+      if (
+        reply.kind === 'accepted' &&
+        isStoredEntry(compiledTrace, cluster, decidedValues, event.at, reply)
+      ) {
+        entriesByNode.set(event.at, [...storedEntries, reply]);
+        return;
+      }
+      cluster = withOwnRequest(compiledTrace, cluster, event.at, reply);
       const acceptor = compiledTrace.acceptors.indexOf((event as { at: string }).at);
       const acceptors = cluster.acceptors.map((acceptorState, index) =>
         index === acceptor
@@ -146,7 +201,7 @@ function violatedInvariants(trace: Trace): string[] {
         sendReply({
           kind: 'promise',
           ballot: compiledTrace.rankOf(event.ballot),
-          vote: voteBehindReport(compiledTrace, cluster, event),
+          vote: voteBehindReport(compiledTrace, cluster, event, storedEntries),
         });
         break;
       case 'accepted':
