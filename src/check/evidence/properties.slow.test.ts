@@ -61,15 +61,27 @@ const hasDefiniteViolation = ({ verdict, findings }: CheckResult): boolean =>
   verdict === 'deviates' ||
   findings.some(({ severity }) => severity !== 'warning');
 
-describe.each(PROFILES.flatMap((profile) => ORDERS.map((order) => ({ profile, order }))))(
-  '$profile in $order order',
-  ({ profile, order }) => {
+const SETTINGS = PROFILES.flatMap((profile) =>
+  ORDERS.flatMap((order) =>
+    (profile === 'whole-log' ? ['messages'] : ['messages', 'writes']).map((logged) => ({
+      profile,
+      order,
+      logged,
+    })),
+  ),
+);
+
+describe.each(SETTINGS)(
+  '$profile in $order order, logging $logged',
+  ({ profile, order, logged }) => {
+    const logsWrites = logged === 'writes';
+
     it('a correct run conforms if it decides anything', async () => {
       const numRuns = 100;
       const branches = new BranchCounts(numRuns);
       await fc.assert(
         fc.asyncProperty(correctOptions(), layouts, async (options, isSplit) => {
-          const run = simulate(profile, options);
+          const run = simulate(profile, { ...options, logsWrites });
           const hasDecision = run.events.some(isDecision);
           if (hasDecision) branches.add('decides');
           const text = textOf(uncutLog(run, order), isSplit);
@@ -86,7 +98,7 @@ describe.each(PROFILES.flatMap((profile) => ORDERS.map((order) => ({ profile, or
       fc.assert(
         fc.property(
           correctOptions(ORACLE_STEPS).chain((options) =>
-            cutLogsOf(simulate(profile, options), order),
+            cutLogsOf(simulate(profile, { ...options, logsWrites }), order),
           ),
           (log) => {
             const answer = findCompletion(log, ORACLE_STATES);
@@ -105,7 +117,7 @@ describe.each(PROFILES.flatMap((profile) => ORDERS.map((order) => ({ profile, or
       await fc.assert(
         fc.asyncProperty(
           mutantOptions(ORACLE_STEPS).chain((options) =>
-            cutLogsOf(faultyRun(profile, options), order),
+            cutLogsOf(faultyRun(profile, { ...options, logsWrites }), order),
           ),
           async (log) => {
             const text = singleFile(log);
@@ -132,7 +144,7 @@ describe.each(PROFILES.flatMap((profile) => ORDERS.map((order) => ({ profile, or
       const branches = new BranchCounts(numRuns);
       await fc.assert(
         fc.asyncProperty(mutantOptions(ORACLE_STEPS), async (options) => {
-          const log = uncutLog(faultyRun(profile, options), order);
+          const log = uncutLog(faultyRun(profile, { ...options, logsWrites }), order);
           const text = singleFile(log);
           const result = await checkText(text);
           const answer = findCompletion(log, ORACLE_STATES);

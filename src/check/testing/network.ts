@@ -20,6 +20,11 @@ export interface RunOptions {
   readonly ballots: number;
   /** The number of slots in `multi`, or of entries in `whole-log`. */
   readonly slots: number;
+  /**
+   * Nodes log their writes to storage: a leader's own promise and vote before its messages, fetched
+   * decisions, and entries taken from promises. `whole-log` ignores this option.
+   */
+  readonly logsWrites?: boolean;
   /** The bug to inject into every node, if any. */
   readonly mutant?: Mutant;
 }
@@ -58,6 +63,10 @@ export class Network {
     const droppedRecipient = this.random.percentChance(40) ? this.random.pick(NODES) : undefined;
     for (const node of recipients)
       if (node !== droppedRecipient) this.send(node, () => receive(node));
+  }
+
+  isDown(node: NodeId): boolean {
+    return this.crashedNodes.has(node);
   }
 
   crash(node: NodeId): void {

@@ -32,6 +32,7 @@ const newNode = (): NodeState => ({
 
 export class SlotProtocol implements Protocol {
   private readonly nodes = { n1: newNode(), n2: newNode(), n3: newNode() };
+  private readonly storedEntries = new Set<Vote>();
   private readonly firstSlot: number;
   private readonly endSlot: number;
   private readonly decisionsNameBallot: boolean;
@@ -59,8 +60,11 @@ export class SlotProtocol implements Protocol {
       isFast: false,
     };
     this.nodes[node].leadership = leadership;
-    this.network.log({ at: node, kind: 'prepare', ballot, ...this.multiPaxosFields({ from }) });
-    this.network.broadcast((acceptor) => this.onPrepare(acceptor, leadership, from));
+    this.request(
+      leadership,
+      { at: node, kind: 'prepare', ballot, ...this.multiPaxosFields({ from }) },
+      (acceptor) => this.onPrepare(acceptor, leadership, from),
+    );
   }
 
   propose(node: NodeId): void {
@@ -76,14 +80,11 @@ export class SlotProtocol implements Protocol {
       return;
     }
     const value = adoptedValue ?? `v${ballot}${this.profile === 'multi' ? `.${slot}` : ''}`;
-    this.network.log({
-      at: node,
-      kind: 'accept',
-      ballot,
-      ...this.multiPaxosFields({ slot }),
-      value,
-    });
-    this.network.broadcast((acceptor) => this.onAccept(acceptor, leadership, slot, value));
+    this.request(
+      leadership,
+      { at: node, kind: 'accept', ballot, ...this.multiPaxosFields({ slot }), value },
+      (acceptor) => this.onAccept(acceptor, leadership, slot, value),
+    );
   }
 
   recover(node: NodeId): Partial<LogEvent> {
@@ -98,6 +99,32 @@ export class SlotProtocol implements Protocol {
       promised: state.promised === 0 ? [] : state.promised,
       votes: [...state.votes.values()],
     };
+  }
+
+  /** A leader that stores first answers its own request, and sends it at once, later or never. */
+  private request(leadership: Leadership, message: LogEvent, answer: (node: NodeId) => void): void {
+    const send = (): void => {
+      if (!this.isLeading(leadership) || this.network.isDown(message.at)) return;
+      this.network.log(message);
+      this.network.broadcast(answer);
+    };
+    if (this.options.logsWrites) answer(message.at);
+    if (!this.options.logsWrites || this.random.percentChance(60)) send();
+    else if (this.random.percentChance(80)) this.network.send(message.at, send);
+  }
+
+  private get storesEntries(): boolean {
+    return this.options.logsWrites === true && ['synod', 'multi'].includes(this.profile);
+  }
+
+  /** Writes an entry over a lower one, without voting for it. */
+  private store(node: NodeId, entry: Vote): void {
+    const { votes } = this.nodes[node];
+    if (entry.ballot <= (votes.get(entry.slot ?? 0)?.ballot ?? 0)) return;
+    const copy = { ...entry };
+    this.storedEntries.add(copy);
+    votes.set(entry.slot ?? 0, copy);
+    this.network.log({ at: node, kind: 'accepted', ...entry });
   }
 
   private multiPaxosFields<T extends object>(fields: T): T | undefined {
@@ -127,6 +154,7 @@ export class SlotProtocol implements Protocol {
     this.network.send(leadership.node, () => {
       if (!this.isLeading(leadership) || leadership.reports.has(node)) return;
       leadership.reports.set(node, votes);
+      if (this.storesEntries) for (const vote of votes) this.store(leadership.node, vote);
       this.propose(leadership.node);
     });
   }
@@ -156,7 +184,7 @@ export class SlotProtocol implements Protocol {
     const state = this.nodes[node];
     const { ballot } = leadership;
     const previousVote = state.votes.get(slot);
-    const isRepeat = previousVote?.ballot === ballot;
+    const isRepeat = previousVote?.ballot === ballot && !this.storedEntries.has(previousVote);
     if (isRepeat && previousVote.value !== proposedValue) return;
     if (!isRepeat && ballot < state.promised && mutant !== 'votes-below-promise') return;
 
@@ -192,6 +220,11 @@ export class SlotProtocol implements Protocol {
       decidedInstances.add(instance);
       const ballotField = this.decisionsNameBallot && { ballot };
       this.network.log({ at: node, kind: 'decided', ...ballotField, ...decision });
+      if (!this.storesEntries) return;
+      // The entry keeps its ballot, or gets the one that the node has promised.
+      const state = this.nodes[node];
+      state.promised = Math.max(state.promised, ballot);
+      this.store(node, { ballot: this.random.pick([ballot, state.promised]), ...decision });
     });
   }
 }

@@ -21,8 +21,10 @@ interface Acceptor {
    * vote counts toward a quorum only once the acceptor reports it.
    */
   readonly unloggedVoteBallot: number;
-  /** For each promised ballot, the ballot of the reported vote, or 0. */
+  /** For each promised ballot, the ballot of the reported vote or stored entry, or 0. */
   readonly promises: ByBallot<number>;
+  /** The entries that the node has stored without voting for them. */
+  readonly stored: ByBallot<string>;
 }
 
 export interface SlotState {
@@ -33,7 +35,9 @@ export interface SlotState {
   readonly evidence: readonly number[];
 }
 
-const NEW_ACCEPTOR: Acceptor = { votes: {}, unloggedVoteBallot: 0, promises: {} };
+const NEW_ACCEPTOR: Acceptor = { votes: {}, unloggedVoteBallot: 0, promises: {}, stored: {} };
+
+const entriesOf = ({ votes, stored }: Acceptor): ByBallot<string> => ({ ...votes, ...stored });
 
 const highestBallotIn = (items: ByBallot<unknown>): number =>
   BALLOTS.reduce<number>(
@@ -98,7 +102,9 @@ export class SlotRules implements CompletionRules<SlotState> {
         return this.assignLeader(state, at, ballot);
       case 'promise':
         return this.reportsLastVote(state, event)
-          ? this.promise(state, at, ballot, event.votes?.length === 0)
+          ? this.openByPromise(state, event).flatMap((opened) =>
+              this.promise(opened, at, ballot, event.votes?.length === 0),
+            )
           : [];
       case 'accept':
         return values.flatMap((value) => this.propose(state, at, ballot, value));
@@ -106,7 +112,7 @@ export class SlotRules implements CompletionRules<SlotState> {
         return values.flatMap((value) =>
           state.acceptors[at].votes[ballot] === value
             ? [announce(state, at, ballot)]
-            : this.voteOrCopy(state, event, value),
+            : this.voteOrStore(state, event, value),
         );
       case 'chosen':
       case 'decided':
@@ -158,7 +164,7 @@ export class SlotRules implements CompletionRules<SlotState> {
         yield this.propose(state, node, ballot, value);
 
     const votes = (): SlotState[] =>
-      values.flatMap((value) => this.vote(state, node, ballot, value));
+      values.flatMap((value) => this.voteOrPropose(state, node, ballot, value));
     if (this.blindSpots.canBeUnlogged(node, 'accepted', progress))
       yield ballot === state.acceptors[node].unloggedVoteBallot
         ? [announce(state, node, ballot)]
@@ -167,6 +173,17 @@ export class SlotRules implements CompletionRules<SlotState> {
       yield votes().map((votedState) =>
         withAcceptor(votedState, node, { unloggedVoteBallot: ballot }),
       );
+
+    // An unlogged stored entry matters only if its node reports it.
+    if (!this.blindSpots.canBeUnlogged(node, 'accepted', progress)) return;
+    const report = this.events.find(
+      (event) =>
+        event.at === node && this.reportedVotes(event).some((vote) => vote.ballot === ballot),
+    );
+    if (report === undefined || entriesOf(state.acceptors[node])[ballot] !== undefined) return;
+    for (const value of values)
+      if (this.isDecided(state, report, value) || this.wasReported(state, node, ballot, value))
+        yield this.store(state, node, ballot, value);
   }
 
   private affectsSlot(event: LogEvent): boolean {
@@ -233,11 +250,15 @@ export class SlotRules implements CompletionRules<SlotState> {
     ballot: number,
     reportsNoVote = false,
   ): SlotState[] {
-    const { promises, votes } = state.acceptors[node];
+    const { promises } = state.acceptors[node];
+    const votes = entriesOf(state.acceptors[node]);
     if (!this.isBallotPrepared(state, ballot)) return [];
     if (ballot < highestBallotIn(promises) && promises[ballot] === undefined) return [];
     const promisedState = withAcceptor(state, node, {
-      promises: { ...promises, [ballot]: highestBallotIn(votes) },
+      promises: {
+        ...promises,
+        [ballot]: highestBallotIn(reportsNoVote ? state.acceptors[node].votes : votes),
+      },
     });
     return [reportsNoVote ? promisedState : announce(promisedState, node, highestBallotIn(votes))];
   }
@@ -248,6 +269,7 @@ export class SlotRules implements CompletionRules<SlotState> {
    */
   private reportsLastVote(state: SlotState, event: LogEvent): boolean {
     const { votes } = state.acceptors[event.at];
+    const entries = entriesOf(state.acceptors[event.at]);
     const [reportedVote] = this.reportedVotes(event);
     if (reportedVote === undefined) {
       // In Multi-Paxos, a restart that lists votes for some slots says nothing about the other
@@ -257,9 +279,11 @@ export class SlotRules implements CompletionRules<SlotState> {
       const hasVoted = Object.keys(votes).some((ballot) => Number(ballot) < ballotLimit);
       return event.votes === undefined || saysNothingAboutSlot || !hasVoted;
     }
-    const value = votes[reportedVote.ballot];
+    const value = entries[reportedVote.ballot];
     return (
-      reportedVote.ballot === highestBallotIn(votes) && (reportedVote.value ?? value) === value
+      value !== undefined &&
+      reportedVote.ballot >= highestBallotIn(votes) &&
+      (reportedVote.value ?? value) === value
     );
   }
 
@@ -301,9 +325,9 @@ export class SlotRules implements CompletionRules<SlotState> {
    */
   private mayEndPhase1Early({ acceptors }: SlotState, ballot: number, value: string): boolean {
     if (this.log.profile !== 'synod' && this.log.profile !== 'multi') return false;
-    return Object.values(acceptors).some(({ promises, votes }) => {
-      const reportedBallot = promises[ballot] ?? 0;
-      return reportedBallot >= ballot - 1 && votes[reportedBallot] === value;
+    return Object.values(acceptors).some((acceptor) => {
+      const reportedBallot = acceptor.promises[ballot] ?? 0;
+      return reportedBallot >= ballot - 1 && entriesOf(acceptor)[reportedBallot] === value;
     });
   }
 
@@ -317,6 +341,14 @@ export class SlotRules implements CompletionRules<SlotState> {
     if (reports.length < quorum.length) return false;
     const highestReportedBallot = Math.max(...reports);
     if (highestReportedBallot === 0 || this.log.profile === 'register') return true;
+    if (
+      quorum.some(
+        (node, index) =>
+          reports[index] === highestReportedBallot &&
+          acceptors[node].stored[highestReportedBallot] === value,
+      )
+    )
+      return true;
     const mayBeRemembered = (earlier: number): boolean =>
       earlier > highestReportedBallot &&
       earlier < ballot &&
@@ -338,26 +370,93 @@ export class SlotRules implements CompletionRules<SlotState> {
     return firstValue !== secondValue || isRuledOut || firstValue === value;
   }
 
-  /** Applies a logged vote, which may also copy a chosen entry (S1 in spec/synod.md). */
-  private voteOrCopy(state: SlotState, event: LogEvent, value: string): SlotState[] {
-    const { at, ballot = 0 } = event;
-    const isCopy =
-      (this.log.profile === 'synod' || this.log.profile === 'multi') &&
-      state.proposals[ballot] === value &&
-      ballot < highestBallotIn(state.acceptors[at].promises) &&
-      this.mayKnowDecision(event) &&
-      this.ballots.some(
-        (lower) =>
-          lower <= ballot &&
-          this.showsChoice(state, lower) &&
-          this.isChosen(state, { at, kind: 'chosen', ballot: lower, value }),
-      );
-    return isCopy
-      ? [withAcceptor(state, at, { votes: { ...state.acceptors[at].votes, [ballot]: value } })]
-      : this.vote(state, at, ballot, value);
+  /** Returns true if the log shows that the node leads the ballot, or that nobody else answers it. */
+  private mayLead(node: NodeId, ballot: number, answer: 'promise' | 'accepted'): boolean {
+    const inBallot = this.log.events.filter((event) => event.ballot === ballot);
+    const requests = inBallot.filter(({ kind }) => kind === 'prepare' || kind === 'accept');
+    const answers = inBallot.filter((event) => event.kind === answer && this.affectsSlot(event));
+    return (requests.length > 0 ? requests : answers).every(({ at }) => at === node);
   }
 
-  /** Returns true if the voter decides before or just after its vote, or may do so unlogged. */
+  /** A leader's own promise is its prepare. */
+  private openByPromise(state: SlotState, { at, ballot = 0 }: LogEvent): SlotState[] {
+    return !this.isBallotPrepared(state, ballot) && this.mayLead(at, ballot, 'promise')
+      ? this.assignLeader(state, at, ballot)
+      : [state];
+  }
+
+  /** A leader's own vote is its proposal, and must meet the rules for both. */
+  private voteOrPropose(
+    state: SlotState,
+    node: NodeId,
+    ballot: number,
+    value: string,
+  ): SlotState[] {
+    const isProposal =
+      state.proposals[ballot] === undefined && this.mayLead(node, ballot, 'accepted');
+    return (isProposal ? this.propose(state, node, ballot, value) : [state]).flatMap((proposed) =>
+      this.vote(proposed, node, ballot, value),
+    );
+  }
+
+  /** Applies an `accepted` event. One that cannot be a vote may be a stored entry. */
+  private voteOrStore(state: SlotState, event: LogEvent, value: string): SlotState[] {
+    const { at, ballot = 0 } = event;
+    const votedStates = this.voteOrPropose(state, at, ballot, value);
+    const hasSource =
+      this.isDecided(state, event, value) || this.wasReported(state, at, ballot, value);
+    return votedStates.length === 0 && hasSource
+      ? this.store(state, at, ballot, value)
+      : votedStates;
+  }
+
+  private store(state: SlotState, node: NodeId, ballot: number, value: string): SlotState[] {
+    if (this.log.profile !== 'synod' && this.log.profile !== 'multi') return [];
+    return [
+      withAcceptor(state, node, { stored: { ...state.acceptors[node].stored, [ballot]: value } }),
+    ];
+  }
+
+  /** Returns true if a promise to the node has reported the entry, which is above the node's votes. */
+  private wasReported(
+    { acceptors, leaders }: SlotState,
+    node: NodeId,
+    ballot: number,
+    value: string,
+  ): boolean {
+    const ownBallots = BALLOTS.filter((own) =>
+      leaders[own] === undefined
+        ? this.blindSpots.isKindUnlogged('prepare') &&
+          !this.log.events.some(
+            (event) => event.kind === 'accept' && event.ballot === own && event.at !== node,
+          )
+        : leaders[own] === node,
+    );
+    return (
+      ballot > highestBallotIn(acceptors[node].votes) &&
+      Object.values(acceptors).some(
+        (peer) =>
+          entriesOf(peer)[ballot] === value &&
+          ownBallots.some((own) => peer.promises[own] === ballot),
+      )
+    );
+  }
+
+  private isDecided(state: SlotState, event: LogEvent, value: string): boolean {
+    return (
+      this.mayKnowDecision(event) &&
+      this.ballots.some(
+        (ballot) =>
+          this.showsChoice(state, ballot) &&
+          this.isChosen(state, { at: event.at, kind: 'chosen', ballot, value }),
+      )
+    );
+  }
+
+  /**
+   * Returns true if a decision, logged or not, can be the entry's source. In total order that is any
+   * earlier one. Per-node files need the node's own, before or just after the entry.
+   */
   private mayKnowDecision(vote: LogEvent): boolean {
     const { events, order, complete, isLossy, hasEventCount } = this.log;
     const decides = (event: LogEvent): boolean => isDecision(event) && this.affectsSlot(event);
@@ -365,9 +464,10 @@ export class SlotRules implements CompletionRules<SlotState> {
     const before = events.slice(0, events.indexOf(vote));
     const after = events.slice(before.length + 1);
     if (isLossy || !complete.includes('decided')) return true;
+    if (order === 'total') return before.some((event) => decides(event) || event.kind === 'lost');
     if (before.some((event) => isOwn(event) && (decides(event) || event.kind === 'lost')))
       return true;
-    const hasSource = (order === 'total' ? before : events).some(decides);
+    const hasSource = events.some(decides);
     const next = hasSource ? after.filter(isOwn) : after;
     while (next[0]?.kind === 'accepted' && isOwn(next[0])) next.shift();
     while (next[0] && isOwn(next[0]) && isDecision(next[0]) && !decides(next[0])) next.shift();

@@ -9,12 +9,17 @@ import type { TraceEvent } from '../../../../trace/wire/wire.js';
 import { compileTrace } from '../../../rules/compile.js';
 import { findViolations } from '../../../diagnosis/contradiction.js';
 import { checkMultiPaxos } from '../../../testing/harness.js';
+import { uncutLog } from '../../../testing/log.js';
+import { singleFile } from '../../../testing/ndjson.js';
+import { MUTANTS } from '../../../testing/network.js';
+import { simulate } from '../../../testing/simulate.js';
+import { traceIn } from '../../../../testing/stored.nodejs.js';
 import { StreamingChecker } from './streaming-checker.js';
 import type { StreamingCheckerOptions } from '../slots/limits.js';
 import { SlotProjector } from '../slots/slot-traces.js';
 import { namedSlotsOf } from '../slots/projection.js';
 
-const RUNS = process.env.PAXCHECK_SLOW === 'all' ? 2_000 : 75;
+const RUNS = process.env.PAXCHECK_SLOW === 'all' ? 4_000 : 150;
 
 const EVENT_KINDS = logHeader('').complete;
 
@@ -84,6 +89,7 @@ const cases = fc.record({
   steps: fc.integer({ min: 20, max: 200 }),
   slots: fc.integer({ min: 1, max: 6 }),
   hidden: hiddenKinds,
+  logsWrites: fc.boolean(),
   bug: fc.option(fc.constantFrom(...LOG_BUGS), { nil: undefined }),
 });
 
@@ -92,10 +98,28 @@ interface TestCase {
   readonly steps: number;
   readonly slots: number;
   readonly hidden: readonly string[];
+  readonly logsWrites?: boolean;
   readonly bug?: LogBug | undefined;
 }
 
-function generateTrace({ seed, steps, slots, hidden, bug }: TestCase): Trace {
+/** Simulates colocated nodes that store first, and store entries. Half of the runs hide nothing. */
+function traceOfWrites({ seed, steps, slots, hidden, bug }: TestCase): Trace {
+  const mutation = bug && { mutant: MUTANTS[LOG_BUGS.indexOf(bug) % MUTANTS.length]! };
+  const run = simulate('multi', { seed, steps, slots, ballots: 5, logsWrites: true, ...mutation });
+  const isLogged = (kind: string): boolean => seed % 2 === 0 || !hidden.includes(kind);
+  const random = seededRandom(seed);
+  return traceIn(
+    singleFile({
+      ...uncutLog(run, 'total'),
+      complete: run.complete.filter(isLogged),
+      events: run.events.filter(({ kind }) => isLogged(kind) || random() < 0.5),
+    }),
+  );
+}
+
+function generateTrace(testCase: TestCase): Trace {
+  const { seed, steps, slots, hidden, bug, logsWrites } = testCase;
+  if (logsWrites) return traceOfWrites(testCase);
   const random = seededRandom(seed);
   return toTrace(
     logRun({ steps, slots, random, ...(bug !== undefined && { bug }) }),
