@@ -17,6 +17,8 @@ interface Setup {
   /** The event kinds that the nodes do not report. */
   omitted: string[];
   hasPairs?: true;
+  /** Leaders promise and vote first, and send their requests at once, later or never. */
+  storesFirst?: true;
   sizes?: { phase1: number; phase2: number };
   /** Nodes report their promise and votes on restart. */
   reportsState?: true;
@@ -100,6 +102,11 @@ const SETUPS: Record<string, Setup> = {
     omitted: ['prepare'],
     hasPairs: true,
   },
+  'a register without prepares': {
+    profile: 'register',
+    complete: ['promise', 'accept', 'accepted'],
+    omitted: ['prepare'],
+  },
   'a register with answers only': {
     profile: 'register',
     complete: ['returned'],
@@ -154,21 +161,39 @@ function correctRun(setup: Setup, below: (bound: number) => number): Fields[] {
     events.push({ at: id, kind, ...fields, ...(hasOps && { ops }) });
   };
   const namesBallot = (): boolean => !setup.omitted.includes('accepted') && below(2) === 0;
-  const broadcast = (handle: (node: Node) => void): void => {
-    for (const node of nodes) messages.push(() => handle(node));
-  };
+
+  /** `store` takes the leader's own step ahead of the request, and returns false if it cannot. */
+  function broadcast(
+    leader: Node,
+    { kind, ...fields }: Fields,
+    store: () => boolean,
+    handle: (node: Node) => void,
+  ): void {
+    const { life } = leader;
+    const send = (): void => {
+      if (leader.life !== life) return;
+      log(leader, kind as string, fields);
+      for (const node of nodes) messages.push(() => handle(node));
+    };
+    const delay = setup.storesFirst && store() ? below(8) : 0;
+    if (delay < 5) send();
+    else if (delay < 7) messages.push(send);
+  }
 
   function replicate(leader: Node, vote: Vote, quorum: string[], onChosen: () => void): void {
     const voters = new Set<Node>();
-    log(leader, 'accept', { ...fieldsOf(vote), ...(below(2) === 0 && { quorum }) });
-    broadcast((node) => {
-      if (vote.ballot < node.promised) return;
-      if (vote.slot < node.floor) return;
+    const request = { kind: 'accept', ...fieldsOf(vote), ...(below(2) === 0 && { quorum }) };
+    const castVote = (node: Node): boolean => {
+      if (vote.ballot < node.promised || vote.slot < node.floor) return false;
       node.promised = vote.ballot;
       node.votes.set(vote.slot, vote);
       log(node, 'accepted', fieldsOf(vote));
       if (!voters.has(node) && voters.add(node).size === phase2) onChosen();
-    });
+      return true;
+    };
+    const looksStored =
+      chosen.has(vote.slot) && setup.omitted.includes('prepare') && !setup.hasPairs;
+    broadcast(leader, request, () => !looksStored && castVote(leader), castVote);
   }
 
   function serve(node: Node, slot: number): void {
@@ -217,12 +242,12 @@ function correctRun(setup: Setup, below: (bound: number) => number): Fields[] {
           : { value, does: 'write', op },
     );
     const range = isLog ? { from: next } : {};
-    log(leader, 'prepare', { ballot: tokenOf(ballot), ...range });
+    const request = { kind: 'prepare', ballot: tokenOf(ballot), ...range };
     const replies = new Map<Node, { votes: Vote[]; floor: number }>();
-    broadcast((node) => {
+    const promise = (node: Node) => {
       if (ballot < node.promised) {
         if (!isLog || below(2) === 0) log(node, 'nack', { ballot: tokenOf(ballot), of: 'prepare' });
-        return;
+        return undefined;
       }
       node.promised = ballot;
       const { floor } = node;
@@ -233,9 +258,15 @@ function correctRun(setup: Setup, below: (bound: number) => number): Fields[] {
         ...range,
         ...(floor > 0 && { floor }),
       });
+      return { votes, floor };
+    };
+    const promiseFirst = (): boolean => promise(leader) !== undefined;
+    broadcast(leader, request, promiseFirst, (node) => {
+      const answer = promise(node);
       if (
+        answer === undefined ||
         replies.has(node) ||
-        replies.set(node, { votes, floor }).size !== phase1 ||
+        replies.set(node, answer).size !== phase1 ||
         leader.life !== life
       )
         return;
@@ -416,6 +447,40 @@ test.each([2, 3])('a promise needs no floor only if all 3 nodes decided (%i did)
   expect(isAccepted && precheck.summary()).toEqual(count === 3 && checkFully(header, events));
 });
 
+const ELECTED = 'n1 promise, n1 prepare, n2 promise';
+const CHOSEN = 'n1 promise, n2 promise, n1 accepted, n1 accept, n2 accepted, n2 decided';
+
+test.each([
+  ['a log', 'n1 promise, n2 promise'],
+  ['a log', 'n1 promise, n2 prepare'],
+  ['a log with pairs as ballots', 'n2 promise'],
+  ['a log', 'n1 promise, n1 prepare, n1 accepted'],
+  ['a log', `${ELECTED}, n2 accepted`],
+  ['a log', `${ELECTED}, n1 accepted 1 unrequested`],
+  ['a log', `${ELECTED}, n1 accepted, n2 accepted`],
+  ['a log', `${ELECTED}, n1 accepted, n1 accept 1 noop`],
+  ['a log', `${ELECTED}, n1 crash, n1 restart, n1 accepted`],
+  ['a log without prepares', `${CHOSEN}, n1 promise 2, n2 promise 2, n1 accepted 2`],
+])('in %s, leaves the last of these steps to the checker: %s', (name, steps) => {
+  const setup = SETUPS[name]!;
+  const precheck = precheckFactoryFor(headerOf(setup))!();
+  const answers = ['n1 propose', ...steps.split(', ')].map((step) => {
+    const [at, kind, counter = '1', value = 'x'] = step.split(' ');
+    const ballot = setup.hasPairs ? [Number(counter), 'n1'] : Number(counter);
+    const vote = { ballot, slot: 1, value };
+    const fields: Record<string, Fields> = {
+      propose: { value },
+      prepare: { ballot },
+      promise: { ballot, votes: counter === '1' ? [] : [{ ...vote, ballot: 1 }] },
+      accept: vote,
+      accepted: vote,
+      decided: vote,
+    };
+    return precheck.accepts({ at, kind, ...fields[kind!] } as TraceEvent);
+  });
+  expect(answers.indexOf(false)).toBe(answers.length - 1);
+});
+
 const SIZES = [1, 2, 3].flatMap((phase1) => [1, 2, 3].map((phase2) => ({ phase1, phase2 })));
 const SAFE_SIZES = SIZES.filter(({ phase1, phase2 }) => phase1 + phase2 > NODES.length);
 
@@ -459,7 +524,15 @@ const FLEXIBLE_SETUPS = ['a log with state on restart', 'a register'].flatMap((n
   ]),
 );
 
-describe.each([...Object.entries(SETUPS), ...FLEXIBLE_SETUPS])('the precheck of %s', (_, setup) => {
+const SEND_FIRST_SETUPS = [...Object.entries(SETUPS), ...FLEXIBLE_SETUPS];
+const STORE_FIRST_SETUPS = SEND_FIRST_SETUPS.filter(([, { complete }]) =>
+  complete.includes('accepted'),
+).map(([name, setup]): [string, Setup] => [
+  `store-first leaders in ${name}`,
+  { ...setup, storesFirst: true },
+]);
+
+describe.each([...SEND_FIRST_SETUPS, ...STORE_FIRST_SETUPS])('the precheck of %s', (_, setup) => {
   const header = headerOf(setup);
   const createPrecheck = precheckFactoryFor(header)!;
 

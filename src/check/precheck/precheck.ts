@@ -36,7 +36,7 @@ import {
 import type { RuleCounts } from './rule-counts.js';
 import { addReportableCounts, createRuleCounts } from './rule-counts.js';
 import { ServiceRules } from './service-rules.js';
-import type { QuorumSizes, Report } from './textbook-paxos.js';
+import type { Leader, QuorumSizes, Report } from './textbook-paxos.js';
 import { TextbookPaxos } from './textbook-paxos.js';
 
 /** The part of a check result that the precheck can give. */
@@ -55,6 +55,7 @@ export const exceptionsIn = ({ evidence }: CheckSummary): ExceptionId[] =>
 const REQUIRED_KINDS = ['promise', 'accept', 'accepted'];
 const PROTOCOL_KINDS = ['prepare', ...REQUIRED_KINDS];
 const KNOWN_KINDS = new Set([...LOG_EVENTS.keys(), ...REGISTER_EVENTS.keys()]);
+const ALL_NODES = -1;
 const MAX_COUNTER = 2 ** 31 - 1;
 
 /**
@@ -87,9 +88,7 @@ function safeQuorumSizesOf({ quorums, nodes }: TraceHeader): QuorumSizes | undef
   return quorums.kind === 'majority' ? { phase1: majority, phase2: majority } : undefined;
 }
 
-interface NodeState {
-  readonly index: number;
-  /** Differs between nodes, and changes with each restart. */
+interface NodeState extends Leader {
   incarnation: number;
   isDown: boolean;
   /** The slot that the state machine must apply next, if it is known. */
@@ -299,12 +298,12 @@ export class Precheck {
   private registerCounts(): RuleCounts {
     const counts = { ...this.exercised, agreement: Math.max(0, this.paxos.choiceCount - 1) };
     const ballotCountByValue = new Map<unknown, number>();
-    for (const { ballot, value, sendCount } of this.paxos.registerProposals()) {
+    for (const { ballot, value, checkCount } of this.paxos.registerProposals()) {
       increment(ballotCountByValue, value);
       if (ballot !== this.lowestBallot) continue;
       // The lowest ballot needs no phase 1.
-      counts['ballot-opened'] -= sendCount;
-      counts['accept-has-quorum'] -= sendCount;
+      counts['ballot-opened'] -= checkCount;
+      counts['accept-has-quorum'] -= checkCount;
     }
     // Without its ballot, a decision can be checked only if its value is unique.
     const decisions = this.registerDecisions.filter(
@@ -335,23 +334,25 @@ export class Precheck {
     this.lowestBallot = Math.min(this.lowestBallot, ballot);
     const slot = event.slot ?? 0;
     switch (event.kind) {
-      case 'accepted':
-        return this.vote(node, ballot, slot, this.identityOf(event.value));
+      case 'accepted': {
+        const value = this.identityOf(event.value);
+        return (
+          (paxos.isProposed(ballot, slot) || this.proposeByVote(node, event, ballot, value)) &&
+          this.vote(node, ballot, slot, value)
+        );
+      }
       case 'accept': {
         const value = this.identityOf(event.value);
         const heard = this.setOf(event.quorum);
-        return (
-          mayLead(event) &&
-          (this.isRegister || this.isValid(slot, value)) &&
-          paxos.accept(node.incarnation, ballot, slot, value, heard)
-        );
+        return this.mayPropose(event, value) && paxos.accept(node, ballot, slot, value, heard);
       }
       case 'prepare':
-        return mayLead(event) && paxos.prepare(node.incarnation, ballot, event.from ?? 0);
+        return mayLead(event) && paxos.prepare(node, ballot, event.from ?? 0);
       case 'promise': {
         const reports = this.reportsOf(event.votes!);
         return (
           reports !== undefined &&
+          (mayLead(event) || !paxos.lacksPrepare(ballot, event.from ?? 0)) &&
           paxos.promise(
             node.index,
             ballot,
@@ -371,6 +372,29 @@ export class Precheck {
         this.exercised['needless-refusal']++;
         return paxos.mustRefuse(node.index, ballot, slot, event.of === 'prepare');
     }
+  }
+
+  private mayPropose(event: UsualFields, value: unknown): boolean {
+    return mayLead(event) && (this.isRegister || this.isValid(event.slot!, value));
+  }
+
+  private proposeByVote(
+    node: NodeState,
+    event: UsualFields,
+    ballot: number,
+    value: unknown,
+  ): boolean {
+    const slot = event.slot ?? 0;
+    // Unless the slot shows who leads the ballot, the checker takes a decided value for a stored entry.
+    const isStoredEntry =
+      !Array.isArray(event.ballot) &&
+      !this.paxos.isPrepared(ballot, slot) &&
+      [...this.nodes.values()].some(({ decidedSlots }) => decidedSlots.has(slot));
+    return (
+      !isStoredEntry &&
+      this.mayPropose(event, value) &&
+      this.paxos.propose(node, ballot, slot, value, ALL_NODES)
+    );
   }
 
   private recover(node: NodeState, { promised, votes }: UsualFields): boolean {
@@ -399,7 +423,7 @@ export class Precheck {
 
   /** Returns the nodes as a bit set: all if none are named, and none if the list is invalid. */
   private setOf(ids: readonly unknown[] | undefined): number {
-    if (ids === undefined) return -1;
+    if (ids === undefined) return ALL_NODES;
     let members = 0;
     for (const id of ids) {
       const node = this.nodes.get(id as string);

@@ -3,6 +3,8 @@
  * all slots. Each method takes one step, or returns false if the textbook does not allow it. Nodes
  * are indexes, ballots are positive numbers, and values are compared by identity. Each step also
  * counts the rules that the checker would count as exercised.
+ *
+ * A leader may promise and vote before it sends the request (model/rules/own-steps.ts).
  */
 
 import { allows } from '../../../model/guard.js';
@@ -15,6 +17,12 @@ export interface QuorumSizes {
   readonly phase2: number;
 }
 
+export interface Leader {
+  readonly index: number;
+  /** Differs between nodes, and changes with each restart. */
+  readonly incarnation: number;
+}
+
 interface Proposal {
   readonly ballot: number;
   readonly value: unknown;
@@ -24,7 +32,10 @@ interface Proposal {
   interruptedVoters: number;
   /** The number of earlier proposals in the run. */
   readonly position: number;
-  sendCount: number;
+  /** False while only the leader's own vote shows the proposal. */
+  isSent: boolean;
+  /** The number of events that were checked as this proposal. */
+  checkCount: number;
 }
 
 /** A vote as a promise reports it. */
@@ -46,6 +57,8 @@ interface SentPromise {
 }
 
 interface Ballot {
+  /** The node that has acted as the leader. */
+  leader: number | undefined;
   /** Identifies the incarnation of the leader. Undefined while only promises show the ballot. */
   owner: number | undefined;
   /** The lowest slot that was prepared, or Infinity. */
@@ -106,12 +119,24 @@ export class TextbookPaxos {
     }));
   }
 
-  prepare(leader: number, ballot: number, from: number): boolean {
+  prepare(leader: Leader, ballot: number, from: number): boolean {
     const record = this.recordOf(ballot);
-    if (record.from < Infinity || (this.isRegister && record.owner !== undefined))
+    if (record.from < Infinity || (this.isRegister && record.proposals.get(0)?.isSent === true))
       this.exercised['ballot-owned']++;
     record.from = Math.min(record.from, from);
-    return (record.owner ??= leader) === leader;
+    return claim(record, leader);
+  }
+
+  isPrepared(ballot: number, slot: number): boolean {
+    return this.recordOf(ballot).from <= slot;
+  }
+
+  lacksPrepare(ballot: number, slot: number): boolean {
+    return this.logsPrepares && !this.isPrepared(ballot, slot);
+  }
+
+  isProposed(ballot: number, slot: number): boolean {
+    return this.recordOf(ballot).proposals.has(slot);
   }
 
   promise(
@@ -124,8 +149,9 @@ export class TextbookPaxos {
   ): boolean {
     const state = this.acceptors[acceptor]!;
     const { votes } = state;
-    const record = this.preparedBallot(ballot, from);
-    if (record === undefined || ballot < state.highestBallot) return false;
+    const record = this.recordOf(ballot);
+    if (this.lacksPrepare(ballot, from) && (record.leader ??= acceptor) !== acceptor) return false;
+    if (ballot < state.highestBallot) return false;
     const reports = reported.length === 0 ? NO_REPORTS : matchReports(reported, state, from);
     if (reports === undefined) return false;
     let forgottenSlots: Set<number> | undefined;
@@ -166,15 +192,23 @@ export class TextbookPaxos {
   }
 
   /** `heard` is the bit set of acceptors whose promises the leader may have used. */
-  accept(leader: number, ballot: number, slot: number, value: unknown, heard: number): boolean {
-    const record = this.preparedBallot(ballot, slot);
-    if (record === undefined || (record.owner ??= leader) !== leader) return false;
+  accept(leader: Leader, ballot: number, slot: number, value: unknown, heard: number): boolean {
+    if (!this.propose(leader, ballot, slot, value, heard)) return false;
+    const { proposals, from } = this.recordOf(ballot);
+    const proposal = proposals.get(slot)!;
+    if (proposal.isSent || from <= slot) this.exercised['ballot-owned']++;
+    proposal.isSent = true;
+    return true;
+  }
+
+  /** Makes a proposal without sending it. */
+  propose(leader: Leader, ballot: number, slot: number, value: unknown, heard: number): boolean {
+    const record = this.recordOf(ballot);
+    if (this.lacksPrepare(ballot, slot) || !claim(record, leader)) return false;
     const proposal = record.proposals.get(slot) ?? this.addProposal(record, ballot, slot, value);
-    const isResent = proposal.sendCount++ > 0;
     const promises = record.promises.filter(({ acceptor }) => (heard & (1 << acceptor)) !== 0);
     const { exercised } = this;
-    if (isResent || record.from <= slot) exercised['ballot-owned']++;
-    if (isResent) exercised['one-value-per-ballot']++;
+    if (proposal.checkCount++ > 0) exercised['one-value-per-ballot']++;
     exercised['ballot-opened']++;
     exercised['accept-has-quorum']++;
     if (!this.isRegister && promises.some(({ reports }) => reports.has(slot)))
@@ -187,6 +221,7 @@ export class TextbookPaxos {
     const proposal = this.ballots.get(ballot)?.proposals.get(slot);
     if (proposal === undefined || proposal.value !== value || ballot < state.highestBallot)
       return false;
+    if (!proposal.isSent && this.recordOf(ballot).leader !== acceptor) return false;
     const { exercised } = this;
     exercised['vote-has-proposal']++;
     if (hasPromisedIn(state, slot)) exercised['promise-kept']++;
@@ -262,27 +297,36 @@ export class TextbookPaxos {
   }
 
   /** Returns each ballot's proposal in a register. */
-  registerProposals(): Pick<Proposal, 'ballot' | 'value' | 'sendCount'>[] {
+  registerProposals(): Pick<Proposal, 'ballot' | 'value' | 'checkCount'>[] {
     return [...this.ballots.values()].flatMap(({ proposals }) => proposals.get(0) ?? []);
   }
 
   private recordOf(ballot: number): Ballot {
     let record = this.ballots.get(ballot);
     if (record === undefined) {
-      record = { owner: undefined, from: Infinity, promises: [], proposals: new Map() };
+      record = {
+        leader: undefined,
+        owner: undefined,
+        from: Infinity,
+        promises: [],
+        proposals: new Map(),
+      };
       this.ballots.set(ballot, record);
     }
     return record;
   }
 
-  private preparedBallot(ballot: number, slot: number): Ballot | undefined {
-    const record = this.recordOf(ballot);
-    return record.from <= slot || !this.logsPrepares ? record : undefined;
-  }
-
   private addProposal(record: Ballot, ballot: number, slot: number, value: unknown): Proposal {
     const position = this.proposalCount++;
-    const proposal = { ballot, value, voters: 0, interruptedVoters: 0, position, sendCount: 0 };
+    const proposal = {
+      ballot,
+      value,
+      voters: 0,
+      interruptedVoters: 0,
+      position,
+      isSent: false,
+      checkCount: 0,
+    };
     record.proposals.set(slot, proposal);
     return proposal;
   }
@@ -308,6 +352,10 @@ export class TextbookPaxos {
     return sizeOf(voters) >= this.quorumSizes.phase2;
   }
 }
+
+/** Returns false if another node, or an earlier incarnation of this one, leads the ballot. */
+const claim = (record: Ballot, { index, incarnation }: Leader): boolean =>
+  (record.leader ??= index) === index && (record.owner ??= incarnation) === incarnation;
 
 const covers = (promise: SentPromise | undefined, slot: number): boolean =>
   promise !== undefined &&
