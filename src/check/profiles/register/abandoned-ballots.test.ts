@@ -81,6 +81,13 @@ describe('a leader that overwrites an update without a new phase 1', () => {
       { complete: ['propose', 'accepted'] },
     ],
     [
+      'it stores the first update, and sends it only after the second',
+      [
+        ...['a write w1 x', 'a,b promise 1', 'a accepted 1 x', 'a unknown w1'],
+        ...['a write w2 y', 'a accepted 2 y', 'a accept 2 y', 'a accept 1 x', ...LATE_VOTES],
+      ],
+    ],
+    [
       'it abandons two ballots in a row',
       replacing('a accept 2 y', 'a accept 2 y', 'a unknown w2', 'a write w3 z', 'a accept 3 z'),
     ],
@@ -116,6 +123,23 @@ describe('a leader that overwrites an update without a new phase 1', () => {
     [
       'the leader has restarted',
       replacing('a unknown w1', 'a unknown w1', 'a crash', 'a restart'),
+      { complete: ['propose', 'promise', 'accept', 'accepted'] },
+    ],
+    [
+      "it overwrites another leader's update, which is stored but not yet sent",
+      [
+        'c write w1 x',
+        'c prepare 1',
+        'b,c promise 1',
+        'c accepted 1 x',
+        'c unknown w1',
+        ...SECOND_WRITE,
+      ],
+      { complete: ['propose', 'promise', 'accept', 'accepted'] },
+    ],
+    [
+      'the leader has restarted between storing and sending the first update',
+      replacing('a accept 1 x', 'a accepted 1 x', 'a crash', 'a restart', 'a accept 1 x'),
       { complete: ['propose', 'promise', 'accept', 'accepted'] },
     ],
     ['the leader began a new phase 1', replacing('a accept 2 y', 'a promise 2', 'a accept 2 y')],

@@ -16,8 +16,10 @@ import { isNoBallot } from '../../rules/symbol-table.js';
 import { votesOf } from '../../single-decree/partial-events.js';
 
 interface Proposal {
-  /** The index of the first `accept` event, or else of the first event that shows the proposal. */
+  /** The index of the event that makes the proposal, or else of the first event that shows it. */
   readonly index: number;
+  /** True if that event is the leader's `accept`, or its own vote ahead of it. */
+  readonly isAtLeader?: true;
   /** The value's id in `ValueIds`. */
   readonly value: number;
   /** Undefined if neither the ballot nor an `accept` event names the leader. */
@@ -87,11 +89,15 @@ class ClientView {
         this.proposals.set(rank, { index, value: this.valueIds.idOf(value), leader: owner });
       }
     for (const [index, event] of [...events.entries()].reverse()) {
-      if (event.kind !== 'accept') continue;
+      if (event.kind !== 'accept' && event.kind !== 'accepted') continue;
       const rank = compiledTrace.rankOf(event.ballot);
       const proposal = this.proposals.get(rank);
-      if (proposal !== undefined)
-        this.proposals.set(rank, { ...proposal, index, leader: event.at });
+      if (proposal === undefined) continue;
+      if (
+        event.kind === 'accept' ||
+        (event.at === proposal.leader && compiledTrace.isComplete('accept'))
+      )
+        this.proposals.set(rank, { ...proposal, index, leader: event.at, isAtLeader: true });
     }
   }
 
@@ -150,7 +156,7 @@ class ClientView {
     const node = this.events[write.startLine]!.at;
     // In per-node order, the indices of different nodes' events cannot be compared.
     const isOrderKnown = (other: Proposal): boolean =>
-      (other.leader === node && this.events[other.index]!.kind === 'accept') ||
+      (other.leader === node && other.isAtLeader === true) ||
       (this.header.order === 'total' && this.compiledTrace.isInOrder);
     if (isOrderKnown(proposal) && (write.endLine < index || write.startLine > index)) return false;
     // A node that proposes the value itself has not forwarded the request.

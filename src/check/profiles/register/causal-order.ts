@@ -22,7 +22,7 @@ export function eventsInNodeOrder(traces: readonly Trace[]): TracedEvent[] {
  */
 export function* inCausalOrder(
   events: readonly TraceEvent[],
-  { rankOf, acceptors, quorums }: CompiledTrace,
+  { rankOf, acceptors, quorums, isComplete }: CompiledTrace,
   mustWait: (event: TraceEvent) => boolean,
 ): Generator<TraceEvent> {
   const keysInBallot = ({ kind, at }: TraceEvent, ballot: number): string[] =>
@@ -37,15 +37,27 @@ export function* inCausalOrder(
     if (event.cause && pendingKeys.has(`${event.cause.i} of ${event.cause.at}`)) return false;
     if (!('ballot' in event) || event.kind === 'snapshot') return true;
     const ballot = rankOf(event.ballot);
-    if (event.kind === 'promise') return !pendingKeys.has(`prepare ${ballot} `);
-    if (event.kind === 'accepted') return !pendingKeys.has(`accept ${ballot} `);
+    // A leader may store its own promise or vote before it sends the request.
+    const awaits = (request: string): boolean =>
+      pendingKeys.has(`${request} ${ballot} `) &&
+      !pendingKeys.has(`${request} ${ballot} ${event.at}`);
+    if (event.kind === 'promise') return !awaits('prepare');
+    if (event.kind === 'accepted') {
+      if (awaits('accept')) return false;
+      const request = `accept ${ballot} `;
+      const isProposal = loggedKeys.has(request) ? pendingKeys.has(request) : isComplete('accept');
+      if (!isProposal) return true;
+    }
     if (event.kind === 'prepare' || event.kind === 'nack') return true;
     const [kind, phase] =
-      event.kind === 'accept' ? ['promise', quorums.phase1] : ['accepted', quorums.phase2];
+      event.kind === 'accept' || event.kind === 'accepted'
+        ? ['promise', quorums.phase1]
+        : ['accepted', quorums.phase2];
     const keyOf = (node: string): string => `${kind} ${ballot} ${node}`;
     const isQuorum = (nodes: readonly string[]): boolean =>
       includesQuorum(phase, setOf(nodes.map((node) => acceptors.indexOf(node))));
-    const senders = (event.quorum ?? acceptors).filter((node) => loggedKeys.has(keyOf(node)));
+    const namedQuorum = event.kind === 'accepted' ? undefined : event.quorum;
+    const senders = (namedQuorum ?? acceptors).filter((node) => loggedKeys.has(keyOf(node)));
     return !isQuorum(senders) || isQuorum(senders.filter((node) => !pendingKeys.has(keyOf(node))));
   };
   const eventsByNode = new Map(events.map(({ at }) => [at, [] as PartEvent[]]));
