@@ -70,7 +70,8 @@ describe('the recording of a failure', () => {
     const deliver = () => ({
       events: [
         { kind: 'promise', ballot: 2, votes: [] },
-        { kind: 'accepted', ballot: 1, value: 'line 1' },
+        { kind: 'propose', value: 'undecided' },
+        { kind: 'accepted', ballot: 1, value: 'undecided' },
       ],
     });
     const { failure, text } = await record(hastyNodes({ deliver }));
