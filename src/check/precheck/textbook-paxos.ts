@@ -32,6 +32,8 @@ interface Proposal {
   interruptedVoters: number;
   /** The number of earlier proposals in the run. */
   readonly position: number;
+  /** The number of promises that its ballot had by then. */
+  readonly promiseCount: number;
   /** False while only the leader's own vote shows the proposal. */
   isSent: boolean;
   /** The number of events that were checked as this proposal. */
@@ -206,7 +208,11 @@ export class TextbookPaxos {
     const record = this.recordOf(ballot);
     if (this.lacksPrepare(ballot, slot) || !claim(record, leader)) return false;
     const proposal = record.proposals.get(slot) ?? this.addProposal(record, ballot, slot, value);
-    const promises = record.promises.filter(({ acceptor }) => (heard & (1 << acceptor)) !== 0);
+    // A register's value builds on what its leader had heard when it first proposed it.
+    const usable = this.isRegister
+      ? record.promises.slice(0, proposal.promiseCount)
+      : record.promises;
+    const promises = usable.filter(({ acceptor }) => (heard & (1 << acceptor)) !== 0);
     const { exercised } = this;
     if (proposal.checkCount++ > 0) exercised['one-value-per-ballot']++;
     exercised['ballot-opened']++;
@@ -324,6 +330,7 @@ export class TextbookPaxos {
       voters: 0,
       interruptedVoters: 0,
       position,
+      promiseCount: record.promises.length,
       isSent: false,
       checkCount: 0,
     };
