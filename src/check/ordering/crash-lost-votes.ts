@@ -5,6 +5,9 @@
 import type { Vote } from '../../../model/types.js';
 import { sameVote } from '../../../model/types.js';
 import type { TraceEvent } from '../../trace/wire/wire.js';
+import { DECISION_KINDS } from '../rules/awaited-decisions.js';
+import type { CompiledTrace } from '../rules/compile.js';
+import { hasStoringRole, knownLeadersOf } from '../rules/stored-entries.js';
 import type { SymbolTable } from '../rules/symbol-table.js';
 import { promisedBallotIn } from '../rules/reports.js';
 import { mayReportSubstitutes } from '../rules/substitute-reports.js';
@@ -16,7 +19,7 @@ import { translateVotes } from '../rules/symbol-table.js';
  * node's order.
  */
 export function findCrashLostVotes(
-  symbols: SymbolTable,
+  symbols: CompiledTrace,
   events: readonly TraceEvent[],
 ): Map<TraceEvent, Vote[]> {
   const votesByCrash = new Map<TraceEvent, Vote[]>();
@@ -28,7 +31,8 @@ export function findCrashLostVotes(
     const wasCastBeforeCrash = (vote: Vote): boolean =>
       !seenVotes.some((seenVote) => sameVote(seenVote, vote)) &&
       (event.kind !== 'promise' || !mayReportSubstitutes(symbols.header, event.at)) &&
-      (event.kind !== 'accepted' || vote.ballot < promisedBallot);
+      (event.kind !== 'accepted' ||
+        (vote.ballot < promisedBallot && !mayHaveSource(symbols, event, vote)));
     // Two consecutive restarts imply an unlogged crash between them. That crash may also have kept
     // a vote from being logged.
     const revealedVotes =
@@ -44,6 +48,21 @@ export function findCrashLostVotes(
       promisedBallot = Math.max(promisedBallot, symbols.rankOf(event.ballot));
   }
   return votesByCrash;
+}
+
+/** A stored entry also lies below a promise, but its proposal may follow the crash or not exist. */
+function mayHaveSource(symbols: CompiledTrace, { at, i }: TraceEvent, entry: Vote): boolean {
+  const isSource = (event: TraceEvent): boolean =>
+    event.at === at
+      ? DECISION_KINDS.has(event.kind) && Number(event.i) < Number(i)
+      : event.kind === 'promise' &&
+        knownLeadersOf(symbols, symbols.rankOf(event.ballot)).includes(at) &&
+        votesShownBy(symbols, event).some((vote) => sameVote(vote, entry));
+  return (
+    hasStoringRole(symbols.header, at) &&
+    (symbols.learningAfter!(at, entry) === 'next' ||
+      symbols.trace.events.some(({ event }) => isSource(event)))
+  );
 }
 
 /** Returns the votes that the event casts or reports. */

@@ -101,7 +101,10 @@ export function isEventEnabled(
       const vote = translateVote(checker, event);
       if (isWrite && sourceIfStored(checker, event.at, vote) !== undefined) return true;
       // The source of a stored entry may still come. Otherwise this vote is the violation.
-      const isOwn = isLeader(proposesByVote(checker, event.at, vote), isWrite);
+      const record = state.acceptors[symbols.acceptors.indexOf(event.at)]!;
+      const isOwn =
+        vote.ballot >= record.state.promised &&
+        isLeader(proposesByVote(checker, event.at, vote), isWrite);
       if (isRuleRelevant === everyRule && !isOwn && awaitsSource(checker, event.at, vote))
         return false;
       return isVoteEnabled(checker, event.at, vote, isRuleRelevant, isWrite);

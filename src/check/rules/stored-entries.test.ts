@@ -373,3 +373,52 @@ describe('an entry that a promise reports [promise-kept]', () => {
       'inconclusive',
     ]));
 });
+
+describe('a stored entry in a longer history', () => {
+  const TAKEOVER = [...CAMPAIGN, 'n2 promise 3 1:x'];
+
+  it("is judged apart from the node's earlier vote as a leader", async () => {
+    const proposal = ['n1 accepted 3 x', 'n1 accept 3 x'];
+    const run = [...DECIDED_X, ...TAKEOVER, ...proposal, 'n1 accepted 99 x', 'n1 decided x'];
+    expect(await outcomesOf(run, [[], ['prepare']])).toEqual(['conforms']);
+  });
+
+  it.each([
+    [['n1 accepted 1 x', 'n1 accept 3 x']],
+    [['n1 accepted 0 x', 'n1 decided x']],
+    [['n1 decided x', 'n1 accepted 0 x']],
+  ])('is not taken for a vote from before a restart, as %j', async (steps) => {
+    const election = ['n1 restart', 'n2 prepare 1', 'n2 promise 1', 'n1 promise 1'];
+    const run = [...election, ...DECIDED_X.slice(3), ...TAKEOVER, ...steps];
+    expect(await outcomesOf(run, [[], ['prepare']])).toEqual(['conforms']);
+  });
+
+  it('is no proposal if its ballot 0 names the node', async () => {
+    const run = [...DECIDED_X, ...CAMPAIGN, 'n1 accepted 0 x', 'n1 decided x'].map((step) =>
+      step.replace(/ ([03])/, ' ballot=[$1,n1]').replace(' 1', ' ballot=[1,n2]'),
+    );
+    expect(await outcomesOf(run, [[]], undefined, { ballots: { kind: 'pair' } })).toEqual([
+      'conforms',
+    ]);
+  });
+
+  it('needs a prepare, or a proposal in any slot, to show who got the promise', async () => {
+    const run = [...VOTED_X, ...TAKEOVER, 'n1 accepted 1 x'];
+    expect(await outcomesOf([...run, 'n1 accept 3 y slot=2'], [['prepare']])).toEqual(['conforms']);
+    const [expected] = await outcomesOf(run, [['prepare']], ({ first }) => first!.expected);
+    expect(expected).toContain('must log its "prepare"');
+  });
+
+  it('may be adopted in more slots than the second pass examines', async () => {
+    const inAllSlots = (...steps: string[]): string[] =>
+      steps.flatMap((step) => Array.from({ length: 55 }, (_, index) => `${step}@${index + 1}`));
+    const run = [
+      ...CHOSEN_X.slice(0, 3),
+      ...inAllSlots(...CHOSEN_X.slice(3)),
+      ...CAMPAIGN,
+      `n2 promise 3 from=1 ${inAllSlots('1:x').join(' ')}`,
+      ...inAllSlots('n1 accepted 1 x', 'n1 accepted 3 x', 'n1 accept 3 x'),
+    ];
+    expect(await outcomesOf(run, [['prepare']])).toEqual(['conforms']);
+  });
+});

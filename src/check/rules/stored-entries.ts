@@ -9,7 +9,9 @@ import {
   storesReport,
 } from '../../../model/rules/stored-entries.js';
 import type { Ballot, Vote } from '../../../model/types.js';
+import type { TraceHeader } from '../../trace/wire/wire.js';
 import type { Learning } from './awaited-decisions.js';
+import { leadersInLog } from './ballot-leaders.js';
 import type { CheckerContext } from './context.js';
 import { isComplete, markException, valuesProposedIn } from './context.js';
 import { hiddenVoteContext, mayBeUnloggedVote } from './hidden-votes.js';
@@ -22,6 +24,7 @@ import { allowsShortcuts } from './reports.js';
 import { isForRival } from './shared-ballots.js';
 import type { AcceptorRecord } from './state.js';
 import { lowestChoosingBallot } from './substitute-reports.js';
+import type { SymbolTable } from './symbol-table.js';
 
 /** Where an entry comes from. A stream must still see whether an `awaited decision` follows. */
 export type Source = 'decision' | 'awaited decision' | 'report';
@@ -29,19 +32,16 @@ export type Source = 'decision' | 'awaited decision' | 'report';
 const recordOf = ({ symbols, state }: CheckerContext, node: string): AcceptorRecord =>
   state.acceptors[symbols.acceptors.indexOf(node)]!;
 
-/**
- * A mere acceptor hears neither decisions nor promises. A node that also promises below its promise
- * has more likely forgotten it.
- */
-function mayStore(checker: CheckerContext, node: string): boolean {
-  const { header } = checker.symbols;
+/** A mere acceptor hears neither decisions nor promises. */
+export function hasStoringRole(header: TraceHeader, node: string): boolean {
   const roles = header.nodes.find(({ id }) => id === node)?.roles ?? [];
-  return (
-    allowsShortcuts(header) &&
-    (roles.includes('leader') || roles.includes('learner')) &&
-    recordOf(checker, node).hasLoweredPromise !== true
-  );
+  return allowsShortcuts(header) && (roles.includes('leader') || roles.includes('learner'));
 }
+
+/** A node that also promises below its promise has more likely forgotten it. */
+const mayStore = (checker: CheckerContext, node: string): boolean =>
+  hasStoringRole(checker.symbols.header, node) &&
+  recordOf(checker, node).hasLoweredPromise !== true;
 
 function canBeVote(checker: CheckerContext, node: string, vote: Vote): boolean {
   const acceptor = checker.symbols.acceptors.indexOf(node);
@@ -83,11 +83,14 @@ function decisionAsSource(checker: CheckerContext, node: string, entry: Vote): S
 }
 
 function campaignsFor({ symbols, state }: CheckerContext, node: string, ballot: Ballot): boolean {
-  return (
-    state.ballotOwners.some((owner) => owner.ballot === ballot && owner.at === node) ||
-    (symbols.usersOf !== undefined &&
-      (symbols.namedLeaderOf(ballot) === node || symbols.usersOf(ballot).leaders.includes(node)))
-  );
+  if (state.ballotOwners.some((owner) => owner.ballot === ballot && owner.at === node)) return true;
+  return symbols.usersOf !== undefined && knownLeadersOf(symbols, ballot).includes(node);
+}
+
+/** Needs a whole trace. Other slots count only if this one shows no leader. */
+export function knownLeadersOf(symbols: SymbolTable, ballot: Ballot): readonly string[] {
+  const leaders = [symbols.namedLeaderOf(ballot) ?? [], symbols.usersOf!(ballot).leaders].flat();
+  return leaders.length > 0 ? leaders : leadersInLog(symbols.header, symbols.tokenOf?.(ballot));
 }
 
 function reportsTo(checker: CheckerContext, node: string): Vote[] {
@@ -196,11 +199,20 @@ export function awaitsSource(checker: CheckerContext, node: string, entry: Vote)
   return mayBeReported || mayBeChosen;
 }
 
-/** Says what to log if the event lacks only a decision to be a stored entry. */
-export const storedEntryAdvice = (checker: CheckerContext, node: string, entry: Vote): string =>
-  checker.state.chosenOrDecided.includes(entry.value) && needsSource(checker, node, entry)
+/** Says what to log if the event lacks only a decision or a prepare to be a stored entry. */
+export function storedEntryAdvice(checker: CheckerContext, node: string, entry: Vote): string {
+  const { state, symbols } = checker;
+  if (!needsSource(checker, node, entry)) return '';
+  const reportsToUnknown = state.acceptors
+    .flatMap(({ history }) => history.promises)
+    .filter(({ ballot }) => symbols.usersOf && knownLeadersOf(symbols, ballot).length === 0)
+    .flatMap(({ vote }) => vote ?? []);
+  if (!isComplete(checker, 'prepare') && takesReport(checker, node, entry, reportsToUnknown))
+    return '; a candidate that stores an entry from a promise must log its "prepare"';
+  return state.chosenOrDecided.includes(entry.value)
     ? '; a node that stores a decided entry must log "decided" before it'
     : '';
+}
 
 /** Returns the missing events with which the event would be a stored entry. */
 export function prerequisitesOfStoring(

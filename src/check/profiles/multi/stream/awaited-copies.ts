@@ -2,9 +2,9 @@
  * The first pass over per-node traces takes an `accepted` for a stored decision before it sees
  * whether the node's own decision follows. If none does, the slot becomes suspect here.
  */
-import type { TraceEvent, TraceHeader } from '../../../../trace/wire/wire.js';
+import type { AcceptedEvent, TraceEvent, TraceHeader } from '../../../../trace/wire/wire.js';
 import type { Learning, NextStep } from '../../../rules/awaited-decisions.js';
-import { AwaitedDecisions, withLearnings } from '../../../rules/awaited-decisions.js';
+import { AwaitedDecisions, entryKeyOf, withLearnings } from '../../../rules/awaited-decisions.js';
 import type { CheckerContext } from '../../../rules/context.js';
 import { markException } from '../../../rules/context.js';
 import type { TransitionOutcome } from '../slots/state-cache.js';
@@ -26,7 +26,7 @@ export class AwaitedCopies {
     this.decisions.feed(event);
   }
 
-  add(slot: number, event: TraceEvent, line: number, outcome: TransitionOutcome): void {
+  add(slot: number, event: AcceptedEvent, line: number, outcome: TransitionOutcome): void {
     const { nextState } = outcome.transition;
     const suspicion = { suspectedRules: ['promise-kept'], isCertain: false, nextState };
     let nextStep: NextStep | undefined;
@@ -41,8 +41,8 @@ export class AwaitedCopies {
     };
     const settle = (next: NextStep): void => {
       nextStep = next;
-      if (next === 'snapshot') this.recordLearning(slot, event.at, 'next');
-      if (next === 'other') this.recordLearning(slot, event.at, 'not next');
+      if (next === 'snapshot') this.recordLearning(slot, entryKeyOf(event), 'next');
+      if (next === 'other') this.recordLearning(slot, entryKeyOf(event), 'not next');
       // After a crash, another node's decision counts, and that may be merged later.
       if (next !== 'interruption') judge();
     };
@@ -50,10 +50,10 @@ export class AwaitedCopies {
     this.decisions.add(event.at, { slot, settle });
   }
 
-  private recordLearning(slot: number, node: string, learning: Learning): void {
+  private recordLearning(slot: number, key: string, learning: Learning): void {
     const learnings = this.learningsBySlot.get(slot) ?? new Map<string, Learning>();
-    if (learnings.get(node) !== 'not next')
-      this.learningsBySlot.set(slot, learnings.set(node, learning));
+    if (learnings.get(key) !== 'not next')
+      this.learningsBySlot.set(slot, learnings.set(key, learning));
   }
 
   end(): void {

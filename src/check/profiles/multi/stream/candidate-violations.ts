@@ -95,8 +95,11 @@ export class CandidateViolations {
       !isSerious
     )
       return false;
+    // One takeover can raise the same doubt in any number of valid slots.
+    const isDoubt = !isCertain && nextState !== undefined;
     const mayBeUnresolved =
-      this.blindSpots?.mayLackEvents === true &&
+      this.blindSpots !== undefined &&
+      (this.blindSpots.mayLackEvents || isDoubt) &&
       !suspectedRules.some((suspectedRule) => hasTrait(suspectedRule, 'contradiction'));
     const lacksOnlyQuorum =
       this.blindSpots !== undefined && suspectedRules.every((id) => QUORUM_RULES.includes(id));
