@@ -121,10 +121,13 @@ const mayBeUnresolved = (
 ): boolean =>
   visibility !== undefined && (visibility.spots.mayLackEvents || hasInferredReports === true);
 
-const UNLOGGED_DECISION: Resolution = {
-  needs: ['decided'],
-  blindSpots: [{ kind: 'inferred-events', eventKinds: ['decided'] }],
-};
+const byUnloggedKind = (kind: TraceEvent['kind']): Resolution => ({
+  needs: [kind],
+  blindSpots: [{ kind: 'inferred-events', eventKinds: [kind] }],
+});
+
+/** The events that can be the source of a stored entry, or show that it had one. */
+const SOURCE_KINDS = ['decided', 'promise', 'prepare'] as const;
 
 export class FindingClassifier {
   private lazyIndex: DecisionIndex | undefined;
@@ -152,7 +155,7 @@ export class FindingClassifier {
   ): Resolution | undefined {
     if (prerequisites.length === 0) return undefined;
     if (!mayBeUnresolved(this.compiledTrace, this.visibility))
-      return this.lacksInferredDecision(prerequisites) ? UNLOGGED_DECISION : undefined;
+      return this.resolveByUnloggedSource(prerequisites);
     const hasEnded = (node: string): boolean => this.index.node(node).lastLine < line;
     const resolve = (alternatives: readonly Prerequisite[]): Resolution | undefined =>
       this.classifyAt(this.index.eventsByLine.get(line)!, alternatives, hasEnded);
@@ -192,12 +195,13 @@ export class FindingClassifier {
     const alternatives = prerequisites.map((prerequisite) =>
       this.missingEvents(prerequisite, dependentEvent, mayHaveEnded),
     );
-    const resolution = resolveFinding(alternatives, spots);
+    const resolution =
+      resolveFinding(alternatives, spots) ?? this.resolveByUnloggedSource(prerequisites);
     if (
       resolution === undefined &&
       this.mayFollowUnloggedDecisions(dependentEvent.event, prerequisites)
     )
-      return UNLOGGED_DECISION;
+      return byUnloggedKind('decided');
     const { at } = dependentEvent.event;
     const mayFollow = prerequisites.find((each) => each.mayFollow === true);
     if (resolution === undefined && mayFollow !== undefined && !spots.hasClosedEnd(at))
@@ -208,30 +212,27 @@ export class FindingClassifier {
       (missingEvents, position) =>
         prerequisites[position]!.changesReport === true && this.mayBeInferred(missingEvents),
     );
-    return isExplained
-      ? { needs: ['accepted'], blindSpots: [{ kind: 'inferred-events', eventKinds: ['accepted'] }] }
-      : undefined;
+    return isExplained ? byUnloggedKind('accepted') : undefined;
   }
 
-  /** Without every decision, a trace cannot show what a node knew when it trimmed or copied. */
+  /** Without every decision, a trace cannot show what a node knew when it trimmed. */
   private mayFollowUnloggedDecisions(
     event: TraceEvent,
     prerequisites: readonly Prerequisite[],
   ): boolean {
     return (
-      this.lacksInferredDecision(prerequisites) ||
-      (compactedBy(event)?.includes(event.at) === true &&
-        mayOmitDecisions(this.compiledTrace.header) &&
-        prerequisites.some(({ kind }) => kind === 'decided'))
+      compactedBy(event)?.includes(event.at) === true &&
+      mayOmitDecisions(this.compiledTrace.header) &&
+      prerequisites.some(({ kind }) => kind === 'decided')
     );
   }
 
-  /** This holds even for a whole run, because the nodes need not log such a decision. */
-  private lacksInferredDecision(prerequisites: readonly Prerequisite[]): boolean {
-    return (
-      !this.compiledTrace.isComplete('decided') &&
-      prerequisites.some(({ mayBeInferred }) => mayBeInferred === true)
+  /** This holds even for a whole run, because the nodes need not log such an event. */
+  private resolveByUnloggedSource(prerequisites: readonly Prerequisite[]): Resolution | undefined {
+    const source = prerequisites.find(
+      ({ kind, mayBeInferred }) => mayBeInferred === true && !this.compiledTrace.isComplete(kind),
     );
+    return source && byUnloggedKind(source.kind);
   }
 
   /**
@@ -334,7 +335,8 @@ export function createClassifyingContext(
     ...createCheckerContext(compiledTrace),
     resolutions,
     shortQuorums: new Map(),
-    ...((mayBeUnresolved(compiledTrace, visibility) || !compiledTrace.isComplete('decided')) &&
+    ...((mayBeUnresolved(compiledTrace, visibility) ||
+      !SOURCE_KINDS.every(compiledTrace.isComplete)) &&
       classifier && { onFinding }),
   };
 }

@@ -85,6 +85,11 @@ describe('a leader that stores before it sends', () => {
     expect(await outcomesOf(run)).not.toContain('conforms'),
   );
 
+  it('may report a vote that it never sent, if votes are unlogged', async () =>
+    expect(await outcomesOf([...ELECTED, ...TAKEOVER, ...CHOICE_IN_3], [['accepted']])).toEqual([
+      'conforms',
+    ]));
+
   it('is checked in a trace that starts late', async () => {
     const check = (run: string[]) => outcomesOf(run, [['prepare']], undefined, {}, 'log');
     expect(await check(rounds(50, 20))).toEqual(['conforms']);

@@ -78,6 +78,9 @@ export function openedByPromise(
   );
 }
 
+const isElected = (checker: CheckerContext, at: string, vote: Vote): boolean =>
+  isProposalJustified(checker, vote, { at }, (rule) => rule !== 'accept-takes-highest-vote');
+
 /** Tells whether a vote that has no proposal yet comes from the ballot's leader, and so is one. */
 export function proposesByVote(
   checker: CheckerContext,
@@ -93,10 +96,8 @@ export function proposesByVote(
   // A vote that differs from the ballot's proposal, and is never sent, is just a wrong vote.
   if (proposed.length > 0) return undefined;
   const leadership = leadershipOf(checker, node, vote.ballot, voters);
-  // No node is blamed as a leader unless it is shown to be one.
-  return leadership === 'presumed' && !isProposalJustified(checker, vote, { at: node })
-    ? undefined
-    : leadership;
+  // Without an election, nothing suggests that the ballot has a leader at all.
+  return leadership === 'presumed' && !isElected(checker, node, vote) ? undefined : leadership;
 }
 
 export function proposeByVote(
@@ -112,7 +113,7 @@ export function proposeByVote(
   if (leadership === 'presumed') checker.onPresumedLeader?.(vote.ballot);
 }
 
-/** Records the votes in a report that a leader stored just before a crash, and never logged or sent. */
+/** Records the votes in a report that a leader has stored, but neither logged nor sent. */
 export function revealOwnVotes(
   checker: CheckerContext,
   { at, votes = [] }: PromiseEvent | RestartEvent | StateEvent,
@@ -121,19 +122,22 @@ export function revealOwnVotes(
   const { symbols, state } = checker;
   const acceptor = symbols.acceptors.indexOf(at);
   const record = state.acceptors[acceptor];
-  if (record?.ballotAtCrash === undefined) return;
+  const logsVotes = isComplete(checker, 'accepted');
+  if (record === undefined || (logsVotes && record.ballotAtCrash === undefined)) return;
+  const precedesCrash = ({ ballot }: Vote): boolean =>
+    ballot <= record.ballotAtCrash! || !symbols.needsPhase1(ballot);
   for (const vote of translateVotes(symbols, votes)) {
     if (valuesProposedIn(checker, vote.ballot).length > 0 || state.hasStored(acceptor, vote))
       continue;
     const leadership = proposesByVote(checker, at, vote);
     const wasPossible =
       leadership !== undefined &&
-      (vote.ballot <= record.ballotAtCrash || !symbols.needsPhase1(vote.ballot)) &&
+      (logsVotes ? precedesCrash(vote) : leadership === 'shown') &&
       allows(hiddenVoteWasPossible, { history: record.history, vote, cameLate: false }) &&
-      isProposalJustified(checker, vote, { at });
+      isElected(checker, at, vote);
     if (!wasPossible) continue;
     const site = { at, line, got: () => `a report of ${showVote(vote, symbols.names)}` };
-    markException(checker, 'interrupted-vote');
+    if (logsVotes) markException(checker, 'interrupted-vote');
     proposeByVote(checker, vote, leadership, site);
     recordVote(checker, acceptor, vote, false, site);
   }

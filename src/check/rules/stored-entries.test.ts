@@ -345,6 +345,14 @@ describe('an entry that a promise reports [promise-kept]', () => {
     },
   );
 
+  it('is unresolved if its promise, or the prepare that shows the candidate, may be unlogged', async () => {
+    expect(await outcomesOf(MERGED, [['prepare']])).toEqual(['inconclusive']);
+    const complete = ['prepare', 'accept', 'accepted', 'decided'];
+    expect(
+      await outcomesOf([...VOTED_X, ...CAMPAIGN, ENTRY], [[]], undefined, { complete }),
+    ).toEqual(['inconclusive']);
+  });
+
   it('may be recovered and reported', async () =>
     expect(await outcomesOf([...MERGED, 'n1 restart 1:x', ...REPORT])).toEqual(['conforms']));
 
@@ -360,6 +368,7 @@ describe('an entry that a promise reports [promise-kept]', () => {
         'n1 promise 3',
         'n2 promise 3 1:x',
         ENTRY,
+        'n3 accept 3 x',
       ],
       'it replaces a higher vote': [...VOTED_X, ...ADOPTS_X, ENTRY],
     }),

@@ -1,7 +1,8 @@
 /** Applies model/rules/stored-entries.ts to the `accepted` events that cannot be votes. */
 import { allows } from '../../../model/guard.js';
-import { hasVote, highestVote, maxBal } from '../../../model/history.js';
+import { hasVote, highestPromise, highestVote, maxBal } from '../../../model/history.js';
 import { promisesForBallot } from '../../../model/leader.js';
+import { distinct } from '../../../model/learner.js';
 import { hiddenVoteWasPossible } from '../../../model/rules/acceptor-rules.js';
 import {
   showsStoredEntry,
@@ -9,6 +10,7 @@ import {
   storesReport,
 } from '../../../model/rules/stored-entries.js';
 import type { Ballot, Vote } from '../../../model/types.js';
+import { sameVote } from '../../../model/types.js';
 import type { TraceHeader } from '../../trace/wire/wire.js';
 import type { Learning } from './awaited-decisions.js';
 import { leadersInLog } from './ballot-leaders.js';
@@ -109,14 +111,29 @@ const takesReport = (
 ): boolean =>
   allows(storesReport, { entry, reports, vote: highestVote(recordOf(checker, node).history) });
 
-/** Returns the peers that have voted for the entry, but not yet promised the node's latest ballot. */
-function possibleReporters(checker: CheckerContext, node: string, entry: Vote): string[] {
-  const ballot = highestLedBallot(checker.state.ballotOwners, node);
-  if (ballot <= entry.ballot || !takesReport(checker, node, entry)) return [];
-  return checker.symbols.acceptors.filter((peer) => {
-    const { history } = recordOf(checker, peer);
-    return hasVote(history, entry) && promisesForBallot(history, ballot).length === 0;
-  });
+/** Returns the missing promises or prepare with which the entry would have been reported to the node. */
+function prerequisitesOfReport(checker: CheckerContext, node: string, entry: Vote): Prerequisite[] {
+  const { symbols, state } = checker;
+  if (symbols.usersOf === undefined || !takesReport(checker, node, entry)) return [];
+  const promised = highestPromise(recordOf(checker, node).history);
+  const ballots = distinct([highestLedBallot(state.ballotOwners, node), promised]);
+  return ballots
+    .filter((ballot) => ballot > entry.ballot)
+    .flatMap((ballot) => {
+      const isOwn = campaignsFor(checker, node, ballot);
+      if (!isOwn && knownLeadersOf(symbols, ballot).length > 0) return [];
+      return symbols.acceptors.flatMap((peer) => {
+        const { history } = recordOf(checker, peer);
+        const promises = promisesForBallot(history, ballot);
+        if (!isOwn && promises.some(({ vote }) => sameVote(vote, entry)))
+          return ownEvent('prepare', node, ballot);
+        const mayReport = promises.length === 0 && hasVote(history, entry);
+        return mayReport && (isOwn || !isComplete(checker, 'prepare'))
+          ? ownEvent('promise', peer, ballot)
+          : [];
+      });
+    })
+    .map((prerequisite) => ({ ...prerequisite, mayBeInferred: true }));
 }
 
 function sourceOf(checker: CheckerContext, node: string, entry: Vote): Source | undefined {
@@ -124,7 +141,8 @@ function sourceOf(checker: CheckerContext, node: string, entry: Vote): Source | 
   if (decision === 'decision') return decision;
   const isReported =
     takesReport(checker, node, entry, reportsTo(checker, node)) ||
-    (checker.symbols.assumesSources === true && possibleReporters(checker, node, entry).length > 0);
+    (checker.symbols.assumesSources === true &&
+      prerequisitesOfReport(checker, node, entry).length > 0);
   return isReported ? 'report' : decision;
 }
 
@@ -201,13 +219,9 @@ export function awaitsSource(checker: CheckerContext, node: string, entry: Vote)
 
 /** Says what to log if the event lacks only a decision or a prepare to be a stored entry. */
 export function storedEntryAdvice(checker: CheckerContext, node: string, entry: Vote): string {
-  const { state, symbols } = checker;
+  const { state } = checker;
   if (!needsSource(checker, node, entry)) return '';
-  const reportsToUnknown = state.acceptors
-    .flatMap(({ history }) => history.promises)
-    .filter(({ ballot }) => symbols.usersOf && knownLeadersOf(symbols, ballot).length === 0)
-    .flatMap(({ vote }) => vote ?? []);
-  if (!isComplete(checker, 'prepare') && takesReport(checker, node, entry, reportsToUnknown))
+  if (prerequisitesOfReport(checker, node, entry).some(({ kind }) => kind === 'prepare'))
     return '; a candidate that stores an entry from a promise must log its "prepare"';
   return state.chosenOrDecided.includes(entry.value)
     ? '; a node that stores a decided entry must log "decided" before it'
@@ -221,10 +235,9 @@ export function prerequisitesOfStoring(
   entry: Vote,
 ): Prerequisite[] {
   if (!needsSource(checker, node, entry)) return [];
-  const ballot = highestLedBallot(checker.state.ballotOwners, node);
   return [
     ...prerequisitesOfDecision(checker, node, entry),
-    ...possibleReporters(checker, node, entry).map((peer) => ownEvent('promise', peer, ballot)),
+    ...prerequisitesOfReport(checker, node, entry),
   ];
 }
 

@@ -44,7 +44,9 @@ export function textbookEvents(
     const onOwnProposal = (vote: Vote): void => {
       // A vote that only a report reveals was cast before the crash.
       const position =
-        kind === 'accepted' ? -1 : result.findIndex((each) => each.line === crashPositions.get(at));
+        kind === 'accepted' || !compiledTrace.isComplete('accepted')
+          ? -1
+          : result.findIndex((each) => each.line === crashPositions.get(at));
       const proposal = { event: proposalOf(compiledTrace, event, vote), line };
       result.splice(position < 0 ? result.length : position, 0, proposal);
     };
