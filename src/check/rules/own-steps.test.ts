@@ -126,6 +126,21 @@ describe('a node that does not lead the ballot', () => {
     expect(await outcomesOf([...DECIDED_X, ...steps])).toEqual(['promise-has-prepare']),
   );
 
+  it('is blamed for its vote, even if it promises later in another slot', async () => {
+    const past = ['n2 prepare 1 slot=1', 'n1 accepted 1 x slot=2'];
+    expect(await outcomesOf([...past, 'n1 promise 1 slot=3'])).toEqual(['vote-has-proposal']);
+  });
+
+  it('is told apart by its roles', async () => {
+    const nodes: TraceHeader['nodes'] = [
+      { id: 'n1', roles: ['acceptor'] },
+      { id: 'n3', roles: ['acceptor', 'leader'] },
+    ];
+    expect(await outcomesOf(['n1 accepted 1 x'], [[]], undefined, { nodes })).toEqual([
+      'vote-has-proposal',
+    ]);
+  });
+
   it('is told apart by the owner that the ballot names', async () => {
     const check = (owner: string) =>
       outcomesOf(

@@ -409,6 +409,28 @@ describe('a stored entry in a longer history', () => {
     expect(expected).toContain('must log its "prepare"');
   });
 
+  it('cannot come from a promise to a rival for a shared ballot', async () => {
+    const run = [
+      ...VOTED_X,
+      ...CAMPAIGN,
+      'n3 prepare 3',
+      'n2 promise 3 1:x >n3',
+      'n1 accepted 1 x',
+    ];
+    const ballots = { kind: 'integer', shared: true } as const;
+    expect(await outcomesOf(run, [[]], undefined, { version: '1.9', ballots })).toEqual([
+      'promise-kept',
+    ]);
+  });
+
+  it('may precede the proposal of the ballot under which it is stored', async () => {
+    const run = [
+      ...[...DECIDED_X, 'n3 prepare 3', 'n3 promise 3 1:x', 'n1 accepted 3 x', 'n1 decided x'],
+      ...['n1 promise 3', 'n3 accept 3 x'],
+    ];
+    expect(await outcomesOf(run)).toEqual(['conforms']);
+  });
+
   it('may be adopted in more slots than the second pass examines', async () => {
     const inAllSlots = (...steps: string[]): string[] =>
       steps.flatMap((step) => Array.from({ length: 55 }, (_, index) => `${step}@${index + 1}`));
