@@ -85,6 +85,15 @@ describe('a leader that stores before it sends', () => {
     expect(await outcomesOf(run)).not.toContain('conforms'),
   );
 
+  it('keeps its pair ballot in the search for unlogged events', async () => {
+    const run = [...DECIDED_X, 'n3 promise ballot=[2,n3]'].map((step) =>
+      step.replace(' 1', ' ballot=[1,n2]'),
+    );
+    expect(
+      await outcomesOf(run, [['accept'], ['accepted']], undefined, { ballots: { kind: 'pair' } }),
+    ).toEqual(['conforms']);
+  });
+
   it('is checked in a trace that starts late', async () => {
     const check = (run: string[]) => outcomesOf(run, [['prepare']], undefined, {}, 'log');
     expect(await check(rounds(50, 20))).toEqual(['conforms']);

@@ -15,6 +15,7 @@ import type {
   TraceEvent,
   TraceHeader,
 } from '../../../trace/wire/wire.js';
+import { withLeadersInLog } from '../../rules/ballot-leaders.js';
 import type { CompiledTrace } from '../../rules/compile.js';
 import { compileTrace } from '../../rules/compile.js';
 import { checkEvent } from '../../rules/check-event.js';
@@ -82,7 +83,8 @@ export function buildWitness(steps: CandidateRun): Witness {
       ({ roles }) => roles.includes('leader') && !roles.includes('acceptor'),
     );
   const header: TraceHeader = {
-    ...completeHeader,
+    // The witness numbers its ballots anew, so the other slots say nothing about them.
+    ...withLeadersInLog(completeHeader, () => []),
     complete: completeHeader.complete.filter((kind) => kind !== 'prepare' || !dependsOnOwners),
     ballots: { kind: 'integer' },
     order: 'total',
