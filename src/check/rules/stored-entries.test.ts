@@ -431,6 +431,16 @@ describe('a stored entry in a longer history', () => {
     expect(await outcomesOf(run)).toEqual(['conforms']);
   });
 
+  it('may be adopted first and fetched later', async () => {
+    const adoption = ['n1 accepted 1 x', 'n1 accepted 3 x', 'n1 accept 3 x'];
+    expect(await outcomesOf([...DECIDED_X, ...TAKEOVER, ...adoption, ...COPY])).toEqual([
+      'conforms',
+    ]);
+    expect(await outcomesOf([...VOTED_X, ...TAKEOVER, ...adoption, 'n1 accepted 1 x'])).toEqual([
+      'promise-kept',
+    ]);
+  });
+
   it('may be adopted in more slots than the second pass examines', async () => {
     const inAllSlots = (...steps: string[]): string[] =>
       steps.flatMap((step) => Array.from({ length: 55 }, (_, index) => `${step}@${index + 1}`));

@@ -72,7 +72,9 @@ function decisionAsSource(checker: CheckerContext, node: string, entry: Vote): S
   const { state, symbols } = checker;
   const decided = symbols.isInOrder ? state.decided : [state.decisionOf(node) ?? []].flat();
   if (allows(storesDecision, { entry, decided })) return 'decision';
-  const decidesNext = learningOf(checker, node, entry) === 'next';
+  // A candidate may adopt an entry and fetch it later. Only what follows the first write is known.
+  const isRepeat = !symbols.isInOrder && state.hasStored(symbols.acceptors.indexOf(node), entry);
+  const decidesNext = isRepeat || learningOf(checker, node, entry) === 'next';
   if (symbols.assumesSources !== true && (symbols.isInOrder || !decidesNext)) return undefined;
   // If votes are unlogged, the rule for decisions checks that the value can be chosen.
   const isChosen =
