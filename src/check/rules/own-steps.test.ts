@@ -90,6 +90,15 @@ describe('a leader that stores before it sends', () => {
       'conforms',
     ]));
 
+  it('keeps its pair ballot in the search for unlogged events', async () => {
+    const run = [...DECIDED_X, 'n3 promise ballot=[2,n3]'].map((step) =>
+      step.replace(' 1', ' ballot=[1,n2]'),
+    );
+    expect(
+      await outcomesOf(run, [['accept'], ['accepted']], undefined, { ballots: { kind: 'pair' } }),
+    ).toEqual(['conforms']);
+  });
+
   it('is checked in a trace that starts late', async () => {
     const check = (run: string[]) => outcomesOf(run, [['prepare']], undefined, {}, 'log');
     expect(await check(rounds(50, 20))).toEqual(['conforms']);
@@ -130,6 +139,21 @@ describe('a node that does not lead the ballot', () => {
   )('needs a prepare if %s [promise-has-prepare]', async (_, steps) =>
     expect(await outcomesOf([...DECIDED_X, ...steps])).toEqual(['promise-has-prepare']),
   );
+
+  it('is blamed for its vote, even if it promises later in another slot', async () => {
+    const past = ['n2 prepare 1 slot=1', 'n1 accepted 1 x slot=2'];
+    expect(await outcomesOf([...past, 'n1 promise 1 slot=3'])).toEqual(['vote-has-proposal']);
+  });
+
+  it('is told apart by its roles', async () => {
+    const nodes: TraceHeader['nodes'] = [
+      { id: 'n1', roles: ['acceptor'] },
+      { id: 'n3', roles: ['acceptor', 'leader'] },
+    ];
+    expect(await outcomesOf(['n1 accepted 1 x'], [[]], undefined, { nodes })).toEqual([
+      'vote-has-proposal',
+    ]);
+  });
 
   it('is told apart by the owner that the ballot names', async () => {
     const check = (owner: string) =>
