@@ -95,6 +95,8 @@ export function proposesByVote(
   if (proposals.some(({ at, value }) => at === node && value === vote.value)) return 'shown';
   // A vote that differs from the ballot's proposal, and is never sent, is just a wrong vote.
   if (proposed.length > 0) return undefined;
+  // Other votes show that a proposal is missing from the trace, and that may have been "any".
+  if (symbols.fast !== undefined && voters.some((voter) => voter !== node)) return undefined;
   const leadership = leadershipOf(checker, node, vote.ballot, voters);
   // Without an election, nothing suggests that the ballot has a leader at all.
   return leadership === 'presumed' && !isElected(checker, node, vote) ? undefined : leadership;

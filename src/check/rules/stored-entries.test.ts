@@ -414,7 +414,11 @@ describe('a stored entry in a longer history', () => {
   it('needs a prepare, or a proposal in any slot, to show who got the promise', async () => {
     const run = [...VOTED_X, ...TAKEOVER, 'n1 accepted 1 x'];
     expect(await outcomesOf([...run, 'n1 accept 3 y slot=2'], [['prepare']])).toEqual(['conforms']);
-    const [expected] = await outcomesOf(run, [['prepare']], ({ first }) => first!.expected);
+    const [expected] = await outcomesOf(
+      run,
+      [['prepare']],
+      ({ evidence }) => (evidence!.gaps[0] as { expected: string }).expected,
+    );
     expect(expected).toContain('must log its "prepare"');
   });
 

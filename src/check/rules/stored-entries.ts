@@ -208,10 +208,15 @@ export function awaitsSource(checker: CheckerContext, node: string, entry: Vote)
   if (!needsSource(checker, node, entry)) return false;
   const source = sourceOf(checker, node, entry);
   if (source !== undefined) return false;
+  const isUnclaimed = (ballot: Ballot): boolean =>
+    !isComplete(checker, 'prepare') &&
+    checker.symbols.usersOf !== undefined &&
+    knownLeadersOf(checker.symbols, ballot).length === 0;
   const mayBeReported =
     takesReport(checker, node, entry) &&
     recordOf(checker, node).history.promises.some(
-      ({ ballot }) => ballot > entry.ballot && campaignsFor(checker, node, ballot),
+      ({ ballot }) =>
+        ballot > entry.ballot && (campaignsFor(checker, node, ballot) || isUnclaimed(ballot)),
     );
   const mayBeChosen =
     learningOf(checker, node, entry) !== 'not next' &&

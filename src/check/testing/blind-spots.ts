@@ -42,6 +42,14 @@ export class OracleBlindSpots {
     if (nextEvent?.kind === 'lost' && nextEvent.at === node) return true;
     if (hasEventCount) return false;
     if (nextEvent === undefined && order === 'per-node') return true;
+    // An empty first promise for the whole log is the sign of a new node (spec/evidence.md).
+    const isNew =
+      nextEvent?.at === node &&
+      nextEvent.kind === 'promise' &&
+      nextEvent.ballot === 1 &&
+      nextEvent.votes?.length === 0 &&
+      (nextEvent.from ?? Infinity) <= 1;
+    if (isNew && kind === 'accepted') return false;
     return progress[index] === 0 && this.startsLate(node);
   }
 

@@ -102,9 +102,7 @@ export class SlotRules implements CompletionRules<SlotState> {
         return this.assignLeader(state, at, ballot);
       case 'promise':
         return this.reportsLastVote(state, event)
-          ? this.openByPromise(state, event).flatMap((opened) =>
-              this.promise(opened, at, ballot, event.votes?.length === 0),
-            )
+          ? this.promise(state, at, ballot, event.votes?.length === 0)
           : [];
       case 'accept':
         return values.flatMap((value) => this.propose(state, at, ballot, value));
@@ -252,7 +250,9 @@ export class SlotRules implements CompletionRules<SlotState> {
   ): SlotState[] {
     const { promises } = state.acceptors[node];
     const votes = entriesOf(state.acceptors[node]);
-    if (!this.isBallotPrepared(state, ballot)) return [];
+    // A leader's own promise needs no prepare, but no other node can answer it.
+    const isOwn = this.logsPromise(node, ballot) && this.mayLead(node, ballot, 'promise');
+    if (!this.isBallotPrepared(state, ballot) && !isOwn) return [];
     if (ballot < highestBallotIn(promises) && promises[ballot] === undefined) return [];
     const promisedState = withAcceptor(state, node, {
       promises: {
@@ -313,7 +313,8 @@ export class SlotRules implements CompletionRules<SlotState> {
       const isAllowed =
         this.mayEndPhase1Early(state, ballot, value) ||
         quorums.some((quorum) => this.quorumAllowsValue(state, quorum, ballot, value));
-      if (!isAllowed || !this.isBallotPrepared(state, ballot)) return [];
+      const hasOwnPromise = state.acceptors[node].promises[ballot] !== undefined;
+      if (!isAllowed || !(hasOwnPromise || this.isBallotPrepared(state, ballot))) return [];
     }
     const proposals = { ...state.proposals, [ballot]: value };
     return this.assignLeader({ ...state, proposals }, node, ballot);
@@ -378,13 +379,6 @@ export class SlotRules implements CompletionRules<SlotState> {
     return (requests.length > 0 ? requests : answers).every(({ at }) => at === node);
   }
 
-  /** A leader's own promise is its prepare. */
-  private openByPromise(state: SlotState, { at, ballot = 0 }: LogEvent): SlotState[] {
-    return !this.isBallotPrepared(state, ballot) && this.mayLead(at, ballot, 'promise')
-      ? this.assignLeader(state, at, ballot)
-      : [state];
-  }
-
   /** A leader's own vote is its proposal, and must meet the rules for both. */
   private voteOrPropose(
     state: SlotState,
@@ -417,20 +411,37 @@ export class SlotRules implements CompletionRules<SlotState> {
     ];
   }
 
-  /** Returns true if a promise to the node has reported the entry, which is above the node's votes. */
+  private logsPromise(node: NodeId, ballot: number): boolean {
+    return this.events.some(
+      (event) => event.kind === 'promise' && event.at === node && event.ballot === ballot,
+    );
+  }
+
+  /**
+   * Returns true if a promise to the node has reported the entry, which is above the node's votes.
+   * Like any exception, that needs a sign in the log: the node's own promise, and the entry at a peer.
+   */
   private wasReported(
     { acceptors, leaders }: SlotState,
     node: NodeId,
     ballot: number,
     value: string,
   ): boolean {
-    const ownBallots = BALLOTS.filter((own) =>
-      leaders[own] === undefined
-        ? this.blindSpots.isKindUnlogged('prepare') &&
-          !this.log.events.some(
-            (event) => event.kind === 'accept' && event.ballot === own && event.at !== node,
-          )
-        : leaders[own] === node,
+    const isHeldByPeer = this.events.some(
+      (event) =>
+        event.at !== node &&
+        (event.kind === 'accepted' ? [event] : this.reportedVotes(event)).some(
+          (vote) => vote.ballot === ballot,
+        ),
+    );
+    const ownBallots = BALLOTS.filter((own) => isHeldByPeer && this.logsPromise(node, own)).filter(
+      (own) =>
+        leaders[own] === undefined
+          ? this.blindSpots.isKindUnlogged('prepare') &&
+            !this.log.events.some(
+              (event) => event.kind === 'accept' && event.ballot === own && event.at !== node,
+            )
+          : leaders[own] === node,
     );
     return (
       ballot > highestBallotIn(acceptors[node].votes) &&
@@ -443,8 +454,11 @@ export class SlotRules implements CompletionRules<SlotState> {
   }
 
   private isDecided(state: SlotState, event: LogEvent, value: string): boolean {
+    const isRepeat =
+      this.log.order === 'per-node' &&
+      state.acceptors[event.at].stored[event.ballot ?? 0] === value;
     return (
-      this.mayKnowDecision(event) &&
+      (isRepeat || this.mayKnowDecision(event)) &&
       this.ballots.some(
         (ballot) =>
           this.showsChoice(state, ballot) &&
