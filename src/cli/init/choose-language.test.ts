@@ -1,6 +1,6 @@
 import { readFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { initProject } from './init.js';
 import { createProject } from './testing/projects.js';
 import { initVectors } from './vectors.js';
@@ -71,4 +71,23 @@ it.each(['CMakeLists.txt', 'paxos.cpp'])('points a project with %s to drive', as
 it('offers the C acceptor to a project that has only a Makefile', async () => {
   const dir = projectWith(['Makefile', 'paxos.c']);
   expect(await initProject({ dir, what: 'acceptor' })).toMatchObject({ language: 'c' });
+});
+
+it('offers the Java host to a Scala project', async () => {
+  const dir = projectWith(['build.sbt', 'Paxos.scala']);
+  await expect(initProject({ dir, what: 'cluster' })).rejects.toMatchObject({
+    hint: expect.stringContaining('--language java --template cluster'),
+  });
+  expect((await initProject({ dir, what: 'cluster', language: 'java' })).written).not.toEqual([]);
+});
+
+it.each([
+  [[], true],
+  [['paxos.mjs'], false],
+])('says why it takes %j for JavaScript: %s', async (names, saysWhy) => {
+  const log = vi.spyOn(console, 'log').mockImplementation(() => undefined);
+  await initProject({ dir: projectWith(names, ONLY_PAXCHECK), what: 'cluster' }, true);
+  const printed = log.mock.calls.join();
+  log.mockRestore();
+  expect(printed.includes('because the folder has a package.json')).toBe(saysWhy);
 });

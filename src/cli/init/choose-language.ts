@@ -4,10 +4,11 @@ import { dirname, resolve } from 'node:path';
 import { createInterface } from 'node:readline/promises';
 import { quoteArgument } from '../../base/shell.js';
 import { UsageError } from '../../base/usage-error.js';
-import { detectLanguages } from './detect-languages.js';
+import { detectLanguages, languagesOfSources } from './detect-languages.js';
 import { LANGUAGES, languagesFor } from './languages.js';
 import type { TemplateKind } from './languages.js';
 import { listProjectFiles } from './project.js';
+import { print } from '../terminal/print.js';
 
 const WITHOUT_TEMPLATE: Readonly<Record<TemplateKind, string>> = {
   logs: "Write the traces yourself, as paxcheck's docs/guides/trace-your-tests.md describes.",
@@ -17,8 +18,12 @@ const WITHOUT_TEMPLATE: Readonly<Record<TemplateKind, string>> = {
     'To write your own runner, get the files and their specification with "paxcheck vectors --out paxos-vectors".',
 };
 
+const JVM_LANGUAGES = ['clojure', 'groovy', 'kotlin', 'scala'];
+
 /** Says what to do in a language that lacks this template. C++ can start from the C example. */
 export function adviceWithoutTemplate(language: string, kind: TemplateKind): string {
+  if (kind === 'cluster' && JVM_LANGUAGES.includes(language))
+    return 'The Java host serves any JVM language: run "paxcheck init --language java --template cluster".';
   if (!['c', 'c++'].includes(language)) return WITHOUT_TEMPLATE[kind];
   const example =
     '"paxcheck drive" tests C and C++ through a small adapter. For an example in C, run "paxcheck init --language c --template acceptor".';
@@ -58,6 +63,10 @@ export async function chooseLanguage(
       `${adviceWithoutTemplate(language, kind)} Or pass one of these to --language: ${supportedLanguages}.`,
     );
   requireBuildFolder(folder, language);
+  if (canPrompt && language === 'javascript' && !languagesOfSources(folder).includes(language))
+    print(
+      `Using javascript because the folder has a package.json. To choose another language, pass --language (${supportedLanguages}).\n`,
+    );
   return language;
 }
 

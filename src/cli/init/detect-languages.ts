@@ -47,7 +47,7 @@ const isScripting = (language: string): boolean => SCRIPTING_LANGUAGES.includes(
 /** A language with a smaller share of the source files is taken for helper code. */
 const MIN_SHARE_OF_SOURCES = 0.2;
 
-function languagesOfSources(folder: string): string[] {
+export function languagesOfSources(folder: string): string[] {
   const extensions = listProjectFiles(folder).map((file) => extname(file));
   const counts = Object.entries(SOURCE_EXTENSIONS).map(([language, own]) => ({
     language,
