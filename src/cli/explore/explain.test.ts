@@ -1,8 +1,10 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { afterEach, expect, test, vi } from 'vitest';
-import { PROPERTIES } from '../../../model/properties/invariants.js';
+import { PROPERTIES, REGISTER_PROPERTIES } from '../../../model/properties/invariants.js';
 import { EVERY_RULE } from '../../../model/rules/rules.js';
 import { explainCommand } from './explain.js';
+import { EXCEPTIONS } from '../../../model/rules/exceptions.js';
+import { TRACE_ERROR_CODES } from '../../trace/parse/errors.js';
 
 function explain(...args: string[]): string {
   const log = vi.spyOn(console, 'log').mockImplementation(() => undefined);
@@ -31,7 +33,8 @@ const PRINTED_IDS = {
   // The runners' own fixtures invent rules.
   sources: ['src/check/', 'src/drive/', 'src/history/', 'src/report/', 'src/vectors/']
     .flatMap((folder) => readFiles(folder, /^(?!fixtures).*(?<!\.test)\.ts$/))
-    .flatMap((text) => captures(text, /(?:\brule(?:Id)?:|RULE =) '([\w-]+)'/g)),
+    .flatMap((text) => captures(text, /(?:\brule(?:Id)?:|\bproperty:|RULE =) '([\w-]+)'/g)),
+  adapterErrors: captures(read('src/drive/adapter/error.ts'), /^ +\| '(\w+)'/gm),
   models: captures(read('src/check/node-model/types.ts'), /^ +\| '([\w-]+)'/gm),
 };
 
@@ -45,6 +48,10 @@ test.each([
   ...new Set(Object.values(PRINTED_IDS).flat()),
   ...EVERY_RULE.map(({ id }) => id),
   ...PROPERTIES.map(({ name }) => name),
+  ...REGISTER_PROPERTIES.map(({ name }) => name),
+  ...Object.keys(EXCEPTIONS),
+  ...Object.values(TRACE_ERROR_CODES).flat(),
+  'UNKNOWN_KIND',
   'stuck',
   'assertion',
   'nondeterministic',
@@ -62,4 +69,10 @@ test.each([
 
 test('rejects an unknown id', () => {
   expect(() => explain('stuk')).toThrow('There is no topic named stuk.');
+});
+
+test('says what an exception allows, and what would expose a bug', () => {
+  expect(explain('copied-vote')).toMatch(
+    /promise-kept.*a stored entry whose value is decided[^]*before any node decides/,
+  );
 });

@@ -21,6 +21,7 @@ import type { HelpPage } from '../terminal/help.js';
 import { withHelp } from '../terminal/help.js';
 import { UsageError } from '../../base/usage-error.js';
 import { print } from '../terminal/print.js';
+import { readSpecTopics } from './spec-topics.js';
 
 const HELP: HelpPage = {
   examples: [
@@ -35,12 +36,14 @@ const SECTION_TITLES = {
   level: 'Refinement levels',
   step: 'Steps of the derivation in "Paxos Made Simple"',
   property: 'Properties',
-  rule: 'Rules and other findings in reports',
+  rule: 'Rules, exceptions and other ids in reports',
 } as const;
+
+const listReportTopics = () => [...RULE_TOPICS, ...readSpecTopics()];
 
 const listTopics = () => [
   ...listExplainTopics(),
-  ...RULE_TOPICS.map(({ id, sentence }) => ({ name: id, kind: 'rule', sentence })),
+  ...listReportTopics().map(({ id, sentence }) => ({ name: id, kind: 'rule', sentence })),
 ];
 
 function listLines(): string[] {
@@ -92,7 +95,7 @@ export const explainCommand = () =>
       .description('Explain a rule, or an invariant with its formula, rules and proofs.')
       .argument(
         '[invariant]',
-        'A rule id from a report, a property, a step of "Paxos Made Simple" (P1 to P2c), or a refinement level (Consensus, Voting, Synod)',
+        'An id from a report, a property, a step of "Paxos Made Simple" (P1 to P2c), or a refinement level (Consensus, Voting, Synod)',
       )
       .option('--counterexamples, --run', 'Show the shortest counterexample without each rule')
       .option('--json', 'Print the result as one JSON object'),
@@ -117,7 +120,7 @@ export const explainCommand = () =>
     }
     const explanation = explainTopic(name);
     if (explanation === undefined) {
-      const rule = RULE_TOPICS.find(({ id }) => id === name.toLowerCase());
+      const rule = listReportTopics().find(({ id }) => id.toLowerCase() === name.toLowerCase());
       if (rule === undefined)
         throw new UsageError(
           `There is no topic named ${name}.`,

@@ -3,11 +3,17 @@ import { RULES_BEHIND } from '../../../model/properties/derivation.js';
 import type { FindingKind } from '../../../model/rules/finding-kinds.js';
 import { EVIDENCE_KINDS, FAILURE_KINDS } from '../../../model/rules/finding-kinds.js';
 import { RUNNER_FINDINGS } from '../text/runner-findings.js';
+import { REGISTER_INVARIANTS } from '../../../model/properties/register.js';
 
 export const RULE_TOPICS: readonly FindingKind[] = [
   ...FAILURE_KINDS,
   ...EVIDENCE_KINDS,
   ...RUNNER_FINDINGS,
+  ...REGISTER_INVARIANTS.map(({ name, sentence }) => ({
+    id: name,
+    sentence,
+    meaning: 'This is an invariant of a register, whose value may change. See spec/registers.md.',
+  })),
 ];
 
 const invariantsNeeding = (id: string): string[] =>
