@@ -55,6 +55,8 @@ export type WaitChain = readonly {
   readonly file: string;
   readonly line: number;
   readonly kind: string;
+  /** The event's `loc`. In a mapped trace, only this is a place in a log file. */
+  readonly loc?: string | undefined;
 }[];
 
 /**
@@ -285,7 +287,7 @@ function classifyNextEvent(
 function buildWaitChain(cursors: readonly NodeCursor[], startCursor: NodeCursor): WaitChain {
   const chain: WaitChain[number][] = [];
   const add = (how: 'needed' | 'earlier', { file, line, event }: PartEvent): number =>
-    chain.push({ how, file, line, kind: loggedEventOf(event).kind });
+    chain.push({ how, file, line, kind: loggedEventOf(event).kind, loc: event.loc });
   const visitedCursors = new Set<NodeCursor>();
   for (let cursor = startCursor; !visitedCursors.has(cursor);) {
     visitedCursors.add(cursor);

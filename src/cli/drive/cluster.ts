@@ -103,7 +103,7 @@ export const CLUSTER_OPTIONS = {
   ),
   runs: integerOption(
     '--random-runs, --runs <n>',
-    `simulated runs of all shards (default: ${runs})`,
+    `number of random runs (default: ${runs})`,
     [0, 1_000_000_000],
   ),
   quietSteps: integerOption(

@@ -12,7 +12,7 @@ import { impactJson, findingWithImpact } from './impact.js';
 import { registerJson } from './safety-failure.js';
 import { describeGap } from './evidence.js';
 import { evidenceJson } from './evidence-json.js';
-import { formatLineReference, formatPlace, inputPlace } from './places.js';
+import { formatLineReference, formatPlace, inputPlace, locateWaitChain } from './places.js';
 import { describeUntestedRecovery } from './recovery.js';
 import { describeOutcome, describeSeverity, findCause } from './summary.js';
 import type { CheckTextOptions } from './summary-text.js';
@@ -89,7 +89,7 @@ function findingJson(result: CheckResult, finding: Finding): object {
     because: finding.because.map(relatedLineJson),
     ...(finding.later !== undefined && { later: finding.later.map(relatedLineJson) }),
     see: finding.because.map((line) => traceLineJson(trace, line)),
-    ...(waitChain && { waits: waitChain }),
+    ...(waitChain && { waits: locateWaitChain(trace, waitChain) }),
   };
 }
 

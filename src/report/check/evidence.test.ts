@@ -267,6 +267,14 @@ describe('the text report', () => {
     expect(headline).toMatch(/^CONFORMS .*fully checked from slot 42 on$/);
   });
 
+  it.each([0, 1])('names a fully checked part only if there is one (%i slots)', (checked) => {
+    const result = overrideEvidence(passingResult, {
+      assumptions: [{ kind: 'excused-start', since: '42', lacksPhase1: false }],
+      gaps: [{ kind: 'mostly-excused', excused: 5, checked }],
+    });
+    expect(describeCheck(result).join().includes('fully checked')).toBe(checked > 0);
+  });
+
   it('groups the nodes that share a blind spot', () => {
     const blindSpots = Array.from({ length: 10 }, (_, index): BlindSpot => ({
       kind: 'open-end',

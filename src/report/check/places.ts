@@ -89,11 +89,17 @@ export function formatTraceName(result: CheckResult): string {
  * converted the trace from a program's log, the location is in that original log file.
  */
 export function inputPlace(trace: Trace, line: number): Required<SourcePosition> {
-  const locMatch = isMapped(trace) ? /^(.+):(\d+)$/s.exec(eventAt(trace, line)?.loc ?? '') : null;
-  return locMatch === null
-    ? positionInTrace(trace, line)
-    : { file: locMatch[1]!, line: Number(locMatch[2]) };
+  return placeInLogFile(trace, eventAt(trace, line)?.loc) ?? positionInTrace(trace, line);
 }
+
+function placeInLogFile(trace: Trace, loc = ''): Required<SourcePosition> | undefined {
+  const match = isMapped(trace) ? /^(.+):(\d+)$/s.exec(loc) : null;
+  return match === null ? undefined : { file: match[1]!, line: Number(match[2]) };
+}
+
+/** Gives each event of a chain the place that the user should open, like `inputPlace`. */
+export const locateWaitChain = (trace: Trace, waitChain: WaitChain): WaitChain =>
+  waitChain.map(({ loc, ...step }) => ({ ...step, ...placeInLogFile(trace, loc) }));
 
 /**
  * Returns the location at which to report a problem with the whole trace, which is normally the
@@ -109,8 +115,12 @@ export function headerPlace({ trace, evidence }: CheckResult): Required<SourcePo
  * Explains why an event cannot be placed in any interleaving of the nodes' traces. If unlogged
  * events could make the event valid (`isUnresolved`), the text speaks only of the logged events.
  */
-export function describeWaitChain(waitChain: WaitChain, isUnresolved = false): string {
-  const steps = waitChain.map(
+export function describeWaitChain(
+  trace: Trace,
+  waitChain: WaitChain,
+  isUnresolved = false,
+): string {
+  const steps = locateWaitChain(trace, waitChain).map(
     ({ how, file, line, kind }, index) =>
       `${index === 0 ? 'it' : 'which'} ${how === 'needed' ? 'needs' : 'comes after'} ${file}:${line} (${kind})`,
   );

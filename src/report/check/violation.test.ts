@@ -94,3 +94,29 @@ describe('an event that is valid in no interleaving', () => {
     expect(text).not.toContain('Unproven');
   });
 });
+
+it.each([
+  [true, 'a2.log:70'],
+  [false, 'a2.ndjson:3'],
+])('cites an awaited event in the file that the user has (mapped: %s)', (isMapped, place) => {
+  const header = {
+    ...checkVotesWithoutProposals('harness').trace.header,
+    order: 'per-node',
+    complete: ['prepare', 'promise'],
+    nodes: [
+      { id: 'a1', roles: ['acceptor', 'leader'] },
+      { id: 'a2', roles: ['acceptor', 'leader'] },
+    ],
+    'x-mapped': isMapped,
+  } as TraceHeader;
+  // Each node answers the other's prepare before it sends its own.
+  const result = checkNodeTraces(
+    ['a1', 'a2'].map((at, index) =>
+      traceOf(`${at}.ndjson`, header, [
+        { at, i: 0, kind: 'promise', ballot: 2 - index, votes: [], loc: `${at}.log:50` },
+        { at, i: 1, kind: 'prepare', ballot: 1 + index, loc: `${at}.log:70` },
+      ]),
+    ),
+  );
+  expect(verboseText(result)).toContain(`needs ${place} (prepare)`);
+});

@@ -99,7 +99,7 @@ function listFacts(
   }
   const waitChain = unexplained.get(line);
   if (waitChain !== undefined && (verbose || waitChain.length > 0))
-    facts.push(['Order', describeWaitChain(waitChain, unresolved)]);
+    facts.push(['Order', describeWaitChain(trace, waitChain, unresolved)]);
   if (unresolved === true)
     facts.push(['Unproven', 'events that were not logged could make this event valid']);
   if (rule === 'accept-takes-highest-vote' && because.some((cited) => omitsVotes(trace, cited)))

@@ -11,6 +11,7 @@ import type { CheckReporter, Print } from './check-reporter.js';
 import { sarifReporter } from './check-sarif.js';
 import type { TextReporterOptions } from './check-text.js';
 import { textReporter } from './check-text.js';
+import type { Assumption } from '../../check/evidence/types.js';
 
 const entries = ruleEntries();
 
@@ -99,6 +100,25 @@ describe('the text report', () => {
       evidence: { ...pass.evidence!, assumptions: [{ kind: 'equal-sizes' }] },
     };
     expect(renderText([pass, assumingPass])).toContain('Assumed:  values of equal size are equal');
+  });
+
+  const assuming = (...assumptions: Assumption[]): CheckResult => ({
+    ...pass,
+    evidence: { ...pass.evidence!, assumptions },
+  });
+
+  it('names a trace only if a note does not hold for all', () => {
+    const mentioning = (node: string) => assuming({ kind: 'inferred-members', nodes: [node] });
+    const textOf = (...results: CheckResult[]) => renderText(results, { width: Infinity });
+    expect(textOf(mentioning('a1'), mentioning('a1'))).toContain('mention: a1\n');
+    expect(textOf(mentioning('a1'), mentioning('a2'))).toContain('mention: a1 (in pass; likewise');
+    expect(textOf(mentioning('a1'), pass)).toContain('mention: a1 (in pass)');
+  });
+
+  it("puts a map's limitations under one heading", () => {
+    const mapped = assuming({ kind: 'map-limit', text: 'A' }, { kind: 'map-limit', text: 'B' });
+    for (const results of [[mapped], [mapped, mapped]])
+      expect(renderText(results)).toMatch(/these limitations:\n +- A\n +- B\n/);
   });
 
   it.each([{ verbose: true }, { isLive: true }])('prints a failure at once with %j', (options) => {

@@ -140,7 +140,7 @@ function renderUnexplainedEvents({ trace, unexplained, findings }: CheckResult):
     .slice(0, MAX_LISTED_ITEMS)
     .map(
       ([line, waitChain]) =>
-        html`<li>${formatLineReference(trace, line)}: ${describeWaitChain(waitChain)}</li>`,
+        html`<li>${formatLineReference(trace, line)}: ${describeWaitChain(trace, waitChain)}</li>`,
     )}</ul>${omissionNote(lines.length - MAX_LISTED_ITEMS, 'more event')}`;
 }
 

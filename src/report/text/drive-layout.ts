@@ -5,6 +5,7 @@ import { toReportLine } from './terminal.js';
 import type { HelloAnswer } from '../../trace/wire/wire.js';
 import { explainFormula } from './formula.js';
 import { formatImplementation, indent, titledList } from './lines.js';
+import { collapseFixedLimits } from './fixed-limits.js';
 
 /** The parts of a command line that a report needs to suggest a command that reproduces it. */
 export interface DriveInvocation {
@@ -132,6 +133,12 @@ export const labelledLines = (label: string, lines: readonly string[]): string[]
     index === 0 ? formatDetail([label, line]) : ' '.repeat(LABEL_WIDTH) + line,
   );
 
+/** A pass leaves its statistics and fixed limits to `verbose`. */
+export const isBriefPass = (
+  { verdict }: Pick<DriveReportBasics, 'verdict'>,
+  { verbose = false }: DriveTextOptions,
+): boolean => verdict === 'conforms' && !verbose;
+
 /**
  * Lays out a report: verdict, failure, commands, advice, bounds and caveats. Untested areas cannot
  * change an `unsafe` verdict, so such a report lists them only with `verbose`.
@@ -150,7 +157,7 @@ export function layOutDriveReport(
     ...(unexercisedRules.length === 0
       ? []
       : [`rules never exercised: ${unexercisedRules.join(', ')}`]),
-    ...notChecked,
+    ...(isBriefPass(report, options) ? collapseFixedLimits(notChecked) : notChecked),
   ];
   const body = [
     ...failure,

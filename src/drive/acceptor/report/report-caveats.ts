@@ -2,6 +2,7 @@
 import { count, plural } from '../../../base/base.js';
 import type { SuiteFindings, SuiteOptions } from '../suite/findings.js';
 import type { AcceptorStudy } from '../suite/study.js';
+import { FIXED_LIMITS } from '../../../report/text/fixed-limits.js';
 
 /** Returns true if the acceptor was observed to promise the same ballot twice. */
 function repeatsPromises({ observations, alphabet }: SuiteFindings['study']): boolean {
@@ -118,8 +119,8 @@ export function listUncheckedAspects({
           `values other than ${subject.valueKind}s (set ` +
             '"values.kind" to "json" in the answer to hello)',
         ]),
-    'races between concurrent messages',
-    'time-dependent behaviour, such as a promise that expires',
+    FIXED_LIMITS.races,
+    FIXED_LIMITS.time,
     ...(delayedReplyStudy === undefined
       ? []
       : [describeDelayedReplyLimit(delayedReplyStudy, options)]),

@@ -1,6 +1,7 @@
 /** A new request completes while a minority is unreachable. */
 import { PROGRESS } from './progress.js';
 import type { LivenessProperty } from './property.js';
+import { FIXED_LIMITS } from '../../../report/text/fixed-limits.js';
 
 export const FAULT_TOLERANCE: LivenessProperty = {
   ...PROGRESS,
@@ -13,7 +14,5 @@ export const FAULT_TOLERANCE: LivenessProperty = {
     'declare its "quorums" in the answer to hello.',
   untested: ({ hasChecks, hasOutages }) =>
     hasChecks &&
-    (hasOutages
-      ? 'liveness on a slow or lossy network, or if a quorum needs a node that is recovering'
-      : 'liveness during faults or on a slow network'),
+    (hasOutages ? FIXED_LIMITS.slowNetwork : 'liveness during faults or on a slow network'),
 };

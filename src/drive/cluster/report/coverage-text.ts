@@ -2,14 +2,32 @@
 import { count, plural } from '../../../base/base.js';
 import type { CommandCoverage } from '../commands.js';
 import type { ClusterCoverage } from '../coverage.js';
+import type { RuleId } from '../../../../model/rules/rules.js';
+import type { ClusterReport } from './report.js';
 
 interface CoveredReport {
   readonly reached: ClusterCoverage;
   /** Merged shards have none. */
   readonly bounds?: { readonly quiet: { readonly phases: number; readonly minorityDown?: number } };
   readonly outcomesOnly?: true;
+  readonly withoutSlots?: true;
   readonly rules: readonly { readonly exercised: number }[];
 }
+
+const SLOT_RULES: readonly string[] = [
+  'promise-covers-slots',
+  'applied-is-decided',
+  'applied-in-order',
+  'configuration-of-slot',
+  'read-is-fresh',
+] satisfies RuleId[];
+
+/** Leaves out the unexercised rules about a replicated log, if the nodes have none. */
+export const applicableRules = ({
+  rules,
+  withoutSlots,
+}: Pick<ClusterReport, 'rules' | 'withoutSlots'>): ClusterReport['rules'] =>
+  rules.filter(({ id, exercised }) => !withoutSlots || exercised > 0 || !SLOT_RULES.includes(id));
 
 /** The counts that depend on the adapter's events, with their labels. */
 const EVENT_COUNTS = [
@@ -19,6 +37,12 @@ const EVENT_COUNTS = [
   ['operations', 'operations completed'],
   ['snapshots', 'snapshots and trims'],
 ] as const;
+
+/** The faults whose JSON keys do not explain them. */
+const FAULT_LABELS: ReadonlyMap<string, string> = new Map([
+  ['oldRetries', 'retries of old requests'],
+  ['releasesAfterCatchingUp', 'old messages after a catch-up'],
+]);
 
 /** Turns a JSON key such as `earlyTimers` into words. */
 const wordsOf = (key: string): string =>
@@ -48,33 +72,41 @@ function describeLivenessChecks({ bounds, reached }: CoveredReport): string {
   return plural(phases, 'liveness check') + part;
 }
 
-export function coverageLines(report: CoveredReport): string[] {
-  const { reached, rules, outcomesOnly } = report;
+/** With `isBrief`, faults are named but not counted, and the totals of steps and time are left out. */
+export function coverageLines(report: CoveredReport, isBrief = false): string[] {
+  const { reached, rules, outcomesOnly, withoutSlots } = report;
   const sizes = Object.entries(reached.runsByClusterSize).map(
     ([size, runs]) => `${count(runs)} with ${plural(Number(size), 'node')}`,
   );
   const faults = Object.entries(reached.faults).map(
-    ([kind, total]) => [wordsOf(kind), total] as const,
+    ([kind, total]) => [FAULT_LABELS.get(kind) ?? wordsOf(kind), total] as const,
   );
   const reported = EVENT_COUNTS.flatMap(([field, label]) => {
     const total = reached[field];
     return total === null ? [] : [[label, total] as const];
   });
-  const unreported = EVENT_COUNTS.filter(([field]) => reached[field] === null);
+  const unreported = EVENT_COUNTS.filter(
+    ([field]) => reached[field] === null && !(withoutSlots && field === 'snapshots'),
+  );
+  const faultList = isBrief ? faults.map(([label]) => label).join(', ') : listCounts(faults);
   const exercisedCount = rules.filter(({ exercised }) => exercised > 0).length;
   return [
-    `${plural(reached.runs, 'run')}${sizes.length === 0 ? '' : ` (${sizes.join(', ')})`}, ` +
-      `${plural(reached.steps, 'step')}, ${count(Math.round(reached.virtualMs / 1000))} s of virtual time`,
-    `faults: ${faults.length === 0 ? 'none' : listCounts(faults)}`,
+    ...(isBrief
+      ? []
+      : [
+          `${plural(reached.runs, 'run')}${sizes.length === 0 ? '' : ` (${sizes.join(', ')})`}, ` +
+            `${plural(reached.steps, 'step')}, ${count(Math.round(reached.virtualMs / 1000))} s of virtual time`,
+        ]),
+    `faults: ${faultList || 'none'}`,
     listCounts([['requests', reached.requests], ...reported, ['restarts', reached.restarts]]),
     ...(reached.reads === undefined ? [] : [`reads: ${listCounts(Object.entries(reached.reads))}`]),
     ...(reached.commands === undefined ? [] : [describeCommands(reached.commands)]),
     ...Object.entries(reached.settings ?? {}).map(describeSetting),
     ...(unreported.length === 0 || outcomesOnly
       ? []
-      : [`not reported by the adapter: ${unreported.map(([, label]) => label).join(', ')}`]),
+      : [`not reported by the nodes: ${unreported.map(([, label]) => label).join(', ')}`]),
     `${exercisedCount} of ${plural(rules.length, 'rule')} exercised; ` +
-      `evidence from ${plural(reached.evidenceRuns, 'run')} (${count(reached.simulatedEvidenceRuns)} simulated); ` +
-      describeLivenessChecks(report),
+      `${plural(reached.evidenceRuns, 'run')} completed requests (${count(reached.simulatedEvidenceRuns)} simulated)`,
+    describeLivenessChecks(report),
   ];
 }

@@ -9,9 +9,10 @@ import type { DriveTextOptions, LabelledDetail } from '../../../report/text/driv
 import {
   PLACEHOLDER_INVOCATION,
   formatDetail,
+  isBriefPass,
   layOutDriveReport,
 } from '../../../report/text/drive-layout.js';
-import { coverageLines } from './coverage-text.js';
+import { applicableRules, coverageLines } from './coverage-text.js';
 import { CONFIRMATION_FACTOR } from '../liveness/phase.js';
 import { ASSERTION } from '../node-failure.js';
 import { MIN_RUNS, MIN_SCHEDULES } from '../search/budget.js';
@@ -23,6 +24,7 @@ import {
   describeScheduleFailure,
   reproduceCommands,
 } from './failure-text.js';
+import { CLUSTER_DEFAULTS } from '../options.js';
 
 export function describeClusterReport(
   report: ClusterReport,
@@ -33,8 +35,10 @@ export function describeClusterReport(
   // "Inconclusive" would understate a finding that the node itself is sure of.
   const hasFailed = report.verdict === 'inconclusive' && findings[0]?.rule === ASSERTION;
   const shownCount = options.verbose === true || listsEach ? findings.length : 1;
+  const isBrief = isBriefPass(report, options);
+  const rules = applicableRules(report);
   return layOutDriveReport(
-    { ...report, summary: report.summary + describeWork(report) },
+    { ...report, rules, summary: report.summary + describeWork(report) },
     {
       failure: [
         ...(listsEach
@@ -51,11 +55,11 @@ export function describeClusterReport(
       otherViolations: findings
         .slice(shownCount)
         .map((finding) => `${describeScheduleFailure(finding)} (--verbose shows the schedule)`),
-      bounds: boundsLines(report),
+      bounds: boundsLines(report, isBrief),
       reached:
         (report.verdict === 'unsafe' || hasFailed) && options.verbose !== true
           ? []
-          : coverageLines(report),
+          : coverageLines({ ...report, rules }, isBrief),
       statistics: statisticsLines(report),
     },
     hasFailed ? { ...options, paint: () => 'FAILED' } : options,
@@ -112,7 +116,10 @@ function continueCommand(
   return [['Continue', `paxcheck drive --role cluster ${command}`]];
 }
 
-function boundsLines({ bounds, reached, cutShort, replay }: ClusterReport): string[] {
+function boundsLines(
+  { bounds, reached, cutShort, replay }: ClusterReport,
+  isBrief: boolean,
+): string[] {
   const { systematic, random, restarts, replayed, crashes } = bounds;
   if (replayed !== null && replay !== undefined)
     return [
@@ -127,9 +134,17 @@ function boundsLines({ bounds, reached, cutShort, replay }: ClusterReport): stri
     restarts === 'none' ? 'no crashes' : `${crashes} ${crashes === 1 ? 'crash' : 'crashes'}`;
   const sizes = Object.keys(reached.runsByClusterSize);
   const sizeText = sizes.length > 1 ? `${joinWithAnd(sizes)} nodes` : plural(bounds.nodes, 'node');
+  const hasDefaultLimits =
+    restarts !== 'none' &&
+    (['actions', 'proposals', 'crashes'] as const).every(
+      (limit) => bounds[limit] === CLUSTER_DEFAULTS[limit],
+    );
   return [
-    `${sizeText}, ${plural(bounds.values, 'value')}; per systematic run up to ` +
-      `${plural(bounds.actions, 'action')}, ${plural(bounds.proposals, 'client request')}, ${crashText}`,
+    `${sizeText}, ${plural(bounds.values, 'value')}` +
+      (isBrief && hasDefaultLimits
+        ? ''
+        : '; per systematic run up to ' +
+          `${plural(bounds.actions, 'action')}, ${plural(bounds.proposals, 'client request')}, ${crashText}`),
     systematic !== null && systematic.schedules > 0 && describeSystematicBounds(systematic),
     random !== null &&
       random.runs > 0 &&
@@ -142,6 +157,11 @@ function boundsLines({ bounds, reached, cutShort, replay }: ClusterReport): stri
   ].filter((line) => line !== false);
 }
 
+function describeDelayBound(bound: number): string {
+  if (bound === 0) return 'without a fault or delay';
+  return bound === 1 ? 'with up to 1 fault or delay' : `with up to ${bound} faults or delays`;
+}
+
 function describeSystematicBounds({
   schedules,
   departures: delayBound,
@@ -151,9 +171,11 @@ function describeSystematicBounds({
 }: NonNullable<ClusterReport['bounds']['systematic']>): string {
   const coverage =
     complete === null
-      ? 'only some of those without delays'
-      : `all with delay bound ${complete}` +
-        (exhausted || complete === delayBound ? '' : `, some with delay bound ${complete + 1}`);
+      ? 'only some of those without a fault or delay'
+      : `all ${describeDelayBound(complete)}` +
+        (exhausted || complete === delayBound
+          ? ''
+          : `, some with ${complete === 0 ? 'one' : complete + 1}`);
   const runs = pruned
     ? ` (${plural(schedules - pruned, 'run')}; the rest stopped at a state already tested)`
     : '';

@@ -44,6 +44,7 @@ import { listUntestedParts } from '../simulation/parts/parts.js';
 import { adviseWeakSearch, describeWeakSearch } from './weak-search.js';
 import { SYSTEMATIC_KILL_SHARE, reportsEachFailure } from '../options.js';
 import { describeJumps } from '../../../report/text/replica-jumps.js';
+import { FIXED_LIMITS } from '../../../report/text/fixed-limits.js';
 
 /** How closely a replay followed the actions of its schedule. */
 export interface ReplayFit {
@@ -58,6 +59,8 @@ export interface ReplayFit {
 }
 
 export interface ClusterReport extends CommonReport<'cluster'> {
+  /** Set if the nodes keep one value or a register, and no replicated log. */
+  readonly withoutSlots?: true;
   /** How two runs of one schedule differed, if the nodes were seen to be nondeterministic. */
   readonly nondeterminism?: string;
   /** Set if the nodes change a decided value as a register does, but declare no profile. */
@@ -208,6 +211,7 @@ export function composeClusterReport(results: ClusterSuiteResults): ClusterRepor
     harness.options.isLate(SEARCH_TIME_SHARE);
   return {
     ...common,
+    ...(!driveProfileOf(harness.hosts.hello).hasSlots && { withoutSlots: true }),
     ...(nondeterminism !== null && { nondeterminism }),
     ...(reportsEachFailure(harness.options) && { keptGoing: true }),
     ...(outcomesOnly && { outcomesOnly }),
@@ -507,9 +511,9 @@ function listUnchecked(results: ClusterSuiteResults, reached: ClusterCoverage): 
     (kind) => hello.complete?.includes(kind) !== true,
   );
   return [
-    'schedules beyond these bounds, and other cluster sizes',
+    FIXED_LIMITS.otherSchedules,
     canCrash
-      ? 'torn writes and wiped disks'
+      ? FIXED_LIMITS.damagedDisks
       : 'restarts (the adapter declares neither caps.crash nor caps.restart)',
     ...listUntestedParts(harness.hosts, reached, replayed === undefined),
     ...(hello.outcomesOnly ? ['the rules on ballots and votes (--outcomes-only)'] : []),
@@ -626,7 +630,8 @@ function suggestNextSteps(
           'If the node batches entries or takes snapshots, let each run choose those settings, with ' +
             'small values among the choices: see docs/guides/fault-injection.md#vary-the-settings.',
         ]),
-    'To test more schedules, raise --random-runs, --max-schedules or --delay-bound, or change --seed.',
+    // Raising the delay bound adds nothing until the schedules within it are used up.
+    `To test more schedules, raise --random-runs or ${results.coverage.systematicResult?.completedDelayBound === harness.options.departures ? '--delay-bound' : '--max-schedules'}, or change --seed.`,
   ];
 }
 

@@ -24,6 +24,7 @@ import { toCaseTrace } from '../scenario/check-scenario.js';
 import type { RoleName } from '../scenario/subject.js';
 import { isColocatedLeader } from '../scenario/subject.js';
 import { formatOutcomes, formatRoleInput, formatScenario } from '../scenario/format.js';
+import { FIXED_LIMITS } from '../../../report/text/fixed-limits.js';
 
 /** For each role, the rules that its answers could violate. */
 const RULES_BY_ROLE: Readonly<Record<RoleName, readonly string[]>> = {
@@ -412,15 +413,15 @@ function listUnchecked({
       ? [
           `more than ${maxFaults} disruptions in one search (competing ballots, new ` +
             'requests, timeouts, restarts, late or duplicate messages)',
-          'liveness: whether the leader eventually gets a value chosen',
+          FIXED_LIMITS.leaderLiveness,
           uncheckedBallots,
           subject.valueKind === 'word' || profile.hasMutableValue
             ? 'values other than short words'
             : 'values other than short words and an empty, a long and a non-ASCII string',
         ]
       : [
-          'messages without a sender',
-          'decisions announced by other nodes',
+          FIXED_LIMITS.anonymousMessages,
+          FIXED_LIMITS.announcedDecisions,
           uncheckedBallots,
           'values other than x and ' +
             `y${subject.valueKind === 'json' ? ' (as strings and inside objects)' : ''}`,

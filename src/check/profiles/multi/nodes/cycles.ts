@@ -193,7 +193,7 @@ function waitChainOf(
 ): WaitChain {
   const chain: WaitChain[number][] = [];
   const add = (how: 'needed' | 'earlier', { file, line, event }: PartEvent): number =>
-    chain.push({ how, file, line, kind: loggedEventOf(event).kind });
+    chain.push({ how, file, line, kind: loggedEventOf(event).kind, loc: event.loc });
   const visited = new Set<BlockedEvent>();
   for (let blocked = culprit; !visited.has(blocked);) {
     visited.add(blocked);

@@ -49,7 +49,7 @@ export const CRASHES_WITHIN_STEPS: Part = {
       !hasOccurred &&
       !isHostTooOldFor('syncs', hello) &&
       (caps.syncs === true
-        ? 'crashes within a step (none was made; one needs a sync of host.disk after an output or another sync, and no real files)'
+        ? 'crashes within a step (no step allowed one)'
         : 'crashes within a step (the adapter does not declare caps.syncs)'),
   ],
 };
