@@ -117,6 +117,7 @@ it.each([
         { at, i: 1, kind: 'prepare', ballot: 1 + index, loc: `${at}.log:70` },
       ]),
     ),
+    'harness',
   );
   expect(verboseText(result)).toContain(`needs ${place} (prepare)`);
 });
