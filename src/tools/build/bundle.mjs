@@ -1,10 +1,11 @@
 // Bundles the sources into a few files, because Node takes longer to resolve hundreds of modules
 // than to run them. Entry points that users, workers and adapters refer to keep their source paths.
 // Shared chunks go to dist/parts.
-import { cpSync, readFileSync, readdirSync } from 'node:fs';
+import { cpSync, readdirSync } from 'node:fs';
 import { isAbsolute, join, posix, relative, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { rolldown } from 'rolldown';
+import { licenceComments } from './licences.mjs';
 
 const root = fileURLToPath(new URL('../../..', import.meta.url));
 
@@ -87,13 +88,9 @@ const CHUNK_GROUPS = Object.entries({
 const isExternal = (id) => /^[^.\0]/.test(id) && !isAbsolute(id) && !(id in LAZY_BUILTINS);
 
 /**
- * Packages that are inlined into the command scripts. Their licences are appended to each script.
+ * Packages that are inlined into the command scripts. A licence follows its package.
  */
 const INLINED_PACKAGES = ['commander', '@commander-js/extra-typings'];
-const readLicences = () =>
-  INLINED_PACKAGES.map(
-    (name) => `/* ${name}\n${readFileSync(`${root}node_modules/${name}/LICENSE`, 'utf8')}*/`,
-  ).join('\n');
 
 /**
  * Bundles one command as a single CommonJS script, whose compiled code src/cli/loader/scripts.ts
@@ -126,7 +123,7 @@ async function bundleCommandScript(folder, command) {
   await build.write({
     dir: folder,
     format: 'cjs',
-    postFooter: ({ isEntry }) => (isEntry ? readLicences() : ''),
+    postFooter: licenceComments,
     comments: false,
     dynamicImportInCjs: false,
     entryFileNames: `scripts/${command}.cjs`,

@@ -6,6 +6,7 @@ import { dirname } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { gzipSync } from 'node:zlib';
 import { build } from 'vite';
+import { licenceComments } from './licences.mjs';
 
 const root = fileURLToPath(new URL('../../..', import.meta.url));
 
@@ -75,7 +76,8 @@ async function bundleScript(omittedModules = []) {
     throw new Error(
       `the page must be one file, not ${output.map(({ fileName }) => fileName).join(', ')}`,
     );
-  return escapeInlineScript(output[0].code.trim());
+  // Inside the script, the notices are part of every copy that is saved.
+  return escapeInlineScript(`${output[0].code.trim()}\n${licenceComments(output[0])}`);
 }
 
 const renderHtml = (script) => `<!DOCTYPE html>
@@ -112,7 +114,7 @@ const CHECKER = [
  * The size budgets, in gzipped bytes. Both exclude the lessons, and `core` also excludes the trace
  * checker. See "Page size" in docs/internals/development.md.
  */
-const LIMITS = { core: 102_000, withoutLessons: 343_000 };
+const LIMITS = { core: 103_000, withoutLessons: 344_000 };
 
 /** Writes the page to `file` and returns its HTML. */
 export async function buildPage(file) {
