@@ -150,7 +150,7 @@ function gitlabJob(name: string, image: string, commands: readonly string[]): st
 const SAVED_SCHEDULES = '**/paxos-failure*.json';
 
 /** A search that is cancelled or times out may have saved a failure too. */
-const GITHUB_UPLOAD = `      - uses: actions/upload-artifact@v4
+const GITHUB_UPLOAD = `      - uses: actions/upload-artifact@v7
         if: failure() || cancelled()
         with:
           name: paxos-failure

@@ -37,8 +37,11 @@ export function processTreeIn(listing: string, root: number): number[] {
   return tree;
 }
 
+/** Both taskkill and wmic can hang, and the thread is blocked while they run. */
+const TOOL_TIMEOUT_MS = 10_000;
+
 const run = (program: string, ...args: string[]): SpawnSyncReturns<string> =>
-  spawnSync(program, args, { encoding: 'latin1', windowsHide: true });
+  spawnSync(program, args, { encoding: 'latin1', windowsHide: true, timeout: TOOL_TIMEOUT_MS });
 
 export function killWindowsTree(child: ChildProcess): void {
   // The id of a process that has exited may be another's by now.
