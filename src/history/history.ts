@@ -26,23 +26,25 @@ const VERSIONS_GAP =
 
 /**
  * Returns one trace for each register in a history. Throws a TraceError if it is not a valid
- * register history.
+ * register history. `onProgress` is called as the conversion takes more memory, and may throw.
  */
 export async function readJepsenHistory(
   file: string,
   input: AsyncIterable<Uint8Array>,
   options: HistoryOptions = {},
+  onProgress: () => void = () => undefined,
 ): Promise<readonly Trace[]> {
   const history = await readSteps(input, file);
   const calls = pairSteps(history.steps, file);
   const layout = layoutOf(calls, file, options.historyLayout);
-  const registers = groupByRegister(calls, new OperationReader(file, layout));
+  const registers = groupByRegister(calls, new OperationReader(file, layout), onProgress);
   const statedValue =
     options.initialValue === undefined ? history.initialValue : options.initialValue.value;
   // All keys of a Maelstrom test start missing.
   const isMaelstrom = registers.some(([, operations]) => operations.some(hasMissingKeyError));
   const commonValue = statedValue === undefined && isMaelstrom ? null : statedValue;
   const plainRegisters = registers.flatMap(([id, loggedOperations]) => {
+    onProgress();
     const hasSuccess = loggedOperations.some(({ outcome }) => outcome === 'ok');
     const operations =
       isMaelstrom && hasSuccess ? loggedOperations.map(withMissingKeyAsResult) : loggedOperations;
@@ -58,7 +60,7 @@ export async function readJepsenHistory(
       const { line, reason } = history.unreadable;
       gaps.push(`${file}:${line}: ${reason} Only the entries before it were checked.`);
     }
-    const events = eventsOf(register.operations, file);
+    const events = eventsOf(register.operations, file, onProgress);
     return { file, header: headerOf(register, gaps), headerLine: 1, events, warnings: [] };
   });
 }
@@ -70,9 +72,11 @@ export async function readJepsenHistory(
 function groupByRegister(
   calls: readonly Call[],
   reader: OperationReader,
+  onProgress: () => void,
 ): [string | undefined, Operation[]][] {
   const operationsByKey = new Map<string | undefined, Operation[]>();
   for (const call of calls) {
+    onProgress();
     const operation = reader.operationOf(call);
     if (operation === undefined) continue;
     const key = operation.key === undefined ? undefined : canonicalJson(operation.key);
@@ -89,9 +93,14 @@ function groupByRegister(
   });
 }
 
-function eventsOf(operations: readonly Operation[], file: string): TracedEvent[] {
+function eventsOf(
+  operations: readonly Operation[],
+  file: string,
+  onProgress: () => void,
+): TracedEvent[] {
   const events: TracedEvent[] = [];
   for (const operation of operations) {
+    onProgress();
     const { invocation, start, completion, end } = operation.call;
     const at = clientOf(operation);
     events.push({

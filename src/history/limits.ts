@@ -21,6 +21,17 @@ const tooLargeError = (file: string, limit: string): TraceError =>
 export const tooManyStepsError = (file: string): TraceError =>
   tooLargeError(file, `${count(MAX_STEPS)} entries (${count(MAX_STEPS / 2)} operations)`);
 
+export const heapFullError = (file: string): TraceError =>
+  traceError(
+    'TOO_MANY_EVENTS',
+    { file },
+    {
+      expected: "a history that fits in Node's heap",
+      got: 'a larger one',
+      hint: 'Raise the heap limit with --max-old-space-size=MB in the variable NODE_OPTIONS, or split the history by register.',
+    },
+  );
+
 export const stepTooLongError = (file: string, line: number): TraceError =>
   traceError(
     'LINE_TOO_LONG',

@@ -63,17 +63,24 @@ export function heapFill(
   fraction: number,
   spaces: readonly HeapSpaceInfo[] = getHeapSpaceStatistics(),
   heapLimitBytes: number = getHeapStatistics().heap_size_limit,
+  reservedBytes = 0,
 ): number {
   const { oldBytes, pageBytes, youngGenerationBytes } = measureHeap(spaces);
   const limitBytes = Math.min(heapLimitBytes - youngGenerationBytes, REQUESTED_LIMIT_BYTES);
   if (limitBytes <= 0) return Infinity;
-  return Math.max(oldBytes / fraction, pageBytes / MAX_PAGE_FRACTION) / limitBytes;
+  return (
+    Math.max((oldBytes + reservedBytes) / fraction, pageBytes / MAX_PAGE_FRACTION) / limitBytes
+  );
 }
 
-/** Confirms a nearly full heap by a collection, because much of it may be garbage. */
-export function isHeapFull(fraction = MAX_HEAP_FRACTION): boolean {
-  if (heapFill(fraction) <= 1) return false;
+/**
+ * Confirms a nearly full heap by a collection, because much of it may be garbage. `reservedBytes`
+ * count as used.
+ */
+export function isHeapFull(fraction = MAX_HEAP_FRACTION, reservedBytes = 0): boolean {
+  const fill = (): number => heapFill(fraction, undefined, undefined, reservedBytes);
+  if (fill() <= 1) return false;
   setFlagsFromString('--expose-gc');
   runInNewContext('globalThis.gc?.()');
-  return heapFill(fraction) > MAX_FILL_AFTER_COLLECTION;
+  return fill() > MAX_FILL_AFTER_COLLECTION;
 }
