@@ -2,7 +2,7 @@ import { symlinkSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { nameMatcher } from '../inputs/glob.js';
-import { listFilesRecursively } from '../inputs/mapped.js';
+import { listLogFiles } from '../inputs/mapped.js';
 import { listFolder } from '../trace/files/folder.js';
 import { createProgram } from './cli.js';
 import { createProject } from './init/testing/projects.js';
@@ -44,7 +44,9 @@ it('matches a link to a folder, even in a cycle', { tags: 'needs-symlinks' }, as
   const link = join(folder, 'latest');
   symlinkSync(folder, link);
   expect((await parse('merge', join(folder, 'l*'))).processedArgs).toEqual([[link]]);
-  expect((await parse('merge', join(folder, '**/a.log'))).processedArgs[0]).toHaveLength(2);
+  expect((await parse('merge', join(folder, '**/a.log'))).processedArgs[0]).toEqual([
+    join(folder, 'a.log'),
+  ]);
 });
 
 it.each([
@@ -80,5 +82,5 @@ it('ignores Mac metadata in folders of traces and of log files', async () => {
   const folder = folderWith('a._b', '._a.ndjson', '.DS_Store', '__MACOSX/a.ndjson');
   const files = [join(folder, 'a._b')];
   expect(await listFolder(folder)).toEqual({ files, skippedFiles: [] });
-  expect(listFilesRecursively(folder)).toEqual(files);
+  expect(listLogFiles([folder])).toEqual(files);
 });

@@ -11,7 +11,7 @@ import { MessageShapes } from '../map/propose/shapes.js';
 import type { LogRecord } from '../map/records.js';
 import { TraceError } from '../trace/parse/errors.js';
 import { toPrintable } from '../trace/parse/show.js';
-import { listFilesRecursively, loadMap, openLogFiles } from '../inputs/mapped.js';
+import { listLogFiles, loadMap, openLogFiles } from '../inputs/mapped.js';
 import { exitCodeOf } from '../base/exit-code.js';
 import { reportFailure } from './terminal/failure.js';
 import { withHelp } from './terminal/help.js';
@@ -31,7 +31,7 @@ export const mapTryCommand = () =>
         for (;;) {
           const lastModifiedMs = modifiedTimeMs(name);
           try {
-            await previewMap(loadMap(name), logs.flatMap(listFilesRecursively));
+            await previewMap(loadMap(name), listLogFiles(logs));
           } catch (error) {
             if (!watch || !(error instanceof TraceError)) throw error;
             reportFailure(error);

@@ -8,7 +8,7 @@ import { builtInMapNames, builtInMapText } from '../map/map-folder.js';
 import { proposeMap } from '../map/propose/propose.js';
 import { toPrintable } from '../trace/parse/show.js';
 import { didYouMean } from '../trace/parse/spelling.js';
-import { listFilesRecursively, openLogFiles } from '../inputs/mapped.js';
+import { listLogFiles, openLogFiles } from '../inputs/mapped.js';
 import { mapTryCommand } from './map-try.js';
 import { withHelp } from './terminal/help.js';
 import { print } from './terminal/print.js';
@@ -85,7 +85,7 @@ const mapNewCommand = () =>
             '"map new" cannot read standard input.',
             'Save the log to a file and pass its name.',
           );
-        const files = logs.flatMap(listFilesRecursively);
+        const files = listLogFiles(logs);
         const draft = await proposeMap(() => openLogFiles(files));
         if (draft === undefined)
           throw new UsageError(

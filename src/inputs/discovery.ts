@@ -4,7 +4,6 @@
  * reason.
  */
 import { statSync } from 'node:fs';
-import { resolve } from 'node:path';
 import type { LogMap } from '../map/map-file.js';
 import type { ReadFile, SkippedFile } from '../report/formats/inputs.js';
 import { noFilesError, notReadableError, openTrace, openTraces } from '../trace/files/files.js';
@@ -25,6 +24,7 @@ import {
 } from './detect-format.js';
 import type { CheckSource } from './sources.js';
 import { isFile } from './paths.js';
+import { identityOf, uniqueFiles, unreadFiles } from './unique-files.js';
 
 /**
  * Returns the inputs at these paths. `map` is the `--map` option: a map file, a built-in map's name,
@@ -51,9 +51,9 @@ export const recognisedSources = (paths: readonly string[]): AsyncGenerator<Chec
   new SourceDiscovery(false).sources(paths);
 
 interface InputFile {
-  readonly file: string;
-  /** The folder argument that contained the file; undefined if the file was named directly. */
-  readonly folder: string | undefined;
+  file: string;
+  /** The folder arguments that contain the file, and undefined if it was named directly. */
+  readonly folders: (string | undefined)[];
   format: InputFileFormat;
 }
 
@@ -71,7 +71,10 @@ class SourceDiscovery {
    * missing file.
    */
   private readonly entries: (InputFile | InputFailure | string)[] = [];
+  private readonly fileByIdentity = new Map<string, InputFile>();
   private readonly skippedFiles: SkippedFile[] = [];
+  /** The files of each argument, as it spells them. */
+  private readonly listings: (readonly string[])[] = [];
   /** The number of files in each folder named on the command line. */
   private readonly fileCountByFolder = new Map<string, number>();
 
@@ -79,7 +82,11 @@ class SourceDiscovery {
 
   async *sources(paths: readonly string[]): AsyncGenerator<CheckSource> {
     for (const path of paths) await this.addPath(path);
-    const inputFiles = this.entries.filter((entry) => typeof entry !== 'string' && 'file' in entry);
+    for (const name of uniqueFiles(this.listings)) {
+      const input = this.fileByIdentity.get(identityOf(name));
+      if (input !== undefined) input.file = name;
+    }
+    const inputFiles = [...this.fileByIdentity.values()];
     const logs = await groupRotatedFiles(inputFiles);
     for (const log of new Set(logs.values())) shareFormat(log.map(({ candidate }) => candidate));
     await this.resolveUnknownFormats(inputFiles, logs);
@@ -89,11 +96,9 @@ class SourceDiscovery {
       else if (entry.format.as === 'trace') yield* tracesFrom(entry, logs.get(entry));
     }
     yield* this.emptyFolders(inputFiles);
-    if (this.skippedFiles.length > 0)
-      yield {
-        kind: 'inputs',
-        skipped: this.skippedFiles.sort((a, b) => (a.file < b.file ? -1 : 1)),
-      };
+    const skipped = unreadFiles(this.skippedFiles, inputFiles.filter(isRead));
+    if (skipped.length > 0)
+      yield { kind: 'inputs', skipped: skipped.sort((a, b) => (a.file < b.file ? -1 : 1)) };
     yield* clientHistorySources(inputFiles);
     yield* mappedLogsIn(inputFiles);
   }
@@ -102,8 +107,10 @@ class SourceDiscovery {
     try {
       const stats = path === '-' ? undefined : statSync(path, { throwIfNoEntry: false });
       if (stats?.isDirectory() === true) await this.addFolder(path);
-      else if (stats?.isFile() === true) await this.addFile(path, undefined);
-      else this.entries.push(path);
+      else if (stats?.isFile() === true) {
+        this.listings.push([path]);
+        await this.addFile(path, undefined);
+      } else this.entries.push(path);
     } catch (error) {
       this.entries.push(toInputFailure(notReadableError(path, error)));
     }
@@ -111,6 +118,7 @@ class SourceDiscovery {
 
   private async addFolder(folder: string): Promise<void> {
     const { files, skippedFiles } = await listFolder(folder);
+    this.listings.push(files);
     this.fileCountByFolder.set(folder, files.length + skippedFiles.length);
     for (const file of files) {
       if (UNSUPPORTED_COMPRESSION.test(file) && isNamedAsLog(file))
@@ -124,7 +132,14 @@ class SourceDiscovery {
   }
 
   private async addFile(file: string, folder: string | undefined): Promise<void> {
-    this.entries.push({ file, folder, format: await detectFormat(file, this.tracesOnly) });
+    const identity = identityOf(file);
+    let input = this.fileByIdentity.get(identity);
+    if (input === undefined) {
+      input = { file, folders: [], format: await detectFormat(file, this.tracesOnly) };
+      this.fileByIdentity.set(identity, input);
+      this.entries.push(input);
+    }
+    input.folders.push(folder);
   }
 
   /**
@@ -138,17 +153,18 @@ class SourceDiscovery {
   ): Promise<void> {
     const maps = [...groupByMap(inputFiles).values()].map(({ map }) => map);
     for (const candidate of inputFiles) {
-      const { file, folder, format } = candidate;
+      const { file, folders, format } = candidate;
+      const isNamedDirectly = folders.includes(undefined);
       if (format.as !== 'unknown' && format.as !== 'unreadable') continue;
       const map = await bestMapAmong(file, maps);
       const isRotatedTrace =
         logs.get(candidate)?.some((rotatedFile) => isTrace(rotatedFile.candidate)) === true;
       // Next to recognized log files, a file without events is the log file of a quiet node.
       const isExpectedTrace =
-        folder === undefined && !(maps.length > 0 && (await isTextWithoutTraceEvents(file)));
+        isNamedDirectly && !(maps.length > 0 && (await isTextWithoutTraceEvents(file)));
       const mustBeRead =
         format.as === 'unreadable'
-          ? folder === undefined || isNamedAsLog(file) || isNamedAsTrace(file)
+          ? isNamedDirectly || isNamedAsLog(file) || isNamedAsTrace(file)
           : !isRotatedTrace && (isExpectedTrace || isNamedAsTrace(file));
       if (map !== undefined) candidate.format = { as: 'mapped', map };
       else if (mustBeRead) candidate.format = { as: 'trace' };
@@ -172,7 +188,7 @@ class SourceDiscovery {
   }
 
   private *emptyFolders(inputFiles: readonly InputFile[]): Generator<InputFailure> {
-    const foldersWithInputs = new Set(inputFiles.filter(isRead).map(({ folder }) => folder));
+    const foldersWithInputs = new Set(inputFiles.filter(isRead).flatMap(({ folders }) => folders));
     for (const [folder, files] of this.fileCountByFolder)
       if (!foldersWithInputs.has(folder)) yield toInputFailure(noFilesError(folder, files));
   }
@@ -206,15 +222,8 @@ type RotatedLog = readonly RotatedFile<{ readonly file: string; readonly candida
 type Rotations = ReadonlyMap<InputFile, RotatedLog>;
 
 async function groupRotatedFiles(inputFiles: readonly InputFile[]): Promise<Rotations> {
-  // Deduplicate the paths, so that a file named twice is not mistaken for two rotated files of one
-  // log. Such a file is still checked twice.
-  const fileByPath = new Map<string, InputFile>();
-  for (const candidate of inputFiles) {
-    const path = resolve(candidate.file);
-    if (!fileByPath.has(path)) fileByPath.set(path, candidate);
-  }
   const rotations = new Map<InputFile, RotatedLog>();
-  const files = [...fileByPath.values()].map((candidate) => ({ file: candidate.file, candidate }));
+  const files = inputFiles.map((candidate) => ({ file: candidate.file, candidate }));
   for (const filesWithSameBaseName of groupRotatedLogs(files)) {
     if (filesWithSameBaseName.length === 1) continue;
     const timestampedFiles = [];
@@ -292,8 +301,8 @@ export async function* sourcesByMap(
   paths: readonly string[],
   map: LogMap,
 ): AsyncGenerator<CheckSource> {
-  const { listFilesRecursively, mappedSources } = await import('./mapped.js');
-  const files = paths.flatMap(listFilesRecursively);
+  const { listLogFiles, mappedSources } = await import('./mapped.js');
+  const files = listLogFiles(paths);
   yield {
     kind: 'inputs',
     read: files.map((file): ReadFile => ({ file, as: 'mapped', map: map.name })),

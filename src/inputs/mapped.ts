@@ -26,6 +26,7 @@ import { UsageError } from '../base/usage-error.js';
 import { timestampOf } from './detect-format.js';
 import type { CheckSource } from './sources.js';
 import { isFile } from './paths.js';
+import { identityOf, uniqueFiles } from './unique-files.js';
 
 const MAX_MAP_BYTES = 2 ** 20;
 
@@ -76,7 +77,7 @@ export async function* mappedSources(
   paths: readonly string[],
   map: LogMap,
 ): AsyncGenerator<CheckSource> {
-  const files = paths.flatMap(listFilesRecursively);
+  const files = listLogFiles(paths);
   const logs = await storeLogs(map, openLogFiles(files));
   if (logs.events === 0) throw noEventsError(files, map, logs);
   for (const { files: partFiles, open } of logs.parts)
@@ -89,13 +90,20 @@ export async function* mappedSources(
     };
 }
 
-export const listFilesRecursively = (path: string): string[] =>
-  statSync(path, { throwIfNoEntry: false })?.isDirectory() === true
-    ? readdirSync(path)
-        .filter((name) => !isMacMetadata(name))
-        .sort()
-        .flatMap((name) => listFilesRecursively(join(path, name)))
-    : [path];
+/** Returns the named files and those below the named folders, each once. */
+export const listLogFiles = (paths: readonly string[]): string[] =>
+  uniqueFiles(paths.map((path) => filesBelow(path, [])));
+
+function filesBelow(path: string, ancestors: readonly string[]): string[] {
+  if (statSync(path, { throwIfNoEntry: false })?.isDirectory() !== true) return [path];
+  const folder = identityOf(path);
+  // Links may form a cycle.
+  if (ancestors.includes(folder)) return [];
+  return readdirSync(path)
+    .filter((name) => !isMacMetadata(name))
+    .sort()
+    .flatMap((name) => filesBelow(join(path, name), [...ancestors, folder]));
+}
 
 /** Opens the files in reading order: the rotated files of each log together, oldest first. */
 export async function* openLogFiles(files: readonly string[]): AsyncGenerator<LogFile> {

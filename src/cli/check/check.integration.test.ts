@@ -253,8 +253,9 @@ describe('paxcheck check: per-node logs, one of them compressed', () => {
     expect(stderr).toContain('The per-node traces were not checked');
   });
 
-  it('rejects the same file given twice, and --linearize without per-node logs', () => {
-    expect(runCli(['check', 'a1.ndjson', 'a1.ndjson'])).toMatchObject({
+  it('rejects a copy of a node’s trace, and --linearize without per-node logs', () => {
+    const copy = readFileSync(join(folder, 'a1.ndjson'), 'utf8');
+    expect(runCli(['check', 'a1.ndjson', '-'], copy)).toMatchObject({
       status: 3,
       stderr: expect.stringContaining('INDEX_TWICE') as unknown,
     });

@@ -12,7 +12,7 @@ import { isInternalError, TraceError } from '../../trace/parse/errors.js';
 import { createProgressLine } from '../terminal/progress.js';
 import type { FollowOptions, LiveResult } from './follow.js';
 import { findingsKeyOf, printLiveResult } from './follow.js';
-import { listFilesRecursively, mappedSources } from '../../inputs/mapped.js';
+import { listLogFiles, mappedSources } from '../../inputs/mapped.js';
 import { CheckRun } from './run.js';
 
 /** The minimum interval between two polls of the log files for new lines. */
@@ -37,7 +37,7 @@ export async function followLogs(
   for (;;) {
     const isFinalCheck = stopSignal.aborted;
     const startMs = performance.now();
-    const sizes = await fileSizesKey(files.flatMap(listFilesRecursively));
+    const sizes = await fileSizesKey(listLogFiles(files));
     if (sizes !== checkedSizes || isFinalCheck) {
       checkedSizes = sizes;
       const results = await checkCurrentContents(files, map, options, isFinalCheck);

@@ -43,6 +43,12 @@ export class InputLog {
     };
   }
 
+  filesReadWith(map: string): string[] {
+    return [...this.readFiles.values()]
+      .filter((entry) => entry.as === 'mapped' && entry.map === map)
+      .map(({ file }) => file);
+  }
+
   get skippedWithEvents(): number {
     return this.summary.skipped.filter(({ hasEvents }) => hasEvents).length;
   }

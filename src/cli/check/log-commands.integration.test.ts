@@ -156,7 +156,7 @@ describe('commands on per-node Multi-Paxos logs', () => {
         { status: 64, stdout: '', stderr: expect.stringContaining(stderr) as unknown },
       ]);
     expect(
-      runCli(['check', 'logs', 'logs/a2.ndjson', '--linearize', 'twice.ndjson']),
+      runCli(['check', '-', 'logs', '--linearize', 'twice.ndjson'], nodeLogText('a2')),
     ).toMatchObject({
       status: 3,
       stderr: expect.stringMatching(

@@ -28,6 +28,7 @@ import type {
 import { checkLogsWithSlips } from '../../check/slips/slips.js';
 import { checkFile, outcomeOfCheck, checkOptionsOf, trustOf } from './check-file.js';
 import { reporterFor } from './formats.js';
+import { noteSiblingRuns } from '../../inputs/sibling-runs.js';
 import type { CheckSource } from '../../inputs/sources.js';
 import { planThreads, findShareableFile } from './thread-plan.js';
 import { checkInThreads, checkSharedFile } from './threads.js';
@@ -96,6 +97,8 @@ export class CheckRun {
    * definition) used.
    */
   private readonly mapNameBySource = new Map<string, string | undefined>();
+  /** The maps that produced a run that does not conform. */
+  private readonly failingMaps = new Set<string>();
   /** An order-independent sum of the content hashes of all traces and per-node logs. */
   private hashSum = 0n;
   private printedLineCount = 0;
@@ -154,6 +157,8 @@ export class CheckRun {
       this.onOutcome?.();
     }
     await this.checkRuns();
+    for (const map of this.failingMaps)
+      this.inputs.add({ notes: noteSiblingRuns(this.inputs.filesReadWith(map)) });
     this.progressLine.clear();
     this.tally.skippedWithEvents = this.inputs.skippedWithEvents;
     this.reporter.inputs?.(this.inputs.summary);
@@ -364,6 +369,8 @@ export class CheckRun {
         this.reporter.result(this.relocator.result(reportFragment as CheckResult));
       else this.reporter.fragments.add(reportFragment);
       addToTally(this.tally, tallyEntry);
+      const map = this.mapNameBySource.get(tallyEntry.file);
+      if (map !== undefined && tallyEntry.verdict !== 'conforms') this.failingMaps.add(map);
       if (tallyEntry.recovery !== undefined) this.recovery.add(tallyEntry.recovery);
     } catch (error) {
       this.confinedErrorCount++;

@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
+import { linkSync, mkdtempSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -172,7 +172,7 @@ describe('checking files in threads', () => {
         await isShared([multiTraceFile], 0),
         await isShared([singleTraceFile], 0),
         await isShared([multiTraceFile]),
-        await isShared([multiTraceFile, multiTraceFile], 0),
+        await isShared([multiTraceFile, singleTraceFile], 0),
         await isShared([join(folder, 'missing')], 0),
       ]).toEqual([true, false, false, false, false]);
       expect(
@@ -184,16 +184,21 @@ describe('checking files in threads', () => {
   });
 
   test('chooses the thread count from the amount of work, without losing a source', async () => {
-    const repeatedPaths = (count: number): string[] =>
-      Array.from({ length: count }, () => join(folder, '3.ndjson'));
-    expect((await planThreads(traceSources(repeatedPaths(1)), 8)).threads).toBe(1);
+    const copiesOf = (file: string, count: number): string[] =>
+      Array.from({ length: count }, () => {
+        const copy = join(mkdtempSync(join(folder, 'copy-')), 'trace.ndjson');
+        linkSync(file, copy);
+        return copy;
+      });
+    const smallFile = join(folder, '3.ndjson');
+    expect((await planThreads(traceSources([smallFile]), 8)).threads).toBe(1);
     expect((await planThreads(traceSources([folder]), 8)).threads).toBe(1);
-    const { threads, sources } = await planThreads(traceSources(repeatedPaths(950)), 4);
+    const { threads, sources } = await planThreads(traceSources(copiesOf(smallFile, 950)), 4);
     expect([threads, (await collectAll(sources)).length]).toEqual([4, 950]);
     const largeFile = join(folder, 'large.txt');
     writeFileSync(largeFile, '');
     truncateSync(largeFile, 30_000_000);
     expect((await planThreads(traceSources([largeFile]), 8)).threads).toBe(1);
-    expect((await planThreads(traceSources([largeFile, largeFile, largeFile]), 8)).threads).toBe(3);
+    expect((await planThreads(traceSources(copiesOf(largeFile, 3)), 8)).threads).toBe(3);
   });
 });

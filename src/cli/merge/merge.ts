@@ -1,6 +1,7 @@
 /** `paxcheck merge`: combines the results of several `check --json` or `drive --json` jobs. */
 import { Command, Option } from '@commander-js/extra-typings';
 import { plural } from '../../base/base.js';
+import { identityOf } from '../../inputs/unique-files.js';
 import { TraceError } from '../../trace/parse/errors.js';
 import { toPrintable } from '../../trace/parse/show.js';
 import type { TraceSourceFile } from '../../trace/files/files.js';
@@ -60,9 +61,14 @@ export const mergeCommand = () =>
     const isJson = options.json === true || options.format === 'json';
     const driveJobs: (ShardResult | FailedJob)[] = [];
     let checkLineCount = 0;
+    const mergedFiles = new Set<string>();
     for (const path of files)
-      for await (const source of openInputFiles(path, VERDICT_FILES))
+      for await (const source of openInputFiles(path, VERDICT_FILES)) {
+        const identity = identityOf(source.file);
+        if (mergedFiles.has(identity)) continue;
+        mergedFiles.add(identity);
         checkLineCount += await mergeFile(source, merger, driveJobs);
+      }
     if (driveJobs.length > 0) {
       if (checkLineCount > 0)
         throw new UsageError(

@@ -2,6 +2,7 @@
 import type { CommandUnknownOpts } from '@commander-js/extra-typings';
 import { UsageError } from '../../base/usage-error.js';
 import { findMatches, hasWildcard } from '../../inputs/glob.js';
+import { uniqueFiles } from '../../inputs/unique-files.js';
 import { printError } from './print.js';
 
 /** The names of the arguments and options that hold input paths, in whichever command. */
@@ -26,8 +27,8 @@ function expandPath(path: string): string[] {
 }
 
 function expandValue(value: string | string[]): string | string[] {
-  if (Array.isArray(value)) return value.flatMap(expandPath);
-  const paths = expandPath(value);
+  if (Array.isArray(value)) return uniqueFiles(value.map(expandPath));
+  const paths = uniqueFiles([expandPath(value)]);
   if (paths.length > 1)
     throw new UsageError(
       `${value} matches ${paths.length} files, but only one can be given here.`,
@@ -36,7 +37,7 @@ function expandValue(value: string | string[]): string | string[] {
   return paths[0]!;
 }
 
-/** Replaces the patterns in a parsed command by their matches. */
+/** Replaces the patterns in a parsed command by their matches, and drops repeated paths. */
 export function expandWildcards(command: CommandUnknownOpts): void {
   const values = command.processedArgs as (string | string[])[];
   for (const [index, argument] of command.registeredArguments.entries())

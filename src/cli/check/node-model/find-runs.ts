@@ -2,6 +2,7 @@
 import { statSync } from 'node:fs';
 import { dirname, join, resolve, sep } from 'node:path';
 import { groupBy } from '../../../../model/util/lists.js';
+import { uniqueFiles, unreadFiles } from '../../../inputs/unique-files.js';
 import type { SkippedFile } from '../../../report/formats/inputs.js';
 import { openTraces } from '../../../trace/files/files.js';
 import type { InputFileKind } from '../../../trace/files/folder.js';
@@ -104,17 +105,18 @@ export async function findRuns(
   paths: readonly string[],
   vocabulary: ModelVocabulary,
 ): Promise<{ runs: RecordedRun[]; skipped: SkippedFile[] }> {
-  const files = new Map<string, ModelTraceFile>();
   const { nodeNames } = vocabulary;
-  let skipped: SkippedFile[] = [];
-  for (const path of new Set(paths)) {
-    const found = await findModelFiles(path, vocabulary);
-    skipped = skipped.concat(found.skipped);
-    for (const file of found.files)
-      for await (const source of openTraces(file, { fileKind: MODEL_TRACE_FILES }))
-        files.set(resolve(file), await ModelTraceFile.open(source, vocabulary));
-  }
-  const logs = await joinRotatedFiles([...files.values()]);
+  const listings = [];
+  for (const path of paths) listings.push(await findModelFiles(path, vocabulary));
+  const files: ModelTraceFile[] = [];
+  for (const file of uniqueFiles(listings.map((listing) => listing.files)))
+    for await (const source of openTraces(file, { fileKind: MODEL_TRACE_FILES }))
+      files.push(await ModelTraceFile.open(source, vocabulary));
+  const skipped = unreadFiles(
+    listings.flatMap((listing) => listing.skipped),
+    files,
+  );
+  const logs = await joinRotatedFiles(files);
   logs.forEach(refuseUnknownFormat);
   if (logs.length > 1)
     for (const log of logs)
@@ -122,7 +124,7 @@ export async function findRuns(
 
   const nodePathOf = (file: string): string =>
     join(dirname(file), nodeNamedBy(file, nodeNames) ?? '');
-  const readPaths = new Set([...files.values()].map(({ file }) => nodePathOf(file)));
+  const readPaths = new Set(files.map(({ file }) => nodePathOf(file)));
   const isOnlyFileOfNode = (file: string): boolean =>
     nodeNamedBy(file, nodeNames) !== undefined &&
     !readPaths.has(nodePathOf(file)) &&
