@@ -33,7 +33,7 @@ test('a failed assertion exits with 4, and its JSON has both the finding and the
   });
   expect(drive(['--keep-going', '--format', 'junit'])).toMatchObject({
     status: 4,
-    stdout: expect.stringMatching(/<failure[^>]*fails an assertion/),
+    stdout: expect.stringMatching(/<failure[^>]*stops with an error/),
   });
 });
 

@@ -20,6 +20,7 @@ import {
   driveClusterCommand,
   driveClusterModule,
   loadNodeModule,
+  filesOfRuns,
   numberedFile,
   readSchedule,
   recordedScheduleOf,
@@ -255,19 +256,24 @@ export function clusterOutput(
       verdict: finding.verdict,
       ...(finding.rule === ASSERTION && { status: 'error' }),
       severityRank: finding.severity === 'liveness' ? 1 : severityRankOf(finding.severity),
-      title: describeScheduleFailure(finding),
-      lines: [...describeHarm(finding).map(toPrintable), ...describeSchedule(finding)],
+      title: describeScheduleFailure(finding.shortRun ?? finding),
+      lines: [
+        ...describeHarm(finding).map(toPrintable),
+        ...describeSchedule(finding.shortRun ?? finding),
+      ],
       labelledDetails: [
-        ['Expected', finding.expected],
-        ['Actual', finding.got],
+        ['Expected', (finding.shortRun ?? finding).expected],
+        ['Actual', (finding.shortRun ?? finding).got],
       ],
     })),
   });
   const schedules = (): EmbeddedTrace[] =>
-    findings.map((finding, index) => ({
-      name: numberedFile('schedule.json', index),
-      bytes: Buffer.from(serializeSchedule(recordedScheduleOf(finding, report))),
-    }));
+    findings
+      .flatMap((finding, index) => filesOfRuns(finding, numberedFile('schedule.json', index)))
+      .map(([name, finding]) => ({
+        name,
+        bytes: Buffer.from(serializeSchedule(recordedScheduleOf(finding, report))),
+      }));
   return findings.length === 0 ? output : { ...output, schedules };
 }
 

@@ -1,7 +1,12 @@
 /** Keeps the files of `--save` and `--save-trace` up to date while a cluster is tested. */
 import { existsSync } from 'node:fs';
 import type { ClusterReport } from '../../drive/drive.js';
-import { numberedFile, recordedScheduleOf, serializeSchedule } from '../../drive/drive.js';
+import {
+  filesOfRuns,
+  numberedFile,
+  recordedScheduleOf,
+  serializeSchedule,
+} from '../../drive/drive.js';
 import { discardResult, saveResult } from '../terminal/save-text.js';
 import { assertWritable, isStream } from '../terminal/target-file.js';
 
@@ -38,11 +43,14 @@ export class FindingFiles {
     const findings = report.keptGoing ? report.findings : report.findings.slice(0, 1);
     const entries: [string, string][] = [];
     for (const [index, finding] of findings.entries()) {
-      if (scheduleFile !== undefined) {
-        const schedule = recordedScheduleOf(finding, report);
-        entries.push([numberedFile(scheduleFile, index), serializeSchedule(schedule)]);
-      }
-      if (traceFile !== undefined) entries.push([numberedFile(traceFile, index), finding.trace]);
+      const runsFor = (file: string | undefined): ReturnType<typeof filesOfRuns> => {
+        if (file === undefined) return [];
+        const numbered = numberedFile(file, index);
+        return isStream(file) ? [[numbered, finding]] : filesOfRuns(finding, numbered);
+      };
+      for (const [file, run] of runsFor(scheduleFile))
+        entries.push([file, serializeSchedule(recordedScheduleOf(run, report))]);
+      for (const [file, run] of runsFor(traceFile)) entries.push([file, run.trace]);
     }
     return entries;
   }

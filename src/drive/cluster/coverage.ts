@@ -11,6 +11,7 @@ import { describeUnreportedKinds, mergeRequiredKinds, requiredKindsOf } from './
 import { ACTIONS } from '../../report/schedule/actions.js';
 import type { NodeAction } from '../../report/schedule/schedule.js';
 import { cutOf, keepsWrites } from '../../report/schedule/schedule.js';
+import type { UnresolvedPrerequisite } from '../../check/evidence/types.js';
 import { ReplicaJumps } from '../../check/evidence/replica-jumps.js';
 
 type Counts = Readonly<Record<string, number>>;
@@ -70,6 +71,26 @@ interface WholeLogCoverage {
   readonly unresolvedRules: Counts;
   /** The same runs, by the events or fields that would settle the question. */
   readonly missingEvents: Counts;
+  readonly example?: UnresolvedExample;
+}
+
+/** One of the apparent violations. `line` is the number of its event. */
+interface UnresolvedExample extends Pick<
+  UnresolvedPrerequisite,
+  'rule' | 'line' | 'at' | 'expected' | 'got'
+> {
+  readonly simulatedRun?: number;
+}
+
+/** Prefers a run that `--run` repeats, and then an early event, in whatever order they are merged. */
+function simplestOf(examples: readonly UnresolvedExample[]): Pick<WholeLogCoverage, 'example'> {
+  const [example] = [...examples].sort(
+    (a, b) =>
+      Number(a.simulatedRun === undefined) - Number(b.simulatedRun === undefined) ||
+      a.line - b.line ||
+      (a.simulatedRun ?? 0) - (b.simulatedRun ?? 0),
+  );
+  return example === undefined ? {} : { example };
 }
 
 export const NO_COVERAGE: ClusterCoverage = {
@@ -136,6 +157,7 @@ const mergeWholeLog = ({ wholeLog: a }: ClusterCoverage, { wholeLog: b }: Cluste
       comparedRuns: a.comparedRuns + b.comparedRuns,
       unresolvedRules: addCounts(a.unresolvedRules, b.unresolvedRules),
       missingEvents: addCounts(a.missingEvents, b.missingEvents),
+      ...simplestOf([a.example ?? [], b.example ?? []].flat()),
     },
   };
 
@@ -347,10 +369,10 @@ export function replicaJumpsOf({ recorder }: DrivenCluster): Pick<ClusterCoverag
 const countOnce = (keys: readonly string[]): Counts =>
   Object.fromEntries(keys.map((key) => [key, 1]));
 
-export function wholeLogCoverageOf({
-  profile,
-  recorder,
-}: DrivenCluster): Pick<ClusterCoverage, 'wholeLog'> {
+export function wholeLogCoverageOf(
+  { profile, recorder }: DrivenCluster,
+  simulatedRun?: number,
+): Pick<ClusterCoverage, 'wholeLog'> {
   if (!profile.adoptsWholeLog) return {};
   const reports = (kind: string): boolean => recorder.events.some((event) => event.kind === kind);
   const absentKinds = ['accept', 'accepted'].filter((kind) => !reports(kind));
@@ -371,6 +393,16 @@ export function wholeLogCoverageOf({
       comparedRuns: Number(absentKinds.length === 0 || ['applied', 'executed'].some(reports)),
       unresolvedRules: countOnce(unresolved.map(({ rule }) => rule)),
       missingEvents: countOnce(missingEvents),
+      ...simplestOf(
+        unresolved.map(({ rule, line, at, expected, got }) => ({
+          rule,
+          line,
+          at,
+          expected,
+          got,
+          ...(simulatedRun !== undefined && { simulatedRun }),
+        })),
+      ),
     },
   };
 }
@@ -378,6 +410,7 @@ export function wholeLogCoverageOf({
 /** What only the simulator knows of a run. */
 export type SimulatedCoverage = Pick<ClusterCoverage, 'faults' | 'virtualMs'> & {
   readonly kind: string;
+  readonly runNumber?: number;
 };
 
 export const asSimulatedRun = (

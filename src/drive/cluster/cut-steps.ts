@@ -6,6 +6,7 @@
  * cut step therefore has several *readings*, and a run fails only if it fails in all of them.
  * So has a crash that keeps unsynced writes, because their reports may have waited for the sync.
  */
+import { isSameJson } from '../../base/objects.js';
 import { TraceError } from '../../trace/parse/errors.js';
 import type { NodeOkAnswer, NodeOutAnswer, NodeSync, TraceEvent } from '../../trace/wire/wire.js';
 import { DriverError } from '../adapter/error.js';
@@ -109,12 +110,26 @@ function scoreOf(recorder: TraceRecorder, adoptsWholeLog: boolean): number {
   return [...weightByRule.values()].reduce((sum, weight) => sum + weight, doubt);
 }
 
+/** Outweighs any set of rules. It is finite, because the other readings may all be invalid. */
+const DENIED_PROPOSAL_SCORE = 1e6;
+
+const isVoteFor = (vote: TraceEvent, proposal: TraceEvent): boolean =>
+  vote.kind === 'accepted' &&
+  proposal.kind === 'accept' &&
+  vote.slot === proposal.slot &&
+  isSameJson(vote.ballot, proposal.ballot) &&
+  (vote.value === undefined ||
+    proposal.value === undefined ||
+    isSameJson(vote.value, proposal.value));
+
 interface CutStep {
   readonly node: string;
   readonly step: number;
   /** The literal reading lies in the recorder from this index on. */
   readonly start: number;
   readonly readings: readonly (readonly TraceEvent[])[];
+  /** True if a message left the node before the crash. */
+  readonly hasSent?: boolean;
   /** Stands for the reports of the writes that a crash has kept. */
   readonly gap?: TraceEvent;
 }
@@ -224,7 +239,7 @@ export class CutSteps {
         { at: node, kind: 'lost', count: 1 },
       ]);
     this.readingCount *= readings.length;
-    this.steps.push({ node, step, start, readings });
+    this.steps.push({ node, step, start, readings, hasSent: sync.out > 0 });
     const cut = {
       synced: keysOf(syncs.slice(0, syncNumber - 1)),
       lost: keysOf(syncs.slice(syncNumber - 1)),
@@ -250,7 +265,9 @@ export class CutSteps {
     for (let number = 0; number < count; number++) {
       try {
         const recorder = this.read(number);
-        const score = scoreOf(recorder, this.adoptsWholeLog);
+        const score =
+          scoreOf(recorder, this.adoptsWholeLog) +
+          (this.deniesProposal(number, recorder) ? DENIED_PROPOSAL_SCORE : 0);
         if (score === 0 || isKnown(recorder)) return recorder;
         const step = recorder.firstViolation ? recorder.stepOf(recorder.firstViolation) : 0;
         if ((best.score - score || step - best.step) > 0) best = { number, score, step };
@@ -269,6 +286,29 @@ export class CutSteps {
     );
   }
 
+  /** A vote shows that its proposal was sent. A reading without it would blame a correct acceptor. */
+  private deniesProposal(number: number, { firstViolation, events }: TraceRecorder): boolean {
+    if (firstViolation?.rule !== 'vote-has-proposal' && firstViolation?.rule !== 'vote-has-accept')
+      return false;
+    const vote = events[firstViolation.line - 1]!;
+    const chosen = this.readingsNumbered(number);
+    return this.steps.some(
+      ({ readings, hasSent = false }, index) =>
+        hasSent &&
+        readings.flat().some((event) => isVoteFor(vote, event) && !chosen[index]!.includes(event)),
+    );
+  }
+
+  /** Returns the reading of each step in one combination. */
+  private readingsNumbered(number: number): (readonly TraceEvent[])[] {
+    let rest = number;
+    return this.steps.map(({ readings }) => {
+      const reading = readings[rest % readings.length]!;
+      rest = Math.floor(rest / readings.length);
+      return reading;
+    });
+  }
+
   /** Checks the run with one combination of readings. From `readingCount` on, they repeat with gaps. */
   private read(number: number, onlyPrechecks = false): TraceRecorder {
     const copy = this.recorder.createEmptyCopy();
@@ -276,15 +316,15 @@ export class CutSteps {
     const nodesWithGap = new Set<string>();
     const rewrite = (event: TraceEvent): TraceEvent =>
       copy.profile.hasSlots && nodesWithGap.has(event.at) ? withoutEmptyVotes(event) : event;
-    let [next, rest] = [0, number];
-    for (const { step, start, readings, gap } of this.steps) {
+    const chosen = this.readingsNumbered(number);
+    let next = 0;
+    for (const [index, { step, start, readings, gap }] of this.steps.entries()) {
       this.recorder.copyTo(copy, next, start, rewrite);
-      for (const event of readings[rest % readings.length]!) copy.log(event, step);
+      for (const event of chosen[index]!) copy.log(event, step);
       if (gap && number >= this.readingCount) {
         copy.log(gap, step);
         nodesWithGap.add(gap.at);
       }
-      rest = Math.floor(rest / readings.length);
       next = start + readings[0]!.length;
     }
     this.recorder.copyTo(copy, next, this.recorder.events.length, rewrite);

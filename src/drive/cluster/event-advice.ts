@@ -84,13 +84,15 @@ export const adviseDamagedCommand = ({ verbatim }: HelloAnswer): string =>
     : "The adapter declares that each entry contains its clients' commands.") +
   ' If some need not, declare "verbatim": false in the answer to hello, or export it from a module.';
 
-/** The advice for nodes that pass without declaring their proposals and votes complete. */
-export function adviseProtocolEvents(hello: HelloAnswer): string {
+/** The advice for nodes that do not declare their proposals and votes complete. */
+export function adviseProtocolEvents(
+  hello: HelloAnswer,
+  reason = 'Otherwise a bug is detected only in the few runs that end in conflicting decisions.',
+): string {
   const { adoptsWholeLog, hasSlots } = driveProfileOf(hello);
   const advice =
     'Report every promise, accept and accepted event, and list these kinds ' +
-    'under "complete" in the answer to hello. Otherwise a bug is detected only ' +
-    'in the few runs that end in conflicting decisions.';
+    `under "complete" in the answer to hello. ${reason}`;
   return hasSlots && !adoptsWholeLog
     ? `${advice} For Raft or Viewstamped Replication, first change "profiles" to ["whole-log"] ` +
         '(spec/whole-logs.md), because their events violate the rules of "multi".'

@@ -321,7 +321,7 @@ export class ClusterHarness {
       livenessChecks: Number(wasChecked),
       ...(wasChecked && requiredKindsOf(cluster)),
       ...replicaJumpsOf(cluster),
-      ...wholeLogCoverageOf(cluster),
+      ...wholeLogCoverageOf(cluster, simulated?.runNumber),
     };
     return { ...run, reached };
   }

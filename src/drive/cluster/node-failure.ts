@@ -43,6 +43,10 @@ function statedReasonOf(error: DriverError): string | undefined {
 export const assertionMessageOf = (error: DriverError): string =>
   statedReasonOf(error) ?? error.message.split('\n')[0]!;
 
+/** Every exception or exit has the id `assertion`, but few come from one. */
+export const describeFailing = (message: string): string =>
+  /assert/i.test(message) ? 'fails an assertion' : 'stops with an error';
+
 /** A source location, which is captured, or a value that changes when actions are removed. */
 const VARYING_TEXT = /(\.[a-z]+:\d+)|"[^"]*"|'[^']*'|\[.*\]|\{.*\}|-?\b\w*\d\w*|\b[u-z]\b/g;
 

@@ -17,7 +17,10 @@ const PROTOCOL_KINDS = ['prepare', 'promise', 'accept', 'accepted', 'nack', 'sta
 const DECISION_KINDS = ['decided', 'chosen'];
 
 /** Only votes say which entries a whole-log decision covers, or in what order a register's came. */
-const isOutcomeKind = (kind: string, { adoptsWholeLog, hasMutableValue }: DriveProfile): boolean =>
+export const isOutcomeKind = (
+  kind: string,
+  { adoptsWholeLog, hasMutableValue }: DriveProfile,
+): boolean =>
   !PROTOCOL_KINDS.includes(kind) &&
   !(DECISION_KINDS.includes(kind) && (adoptsWholeLog || hasMutableValue));
 
@@ -27,6 +30,18 @@ export function judgingOutcomes(hello: HelloAnswer): JudgedHello {
   const complete = kinds.filter((kind) => kind !== 'decided' || !kinds.includes('applied'));
   return { ...hello, complete, outcomesOnly: true };
 }
+
+/** Returns true if decisions are ignored and the nodes report nothing else, so every run looks stuck. */
+export const hidesProgress = ({
+  hosts: { hello },
+  statistics,
+}: {
+  readonly hosts: { readonly hello: JudgedHello };
+  readonly statistics: { readonly hasDecided: boolean };
+}): boolean =>
+  hello.outcomesOnly === true &&
+  !statistics.hasDecided &&
+  !isOutcomeKind('decided', driveProfileOf(hello));
 
 /** Returns true if judging these events by their outcomes would leave some out. */
 export const showsProtocol = (events: readonly { readonly kind: string }[]): boolean =>

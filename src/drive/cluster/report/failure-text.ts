@@ -15,7 +15,7 @@ import type { NodeAction } from '../../../report/schedule/schedule.js';
 import { cutOf, keepsWrites } from '../../../report/schedule/schedule.js';
 import { formatNodeAction, formatWholeAction } from '../../../report/schedule/action-text.js';
 import { escapeControls } from '../../../trace/parse/show.js';
-import { ASSERTION } from '../node-failure.js';
+import { ASSERTION, describeFailing } from '../node-failure.js';
 import { describeStall, livenessPropertyNamed } from '../liveness/properties.js';
 import { showsProtocol } from '../outcomes.js';
 import type { ClusterFinding } from './finding.js';
@@ -25,58 +25,95 @@ import type { ClusterReport } from './report.js';
 import { describeClocks } from '../../../report/schedule/clock-text.js';
 import { describeSettings } from '../../../report/schedule/setting-text.js';
 
-/** Names the file of the finding with this index: `bug.json`, `bug-2.json` and so on. */
-export function numberedFile(file: string, index: number): string {
+function withSuffix(file: string, suffix: string): string {
   const extension = extname(file);
-  return index === 0
-    ? file
-    : `${file.slice(0, file.length - extension.length)}-${index + 1}${extension}`;
+  return `${file.slice(0, file.length - extension.length)}-${suffix}${extension}`;
+}
+
+/** Names the file of the finding with this index: `bug.json`, `bug-2.json` and so on. */
+export const numberedFile = (file: string, index: number): string =>
+  index === 0 ? file : withSuffix(file, String(index + 1));
+
+/** Names a file for each run of a finding, beginning with the run that the report shows. */
+export const filesOfRuns = (finding: ClusterFinding, file: string): [string, ClusterFinding][] =>
+  finding.shortRun === undefined
+    ? [[file, finding]]
+    : [
+        [withSuffix(file, 'short'), finding.shortRun],
+        [file, finding],
+      ];
+
+/** Returns the apparent violation that a report without findings shows instead. */
+const unresolvedOf = ({ findings, reached }: ClusterReport) =>
+  findings.length === 0 ? reached.wholeLog?.example : undefined;
+
+export function describeUnresolved(report: ClusterReport): string[] {
+  const example = unresolvedOf(report);
+  if (example === undefined) return [];
+  const { line, rule, at = 'a node', expected, got } = example;
+  return [
+    '',
+    `Apparent violation: event ${line} [${rule}] at ${at}`,
+    ...indent([formatDetail(['Expected', expected]), formatDetail(['Actual', got])]),
+  ];
 }
 
 const MAX_HARM_CHARS = 300;
 
+const SAVE_ADVICE = 'add --save FILE to write the schedule, and rerun it with --replay FILE';
+const SAVE_BOTH_ADVICE =
+  'add --save bug.json; then --replay bug-short.json reruns this schedule, and --replay bug.json the harm';
 const VIEW_ADVICE = 'add --open to step through the run in a browser';
 
 /** Lists the commands that repeat the report's finding with this index. */
 export function reproduceCommands(
-  { findings, bounds: { seed }, keptGoing, replay }: ClusterReport,
+  report: ClusterReport,
   index: number,
   { invocation = PLACEHOLDER_INVOCATION }: DriveTextOptions,
 ): LabelledDetail[] {
+  const {
+    findings,
+    bounds: { seed },
+    keptGoing,
+    replay,
+  } = report;
   const finding = findings[index];
-  if (invocation === null || finding === undefined) return [];
+  const source = finding ?? unresolvedOf(report);
+  if (invocation === null || source === undefined) return [];
   const { boundArguments, adapterArguments, scheduleFile } = invocation;
   const commandWith = (...words: readonly string[]): string =>
     'paxcheck drive --role cluster ' +
     formatCommand([
       ...boundArguments,
       ...(keptGoing ? ['--keep-going'] : []),
-      ...(finding.outcomesOnly ? ['--outcomes-only'] : []),
+      ...((finding ?? report).outcomesOnly ? ['--outcomes-only'] : []),
       ...words,
       ...adapterArguments,
     ]);
-  const { simulatedRun } = finding;
+  const { simulatedRun } = source;
   const found: LabelledDetail[] =
     simulatedRun === undefined ? [] : [['Found', `seed ${seed}, simulated run ${simulatedRun}`]];
-  if (scheduleFile !== undefined)
-    return [
-      ...found,
-      ['Reproduce', commandWith('--replay', numberedFile(scheduleFile, replay ? 0 : index))],
-      [
-        'View',
-        replay
-          ? VIEW_ADVICE
-          : `paxcheck web --open ${formatCommand([numberedFile(scheduleFile, index)])}`,
-      ],
-    ];
   // The adapter arguments contain the seed if the user gave one.
   const runArguments =
-    simulatedRun === undefined || finding.sortsOutput ? [] : ['--run', String(simulatedRun)];
+    simulatedRun === undefined || finding?.sortsOutput ? [] : ['--run', String(simulatedRun)];
+  if (replay && scheduleFile !== undefined) runArguments.push('--replay', scheduleFile);
+  const rerun: LabelledDetail[] = [...found, ['Reproduce', commandWith(...runArguments)]];
+  if (finding === undefined) return rerun;
+  if (scheduleFile === undefined)
+    return [
+      ...rerun,
+      ['Save', finding.shortRun ? SAVE_BOTH_ADVICE : SAVE_ADVICE],
+      ['View', VIEW_ADVICE],
+    ];
+  if (replay) return [...rerun, ['View', VIEW_ADVICE]];
+  const files = filesOfRuns(finding, numberedFile(scheduleFile, index)).map(([file]) => file);
   return [
     ...found,
-    ['Reproduce', commandWith(...runArguments)],
-    ['Save', 'add --save FILE to write the schedule, and rerun it with --replay FILE'],
-    ['View', VIEW_ADVICE],
+    ...files.map((file, at): LabelledDetail => [
+      at === 0 ? 'Reproduce' : 'With harm',
+      commandWith('--replay', file),
+    ]),
+    ['View', `paxcheck web --open ${formatCommand([files[0]!])}`],
   ];
 }
 
@@ -117,7 +154,7 @@ export function describeScheduleFailure(finding: ClusterFinding): string {
     const step = stepOf(finding, event);
     return step < 0 ? 'at the start' : `in step ${step + 1}`;
   };
-  const deed = rule === ASSERTION ? 'fails an assertion' : `violates ${rule}`;
+  const deed = rule === ASSERTION ? describeFailing(finding.got) : `violates ${rule}`;
   const cause =
     first === undefined ? '' : `, after a violation of ${first.rule} ${timeOf(first.line)}`;
   return `${at} ${deed} ${timeOf(line)}${cause}`;
@@ -127,11 +164,12 @@ export function describeScheduleFailure(finding: ClusterFinding): string {
 export function describeHarm(finding: ClusterFinding): string[] {
   const { harm, line, events } = finding;
   if (harm === undefined) return [];
+  const place = finding.shortRun ? ' of a longer run with the same cause' : '';
   if (harm.observed)
-    return harm.line === line && harm.rule === finding.rule
+    return finding.shortRun === undefined && harm.line === line && harm.rule === finding.rule
       ? []
       : [
-          `Confirmed: the nodes themselves violate ${harm.rule} in step ${stepOf(finding, harm.line) + 1}.`,
+          `Confirmed: the nodes themselves violate ${harm.rule} in step ${stepOf(finding, harm.line) + 1}${place}.`,
           `Expected: ${truncateText(harm.expected, MAX_HARM_CHARS)}.`,
           `Actual:   ${truncateText(harm.got, MAX_HARM_CHARS)}.`,
         ];
@@ -204,21 +242,22 @@ export function explainFinding(finding: ClusterFinding, verbose: boolean): strin
 }
 
 export function describeFinding(finding: ClusterFinding, verbose: boolean): string[] {
-  const { actions, check } = finding;
+  const shown = finding.shortRun ?? finding;
+  const { actions, check } = shown;
   const [harm, ...harmDetails] = describeHarm(finding);
   const harmLines = harm === undefined ? [] : ['', harm, ...indent(harmDetails)];
-  const explanation = explainFinding(finding, verbose);
+  const explanation = explainFinding(shown, verbose);
   return [
     // A doubt comes first, because it changes how the cause is to be read.
     ...(finding.harm?.observed ? [...explanation, ...harmLines] : [...harmLines, ...explanation]),
     '',
-    ...describeSettings(finding.settings, finding.defaultSettings),
-    ...describeClocks(finding.clocks),
+    ...describeSettings(shown.settings, shown.defaultSettings),
+    ...describeClocks(shown.clocks),
     check.length === 0
       ? 'Schedule:'
-      : `Schedule (${MARKS_LEGEND}): ${describeScheduleFailure(finding)}`,
-    ...describeSchedule(finding, verbose),
-    ...indent(describeEarlyStop(actions, finding.shrinking)),
+      : `Schedule (${MARKS_LEGEND}): ${describeScheduleFailure(shown)}`,
+    ...describeSchedule(shown, verbose),
+    ...indent(describeEarlyStop(actions, shown.shrinking)),
   ].map(escapeControls);
 }
 

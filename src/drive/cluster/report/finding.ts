@@ -12,6 +12,8 @@ import type { Trace } from '../../../trace/trace.js';
 import type { TraceEvent, TraceHeader } from '../../../trace/wire/wire.js';
 import { decideVerdict } from '../../verdict.js';
 import type { ClusterHarness } from '../harness.js';
+import { inTermsOfHost } from '../host-version.js';
+import { isOutcomeKind } from '../outcomes.js';
 import {
   ASSERTION,
   assertionMessageOf,
@@ -107,6 +109,8 @@ export interface ClusterFinding extends RunSetup, Partial<RunSteps> {
   /** Why the steps lack some of the nodes' states or printed lines. */
   readonly notRecorded?: string;
   readonly shrinking?: Shrinking;
+  /** A much shorter run with the same cause but no harm. Reports show it in place of this one. */
+  readonly shortRun?: ClusterFinding;
   /** The events as a paxos-trace file. */
   readonly trace: string;
 }
@@ -122,7 +126,17 @@ export const worstFirst = (a: ClusterFinding, b: ClusterFinding): number =>
   VERDICTS.indexOf(a.verdict) - VERDICTS.indexOf(b.verdict) ||
   Number(b.harm?.observed === true) - Number(a.harm?.observed === true);
 
-export function buildFinding(
+export function buildFinding(failure: ReportedFailure, harness: ClusterHarness): ClusterFinding {
+  const finding = findingOfRun(failure, harness);
+  if (failure.shortRun === undefined) return finding;
+  const { harm: _, ...shortRun } = findingOfRun(
+    { ...failure.shortRun, rerunDifference: null },
+    harness,
+  );
+  return { ...finding, shortRun };
+}
+
+function findingOfRun(
   failure: ReportedFailure,
   { options: { knownFailures = [] }, sortsOutput, hosts }: ClusterHarness,
 ): ClusterFinding {
@@ -195,7 +209,16 @@ export function buildFinding(
   const { rule, severity, line, at, expected, got, because } = primaryFinding;
   const first = result.findings.find((finding) => finding.rule === cause);
   const { verbatim } = recorder.header;
-  const adapterResult = forAdapter(withAdapterSlips(result, run.cluster));
+  const adapterResult = {
+    ...forAdapter(withAdapterSlips(result, run.cluster)),
+    // The events that these rules lack are ignored, so the adapter cannot supply them.
+    ...(hosts.hello.outcomesOnly && {
+      lacking: result.lacking.filter(({ kinds }) =>
+        kinds.every((kind) => isOutcomeKind(kind, run.cluster.profile)),
+      ),
+    }),
+  };
+  const reword = (text: string): string => inTermsOfHost(hosts.hello, text);
   return {
     ...commonFields,
     rule,
@@ -220,9 +243,11 @@ export function buildFinding(
       harm: harmOf(failure, first ?? primaryFinding),
     }),
     citedEvents: [...new Set(eventsCitedBy(result))],
-    check: describeCheck(adapterResult),
+    check: describeCheck(adapterResult).map(reword),
     // The detailed evidence gives advice on log files, which an adapter does not have.
-    verboseCheck: describeCheck(adapterResult, { verbose: true, verboseEvidence: false }),
+    verboseCheck: describeCheck(adapterResult, { verbose: true, verboseEvidence: false }).map(
+      reword,
+    ),
   };
 }
 

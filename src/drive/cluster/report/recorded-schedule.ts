@@ -12,7 +12,7 @@ import type { ClusterFinding } from './finding.js';
 import type { ClusterReport } from './report.js';
 
 export function recordedScheduleOf(
-  finding: ClusterFinding,
+  { shortRun: _, ...finding }: ClusterFinding,
   { implementation: { name, version } }: ClusterReport,
 ): Schedule {
   const { actions, start, steps, trace, rule, cause, trigger, verdict, sentence, expected, got } =

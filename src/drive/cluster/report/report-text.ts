@@ -21,6 +21,7 @@ import {
   describeFinding,
   describeNondeterminism,
   describeScheduleFailure,
+  describeUnresolved,
   reproduceCommands,
 } from './failure-text.js';
 
@@ -42,6 +43,7 @@ export function describeClusterReport(
           : findings
               .slice(0, shownCount)
               .flatMap((finding) => describeFinding(finding, options.verbose === true))),
+        ...describeUnresolved(report),
         ...describeNondeterminism(report),
       ],
       commands: [

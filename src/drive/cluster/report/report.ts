@@ -28,9 +28,10 @@ import {
   listUncheckedValues,
 } from '../event-advice.js';
 import type { ClusterHarness, ClusterRun } from '../harness.js';
-import { adviseHostUpdate, listUntestedByHost } from '../host-version.js';
+import { adviseHostUpdate, inTermsOfHost, listUntestedByHost } from '../host-version.js';
 import type { Schedule } from '../../../report/schedule/schedule.js';
-import { ASSERTION, isAssertion } from '../node-failure.js';
+import { ASSERTION, describeFailing, isAssertion } from '../node-failure.js';
+import { hidesProgress } from '../outcomes.js';
 import { LIVENESS_PROPERTIES, describeStall } from '../liveness/properties.js';
 import { formatDrift } from '../../../report/schedule/clock-text.js';
 import { LONG_LEASE_ADVICE, adviseClocks } from './lease-advice.js';
@@ -153,7 +154,10 @@ interface ClusterSuiteResults {
 
 export function composeClusterReport(results: ClusterSuiteResults): ClusterReport {
   const { harness, failures, replayed, nondeterminism = null, requiredRuns = 0 } = results;
+  // A single run may lack outcomes because it really is stuck.
+  const isSearch = results.coverage.systematicResult !== null || requiredRuns > 0;
   const findings = failures
+    .filter(({ failureKind }) => failureKind !== 'stuck' || !isSearch || !hidesProgress(harness))
     .filter(({ failureKind, run }) => failureKind !== 'error' || isAssertion(run.error!))
     .map((failure) => buildFinding(failure, harness))
     .sort(worstFirst);
@@ -202,6 +206,7 @@ export function composeClusterReport(results: ClusterSuiteResults): ClusterRepor
       (nondeterminism === null ? '' : '; the nodes are not deterministic'),
   );
   const { verdict } = common;
+  const reword = (text: string): string => inTermsOfHost(harness.hosts.hello, text);
   const needsTime =
     (verdict === 'inconclusive' || (reportsEachFailure(harness.options) && lackOfTime !== null)) &&
     isCutShort &&
@@ -238,7 +243,7 @@ export function composeClusterReport(results: ClusterSuiteResults): ClusterRepor
         .sort()
         .map((reason) => `The adapter skipped some inputs: ${reason}`),
     ],
-    notChecked: listUnchecked(results, reached),
+    notChecked: listUnchecked(results, reached).map(reword),
     next: [
       ...(mayPass(verdict) ? caveats.map(({ advice }) => advice) : []),
       ...(mayPass(verdict) || (onlyLacksRuns && lackOfTime === null)
@@ -252,6 +257,17 @@ export function composeClusterReport(results: ClusterSuiteResults): ClusterRepor
       ...(needsTime
         ? ['Raise --max-seconds, or replace it with --random-runs, which has no time limit.']
         : []),
+      ...(failures.some(({ needsDuplicate }) => needsDuplicate === true)
+        ? [DUPLICATES_ADVICE]
+        : []),
+      ...(!outcomesOnly && hasIncompletePhase2Log(harness) && findings.some(lacksVotes)
+        ? [
+            adviseProtocolEvents(
+              harness.hosts.hello,
+              'The report can then name the step that causes this failure.',
+            ),
+          ]
+        : []),
       ...(needsTime && !evidence.tested ? [] : suggestNextSteps(common, findings, results)),
       ...(verdict === 'inconclusive' ? suggestRaisingLimits(results) : []),
       ...(onlyLacksRuns && lackOfTime === null && !lacksKinds
@@ -261,9 +277,18 @@ export function composeClusterReport(results: ClusterSuiteResults): ClusterRepor
           ]
         : []),
       ...adviseHostUpdate(harness.hosts.hello),
-    ],
+    ].map(reword),
   };
 }
+
+const DUPLICATES_ADVICE =
+  'This schedule fails only if a message arrives twice. If your transport rules that out, declare ' +
+  '"links": {"once": true} in the answer to hello, or export it from a module. ' +
+  'TCP does not rule it out if a node resends a message, such as after reconnecting.';
+
+const lacksVotes = ({ rule, cause, events }: ClusterFinding): boolean =>
+  ['agreement', 'decision-stable', LINEARIZABILITY_RULE.id].includes(cause ?? rule) &&
+  !events.some(({ event }) => event.kind === 'accepted');
 
 const mayPass = (verdict: Verdict): boolean => verdict === 'conforms' || verdict === 'deviates';
 
@@ -349,7 +374,7 @@ function summarize(
   if (replayMismatch !== undefined) return replayMismatch;
   const [primaryFinding] = findings;
   if (primaryFinding?.rule === ASSERTION)
-    return `a node in a ${nodes}-node cluster fails an assertion: ${primaryFinding.got}`;
+    return `a node in a ${nodes}-node cluster ${describeFailing(primaryFinding.got)}: ${primaryFinding.got}`;
   const guarantees = joinWithAnd(describeGuarantees(harness));
   const assumed = guarantees && `, assuming that ${guarantees}`;
   switch (verdict) {
@@ -515,8 +540,8 @@ function listUnchecked(results: ClusterSuiteResults, reached: ClusterCoverage): 
     ...(hello.outcomesOnly ? ['the rules on ballots and votes (--outcomes-only)'] : []),
     ...(incompleteKinds.length > 0 && !hello.outcomesOnly
       ? [
-          `rules that need every ${incompleteKinds.join(', ')} event (the answer ` +
-            'to hello does not list these kinds under "complete")',
+          `rules that need every ${incompleteKinds.join(', ')} event (these kinds ` +
+            'are not listed under "complete" in the answer to hello)',
         ]
       : []),
     ...(replayed === undefined

@@ -233,9 +233,13 @@ export class ClusterSizes {
     }
   }
 
-  /** A design may be meant for only some sizes, and its user has not asked for this one. */
+  /** A design may be meant for only odd sizes, and its user has not asked for this one. */
   private withSizeAdvice(report: ClusterReport): ClusterReport {
-    const other = report.findings.find(({ nodes }) => nodes !== this.nodes);
+    const failsAtOddSize = (rule: string): boolean =>
+      report.findings.some((finding) => finding.rule === rule && finding.nodes % 2 === 1);
+    const other = report.findings.find(
+      ({ nodes, rule }) => nodes !== this.nodes && !failsAtOddSize(rule),
+    );
     if (other === undefined) return report;
     const advice =
       `If your design does not support ${other.nodes} nodes, test only a size that it does: ` +

@@ -29,6 +29,21 @@ import { findHarm } from './harm.js';
 /** The cause has had the whole budget already. */
 const MAX_HARM_SHRINKING_STEPS = 30_000;
 
+/** A harmful schedule is hard to read if it exceeds both this length and this multiple of its cause. */
+const MAX_READABLE_ACTIONS = 50;
+const MAX_GROWTH_FACTOR = 3;
+
+/** Keeps the failure that a harmful run replaces, if that shows the same cause far more briefly. */
+export function withShortRun<F extends JudgedFailure>(harmful: F, earlier: JudgedFailure): F {
+  const limit = Math.max(MAX_READABLE_ACTIONS, MAX_GROWTH_FACTOR * earlier.run.actions.length);
+  return harmful.run.actions.length > limit && identityOf(harmful) === identityOf(earlier)
+    ? { ...harmful, shortRun: earlier, needsDuplicate: earlier.needsDuplicate }
+    : harmful;
+}
+
+/** Receives a harmful run before it is shrunk, because the user may interrupt the shrinking. */
+type OnHarm = (failure: JudgedFailure) => void;
+
 export class FailureShrinker {
   constructor(
     private readonly harness: ClusterHarness,
@@ -38,11 +53,11 @@ export class FailureShrinker {
   ) {}
 
   /** Only a violation of a safety rule has been judged. Throws DriverError. */
-  async prepare(failure: Failure | JudgedFailure): Promise<ReportedFailure> {
+  async prepare(failure: Failure | JudgedFailure, onHarm: OnHarm): Promise<ReportedFailure> {
     if ('result' in failure)
       return this.checkRecurrence(
         isUnsafe(failure)
-          ? await this.withHarm(await this.shrinkUnsafe(failure), failure)
+          ? await this.withHarm(await this.shrinkUnsafe(failure), failure, onHarm)
           : failure,
       );
     const shrunk = await (failure.failureKind === 'stuck'
@@ -52,13 +67,14 @@ export class FailureShrinker {
   }
 
   /** Prepares a run that does harm, under its first violation. Throws DriverError. */
-  async prepareHarmful(run: ClusterRun): Promise<ReportedFailure> {
+  async prepareHarmful(run: ClusterRun, onHarm: OnHarm): Promise<ReportedFailure> {
     const { firstViolation, consensusViolation } = run.cluster.recorder;
     const shrinking = { originalActions: run.actions.length, runs: 0 };
     const failure: JudgedFailure = {
       ...judgeFailure({ failureKind: 'consensus', run, shrinking }, this.harness.options),
       failureKind: firstViolation === consensusViolation ? 'consensus' : 'safety',
     };
+    onHarm(failure);
     return this.checkRecurrence(await this.shrinkHarmful(failure, run, harmTarget(failure)));
   }
 
@@ -108,7 +124,11 @@ export class FailureShrinker {
    * Tries to make the real nodes do the harm that the model predicts. The failure keeps its rule and
    * its trigger, by which users list it as known.
    */
-  private async withHarm(failure: JudgedFailure, original: Failure): Promise<JudgedFailure> {
+  private async withHarm(
+    failure: JudgedFailure,
+    original: Failure,
+    onHarm: OnHarm,
+  ): Promise<JudgedFailure> {
     const { harness, bounds, progress } = this;
     const canRun = failure.hasRecurred !== false && failure.shrinking?.stoppedBy !== 'error';
     if (!canRun || harness.options.isLate() || findHarm(failure.run) !== undefined) return failure;
@@ -116,7 +136,10 @@ export class FailureShrinker {
     let harmlessTrials = 0;
     try {
       for await (const run of trialsForHarm(harness, bounds, [failure, original], progress)) {
-        if (target.hasSameFailure(run)) return await this.shrinkHarmful(failure, run, target);
+        if (target.hasSameFailure(run)) {
+          onHarm(withShortRun(this.judgeHarmful({ ...failure, run }, failure), failure));
+          return withShortRun(await this.shrinkHarmful(failure, run, target), failure);
+        }
         if (run !== failure.run && findHarm(run) === undefined) harmlessTrials++;
       }
     } catch (error) {
@@ -137,7 +160,12 @@ export class FailureShrinker {
     const shrinking = { originalActions: Math.max(originalActions, run.actions.length), runs };
     const budget = new UserShrinkBudget(harness.options, progress, MAX_HARM_SHRINKING_STEPS);
     const { shrunk } = await shrinkFailure(harness, { ...failure, run, shrinking }, target, budget);
-    const judged = judgeFailure({ ...shrunk, failureKind: 'consensus' }, harness.options);
+    return this.judgeHarmful(shrunk, failure);
+  }
+
+  /** Falls back on `failure` unless the harmful run is unsafe. */
+  private judgeHarmful(harmful: Failure, failure: JudgedFailure): JudgedFailure {
+    const judged = judgeFailure({ ...harmful, failureKind: 'consensus' }, this.harness.options);
     return isUnsafe(judged) ? { ...judged, failureKind: failure.failureKind } : failure;
   }
 
@@ -200,7 +228,30 @@ export class FailureShrinker {
       (failure.hasRecurred === false
         ? 'the failure did not recur when the schedule was run again'
         : null);
-    return { ...failure, rerunDifference };
+    const needsDuplicate =
+      rerunDifference === null && (await this.needsDuplicate(failure.shortRun ?? failure));
+    return { ...failure, rerunDifference, needsDuplicate };
+  }
+
+  /** A duplicate may remain only because shrinking has stopped early, or because the harm needs it. */
+  private async needsDuplicate(failure: Failure): Promise<boolean> {
+    const { harness } = this;
+    const { run, shrinking } = failure;
+    const actions = run.actions.filter((action) => action.do !== 'duplicate');
+    const canRun =
+      harness.options.shrinkRuns > 0 &&
+      shrinking?.stoppedBy !== 'error' &&
+      !harness.options.isLate();
+    if (!canRun || actions.length === run.actions.length) return false;
+    const target = targetFor(failure);
+    try {
+      return !target.hasSameFailure(
+        await harness.run(actions, target.stopCondition, true, run.cluster.setup),
+      );
+    } catch (error) {
+      if (!(error instanceof DriverError)) throw error;
+      return false;
+    }
   }
 
   /** Describes how a replay of the run differs, or returns null if it does not. */

@@ -41,6 +41,10 @@ export interface JudgedFailure extends Failure {
   readonly harmlessTrials?: number;
   /** Likewise for the ordinary runs (harm-search.ts). */
   readonly searchedRuns?: number;
+  /** True if the shrunk schedule does not have this failure without its duplicated messages. */
+  readonly needsDuplicate?: boolean;
+  /** A much shorter run with the same cause, but without the harm. */
+  readonly shortRun?: JudgedFailure | undefined;
 }
 
 /** A failing run after it has been judged, shrunk and rerun. */

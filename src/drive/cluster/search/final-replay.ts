@@ -35,8 +35,12 @@ export async function withFinalReplays(
   disks: Disks,
 ): Promise<ClusterReport> {
   const findings: ClusterFinding[] = [];
+  const setup = { connect, disks, asksForState: true };
   for (const finding of report.findings)
-    findings.push(await withFinalReplay(finding, { connect, disks, asksForState: true }));
+    findings.push({
+      ...(await withFinalReplay(finding, setup)),
+      ...(finding.shortRun && { shortRun: await withFinalReplay(finding.shortRun, setup) }),
+    });
   return { ...report, findings };
 }
 

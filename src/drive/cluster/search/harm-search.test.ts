@@ -4,6 +4,7 @@ import type { NodeEvent } from '../../../trace/wire/wire.js';
 import type { NodeModule } from '../../adapter/module/node.js';
 import type { ClusterOptions } from '../options.js';
 import { composeClusterReport } from '../report/report.js';
+import { describeClusterReport } from '../report/report-text.js';
 import { FailureTriage } from './triage.js';
 
 const promise = (ballot: number): NodeEvent => ({ kind: 'promise', ballot, votes: [] });
@@ -34,7 +35,7 @@ const TIMEOUT = { do: 'fire', node: 'n1', timer: 'breaks-promise' } as const;
 type Action = ReturnType<typeof request> | typeof TIMEOUT;
 
 /** Finds a broken promise of unknown impact, and then a harmful run that begins with `cause`. */
-async function findingsAfter(cause: Action | null, options: Partial<ClusterOptions> = {}) {
+async function confirm(cause: Action | null, options: Partial<ClusterOptions> = {}, padding = 0) {
   let isLate = true;
   const harness = await createThreeNodeHarness(scripted, {
     shrinkRuns: 0,
@@ -44,17 +45,27 @@ async function findingsAfter(cause: Action | null, options: Partial<ClusterOptio
   });
   const runOf = (...actions: Action[]) =>
     harness.run([request('x'), request('y'), ...actions], 'none');
-  const triage = new FailureTriage(harness, () => undefined);
+  const runCountsAtChange: number[] = [];
+  const triage = new FailureTriage(
+    harness,
+    () => undefined,
+    undefined,
+    () => runCountsAtChange.push(harness.statistics.runCount),
+  );
   await triage.examine(await runOf(request('breaks-promise')));
   await triage.reportMilderFailures();
   isLate = false;
-  await triage.confirmHarm(async () => ({
-    harmlessRuns: 7,
-    run: cause === null ? undefined : await runOf(cause, request('disagrees')),
-  }));
+  const idle = Array.from({ length: padding }, () => request('y'));
+  const run = cause === null ? undefined : await runOf(cause, ...idle, request('disagrees'));
+  const { runCount } = harness.statistics;
+  await triage.confirmHarm(() => Promise.resolve({ harmlessRuns: 7, run }));
   const coverage = { systematicResult: null, handoverRuns: null, randomRuns: 1 };
-  return composeClusterReport({ harness, coverage, failures: triage.reportedFailures }).findings;
+  const report = composeClusterReport({ harness, coverage, failures: triage.reportedFailures });
+  return { report, isStoredAtOnce: runCountsAtChange.includes(runCount) };
 }
+
+const findingsAfter = async (...input: Parameters<typeof confirm>) =>
+  (await confirm(...input)).report.findings;
 
 const UNKNOWN = { rule: 'promise-kept', trigger: 'request', verdict: 'inconclusive' };
 const CONFIRMED = { verdict: 'unsafe', harm: { observed: true, rule: 'agreement' } };
@@ -78,3 +89,23 @@ test('with keepGoing, a harmful run replaces no finding with another trigger', a
     { rule: 'promise-kept', trigger: 'timer', ...CONFIRMED },
     UNKNOWN,
   ]));
+
+test('harm is stored before any further run', async () =>
+  expect((await confirm(TIMEOUT)).isStoredAtOnce).toBe(true));
+
+test('a long harmful run leaves the short schedule in the report', async () => {
+  const { report } = await confirm(request('breaks-promise'), {}, 60);
+  const invocation = { boundArguments: [], adapterArguments: [], scheduleFile: 'a.json' };
+  const text = describeClusterReport(report, { invocation }).join('\n');
+  expect(report.findings).toMatchObject([CONFIRMED]);
+  expect(text).toMatch(/Confirmed: .* step 64 of a longer run/);
+  expect(text).not.toMatch(/ 4\. propose|Not confirmed/);
+  expect(text).toMatch(/--replay a-short.json\n.*--replay a.json/);
+});
+
+test.each([
+  ['is short', request('breaks-promise'), 20],
+  ['has another trigger', TIMEOUT, 60],
+])('a harmful run that %s is shown itself', async (_, cause, padding) =>
+  expect((await findingsAfter(cause, {}, padding))[0]).not.toHaveProperty('shortRun'),
+);

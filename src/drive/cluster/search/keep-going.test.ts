@@ -292,7 +292,7 @@ test('a failed assertion is a finding, whose run number repeats it', async () =>
   const { got, simulatedRun: run } = report!.findings[0]!;
   expect(got).toMatch(/^Error: slot \d+ is too high$/);
   const text = describeClusterReport(report!).join('\n');
-  expect(text).toMatch(/^FAILED {2}log: a node in a 2-node cluster fails an assertion/);
+  expect(text).toMatch(/^FAILED {2}log: a node in a 2-node cluster stops with an error/);
   expect(text).toContain(`--run ${run!} `);
   expect((await failureOf(logWith('throws'), { run })).report!.findings).toMatchObject([{ got }]);
 });

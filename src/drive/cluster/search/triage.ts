@@ -10,9 +10,10 @@ import { runOf } from '../harness.js';
 import { describeStall } from '../liveness/properties.js';
 import { isAssertion } from '../node-failure.js';
 import { reportsEachFailure, simulationBoundsFor } from '../options.js';
+import { hidesProgress } from '../outcomes.js';
 import { DeterminismCheck } from './determinism.js';
 import { identityOf, listFailures, originOf } from './distinct-failures.js';
-import { FailureShrinker } from './failure-shrinker.js';
+import { FailureShrinker, withShortRun } from './failure-shrinker.js';
 import type { Failure, GroupOf, JudgedFailure, ReportedFailure } from './failures.js';
 import { findingFor, findingIdOf, isUnsafe, judgeFailure } from './failures.js';
 import type { HarmSearch } from './harm-search.js';
@@ -197,23 +198,28 @@ export class FailureTriage {
           this.worstByGroup.set(group, { ...this.asReported(failure), searchedRuns: harmlessRuns });
         return;
       }
-      const harmful = await this.shrinker.prepareHarmful(run);
-      const group = this.groupOf(harmful);
-      const earlier = this.worstByGroup.get(group);
-      if (earlier !== undefined && originOf(earlier).rule === originOf(harmful).rule) {
-        // The kind selects the rule by which users list the finding as known.
-        const { failureKind, foundAfter } = earlier;
-        this.worstByGroup.set(group, { ...harmful, failureKind, foundAfter });
-      } else
-        this.worstByGroup.set('harm', {
-          ...harmful,
-          foundAfter: this.harness.reached.simulatedRuns,
-        });
-      this.onChange();
+      const earlierByGroup = new Map(this.worstByGroup);
+      const keep = (harmful: JudgedFailure): void =>
+        this.keepHarmful(harmful, earlierByGroup.get(this.groupOf(harmful)));
+      keep(await this.shrinker.prepareHarmful(run, keep));
     } catch (error) {
       // A node that its bug has led astray may hang, which must not cost the user the finding.
       if (!(error instanceof DriverError)) throw error;
     }
+  }
+
+  private keepHarmful(harmful: JudgedFailure, earlier: Candidate | undefined): void {
+    if (earlier === undefined || originOf(earlier).rule !== originOf(harmful).rule)
+      return this.store('harm', { ...harmful, foundAfter: this.harness.reached.simulatedRuns });
+    // The kind selects the rule by which users list the finding as known.
+    const { failureKind, foundAfter } = earlier;
+    const kept = withShortRun({ ...harmful, failureKind, foundAfter }, this.asReported(earlier));
+    this.store(this.groupOf(harmful), kept);
+  }
+
+  private store(group: string, failure: Candidate): void {
+    this.worstByGroup.set(group, failure);
+    this.onChange();
   }
 
   private isOpen(group: string): boolean {
@@ -256,7 +262,10 @@ export class FailureTriage {
       // An earlier violation may be the cause of the assertion, and the worse finding.
       if (failure.failureKind === 'error' && !isAdapterError) await this.reportLateViolation();
       this.finalFailure = prepared;
-    } else if (earlier === undefined && (keepGoing || failure.failureKind === 'stuck'))
+    } else if (
+      earlier === undefined &&
+      (failure.failureKind === 'stuck' ? !hidesProgress(this.harness) : keepGoing)
+    )
       notify?.(announce(failure));
   }
 
@@ -278,9 +287,8 @@ export class FailureTriage {
   }
 
   private async prepare(group: string, failure: Candidate): Promise<ReportedFailure> {
-    const prepared = await this.shrinker.prepare(failure);
-    this.worstByGroup.set(group, prepared);
-    this.onChange();
+    const prepared = await this.shrinker.prepare(failure, (harmful) => this.store(group, harmful));
+    this.store(group, prepared);
     return prepared;
   }
 }

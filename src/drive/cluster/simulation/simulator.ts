@@ -165,6 +165,7 @@ export async function simulateRun(
   const ending = stall ?? (cannotContinue() ? [] : finalChecksOf(parts, simulation, plan));
   const run = await harness.measureRun(cluster, ending, {
     kind,
+    runNumber,
     faults: network.faultCounts,
     virtualMs,
   });

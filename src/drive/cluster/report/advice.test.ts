@@ -1,0 +1,147 @@
+import { expect, test } from 'vitest';
+import { createThreeNodeHarness } from '../../../../conformance/subjects/nodes/test-cluster.js';
+import type { NodeAction } from '../../../report/schedule/schedule.js';
+import type { HelloAnswer, NodeEvent } from '../../../trace/wire/wire.js';
+import type { NodeModule } from '../../adapter/module/node.js';
+import { inTermsOfHost } from '../host-version.js';
+import { describeFailing } from '../node-failure.js';
+import { driveClusterModule } from '../search/drive.js';
+import { FailureTriage } from '../search/triage.js';
+import { describeClusterReport } from './report-text.js';
+import { composeClusterReport } from './report.js';
+
+const SMALL = { schedules: 2, runs: 0, shrinkRuns: 0, threads: 1 };
+const REQUEST = { do: 'propose', node: 'n1', value: 'x' } as const;
+const DELIVERY = { do: 'deliver', from: 'n1', to: 'n2', message: 'm' } as const;
+const out = [{ to: 'n2', message: 'm' }];
+
+const replay = (module: NodeModule, ...actions: NodeAction[]) =>
+  driveClusterModule(module, 'nodes', {
+    replay: { format: 'paxcheck-schedule', version: 1, nodes: 3, seed: 1, actions },
+  });
+
+test.each([
+  [1, false],
+  [2, true],
+])('a failure at copy %i of a message names links: %s', async (copy, isNamed) => {
+  const createNode: NodeModule['createNode'] = () => {
+    let copies = 0;
+    return {
+      propose: () => ({ out }),
+      deliver: () => ({ events: ++copies === copy ? [{ kind: 'decided', value: 'other' }] : [] }),
+    };
+  };
+  const harness = await createThreeNodeHarness({ createNode }, { shrinkRuns: 1 });
+  const triage = new FailureTriage(harness, () => undefined);
+  await triage.examine(
+    await harness.run([REQUEST, { ...DELIVERY, do: 'duplicate' }, DELIVERY, DELIVERY], 'consensus'),
+  );
+  const coverage = { systematicResult: null, handoverRuns: null, randomRuns: 1 };
+  const { verdict, next } = composeClusterReport({
+    harness,
+    coverage,
+    failures: triage.reportedFailures,
+  });
+  expect([verdict, /"links".*TCP/.test(next.join())]).toEqual(['unsafe', isNamed]);
+});
+
+const disagreeingAmong = (size: number): NodeModule => ({
+  createNode: ({ nodes }) => ({
+    propose: (value) => ({ events: nodes.length === size ? [{ kind: 'decided', value }] : [] }),
+    deliver: () => undefined,
+  }),
+});
+
+test('a failure among five nodes is not blamed on the size', async () => {
+  const { findings, next } = await driveClusterModule(disagreeingAmong(5), 'nodes', {
+    ...SMALL,
+    runs: 20,
+    quietSteps: 0,
+  });
+  expect(findings[0]!.nodes).toBe(5);
+  expect(next.join()).not.toContain('--nodes');
+});
+
+test.each([false, true])(
+  'a disagreement asks for votes unless they are ignored: %s',
+  async (outcomesOnly) => {
+    const report = await driveClusterModule(disagreeingAmong(3), 'nodes', {
+      ...SMALL,
+      nodes: 3,
+      outcomesOnly,
+    });
+    expect(report.verdict).toBe('unsafe');
+    expect(report.next.join().includes('accepted')).toBe(!outcomesOnly);
+    expect(report.findings[0]!.check.join().includes('accepted')).toBe(!outcomesOnly);
+  },
+);
+
+test('nodes whose decisions are ignored are shown no stall', async () => {
+  const notices: string[] = [];
+  const module: NodeModule = {
+    profiles: ['whole-log'],
+    createNode: () => ({
+      propose: () => ({ events: [{ kind: 'decided', upto: 1 }] }),
+      deliver: () => undefined,
+    }),
+  };
+  const report = await driveClusterModule(module, 'nodes', {
+    ...SMALL,
+    outcomesOnly: true,
+    notify: (text) => void notices.push(text),
+  });
+  expect([report.tested, report.findings, notices]).toEqual([false, [], []]);
+});
+
+test('an apparent violation is shown with its node and event', async () => {
+  const events: NodeEvent[] = [
+    { kind: 'accept', ballot: 1, upto: 1 },
+    { kind: 'accepted', ballot: 1, upto: 1 },
+    { kind: 'decided', upto: 1 },
+  ];
+  const report = await replay(
+    {
+      profiles: ['whole-log'],
+      createNode: () => ({ propose: () => ({ events }), deliver: () => undefined }),
+    },
+    REQUEST,
+  );
+  expect(describeClusterReport(report).join('\n')).toMatch(
+    /Apparent violation: event \d .* at n1[^]*Reproduce/,
+  );
+});
+
+test.each([
+  ['x', 'n1'],
+  ['y', 'n2'],
+])('a vote for %s after a cut step that wrongly proposes x is blamed on %s', async (value, at) => {
+  const module: NodeModule = {
+    complete: ['promise', 'accept', 'accepted'],
+    capabilities: { crash: true, syncs: true },
+    createNode: () => ({
+      propose: () => ({
+        out,
+        events: [3, 7].map((ballot) => ({ kind: 'accept', ballot, value: 'x' })),
+        syncs: [{ out: 1, events: 0 }],
+      }),
+      deliver: () => ({ events: [{ kind: 'accepted', ballot: 7, value }] }),
+      crashBeforeSync: () => undefined,
+    }),
+  };
+  const { findings } = await replay(module, { ...REQUEST, crashBeforeSync: 1 }, DELIVERY);
+  expect(findings[0]).toMatchObject({ at });
+});
+
+test('only an assertion is called one', () => {
+  expect(describeFailing('AssertionError: one promise')).toContain('assertion');
+  expect(describeFailing('TypeError: null')).not.toContain('assertion');
+});
+
+test.each([
+  [{ hostVersion: 6 }, 'serve'],
+  [{}, 'hello'],
+])('advice for %j names %s', (hello, place) =>
+  expect(inTermsOfHost(hello as HelloAnswer, 'Declare it in the answer to hello.')).toContain(
+    place,
+  ),
+);
