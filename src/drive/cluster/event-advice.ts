@@ -3,7 +3,9 @@ import { count } from '../../base/base.js';
 import type { HelloAnswer } from '../../trace/wire/wire.js';
 import { driveProfileOf } from '../adapter/profiles.js';
 import type { ClusterCoverage } from './coverage.js';
+import type { ClusterHarness } from './harness.js';
 import type { JudgedHello } from './outcomes.js';
+import { isOutcomeKind } from './outcomes.js';
 import { wantsReads } from './request-ids.js';
 
 /** A reason why a search without findings cannot pass. */
@@ -58,6 +60,16 @@ export const listUncheckedValues = (hello: HelloAnswer): string[] =>
   driveProfileOf(hello).adoptsWholeLog && hello.complete?.includes('applied') !== true
     ? ['the values of entries (needs applied events, listed under "complete")']
     : [];
+
+/** Elections alone exercise whole-log rules, so those do not show that anything was decided. */
+export const lacksWholeLogDecisions = ({ wholeLog, decisions }: ClusterCoverage): boolean =>
+  wholeLog !== undefined && decisions === null;
+
+/** Returns true if decisions are ignored and the nodes report nothing else, so every run looks stuck. */
+export const hidesProgress = ({ hosts: { hello }, statistics, reached }: ClusterHarness): boolean =>
+  hello.outcomesOnly === true &&
+  !isOutcomeKind('decided', driveProfileOf(hello)) &&
+  (!statistics.hasDecided || lacksWholeLogDecisions(reached));
 
 /** The advice for nodes that reported no decision. */
 export function adviseDecisionEvents(hello: JudgedHello): string {

@@ -31,18 +31,6 @@ export function judgingOutcomes(hello: HelloAnswer): JudgedHello {
   return { ...hello, complete, outcomesOnly: true };
 }
 
-/** Returns true if decisions are ignored and the nodes report nothing else, so every run looks stuck. */
-export const hidesProgress = ({
-  hosts: { hello },
-  statistics,
-}: {
-  readonly hosts: { readonly hello: JudgedHello };
-  readonly statistics: { readonly hasDecided: boolean };
-}): boolean =>
-  hello.outcomesOnly === true &&
-  !statistics.hasDecided &&
-  !isOutcomeKind('decided', driveProfileOf(hello));
-
 /** Returns true if judging these events by their outcomes would leave some out. */
 export const showsProtocol = (events: readonly { readonly kind: string }[]): boolean =>
   events.some(({ kind }) => PROTOCOL_KINDS.includes(kind));

@@ -23,6 +23,8 @@ import {
   adviseDamagedCommand,
   adviseDecisionEvents,
   adviseProtocolEvents,
+  hidesProgress,
+  lacksWholeLogDecisions,
   listEventGaps,
   listUncheckedReads,
   listUncheckedValues,
@@ -31,7 +33,6 @@ import type { ClusterHarness, ClusterRun } from '../harness.js';
 import { adviseHostUpdate, inTermsOfHost, listUntestedByHost } from '../host-version.js';
 import type { Schedule } from '../../../report/schedule/schedule.js';
 import { ASSERTION, describeFailing, isAssertion } from '../node-failure.js';
-import { hidesProgress } from '../outcomes.js';
 import { LIVENESS_PROPERTIES, describeStall } from '../liveness/properties.js';
 import { formatDrift } from '../../../report/schedule/clock-text.js';
 import { LONG_LEASE_ADVICE, adviseClocks } from './lease-advice.js';
@@ -171,9 +172,7 @@ export function composeClusterReport(results: ClusterSuiteResults): ClusterRepor
   const unreportedKinds = describeUnreportedKinds(reached.requiredKinds);
   const lacksKinds = shortfall !== null && shortfall === unreportedKinds;
   const eventGaps = listEventGaps(reached);
-  // Elections alone exercise whole-log rules, but without decisions every cluster looks stuck.
-  const omitsDecisions =
-    replayed === undefined && reached.wholeLog !== undefined && reached.decisions === null;
+  const omitsDecisions = replayed === undefined && lacksWholeLogDecisions(reached);
   const evidence: SuiteEvidence = {
     impacts: findings.flatMap(({ verdict }) => impactsBehind(verdict)),
     gaps: [...listGaps(results), ...eventGaps.map(({ reason }) => reason)],

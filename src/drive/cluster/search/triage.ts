@@ -10,7 +10,7 @@ import { runOf } from '../harness.js';
 import { describeStall } from '../liveness/properties.js';
 import { isAssertion } from '../node-failure.js';
 import { reportsEachFailure, simulationBoundsFor } from '../options.js';
-import { hidesProgress } from '../outcomes.js';
+import { hidesProgress } from '../event-advice.js';
 import { DeterminismCheck } from './determinism.js';
 import { identityOf, listFailures, originOf } from './distinct-failures.js';
 import { FailureShrinker, withShortRun } from './failure-shrinker.js';
