@@ -118,10 +118,13 @@ test.each([
   const module: NodeModule = {
     complete: ['promise', 'accept', 'accepted'],
     capabilities: { crash: true, syncs: true },
-    createNode: () => ({
+    createNode: ({ node }) => ({
+      start: () => ({
+        events: node === 'n1' ? [3, 7].map((ballot) => ({ kind: 'prepare', ballot })) : [],
+      }),
       propose: () => ({
         out,
-        events: [3, 7].map((ballot) => ({ kind: 'accept', ballot, value: 'x' })),
+        events: [{ kind: 'accept', ballot: 7, value: 'x' }],
         syncs: [{ out: 1, events: 0 }],
       }),
       deliver: () => ({ events: [{ kind: 'accepted', ballot: 7, value }] }),

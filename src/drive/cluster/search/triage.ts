@@ -209,8 +209,10 @@ export class FailureTriage {
   }
 
   private keepHarmful(harmful: JudgedFailure, earlier: Candidate | undefined): void {
-    if (earlier === undefined || originOf(earlier).rule !== originOf(harmful).rule)
-      return this.store('harm', { ...harmful, foundAfter: this.harness.reached.simulatedRuns });
+    if (earlier === undefined || originOf(earlier).rule !== originOf(harmful).rule) {
+      this.store('harm', { ...harmful, foundAfter: this.harness.reached.simulatedRuns });
+      return;
+    }
     // The kind selects the rule by which users list the finding as known.
     const { failureKind, foundAfter } = earlier;
     const kept = withShortRun({ ...harmful, failureKind, foundAfter }, this.asReported(earlier));
