@@ -3,7 +3,9 @@ import { count } from '../../base/base.js';
 import type { HelloAnswer } from '../../trace/wire/wire.js';
 import { driveProfileOf } from '../adapter/profiles.js';
 import type { ClusterCoverage } from './coverage.js';
+import type { ClusterHarness } from './harness.js';
 import type { JudgedHello } from './outcomes.js';
+import { isOutcomeKind } from './outcomes.js';
 import { wantsReads } from './request-ids.js';
 
 /** A reason why a search without findings cannot pass. */
@@ -59,6 +61,16 @@ export const listUncheckedValues = (hello: HelloAnswer): string[] =>
     ? ['the values of entries (needs applied events, listed under "complete")']
     : [];
 
+/** Elections alone exercise whole-log rules, so those do not show that anything was decided. */
+export const lacksWholeLogDecisions = ({ wholeLog, decisions }: ClusterCoverage): boolean =>
+  wholeLog !== undefined && decisions === null;
+
+/** Returns true if decisions are ignored and the nodes report nothing else, so every run looks stuck. */
+export const hidesProgress = ({ hosts: { hello }, statistics, reached }: ClusterHarness): boolean =>
+  hello.outcomesOnly === true &&
+  !isOutcomeKind('decided', driveProfileOf(hello)) &&
+  (!statistics.hasDecided || lacksWholeLogDecisions(reached));
+
 /** The advice for nodes that reported no decision. */
 export function adviseDecisionEvents(hello: JudgedHello): string {
   const { adoptsWholeLog, hasSlots, hasMutableValue } = driveProfileOf(hello);
@@ -84,13 +96,15 @@ export const adviseDamagedCommand = ({ verbatim }: HelloAnswer): string =>
     : "The adapter declares that each entry contains its clients' commands.") +
   ' If some need not, declare "verbatim": false in the answer to hello, or export it from a module.';
 
-/** The advice for nodes that pass without declaring their proposals and votes complete. */
-export function adviseProtocolEvents(hello: HelloAnswer): string {
+/** The advice for nodes that do not declare their proposals and votes complete. */
+export function adviseProtocolEvents(
+  hello: HelloAnswer,
+  reason = 'Otherwise a bug is detected only in the few runs that end in conflicting decisions.',
+): string {
   const { adoptsWholeLog, hasSlots } = driveProfileOf(hello);
   const advice =
     'Report every promise, accept and accepted event, and list these kinds ' +
-    'under "complete" in the answer to hello. Otherwise a bug is detected only ' +
-    'in the few runs that end in conflicting decisions.';
+    `under "complete" in the answer to hello. ${reason}`;
   return hasSlots && !adoptsWholeLog
     ? `${advice} For Raft or Viewstamped Replication, first change "profiles" to ["whole-log"] ` +
         '(spec/whole-logs.md), because their events violate the rules of "multi".'

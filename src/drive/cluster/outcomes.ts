@@ -17,7 +17,10 @@ const PROTOCOL_KINDS = ['prepare', 'promise', 'accept', 'accepted', 'nack', 'sta
 const DECISION_KINDS = ['decided', 'chosen'];
 
 /** Only votes say which entries a whole-log decision covers, or in what order a register's came. */
-const isOutcomeKind = (kind: string, { adoptsWholeLog, hasMutableValue }: DriveProfile): boolean =>
+export const isOutcomeKind = (
+  kind: string,
+  { adoptsWholeLog, hasMutableValue }: DriveProfile,
+): boolean =>
   !PROTOCOL_KINDS.includes(kind) &&
   !(DECISION_KINDS.includes(kind) && (adoptsWholeLog || hasMutableValue));
 

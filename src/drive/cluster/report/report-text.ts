@@ -22,6 +22,7 @@ import {
   describeFinding,
   describeNondeterminism,
   describeScheduleFailure,
+  describeUnresolved,
   reproduceCommands,
 } from './failure-text.js';
 import { CLUSTER_DEFAULTS } from '../options.js';
@@ -46,6 +47,7 @@ export function describeClusterReport(
           : findings
               .slice(0, shownCount)
               .flatMap((finding) => describeFinding(finding, options.verbose === true))),
+        ...describeUnresolved(report),
         ...describeNondeterminism(report),
       ],
       commands: [
