@@ -29,8 +29,8 @@ export function withClientRules(
     (citedEvents.get(line) ?? citedEvents.set(line, { event, line: placeOf(line) }).get(line)!)
       .line;
   for (const { finding: rawFinding, events, effect } of violations) {
-    // The first one decides the verdict, so it is kept whatever the limit.
-    if (definite.length >= Math.max(1, options.maxErrors ?? MAX_REPORTED_VIOLATIONS)) break;
+    const isFull = definite.length >= (options.maxErrors ?? MAX_REPORTED_VIOLATIONS);
+    if (isFull && definite.some(({ rule }) => rule === rawFinding.rule)) continue;
     const [line, ...causes] = events.map(cite) as [number, ...number[]];
     const because = [...new Set(causes)].filter((cause) => cause !== line).sort((a, b) => a - b);
     const finding = { ...rawFinding, line, because };

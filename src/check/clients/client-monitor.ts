@@ -358,7 +358,8 @@ export class ClientMonitor {
   }
 
   private addViolation(violation: ClientViolation): void {
-    if (this.violations.length >= MAX_VIOLATIONS) return;
+    const isRepeat = this.violations.some(({ finding }) => finding.rule === violation.finding.rule);
+    if (isRepeat && this.violations.length >= MAX_VIOLATIONS) return;
     this.violations.push(violation);
     this.changeCount += 1;
   }

@@ -48,3 +48,21 @@ export function worstFailureOf(findings: readonly Finding[]): Finding | undefine
   const failures = findings.filter(({ severity }) => severity === 'consensus');
   return failures.find(({ rule }) => rule === 'agreement') ?? failures[0];
 }
+
+/**
+ * Returns each rule's first finding, or its first in `preferredSlot` if it has one there. No cap
+ * applies to these, because a harmless habit may repeat any number of times before the real bug.
+ */
+export function firstOfEachRule<F extends Pick<Finding, 'rule' | 'slot'>>(
+  findings: readonly F[],
+  preferredSlot?: number,
+): F[] {
+  const isPreferred = ({ slot }: F): boolean => slot !== undefined && slot === preferredSlot;
+  const firstByRule = new Map<string, F>();
+  for (const finding of findings) {
+    const first = firstByRule.get(finding.rule);
+    if (first === undefined || (isPreferred(finding) && !isPreferred(first)))
+      firstByRule.set(finding.rule, finding);
+  }
+  return findings.filter((finding) => firstByRule.get(finding.rule) === finding);
+}

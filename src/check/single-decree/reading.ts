@@ -20,7 +20,7 @@ import type { CompiledTrace } from '../rules/compile.js';
 import { compileTrace } from '../rules/compile.js';
 import type { CheckerContext } from '../rules/context.js';
 import type { Finding } from '../rules/finding.js';
-import { isSafetyFinding } from '../rules/finding.js';
+import { firstOfEachRule, isSafetyFinding } from '../rules/finding.js';
 import { checkEvent } from '../rules/check-event.js';
 import { findHeaderViolation } from '../rules/header.js';
 import { rulesLackingEvents } from '../rules/unlogged.js';
@@ -70,12 +70,16 @@ function analysisOf(
 ): Analysis {
   const { symbols: compiledTrace, exercised, resolutions } = checker;
   const findings = checker.findings.filter((finding) => !resolutions.has(finding));
+  const firstOfRules = firstOfEachRule(findings.filter(isSafetyFinding));
   const consensusFinding = findings.find(({ severity }) => severity === 'consensus');
   const firstViolation =
     findings.find(isSafetyFinding) ?? findings.find(({ severity }) => severity === 'deviation');
   const reportedFindings = selectIndependentFindings(compiledTrace, findings, maxErrors);
   const isHeadline = (finding: Finding): boolean =>
-    finding === firstViolation || finding === consensusFinding || finding === worstImpact?.finding;
+    finding === firstViolation ||
+    finding === consensusFinding ||
+    finding === worstImpact?.finding ||
+    firstOfRules.includes(finding);
   const isEarlyMinorFinding = (finding: Finding): boolean =>
     !isSafetyFinding(finding) &&
     (firstViolation === undefined ||

@@ -17,7 +17,7 @@ function slipsIn(script: string, header = MULTI, adapter?: AdapterFacts): string
   const { slips = [], ...rest } = withSlips(result, trace, 'harness', adapter);
   expect(result.first).toBeDefined();
   expect(rest).toEqual(result);
-  return slips.map(({ id }) => id).join();
+  return slips.map(({ id, violationsRemain }) => (violationsRemain ? `${id} in part` : id)).join();
 }
 
 const START = 'n1 propose value="x"; n1 propose value="y"; n3 promise 1 votes=[]';
@@ -74,8 +74,10 @@ describe.each([
     expect(slips.map(({ id }) => id).join()).toBe(ids);
   });
 
-  test('is not named if a violation remains', () =>
-    expect(slipsIn(`${script}; n3 decided slot=9 value="y"`)).toBe(''));
+  test('is named as a partial explanation if a violation remains', () =>
+    expect(slipsIn(`${script}; n3 decided slot=9 value="y"`)).toBe(
+      ids.replaceAll(/[^,]+/g, '$& in part'),
+    ));
 });
 
 test.each([
@@ -88,6 +90,10 @@ test.each([
   [
     'a vote hidden between two reports',
     `${THREE_VOTES}; n2 promise 3 votes=[${report(1)},${report(3)}]`,
+  ],
+  [
+    'a lost vote that is counted later',
+    `${elect('slot=1 ')}; ${vote('"x"')}; n2 crash; n2 restart; n2 promise 3 slot=1 votes=[]; ${DECIDE}`,
   ],
   ['a batch with a foreign command', `${elect()}; ${vote('["x","z"]')}`],
   ['a leader without any promise', `${START}; ${vote('"x"')}`],
@@ -136,3 +142,11 @@ test('a first view without an election should be ballot 0', () =>
   expect(slipsIn('n1 accept 1 1; n1 accepted 1 1; n3 promise 2 to=n2', { stamp: 'history' })).toBe(
     'unelected-first-ballot',
   ));
+
+test('a snapshot does not explain two slots that are applied in reverse', () =>
+  expect(
+    slipsIn(`${THREE_VOTES}; ${vote('"x"', 0)}; n1 applied slot=1; n1 applied slot=0`, {
+      ...MULTI,
+      complete: [...MULTI.complete!, 'applied', 'snapshot', 'restart'],
+    }),
+  ).toBe(''));

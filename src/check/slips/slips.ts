@@ -75,8 +75,8 @@ const mayHaveSlips = (result: CheckResult): boolean =>
   provenanceOf(result.trace.header) === undefined;
 
 /**
- * Adds the slips whose correction makes the whole run valid, if there are any. `lineOf` converts the
- * result's line numbers to those of `original`.
+ * Adds the slips whose correction makes the whole run valid, or else those that explain its cause
+ * and leave other violations. `lineOf` converts the result's line numbers to those of `original`.
  */
 export function withSlips(
   result: CheckResult,
@@ -89,8 +89,15 @@ export function withSlips(
   // A harmless deviation elsewhere must not hide the slip behind a safety violation.
   const toleratesDeviations = result.findings.some(isSafetyFinding);
   let readingsLeft = MAX_READINGS;
+  const firstCause = earliestCause(result, toleratesDeviations, lineOf);
+  if (firstCause === undefined) return result;
+  let bestPartial: { slips?: Slip[]; validBefore: number } = { validBefore: firstCause.line };
+  // A reading explains nothing if it trades the cause for a new violation, or the node repeats it.
+  const isSeparateViolation = ({ rule, line, at }: Cause): boolean =>
+    (rule !== firstCause.rule || at !== firstCause.at) &&
+    result.findings.some((finding) => finding.rule === rule && lineOf(finding.line) === line);
 
-  function explain(run: Run, cause: Cause): Slip[] | undefined {
+  function explain(run: Run, cause: Cause, earlier: Slip[]): Slip[] | undefined {
     for (const [id, read] of Object.entries(READINGS)) {
       if (result.first === undefined && !READINGS_OF_UNRESOLVED.includes(id)) continue;
       // Readings depend on the complete kinds, which `--strict` extends.
@@ -101,17 +108,22 @@ export function withSlips(
       if (isSameRun(run, corrected)) continue;
       if (readingsLeft-- <= 0) return undefined;
       const nextCause = judge(corrected, trust, toleratesDeviations);
-      if (nextCause === 'valid') return [{ id, condition, remedy }];
+      const slips = earlier.some((slip) => slip.id === id)
+        ? earlier
+        : [...earlier, { id, condition, remedy }];
+      if (nextCause === 'valid') return slips;
       if (nextCause === 'unknown' || !isProgress(cause, nextCause)) continue;
-      const others = explain(corrected, nextCause);
-      if (others !== undefined)
-        return [{ id, condition, remedy }, ...others.filter((other) => other.id !== id)];
+      if (nextCause.line > bestPartial.validBefore && isSeparateViolation(nextCause))
+        bestPartial = { slips, validBefore: nextCause.line };
+      const allSlips = explain(corrected, nextCause, slips);
+      if (allSlips !== undefined) return allSlips;
     }
     return undefined;
   }
 
-  const cause = earliestCause(result, toleratesDeviations, lineOf);
-  const slips = cause && explain(original, cause);
+  const slips =
+    explain(original, firstCause, []) ??
+    bestPartial.slips?.map((slip): Slip => ({ ...slip, violationsRemain: true }));
   return slips === undefined ? result : { ...result, slips };
 }
 

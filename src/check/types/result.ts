@@ -144,6 +144,8 @@ export interface Slip {
   readonly id: string;
   readonly condition: string;
   readonly remedy: string;
+  /** Set if correcting all the run's slips removes its cause, but not every violation. */
+  readonly violationsRemain?: true;
 }
 
 /** Describes clock skew that put events into an impossible order. */
@@ -207,7 +209,7 @@ export interface SlotCounts {
 }
 
 export interface CheckOptions {
-  /** The maximum number of independent violations to report. Defaults to 10. */
+  /** The most independent violations to report, besides the first of each rule. Defaults to 10. */
   readonly maxErrors?: number;
   /** The step budget of the search for a run that explains unlogged events; overrides `unlogged-steps`. */
   readonly maxSteps?: number;

@@ -100,7 +100,7 @@ const defineCheckCommand = () =>
     .option('--shard <i/n>', 'Split the traces into n shards by content, and check only shard i')
     .option(
       '--max-errors <n>',
-      'Report at most n independent violations per trace (default: 10)',
+      'Report n violations per trace, plus the first of each rule (default: 10)',
       integerParser(1, 1000),
     )
     .option('--limit <name=n>', 'Change a limit that a report names (repeatable)', parseLimitOption)

@@ -6,7 +6,7 @@ import type { Verdict } from '../../../model/rules/rules.js';
 import { plural } from '../../base/base.js';
 import type { CheckResult } from '../../check/pipeline.js';
 import type { Finding } from '../../check/rules/finding.js';
-import { isSafetyFinding } from '../../check/rules/finding.js';
+import { firstOfEachRule, isSafetyFinding } from '../../check/rules/finding.js';
 import { slotSuffix } from '../text/event.js';
 import { findConflictingValues } from './agreement.js';
 import { describeCoverage, formatList } from './evidence.js';
@@ -26,7 +26,7 @@ export interface TraceSummary {
   readonly outcome: string;
   /** The cause first, then the violations and consequences that lead to the verdict. */
   readonly blocks: readonly (ViolationSummary | ConsequenceSummary)[];
-  /** The findings that `blocks` does not show, and which only a verbose report lists. */
+  /** The findings that `blocks` does not show. Only a verbose report lists them all. */
   readonly otherFindings: readonly Finding[];
 }
 
@@ -90,11 +90,14 @@ function summarizeFailure(
 }
 
 const describeSlips = ({ slips = [], first }: CheckResult): ViolationSummary['facts'] =>
-  slips.map(({ condition, remedy }, index) => [
+  slips.map(({ condition, remedy, violationsRemain }, index) => [
     'Hint',
-    `${index === 0 ? 'the run may only be misreported' : 'it needs another correction too'}. ` +
+    `${index === 0 ? `${violationsRemain ? 'this event' : 'the run'} may only be misreported` : 'it needs another correction too'}. ` +
       `If ${condition}, ${remedy}.` +
-      (first && !first.unresolved ? ' Otherwise the violation is real.' : ''),
+      (first && !first.unresolved ? ' Otherwise the violation is real.' : '') +
+      (violationsRemain && index === slips.length - 1
+        ? ' Other violations remain either way.'
+        : ''),
   ]);
 
 export function summarizeTrace(result: CheckResult, verbose: boolean): TraceSummary {
@@ -132,13 +135,32 @@ export function summarizeTrace(result: CheckResult, verbose: boolean): TraceSumm
   return { ...headline, blocks, otherFindings };
 }
 
-/** Counts findings and names their rules, as in "2 more violations (agreement)". */
+/** Returns one violation of each rule that the blocks leave out, if possible in the harmed slot. */
+export function findOtherViolatedRules(
+  result: CheckResult,
+  { blocks, otherFindings }: TraceSummary,
+): Finding[] {
+  const failure = findObservedFailure(result);
+  const shownRules = blocks.flatMap((block) => ('finding' in block ? block.finding.rule : []));
+  return firstOfEachRule(
+    otherFindings.filter(
+      ({ rule, severity }) =>
+        severity !== 'warning' && rule !== failure?.rule && !shownRules.includes(rule),
+    ),
+    (failure ?? findingWithImpact(result))?.slot,
+  );
+}
+
+/**
+ * Counts findings and names their rules, as in "at least 2 more violations (agreement)". The count
+ * is a lower bound, because the checkers drop repetitions and follow-on violations.
+ */
 export function describeOtherFindings({ blocks, otherFindings }: TraceSummary): string {
   const noun = otherFindings.every(({ severity }) => severity === 'warning')
     ? 'warning'
     : 'violation';
   const rules = formatList([...new Set(otherFindings.map(({ rule }) => rule))]);
-  return `${plural(otherFindings.length, blocks.length > 0 ? `more ${noun}` : noun)} (${rules})`;
+  return `at least ${plural(otherFindings.length, blocks.length > 0 ? `more ${noun}` : noun)} (${rules})`;
 }
 
 /** Returns a key that is equal for traces with the same cause, which reports show together. */

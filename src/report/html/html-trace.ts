@@ -5,7 +5,7 @@ import { plural } from '../../base/base.js';
 import type { TraceError } from '../../trace/parse/errors.js';
 import type { Trace } from '../../trace/trace.js';
 import { errorStatusOf, listStrictErrors } from '../check/problems.js';
-import { describeOtherFindings, summarizeTrace } from '../check/summary.js';
+import { describeOtherFindings, findOtherViolatedRules, summarizeTrace } from '../check/summary.js';
 import type { NextCommand } from '../check/summary-text.js';
 import type { ViolationSummary } from '../check/violation.js';
 import { summarizeViolation } from '../check/violation.js';
@@ -49,7 +49,11 @@ export function traceSection(
   const summary = summarizeTrace(result, true);
   const { verdict, name, outcome, blocks, otherFindings } = summary;
   const mainFindings = blocks.flatMap((block) => ('finding' in block ? block.finding : []));
-  const listedFindings = otherFindings.slice(0, MAX_FINDINGS - mainFindings.length);
+  const firstOfRules = findOtherViolatedRules(result, summary);
+  const listedFindings = otherFindings.filter(
+    (finding, index) =>
+      index < MAX_FINDINGS - mainFindings.length || firstOfRules.includes(finding),
+  );
   const findings = [...mainFindings, ...listedFindings];
   const changes = stateChangesByFinding(result, findings);
   const render = (violation: ViolationSummary): { text: Html; figures: Html } => {

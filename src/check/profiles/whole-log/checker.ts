@@ -5,6 +5,7 @@ import type { TraceEvent } from '../../../trace/wire/wire.js';
 import type { ImpactSearchBudget, WholeLogImpact } from '../../types/result.js';
 import { createImpactBudget } from '../../types/result.js';
 import type { Finding } from '../../rules/finding.js';
+import { firstOfEachRule, worstFailureOf } from '../../rules/finding.js';
 import { findHeaderViolation } from '../../rules/header.js';
 import type { WholeLogFinding } from './finding.js';
 import { WholeLogCheckerState } from './state.js';
@@ -161,19 +162,25 @@ export class WholeLogChecker {
         undefined,
       );
     const consensusViolation = findings.find(({ severity }) => severity === 'consensus');
-    // Later findings mostly follow from the first violation. Report only the findings on the first
-    // violating line, the first consensus violation, and the finding with the worst safety impact.
+    // Later findings mostly follow from the first violation, so one of each rule is enough. Finding
+    // the causes is slow, and is done only for those that a brief report shows in full.
+    const firstOfRules = firstOfEachRule(findings);
+    const failure = worstFailureOf(findings);
+    const isHeadline = (finding: WholeLogFinding): boolean =>
+      finding.line === findings[0]!.line ||
+      finding === consensusViolation ||
+      finding === failure ||
+      finding === worstImpact?.finding;
     const reportedFindings = new Map<WholeLogFinding, Finding>(
       findings
-        .filter(
-          (finding) =>
-            finding.line === findings[0]!.line ||
-            finding === consensusViolation ||
-            finding === worstImpact?.finding,
-        )
+        .filter((finding) => isHeadline(finding) || firstOfRules.includes(finding))
         .map((finding) => [
           finding,
-          toPublicFinding(finding.line <= completeUpTo ? withCauses(trace, finding) : finding),
+          toPublicFinding(
+            isHeadline(finding) && finding.line <= completeUpTo
+              ? withCauses(trace, finding)
+              : finding,
+          ),
         ]),
     );
     const analysis: Analysis = {

@@ -5,9 +5,11 @@ import type { Severity, Verdict } from '../../../../model/rules/rules.js';
 import { VERDICTS } from '../../../../model/rules/rules.js';
 import type { CheckResult } from '../../../check/pipeline.js';
 import type { Finding } from '../../../check/rules/finding.js';
+import { firstOfEachRule } from '../../../check/rules/finding.js';
 import { describeCheck } from '../../../report/check/check-report.js';
 import type { ResultWithAudience } from '../../../report/check/remedies.js';
-import { summarizeTrace } from '../../../report/check/summary.js';
+import { findObservedFailure } from '../../../report/check/safety-failure.js';
+import { findOtherViolatedRules, summarizeTrace } from '../../../report/check/summary.js';
 import type { Trace } from '../../../trace/trace.js';
 import type { TraceEvent, TraceHeader } from '../../../trace/wire/wire.js';
 import { decideVerdict } from '../../verdict.js';
@@ -82,6 +84,8 @@ export interface ClusterFinding extends RunSetup, Partial<RunSteps> {
   readonly citedEvents?: readonly number[];
   /** The violation with which the failure begins, if that is at an earlier event. */
   readonly firstViolation?: Pick<Finding, 'rule' | 'line' | 'because'>;
+  /** The run's first finding of each rule, if possible in the harmed slot. */
+  readonly violations?: readonly Omit<Finding, 'blocked'>[];
   /** Present if the verdict is `unsafe`, or harm was searched for. */
   readonly harm?: Harm;
   /** How a second run of the same schedule differed, if it did. */
@@ -219,6 +223,9 @@ export function buildFinding(
     ...((result.verdict === 'unsafe' || failure.searchedRuns !== undefined) && {
       harm: harmOf(failure, first ?? primaryFinding),
     }),
+    violations: firstOfEachRule(result.findings, findObservedFailure(result)?.slot).map(
+      ({ blocked: _, ...violation }) => violation,
+    ),
     citedEvents: [...new Set(eventsCitedBy(result))],
     check: describeCheck(adapterResult),
     // The detailed evidence gives advice on log files, which an adapter does not have.
@@ -252,7 +259,10 @@ const forAdapter = (result: CheckResult): ResultWithAudience => ({
   }),
 });
 
-const eventsCitedBy = (result: CheckResult): number[] =>
-  summarizeTrace(result, false).blocks.flatMap((block) =>
-    'finding' in block ? block.events.map(({ line }) => line) : [],
-  );
+function eventsCitedBy(result: CheckResult): number[] {
+  const summary = summarizeTrace(result, false);
+  return [
+    ...summary.blocks.flatMap((block) => ('finding' in block ? block.events : [])),
+    ...findOtherViolatedRules(result, summary),
+  ].map(({ line }) => line);
+}

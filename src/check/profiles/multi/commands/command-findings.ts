@@ -16,7 +16,7 @@ import type { Site } from './command-store.js';
 export type EventKind = TraceEvent['kind'];
 
 /** Beyond these numbers, further findings cannot change the verdict, so they are not kept. */
-const [MAX_DEFINITE_FINDINGS, MAX_DOUBTFUL_FINDINGS] = [100, 100_000];
+const [MAX_DEFINITE_PER_RULE, MAX_DOUBTFUL_FINDINGS] = [100, 100_000];
 
 export interface CommandViolation extends Omit<ViolationDetails, 'at' | 'needs'> {
   /** The finding is definite only if these kinds are logged completely. */
@@ -43,7 +43,7 @@ export class CommandFindings {
   /** The doubts by index in the checker's findings. */
   private readonly doubts = new Map<number, Doubt>();
   readonly firstLines = new Map<number, FirstLine>();
-  private definiteCount = 0;
+  private definiteCounts: Partial<Record<RuleId, number>> = {};
 
   constructor(
     readonly context: CheckerContext,
@@ -68,9 +68,10 @@ export class CommandFindings {
     const { assumes = [], unchosenSlot, ...details } = describe();
     const unloggedKinds = assumes.filter((kind) => !this.isComplete(kind));
     const isDefinite = unloggedKinds.length === 0 && unchosenSlot === undefined;
+    if (isDefinite) this.definiteCounts[rule] = (this.definiteCounts[rule] ?? 0) + 1;
     if (
       isDefinite
-        ? ++this.definiteCount > MAX_DEFINITE_FINDINGS
+        ? this.definiteCounts[rule]! > MAX_DEFINITE_PER_RULE
         : this.doubts.size >= MAX_DOUBTFUL_FINDINGS
     )
       return isDefinite;
@@ -109,13 +110,14 @@ export class CommandFindings {
   /** Returns a function that removes the findings that were added after this call. */
   checkpoint(): () => void {
     const { findings, exercised } = this.context;
-    const [{ length }, definiteCount, counts] = [findings, this.definiteCount, { ...exercised }];
+    const { length } = findings;
+    const [definiteCounts, counts] = [{ ...this.definiteCounts }, { ...exercised }];
     return () => {
       while (findings.length > length) {
         findings.pop();
         this.doubts.delete(findings.length);
       }
-      this.definiteCount = definiteCount;
+      this.definiteCounts = definiteCounts;
       Object.assign(exercised, counts);
     };
   }

@@ -68,6 +68,8 @@ export class CandidateViolations {
    * safety rule.
    */
   changeCount = 0;
+  /** The first slot in which each rule is violated, and the first in which it only may be. */
+  private readonly firstSlots = new Map<string, number>();
   private readonly historyIds = new Map<string, number>();
 
   constructor(
@@ -89,7 +91,9 @@ export class CandidateViolations {
     const rule = suspectedRules[0]!;
     const isSerious = isSafetySeverity(ruleNamed(rule).severity);
     const previousCandidate = this.candidateBySlot.get(slot);
+    const isFirstOfRule = this.noteRules(slot, suspectedRules, isCertain);
     if (
+      !isFirstOfRule &&
       previousCandidate === undefined &&
       this.candidateBySlot.size >= LOG_LIMITS.candidateViolations &&
       !isSerious
@@ -133,6 +137,20 @@ export class CandidateViolations {
     });
     if (replacesPrevious || isSerious) this.changeCount += 1;
     return harm === HARM.twoValues || violationCount >= MAX_VIOLATIONS_PER_SLOT;
+  }
+
+  /** Returns true if one of the rules is suspected for the first time. */
+  private noteRules(slot: number, rules: readonly string[], isCertain: boolean): boolean {
+    const { size } = this.firstSlots;
+    for (const rule of rules) {
+      const key = `${rule} ${isCertain}`;
+      if (!this.firstSlots.has(key)) this.firstSlots.set(key, slot);
+    }
+    return this.firstSlots.size > size;
+  }
+
+  firstSlotsOfRules(): Set<number> {
+    return new Set(this.firstSlots.values());
   }
 
   /** Returns true if the slot lacks a proposal or votes, which may precede the trace. */

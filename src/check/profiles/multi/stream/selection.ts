@@ -91,6 +91,13 @@ export function finishFirstPass(
   const suspectSlots = [...selectedCandidates]
     .sort((a, b) => Number(b.isSerious) - Number(a.isSerious) || a.line - b.line)
     .map(({ slot }) => slot);
+  // These come last, so that they take no search budget from the slots above.
+  const firstSlots = checker.slots.candidateViolations.firstSlotsOfRules();
+  for (const candidate of candidatesByLine) {
+    if (!firstSlots.has(candidate.slot) || selectedCandidates.has(candidate)) continue;
+    selectedCandidates.add(candidate);
+    suspectSlots.push(candidate.slot);
+  }
   const isLeftOut = (candidate: CandidateViolation): boolean => !selectedCandidates.has(candidate);
   // The trace can still pass if its only possible violations may be explained by events from before
   // the trace began or after a file ends, or by unlogged proposals.
