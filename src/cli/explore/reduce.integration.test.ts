@@ -13,7 +13,7 @@ afterAll(() => rmSync(folder, { recursive: true }));
  */
 const MODEL = `import { nodeProtocol } from 'paxcheck/model';
 const realNow = performance.now.bind(performance);
-export default ({ rounds = 10, max = 99, network, hasStepProperty, isSlow, isDeaf }) => nodeProtocol({
+export default ({ rounds = 10, max = 99, network, hasStepProperty, hasGoal, isSlow, isDeaf }) => nodeProtocol({
   network,
   nodes: {
     senders: { names: ['s'], initial: 0, steps: { count(round) {
@@ -26,9 +26,28 @@ export default ({ rounds = 10, max = 99, network, hasStepProperty, isSlow, isDea
   properties: [
     { name: 'Bounded', kind: 'state', holds: ({ nodes }) => nodes.senders.s <= max },
     ...(hasStepProperty ? [{ name: 'AnyStep', kind: 'step', holds: () => true }] : []),
+    ...(hasGoal ? [{ name: 'AnyGoal', kind: 'recoverable', holds: () => true }] : []),
   ],
 });`;
 writeFileSync(join(folder, 'rounds.mjs'), MODEL);
+
+/** The alarm rings after three ticks, or after five steps by way of three ignored messages. */
+const DETOUR = `import { nodeProtocol } from 'paxcheck/model';
+const send = ['hum', 'hum', 'hum', 'ring'].map((message) => ({ to: 'a', message }));
+export default nodeProtocol({
+  network: {},
+  nodes: {
+    callers: { names: ['c'], initial: false, steps: { call: (done) => done ? [] : { state: true, send } } },
+    alarms: { names: ['a'], initial: 0,
+      steps: { tick: (count) => count < 3 ? { state: count + 1 } : [] },
+      receive: (_, message) => message === 'ring' ? { state: 3 } : [] },
+  },
+  properties: [
+    { name: 'Silent', kind: 'state', holds: ({ nodes }) => nodes.alarms.a < 3 },
+    { name: 'Rings', kind: 'possibility', holds: ({ nodes }) => nodes.alarms.a === 3 },
+  ],
+});`;
+writeFileSync(join(folder, 'detour.mjs'), DETOUR);
 
 const paxcheck = (args: string) => resultOf(startPaxcheck(args.trim().split(' '), { cwd: folder }));
 const explore = (flags: string) => paxcheck(`explore --module rounds.mjs ${flags}`);
@@ -36,22 +55,25 @@ const exploreJson = async (flags: string): Promise<unknown> =>
   JSON.parse((await explore(`--json ${flags}`)).stdout);
 
 const OBSTACLES = [
-  ['--param network={}', /--reduce is off, because .*persistent/],
+  ['--param network={} --param hasGoal=true', /--reduce is off, because .*loses no messages/],
   ['--param hasStepProperty=true', /--reduce is off, because .*AnyStep/],
 ] as const;
 
 describe('explore --module --reduce', () => {
-  it.each(['', '--exact', '--threads 2', '--param hasStepProperty=true --invariant Bounded'])(
-    'drops the dead messages on one thread (%s)',
-    async (flags) => {
-      expect(await exploreJson(`--reduce ${flags}`)).toMatchObject({
-        verdict: 'conforms',
-        distinct: 11,
-        threads: 1,
-        reduction: { applied: true },
-      });
-    },
-  );
+  it.each([
+    '',
+    '--exact',
+    '--threads 2',
+    '--param network={}',
+    '--param hasStepProperty=true --invariant Bounded',
+  ])('drops the dead messages on one thread (%s)', async (flags) => {
+    expect(await exploreJson(`--reduce ${flags}`)).toMatchObject({
+      verdict: 'conforms',
+      distinct: 11,
+      threads: 1,
+      reduction: { applied: true },
+    });
+  });
 
   it.each(OBSTACLES)('says why it is off, and searches every state (%s)', async (flags, reason) => {
     const { status, stdout } = await explore(`--reduce ${flags}`);
@@ -67,6 +89,17 @@ describe('explore --module --reduce', () => {
     expect(JSON.parse(repeated.stdout)).toMatchObject({
       violation: { length: 4 },
       reduction: { applied: true },
+    });
+  });
+
+  it('calls no run shortest that dead messages have made longer', async () => {
+    const command = 'explore --module detour.mjs --reduce --verbose';
+    const { stdout } = await paxcheck(command);
+    expect(stdout).toContain('a shorter one may exist without --reduce), 5 steps');
+    expect(stdout).toContain('A run that satisfies Rings, 5 steps');
+    expect(stdout).not.toMatch(/shortest/i);
+    expect(JSON.parse((await paxcheck(`${command} --json`)).stdout)).toMatchObject({
+      violation: { length: 5, shorterMayExist: true },
     });
   });
 

@@ -3,7 +3,12 @@
  * be useless forever, or only until a timeout, a restart or another message changes the phase.
  */
 import { nodeProtocol } from '../../../model/nodes/node-protocol.js';
-import type { NodeContext, NodeGroup, NodeOutcome } from '../../../model/nodes/types.js';
+import type {
+  NodeContext,
+  NodeGroup,
+  NodeNetwork,
+  NodeOutcome,
+} from '../../../model/nodes/types.js';
 import { diceFor, patternOf, randomGroups } from './random-node-model.js';
 import type { Local, Message } from './random-node-model.js';
 
@@ -73,7 +78,7 @@ function withPhases(
   };
 }
 
-export function phasedModel(seed: number) {
+export function phasedModel(seed: number, network: NodeNetwork = 'persistent') {
   const { groups, setUp } = randomGroups(seed, 'none');
   const log = { names: ['log'], initial: null };
   const recipients = [groups.a, groups.b, groups.c].flatMap(({ names }) =>
@@ -86,6 +91,7 @@ export function phasedModel(seed: number) {
       b: withPhases(seed, groups.b, recipients),
       log,
     },
+    network,
     crashes: setUp(2),
     properties: [],
   });

@@ -3,6 +3,13 @@ import { nodeProtocol } from '../../../model/nodes/node-protocol.js';
 import type { NodeGroup, NodeNetwork, NodeOutcome } from '../../../model/nodes/types.js';
 import { randomBelow, randomSequence } from '../../base/random.js';
 
+/** Every network other than the persistent one. */
+export const CONSUMING_NETWORKS = [false, true].flatMap((reordering) =>
+  [false, true].flatMap((loss) =>
+    [false, true].map((duplication) => ({ reordering, loss, duplication })),
+  ),
+);
+
 type Roll = (count: number) => number;
 
 /** Returns a generator of random integers that depends only on the data. */

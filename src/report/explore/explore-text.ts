@@ -59,7 +59,8 @@ function counterexampleTitle<R extends AnyRun>(
   if (report.random !== undefined)
     return `Counterexample${walk === undefined ? '' : ` from run ${walk}`} (a shorter one may exist)`;
   const { reduced, limit, exploredLength } = report.result;
-  if (reduced) return 'Counterexample (a shorter one may exist without --reduce)';
+  if (reduced || 'shorterMayExist' in run)
+    return 'Counterexample (a shorter one may exist without --reduce)';
   return limit === null || run.transitions.length <= exploredLength
     ? 'Shortest counterexample'
     : 'Counterexample (a shorter one may exist, because the search stopped early)';
@@ -99,10 +100,10 @@ function propertyTableLines<R extends AnyRun>(report: ExploreReport<R>): string[
 }
 
 function witnessLines<R extends AnyRun>({ model, result, random }: ExploreReport<R>): string[] {
-  const title = random === undefined ? 'Shortest run' : 'A run';
   return result.properties.flatMap((property) => {
     const run = witnessOf(model, property);
     if (run === undefined) return [];
+    const title = random !== undefined || 'shorterMayExist' in run ? 'A run' : 'Shortest run';
     return [
       '',
       `${title} that satisfies ${property.name}, ${plural(run.transitions.length, 'step')}:`,

@@ -77,7 +77,8 @@ export function moduleModel<S, A>(
       ...new Set(nodes.filter(({ receive }) => receive !== undefined).map(({ group }) => group)),
     ],
     observedGroups: () => observedGroups(protocol, nodes),
-    counterexampleJson: ({ start, transitions, down = [] }, name) => ({
+    counterexampleJson: ({ start, transitions, down = [], shorterMayExist }, name) => ({
+      ...(shorterMayExist && { shorterMayExist }),
       steps: transitions.map(({ action }) => formatAction(protocol, action)),
       actions: transitions.map(({ action }) => toJsonValue(action)),
       states: [start, ...transitions.map(({ next }) => next)].map(toJsonValue),

@@ -154,7 +154,7 @@ describe('a recoverable property', () => {
           for (const mode of [
             {},
             { helpers: interleavedHelpers(protocol, { symmetry }, seed) },
-            ...(networkOf(seed) === 'persistent' ? [{ reduce: true }] : []),
+            { reduce: true },
           ]) {
             const { verdict, properties, threads } = exploreProtocol(protocol, {
               symmetry,
@@ -162,7 +162,9 @@ describe('a recoverable property', () => {
             });
             const { run } = properties[0]!;
             expect(verdict, `seed ${seed}`).toBe(length === undefined ? 'conforms' : 'unsafe');
-            expect(run?.transitions.length, `seed ${seed}`).toBe(length);
+            if (run?.shorterMayExist === true)
+              expect(run.transitions.length).toBeGreaterThanOrEqual(length!);
+            else expect(run?.transitions.length, `seed ${seed}`).toBe(length);
             if (run !== undefined)
               expect(run.down ?? []).toEqual(stuckSetOf(run.transitions.at(-1)?.next ?? run.start));
             if (run?.down !== undefined) outageCount++;

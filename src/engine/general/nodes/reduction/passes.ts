@@ -6,6 +6,7 @@ import { ModelError } from '../../model-error.js';
 import type { GeneralSearchOptions, SearchOutcome } from '../../search.js';
 import { GeneralSearch } from '../../search.js';
 import { NodeFrontier } from '../node-frontier.js';
+import { markDetour } from './unreduced-run.js';
 
 /** These damage the memo, or are found by sampling, so another pass might not raise them again. */
 const isFatal = (error: unknown): boolean =>
@@ -17,7 +18,8 @@ export function* searchInPasses<S, A>(
   createFrontier: () => Frontier,
   options: GeneralSearchOptions,
 ): Generator<undefined, SearchOutcome<S, A>> {
-  const { nodes } = clusterBehind(protocol)!;
+  const cluster = clusterBehind(protocol)!;
+  const { nodes } = cluster;
   // The inbox of a node that cannot receive exists to be read, perhaps only by a recovery.
   const keepsInbox = nodes.map(({ receive }) => receive === undefined);
   const newFrontier = (): NodeFrontier<unknown, unknown> => {
@@ -44,7 +46,8 @@ export function* searchInPasses<S, A>(
       frontier.startNextPass();
     } else {
       const wholeInboxes = nodes.filter((_, node) => keepsInbox[node]).map(({ name }) => name);
-      return { ...outcome, reduction: { applied: true, passes, wholeInboxes } };
+      const properties = outcome.properties.map((property) => markDetour(cluster, property));
+      return { ...outcome, properties, reduction: { applied: true, passes, wholeInboxes } };
     }
   }
 }
