@@ -58,7 +58,7 @@ const [TEXT_SEED_LOW, TEXT_SEED_HIGH] = [0x3c6ef372, 0x510e527f];
 const [INTEGER_LOW, INTEGER_HIGH] = [0x2545f491, 0x6a09e667];
 const [INDEX_LOW, INDEX_HIGH] = [0x61c88647, 0x7ed55d17];
 const [ARRAY_LOW, ARRAY_HIGH] = [0x1f83d9ab, 0x5be0cd19];
-const OBJECT_HASH: Hash = { low: 0x428a2f98, high: 0x71374491 };
+export const OBJECT_HASH: Hash = { low: 0x428a2f98, high: 0x71374491 };
 
 export interface Hash {
   low: number;
@@ -69,6 +69,9 @@ export const hashOfText = (text: string): Hash => ({
   low: hashText(text, TEXT_SEED_LOW),
   high: hashText(text, TEXT_SEED_HIGH),
 });
+
+/** Hashes a key or a string value. The quote keeps the string "true" apart from the boolean. */
+export const hashOfString = (text: string): Hash => hashOfText(`"${text}`);
 
 /** Returns the hash of an ordered pair. */
 export function hashOfPair(first: Hash, second: Hash): Hash {
@@ -112,8 +115,9 @@ const NO_PART = new Part('', 0, 0);
 
 const indexLow = (index: number): number => Math.imul(index + 1, INDEX_LOW);
 const indexHigh = (index: number): number => Math.imul(index + 1, INDEX_HIGH);
-const termLowOf = ({ low, high }: Hash, keyLow: number): number => mix(((low ^ keyLow) + high) | 0);
-const termHighOf = ({ high }: Hash, keyHigh: number, termLow: number): number =>
+export const termLowOf = ({ low, high }: Hash, keyLow: number): number =>
+  mix(((low ^ keyLow) + high) | 0);
+export const termHighOf = ({ high }: Hash, keyHigh: number, termLow: number): number =>
   mix(((high ^ keyHigh) + termLow) | 0);
 
 /** How far an array item may have moved and still be recognised as part of the base. */
@@ -278,8 +282,7 @@ export class HashFingerprinter implements Fingerprinter {
     let hash = this.textHashes.get(text);
     if (hash === undefined) {
       if (this.textHashes.size === MAX_CACHED_TEXTS) this.textHashes.clear();
-      // The quote keeps the string "true" apart from the boolean.
-      this.textHashes.set(text, (hash = hashOfText(`"${text}`)));
+      this.textHashes.set(text, (hash = hashOfString(text)));
     }
     return hash;
   }

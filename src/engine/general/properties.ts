@@ -112,7 +112,7 @@ export class Findings<S, A> {
 
   constructor(
     private readonly protocol: Protocol<S, A>,
-    private readonly frontier: Frontier,
+    private readonly frontier: Pick<Frontier, 'holds' | 'recoveryFor' | 'confirmStuckRun'>,
   ) {
     const indices = protocol.properties.map((_, index) => index);
     this.stepProperties = indices.filter((index) => protocol.properties[index]!.kind === 'step');

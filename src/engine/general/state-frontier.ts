@@ -183,4 +183,5 @@ export class StateFrontier<S, A> implements Frontier {
 }
 
 /** Selects the states that also get the checks that are too slow for every state. */
-const isSampled = (stateNumber: number): boolean => stateNumber < 200 || stateNumber % 8192 === 0;
+export const isSampled = (stateNumber: number): boolean =>
+  stateNumber < 200 || stateNumber % 8192 === 0;

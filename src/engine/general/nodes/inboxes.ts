@@ -64,7 +64,7 @@ export class InboxIds {
   }
 
   get bytes(): number {
-    return this.table.items.byteLength + this.appended.bytes;
+    return this.table.items.byteLength + this.appended.bytes + this.places.bytes;
   }
 
   hashOf(id: number): Hash {
@@ -115,6 +115,25 @@ export class InboxIds {
     }
     let extended = this.append(prefix, envelopeId);
     while (count > 0) extended = this.append(extended, displaced[--count]!);
+    return extended;
+  }
+
+  idOfList(envelopeIds: readonly number[]): number {
+    return envelopeIds.reduce((prefix, id) => this.append(prefix, id), EMPTY_INBOX);
+  }
+
+  /** Like `idAfterSending`, for an inbox that has no id. */
+  listAfterSending(envelopeIds: readonly number[], envelopeId: number): readonly number[] {
+    let position = envelopeIds.length;
+    for (; position > 0; position--) {
+      const place = this.placeOf(envelopeId, envelopeIds[position - 1]!);
+      if (place === MERGED) return envelopeIds;
+      if (place === AFTER) break;
+    }
+    const extended = [...envelopeIds, envelopeId];
+    for (let index = envelopeIds.length; index > position; index--)
+      extended[index] = envelopeIds[index - 1]!;
+    extended[position] = envelopeId;
     return extended;
   }
 

@@ -78,6 +78,8 @@ export class ValueIds<T> {
   readonly values: T[] = [];
   /** Unlike the ids, the hashes depend only on the values, so all threads agree on them. */
   readonly hashes: Hash[] = [];
+  /** The total length of the values as text. */
+  textLength = 0;
   /** The variants of a value share one entry. */
   private readonly variants: Variants<T>[] = [];
   private readonly texts: string[] = [];
@@ -154,6 +156,7 @@ export class ValueIds<T> {
     this.variants.push(variants);
     this.hashes.push(this.hashes[variants.firstId] ?? hashOfText(sharedText));
     this.texts.push(text);
+    this.textLength += text.length;
     this.idByText.set(text, id);
     this.variantsByText.set(sharedText, variants);
     return id;

@@ -1,16 +1,19 @@
 /** Seeded random runs of any protocol, for models that are too large to search. */
+import { clusterBehind } from '../../../../model/nodes/node-protocol.js';
 import type { Protocol } from '../../../../model/protocol.js';
 import type { Verdict } from '../../../../model/rules/rules.js';
 import type { RandomNumbers } from '../../../base/random.js';
 import { randomBelow } from '../../../base/random.js';
 import type { Coverage } from '../coverage/coverage.js';
+import { sumCoverage } from '../coverage/coverage.js';
 import { Swarm } from './swarm.js';
 import type { Stepper, WalkCounts, WalkOptions } from './walk-loop.js';
 import { runWalks } from './walk-loop.js';
-import { HashFingerprinter } from '../fingerprint.js';
+import { NodeWalker } from './node-walker.js';
+import type { Walker } from './walker.js';
+import { StateWalker } from './walker.js';
 import type { FailureListener } from '../model-error.js';
 import { Findings } from '../properties.js';
-import { StateFrontier } from '../state-frontier.js';
 import type { ProtocolPropertyResult } from '../types.js';
 import type { FieldOptions } from '../fields/field-watch.js';
 import type { MissingField } from '../fields/missing-fields.js';
@@ -25,25 +28,36 @@ export interface ProtocolWalkResult<S, A> extends Readonly<WalkCounts> {
   readonly missingFields?: readonly MissingField[];
 }
 
+function walkerFor<S, A>(protocol: Protocol<S, A>, options: FieldOptions): Walker<S, A> {
+  const cluster = clusterBehind(protocol);
+  return cluster === undefined
+    ? new StateWalker(protocol, options)
+    : new NodeWalker(protocol, cluster, options);
+}
+
 /** The built-in models choose `uniform` steps, because their seeds must keep giving the same runs. */
 export function* walkProtocol<S, A>(
   protocol: Protocol<S, A>,
   options: WalkOptions & FailureListener & FieldOptions,
   choice: 'swarm' | 'uniform' = 'swarm',
+  walker: Walker<S, A> = walkerFor(protocol, options),
 ): Generator<undefined, ProtocolWalkResult<S, A>> {
   const stepper = new ProtocolStepper(
     protocol,
     choice === 'swarm' ? new Swarm(protocol) : undefined,
+    walker,
     options,
   );
   try {
     const counts = yield* runWalks(stepper, options);
+    walker.finish?.();
+    const walkers = [...new Set([walker, stepper.walker])];
     return {
       ...stepper.findings.results(false),
       ...counts,
-      coverage: stepper.frontier.coverage(),
+      coverage: sumCoverage(walkers.map((each) => each.coverage())),
       ...(options.watchesFields === true && {
-        missingFields: missingFieldsOf(stepper.frontier.fieldUses()),
+        missingFields: missingFieldsOf(walkers.flatMap((each) => each.fieldUses())),
       }),
     };
   } catch (error) {
@@ -52,19 +66,17 @@ export function* walkProtocol<S, A>(
   }
 }
 
-/** The current state is the candidate of a frontier that never holds more than one state. */
 class ProtocolStepper<S, A> implements Stepper {
   readonly findings: Findings<S, A>;
-  readonly frontier: StateFrontier<S, A>;
   stepIndices: number[] = [];
 
   constructor(
-    protocol: Protocol<S, A>,
+    private readonly protocol: Protocol<S, A>,
     private readonly swarm: Swarm<S, A> | undefined,
-    options: FieldOptions,
+    public walker: Walker<S, A>,
+    private readonly options: FieldOptions,
   ) {
-    this.frontier = new StateFrontier(protocol, new HashFingerprinter(), undefined, options);
-    this.findings = new Findings(protocol, this.frontier);
+    this.findings = new Findings(protocol, { holds: (index) => this.walker.holds(index) });
   }
 
   get isUnsafe(): boolean {
@@ -72,23 +84,27 @@ class ProtocolStepper<S, A> implements Stepper {
   }
 
   start(): void {
+    if (this.walker.isWasteful === true) this.walker = new StateWalker(this.protocol, this.options);
     this.stepIndices = [];
     this.swarm?.startRun();
-    this.frontier.selectInitial();
+    this.walker.selectInitial();
     this.checkState();
   }
 
   step(random: RandomNumbers): boolean {
-    const { frontier, findings, stepIndices, swarm } = this;
-    frontier.enqueue();
-    const untried = Array.from({ length: frontier.dequeue() }, (_, index) => index);
-    swarm?.weighSteps(frontier.source, frontier.steps, random);
+    const { walker, findings, stepIndices, swarm } = this;
+    const untried: number[] = [];
+    for (let index = 0, count = walker.advance(); index < count; index++) untried.push(index);
+    if (swarm !== undefined) walker.weighSteps(swarm, random);
     while (untried.length > 0) {
       const position = swarm?.draw(untried, random) ?? randomBelow(random, untried.length);
-      const stepIndex = untried.splice(position, 1)[0]!;
-      const changesState = frontier.select(stepIndex);
+      const stepIndex = untried[position]!;
+      const changesState = walker.select(stepIndex);
       findings.check(findings.stepProperties, () => [...stepIndices, stepIndex]);
-      if (!changesState) continue;
+      if (!changesState) {
+        untried.splice(position, 1);
+        continue;
+      }
       swarm?.recordStep(stepIndex);
       stepIndices.push(stepIndex);
       this.checkState();

@@ -21,16 +21,21 @@ const VISIT_COUNTERS = 1 << 22;
 
 type NodeStep = ProtocolStep<ClusterState, NodeAction<unknown>>;
 
-interface StepTraits {
+export interface StepTraits {
   /** Steps of one kind share a factor during a run (swarm testing). */
   readonly kind: string;
   /** Identifies the step for as long as it stays enabled. */
   readonly event: number | string;
   /** A hash of the state that the step leads to. For a node model, it omits the messages. */
-  readonly target: number;
+  target: number;
   /** True if no node changes its state or sends a message. */
-  readonly isIdle: boolean;
+  isIdle: boolean;
 }
+
+const counterOf = (target: number): number => target & (VISIT_COUNTERS - 1);
+const penaltyOf = (visits: number): number => (1 + visits) ** VISIT_EXPONENT;
+/** A power is slow to compute for every step. */
+const PENALTIES = Float64Array.from({ length: 1024 }, (_, visits) => penaltyOf(visits));
 
 const fractionFrom = (random: RandomNumbers): number => random() / 2 ** 32;
 const factorFrom = (random: RandomNumbers): number => MAX_FACTOR ** fractionFrom(random);
@@ -42,17 +47,24 @@ function kindOf(value: unknown): string {
   return label?.split(/[\s(]/, 1)[0] ?? '';
 }
 
+export function kindOfNodeAction(action: NodeAction<unknown>): string {
+  const label = 'message' in action ? kindOf(action.message) : 'name' in action ? action.name : '';
+  return `${action.kind} ${label}`;
+}
+
 export class Swarm<S, A> {
   private readonly isNodeModel: boolean;
   private readonly fingerprinter = new HashFingerprinter();
   /** Counts over all runs, so that later runs go where earlier ones did not. */
   private readonly visits = new Uint32Array(VISIT_COUNTERS);
   private readonly factorByKind = new Map<string, number>();
-  private readonly seenEvents = new Set<StepTraits['event']>();
+  /** Counts the states of the run that have been weighed. */
+  private turn = 0;
+  private readonly firstTurnByEvent = new Map<StepTraits['event'], number>();
   /** Favours steps that have just become enabled, so that an exchange of messages can finish. */
   private newEventFactor: number | undefined;
-  private traits: StepTraits[] = [];
-  private weights: number[] = [];
+  private traits: readonly StepTraits[] = [];
+  private readonly weights: number[] = [];
 
   constructor(protocol: Protocol<S, A>) {
     this.isNodeModel = clusterBehind(protocol) !== undefined;
@@ -60,37 +72,54 @@ export class Swarm<S, A> {
 
   startRun(): void {
     this.factorByKind.clear();
-    this.seenEvents.clear();
+    this.firstTurnByEvent.clear();
+    this.turn = 0;
     this.newEventFactor = undefined;
   }
 
   weighSteps(source: S, steps: readonly ProtocolStep<S, A>[], random: RandomNumbers): void {
-    const { factorByKind, seenEvents } = this;
-    const newEventFactor = (this.newEventFactor ??= factorFrom(random));
-    this.traits = this.isNodeModel
+    const traits = this.isNodeModel
       ? this.nodeTraits(source as ClusterState, steps as readonly NodeStep[])
       : this.plainTraits(source, steps);
-    this.weights = this.traits.map(({ kind, event, target, isIdle }) => {
-      if (!factorByKind.has(kind)) factorByKind.set(kind, factorFrom(random));
-      const eventFactor = seenEvents.has(event) ? 1 : newEventFactor;
-      const weight = factorByKind.get(kind)! * (isIdle ? IDLE_STEP_FACTOR : eventFactor);
-      return weight / (1 + this.visits[target % VISIT_COUNTERS]!) ** VISIT_EXPONENT;
-    });
-    for (const { event } of this.traits) seenEvents.add(event);
+    this.weigh(traits, random);
+  }
+
+  weigh(traits: readonly StepTraits[], random: RandomNumbers): void {
+    const { factorByKind, firstTurnByEvent, weights } = this;
+    const newEventFactor = (this.newEventFactor ??= factorFrom(random));
+    const turn = this.turn++;
+    this.traits = traits;
+    // In a loop of their own, the reads that miss the processor's cache overlap.
+    for (let index = 0; index < traits.length; index++)
+      weights[index] = this.visits[counterOf(traits[index]!.target)]!;
+    for (let index = 0; index < traits.length; index++) {
+      const { kind, event, isIdle } = traits[index]!;
+      let factor = factorByKind.get(kind);
+      if (factor === undefined) factorByKind.set(kind, (factor = factorFrom(random)));
+      let firstTurn = firstTurnByEvent.get(event);
+      if (firstTurn === undefined) firstTurnByEvent.set(event, (firstTurn = turn));
+      const eventFactor = firstTurn === turn ? newEventFactor : 1;
+      const weight = factor * (isIdle ? IDLE_STEP_FACTOR : eventFactor);
+      const visits = weights[index]!;
+      weights[index] =
+        weight / (visits < PENALTIES.length ? PENALTIES[visits]! : penaltyOf(visits));
+    }
   }
 
   /** Draws one of the weighed steps, and returns its position in `stepIndices`. */
   draw(stepIndices: readonly number[], random: RandomNumbers): number {
-    const weights = stepIndices.map((index) => this.weights[index]!);
-    let rest = fractionFrom(random) * weights.reduce((sum, weight) => sum + weight);
+    const { weights } = this;
+    let total = 0;
+    for (const index of stepIndices) total += weights[index]!;
+    let rest = fractionFrom(random) * total;
     let position = 0;
-    while (position < weights.length - 1 && rest >= weights[position]!)
-      rest -= weights[position++]!;
+    while (position < stepIndices.length - 1 && rest >= weights[stepIndices[position]!]!)
+      rest -= weights[stepIndices[position++]!]!;
     return position;
   }
 
   recordStep(stepIndex: number): void {
-    this.visits[this.traits[stepIndex]!.target % VISIT_COUNTERS]!++;
+    this.visits[counterOf(this.traits[stepIndex]!.target)]!++;
   }
 
   private plainTraits(source: S, steps: readonly ProtocolStep<S, A>[]): StepTraits[] {
@@ -105,11 +134,11 @@ export class Swarm<S, A> {
   private nodeTraits(source: ClusterState, steps: readonly NodeStep[]): StepTraits[] {
     this.fingerprinter.setBase(source.nodes);
     const sourceHash = this.hashOf(source.nodes);
-    return steps.map(({ action: { sent, ...event }, next }) => {
+    return steps.map(({ action, next }) => {
+      const { sent, ...event } = action;
       const target = this.hashOf(next.nodes);
-      const label = 'message' in event ? kindOf(event.message) : 'name' in event ? event.name : '';
       return {
-        kind: `${event.kind} ${label}`,
+        kind: kindOfNodeAction(action),
         event: this.hashOf(event),
         target,
         isIdle: target === sourceHash && sent.length === 0,
@@ -119,6 +148,6 @@ export class Swarm<S, A> {
 
   private hashOf(value: unknown): number {
     this.fingerprinter.fingerprint(value);
-    return this.fingerprinter.words[0]! >>> 0;
+    return this.fingerprinter.words[0]!;
   }
 }

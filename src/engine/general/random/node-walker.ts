@@ -1,0 +1,224 @@
+/**
+ * Walks a node model with memoised handlers. It must list and weigh the steps exactly as
+ * `StateWalker` does, so that a seed keeps its runs; node-walker.test.ts compares the two.
+ */
+import type { Cluster } from '../../../../model/nodes/cluster.js';
+import type { ClusterState } from '../../../../model/nodes/exchanges.js';
+import { crashSteps, localSteps } from '../../../../model/nodes/local-steps.js';
+import type { NodeAction } from '../../../../model/nodes/types.js';
+import type { Protocol } from '../../../../model/protocol.js';
+import type { RandomNumbers } from '../../../base/random.js';
+import { sumCoverage } from '../coverage/coverage.js';
+import type { Coverage } from '../coverage/coverage.js';
+import { NodeTally } from '../coverage/node-tally.js';
+import { FieldWatch } from '../fields/field-watch.js';
+import type { FieldOptions } from '../fields/field-watch.js';
+import type { FieldUse } from '../fields/missing-fields.js';
+import type { ClusterProperty } from '../nodes/properties.js';
+import { canonicalText, quoteState } from '../plain-data.js';
+import { evaluate, notDeterministic } from '../properties.js';
+import { isSampled } from '../state-frontier.js';
+import { CachedState } from './cached-state.js';
+import { MoveCache } from './move-cache.js';
+import type { Move, MoveList } from './move-cache.js';
+import { NodesHash } from './nodes-hash.js';
+import type { Swarm } from './swarm.js';
+import type { Walker } from './walker.js';
+
+/** Local states can be unbounded, so the cache starts afresh once it has about this size. */
+const MAX_CACHE_BYTES = 64 * 2 ** 20;
+/** How often the walker checks the cache's size, and the contents of the local states. */
+const STEPS_PER_CHECK = 16;
+
+export class NodeWalker<S, A> implements Walker<S, A> {
+  cache: MoveCache;
+  isWasteful = false;
+  private readonly properties: readonly ClusterProperty[];
+  private readonly tally: NodeTally;
+  private readonly watch: FieldWatch<ClusterState, NodeAction<unknown>> | undefined;
+  private readonly nodesHash: NodesHash;
+  private initial: CachedState | undefined;
+  private source!: CachedState;
+  private candidate!: CachedState;
+  /** The action that has reached the candidate. */
+  private action!: NodeAction<unknown>;
+  /** The moves of each node in the source. */
+  private lists: (MoveList | undefined)[] = [];
+  /** For each state property, its latest answer that did not depend on an inbox. */
+  private readonly answers: ({ state: CachedState; holds: boolean } | undefined)[] = [];
+  /** For each node, the envelopes that the coverage already counts as used. */
+  private usedEnvelopes: (true | undefined)[][];
+  private stateCountAtRenewal = 0;
+  private stateCount = 0;
+
+  constructor(
+    private readonly protocol: Protocol<S, A>,
+    private readonly cluster: Cluster,
+    { watchesFields = false }: FieldOptions,
+    private readonly maxCacheBytes = MAX_CACHE_BYTES,
+  ) {
+    this.properties = protocol.properties as readonly ClusterProperty[];
+    this.cache = new MoveCache(cluster);
+    this.tally = new NodeTally(cluster);
+    this.watch = watchesFields ? new FieldWatch(this.properties, cluster) : undefined;
+    this.nodesHash = new NodesHash(cluster);
+    this.usedEnvelopes = cluster.nodes.map(() => []);
+  }
+
+  selectInitial(): void {
+    if (this.initial === undefined) {
+      const initial = this.protocol.initial as ClusterState;
+      this.initial = CachedState.of(this.cluster, this.cache, initial);
+      this.watch?.state.note(initial);
+    }
+    this.source = this.candidate = this.initial;
+    this.lists = [];
+  }
+
+  advance(): number {
+    const stateNumber = this.stateCount++;
+    this.assertStatesIntact(stateNumber);
+    if (stateNumber % STEPS_PER_CHECK === 0 && this.cache.bytes > this.maxCacheBytes)
+      this.renewCache();
+    const { source: previous, candidate: source, lists } = this;
+    this.source = source;
+    let stepCount = 0;
+    for (let node = 0; node < source.locals.length; node++) {
+      const isUnchanged =
+        source.locals[node] === previous.locals[node] &&
+        source.inboxes[node] === previous.inboxes[node] &&
+        source.crashes === previous.crashes;
+      if (!isUnchanged || lists[node] === undefined) lists[node] = this.expand(node);
+      if (isSampled(stateNumber)) this.assertDeterministic(node);
+      stepCount += lists[node]!.moves.length;
+    }
+    return stepCount;
+  }
+
+  weighSteps(swarm: Swarm<S, A>, random: RandomNumbers): void {
+    const { nodesHash, source, lists } = this;
+    const moves: Move[] = [];
+    nodesHash.set(source.locals);
+    for (const local of source.locals)
+      for (const move of lists[local.node]!.moves) {
+        move.target =
+          move.local === local
+            ? nodesHash.word
+            : nodesHash.wordAfter(local.node, local.term, move.local.term);
+        move.isIdle = move.target === nodesHash.word && move.isSilent;
+        moves.push(move);
+      }
+    swarm.weigh(moves, random);
+  }
+
+  select(stepIndex: number): boolean {
+    const { source, lists, tally } = this;
+    let node = 0;
+    let index = stepIndex;
+    while (index >= lists[node]!.moves.length) index -= lists[node++]!.moves.length;
+    const move = lists[node]!.moves[index]!;
+    this.candidate = source.after(move, lists[node]!.positions[index]!);
+    this.action = move.action;
+    const changesLocal = !this.cache.values[node]!.areEqual(source.locals[node]!.id, move.local.id);
+    move.coverageRow ??= this.noteFirstUse(move);
+    tally.count(move.coverageRow, changesLocal || move.sends.length > 0, 1);
+    return changesLocal || !this.candidate.equals(source);
+  }
+
+  holds(propertyIndex: number): boolean {
+    const { candidate, action, watch } = this;
+    const known = this.answers[propertyIndex];
+    if (known?.state.locals === candidate.locals && known.state.crashes === candidate.crashes)
+      return known.holds;
+    const property = this.properties[propertyIndex]!;
+    const isOfStep = property.kind === 'step';
+    const source = (isOfStep ? this.source : candidate).value;
+    const step = { action, next: candidate.value };
+    const holds = evaluate(property, source, step);
+    if (isOfStep) watch?.action.note(action);
+    else if (!candidate.wereInboxesRead) this.answers[propertyIndex] = { state: candidate, holds };
+    if (watch?.takeTurn(propertyIndex) === true)
+      watch.watchProperty(propertyIndex, { ...source }, { action, next: { ...step.next } });
+    return holds;
+  }
+
+  finish(): void {
+    this.cache.assertIntact();
+  }
+
+  coverage(): Coverage {
+    return sumCoverage([this.tally.rows]);
+  }
+
+  fieldUses(): FieldUse[] {
+    return this.watch === undefined ? [] : [this.watch.use()];
+  }
+
+  private get canCrash(): boolean {
+    return this.source.crashes < this.cluster.maxCrashes;
+  }
+
+  /** Lists a node's moves in the source, and shows its state to the coverage and the watch. */
+  private expand(node: number): MoveList {
+    const { cache, watch, canCrash } = this;
+    const local = this.source.locals[node]!;
+    const inbox = this.source.inboxes[node]!;
+    const isFirstCrash = canCrash && local.crashes === undefined;
+    const list = cache.movesOf(local, inbox, canCrash);
+    const used = this.usedEnvelopes[node]!;
+    if (
+      inbox.some((id) => used[id] !== true) &&
+      this.tally.noteInbox(node, local.value, cache.envelopesOf(inbox))
+    )
+      for (const id of inbox) used[id] = true;
+    if (isFirstCrash)
+      for (const crash of local.crashes!) watch?.noteRestart(node, local.value, crash.local.value);
+    if (watch?.lacksDroppedField(node, local.value) === true)
+      watch.watchHandlers(node, local.value, () => cache.envelopesOf(inbox));
+    return list;
+  }
+
+  /** Shows the move's fields to the watch, and returns its row of the coverage. */
+  private noteFirstUse({ local, sends, action }: Move): number {
+    const { watch, source, cache } = this;
+    watch?.locals[local.node]!.note(local.value, source.locals[local.node]!.value);
+    for (const { envelope } of sends)
+      watch?.message.note(cache.inboxes.envelopes.values[envelope]!.message);
+    return this.tally.rowIdOf(local.node, action);
+  }
+
+  /** A modified local state stays in the cache, so `finish` finds those that the sample misses. */
+  private assertStatesIntact(stateNumber: number): void {
+    const isDeep = isSampled(stateNumber) || stateNumber % STEPS_PER_CHECK === 0;
+    this.candidate.assertIntact(isDeep);
+    if (this.properties.some(({ kind }) => kind === 'step')) this.source.assertIntact(isDeep);
+  }
+
+  /** The cache would hide a handler that answers differently only after some time. */
+  private assertDeterministic(node: number): void {
+    const definition = this.cluster.nodes[node]!;
+    const { value } = this.source.locals[node]!;
+    const inbox = this.cache.envelopesOf(this.source.inboxes[node]!);
+    const steps = localSteps(this.cluster, definition, value, inbox);
+    if (this.canCrash) steps.push(...crashSteps(definition, value, inbox));
+    const actual = steps.map(({ action, local }) => [action.sent, local]);
+    const cached = this.lists[node]!.moves.map(({ action, local }) => [action.sent, local.value]);
+    if (canonicalText(actual) === canonicalText(cached)) return;
+    this.cache.assertIntact();
+    throw notDeterministic(
+      `Two evaluations gave different steps of ${definition.name} from ${quoteState(value)}`,
+    );
+  }
+
+  private renewCache(): void {
+    this.cache.assertIntact();
+    // Numbering a new local state takes about as long as a step without the cache.
+    this.isWasteful = this.cache.localCount > this.stateCount - this.stateCountAtRenewal;
+    this.stateCountAtRenewal = this.stateCount;
+    this.cache = new MoveCache(this.cluster);
+    this.candidate = CachedState.of(this.cluster, this.cache, this.candidate.value);
+    this.initial = undefined;
+    this.answers.length = 0;
+    this.usedEnvelopes = this.cluster.nodes.map(() => []);
+  }
+}
