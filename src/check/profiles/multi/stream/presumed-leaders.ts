@@ -9,7 +9,7 @@ import type { TracedEvent } from '../../../../trace/trace.js';
 import type { TraceEvent, TraceHeader } from '../../../../trace/wire/wire.js';
 import { withLeadersInLog } from '../../../rules/ballot-leaders.js';
 import type { SlotTransition } from '../slots/state-cache.js';
-import type { StreamingSymbols } from '../slots/streaming-symbols.js';
+import type { StreamingSymbols } from '../../../symbols/streaming-symbols.js';
 import type { CandidateViolations } from './candidate-violations.js';
 
 interface Presumption extends TracedEvent {

@@ -10,7 +10,7 @@ import { majorityVoters } from '../../../../../model/whole-log/membership.js';
 import { canonicalJson } from '../../../../trace/wire/values.js';
 import type { ConfigureEvent, QuorumRule } from '../../../../trace/wire/wire.js';
 import { quorumsOf } from '../../../rules/compile.js';
-import { toQuorumRule } from '../../multi/configurations/configurations.js';
+import { toQuorumRule } from '../../../symbols/member-quorums.js';
 import type { WholeLogSymbols } from '../symbols.js';
 
 export interface NamedVoters extends Voters {

@@ -1,13 +1,10 @@
 /** Tracks the values of a replicated log that belong to no slot: client proposals and the no-op. */
-import type { Limits } from '../../../evidence/limits.js';
-import { limitOf } from '../../../evidence/limits.js';
-import { LimitError } from '../../../../base/base.js';
-import type { TraceHeader } from '../../../../trace/wire/wire.js';
-import { keyOfValue } from '../slots/streaming-symbols.js';
-import { memoryLimitHint } from '../slots/limits.js';
-import { isDigestKey } from '../slots/value-digests.js';
-import type { SlotPages } from '../slots/slot-pages.js';
-import type { SlotStateCache } from '../slots/state-cache.js';
+import type { Limits } from '../evidence/limits.js';
+import { limitOf, memoryLimitHint } from '../evidence/limits.js';
+import { LimitError } from '../../base/base.js';
+import type { TraceHeader } from '../../trace/wire/wire.js';
+import { keyOfValue } from '../symbols/streaming-symbols.js';
+import { isDigestKey } from '../symbols/value-digests.js';
 
 /**
  * The maximum number of skipped slots that `areNoOps` scans when votes are not logged completely.
@@ -103,30 +100,5 @@ export class ProposedValues {
         `more than ${maxValues} distinct proposed values`,
         `add "slot" to each "propose" event, ${memoryLimitHint('proposed-values')}`,
       );
-  }
-}
-
-/**
- * Yields the slots in which a leader proposed a value that no client proposed. Chosen and decided
- * values are skipped, because they were already checked when they were chosen or decided.
- */
-export function* slotsWithUnproposedValues(
-  pages: SlotPages,
-  stateCache: SlotStateCache,
-  { wasProposed }: ProposedValues,
-): Generator<number> {
-  for (const slot of pages.slots()) {
-    const stateId = pages.stateOf(slot);
-    if (stateId <= 0) continue;
-    const { accepts, chosenOrDecided, requestedValues } = stateCache.stateById(stateId - 1).state;
-    if (
-      !accepts.every(
-        ({ value }) =>
-          chosenOrDecided.includes(value) ||
-          requestedValues.includes(value) ||
-          wasProposed(pages.valuesOf(slot)[value]!),
-      )
-    )
-      yield slot;
   }
 }
