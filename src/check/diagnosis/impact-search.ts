@@ -27,14 +27,14 @@ import {
   withLatestBallots,
   withoutSettledBallots,
 } from './relevant-ballots.js';
-import type { ImpactSearchLimits, StateSnapshot } from './snapshot.js';
+import type { ImpactSearchLimits, StartState } from './start-state.js';
 import {
   usedBallotsAndValues,
   ballotWithoutPhase1,
   lowestPromise,
   withActiveBallotsOnly,
   withoutIrrelevantParts,
-} from './snapshot.js';
+} from './start-state.js';
 import type { Renumbering } from './renumbering.js';
 import { renumber, withPrepares, namesOf } from './renumbering.js';
 
@@ -163,25 +163,25 @@ export interface ContinuationStart {
  */
 export function continuationStartOf(
   originalTrace: CompiledTrace,
-  snapshot: StateSnapshot,
+  startState: StartState,
 ): ContinuationStart | null {
   if (originalTrace.fast !== undefined) return null;
-  const { compiledTrace, reducedSnapshot } = withoutIrrelevantParts(originalTrace, snapshot);
+  const { compiledTrace, reducedState } = withoutIrrelevantParts(originalTrace, startState);
   return (
-    buildContinuationStart(compiledTrace, reducedSnapshot) ??
-    buildContinuationStart(compiledTrace, withActiveBallotsOnly(reducedSnapshot))
+    buildContinuationStart(compiledTrace, reducedState) ??
+    buildContinuationStart(compiledTrace, withActiveBallotsOnly(reducedState))
   );
 }
 
 function buildContinuationStart(
   compiledTrace: CompiledTrace,
-  reducedSnapshot: StateSnapshot,
+  reducedState: StartState,
 ): ContinuationStart | null {
-  const { ballots, values: seenValues } = usedBallotsAndValues(reducedSnapshot);
+  const { ballots, values: seenValues } = usedBallotsAndValues(reducedState);
   const { stages } = planSearchStages(
     compiledTrace,
     ballots,
-    lowestPromise(reducedSnapshot),
+    lowestPromise(reducedState),
     MAX_BALLOTS,
   );
   const stage = stages.find((candidate) => candidate.length > ballots.length) ?? stages[0];
@@ -194,8 +194,8 @@ function buildContinuationStart(
     return null;
   const renumbering = { ballots: stage, values: seenValues };
   return {
-    start: renumber(withPrepares(reducedSnapshot.cluster), renumbering) as Cluster,
-    decided: reducedSnapshot.decided.map((value) => seenValues.indexOf(value)),
+    start: renumber(withPrepares(reducedState.cluster), renumbering) as Cluster,
+    decided: reducedState.decided.map((value) => seenValues.indexOf(value)),
     bounds,
     quorums: compiledTrace.quorums,
     names: namesOf(compiledTrace, renumbering),
@@ -204,10 +204,10 @@ function buildContinuationStart(
 }
 
 /**
- * Searches for a continuation of the snapshot in which two values are chosen or decided. Prefers
+ * Searches for a continuation of the start state in which two values are chosen or decided. Prefers
  * counterexamples with the fewest ballots, and among those a short one.
  */
-export function searchImpact(originalTrace: CompiledTrace, snapshot: StateSnapshot): Consequence {
+export function searchImpact(originalTrace: CompiledTrace, startState: StartState): Consequence {
   // Most acceptors refuse to vote in a slot that they have trimmed (compacted) from their
   // replicated log, so prefer a counterexample without a vote in a trimmed slot.
   const trimmedAcceptors = setOf(
@@ -221,41 +221,40 @@ export function searchImpact(originalTrace: CompiledTrace, snapshot: StateSnapsh
     phase2.length > 0 &&
     searchContinuation(
       { ...originalTrace, quorums: { ...originalTrace.quorums, phase2, symmetric: false } },
-      snapshot,
+      startState,
     );
   return outcome && outcome.kind === 'disagreement'
     ? outcome
-    : searchContinuation(originalTrace, snapshot);
+    : searchContinuation(originalTrace, startState);
 }
 
-function searchContinuation(originalTrace: CompiledTrace, snapshot: StateSnapshot): Consequence {
-  const { compiledTrace, reducedSnapshot } = withoutIrrelevantParts(originalTrace, snapshot);
+function searchContinuation(originalTrace: CompiledTrace, startState: StartState): Consequence {
+  const { compiledTrace, reducedState } = withoutIrrelevantParts(originalTrace, startState);
   // Search first with only the ballots that have a proposal, a vote or a current promise. That
   // smaller search is fast and finds most counterexamples.
-  const activeSnapshot = withActiveBallotsOnly(reducedSnapshot);
+  const activeState = withActiveBallotsOnly(reducedState);
   if (
-    usedBallotsAndValues(activeSnapshot).ballots.length <
-    usedBallotsAndValues(reducedSnapshot).ballots.length
+    usedBallotsAndValues(activeState).ballots.length <
+    usedBallotsAndValues(reducedState).ballots.length
   ) {
-    const outcome = searchInStages(compiledTrace, activeSnapshot, false);
+    const outcome = searchInStages(compiledTrace, activeState, false);
     if (outcome.kind === 'disagreement') return outcome;
   }
-  const outcome = searchInStages(compiledTrace, reducedSnapshot, true);
-  return outcome.kind === 'unknown' && isTooLarge(compiledTrace, reducedSnapshot)
-    ? searchRelevantBallots(compiledTrace, reducedSnapshot)
+  const outcome = searchInStages(compiledTrace, reducedState, true);
+  return outcome.kind === 'unknown' && isTooLarge(compiledTrace, reducedState)
+    ? searchRelevantBallots(compiledTrace, reducedState)
     : outcome;
 }
 
-const limitIn = ({ limits }: StateSnapshot, name: LimitName): number =>
-  limitOf(limits?.limits, name);
+const limitIn = ({ limits }: StartState, name: LimitName): number => limitOf(limits?.limits, name);
 
-function isTooLarge(compiledTrace: CompiledTrace, snapshot: StateSnapshot): boolean {
-  const { ballots, values } = usedBallotsAndValues(snapshot);
-  const maxBallots = limitIn(snapshot, 'impact-ballots');
+function isTooLarge(compiledTrace: CompiledTrace, startState: StartState): boolean {
+  const { ballots, values } = usedBallotsAndValues(startState);
+  const maxBallots = limitIn(startState, 'impact-ballots');
   return (
-    values.length > limitIn(snapshot, 'impact-values') ||
-    planSearchStages(compiledTrace, ballots, lowestPromise(snapshot), maxBallots).requiredBallots >
-      maxBallots
+    values.length > limitIn(startState, 'impact-values') ||
+    planSearchStages(compiledTrace, ballots, lowestPromise(startState), maxBallots)
+      .requiredBallots > maxBallots
   );
 }
 
@@ -265,20 +264,20 @@ function isTooLarge(compiledTrace: CompiledTrace, snapshot: StateSnapshot): bool
  */
 export function searchRelevantBallots(
   compiledTrace: CompiledTrace,
-  reducedSnapshot: StateSnapshot,
+  reducedState: StartState,
 ): Consequence {
-  const relevantSnapshot = withoutSettledBallots(reducedSnapshot, compiledTrace.quorums);
+  const relevantState = withoutSettledBallots(reducedState, compiledTrace.quorums);
   const outcome = searchInStages(
     compiledTrace,
-    relevantSnapshot,
+    relevantState,
     true,
-    relevantBallotFloor(relevantSnapshot.cluster, compiledTrace.quorums),
+    relevantBallotFloor(relevantState.cluster, compiledTrace.quorums),
   );
   if (outcome.kind !== 'unknown') return outcome;
   const partialOutcome = searchLatestBallots(
     compiledTrace,
-    relevantSnapshot,
-    limitIn(relevantSnapshot, 'impact-ballots') - 1,
+    relevantState,
+    limitIn(relevantState, 'impact-ballots') - 1,
   );
   return partialOutcome?.kind === 'disagreement' ? partialOutcome : outcome;
 }
@@ -289,13 +288,13 @@ export function searchRelevantBallots(
  */
 export function searchLatestBallots(
   compiledTrace: CompiledTrace,
-  snapshot: StateSnapshot,
+  startState: StartState,
   maxBallots: number,
 ): Consequence | undefined {
   for (let count = maxBallots; count > 0; count--) {
-    const latestBallotsSnapshot = withLatestBallots(snapshot, count);
-    if (usedBallotsAndValues(latestBallotsSnapshot).ballots.length <= maxBallots)
-      return searchInStages(compiledTrace, latestBallotsSnapshot, false);
+    const latestBallotsState = withLatestBallots(startState, count);
+    if (usedBallotsAndValues(latestBallotsState).ballots.length <= maxBallots)
+      return searchInStages(compiledTrace, latestBallotsState, false);
   }
   return undefined;
 }
@@ -306,14 +305,14 @@ export function searchLatestBallots(
  */
 function searchInStages(
   compiledTrace: CompiledTrace,
-  snapshot: StateSnapshot,
+  startState: StartState,
   fillsGaps: boolean,
-  lowestRelevantBallot = lowestPromise(snapshot),
+  lowestRelevantBallot = lowestPromise(startState),
 ): Consequence {
-  const floor = Math.max(lowestRelevantBallot, ballotWithoutPhase1(compiledTrace, snapshot));
-  const { ballots, values: allValues } = usedBallotsAndValues(snapshot);
+  const floor = Math.max(lowestRelevantBallot, ballotWithoutPhase1(compiledTrace, startState));
+  const { ballots, values: allValues } = usedBallotsAndValues(startState);
   const seenValues = allValues.filter((value) => value !== compiledTrace.fast?.anyValue);
-  const { unrequestedValues = [] } = snapshot;
+  const { unrequestedValues = [] } = startState;
   // Leaders need at least one requested value that they may propose.
   const values = Math.max(
     2,
@@ -323,11 +322,11 @@ function searchInStages(
   const limitReached = (limit: LimitName, unit: string, detail: string): Consequence => ({
     kind: 'unknown',
     limit,
-    reason: `the counterexample search is limited to ${plural(limitIn(snapshot, limit), unit)}, ${detail}`,
+    reason: `the counterexample search is limited to ${plural(limitIn(startState, limit), unit)}, ${detail}`,
   });
-  if (values > limitIn(snapshot, 'impact-values'))
+  if (values > limitIn(startState, 'impact-values'))
     return limitReached('impact-values', 'value', `but this violation involves ${values}`);
-  const maxBallots = limitIn(snapshot, 'impact-ballots');
+  const maxBallots = limitIn(startState, 'impact-ballots');
   const indicesOf = (subset: readonly Value[]): Value[] =>
     subset.flatMap((value) => (seenValues.includes(value) ? [seenValues.indexOf(value)] : []));
   const { requiredBallots, stages } = planSearchStages(compiledTrace, ballots, floor, maxBallots);
@@ -339,7 +338,7 @@ function searchInStages(
   let outcome = tooManyBallots;
   for (const stage of fillsGaps ? stages : stages.slice(0, 2)) {
     const renumbering = { ballots: stage, values: withAnyValue(seenValues, values, compiledTrace) };
-    const start = renumber(withPrepares(snapshot.cluster), renumbering) as Cluster;
+    const start = renumber(withPrepares(startState.cluster), renumbering) as Cluster;
     outcome = exploreContinuation(
       compiledTrace,
       renumbering,
@@ -347,10 +346,10 @@ function searchInStages(
       {
         quorums: renumberFastBallots(compiledTrace.quorums, stage),
         bounds: { acceptors, ballots: stage.length, values },
-        decided: indicesOf(snapshot.decided),
+        decided: indicesOf(startState.decided),
         unrequestedValues: indicesOf(unrequestedValues),
       },
-      snapshot.limits,
+      startState.limits,
     );
     if (outcome.kind !== 'none') return outcome;
   }

@@ -10,7 +10,7 @@ import { includesQuorum, membersOf, quorumsIn, setOf } from '../../../model/quor
 import type { Cluster } from '../../../model/synod.js';
 import type { Ballot, Value } from '../../../model/types.js';
 
-export interface ClusterSnapshot {
+export interface ClusterWithDecisions {
   readonly cluster: Cluster;
   readonly decided: readonly Value[];
 }
@@ -38,8 +38,11 @@ export function relevantBallotFloor(cluster: Cluster, { phase1 }: Quorums): Ball
  * Drops the ballots that lie below `relevantBallotFloor` and can no longer choose a new value.
  * Dropping these ballots hides no counterexample.
  */
-export function withoutSettledBallots<M extends ClusterSnapshot>(snapshot: M, quorums: Quorums): M {
-  const { cluster, decided } = snapshot;
+export function withoutSettledBallots<M extends ClusterWithDecisions>(
+  startState: M,
+  quorums: Quorums,
+): M {
+  const { cluster, decided } = startState;
   const floor = relevantBallotFloor(cluster, quorums);
   const mayChoose = (ballot: Ballot): boolean => {
     const proposals = cluster.accepts.filter((accept) => accept.ballot === ballot);
@@ -54,7 +57,7 @@ export function withoutSettledBallots<M extends ClusterSnapshot>(snapshot: M, qu
     return includesQuorum(quorumsIn(quorums, ballot).phase2, setOf(voters));
   };
   return restrictToBallots(
-    snapshot,
+    startState,
     ballotsOf(cluster).filter((ballot) => ballot >= floor || mayChoose(ballot)),
   );
 }
@@ -63,8 +66,10 @@ export function withoutSettledBallots<M extends ClusterSnapshot>(snapshot: M, qu
  * Keeps only the `count` highest ballots. Every run from the reduced state is also possible from
  * the full state, but the reverse does not hold.
  */
-export const withLatestBallots = <M extends ClusterSnapshot>(snapshot: M, count: number): M =>
-  restrictToBallots(snapshot, ballotsOf(snapshot.cluster).slice(-count));
+export const withLatestBallots = <M extends ClusterWithDecisions>(
+  startState: M,
+  count: number,
+): M => restrictToBallots(startState, ballotsOf(startState.cluster).slice(-count));
 
 function ballotsOf({ prepares, accepts, acceptors }: Cluster): Ballot[] {
   const messages = [
@@ -75,11 +80,14 @@ function ballotsOf({ prepares, accepts, acceptors }: Cluster): Ballot[] {
 }
 
 /**
- * Restricts the snapshot to the messages of the given ballots. Also keeps the proposals and votes
+ * Restricts the start state to the messages of the given ballots. Also keeps the proposals and votes
  * of any ballot that an acceptor's state or a retained promise refers to.
  */
-function restrictToBallots<M extends ClusterSnapshot>(snapshot: M, ballots: readonly Ballot[]): M {
-  const { cluster } = snapshot;
+function restrictToBallots<M extends ClusterWithDecisions>(
+  startState: M,
+  ballots: readonly Ballot[],
+): M {
+  const { cluster } = startState;
   const proposedBallots = new Set(cluster.accepts.map(({ ballot }) => ballot));
   // A leader that has proposed no longer needs its promises.
   const phase1Ballots = new Set(ballots.filter((ballot) => !proposedBallots.has(ballot)));
@@ -95,7 +103,7 @@ function restrictToBallots<M extends ClusterSnapshot>(snapshot: M, ballots: read
     ...acceptorStatesOf(cluster).map(({ promised }) => promised),
   ]);
   return {
-    ...snapshot,
+    ...startState,
     cluster: {
       ...cluster,
       prepares: cluster.prepares.filter((ballot) => retainedBallots.has(ballot)),

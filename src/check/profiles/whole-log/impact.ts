@@ -9,18 +9,18 @@ import { limitOf } from '../../evidence/limits.js';
 import type { TraceEvent } from '../../../trace/wire/wire.js';
 import type { ImpactSearchBudget, WholeLogImpact } from '../../types/result.js';
 import type { WholeLogCheckerState } from './state.js';
-import type { ClusterSnapshot, Restart } from './snapshot.js';
-import { takeSnapshot } from './snapshot.js';
+import type { StartState, Restart } from './start-state.js';
+import { buildStartState } from './start-state.js';
 import { hasDisagreement, findDisagreement, isProvenSafe } from './search.js';
 
 /**
- * Returns the states from which a run may continue: the snapshot's state, and that state after the
+ * Returns the states from which a run may continue: the start state, and that state after the
  * leaders have crashed and lost the entries that they had not voted for.
  */
 function startsOf({
   state,
   possibleRestarts,
-}: ClusterSnapshot): { readonly restarts: readonly Restart[]; readonly start: WholeState }[] {
+}: StartState): { readonly restarts: readonly Restart[]; readonly start: WholeState }[] {
   const restartChoices = [
     [],
     ...possibleRestarts.map((restart) => [restart]),
@@ -46,17 +46,17 @@ export function findImpactAt(
 ): WholeLogImpact {
   const maxBallots = limitOf(limits, 'whole-log-ballots');
   const maxMacroSteps = limitOf(limits, 'whole-log-steps');
-  const snapshot = takeSnapshot(checkerState, event, maxBallots);
-  if (snapshot === null)
+  const startState = buildStartState(checkerState, event, maxBallots);
+  if (startState === null)
     return {
       kind: 'unknown',
       reason: `the counterexample search is limited to ${maxBallots} concurrent ballots`,
       limit: 'whole-log-ballots',
     };
-  const { rules, state, openBallots, names } = snapshot;
+  const { rules, state, openBallots, names } = startState;
   if (hasDisagreement(rules, state))
     return { kind: 'disagreement', run: { start: state, transitions: [] }, rules, names };
-  const unprovenStarts = startsOf(snapshot).filter(({ start }) => !isProvenSafe(rules, start));
+  const unprovenStarts = startsOf(startState).filter(({ start }) => !isProvenSafe(rules, start));
   if (unprovenStarts.length === 0) return { kind: 'none' };
   if (impactBudget.left-- <= 0)
     return {

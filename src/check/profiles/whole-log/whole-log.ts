@@ -4,7 +4,7 @@
  *
  * check-event.ts checks each event against the rules, with the state in state.ts. classify.ts
  * separates definite violations from those that missing events may explain. impact.ts searches for
- * the safety impact of a violation, starting from the small model state that snapshot.ts builds.
+ * the safety impact of a violation, starting from the small model state that start-state.ts builds.
  * merge/ merges per-node logs.
  */
 import { joinParts } from '../../../trace/parts.js';

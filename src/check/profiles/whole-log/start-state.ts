@@ -21,7 +21,7 @@ import type { ReceivedPromise, BallotState } from './ballot-states.js';
 import type { LogSegment, SharedLog } from './shared-log.js';
 import { ancestorAtDepth, lastCommonSegment } from './shared-log.js';
 
-export interface ClusterSnapshot {
+export interface StartState {
   readonly rules: SearchRules;
   readonly state: WholeState;
   /** The ballots in which a node may still become leader. */
@@ -84,7 +84,7 @@ function selectActiveBallots(
     .filter((ballotState) => isBallotActive(checkerState, ballotState))
     .reduce((lowestSoFar, { ballot }) => Math.min(lowestSoFar, ballot), Infinity);
   const chosenBallot = checkerState.chosen.log.last.ballot;
-  const isInSnapshot = (ballotState: BallotState): boolean =>
+  const isInStartState = (ballotState: BallotState): boolean =>
     ballotState.ballot === currentBallot ||
     ballotState.ballot === chosenBallot ||
     (ballotState.log === undefined
@@ -94,7 +94,7 @@ function selectActiveBallots(
     .filter(
       (ballotState) =>
         (ballotState.log !== undefined || ballotState.promises.size > 0) &&
-        isInSnapshot(ballotState),
+        isInStartState(ballotState),
     )
     .sort((a, b) => a.ballot - b.ballot);
 }
@@ -165,11 +165,11 @@ function simplifyLogs(logs: readonly SharedLog[]): {
  * Builds the model state from which the counterexample search starts. Returns null if more than
  * `maxBallots` ballots are active.
  */
-export function takeSnapshot(
+export function buildStartState(
   checkerState: WholeLogCheckerState,
   event: TraceEvent | undefined,
   maxBallots: number,
-): ClusterSnapshot | null {
+): StartState | null {
   const { symbols, membership, chosen, claimedChosenLog } = checkerState;
   const { ballot: currentBallot } = (event ?? {}) as { readonly ballot?: BallotToken };
   const activeBallots = selectActiveBallots(
@@ -303,7 +303,7 @@ export function takeSnapshot(
 
 const runKey = ({ ballot, start }: WholeLog['runs'][number]): string => `${ballot} ${start}`;
 
-/** Translates the configurations in use to the snapshot's ballot numbers, acceptors and logs. */
+/** Translates the configurations in use to the start state's ballot numbers, acceptors and logs. */
 function reconfigurationOf(
   { logs, membership, symbols }: WholeLogCheckerState,
   configurations: ConfigurationsInUse,
@@ -372,7 +372,7 @@ function findUnnamedBallotGaps(
 }
 
 /**
- * Returns display names for the snapshot's ballot numbers. `leaders` names the leaders of ballots
+ * Returns display names for the start state's ballot numbers. `leaders` names the leaders of ballots
  * that have several.
  */
 function namesOf(

@@ -29,7 +29,7 @@ export interface ImpactSearchLimits {
   readonly limits?: Limits | undefined;
 }
 
-export interface StateSnapshot {
+export interface StartState {
   readonly cluster: Cluster;
   readonly decided: readonly Value[];
   /** Values that no client is known to have requested. */
@@ -37,8 +37,8 @@ export interface StateSnapshot {
   readonly limits?: ImpactSearchLimits;
 }
 
-/** Returns the ballots and values that occur in the snapshot, ascending. */
-export function usedBallotsAndValues({ cluster, decided }: StateSnapshot): {
+/** Returns the ballots and values that occur in the start state, ascending. */
+export function usedBallotsAndValues({ cluster, decided }: StartState): {
   readonly ballots: Ballot[];
   readonly values: Value[];
 } {
@@ -71,7 +71,7 @@ export function usedBallotsAndValues({ cluster, decided }: StateSnapshot): {
 /**
  * Returns the lowest ballot that any acceptor currently promises. No acceptor can vote below it.
  */
-export const lowestPromise = ({ cluster }: StateSnapshot): Ballot =>
+export const lowestPromise = ({ cluster }: StartState): Ballot =>
   Math.min(...cluster.acceptors.map(({ state }) => (state as AcceptorState).promised));
 
 /**
@@ -80,7 +80,7 @@ export const lowestPromise = ({ cluster }: StateSnapshot): Ballot =>
  */
 export function ballotWithoutPhase1(
   { needsPhase1, isComplete, quorums }: CompiledTrace,
-  { cluster: { accepts, acceptors } }: StateSnapshot,
+  { cluster: { accepts, acceptors } }: StartState,
 ): Ballot {
   const ballot = accepts.find((accept) => !needsPhase1(accept.ballot))?.ballot;
   if (ballot === undefined || !isComplete('promise')) return 0;
@@ -91,7 +91,7 @@ export function ballotWithoutPhase1(
 }
 
 /** Returns the ballots in which an acceptor has cast, reported or recovered a vote. */
-const votedBallots = ({ cluster }: StateSnapshot): Set<Ballot> =>
+const votedBallots = ({ cluster }: StartState): Set<Ballot> =>
   new Set(
     cluster.acceptors.flatMap(({ state, history }) =>
       [
@@ -102,11 +102,11 @@ const votedBallots = ({ cluster }: StateSnapshot): Set<Ballot> =>
     ),
   );
 
-/** Returns the snapshot with only the prepares, promises and proposals of the selected ballots. */
+/** Returns the start state with only the prepares, promises and proposals of the selected ballots. */
 const filterBallots = (
-  { cluster, ...otherFields }: StateSnapshot,
+  { cluster, ...otherFields }: StartState,
   shouldKeep: (ballot: Ballot) => boolean,
-): StateSnapshot => ({
+): StartState => ({
   ...otherFields,
   cluster: {
     ...cluster,
@@ -126,22 +126,22 @@ const filterBallots = (
  * Drops the ballots that have no votes and can never receive one, because such ballots cannot
  * affect the search's outcome.
  */
-function withoutDeadBallots(snapshot: StateSnapshot): StateSnapshot {
-  const [floor, votes] = [lowestPromise(snapshot), votedBallots(snapshot)];
-  return filterBallots(snapshot, (ballot) => ballot >= floor || votes.has(ballot));
+function withoutDeadBallots(startState: StartState): StartState {
+  const [floor, votes] = [lowestPromise(startState), votedBallots(startState)];
+  return filterBallots(startState, (ballot) => ballot >= floor || votes.has(ballot));
 }
 
 /**
  * Keeps only the ballots that have a proposal or a vote, or that are some acceptor's current
  * promise. The reduced state allows a subset of the original runs.
  */
-export function withActiveBallotsOnly(snapshot: StateSnapshot): StateSnapshot {
+export function withActiveBallotsOnly(startState: StartState): StartState {
   const activeBallots = new Set([
-    ...votedBallots(snapshot),
-    ...snapshot.cluster.accepts.map(({ ballot }) => ballot),
-    ...snapshot.cluster.acceptors.map(({ state }) => (state as AcceptorState).promised),
+    ...votedBallots(startState),
+    ...startState.cluster.accepts.map(({ ballot }) => ballot),
+    ...startState.cluster.acceptors.map(({ state }) => (state as AcceptorState).promised),
   ]);
-  return filterBallots(snapshot, (ballot) => activeBallots.has(ballot));
+  return filterBallots(startState, (ballot) => activeBallots.has(ballot));
 }
 
 /** Removes the acceptors that belong to no quorum, because no correct leader uses their replies. */
@@ -174,12 +174,12 @@ function withoutNonVotingAcceptors(compiledTrace: CompiledTrace): CompiledTrace 
 /** Removes the acceptors and ballots that cannot affect the outcome. */
 export function withoutIrrelevantParts(
   originalTrace: CompiledTrace,
-  { cluster, ...otherFields }: StateSnapshot,
-): { readonly compiledTrace: CompiledTrace; readonly reducedSnapshot: StateSnapshot } {
+  { cluster, ...otherFields }: StartState,
+): { readonly compiledTrace: CompiledTrace; readonly reducedState: StartState } {
   const compiledTrace = withoutNonVotingAcceptors(originalTrace);
   return {
     compiledTrace,
-    reducedSnapshot: withoutDeadBallots({
+    reducedState: withoutDeadBallots({
       ...otherFields,
       cluster: {
         ...cluster,
