@@ -190,6 +190,24 @@ export async function* checkFile(
     if (isPart) runIds.push(id);
     else traceCount++;
   };
+  async function* handleTrace(
+    firstPass: FirstPassResult,
+    fingerprint: TraceFingerprint,
+  ): AsyncGenerator<FileOutcome> {
+    if ('finish' in firstPass) {
+      pendingTraces.add(firstPass, fingerprint);
+      if (pendingTraces.shouldFlush) yield* pendingTraces.results();
+      return;
+    }
+    yield* pendingTraces.results();
+    if (isRefused(firstPass.trace, task)) {
+      yield { kind: 'refused', trace: firstPass.trace };
+      return;
+    }
+    const rereadsPipe = firstPass.deferredEvents !== undefined && isPipe === true;
+    if (rereadsPipe) keepCopy?.();
+    yield { kind: 'part', fingerprint, ...firstPass, ...(rereadsPipe && { reopen }) };
+  }
   try {
     const hashedInput = traceHasher.hashStream(input);
     const shardInput =
@@ -200,20 +218,8 @@ export async function* checkFile(
       for await (const firstPass of consumeTraces(shardInput.input, file, shareFilter.next)) {
         const fingerprint = traceHasher.fingerprints.shift()!;
         recordFingerprint(fingerprint);
-        if (firstPass !== null && mayBeInShard(shard, fingerprint)) {
-          if ('finish' in firstPass) {
-            pendingTraces.add(firstPass, fingerprint);
-            if (pendingTraces.shouldFlush) yield* pendingTraces.results();
-          } else {
-            yield* pendingTraces.results();
-            if (isRefused(firstPass.trace, task)) yield { kind: 'refused', trace: firstPass.trace };
-            else {
-              const rereadsPipe = firstPass.deferredEvents !== undefined && isPipe === true;
-              if (rereadsPipe) keepCopy?.();
-              yield { kind: 'part', fingerprint, ...firstPass, ...(rereadsPipe && { reopen }) };
-            }
-          }
-        }
+        if (firstPass !== null && mayBeInShard(shard, fingerprint))
+          yield* handleTrace(firstPass, fingerprint);
         if (fingerprint.line === shardInput.lastHeaderLine) break;
       }
     }
