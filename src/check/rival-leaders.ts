@@ -21,5 +21,5 @@ const RIVAL_IMPACT = {
 export function withRivalLeaders(analysis: Analysis, { ballots }: TraceHeader): Analysis {
   if (ballots.shared !== true || impactOf(analysis) !== 'harmless') return analysis;
   const finding = analysis.findings.find(({ rule }) => ELECTION_RULES.includes(rule));
-  return finding ? { ...analysis, consequence: { finding, consequence: RIVAL_IMPACT } } : analysis;
+  return finding ? { ...analysis, impact: { finding, outcome: RIVAL_IMPACT } } : analysis;
 }

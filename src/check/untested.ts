@@ -43,7 +43,7 @@ export function withUntestedRules(analysis: Analysis, { header, survey }: BlindS
   const profile = traceProfileOf(header);
   const exercised = { ...analysis.exercised };
   const notTested = new Set(analysis.notTested);
-  const kindsByRule = new Map(analysis.lacking.map(({ rule, kinds }) => [rule, kinds]));
+  const kindsByRule = new Map(analysis.rulesLackingEvents.map(({ rule, kinds }) => [rule, kinds]));
   for (const { rule, trigger, needs, appliesTo } of REQUIREMENTS) {
     if (!survey.kinds.has(trigger) || (appliesTo !== undefined && !profile[appliesTo])) continue;
     if (analysis.findings.some((finding) => finding.rule === rule)) continue;
@@ -53,6 +53,6 @@ export function withUntestedRules(analysis: Analysis, { header, survey }: BlindS
     if (exercised[rule] === 0 || kinds.length > 0)
       kindsByRule.set(rule, [...new Set([...(kindsByRule.get(rule) ?? []), ...kinds])]);
   }
-  const lacking = [...kindsByRule].map(([rule, kinds]) => ({ rule, kinds }));
-  return { ...analysis, exercised, notTested: [...notTested], lacking };
+  const rulesLackingEvents = [...kindsByRule].map(([rule, kinds]) => ({ rule, kinds }));
+  return { ...analysis, exercised, notTested: [...notTested], rulesLackingEvents };
 }

@@ -40,7 +40,7 @@ describe('the safety impact follows from the findings that are reported', () => 
     const guessedAnalysis = withoutGuessedCounterexample(analysis);
     expect(impactOf(guessedAnalysis)).toBe('unknown');
     expect(guessedAnalysis.findings).toContain(guessedAnalysis.first);
-    expect(guessedAnalysis.consequence?.consequence).toHaveProperty(
+    expect(guessedAnalysis.impact?.outcome).toHaveProperty(
       'reason',
       expect.stringContaining('guess'),
     );

@@ -113,7 +113,7 @@ function reanalyzeInNodeOrder(result: Analysis): Analysis | undefined {
     ...result,
     findings: warnings,
     first: undefined,
-    consequence: undefined,
+    impact: undefined,
     clocks: clockSkew,
   };
   if (!isCleanAfterReordering(result, clockSkew, reorderedTraces))
@@ -133,14 +133,14 @@ const isExplainedBySkew = (finding: Finding, { lines }: ClockSkew): boolean =>
 
 /** Returns true if the clock skew accounts for every finding and the reordered traces have none. */
 function isCleanAfterReordering(
-  { findings, log, untold: partialEvents }: Analysis,
+  { findings, log, omittedFields }: Analysis,
   clockSkew: ClockSkew,
   reorderedTraces: readonly MergedTrace[],
 ): boolean {
   const isNodeLevelFinding = ({ severity, slot }: Finding): boolean =>
     severity !== 'warning' && log !== undefined && slot === undefined;
   if (
-    partialEvents !== undefined ||
+    omittedFields !== undefined ||
     findings.some(
       (finding) => isNodeLevelFinding(finding) || !isExplainedBySkew(finding, clockSkew),
     )

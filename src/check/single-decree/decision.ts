@@ -164,9 +164,9 @@ function withContradictions(
 }
 
 const withViolationsOf = (
-  { findings, first, consequence, quorumUses }: Analysis,
+  { findings, first, impact, quorumUses }: Analysis,
   analysis: Analysis,
-): Analysis => ({ ...analysis, findings, first, consequence, quorumUses });
+): Analysis => ({ ...analysis, findings, first, impact, quorumUses });
 
 function checkWithAllKindsIncomplete(trace: Trace, options: CheckOptions): Analysis {
   const loggedTrace = asLogged(trace);
@@ -206,7 +206,7 @@ function withoutGuessedViolations(reading: Analysis, options: CheckOptions): Ana
     ...analysis,
     findings: otherFindings,
     first: otherFindings.find(({ severity }) => severity === 'deviation'),
-    consequence: undefined,
+    impact: undefined,
     unresolved: [
       ...analysis.unresolved,
       ...guessedFindings.map((finding) => ({ finding, resolution: UNLOGGED_PROPOSAL, count: 1 })),

@@ -57,15 +57,14 @@ export function withoutGuessedCounterexample(analysis: Analysis): Analysis {
     finding.severity === 'consensus' ? { ...finding, severity: 'safety' } : finding,
   );
   const first = findings[analysis.findings.indexOf(analysis.first!)]!;
-  const { consequence } = analysis;
+  const { impact } = analysis;
   // The search for quorums that do not intersect starts before the first event.
   const needsNoGuess =
-    consequence?.finding.rule === 'quorums-intersect' &&
-    consequence.consequence.kind === 'disagreement';
+    impact?.finding.rule === 'quorums-intersect' && impact.outcome.kind === 'disagreement';
   return {
     ...analysis,
     findings,
     first,
-    consequence: needsNoGuess ? consequence : { finding: first, consequence: IMPACT_UNDER_GUESS },
+    impact: needsNoGuess ? impact : { finding: first, outcome: IMPACT_UNDER_GUESS },
   };
 }

@@ -135,10 +135,10 @@ export function withHiddenEvents(
     ...analysis,
     findings: [...analysis.findings.filter(({ line }) => line <= finding.line), finding],
     first: finding,
-    consequence: { finding, consequence: impactResult },
+    impact: { finding, outcome: impactResult },
     exercised: { ...analysis.exercised, [finding.rule]: analysis.exercised[finding.rule]! + 1 },
     notTested: analysis.notTested.filter((rule) => rule !== finding.rule),
-    lacking: analysis.lacking.filter(({ rule }) => rule !== finding.rule),
+    rulesLackingEvents: analysis.rulesLackingEvents.filter(({ rule }) => rule !== finding.rule),
     tested: true,
     explanation: { outcome: 'none', ...explanation },
   };

@@ -39,7 +39,7 @@ const DEPENDS_ON_MISSING_EVENTS: Consequence = {
 
 export class ImpactSearch {
   /** The violation with the worst impact so far. The earliest one wins a tie. */
-  worstViolation: { readonly finding: Finding; readonly consequence: Consequence } | undefined;
+  worstViolation: { readonly finding: Finding; readonly outcome: Consequence } | undefined;
   private processedFindingCount = 0;
   /** The line of the latest event, if its proposal may rest on a remembered proposal. */
   private adoptionLine: number | undefined;
@@ -80,11 +80,11 @@ export class ImpactSearch {
    */
   private searchAfterAdoption(line: number): void {
     this.adoptionLine = undefined;
-    const { finding, consequence } = this.worstViolation!;
+    const { finding, outcome } = this.worstViolation!;
     const isViolation = this.checker.findings
       .slice(this.processedFindingCount)
       .some(isSafetyFinding);
-    if (!isViolation && consequence.kind !== 'disagreement')
+    if (!isViolation && outcome.kind !== 'disagreement')
       this.recordIfWorse(finding, this.search({ ...finding, line }));
   }
 
@@ -92,7 +92,7 @@ export class ImpactSearch {
     if (safetyFindings.every((finding) => this.isEarlyReply(finding))) return false;
     if (this.worstViolation === undefined) return true;
     const isCounterexample = safetyFindings.some(({ severity }) => severity === 'consensus');
-    return !isCounterexample && this.worstViolation.consequence.kind !== 'disagreement';
+    return !isCounterexample && this.worstViolation.outcome.kind !== 'disagreement';
   }
 
   /** An early reply without a value changes no state, and is unsafe in itself; see ../clients. */
@@ -107,14 +107,14 @@ export class ImpactSearch {
   private recordIfWorse(finding: Finding, impactResult: Consequence): void {
     if (
       this.worstViolation === undefined ||
-      IMPACT_SEVERITY[impactResult.kind] > IMPACT_SEVERITY[this.worstViolation.consequence.kind]
+      IMPACT_SEVERITY[impactResult.kind] > IMPACT_SEVERITY[this.worstViolation.outcome.kind]
     )
-      this.worstViolation = { finding, consequence: impactResult };
+      this.worstViolation = { finding, outcome: impactResult };
   }
 
   private search(finding: Finding): Consequence {
     const known = harmlessCauses.get(this.searchBudget) ?? new Map<string, Consequence>();
-    const isSettled = known.size === 0 || this.worstViolation?.consequence.kind === 'unknown';
+    const isSettled = known.size === 0 || this.worstViolation?.outcome.kind === 'unknown';
     if (isSettled && this.searchBudget.left <= 0) return this.searchWithinBudget(finding);
     const cause = this.describeCause();
     let impact = known.get(cause) ?? this.searchWithinBudget(finding);

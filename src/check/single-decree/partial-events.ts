@@ -151,6 +151,6 @@ export function withoutAssumedCoverage(
     exercised: exerciseCounts,
     tested: isTested(exerciseCounts),
     notTested: findUntestedRules(exerciseCounts),
-    untold: { lines: omissions.partialEventCount, supposes: hasAssumedValues },
+    omittedFields: { events: omissions.partialEventCount, hasUnknownValues: hasAssumedValues },
   };
 }

@@ -109,14 +109,14 @@ function analysisOf(
     }),
     findings: findings.flatMap((finding) => reportedFindings.get(finding) ?? []),
     first: firstViolation && reportedFindings.get(firstViolation),
-    consequence: worstImpact && {
+    impact: worstImpact && {
       ...worstImpact,
       finding: reportedFindings.get(worstImpact.finding) ?? worstImpact.finding,
     },
     tested: isTraceTested,
     exercised,
     notTested: untestedRules,
-    lacking: rulesLackingEvents(compiledTrace.header, kinds, untestedRules),
+    rulesLackingEvents: rulesLackingEvents(compiledTrace.header, kinds, untestedRules),
 
     unexplained: new Map(),
   };

@@ -7,7 +7,10 @@ import type { EvidenceGap, PassedOver } from '../evidence/types.js';
 import type { BlindSpots } from '../evidence/blind-spots.js';
 import type { Finding } from '../rules/finding.js';
 import { isSafetyFailure, isSafetyFinding } from '../rules/finding.js';
-import type { CheckResult } from './result.js';
+import type { Trace } from '../../trace/trace.js';
+import type { Consequence } from '../diagnosis/impact-search.js';
+import type { MergedTrace } from '../ordering/linearize.js';
+import type { ClockSkew, Explanation, SlotCounts, WholeLogImpact } from './result.js';
 import type { QuorumUse } from '../rules/short-quorum.js';
 
 /** An apparent violation that may be explained by an event missing from the trace. */
@@ -18,14 +21,45 @@ export interface UnresolvedFinding {
   readonly count: number;
 }
 
-/**
- * The result fields that `decideVerdict` adds to an analysis, mostly from what is known about
- * missing events.
- */
-type DerivedField =
-  'verdict' | 'evidence' | 'lost' | 'unlogged' | 'missed' | 'since' | 'bySize' | 'usedQuorums';
+/** A violation, and the outcome of the search for its safety impact. */
+interface Impact<Outcome> {
+  readonly finding: Finding;
+  readonly outcome: Outcome;
+}
 
-export interface Analysis extends Omit<CheckResult, DerivedField> {
+/** `CheckResult` documents the fields that have the same name there. */
+export interface Analysis {
+  readonly trace: Trace;
+  readonly events: number;
+  readonly findings: readonly Finding[];
+  readonly first: Finding | undefined;
+  /** The worst safety impact among the findings. It takes precedence over `wholeLogImpact`. */
+  readonly impact: Impact<Consequence> | undefined;
+  /** The worst safety impact that a search of the whole-log model found. */
+  readonly wholeLogImpact?: Impact<WholeLogImpact>;
+  readonly tested: boolean;
+  readonly exercised: Readonly<Record<string, number>>;
+  readonly notTested: readonly string[];
+  /** The rules that could be tested in full if the listed event kinds were logged completely. */
+  readonly rulesLackingEvents: readonly {
+    readonly rule: string;
+    readonly kinds: readonly string[];
+  }[];
+  /** Fast Paxos only: the event kinds that are not complete, so that only decisions were checked. */
+  readonly incompleteKinds?: readonly string[];
+  /** How many events omit fields, and whether some ballot's value is never logged. */
+  readonly omittedFields?: { readonly events: number; readonly hasUnknownValues: boolean };
+  /** True if the linearizability check ran out of budget. */
+  readonly isClientBudgetSpent?: true;
+  /** True if a single-decree trace changes its decided value as a register may. */
+  readonly isValidAsRegister?: true;
+  readonly register?: true;
+  readonly update?: string;
+  readonly clocks?: ClockSkew;
+  readonly unexplained: MergedTrace['unexplained'];
+  readonly explanation?: Explanation;
+  readonly log?: SlotCounts;
+  readonly slots?: ReadonlyMap<number, Trace>;
   readonly unresolved: readonly UnresolvedFinding[];
   /**
    * The number of slots, register ballots or log entries that the trace covers (`total`), and how
@@ -59,10 +93,10 @@ export interface Analysis extends Omit<CheckResult, DerivedField> {
  */
 export function impactOf({
   findings,
-  consequence,
-  whole,
+  impact,
+  wholeLogImpact,
 }: Analysis): 'harmless' | 'unknown' | 'counterexample' {
-  const searchOutcome = (consequence?.consequence ?? whole?.cost)?.kind;
+  const searchOutcome = (impact ?? wholeLogImpact)?.outcome.kind;
   if (searchOutcome === 'disagreement' || findings.some(isSafetyFailure)) return 'counterexample';
   return searchOutcome === 'unknown' ? 'unknown' : 'harmless';
 }

@@ -77,8 +77,8 @@ function markDecisionsOnly(
   return {
     ...analysis,
     events,
-    unseen: missingKinds,
-    lacking: rulesLackingEvents(header, blindSpots.survey.kinds, analysis.notTested),
+    incompleteKinds: missingKinds,
+    rulesLackingEvents: rulesLackingEvents(header, blindSpots.survey.kinds, analysis.notTested),
     gaps: [{ kind: 'decisions-only', eventKinds: missingKinds }, ...analysis.gaps],
   };
 }

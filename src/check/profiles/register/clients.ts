@@ -52,7 +52,7 @@ export function withLinearizability(
   if (isLinearizable === null || line === undefined)
     return {
       ...checkedAnalysis,
-      spentOnClients: true,
+      isClientBudgetSpent: true,
       gaps: [...checkedAnalysis.gaps, { kind: 'linearizability-limit' }],
     };
 

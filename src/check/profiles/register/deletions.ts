@@ -50,17 +50,17 @@ export function analyzeWithDeletions(
   const relapse = hasCounterexample(analysis) ? undefined : deletions.findRelapse(analysis);
   if (relapse === undefined) return deletions.markUse(analysis);
   // The restored tombstones outranked the older value, but the deleted ones no longer can.
-  const { consequence: worst, update } = analyze(deletions.restore(traces, relapse.ballot));
-  if (worst?.consequence.kind === 'disagreement')
+  const { impact: worst, update } = analyze(deletions.restore(traces, relapse.ballot));
+  if (worst?.outcome.kind === 'disagreement')
     return {
       ...analysis,
-      consequence: { ...worst, finding: relapse.finding },
+      impact: { ...worst, finding: relapse.finding },
       ...(update !== undefined && { update }),
     };
   const reason = 'other acceptors have deleted the tombstone, so an older value may return';
   return {
     ...analysis,
-    consequence: { finding: relapse.finding, consequence: { kind: 'unknown', reason } },
+    impact: { finding: relapse.finding, outcome: { kind: 'unknown', reason } },
   };
 }
 
@@ -152,15 +152,15 @@ class Deletions {
         return [finding, blocked ? { ...finding, expected, blocked } : finding];
       }),
     );
-    const { first, consequence } = analysis;
+    const { first, impact } = analysis;
     return {
       ...analysis,
       unresolved,
       findings: [...explainedFindings.values()],
       first: first && (explainedFindings.get(first) ?? first),
-      consequence: consequence && {
-        ...consequence,
-        finding: explainedFindings.get(consequence.finding) ?? consequence.finding,
+      impact: impact && {
+        ...impact,
+        finding: explainedFindings.get(impact.finding) ?? impact.finding,
       },
     };
   }

@@ -200,9 +200,9 @@ class RegisterRun {
     const bounds = { acceptors: acceptors.length, ballots, values: 2 };
     return {
       ...uniformAnalysis,
-      consequence: {
+      impact: {
         finding,
-        consequence: { kind: 'none', bounds, reason: UNOBSERVABLE_OVERWRITE },
+        outcome: { kind: 'none', bounds, reason: UNOBSERVABLE_OVERWRITE },
       },
       unresolved: [...unresolved, ...merged.unresolved],
       gaps: [...gaps, ...merged.gaps],
@@ -227,14 +227,14 @@ class RegisterRun {
     for (const update of this.updatesAtRisk(uniformAnalysis)) {
       const updateAnalysis = this.analyzeUpdate(update);
       if (hasCounterexample(updateAnalysis)) return withLossOf(update, updateAnalysis);
-      const outcome = updateAnalysis.consequence?.consequence;
+      const outcome = updateAnalysis.impact?.outcome;
       if (outcome?.kind === 'unknown') unknownImpact ??= outcome;
       else if (unknownImpact === undefined && hasCounterexample(this.analyzeUpdate(update, true)))
         unknownImpact = IMPACT_OF_UNKNOWN_PROMISES;
     }
     return unknownImpact === undefined
       ? uniformAnalysis
-      : { ...uniformAnalysis, consequence: { finding, consequence: unknownImpact } };
+      : { ...uniformAnalysis, impact: { finding, outcome: unknownImpact } };
   }
 
   /**
@@ -346,7 +346,9 @@ function withRegisterCoverage(analysis: Analysis, chosenCount: number): Analysis
     ...analysis,
     exercised: ruleCoverage,
     notTested: findUntestedRules(ruleCoverage),
-    lacking: analysis.lacking.filter(({ rule }) => !(rule in overriddenCounts)),
+    rulesLackingEvents: analysis.rulesLackingEvents.filter(
+      ({ rule }) => !(rule in overriddenCounts),
+    ),
     tested: isTested(ruleCoverage),
     register: true,
   };

@@ -47,6 +47,6 @@ function withRegisterHint(analysis: Analysis, context: CheckContext): Analysis {
   const registerTrace: Trace = { ...trace, header: { ...trace.header, profile: 'register' } };
   const registerAnalysis = analyzeRegister([registerTrace], { ...context, options: {} });
   return isClean(registerAnalysis) && registerAnalysis.tested
-    ? { ...analysis, changes: true }
+    ? { ...analysis, isValidAsRegister: true }
     : analysis;
 }

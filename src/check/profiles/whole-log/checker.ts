@@ -188,7 +188,7 @@ export class WholeLogChecker {
       events: this.eventCount,
       findings: [...reportedFindings.values()],
       first: reportedFindings.get(findings[0]!),
-      consequence: undefined,
+      impact: undefined,
       tested: isAnyRuleExercised,
       exercised: ruleCoverage,
       notTested,
@@ -205,7 +205,7 @@ export class WholeLogChecker {
       inferredKinds: ['promise', 'accept', 'accepted'].filter(
         (kind) => !seenKinds.has(kind) || !this.checkerState.symbols.isComplete(kind),
       ),
-      lacking: notTested.flatMap((rule) => {
+      rulesLackingEvents: notTested.flatMap((rule) => {
         const { needs, trigger = '' } = wholeLogAttributesOf(rule);
         return needs !== null && seenKinds.has(trigger) && !seenKinds.has(needs)
           ? { rule, kinds: [needs] }
@@ -213,9 +213,9 @@ export class WholeLogChecker {
       }),
       unexplained: new Map(),
       ...(worstImpact !== undefined && {
-        whole: {
+        wholeLogImpact: {
           finding: reportedFindings.get(worstImpact.finding)!,
-          cost: worstImpact.safetyImpact,
+          outcome: worstImpact.safetyImpact,
         },
       }),
     };

@@ -65,7 +65,7 @@ export class DecidedIndices {
         ...analysis,
         exercised: { ...analysis.exercised, [rule]: 0 },
         notTested: [...analysis.notTested, rule],
-        lacking: [...analysis.lacking, { rule, kinds: ['restart'] }],
+        rulesLackingEvents: [...analysis.rulesLackingEvents, { rule, kinds: ['restart'] }],
       };
     if (comparisonCount === 0) return analysis;
     return {

@@ -70,7 +70,7 @@ function toSlotAnalysis(
   slot: number,
   implicitPromiseLines: ReadonlySet<number>,
 ): SlotAnalysis {
-  const { findings, first, consequence, unresolved } = analysis;
+  const { findings, first, impact, unresolved } = analysis;
   const slotFindings = new Map(
     findings
       .filter(isSlotFinding)
@@ -81,9 +81,9 @@ function toSlotAnalysis(
     slot,
     findings: [...slotFindings.values()],
     first: first && slotFindings.get(first),
-    consequence: consequence && {
-      ...consequence,
-      finding: slotFindings.get(consequence.finding) ?? consequence.finding,
+    impact: impact && {
+      ...impact,
+      finding: slotFindings.get(impact.finding) ?? impact.finding,
     },
     unresolved: unresolved
       .filter(({ finding }) => isSlotFinding(finding))
