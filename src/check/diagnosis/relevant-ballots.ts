@@ -80,7 +80,7 @@ function ballotsOf({ prepares, accepts, acceptors }: Cluster): Ballot[] {
 }
 
 /**
- * Restricts the start state to the messages of the given ballots. Also keeps the proposals and votes
+ * Restricts the state to the messages of the given ballots. Also keeps the proposals and votes
  * of any ballot that an acceptor's state or a retained promise refers to.
  */
 function restrictToBallots<M extends ClusterWithDecisions>(

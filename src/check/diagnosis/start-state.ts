@@ -102,7 +102,7 @@ const votedBallots = ({ cluster }: StartState): Set<Ballot> =>
     ),
   );
 
-/** Returns the start state with only the prepares, promises and proposals of the selected ballots. */
+/** Returns the state with only the prepares, promises and proposals of the selected ballots. */
 const filterBallots = (
   { cluster, ...otherFields }: StartState,
   shouldKeep: (ballot: Ballot) => boolean,

@@ -372,7 +372,7 @@ function findUnnamedBallotGaps(
 }
 
 /**
- * Returns display names for the start state's ballot numbers. `leaders` names the leaders of ballots
+ * Returns display names for the state's ballot numbers. `leaders` names the leaders of ballots
  * that have several.
  */
 function namesOf(
