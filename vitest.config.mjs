@@ -32,7 +32,7 @@ const sharedSettings = {
     { name: 'long', description: 'A search that is too long for npm test', skip: !selectsTests },
     ...capabilityTags(),
   ],
-  setupFiles: ['src/testing/fast-check.mjs'],
+  setupFiles: ['src/testing/fast-check.mjs', 'src/testing/clean-up.ts'],
   // The timeouts only catch hangs: on a busy machine a test can take ten times as long.
   testTimeout: 600_000,
   hookTimeout: 180_000,

@@ -1,17 +1,16 @@
 import { execFileSync, spawnSync } from 'node:child_process';
-import { cpSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { cpSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, test } from 'vitest';
+import { beforeEach, expect, test } from 'vitest';
+import { temporaryFolder } from '../../src/testing/temporary-folder.js';
 
 let cwd: string;
 beforeEach(() => {
-  cwd = mkdtempSync(join(tmpdir(), 'paxcheck ci-'));
+  cwd = temporaryFolder('paxcheck ci-');
   cpSync(new URL('../../.ci', import.meta.url), join(cwd, '.ci'), { recursive: true });
   execFileSync('git', ['init', '--quiet'], { cwd });
   execFileSync('git', ['add', '.'], { cwd });
 });
-afterEach(() => rmSync(cwd, { recursive: true }));
 
 const RESUME = 'open_record --resume';
 

@@ -1,17 +1,16 @@
 import { execFileSync, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { beforeAll, describe, expect, test } from 'vitest';
 import { LineBuffer, escapeLineSeparators } from '../../src/drive/adapter/line-buffer.js';
 import type { DriveOptions } from '../../src/drive/drive.js';
 import { driveCommandLine } from '../../src/drive/drive.js';
+import { temporaryFolder } from '../../src/testing/temporary-folder.js';
 import { OTHER_LOCALE_ENV } from './hosts/locale.js';
 
 const ROOT = fileURLToPath(new URL('../..', import.meta.url));
-const buildDir = join(tmpdir(), `paxcheck-languages-${process.pid}`);
+const buildDir = temporaryFolder();
 
 interface Language {
   readonly name: string;
@@ -158,7 +157,7 @@ const canTrace: boolean = spawnSync('strace', ['true']).status === 0;
 
 function syncsItsPromise(command: readonly string[], group: string | undefined): boolean {
   const lines = [
-    initCommand(mkdtempSync(join(buildDir, 'sync-'))),
+    initCommand(temporaryFolder()),
     { id: 2, command: 'deliver', message: { kind: 'prepare', ballot: 1 } },
   ];
   const { stdout, stderr } = spawnSync('strace', ['-f', '-e', 'fsync', ...command], {
@@ -200,10 +199,7 @@ const twoBallotOptions: DriveOptions = {
 };
 
 describe('the example acceptor in each language (built first)', () => {
-  beforeAll(() => {
-    mkdirSync(buildDir);
-  });
-  afterAll(() => rmSync(buildDir, { recursive: true, force: true }));
+  beforeAll(() => {});
 
   for (const language of LANGUAGES) {
     const {
@@ -240,7 +236,7 @@ describe('the example acceptor in each language (built first)', () => {
       title('preserves any JSON value across a SIGKILL, and ignores unknown input'),
       async () => {
         const command = commandOf(language, language.file);
-        const dirs = VALUES.map(() => mkdtempSync(join(buildDir, 'disk "quoted" \\ é ')));
+        const dirs = VALUES.map(() => temporaryFolder('disk "quoted" \\ é '));
         const answersBeforeKill = await exchangeAndKill(
           command,
           VALUES.flatMap((value, index) => [
@@ -313,7 +309,7 @@ describe('the example acceptor in each language (built first)', () => {
       title('the Multi-Paxos acceptor survives a SIGKILL and refuses trimmed slots'),
       async () => {
         const command = commandOf(language, language.multiPaxosFile);
-        const dir = mkdtempSync(join(buildDir, 'log-'));
+        const dir = temporaryFolder();
         const votes = VALUES.map((value, index) => ({ slot: index + 1, ballot: 12, value }));
         const deliver = (message: object) => ({ id: 2, command: 'deliver', message });
         const decidedCommand = (slot: number) => ({

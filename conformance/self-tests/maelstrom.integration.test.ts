@@ -1,16 +1,11 @@
 /** Runs `paxcheck drive --maelstrom` from the command line, on the example node and broken nodes. */
-import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { afterAll, describe, expect, test, vi } from 'vitest';
+import { describe, expect, test, vi } from 'vitest';
 import { resultOf, startPaxcheck } from '../../src/testing/cli.js';
+import { temporaryFolder } from '../../src/testing/temporary-folder.js';
 
 const EXAMPLE = [fileURLToPath(new URL('../adapters/maelstrom/caspaxos.mjs', import.meta.url))];
-
-const tempFolder = mkdtempSync(join(tmpdir(), 'maelstrom-test-'));
-afterAll(() => rmSync(tempFolder, { recursive: true }));
-const createFolder = (): string => mkdtempSync(join(tempFolder, 'run-'));
 
 function startCommand(args: readonly string[]) {
   const child = startPaxcheck(args);
@@ -20,7 +15,7 @@ function startCommand(args: readonly string[]) {
 const startDrive = (options: string, nodeArguments: readonly string[]) =>
   startCommand([
     ...`drive --maelstrom --node-count 3 --seed 1 ${options}`.split(' '),
-    ...['--out', createFolder(), '--', process.execPath, ...nodeArguments],
+    ...['--out', temporaryFolder(), '--', process.execPath, ...nodeArguments],
   ]);
 
 const drive = (options: string, nodeArguments: readonly string[]) =>
@@ -105,7 +100,7 @@ describe('paxcheck drive --maelstrom', () => {
     'ends all nodes on Ctrl-C, also those that outlive their input',
     { tags: 'needs-signals' },
     async () => {
-      const folder = createFolder();
+      const folder = temporaryFolder();
       const node = scriptedNode(`
       setInterval(() => {}, 1000);
       require('node:fs').writeFileSync(${JSON.stringify(folder)} + '/' + process.pid, '');`);

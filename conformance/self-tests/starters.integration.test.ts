@@ -2,25 +2,20 @@ import { spawnSync } from 'node:child_process';
 import {
   existsSync,
   mkdirSync,
-  mkdtempSync,
   readdirSync,
   readFileSync,
-  rmSync,
   symlinkSync,
   writeFileSync,
 } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { afterAll, describe, expect, test, vi } from 'vitest';
+import { describe, expect, test, vi } from 'vitest';
 import { CLI_MAIN } from '../../src/testing/cli.js';
 import { initProject as writeStarter } from '../../src/cli/init/init.js';
+import { temporaryFolder } from '../../src/testing/temporary-folder.js';
 import { paxosTrace, traceFolder } from '../starters/typescript/paxos-trace.js';
 
 const ROOT = fileURLToPath(new URL('../..', import.meta.url));
-
-const tempDir = mkdtempSync(join(tmpdir(), 'starters-test-'));
-afterAll(() => rmSync(tempDir, { recursive: true }));
 
 interface Project {
   readonly language: string;
@@ -100,7 +95,7 @@ async function initProject({
   files,
   run,
 }: Project): Promise<{ test: string; command: string; traces: string }> {
-  const dir = mkdtempSync(join(tempDir, `${language}-`));
+  const dir = temporaryFolder(`${language}-`);
   for (const [file, text] of Object.entries(files)) {
     mkdirSync(join(dir, file, '..'), { recursive: true });
     writeFileSync(join(dir, file), text);
@@ -154,7 +149,7 @@ describe('the starter that paxcheck init writes, run with the suggested commands
 });
 
 test('traces of several tests in one folder are checked as separate runs', () => {
-  const folder = mkdtempSync(join(tempDir, 'runs-'));
+  const folder = temporaryFolder();
   vi.stubEnv('PAXCHECK_TRACES', folder);
   for (const name of ['same/name', 'same/name'])
     paxosTrace(traceFolder(name), 'n1', ['n1', 'n2', 'n3'])({

@@ -1,12 +1,11 @@
 /** What a trace's unusual content becomes in each output, and what happens to a trace that is too large. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { runPaxcheck } from '../testing/cli.js';
+import { temporaryFolder } from '../testing/temporary-folder.js';
 
-const cwd = mkdtempSync(join(tmpdir(), 'paxcheck-outputs-'));
-afterAll(() => rmSync(cwd, { recursive: true }));
+const cwd = temporaryFolder();
 
 const WIDE = '9223372036854775809';
 const HEADER = {

@@ -1,13 +1,12 @@
 import { hash } from 'node:crypto';
-import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { Ajv2020 } from 'ajv/dist/2020.js';
-import { afterAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { runPaxcheck } from '../testing/cli.js';
+import { temporaryFolder } from '../testing/temporary-folder.js';
 
-const folder = mkdtempSync(join(tmpdir(), 'vectors-test-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = temporaryFolder();
 
 const runVectors = (...options: string[]) => runPaxcheck(['vectors', ...options], { cwd: folder });
 

@@ -1,12 +1,11 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
+import { temporaryFolder } from '../testing/temporary-folder.js';
 import { loadModelRuns } from '../web/playback/model-file.js';
 import { runWithPage } from './testing/served-page.js';
 
-const folder = mkdtempSync(join(tmpdir(), 'paxcheck-web-model-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = temporaryFolder();
 
 writeFileSync(
   join(folder, 'nodes.mjs'),

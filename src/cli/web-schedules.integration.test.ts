@@ -1,13 +1,12 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import type { Schedule } from '../report/schedule/schedule.js';
 import { runPaxcheck } from '../testing/cli.js';
+import { temporaryFolder } from '../testing/temporary-folder.js';
 import { runWithPage } from './testing/served-page.js';
 
-const folder = mkdtempSync(join(tmpdir(), 'paxcheck-web-schedule-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = temporaryFolder();
 
 // Each node decides its own request, and exits if asked to.
 writeFileSync(

@@ -1,9 +1,9 @@
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { traceIn } from '../testing/stored.nodejs.js';
+import { temporaryFolder } from '../testing/temporary-folder.js';
 import type { Trace } from '../trace/trace.js';
 import { formatTlaRecords } from './to-tla.js';
 import { TRACE_CONFIG, formatTraceSpec } from './trace-spec.js';
@@ -173,22 +173,18 @@ const { TLC_CLASSPATH, JAVA = 'java' } = process.env;
 
 describe.skipIf(TLC_CLASSPATH === undefined)('validating traces with TLC', () => {
   function runTlc(trace: Trace): string {
-    const folder = mkdtempSync(join(tmpdir(), 'paxcheck-tlc-'));
-    try {
-      writeFileSync(join(folder, 'trace.ndjson'), [...formatTlaRecords(trace)].join(''));
-      writeFileSync(
-        join(folder, 'TraceSpec.tla'),
-        formatTraceSpec(trace, 'TraceSpec', 'trace.ndjson'),
-      );
-      writeFileSync(join(folder, 'TraceSpec.cfg'), TRACE_CONFIG);
-      return spawnSync(
-        JAVA,
-        ['-XX:+UseSerialGC', '-cp', TLC_CLASSPATH!, 'tlc2.TLC', '-nowarning', 'TraceSpec.tla'],
-        { cwd: folder, encoding: 'utf8' },
-      ).stdout;
-    } finally {
-      rmSync(folder, { recursive: true });
-    }
+    const folder = temporaryFolder();
+    writeFileSync(join(folder, 'trace.ndjson'), [...formatTlaRecords(trace)].join(''));
+    writeFileSync(
+      join(folder, 'TraceSpec.tla'),
+      formatTraceSpec(trace, 'TraceSpec', 'trace.ndjson'),
+    );
+    writeFileSync(join(folder, 'TraceSpec.cfg'), TRACE_CONFIG);
+    return spawnSync(
+      JAVA,
+      ['-XX:+UseSerialGC', '-cp', TLC_CLASSPATH!, 'tlc2.TLC', '-nowarning', 'TraceSpec.tla'],
+      { cwd: folder, encoding: 'utf8' },
+    ).stdout;
   }
 
   it('accepts conforming traces', () => {

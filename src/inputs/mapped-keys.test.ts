@@ -1,9 +1,9 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, expect, it } from 'vitest';
+import { expect, it } from 'vitest';
 import { readMap } from '../map/map-file.js';
 import { createProgressLine } from '../cli/terminal/progress.js';
+import { temporaryFolder } from '../testing/temporary-folder.js';
 import { sourcesByMap } from './discovery.js';
 import { CheckRun } from '../cli/check/run.js';
 import type { CheckSource } from './sources.js';
@@ -21,8 +21,7 @@ lines:
 );
 const KEY_COUNT = 150;
 
-const folder = mkdtempSync(join(tmpdir(), 'mapped-keys-test-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = temporaryFolder();
 
 it(
   "checks each key's per-node logs together, without waiting for all other keys",

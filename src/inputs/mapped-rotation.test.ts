@@ -1,9 +1,9 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { gzipSync } from 'node:zlib';
-import { afterEach, beforeEach, expect, it } from 'vitest';
+import { beforeEach, expect, it } from 'vitest';
 import { readMap } from '../map/map-file.js';
+import { temporaryFolder } from '../testing/temporary-folder.js';
 import { gapCauseOf } from '../trace/provenance.js';
 import { readTraces } from '../trace/trace.js';
 import { mappedSources } from './mapped.js';
@@ -20,8 +20,7 @@ lines:
 );
 
 let folder = '';
-beforeEach(() => void (folder = mkdtempSync(join(tmpdir(), 'mapped-rotation-'))));
-afterEach(() => rmSync(folder, { recursive: true }));
+beforeEach(() => void (folder = temporaryFolder()));
 
 function write(files: Readonly<Record<string, string>>): string[] {
   return Object.entries(files).map(([name, text]) => {

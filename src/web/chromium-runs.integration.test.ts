@@ -1,9 +1,7 @@
 import { once } from 'node:events';
-import { mkdtempSync, rmSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { pathToFileURL } from 'node:url';
 import type { Browser, Page } from 'playwright-core';
@@ -11,6 +9,7 @@ import fc from 'fast-check';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { maxBal } from '../../model/history.js';
 import { PLAIN_NAMES } from '../../model/types.js';
+import { temporaryFolder } from '../testing/temporary-folder.js';
 import type { OpenedPage } from './testing/chromium.nodejs.js';
 import {
   PAGE_PATH,
@@ -435,7 +434,7 @@ describe.skipIf(PAGE_PATH === undefined)('runs in Chromium (npm run test:page)',
       page.waitForEvent('download'),
       page.getByRole('button', { name: 'Save this page' }).click(),
     ]);
-    const copyPath = join(mkdtempSync(join(tmpdir(), 'paxcheck-copy-')), 'page.html');
+    const copyPath = join(temporaryFolder(), 'page.html');
     await file.saveAs(copyPath);
     const copiedPage = await openPage(browser);
     await copiedPage.page.goto(`${pathToFileURL(copyPath).href}#lesson=4&at=12&present`);
@@ -445,7 +444,6 @@ describe.skipIf(PAGE_PATH === undefined)('runs in Chromium (npm run test:page)',
       [],
     ]);
     await copiedPage.page.context().close();
-    rmSync(dirname(copyPath), { recursive: true });
   });
 
   it('presentation mode follows remote control keys and stops autoplay at the question', async () => {

@@ -1,7 +1,7 @@
-import { appendFileSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { appendFileSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { describe, expect, onTestFinished, test, vi } from 'vitest';
+import { describe, expect, test, vi } from 'vitest';
+import { temporaryFolder } from '../../../src/testing/temporary-folder.js';
 import { openCache } from './cache.js';
 import type { Runner } from './compare.js';
 import { compareOn } from './compare.js';
@@ -168,8 +168,7 @@ test.each([
 });
 
 test("the truth about a file is in its name, or in its release's manifest", () => {
-  const folder = mkdtempSync(join(tmpdir(), 'paxcheck-'));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const folder = temporaryFolder();
   mkdirSync(join(folder, 'traces'));
   const traces = [
     { id: 'a', file: 'a.ndjson', verdict: 'deviates' },
@@ -188,8 +187,7 @@ test("the truth about a file is in its name, or in its release's manifest", () =
 });
 
 test('the cache answers only for the same code, subject and seed', async () => {
-  const folder = mkdtempSync(join(tmpdir(), 'paxcheck-'));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const folder = temporaryFolder();
   const file = join(folder, 'outcomes');
   async function isCached(subject: Subject, { code = 'a', seed = 1, isFresh = false } = {}) {
     const run = vi.fn(build(MISS));

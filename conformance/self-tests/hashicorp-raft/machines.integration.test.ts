@@ -1,10 +1,10 @@
 /** Runs correct and faulty state machines in the hashicorp/raft adapter, with its default flags. */
 import { execSync } from 'node:child_process';
-import { cpSync, existsSync, mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { basename, join } from 'node:path';
+import { cpSync, existsSync } from 'node:fs';
+import { basename } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { runPaxcheck } from '../../../src/testing/cli.js';
+import { temporaryFolder } from '../../../src/testing/temporary-folder.js';
 
 const SOURCES = [
   '../../starters/cluster/go/paxoscluster',
@@ -24,14 +24,13 @@ describe.skipIf(process.env.PAXCHECK_SUBJECTS === undefined || !isInstalled)(
   () => {
     let cwd: string;
     beforeAll(() => {
-      cwd = mkdtempSync(join(tmpdir(), 'paxcheck-machine-'));
+      cwd = temporaryFolder();
       for (const source of SOURCES)
         cpSync(new URL(source, import.meta.url), cwd, {
           recursive: true,
           filter: (path) => !['node.go', 'build'].includes(basename(path)),
         });
       execSync('go run ./repeatable build -buildvcs=false -o node.exe .', { cwd });
-      return () => rmSync(cwd, { recursive: true });
     }, 300_000);
 
     const drive = (variant: string, runsOption: string) =>

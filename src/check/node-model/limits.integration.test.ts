@@ -1,8 +1,8 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, expect, it } from 'vitest';
+import { expect, it } from 'vitest';
 import { runPaxcheck } from '../../testing/cli.js';
+import { temporaryFolder } from '../../testing/temporary-folder.js';
 
 /** The server keeps about 90 kB for each request. Only two such blocks fit in a page of V8's heap. */
 const MODEL = `import { nodeProtocol } from 'paxcheck/model';
@@ -20,8 +20,7 @@ const traceOf = (length: number): string =>
     (_, n) => `{"node":"s","from":"c","message":${n}}\n{"node":"s","to":"c","message":${n}}\n`,
   ).join('');
 
-const cwd = mkdtempSync(join(tmpdir(), 'model-limits-'));
-afterAll(() => rmSync(cwd, { recursive: true }));
+const cwd = temporaryFolder();
 writeFileSync(join(cwd, 'model.mjs'), MODEL);
 writeFileSync(join(cwd, 'long.ndjson'), traceOf(1200));
 writeFileSync(join(cwd, 'longer.ndjson'), traceOf(4000));

@@ -1,10 +1,10 @@
 import { createHash } from 'node:crypto';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { beforeAll, describe, expect, it } from 'vitest';
 import { CLI_MAIN, runPaxcheck } from '../../testing/cli.js';
+import { temporaryFolder } from '../../testing/temporary-folder.js';
 import { TraceError } from '../../trace/parse/errors.js';
 import { shrinkCommand } from './shrink.js';
 import { UsageError } from '../../base/usage-error.js';
@@ -12,7 +12,7 @@ import { VERSION } from '../terminal/version.js';
 
 let folder = '';
 beforeAll(() => {
-  folder = mkdtempSync(join(tmpdir(), 'check-test-'));
+  folder = temporaryFolder();
   const header = {
     format: 'paxos-trace',
     version: '1.0',
@@ -52,7 +52,6 @@ beforeAll(() => {
     else writeFileSync(join(folder, `${at}.ndjson`), text);
   }
 });
-afterAll(() => rmSync(folder, { recursive: true }));
 
 const runCli = (args: readonly string[], input?: string) =>
   runPaxcheck(args, {

@@ -2,11 +2,11 @@
  * Runs `paxcheck check` on incomplete logs, and verifies that every output format says which files
  * were read and which rules could not be checked.
  */
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { beforeAll, describe, expect, it } from 'vitest';
 import { runPaxcheck } from '../../testing/cli.js';
+import { temporaryFolder } from '../../testing/temporary-folder.js';
 
 const HEADER = {
   format: 'paxos-trace',
@@ -39,7 +39,7 @@ function buildNodeLog(nodeId: string): string {
 
 let folder = '';
 beforeAll(() => {
-  folder = mkdtempSync(join(tmpdir(), 'evidence-formats-'));
+  folder = temporaryFolder();
   mkdirSync(join(folder, 'logs'));
   // Leave the log of the leader n1 out of the folder.
   for (const node of ['n2', 'n3'])
@@ -47,7 +47,6 @@ beforeAll(() => {
   writeFileSync(join(folder, 'logs', 'notes.txt'), 'copied on Monday\n');
   writeFileSync(join(folder, 'n1.ndjson'), buildNodeLog('n1'));
 });
-afterAll(() => rmSync(folder, { recursive: true }));
 
 function check(format: string, ...paths: string[]) {
   const summary = join(folder, 'summary.md');

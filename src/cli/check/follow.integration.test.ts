@@ -1,21 +1,13 @@
-import {
-  appendFileSync,
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  rmSync,
-  writeFileSync,
-} from 'node:fs';
-import { tmpdir } from 'node:os';
+import { appendFileSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { tempVariableName } from '../../base/shell.js';
 import { startPaxcheck } from '../../testing/cli.js';
+import { temporaryFolder } from '../../testing/temporary-folder.js';
 import { logEntries, ruleEntries } from '../../trace-generator/rule-entries.js';
 import { writeTrace } from '../../trace/write.js';
 
-const folder = mkdtempSync(join(tmpdir(), 'paxcheck-test-'));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const folder = temporaryFolder();
 
 const corpusTraceText = (id: string): string => {
   const [header, ...events] = [...ruleEntries(), ...logEntries()].find(

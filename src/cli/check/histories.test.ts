@@ -1,18 +1,14 @@
-import { mkdirSync, mkdtempSync, writeFileSync } from 'node:fs';
-import { rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, afterEach, beforeAll, expect, it, vi } from 'vitest';
+import { afterEach, expect, it, vi } from 'vitest';
+import { temporaryFolder } from '../../testing/temporary-folder.js';
 import type { CheckTask } from './check-file.js';
 import { recognisedSources } from '../../inputs/discovery.js';
 import { finishReport } from './formats.js';
 import { CheckRun } from './run.js';
 import { exitCodeForTally } from './tally.js';
 
-let folder = '';
-beforeAll(() => void (folder = mkdtempSync(join(tmpdir(), 'histories-test-'))));
-// Streams close in the background, and Windows cannot remove the folder of an open file.
-afterAll(() => rm(folder, { recursive: true, maxRetries: 3 }));
+const folder = temporaryFolder();
 afterEach(() => void vi.restoreAllMocks());
 
 interface VerdictLine {

@@ -1,18 +1,10 @@
-import {
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  writeFileSync,
-} from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { gzipSync } from 'node:zlib';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { beforeAll, describe, expect, it } from 'vitest';
 import { runPaxcheck } from '../../testing/cli.js';
+import { temporaryFolder } from '../../testing/temporary-folder.js';
 
 let folder = '';
 /**
@@ -59,14 +51,13 @@ const nodeLogText = (at: string): string =>
     .join('');
 
 beforeAll(() => {
-  folder = mkdtempSync(join(tmpdir(), 'log-commands-test-'));
+  folder = temporaryFolder();
   mkdirSync(join(folder, 'logs'));
   for (const at of Object.keys(EVENTS_BY_NODE)) {
     if (at === 'p1') writeFileSync(join(folder, 'logs/p1.ndjson.gz'), gzipSync(nodeLogText(at)));
     else writeFileSync(join(folder, `logs/${at}.ndjson`), nodeLogText(at));
   }
 });
-afterAll(() => rmSync(folder, { recursive: true }));
 
 const runCli = (args: readonly string[], input?: string) =>
   runPaxcheck(args, { cwd: folder, input });

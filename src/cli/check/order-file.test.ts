@@ -2,19 +2,17 @@ import {
   existsSync,
   linkSync,
   mkdirSync,
-  mkdtempSync,
   readdirSync,
   readFileSync,
-  rmSync,
   symlinkSync,
   writeFileSync,
 } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { beforeEach, describe, expect, it } from 'vitest';
 import { check } from '../../check/testing/harness.js';
 import { logHeader } from '../../testing/multi-paxos-simulator.js';
 import { tracesIn } from '../../testing/stored.nodejs.js';
+import { temporaryFolder } from '../../testing/temporary-folder.js';
 import type { Trace } from '../../trace/trace.js';
 import type { TraceEvent } from '../../trace/wire/wire.js';
 import { OrderFile } from './order-file.js';
@@ -23,8 +21,7 @@ import { UsageError } from '../../base/usage-error.js';
 import { asLogged } from '../../check/single-decree/infer-fields.js';
 
 let folder = '';
-beforeEach(() => (folder = mkdtempSync(join(tmpdir(), 'order-file-test-'))));
-afterEach(() => rmSync(folder, { recursive: true }));
+beforeEach(() => (folder = temporaryFolder()));
 const tempFilePath = (name: string): string => join(folder, name);
 
 const header = logHeader('ä');

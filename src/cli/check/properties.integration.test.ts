@@ -3,11 +3,10 @@
  * checker is invoked. Starting the CLI is slow, so each invocation checks
  * many generated runs. A failure prints the shortest failing run.
  */
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import fc from 'fast-check';
-import { afterAll, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { startPaxcheck } from '../../testing/cli.js';
 import {
   hasDisagreement,
@@ -29,11 +28,11 @@ import {
 } from '../../check/testing/simulate.js';
 import type { CheckerHeader, Trace, TraceEvent } from '../../index.js';
 import { checkAll, createChecker, readTraces } from '../../index.js';
+import { temporaryFolder } from '../../testing/temporary-folder.js';
 
 const RUNS_PER_PROFILE = 40;
 
-const root = mkdtempSync(join(tmpdir(), 'paxcheck-properties-'));
-afterAll(() => rmSync(root, { recursive: true, force: true }));
+const root = temporaryFolder();
 
 interface Outcome {
   readonly verdict: string;

@@ -1,11 +1,10 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, expect, it } from 'vitest';
+import { expect, it } from 'vitest';
 import { recognisedSources } from '../../inputs/discovery.js';
+import { temporaryFolder } from '../../testing/temporary-folder.js';
 
-const folder = mkdtempSync(join(tmpdir(), 'recognition-test-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = temporaryFolder();
 
 function fileWith(name: string, text: string): string {
   writeFileSync(join(folder, name), text);

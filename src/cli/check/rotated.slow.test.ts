@@ -1,10 +1,10 @@
-import { mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { InputSummary } from '../../report/formats/inputs.js';
 import { recognisedSources } from '../../inputs/discovery.js';
+import { temporaryFolder } from '../../testing/temporary-folder.js';
 import { CheckRun } from './run.js';
 import { exitCodeForTally } from './tally.js';
 
@@ -61,10 +61,9 @@ const syslog = (time: string, ...lines: (object | string)[]): string =>
     .join('');
 
 let folder = '';
-beforeEach(() => void (folder = mkdtempSync(join(tmpdir(), 'rotated-test-'))));
+beforeEach(() => void (folder = temporaryFolder()));
 afterEach(() => {
   vi.restoreAllMocks();
-  rmSync(folder, { recursive: true });
 });
 
 interface CheckOutput {

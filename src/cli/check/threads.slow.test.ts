@@ -1,10 +1,10 @@
-import { linkSync, mkdtempSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { linkSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { beforeAll, describe, expect, test } from 'vitest';
 import { bytesOf, storedTraces } from '../../testing/stored.nodejs.js';
 import { jsonReporter } from '../../report/formats/check-json.js';
+import { temporaryFolder } from '../../testing/temporary-folder.js';
 import type { TraceSourceFile } from '../../trace/files/files.js';
 import type { FileOutcome, CheckTask } from './check-file.js';
 import { checkFile } from './check-file.js';
@@ -15,7 +15,7 @@ import { checkInThreads, checkSharedFile } from './threads.js';
 
 let folder = '';
 beforeAll(() => {
-  folder = mkdtempSync(join(tmpdir(), 'check-threads-test-'));
+  folder = temporaryFolder();
   for (const [index, storedTrace] of storedTraces()
     .filter(({ file }) => file.startsWith('accepted/'))
     .slice(0, 20)
@@ -23,7 +23,6 @@ beforeAll(() => {
     writeFileSync(join(folder, `${index}.ndjson`), bytesOf(storedTrace));
   writeFileSync(join(folder, '11.ndjson'), 'nonsense\n');
 });
-afterAll(() => rmSync(folder, { recursive: true }));
 
 const task: CheckTask = {
   format: 'json',
@@ -186,7 +185,7 @@ describe('checking files in threads', () => {
   test('chooses the thread count from the amount of work, without losing a source', async () => {
     const copiesOf = (file: string, count: number): string[] =>
       Array.from({ length: count }, () => {
-        const copy = join(mkdtempSync(join(folder, 'copy-')), 'trace.ndjson');
+        const copy = join(temporaryFolder(), 'trace.ndjson');
         linkSync(file, copy);
         return copy;
       });

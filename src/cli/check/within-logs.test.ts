@@ -1,15 +1,13 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, afterEach, beforeAll, expect, it, vi } from 'vitest';
+import { afterEach, expect, it, vi } from 'vitest';
+import { temporaryFolder } from '../../testing/temporary-folder.js';
 import { ruleEntries } from '../../trace-generator/rule-entries.js';
 import type { CheckTask } from './check-file.js';
 import { CheckRun } from './run.js';
 import { traceSources } from '../../inputs/discovery.js';
 
-let folder = '';
-beforeAll(() => void (folder = mkdtempSync(join(tmpdir(), 'within-logs-test-'))));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = temporaryFolder();
 afterEach(() => void vi.restoreAllMocks());
 
 const task: CheckTask = {

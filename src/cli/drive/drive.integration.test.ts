@@ -1,15 +1,14 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { afterAll, describe, expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { bundled } from '../../testing/bundled.mjs';
 import { runPaxcheck } from '../../testing/cli.js';
+import { temporaryFolder } from '../../testing/temporary-folder.js';
 import { driveCommand } from './drive.js';
 
 const root = fileURLToPath(new URL('../../..', import.meta.url));
-const tempFolder = mkdtempSync(join(tmpdir(), 'drive-test-'));
-afterAll(() => rmSync(tempFolder, { recursive: true }));
+const tempFolder = temporaryFolder();
 
 const runDrive = (...args: string[]) => runPaxcheck(['drive', ...args], { cwd: root });
 

@@ -1,8 +1,7 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { beforeAll, describe, expect, it } from 'vitest';
 import { referenceAcceptor } from '../../../model/acceptor.js';
 import { modelAcceptor } from '../../drive/adapter/module/model-acceptor.js';
 import type { AcceptorReport } from '../../drive/drive.js';
@@ -17,6 +16,7 @@ import {
 import type { SubjectReport } from '../../report/formats/subject-report.js';
 import { outcomeOfSubject } from '../../report/formats/subject-report.js';
 import { exitCodeOf } from '../../base/exit-code.js';
+import { temporaryFolder } from '../../testing/temporary-folder.js';
 import { acceptorOutput, adapterFile, subjectFailure } from './formats.js';
 import { readKnownFailures, applyKnownFailures } from './known-failures.js';
 
@@ -157,8 +157,7 @@ describe('html', () => {
 });
 
 describe('known failures', () => {
-  const folder = mkdtempSync(join(tmpdir(), 'paxcheck-known-'));
-  afterAll(() => rmSync(folder, { recursive: true }));
+  const folder = temporaryFolder();
   const writeListFile = (text: string): string => {
     const path = join(folder, 'known.json');
     writeFileSync(path, text);

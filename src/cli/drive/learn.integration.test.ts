@@ -1,15 +1,14 @@
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { afterAll, describe, expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { bundled } from '../../testing/bundled.mjs';
 import { runPaxcheck } from '../../testing/cli.js';
+import { temporaryFolder } from '../../testing/temporary-folder.js';
 import { learnCommand } from './learn.js';
 
 const root = fileURLToPath(new URL('../../..', import.meta.url));
-const tempFolder = mkdtempSync(join(tmpdir(), 'learn-test-'));
-afterAll(() => rmSync(tempFolder, { recursive: true }));
+const tempFolder = temporaryFolder();
 
 const runLearn = (...args: string[]) => runPaxcheck(['learn', ...args], { cwd: root });
 

@@ -1,13 +1,12 @@
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { tempVariableName } from '../../base/shell.js';
 import { runPaxcheck } from '../../testing/cli.js';
+import { temporaryFolder } from '../../testing/temporary-folder.js';
 import { driveCommand } from './drive.js';
 
-const folder = mkdtempSync(join(tmpdir(), 'maelstrom-command-test-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = temporaryFolder();
 
 /** Runs one node, whose `answer` is an expression for the reply to any request but `init`. */
 function driveNode(answer: string, ...options: string[]) {

@@ -1,5 +1,4 @@
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest';
 import { driveClusterModule, driveRoleModule, learnModule } from '../../drive/drive.js';
@@ -9,6 +8,7 @@ import { nodeModule } from '../../../conformance/subjects/node.js';
 import { parseXmlElements, unescapeXml } from '../../report/formats/testing/xml-elements.js';
 import { outcomeOfSubject } from '../../report/formats/subject-report.js';
 import { exitCodeOf } from '../../base/exit-code.js';
+import { temporaryFolder } from '../../testing/temporary-folder.js';
 import { clusterOutput } from './cluster.js';
 import type { DriveOutput } from './formats.js';
 import { acceptorOutput, printDriveOutput } from './formats.js';
@@ -100,7 +100,7 @@ describe.each(Object.entries(EXPECTED_FINDINGS))('%s in all formats', (name, exp
   });
 
   it('github: has a single-line annotation for each violation, and a row in the job summary', () => {
-    const folder = mkdtempSync(join(tmpdir(), 'role-formats-test-'));
+    const folder = temporaryFolder();
     vi.stubEnv('GITHUB_STEP_SUMMARY', join(folder, 'summary.md'));
     try {
       const annotationLines = printInFormat(name, 'github').split('\n');
@@ -112,7 +112,6 @@ describe.each(Object.entries(EXPECTED_FINDINGS))('%s in all formats', (name, exp
       );
     } finally {
       vi.unstubAllEnvs();
-      rmSync(folder, { recursive: true });
     }
   });
 

@@ -1,15 +1,6 @@
-import {
-  chmodSync,
-  mkdtempSync,
-  readFileSync,
-  readdirSync,
-  rmSync,
-  symlinkSync,
-  writeFileSync,
-} from 'node:fs';
-import { tmpdir } from 'node:os';
+import { chmodSync, readFileSync, readdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { beforeEach, describe, expect, it } from 'vitest';
 import { synod } from '../../../model/synod.js';
 import { LimitError } from '../../base/base.js';
 import type { GraphLimits } from '../../engine/general/explicit-graph.js';
@@ -17,14 +8,14 @@ import { buildStateSpace } from '../../engine/paxos/space/space.js';
 import type { Symmetry } from '../../engine/paxos/space/symmetry.js';
 import { buildStateGraph } from '../../engine/paxos/state-graph.js';
 import { describeSynodGraph } from '../../report/explore/synod-graph.js';
+import { temporaryFolder } from '../../testing/temporary-folder.js';
 import { graphFormatOf, writeGraph } from './graph-file.js';
 import { UsageError } from '../../base/usage-error.js';
 
 let folder = '';
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'paxcheck-graph-'));
+  folder = temporaryFolder();
 });
-afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
 const protocol = synod(2, 2, 2);
 

@@ -1,9 +1,9 @@
 import { spawnSync } from 'node:child_process';
-import { cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { cpSync, mkdirSync, mkdtempSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { beforeAll, describe, expect, it } from 'vitest';
+import { temporaryFolder } from '../../testing/temporary-folder.js';
 
 /**
  * A temporary folder with a copy of the loader. It is outside the checkout, because the loader's
@@ -11,7 +11,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
  */
 let folder: string;
 beforeAll(() => {
-  folder = mkdtempSync(join(tmpdir(), 'paxcheck-loader-'));
+  folder = temporaryFolder();
   cpSync(fileURLToPath(new URL('.', import.meta.url)), join(folder, 'loader'), { recursive: true });
   writeFileSync(
     join(folder, 'types.ts'),
@@ -19,7 +19,6 @@ beforeAll(() => {
       'Answer) {} }\nconsole.log(new Asked(Answer.right).answer);\n',
   );
 });
-afterAll(() => rmSync(folder, { recursive: true }));
 
 /** Runs types.ts through the copied loader, which can use only the bundled compiler. */
 const run = (): unknown[] => {

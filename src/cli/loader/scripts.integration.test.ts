@@ -1,28 +1,18 @@
 import { spawnSync } from 'node:child_process';
-import {
-  cpSync,
-  mkdirSync,
-  mkdtempSync,
-  readFileSync,
-  readdirSync,
-  rmSync,
-  statSync,
-  writeFileSync,
-} from 'node:fs';
-import { tmpdir } from 'node:os';
+import { cpSync, mkdirSync, readFileSync, readdirSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { beforeEach, describe, expect, it } from 'vitest';
 import { bundled } from '../../testing/bundled.mjs';
+import { temporaryFolder } from '../../testing/temporary-folder.js';
 
 let root: string;
 beforeEach(() => {
-  root = mkdtempSync(join(tmpdir(), 'paxcheck #ü '));
+  root = temporaryFolder('paxcheck #ü ');
   mkdirSync(join(root, 'src/cli'), { recursive: true });
   for (const path of ['src/cli/main.js', 'scripts'])
     cpSync(bundled(path), join(root, path), { recursive: true });
   writeFileSync(join(root, 'package.json'), '{"type":"module","version":"0"}');
 });
-afterEach(() => rmSync(root, { recursive: true }));
 
 function explore(): string {
   const { status, stdout, stderr } = spawnSync(

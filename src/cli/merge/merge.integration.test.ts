@@ -1,10 +1,10 @@
 import { once } from 'node:events';
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { beforeAll, describe, expect, it } from 'vitest';
 import { runPaxcheck, startPaxcheck } from '../../testing/cli.js';
 import { bytesOf, storedTraces } from '../../testing/stored.nodejs.js';
+import { temporaryFolder } from '../../testing/temporary-folder.js';
 import { exitCodeForTally } from '../check/tally.js';
 import { VerdictMerger } from './merger.js';
 import type { LineCounts } from './verdict-lines.js';
@@ -12,13 +12,12 @@ import { ZERO_LINE_COUNTS, readVerdicts } from './verdict-lines.js';
 
 let folder = '';
 beforeAll(() => {
-  folder = mkdtempSync(join(tmpdir(), 'merge-test-'));
+  folder = temporaryFolder();
   mkdirSync(join(folder, 'logs'));
   const acceptedTraces = storedTraces().filter(({ file }) => file.startsWith('accepted/rule-'));
   for (const [index, item] of acceptedTraces.slice(0, 9).entries())
     writeFileSync(join(folder, `logs/${index}.ndjson`), bytesOf(item));
 });
-afterAll(() => rmSync(folder, { recursive: true }));
 
 const run = (args: readonly string[], input?: string) => runPaxcheck(args, { cwd: folder, input });
 

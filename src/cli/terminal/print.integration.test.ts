@@ -1,19 +1,17 @@
 import { once } from 'node:events';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { startPaxcheck } from '../../testing/cli.js';
+import { temporaryFolder } from '../../testing/temporary-folder.js';
 
 const UNSAFE_TRACE = fileURLToPath(
   new URL('../../../traces/rejected/mutant-A1.ndjson', import.meta.url),
 );
 
-let folder = '';
-beforeAll(() => void (folder = mkdtempSync(join(tmpdir(), 'print-test-'))));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = temporaryFolder();
 
 describe('closing the output pipe does not change the exit code', () => {
   it.each([

@@ -1,7 +1,7 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
+import { temporaryFolder } from '../../testing/temporary-folder.js';
 import { driveCommandLine } from '../drive.js';
 import { AdapterProcess } from '../adapter/driver.js';
 import { createTemporaryDisks } from '../adapter/temp-folder.js';
@@ -41,9 +41,7 @@ for await (const line of createInterface({ input: process.stdin })) {
   console.log(JSON.stringify({ id, ...answer }));
 }`;
 
-let folder = '';
-beforeAll(() => void (folder = mkdtempSync(join(tmpdir(), 'runner-'))));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = temporaryFolder();
 
 function writeAdapter(readCondition: string, value = "rest.join('|')"): string[] {
   const file = join(folder, 'program.mjs');

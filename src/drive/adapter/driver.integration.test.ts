@@ -1,5 +1,4 @@
-import { existsSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
@@ -7,6 +6,7 @@ import { processesWith } from '../../testing/processes.js';
 import { tempVariableName } from '../../base/shell.js';
 import { bundled } from '../../testing/bundled.mjs';
 import { startPaxcheck } from '../../testing/cli.js';
+import { temporaryFolder } from '../../testing/temporary-folder.js';
 import { AdapterProcess } from './driver.js';
 import type { DriverOptions } from './driver.js';
 import { DriverError } from './error.js';
@@ -307,7 +307,7 @@ describe('cleanup of adapter processes and temporary folders', () => {
     'leaves no processes, forked or not, and no folders after %s during a run',
     { tags: 'needs-unix-tools' },
     async (signal) => {
-      const [marker, tempDir] = [createMarker(), mkdtempSync(join(tmpdir(), 'driver-test-'))];
+      const [marker, tempDir] = [createMarker(), temporaryFolder()];
       const driveProcess = spawnDrive(
         ['--length', '8', '--', ...misbehavingAdapter('fork', '--mark', marker)],
         tempDir,
@@ -323,7 +323,6 @@ describe('cleanup of adapter processes and temporary folders', () => {
       expect(await exitSignal).toBe(signal);
       await waitUntil(() => processesWith(marker).length === 0);
       expect(leftoverFolders(tempDir)).toEqual([]);
-      rmSync(tempDir, { recursive: true });
     },
   );
 
@@ -331,7 +330,7 @@ describe('cleanup of adapter processes and temporary folders', () => {
     'leaves no hanging adapter, forked process or folder after SIGKILL',
     { tags: 'needs-unix-tools' },
     async () => {
-      const [marker, tempDir] = [createMarker(), mkdtempSync(join(tmpdir(), 'driver test-'))];
+      const [marker, tempDir] = [createMarker(), temporaryFolder('driver test-')];
       const readyFile = join(tempDir, 'asked');
       const hangingAdapter = [
         'sh',
@@ -349,12 +348,11 @@ describe('cleanup of adapter processes and temporary folders', () => {
       await waitUntil(
         () => processesWith(marker).length === 0 && leftoverFolders(tempDir).length === 0,
       );
-      rmSync(tempDir, { recursive: true });
     },
   );
 
   test("escapes terminal control codes in an adapter's error message and truncates it", async () => {
-    const tempDir = mkdtempSync(join(tmpdir(), 'driver-test-'));
+    const tempDir = temporaryFolder();
     const driveProcess = spawnDrive(
       [
         '--',
@@ -370,14 +368,13 @@ describe('cleanup of adapter processes and temporary folders', () => {
     expect(await new Promise((resolve) => driveProcess.once('close', resolve))).toBe(4);
     expect(stderr).toContain('answered hello with an error: \\u001b[2Jmmm');
     expect(stderr.length).toBeLessThan(10_000);
-    rmSync(tempDir, { recursive: true });
   });
 
   test.concurrent(
     'exits with code 4 and one message, leaving nothing behind, if the adapter hangs',
     { tags: 'needs-unix-tools' },
     async () => {
-      const [marker, tempDir] = [createMarker(), mkdtempSync(join(tmpdir(), 'driver-test-'))];
+      const [marker, tempDir] = [createMarker(), temporaryFolder()];
       const driveProcess = spawnDrive(
         ['--timeout', '0.5', '--', ...misbehavingAdapter('hang', '--mark', marker)],
         tempDir,
@@ -391,7 +388,6 @@ describe('cleanup of adapter processes and temporary folders', () => {
       expect(stderr).toContain('last command: {"id":3,"command":"deliver"');
       expect(processesWith(marker)).toEqual([]);
       expect(leftoverFolders(tempDir)).toEqual([]);
-      rmSync(tempDir, { recursive: true });
     },
   );
 });

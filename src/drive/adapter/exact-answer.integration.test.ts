@@ -1,9 +1,9 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { beforeAll, describe, expect, test } from 'vitest';
 import type { CliResult } from '../../testing/cli.js';
 import { runPaxcheck } from '../../testing/cli.js';
+import { temporaryFolder } from '../../testing/temporary-folder.js';
 
 const BALLOT = '1700000000000000001';
 const PAYLOAD = `[${BALLOT},1.0,-0,1e400]`;
@@ -35,8 +35,7 @@ const NODE = `
 
 const SMALL_SEARCH = '--max-schedules 5 --random-runs 10 --shrink-runs 20 --liveness-steps 0';
 
-const cwd = mkdtempSync(join(tmpdir(), 'paxcheck-wide-'));
-afterAll(() => rmSync(cwd, { recursive: true }));
+const cwd = temporaryFolder();
 
 const read = (file: string): string => readFileSync(join(cwd, file), 'utf8');
 const drive = (options: string, mode = 'all-lead'): CliResult =>

@@ -1,8 +1,8 @@
-import { existsSync, mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { describe, expect, onTestFinished, test } from 'vitest';
+import { temporaryFolder } from '../../testing/temporary-folder.js';
 import { AdapterProcess } from './driver.js';
 
 const HELLO = { version: 1, implementation: { name: 'saves at exit' }, roles: ['acceptor'] };
@@ -12,13 +12,12 @@ const SAVES_AT_EXIT = `
   process.stdin.on('end', () => require('node:fs').writeFileSync(process.argv[1], ''));`;
 
 async function startBehind(launcher: readonly string[]) {
-  const folder = mkdtempSync(join(tmpdir(), 'paxcheck-kill-'));
+  const folder = temporaryFolder();
   const savedFile = join(folder, 'saved');
   const command = [...launcher, process.execPath, '-e', SAVES_AT_EXIT, savedFile];
   const adapter = new AdapterProcess(command, { startTimeout: 60_000 });
   onTestFinished(async () => {
     await adapter.close();
-    rmSync(folder, { recursive: true });
   });
   await adapter.start();
   return { adapter, hasSaved: () => existsSync(savedFile) };

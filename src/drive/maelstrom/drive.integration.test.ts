@@ -1,14 +1,12 @@
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
+import { temporaryFolder } from '../../testing/temporary-folder.js';
 import { driveMaelstrom } from './drive.js';
 import type { MaelstromReport } from './report/report.js';
 import { composeMaelstromReport } from './report/report.js';
 import type { MaelstromOptions } from './types.js';
 
-const out = mkdtempSync(join(tmpdir(), 'paxcheck-drive-'));
-afterAll(() => rmSync(out, { recursive: true }));
+const out = temporaryFolder();
 
 /** Tests one node with a local store. `answer` is a statement that calls `reply`. */
 async function driveNode(answer: string, options: MaelstromOptions = {}): Promise<MaelstromReport> {

@@ -1,14 +1,13 @@
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
+import { temporaryFolder } from '../../testing/temporary-folder.js';
 import { History } from './history.js';
 import type { MessageBody } from './network/types.js';
 import { interpretReply } from './replies.js';
 
-const folder = mkdtempSync(join(tmpdir(), 'paxcheck-history-'));
+const folder = temporaryFolder();
 const file = join(folder, 'history.edn');
-afterAll(() => rmSync(folder, { recursive: true }));
 
 /** Invokes a read, or a write of the value. Returns the function that completes it. */
 function start(history: History, value: number | null): (reply?: MessageBody) => void {

@@ -1,8 +1,8 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
+import { temporaryFolder } from '../../testing/temporary-folder.js';
 import { asUtf8, readTextFile } from './encoding.js';
 import { openTrace } from './files.js';
 
@@ -32,9 +32,7 @@ async function* inChunks(bytes: Uint8Array, size: number): AsyncGenerator<Uint8A
     yield await Promise.resolve(bytes.subarray(offset, offset + size));
 }
 
-let folder = '';
-beforeAll(() => void (folder = mkdtempSync(join(tmpdir(), 'encoding-test-'))));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = temporaryFolder();
 
 describe.each(Object.entries(ENCODED_TEXTS))('%s', (_, bytes) => {
   it('is decoded from a stream in chunks of any size, and from a compressed file', async () => {

@@ -1,19 +1,12 @@
 import { execFileSync } from 'node:child_process';
-import {
-  chmodSync,
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  rmSync,
-  symlinkSync,
-  writeFileSync,
-} from 'node:fs';
+import { chmodSync, mkdirSync, readdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import process from 'node:process';
 import { gzipSync } from 'node:zlib';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { beforeAll, describe, expect, test } from 'vitest';
+import { temporaryFolder } from '../../testing/temporary-folder.js';
 import type { SkippedFile } from './folder.js';
 import { openTraces } from './files.js';
 import { peekText } from './folder.js';
@@ -22,7 +15,7 @@ import { MODEL_CHECKER_RUN_FILES } from './folder.js';
 let folder = '';
 
 beforeAll(() => {
-  folder = mkdtempSync(join(tmpdir(), 'files-test-'));
+  folder = temporaryFolder();
   for (const path of ['logs/b/deep', 'logs/empty', 'elsewhere'])
     mkdirSync(join(folder, path), { recursive: true });
   for (const path of [
@@ -33,10 +26,6 @@ beforeAll(() => {
     'elsewhere/d.ndjson',
   ])
     writeFileSync(join(folder, path), path);
-});
-
-afterAll(() => {
-  rmSync(folder, { recursive: true });
 });
 
 async function textOf(input: AsyncIterable<Uint8Array>): Promise<string> {
@@ -183,7 +172,7 @@ describe('opening input files', () => {
     'leaves no temporary file behind when copying standard input',
     async () => {
       const originalTmpdir = process.env.TMPDIR;
-      process.env.TMPDIR = mkdtempSync(join(folder, 'tmp-'));
+      process.env.TMPDIR = temporaryFolder();
       try {
         for await (const { input, reopen } of openTraces('-', { stdin: bytesOf('from stdin') })) {
           await textOf(input);

@@ -1,20 +1,16 @@
 // Go nodes that use package variables, run by paxcheck itself.
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { beforeAll, describe, expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
+import { temporaryFolder } from '../../../../src/testing/temporary-folder.js';
 import { driveEditedStarter } from '../edited-starter.js';
 import { type Edit, findLanguages } from '../languages.js';
 
 const go = findLanguages(['go'])[0]!;
 const isInstalled = spawnSync('bash', ['-c', go.requires]).status === 0;
 
-let folder: string;
-beforeAll(() => {
-  folder = mkdtempSync(join(tmpdir(), 'paxcheck-host-'));
-  return () => rmSync(folder, { recursive: true });
-});
+const folder = temporaryFolder();
 
 const driveWith = (tool: string, ...edits: Edit[]) =>
   driveEditedStarter(

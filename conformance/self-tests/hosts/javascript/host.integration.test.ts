@@ -1,8 +1,8 @@
 // What only the JavaScript host does: it replaces Node's own timers, and detects real I/O.
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
+import { temporaryFolder } from '../../../../src/testing/temporary-folder.js';
 import { Probe, type ProbeNode } from '../probe.js';
 
 const HOST = new URL(
@@ -12,7 +12,7 @@ const HOST = new URL(
 
 /** Starts a node that runs this code on each request. */
 async function nodeThatRuns(code: string): Promise<ProbeNode> {
-  const folder = mkdtempSync(join(tmpdir(), 'paxcheck-host-'));
+  const folder = temporaryFolder();
   writeFileSync(
     join(folder, 'main.mjs'),
     `import { serve } from ${JSON.stringify(HOST)};
@@ -27,7 +27,6 @@ async function nodeThatRuns(code: string): Promise<ProbeNode> {
   const probe = new Probe('node main.mjs', folder);
   onTestFinished(() => {
     probe.stop();
-    rmSync(folder, { recursive: true });
   });
   await probe.newRun();
   return probe.n1;

@@ -1,9 +1,9 @@
 // What only the Python host has to handle: asyncio's timers and tasks, blocking, and the garbage collector.
 import { spawnSync } from 'node:child_process';
-import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
+import { temporaryFolder } from '../../../../src/testing/temporary-folder.js';
 import { findLanguages } from '../languages.js';
 import { Probe, type ProbeNode } from '../probe.js';
 import { ISOLATED_SCENARIOS } from '../scenarios.js';
@@ -12,13 +12,12 @@ const python = findLanguages(['python'])[0]!;
 const hasTaskGroups = spawnSync('python3', ['-c', 'from asyncio import TaskGroup']).status === 0;
 
 function startProgram(source: string): Probe {
-  const folder = mkdtempSync(join(tmpdir(), 'paxcheck-host-'));
+  const folder = temporaryFolder();
   cpSync(join(python.starterFolder, 'paxos-cluster'), folder, { recursive: true });
   writeFileSync(join(folder, 'main.py'), source);
   const probe = new Probe('python3 main.py', folder);
   onTestFinished(() => {
     probe.stop();
-    rmSync(folder, { recursive: true });
   });
   return probe;
 }

@@ -1,20 +1,15 @@
 // Rust nodes that use statics, run by paxcheck itself.
 import { spawnSync } from 'node:child_process';
-import { cpSync, mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { beforeAll, describe, expect, test } from 'vitest';
+import { cpSync } from 'node:fs';
+import { describe, expect, test } from 'vitest';
+import { temporaryFolder } from '../../../../src/testing/temporary-folder.js';
 import { driveEditedStarter } from '../edited-starter.js';
 import { type Edit, findLanguages } from '../languages.js';
 
 const rust = findLanguages(['rust'])[0]!;
 const isInstalled = spawnSync('bash', ['-c', rust.requires]).status === 0;
 
-let folder: string;
-beforeAll(() => {
-  folder = mkdtempSync(join(tmpdir(), 'paxcheck-host-'));
-  return () => rmSync(folder, { recursive: true });
-});
+const folder = temporaryFolder();
 
 const MANIFEST = `[package]
 name = "example"

@@ -1,8 +1,8 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { expect, test } from 'vitest';
+import { temporaryFolder } from '../../../../src/testing/temporary-folder.js';
 import { mutateSource, StepLimitError } from './mutants.js';
 
 const SOURCE = `export function range(end: number): number[] {
@@ -14,14 +14,10 @@ const SOURCE = `export function range(end: number): number[] {
 `;
 
 async function mutateRange() {
-  const folder = mkdtempSync(join(tmpdir(), 'paxcheck-mutants-'));
-  try {
-    const file = join(folder, 'range.ts');
-    writeFileSync(file, SOURCE);
-    return await mutateSource<{ range: (end: number) => number[] }>(pathToFileURL(file));
-  } finally {
-    rmSync(folder, { recursive: true });
-  }
+  const folder = temporaryFolder();
+  const file = join(folder, 'range.ts');
+  writeFileSync(file, SOURCE);
+  return await mutateSource<{ range: (end: number) => number[] }>(pathToFileURL(file));
 }
 
 test('switches on one mutant per instance, including the deletion of a statement', async () => {

@@ -1,9 +1,9 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { afterAll, expect, it } from 'vitest';
+import { expect, it } from 'vitest';
 import { runPaxcheck } from '../../../testing/cli.js';
+import { temporaryFolder } from '../../../testing/temporary-folder.js';
 import { writeCounterTraces } from '../../../tools/bench/counter-traces.js';
 
 const MODEL = `import { nodeProtocol } from 'paxcheck/model';
@@ -20,8 +20,7 @@ const traceWith = (sum: number): string => `{"node":"c","to":"s","message":{"typ
 {"node":"s","to":"c","message":{"type":"sum","n":${sum}}}
 `;
 
-const cwd = mkdtempSync(join(tmpdir(), 'check-module-'));
-afterAll(() => rmSync(cwd, { recursive: true }));
+const cwd = temporaryFolder();
 writeFileSync(join(cwd, 'model.mjs'), MODEL);
 writeFileSync(join(cwd, 'good.ndjson'), traceWith(1));
 writeFileSync(join(cwd, 'bad.ndjson'), traceWith(2));
@@ -101,9 +100,8 @@ it('asks for --module', () => {
 
 it("accepts the benchmark's per-node traces", () => {
   const model = fileURLToPath(new URL('../../../../docs/examples/counter.ts', import.meta.url));
-  const folder = mkdtempSync(join(tmpdir(), 'counter-'));
+  const folder = temporaryFolder();
   writeCounterTraces(folder, 2000);
   const { stdout } = runPaxcheck(['check', '--module', model, folder]);
-  rmSync(folder, { recursive: true });
   expect(stdout).toContain('1 trace: 1 conforms');
 });

@@ -1,14 +1,11 @@
-import { mkdtempSync, writeFileSync } from 'node:fs';
-import { rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, expect, it } from 'vitest';
+import { expect, it } from 'vitest';
+import { temporaryFolder } from '../../../testing/temporary-folder.js';
 import { asConvertEvent } from './convert-event.js';
 import { findRuns } from './find-runs.js';
 
-const folder = mkdtempSync(join(tmpdir(), 'convert-event-'));
-// Streams close in the background, and Windows cannot remove the folder of an open file.
-afterAll(() => rm(folder, { recursive: true, maxRetries: 3 }));
+const folder = temporaryFolder();
 
 type Convert = (event: Record<string, unknown>) => unknown;
 

@@ -1,12 +1,9 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { gzipSync } from 'node:zlib';
-import { afterAll, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
+import { temporaryFolder } from '../../../testing/temporary-folder.js';
 import { findRuns } from './find-runs.js';
-
-const root = mkdtempSync(join(tmpdir(), 'model-traces-'));
-afterAll(() => rmSync(root, { recursive: true }));
 
 const SEND = '{"to":"b","message":"é"}\n';
 const BOTH = '{"node":"a","restart":true}\n{"node":"b","restart":true}\n';
@@ -14,7 +11,7 @@ const header = (fields: object): string =>
   `${JSON.stringify({ format: 'paxos-model-trace', version: '1.0', ...fields })}\n`;
 
 async function find(files: Record<string, string | Buffer>) {
-  const folder = mkdtempSync(join(root, 'case-'));
+  const folder = temporaryFolder();
   for (const [name, content] of Object.entries(files)) {
     mkdirSync(dirname(join(folder, name)), { recursive: true });
     writeFileSync(join(folder, name), content);

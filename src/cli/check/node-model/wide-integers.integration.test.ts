@@ -1,11 +1,10 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, expect, it } from 'vitest';
+import { expect, it } from 'vitest';
 import { runPaxcheck } from '../../../testing/cli.js';
+import { temporaryFolder } from '../../../testing/temporary-folder.js';
 
-const cwd = mkdtempSync(join(tmpdir(), 'wide-integers-'));
-afterAll(() => rmSync(cwd, { recursive: true }));
+const cwd = temporaryFolder();
 
 /** Both round to 2^62. */
 const [LOW, HIGH] = ['4611686018427387905', '4611686018427387906'];

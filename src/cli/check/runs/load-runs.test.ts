@@ -1,9 +1,9 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
-import { afterAll, beforeEach, describe, expect, it, vi } from 'vitest';
+import { beforeEach, describe, expect, it, vi } from 'vitest';
 import { builtInMapNames } from '../../../map/map-folder.js';
+import { temporaryFolder } from '../../../testing/temporary-folder.js';
 import type { TraceError } from '../../../trace/parse/errors.js';
 import { describeError } from '../../../trace/parse/errors.js';
 import { loadLogs } from '../../../web/playback/trace-file.js';
@@ -13,8 +13,7 @@ import type { InputOptions } from './input-options.js';
 import { loadAllRuns } from './load-runs.js';
 import { toPageTraces } from './page-traces.js';
 
-const root = mkdtempSync(join(tmpdir(), 'load-runs-test-'));
-afterAll(() => rmSync(root, { recursive: true }));
+const root = temporaryFolder();
 
 let messages: string[] = [];
 beforeEach(() => {

@@ -1,18 +1,9 @@
-import {
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  rmSync,
-  rmdirSync,
-  symlinkSync,
-  writeFileSync,
-} from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, mkdirSync, readdirSync, rmdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test, vi } from 'vitest';
 import { tempVariableName } from '../../../base/shell.js';
 import { TempFolderError } from '../../../base/temp-error.js';
+import { temporaryFolder } from '../../../testing/temporary-folder.js';
 import { DriverError } from '../error.js';
 import { withDisks } from './setup.js';
 import { createNameOnlyDisks, createTemporaryDisks } from '../temp-folder.js';
@@ -20,7 +11,7 @@ import { createNameOnlyDisks, createTemporaryDisks } from '../temp-folder.js';
 type FillDisk = (disk: string, outsideFolder: string) => void;
 
 function expectRemoval(fillDisk: FillDisk): void {
-  const outsideFolder = mkdtempSync(join(tmpdir(), 'disks-test-'));
+  const outsideFolder = temporaryFolder();
   writeFileSync(join(outsideFolder, 'mine'), '');
   const disks = createTemporaryDisks();
   try {
@@ -32,7 +23,6 @@ function expectRemoval(fillDisk: FillDisk): void {
     expect(readdirSync(outsideFolder)).toEqual(['mine']);
   } finally {
     disks.remove();
-    rmSync(outsideFolder, { recursive: true });
   }
   expect(existsSync(disks.root)).toBe(false);
 }
@@ -93,7 +83,7 @@ describe('temporary disks', () => {
         : /file: the path is not a folder/,
     ],
   ])('reports the problem and a hint if the temporary folder is %s', (name, message) => {
-    const parentFolder = mkdtempSync(join(tmpdir(), 'disks-test-'));
+    const parentFolder = temporaryFolder();
     writeFileSync(join(parentFolder, 'file'), '');
     vi.stubEnv(tempVariableName(), join(parentFolder, name));
     try {
@@ -107,7 +97,6 @@ describe('temporary disks', () => {
       );
     } finally {
       vi.unstubAllEnvs();
-      rmSync(parentFolder, { recursive: true });
     }
   });
 

@@ -1,10 +1,10 @@
 /** Runs the lease of docs/guides/leases.md with that page's commands and mistakes. */
 import { execFile } from 'node:child_process';
-import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { bundled } from '../../../testing/bundled.mjs';
+import { temporaryFolder } from '../../../testing/temporary-folder.js';
 import type { ClusterReport } from '../report/report.js';
 
 const ROOT = new URL('../../../../', import.meta.url);
@@ -13,10 +13,7 @@ const [SHORT_SEARCH, LONG_SEARCH] = GUIDE.match(
   /(?<=^npx paxcheck drive --role cluster ).*(?= -- )/gm,
 )!;
 
-const scratch = mkdtempSync(join(tmpdir(), 'lease-guide-'));
-afterAll(() => rmSync(scratch, { recursive: true }));
-
-function copyExample(project = mkdtempSync(join(scratch, 'project-'))): string {
+function copyExample(project = temporaryFolder()): string {
   for (const folder of ['conformance/starters/cluster/javascript', 'docs/examples'])
     cpSync(new URL(`${folder}/paxos-cluster`, ROOT), project, { recursive: true });
   return project;

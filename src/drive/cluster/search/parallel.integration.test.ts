@@ -1,17 +1,16 @@
 import { spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { afterAll, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { tempVariableName } from '../../../base/shell.js';
 import { bundled } from '../../../testing/bundled.mjs';
 import { runPaxcheck, startPaxcheck } from '../../../testing/cli.js';
+import { temporaryFolder } from '../../../testing/temporary-folder.js';
 import type { ClusterReport } from '../report/report.js';
 
-const folder = mkdtempSync(join(tmpdir(), 'parallel-test-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = temporaryFolder();
 
 const urlOf = (file: string): string => JSON.stringify(pathToFileURL(bundled(file)).href);
 

@@ -2,22 +2,21 @@
  * Tests clusters of real processes, with one process per node or one process for all nodes. Also
  * tests that no process or folder is left behind, however a run ends.
  */
-import { mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { afterAll, describe, expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { processesWith } from '../../../testing/processes.js';
 import { tempVariableName } from '../../../base/shell.js';
 import { bundled } from '../../../testing/bundled.mjs';
 import { resultOf, startPaxcheck } from '../../../testing/cli.js';
+import { temporaryFolder } from '../../../testing/temporary-folder.js';
 import { driveClusterCommand } from './drive.js';
 import { describeClusterReport } from '../report/report-text.js';
 
 const resolvePath = (relativePath: string): string =>
   fileURLToPath(new URL(relativePath, import.meta.url));
-const tempDir = mkdtempSync(join(tmpdir(), 'cluster-test-'));
-afterAll(() => rmSync(tempDir, { recursive: true }));
+const tempDir = temporaryFolder();
 
 const JAVASCRIPT_ADAPTER = [
   process.execPath,
@@ -58,7 +57,7 @@ async function waitUntil(condition: () => boolean): Promise<void> {
 
 /** Runs `paxcheck drive --role cluster` as a user would, with its own temporary folder. */
 async function runDriveCommand(...args: string[]) {
-  const folder = mkdtempSync(join(tempDir, 'run-'));
+  const folder = temporaryFolder();
   const driveProcess = startPaxcheck(['drive', '--role', 'cluster', ...args], {
     env: { [tempVariableName()]: folder },
   });

@@ -1,7 +1,7 @@
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it } from 'vitest';
+import { temporaryFolder } from '../../../testing/temporary-folder.js';
 import { MessageLog } from './message-log.js';
 import { createMessage } from './message.js';
 
@@ -20,8 +20,7 @@ it('keeps only the newest events in memory, with long bodies cut', () => {
 });
 
 it('writes exact messages as JSON lines, and ends the file with a note at its limit', () => {
-  const folder = mkdtempSync(join(tmpdir(), 'paxcheck-test-'));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const folder = temporaryFolder();
   const path = join(folder, 'messages.ndjson');
   const log = new MessageLog(path, 1000);
   log.note(0, { round: 1 });

@@ -1,9 +1,10 @@
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { temporaryFolder } from '../../../testing/temporary-folder.js';
 import type { DriverError } from '../../adapter/error.js';
 import { createNetwork } from './network.js';
 import { SCRIPTED_NODE } from './testing/scripted-node.js';
@@ -266,8 +267,7 @@ describe('failing nodes', () => {
     'saves stderr, including a last line without a newline',
     { tags: 'needs-unix-tools' },
     async () => {
-      const stderrFolder = mkdtempSync(join(tmpdir(), 'paxcheck-test-'));
-      onTestFinished(() => rmSync(stderrFolder, { recursive: true }));
+      const stderrFolder = temporaryFolder();
       const lines: string[] = [];
       const { network } = open({
         command: ['sh', '-c', `printf 'one\\ntwo' >&2; ${ANSWER_INIT}; sleep 60`],
