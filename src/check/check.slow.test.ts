@@ -8,7 +8,7 @@ import { MUTANTS } from '../../model/mutants/mutants.js';
 import { initialCluster, messageHistoryOf, synod } from '../../model/synod.js';
 import { coveringRuns } from '../trace-generator/coverage-entries.js';
 import { bytesOf, storedTraces, traceIn } from '../testing/stored.nodejs.js';
-import { eventOf } from '../trace-generator/notation.js';
+import { eventOf, eventsOf } from '../trace-generator/notation.js';
 import { ruleEntries } from '../trace-generator/rule-entries.js';
 import { describeCheck } from '../report/check/check-report.js';
 import type { Trace } from '../trace/trace.js';
@@ -127,7 +127,7 @@ const ALL_KINDS = [
   'restart',
 ];
 const checkEvents = (complete: readonly string[], ...eventTexts: string[]) =>
-  check(toTrace([header(complete), ...eventTexts.map(eventOf)]));
+  check(toTrace([header(complete), ...eventsOf('synod', eventTexts)]));
 
 describe('incomplete traces', () => {
   it('accepts a trace of votes only, and lists the untested rules', () => {
@@ -291,7 +291,7 @@ describe('incomplete traces', () => {
   });
 
   it('checks the ballot and quorum that a learner names for its decision', () => {
-    const chosen = ['p1 accept 1 x', 'a1 accepted 1 x', 'a2 accepted 1 x'].map(eventOf);
+    const chosen = eventsOf('synod', ['p1 accept 1 x', 'a1 accepted 1 x', 'a2 accepted 1 x']);
     const checkWithDecision = (decisionFields: object) =>
       check(
         toTrace([
@@ -367,7 +367,7 @@ describe('incomplete traces', () => {
         toTrace([
           header(['propose', 'accepted'], { order: 'per-node' }),
           ...[proposal, 'a1 accepted 1 y', 'a2 accepted 1 y'].map((text): TraceEvent => ({
-            ...eventOf(text),
+            ...eventOf('synod', text),
             i: 0,
           })),
         ]),
@@ -385,7 +385,7 @@ describe('incomplete traces', () => {
         toTrace([
           header(ALL_KINDS),
           ...earlierEvents,
-          ...['a1 accepted 1 x', 'a2 accepted 1 x', 'l1 decided x'].map(eventOf),
+          ...eventsOf('synod', ['a1 accepted 1 x', 'a2 accepted 1 x', 'l1 decided x']),
         ]),
       );
     expect(checkVotesAfter([]).verdict).not.toBe('inconclusive');
@@ -394,7 +394,7 @@ describe('incomplete traces', () => {
 
   it('finds an unsafe violation after an earlier harmless one', () => {
     // Ballot 2 is skipped, because a vote in the preceding ballot would make the quorum unnecessary.
-    const before = [
+    const before = eventsOf('synod', [
       'p1 prepare 1',
       'a1 promise 1',
       'a2 promise 1',
@@ -404,7 +404,7 @@ describe('incomplete traces', () => {
       'p2 prepare 3',
       'a2 promise 3 1:x',
       'a3 promise 3',
-    ].map(eventOf);
+    ]);
     const harmlessAccept: TraceEvent = {
       at: 'p2',
       kind: 'accept',
@@ -417,8 +417,8 @@ describe('incomplete traces', () => {
         header(ALL_KINDS),
         ...before,
         harmlessAccept,
-        eventOf('p1 prepare 4'),
-        eventOf('a1 promise 4'),
+        eventOf('synod', 'p1 prepare 4'),
+        eventOf('synod', 'a1 promise 4'),
       ]),
     );
     expect(result).toMatchObject({
@@ -436,7 +436,7 @@ describe('incomplete traces', () => {
       'a1 promise 5',
       'a2 promise 5',
       'a2 crash',
-      'a2 restart none',
+      'a2 restart []',
     ];
     expect(checkEvents(ALL_KINDS, ...lostPromiseEvents)).toMatchObject({
       verdict: 'unsafe',
@@ -483,7 +483,7 @@ describe('incomplete traces', () => {
       check(
         toTrace([
           header(ALL_KINDS),
-          ...[...ballots, 'a1 accepted 1 x', ...lastBallotEvents].map(eventOf),
+          ...eventsOf('synod', [...ballots, 'a1 accepted 1 x', ...lastBallotEvents]),
           acceptWithoutQuorum,
         ]),
       ).verdict,
@@ -501,7 +501,7 @@ describe('incomplete traces', () => {
       check(
         toTrace([
           header(ALL_KINDS),
-          ...lowerPromiseEvents.map(eventOf),
+          ...eventsOf('synod', lowerPromiseEvents),
           { at: 'p1', kind: 'accept', ballot: 3, value: 'y', quorum: ['a1'] },
         ]),
       ).verdict,
@@ -510,7 +510,11 @@ describe('incomplete traces', () => {
 
   it('never passes a trace with lost lines', () => {
     const result = check(
-      toTrace([header(ALL_KINDS), { at: 'a1', kind: 'lost', count: 3 }, eventOf('p1 prepare 1')]),
+      toTrace([
+        header(ALL_KINDS),
+        { at: 'a1', kind: 'lost', count: 3 },
+        eventOf('synod', 'p1 prepare 1'),
+      ]),
     );
     expect(result).toMatchObject({ verdict: 'inconclusive', lost: 3 });
   });
@@ -632,9 +636,12 @@ describe('several violations in one trace', () => {
 
   it('reports at most `maxErrors` violations, including the first', () => {
     const reportedLines = (maxErrors: number): number[] =>
-      check(toTrace([header(ALL_KINDS), ...[...eventTexts, 'a3 accepted 1 x'].map(eventOf)]), {
-        maxErrors,
-      })
+      check(
+        toTrace([header(ALL_KINDS), ...eventsOf('synod', [...eventTexts, 'a3 accepted 1 x'])]),
+        {
+          maxErrors,
+        },
+      )
         .findings.filter(({ rule }) => rule === 'promise-kept')
         .map(({ line }) => line);
     expect(reportedLines(3)).toEqual([10, 11, 12]);
@@ -663,24 +670,22 @@ describe('several violations in one trace', () => {
 
 describe('messages sent before their state is durable [released-after-durable]', () => {
   const lines = (durable: 'before-send' | 'none', ...eventTexts: readonly string[]): Trace =>
-    toTrace([{ ...ruleEntries()[0]!.lines[0], durable }, ...eventTexts.map(eventOf)]);
+    toTrace([{ ...ruleEntries()[0]!.lines[0], durable }, ...eventsOf('synod', eventTexts)]);
   const promiseThenCrash = ['p1 prepare 2', 'a1 promise 2', 'a1 crash'];
   const restartWithoutState: TraceEvent = { at: 'a1', kind: 'restart' };
   const withRestartEvents = (trace: Trace, ...eventTexts: readonly string[]): Trace => ({
     ...trace,
-    events: [...trace.events, restartWithoutState, ...eventTexts.map(eventOf)].map((entry, at) =>
-      'event' in entry ? entry : { event: entry, line: at + 2 },
+    events: [...trace.events, restartWithoutState, ...eventsOf('synod', eventTexts)].map(
+      (entry, at) => ('event' in entry ? entry : { event: entry, line: at + 2 }),
     ),
   });
 
   it('reports restart-remembers if the acceptor restarts without its promise', () => {
     expect(check(lines('before-send', ...promiseThenCrash, 'a1 restart 2')).findings).toEqual([]);
-    expect(check(lines('before-send', ...promiseThenCrash, 'a1 restart none')).first).toMatchObject(
-      {
-        rule: 'restart-remembers',
-        line: 5,
-      },
-    );
+    expect(check(lines('before-send', ...promiseThenCrash, 'a1 restart []')).first).toMatchObject({
+      rule: 'restart-remembers',
+      line: 5,
+    });
   });
 
   it('detects the loss from later events if the restart does not log the recovered state', () => {

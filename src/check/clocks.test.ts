@@ -1,20 +1,15 @@
 import { describe, expect, test } from 'vitest';
-import type { TraceEvent, TraceHeader } from '../trace/wire/wire.js';
+import { buildHeader, colocated } from '../testing/traces.js';
+import type { TraceEvent } from '../trace/wire/wire.js';
 import type { CheckResult } from './types/result.js';
 import { checkWithBlindSpots } from './testing/harness.js';
 
-const header: TraceHeader = {
-  format: 'paxos-trace',
+const header = buildHeader({
   version: '1.0',
   profile: 'multi',
-  nodes: ['a', 'b', 'c'].map((id) => ({ id, roles: ['acceptor', 'leader', 'learner'] })),
-  quorums: { kind: 'majority' },
-  ballots: { kind: 'integer' },
-  order: 'total',
+  nodes: colocated(['a', 'b', 'c']),
   complete: ['accept', 'accepted', 'chosen'],
-  durable: 'before-send',
-  source: { implementation: 'by hand' },
-};
+});
 
 const checkAsMultiPaxos = (events: readonly TraceEvent[], since?: number): CheckResult =>
   checkWithBlindSpots({

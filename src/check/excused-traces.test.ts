@@ -1,23 +1,28 @@
 /** Each excuse has a whole run that conforms, a part of it that is excused, and a near miss that is not. */
 import { describe, expect, test } from 'vitest';
 import { checkAll } from '../library/check.js';
+import { buildHeader, buildNodeTraces, buildTrace, colocated } from '../testing/traces.js';
+import { eventsOf } from '../trace-generator/notation.js';
 import type { TraceEvent, TraceHeader } from '../trace/wire/wire.js';
 import { checkNodeLogs, toNodeLogs } from './pipeline.js';
 import { createPrecheckFactory } from './precheck/precheck.js';
-import { eventsOf, traceBuilder } from './profiles/whole-log/testing/scripts.js';
 
 const NODES = ['a', 'b', 'c'];
 type Event = { at: string; kind: string; slot?: number; value?: string } & Record<string, unknown>;
 
 async function check(events: readonly object[], fields: Partial<TraceHeader>, strict = false) {
   const complete = ['propose', 'promise', 'accept', 'accepted'];
-  const build = traceBuilder(NODES, { version: '1.7', profile: 'multi', complete, ...fields });
-  const eventsAt = (id: string) =>
-    (events as TraceEvent[]).filter(({ at }) => at === id).map((event, i) => ({ ...event, i }));
+  const runHeader = buildHeader({
+    nodes: colocated(NODES),
+    version: '1.7',
+    profile: 'multi',
+    complete,
+    ...fields,
+  });
   const traces =
     fields.order === 'total'
-      ? [build('log', 'total', events as TraceEvent[])]
-      : NODES.map((id) => build(id, 'per-node', eventsAt(id)));
+      ? [buildTrace(runHeader, events as TraceEvent[], 'log')]
+      : buildNodeTraces(runHeader, events as TraceEvent[]);
   if (strict) return checkNodeLogs(toNodeLogs(traces), 'strict', {});
   return (await checkAll(traces))[0]!;
 }
@@ -292,10 +297,13 @@ test.each(['per-node', 'total'] as const)(
 test.each(['a promise 2 to="a" last=[1,1];', ''])(
   'a stale candidate has one cause, whatever else is logged: %j',
   async (rival) => {
-    const events = eventsOf(`
+    const events = eventsOf(
+      'whole-log',
+      `
     c promise 1 to="c" last=[0,0]; b promise 1 to="c" last=[0,0]; c accept 1 1; a accepted 1 1;
     b accepted 1 1; c accept 1 2; c accepted 1 2; ${rival} b promise 2 to="b" last=[1,1];
-    c promise 2 to="b" last=[1,2]; b accept 2 1; b accept 2 2; c accepted 2 2;`);
+    c promise 2 to="b" last=[1,2]; b accept 2 1; b accept 2 2; c accepted 2 2;`,
+    );
     for (const strict of [false, true]) {
       const { first, evidence } = await check(
         events,
@@ -314,10 +322,13 @@ test.each([
 ])(
   'a late start that opens with a snapshot %j, then %j, is unsafe: %s',
   async (first, second, isUnsafe) => {
-    const events = eventsOf(`
+    const events = eventsOf(
+      'whole-log',
+      `
     c snapshot upto=1 ${first}; c accepted 2 5 last=6; c decided upto=5; a accepted 2 6 last=6;
     b accept 2 7; b accepted 2 7; ${second} c accepted 2 7; c applied slot=7 value="y";
-    a applied slot=2 value="x";`);
+    a applied slot=2 value="x";`,
+    );
     const complete = ['promise', 'accept', 'accepted', 'restart', 'snapshot', 'applied'];
     const { verdict } = await check(events, {
       profile: 'whole-log',
@@ -342,11 +353,14 @@ describe.each([
     ['', 5, 'applied-in-order'],
     ['c crash; c restart;', 4, 'applied-in-order'],
   ])('then %j, an older snapshot and entry %i violate: %s', async (restart, slot, rule) => {
-    const events = eventsOf(`
+    const events = eventsOf(
+      'whole-log',
+      `
     a promise 1 to="a" last=[0,0]; c promise 1 to="a" last=[0,0]; a accept 1 5; a accepted 1 5;
     c accepted 1 5; ${[1, 2, 3, 4, 5].map((each) => apply('a', each)).join(' ')}
     ${beforeLoss} c lost; c applied slot=3 value="r3"; ${restart}
-    c snapshot upto=1 installed=true ballot=1 last=5; ${apply('c', slot)}`);
+    c snapshot upto=1 installed=true ballot=1 last=5; ${apply('c', slot)}`,
+    );
     const complete = [
       'promise',
       'accept',

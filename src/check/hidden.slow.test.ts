@@ -5,8 +5,8 @@ import { MUTANTS } from '../../model/mutants/mutants.js';
 import { flexible } from '../../model/quorum.js';
 import type { Synod } from '../../model/synod.js';
 import { synod } from '../../model/synod.js';
-import { eventOf } from '../trace-generator/notation.js';
 import { traceFromChoices } from '../testing/trace-from-choices.js';
+import { eventsOf } from '../trace-generator/notation.js';
 import { joinParts } from '../trace/parts.js';
 import type { Trace } from '../trace/trace.js';
 import type { TraceEvent, TraceHeader } from '../trace/wire/wire.js';
@@ -407,10 +407,7 @@ describe('the brute-force reference', () => {
     order: 'total',
   };
   const traceFromTexts = (complete: readonly string[], ...texts: readonly string[]): Trace =>
-    toTrace({ ...header, complete: [...complete] }, texts.map(eventFrom));
-  /** Parses an event, also accepting a restart without recovered state. */
-  const eventFrom = (line: string): TraceEvent =>
-    line.endsWith(' restart') ? { at: line.split(' ')[0]!, kind: 'restart' } : eventOf(line);
+    toTrace({ ...header, complete: [...complete] }, eventsOf('synod', texts));
 
   it.each([
     ['a vote below a promise that does not report it', [], ['a1 promise 2', 'a1 accepted 1 x']],
@@ -500,7 +497,7 @@ describe('the brute-force reference', () => {
     [
       'a reported vote that the restart did not recover',
       ['accept', 'accepted'],
-      ['p1 accept 1 x', 'a1 crash', 'a1 restart none', 'a1 promise 2 1:x'],
+      ['p1 accept 1 x', 'a1 crash', 'a1 restart []', 'a1 promise 2 1:x'],
       ['promise-reports-highest-vote 5'],
     ],
     [

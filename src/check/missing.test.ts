@@ -1,6 +1,8 @@
 import { createReadStream, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { describeCheck } from '../report/check/check-report.js';
+import { buildHeader } from '../testing/traces.js';
+import { nodesWith } from '../trace-generator/headers.js';
 import type { Trace } from '../trace/trace.js';
 import { readTraces } from '../trace/trace.js';
 import type { TraceEvent, TraceHeader } from '../trace/wire/wire.js';
@@ -15,23 +17,17 @@ const toTrace = (headerOverrides: Partial<TraceHeader>, events: readonly object[
   headerLine: 1,
   warnings: [],
   events: events.map((event, at) => ({ event: event as TraceEvent, line: at + 2 })),
-  header: {
-    format: 'paxos-trace',
+  header: buildHeader({
     version: '1.0',
     profile: 'multi',
-    order: 'total',
-    durable: 'before-send',
     complete: ['accepted'],
-    source: { implementation: 'by hand' },
-    quorums: { kind: 'majority' },
-    ballots: { kind: 'integer' },
     nodes: [
-      ...ACCEPTORS.map((id) => ({ id, roles: ['acceptor' as const, 'learner' as const] })),
+      ...nodesWith(['acceptor', 'learner' as const], ACCEPTORS),
       { id: 'p1', roles: ['leader' as const] },
       { id: 'c1', roles: ['client' as const] },
     ],
     ...headerOverrides,
-  },
+  }),
 });
 
 const votes = (slot: number, value: unknown, voters: readonly string[] = ACCEPTORS): object[] =>

@@ -1,10 +1,10 @@
 /** A safety failure that a trace shows is reported, whichever limits the earlier violations reach. */
 import { describe, expect, test } from 'vitest';
 import { describeSafetyFailure } from '../report/check/safety-failure.js';
+import { buildHeader, buildNodeTraces, buildTrace, colocated } from '../testing/traces.js';
 import type { TraceHeader } from '../trace/wire/wire.js';
 import type { CheckOptions } from './pipeline.js';
 import { checkNodeLogs, checkTrace, toNodeLogs } from './pipeline.js';
-import { eventsOf, traceBuilder } from './profiles/whole-log/testing/scripts.js';
 
 const NODES = ['n1', 'n2', 'n3'];
 const MULTI: Partial<TraceHeader> = { profile: 'multi', complete: ['accept', 'accepted'] };
@@ -27,18 +27,11 @@ const contest = (slot: number): string =>
 
 describe.each(['total', 'per-node'])('in %s order', (order) => {
   async function failureIn(script: string, header = MULTI, options = NO_ROOM): Promise<string> {
-    const traceOf = traceBuilder(NODES, header);
-    const events = eventsOf(script);
-    const fileOf = (node: string) =>
-      traceOf(
-        node,
-        order,
-        events.filter(({ at }) => at === node).map((event, i) => ({ ...event, i })),
-      );
+    const runHeader = buildHeader({ profile: 'whole-log', nodes: colocated(NODES), ...header });
     const result =
       order === 'total'
-        ? checkTrace(traceOf('run', order, events), 'harness', options)
-        : await checkNodeLogs(toNodeLogs(NODES.map(fileOf)), 'harness', options);
+        ? checkTrace(buildTrace(runHeader, script), 'harness', options)
+        : await checkNodeLogs(toNodeLogs(buildNodeTraces(runHeader, script)), 'harness', options);
     return result.verdict === 'unsafe' ? describeSafetyFailure(result) : result.verdict;
   }
 

@@ -2,6 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { randomNumbers } from '../base/random.js';
 import { LOG_BUGS, logHeader, logRun } from '../testing/multi-paxos-simulator.js';
 import { describeCheck } from '../report/check/check-report.js';
+import { buildHeader, colocated } from '../testing/traces.js';
 import type { TraceEvent, TraceHeader } from '../trace/wire/wire.js';
 import type { CheckResult } from './pipeline.js';
 import { check, checkMultiPaxosNodeLogs } from './testing/harness.js';
@@ -113,18 +114,13 @@ describe.each<readonly [Profile, Order]>([
     },
   );
 
-  const header: TraceHeader = {
-    format: 'paxos-trace',
+  const header = buildHeader({
     version: '1.1',
     profile,
     order,
-    nodes: ['a', 'b', 'c'].map((id) => ({ id, roles: ['acceptor', 'leader', 'learner'] })),
-    quorums: { kind: 'majority' },
-    ballots: { kind: 'integer' },
+    nodes: colocated(['a', 'b', 'c']),
     complete: ['prepare', 'promise', 'accept', 'accepted'],
-    durable: 'before-send',
-    source: { implementation: 'by hand' },
-  };
+  });
   const slot = profile === 'multi' ? { slot: 7 } : {};
   const run = (votes: object, values: readonly [object, object]): TraceEvent[] =>
     [
@@ -243,18 +239,12 @@ describe.each<readonly [Profile, Order]>([
 });
 
 describe('a restart that reports one slot', () => {
-  const header: TraceHeader = {
-    format: 'paxos-trace',
+  const header = buildHeader({
     version: '1.1',
     profile: 'multi',
-    order: 'total',
     nodes: ['a', 'b', 'c'].map((id) => ({ id, roles: ['acceptor'] })),
-    quorums: { kind: 'majority' },
-    ballots: { kind: 'integer' },
     complete: ['accepted', 'restart'],
-    durable: 'before-send',
-    source: { implementation: 'by hand' },
-  };
+  });
   const votes: TraceEvent[] = [7, 8].flatMap((slot) =>
     ['a', 'b'].map((at): TraceEvent => ({ at, kind: 'accepted', slot, ballot: 1, value: 'x' })),
   );

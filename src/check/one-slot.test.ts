@@ -1,4 +1,6 @@
 import { describe, expect, it } from 'vitest';
+import { buildHeader } from '../testing/traces.js';
+import { nodesWith } from '../trace-generator/headers.js';
 import type { Trace } from '../trace/trace.js';
 import type { BallotRule, TraceEvent, TraceHeader } from '../trace/wire/wire.js';
 import { CumulativeVotes } from './profiles/multi/slots/cumulative-votes.js';
@@ -12,23 +14,17 @@ const EVENT_KINDS = ['prepare', 'promise', 'accept', 'accepted', 'decided'];
 const ACCEPTORS = ['a1', 'a2', 'a3'];
 
 const createHeader = (overrides: object = {}): TraceHeader =>
-  ({
-    format: 'paxos-trace',
+  buildHeader({
     version: '1.0',
     profile: 'multi',
-    order: 'total',
-    durable: 'before-send',
     complete: EVENT_KINDS,
-    source: { implementation: 'by hand' },
     nodes: [
-      ...ACCEPTORS.map((id) => ({ id, roles: ['acceptor'] })),
+      ...nodesWith(['acceptor'], ACCEPTORS),
       { id: 'p1', roles: ['leader'] },
       { id: 'l1', roles: ['learner'] },
     ],
-    quorums: { kind: 'majority' },
-    ballots: { kind: 'integer' },
     ...overrides,
-  }) as TraceHeader;
+  });
 
 const toTrace = (header: TraceHeader, events: readonly object[]): Trace => ({
   file: 'log',

@@ -1,10 +1,10 @@
 /** A predicted counterexample starts in a state that the run can have been in. */
 import { describe, expect, test } from 'vitest';
-import type { Trace } from '../trace/trace.js';
+import { buildHeader, buildNodeTraces, buildTrace, colocated } from '../testing/traces.js';
+import { eventsOf } from '../trace-generator/notation.js';
 import type { TraceEvent, TraceHeader } from '../trace/wire/wire.js';
 import { checkNodeLogs, checkTrace, toNodeLogs } from './pipeline.js';
 import type { CheckResult } from './pipeline.js';
-import { eventsOf, traceBuilder } from './profiles/whole-log/testing/scripts.js';
 import type { LogEvent, Order } from './testing/log.js';
 import { NODES, ORDERS } from './testing/log.js';
 import { Random } from './testing/random.js';
@@ -18,15 +18,14 @@ async function checkRun(
   order: Order,
   header: Partial<TraceHeader>,
 ): Promise<CheckResult> {
-  const traceOf = traceBuilder(NODES, { profile: 'synod', complete: KINDS, ...header });
-  if (order === 'total') return checkTrace(traceOf('run', order, events), 'harness');
-  const fileOf = (node: string): Trace =>
-    traceOf(
-      node,
-      order,
-      events.filter(({ at }) => at === node).map((event, i) => ({ ...event, i })),
-    );
-  return checkNodeLogs(toNodeLogs(NODES.map(fileOf)), 'harness');
+  const runHeader = buildHeader({
+    nodes: colocated(NODES),
+    profile: 'synod',
+    complete: KINDS,
+    ...header,
+  });
+  if (order === 'total') return checkTrace(buildTrace(runHeader, events), 'harness');
+  return checkNodeLogs(toNodeLogs(buildNodeTraces(runHeader, events)), 'harness');
 }
 
 const without = (kind: string): Partial<TraceHeader> => ({
@@ -35,7 +34,7 @@ const without = (kind: string): Partial<TraceHeader> => ({
 
 describe.each(ORDERS)('in %s order', (order) => {
   const verdictOf = async (script: string, header = {}): Promise<string> =>
-    (await checkRun(eventsOf(script), order, header)).verdict;
+    (await checkRun(eventsOf('synod', script), order, header)).verdict;
   const PROPOSE = 'n1 accept ballot=5 value="x"';
   const CONTEST = 'n2 prepare ballot=5';
 
@@ -73,7 +72,9 @@ describe.each(ORDERS)('in %s order', (order) => {
 test('a vote against an unlogged promise implies its own unlogged proposal', async () => {
   const script = `n1 accepted ballot=2 value="y"; n3 accept ballot=2 value="y" quorum=[n1,n2]
     n2 accepted ballot=1 value="x"`;
-  const { verdict } = await checkRun(eventsOf(script), 'total', { complete: ['accepted'] });
+  const { verdict } = await checkRun(eventsOf('synod', script), 'total', {
+    complete: ['accepted'],
+  });
   expect(verdict).toBe('unsafe');
 });
 
@@ -81,14 +82,14 @@ test('a second violation is not blamed for votes that are implied after the firs
   const forgetPromise = 'n3 promise 1 votes=[]; n3 crash; n3 restart promised=[] votes=[]';
   const script = `n1 prepare ballot=1; n1 promise 1 votes=[]; n2 promise 1 votes=[]; ${forgetPromise}
     n1 accept ballot=1 value="x"; n1 decided value="x"; ${forgetPromise}`;
-  const { verdict } = await checkRun(eventsOf(script), 'total', without('accepted'));
+  const { verdict } = await checkRun(eventsOf('synod', script), 'total', without('accepted'));
   expect(verdict).not.toBe('unsafe');
 });
 
 test('a proposal waits for a promise that follows a higher prepare', async () => {
   const script = `n1 prepare ballot=5; n1 promise 5 votes=[]; n3 prepare ballot=9
     n3 promise 5 votes=[]; n1 accept ballot=5 value="x"`;
-  const { trace } = await checkRun(eventsOf(script), 'per-node', {});
+  const { trace } = await checkRun(eventsOf('synod', script), 'per-node', {});
   expect(trace.events.at(-1)!.event.kind).toBe('accept');
 });
 

@@ -7,6 +7,7 @@ import { register } from '../../model/register.js';
 import type { Synod, Transition } from '../../model/synod.js';
 import { initialCluster, successors } from '../../model/synod.js';
 import { tracesIn } from '../testing/stored.nodejs.js';
+import { buildHeader, colocated } from '../testing/traces.js';
 import { traceOfRun } from '../trace/from-run.js';
 import type { Trace } from '../trace/trace.js';
 import { writeTrace } from '../trace/write.js';
@@ -131,18 +132,12 @@ describe('register traces: lost updates', () => {
   );
 });
 
-const header = {
-  format: 'paxos-trace',
+const header = buildHeader({
   version: '1.0',
   profile: 'register',
-  nodes: ['a', 'b', 'c'].map((id) => ({ id, roles: ['acceptor', 'leader', 'learner'] })),
-  quorums: { kind: 'majority' },
-  ballots: { kind: 'integer' },
-  order: 'total',
+  nodes: colocated(['a', 'b', 'c']),
   complete: ['promise', 'accepted'],
-  durable: 'before-send',
-  source: { implementation: 'by hand' },
-};
+});
 const toTrace = (...events: object[]): Trace =>
   read([header, ...events].map((line) => JSON.stringify(line)).join('\n'))[0]!;
 const promises = (ballot: number, votes?: object[]): object[] =>

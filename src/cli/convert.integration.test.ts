@@ -5,6 +5,7 @@ import { gzipSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
 import { runPaxcheck } from '../testing/cli.js';
 import { temporaryFolder } from '../testing/temporary-folder.js';
+import { buildHeader } from '../testing/traces.js';
 
 const TRACE_PATH = fileURLToPath(
   new URL('../../traces/rejected/rule-promise-reports-highest-vote-broken.ndjson', import.meta.url),
@@ -51,21 +52,15 @@ describe('paxcheck convert', () => {
   });
 
   it('puts per-node logs into a causally valid order', () => {
-    const header = {
-      format: 'paxos-trace',
+    const header = buildHeader({
       version: '1.0',
-      profile: 'synod',
-      quorums: { kind: 'majority' },
-      ballots: { kind: 'integer' },
       order: 'per-node',
-      durable: 'before-send',
-      source: { implementation: 'by hand' },
       complete: ['prepare', 'promise'],
       nodes: [
         { id: 'a1', roles: ['acceptor'] },
         { id: 'p1', roles: ['leader'] },
       ],
-    };
+    });
     const events = {
       a1: { kind: 'promise', ballot: 1, votes: [] },
       p1: { kind: 'prepare', ballot: 1 },

@@ -55,7 +55,7 @@ describe('check', () => {
         warnings: [],
         events: events.map((event, index) => ({
           line: index + 2,
-          event: typeof event === 'string' ? eventOf(event) : event,
+          event: eventOf('synod', event),
         })),
       },
       options,

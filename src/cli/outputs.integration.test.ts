@@ -4,23 +4,18 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { runPaxcheck } from '../testing/cli.js';
 import { temporaryFolder } from '../testing/temporary-folder.js';
+import { buildHeader } from '../testing/traces.js';
 
 const cwd = temporaryFolder();
 
 const WIDE = '9223372036854775809';
-const HEADER = {
-  format: 'paxos-trace',
+const HEADER = buildHeader({
   version: '1.7',
   profile: 'multi',
   nodes: [{ id: 'a', roles: ['acceptor', 'leader', 'learner'] }],
-  quorums: { kind: 'majority' },
-  ballots: { kind: 'integer' },
-  order: 'total',
   since: 0,
   complete: ['accept', 'accepted'],
-  durable: 'before-send',
-  source: { implementation: 'by hand' },
-};
+});
 
 const round = (slot: number, value: string) =>
   ['accept', 'accepted', 'decided'].map((kind) => ({ at: 'a', kind, ballot: 1, slot, value }));

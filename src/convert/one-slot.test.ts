@@ -1,6 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { check } from '../check/testing/harness.js';
 import { storedCorpus, traceIn } from '../testing/stored.nodejs.js';
+import { buildHeader } from '../testing/traces.js';
+import { nodesWith } from '../trace-generator/headers.js';
 import { TraceError } from '../trace/parse/errors.js';
 import { writeTrace } from '../trace/write.js';
 import { formatTraceSpec } from './trace-spec.js';
@@ -10,18 +12,12 @@ import { formatItf } from './to-itf.js';
 
 it('a trace projected onto one slot has the quorums of the configuration in force in that slot', () => {
   const ids = ['a1', 'a2', 'a3', 'a4', 'a5'];
-  const header = {
-    format: 'paxos-trace',
+  const header = buildHeader({
     version: '1.0',
     profile: 'multi',
-    quorums: { kind: 'majority' },
-    ballots: { kind: 'integer' },
-    order: 'total',
-    durable: 'before-send',
-    source: { implementation: 'by hand' },
-    nodes: [...ids.map((id) => ({ id, roles: ['acceptor'] })), { id: 'p1', roles: ['leader'] }],
+    nodes: [...nodesWith(['acceptor'], ids), { id: 'p1', roles: ['leader'] }],
     complete: [],
-  };
+  });
   const events = [
     {
       at: 'p1',
@@ -53,21 +49,12 @@ it('a trace projected onto one slot has the quorums of the configuration in forc
 });
 
 it('a projected slot is a single-decree trace that can be read and checked', () => {
-  const header = {
-    format: 'paxos-trace',
+  const header = buildHeader({
     version: '1.0',
     profile: 'multi',
-    quorums: { kind: 'majority' },
-    ballots: { kind: 'integer' },
-    order: 'total',
-    durable: 'before-send',
-    source: { implementation: 'by hand' },
-    nodes: [
-      ...['a1', 'a2', 'a3'].map((id) => ({ id, roles: ['acceptor'] })),
-      { id: 'p1', roles: ['leader'] },
-    ],
+    nodes: [...nodesWith(['acceptor'], ['a1', 'a2', 'a3']), { id: 'p1', roles: ['leader'] }],
     complete: ['prepare', 'promise', 'accept', 'accepted'],
-  };
+  });
   const events = [
     { at: 'p1', kind: 'prepare', ballot: 1, from: 0 },
     { at: 'a1', kind: 'promise', ballot: 1, from: 0, votes: [] },

@@ -2,27 +2,22 @@ import { readdirSync, readFileSync } from 'node:fs';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { traceIn } from '../testing/stored.nodejs.js';
+import { buildHeader } from '../testing/traces.js';
+import { nodesWith } from '../trace-generator/headers.js';
 import type { Trace } from '../trace/trace.js';
 import { formatShiviz } from './to-shiviz.js';
 
 /** Any parsed JSON value. */
 type Json = ReturnType<typeof JSON.parse>;
 
-const HEADER = {
-  format: 'paxos-trace',
+const HEADER = buildHeader({
   version: '1.0',
-  profile: 'synod',
-  quorums: { kind: 'majority' },
-  ballots: { kind: 'integer' },
-  order: 'total',
-  durable: 'before-send',
-  source: { implementation: 'by hand' },
   complete: [],
   nodes: [
-    ...['a1', 'a2', 'a3'].map((id) => ({ id, roles: ['acceptor'] })),
-    ...['p1', 'p2'].map((id) => ({ id, roles: ['leader', 'learner'] })),
+    ...nodesWith(['acceptor'], ['a1', 'a2', 'a3']),
+    ...nodesWith(['leader', 'learner'], ['p1', 'p2']),
   ],
-};
+});
 const traceOf = (events: readonly object[], header: object = HEADER): Trace =>
   traceIn([header, ...events].map((line) => JSON.stringify(line)).join('\n'));
 

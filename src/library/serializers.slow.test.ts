@@ -1,27 +1,25 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import type { CheckResult } from '../check/pipeline.js';
+import { buildHeader } from '../testing/traces.js';
 import type { Trace } from '../trace/trace.js';
+import type { TraceHeader } from '../trace/wire/wire.js';
 import { check, checkAll, checkJson, createChecker, describeCheck, shrink } from './check.js';
 import { readTraces, writeTrace } from './traces.js';
 
 const headerOf = (profile: string, fields: object = {}): string =>
-  JSON.stringify({
-    format: 'paxos-trace',
-    version: '1.7',
-    profile,
-    nodes: [{ id: 'n', roles: ['acceptor', 'leader', 'learner'] }],
-    quorums: { kind: 'majority' },
-    ballots: { kind: 'integer' },
-    order: 'total',
-    since: 0,
-    complete: ['prepare', 'promise', 'accept', 'accepted'],
-    durable: 'before-send',
-    source: { implementation: 'test' },
-    ...(profile === 'fast' && { fastQuorums: { kind: 'majority' } }),
-    ...(profile === 'whole-log' && { stamp: 'entry' }),
-    ...fields,
-  });
+  JSON.stringify(
+    buildHeader({
+      version: '1.7',
+      profile: profile as TraceHeader['profile'],
+      nodes: [{ id: 'n', roles: ['acceptor', 'leader', 'learner'] }],
+      since: 0,
+      complete: ['prepare', 'promise', 'accept', 'accepted'],
+      ...(profile === 'fast' && { fastQuorums: { kind: 'majority' } }),
+      ...(profile === 'whole-log' && { stamp: 'entry' }),
+      ...fields,
+    }),
+  );
 
 async function readAll(lines: readonly string[]): Promise<Trace[]> {
   const traces: Trace[] = [];

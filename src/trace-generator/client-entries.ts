@@ -24,7 +24,7 @@ const HEADER: TraceHeader = {
 /** Returns the proposal of a value and the two votes that choose it. */
 const choose = (value: string, fields: object = {}): TraceEvent[] =>
   [`p1 accept 1 ${value}`, `a1 accepted 1 ${value}`, `a2 accepted 1 ${value}`].map((line) => ({
-    ...eventOf(line),
+    ...eventOf('synod', line),
     ...fields,
   }));
 

@@ -6,11 +6,12 @@ import type { TraceEvent } from '../trace/wire/wire.js';
 import type { CorpusEntry } from './corpus.js';
 import { endingIn, entryOf } from './example.js';
 import { logHeader } from './headers.js';
-import { eventOf, P1_ELECTED } from './notation.js';
+import type { Script } from './notation.js';
+import { eventsOf, P1_ELECTED } from './notation.js';
 
 /** Returns the events that choose one batch in each slot from 1 on. A value joins its requests. */
 export const chosenBatches = (batches: readonly (readonly string[])[]): TraceEvent[] => [
-  ...P1_ELECTED.map(eventOf),
+  ...eventsOf('multi', P1_ELECTED),
   ...batches.flatMap((ops, index): TraceEvent[] => {
     const vote = { ballot: 1, slot: index + 1, value: ops.join('+') };
     return [
@@ -21,15 +22,11 @@ export const chosenBatches = (batches: readonly (readonly string[])[]): TraceEve
   }),
 ];
 
-/** Parses `l1 executed 2 r1`, `l1 skipped 2 r1`, `l1 applied 2 r1+r2`, `l1 snapshot 2` or `l1 restart`. */
-export function replicaEvent(text: string): TraceEvent {
-  const [at = '', kind, index, op = '', result] = text.split(' ');
-  const slot = Number(index);
-  if (kind === 'executed' || kind === 'skipped')
-    return { at, kind, slot, op, ...(result !== undefined && { result }) };
-  if (kind === 'applied') return { at, kind, slot, value: op, ops: op.split('+').filter(Boolean) };
-  return kind === 'snapshot' ? { at, kind, upto: slot } : ({ at, kind } as TraceEvent);
-}
+/** Parses a script, and gives each applied batch, such as `r1+r2`, its requests. */
+export const replicaEvents = (script: Script): TraceEvent[] =>
+  eventsOf('multi', script).map((event) =>
+    event.kind === 'applied' ? { ...event, ops: (event.value as string).split('+') } : event,
+  );
 
 export const COMMAND_KINDS = [
   ...['prepare', 'promise', 'accept', 'accepted'],
@@ -41,7 +38,7 @@ const RETRY = chosenBatches([['r1'], ['r1', 'r2'], ['r3']]);
 
 /** In an entry with a violated rule, the last step is the violation. */
 function entry(id: string, about: string, steps: readonly string[], rule?: string): CorpusEntry {
-  const events = [...RETRY, ...steps.map(replicaEvent)];
+  const events = [...RETRY, ...replicaEvents(steps)];
   const header = { ...logHeader(about, COMMAND_KINDS), version: '1.4' };
   return entryOf({ id, about, ...endingIn(events, rule) }, header, { ballots: 2, values: 3 });
 }

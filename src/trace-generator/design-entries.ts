@@ -7,7 +7,7 @@ import type { CorpusEntry } from './corpus.js';
 import { endingIn, entryOf } from './example.js';
 import { ACCEPTORS, nodesWith, SYNOD_HEADER } from './headers.js';
 import type { Step } from './notation.js';
-import { CHOSEN_X, eventOf, VOTED_X } from './notation.js';
+import { CHOSEN_X, eventsOf, VOTED_X } from './notation.js';
 
 const promiseOfA3 = (vote: PromiseVote): TraceEvent => ({
   at: 'a3',
@@ -18,7 +18,7 @@ const promiseOfA3 = (vote: PromiseVote): TraceEvent => ({
 
 /** In an entry with a violated rule, the last step is the violation. */
 function entry(name: string, about: string, steps: readonly Step[], rule?: string): CorpusEntry {
-  const events = steps.map(eventOf);
+  const events = eventsOf('synod', steps);
   const hasFlag = events.some((event) => event.kind === 'promise' && event.votes?.[0]?.chosen);
   return entryOf(
     { id: `design-${name}`, about, ...endingIn(events, rule) },

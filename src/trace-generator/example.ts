@@ -4,7 +4,7 @@ import type { TraceHeader } from '../trace/wire/wire.js';
 import type { CorpusEntry } from './corpus.js';
 import { SYNOD_HEADER } from './headers.js';
 import type { Step } from './notation.js';
-import { eventOf } from './notation.js';
+import { eventsOf } from './notation.js';
 import { inNodeOrder } from './rule-forms.js';
 
 /** The number of acceptors is not needed, because the header gives it. */
@@ -48,7 +48,10 @@ export function entryOf(
   return {
     id,
     about,
-    lines: [{ ...header, id, title: about, events: events.length }, ...events.map(eventOf)],
+    lines: [
+      { ...header, id, title: about, events: events.length },
+      ...eventsOf(header.profile, events),
+    ],
     bounds: { acceptors, ...bounds },
     expectedVerdict: verdict ?? (firstViolation === undefined ? 'conforms' : 'unsafe'),
     ...(firstViolation !== undefined && { firstViolation }),

@@ -52,7 +52,7 @@ const HEADER: TraceHeader = {
   complete: EVENT_KINDS,
 };
 
-const FAST_BALLOT_START = ['c1 propose x', 'c1 propose y', 'p1 accept 1 any'];
+const FAST_BALLOT_START = ['c1 propose x', 'c1 propose y', 'p1 accept 1 any=true'];
 const COLLISION = [
   ...FAST_BALLOT_START,
   'a1 accepted 1 x',
@@ -121,7 +121,7 @@ const EXAMPLES: readonly Example[] = [
       'a3 promise 2 1:y',
       'a4 promise 2 1:y',
       'a2 promise 2 1:x',
-      'p2 accept 2 any',
+      'p2 accept 2 any=true',
       'a1 accepted 2 y',
       'a2 accepted 2 y',
       'a3 accepted 2 y',

@@ -7,7 +7,7 @@ import type { Example } from './example.js';
 import { entriesOf, violating } from './example.js';
 import type { CorpusEntry } from './corpus.js';
 import { ACCEPTORS, LEADERS, nodesWith, SYNOD_HEADER } from './headers.js';
-import { CHOSEN_X, eventOf, VOTED_X } from './notation.js';
+import { CHOSEN_X, eventsOf, VOTED_X } from './notation.js';
 
 const KINDS = ['prepare', 'promise', 'accept', 'accepted', 'decided'];
 
@@ -23,7 +23,7 @@ const HEADER: TraceHeader = {
   complete: KINDS,
 };
 
-const events = (...lines: string[]): TraceEvent[] => lines.map(eventOf);
+const events = (...lines: string[]): TraceEvent[] => eventsOf('register', lines);
 
 const decidedEvent = (at: string, ballot: number, value: string): TraceEvent => ({
   at,

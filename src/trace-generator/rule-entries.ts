@@ -11,7 +11,7 @@ import { logHeader, SYNOD_HEADER } from './headers.js';
 import type { HiddenExample } from './hidden-examples.js';
 import { HIDDEN_EXAMPLES } from './hidden-examples.js';
 import { LOG_EXAMPLES } from './log-examples.js';
-import { eventOf } from './notation.js';
+import { eventsOf } from './notation.js';
 import type { RuleExample } from './rule-examples.js';
 import { RULE_EXAMPLES } from './rule-examples.js';
 import { multiForm, partialForm, perNodeForms, withNodeIndices } from './rule-forms.js';
@@ -71,7 +71,7 @@ export const ruleEntries = (): CorpusEntry[] => [
  */
 export function hiddenEntry(example: HiddenExample): CorpusEntry {
   const { id, rule, complete, lines, line, order = 'total', verdict, explanation } = example;
-  const events = lines.map(eventOf);
+  const events = eventsOf('synod', lines);
   return entryOf(
     {
       id,

@@ -192,7 +192,7 @@ export const RULE_EXAMPLES: readonly RuleExample[] = [
       'a2 promise 2 1:x',
       'a3 promise 2',
     ],
-    breaks: [...CHOSEN_X, 'a2 crash', 'a2 restart none', 'p2 prepare 2', 'a3 promise 2'],
+    breaks: [...CHOSEN_X, 'a2 crash', 'a2 restart []', 'p2 prepare 2', 'a3 promise 2'],
     line: 9,
     verdict: 'unsafe',
     because:

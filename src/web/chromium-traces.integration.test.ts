@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { buildHeader } from '../testing/traces.js';
 import type { OpenedPage } from './testing/chromium.nodejs.js';
 import {
   PAGE_PATH,
@@ -16,22 +17,18 @@ const SCRIPT_INJECTION =
   '</script><script>window.hit=1</script><img src=x onerror="window.hit=1"><svg onload="window.hit=1">';
 
 const headerLine = (headerFields: object = {}): string =>
-  JSON.stringify({
-    format: 'paxos-trace',
-    version: '1.0',
-    id: 'large',
-    profile: 'synod',
-    nodes: ['a1', 'a2', 'a3']
-      .map((id) => ({ id, roles: ['acceptor'] }))
-      .concat({ id: 'p1', roles: ['leader'] }),
-    quorums: { kind: 'majority' },
-    ballots: { kind: 'integer' },
-    order: 'total',
-    complete: [],
-    durable: 'before-send',
-    source: { implementation: 'a test' },
-    ...headerFields,
-  });
+  JSON.stringify(
+    buildHeader({
+      version: '1.0',
+      id: 'large',
+      nodes: ['a1', 'a2', 'a3']
+        .map((id) => ({ id, roles: ['acceptor'] }))
+        .concat({ id: 'p1', roles: ['leader'] }),
+      complete: [],
+      source: { implementation: 'a test' },
+      ...headerFields,
+    }),
+  );
 
 /**
  * Returns a trace of `lineCount` events that consists of prepares and promises, except that line

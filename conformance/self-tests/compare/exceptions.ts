@@ -261,10 +261,10 @@ const decidedSlots = (first: number, last: number): string =>
 const REPLICAS = { complete: [...PAXOS_KINDS, 'applied', 'snapshot'], noop: 'noop' };
 const logOf = (second: string): string =>
   `${ELECTED}; ${chosen('x')}; ${chosen(`${second}@2`)}; ${chosen('z@3')}`;
-const APPLIED_ALL = `${logOf('y')}; n2 applied x; n2 applied y@2; n2 applied z@3`;
+const APPLIED_ALL = `${logOf('y')}; n2 applied 1 x; n2 applied 2 y; n2 applied 3 z`;
 const TWO_READS = 'n1 read; n1 read upto=2; n1 read; n1 read upto=1';
 const REQUESTED_XYZ = 'n1 propose value=x op=a; n1 propose value=y op=b; n1 propose value=z op=c';
-const LEFT_OUT_2 = `${REQUESTED_XYZ}; n1 applied x; n1 applied z@3; n2 applied x; n2 applied z@3`;
+const LEFT_OUT_2 = `${REQUESTED_XYZ}; n1 applied 1 x; n1 applied 3 z; n2 applied 1 x; n2 applied 3 z`;
 const commands = (second: string): string =>
   `${ELECTED}; ${chosen('x', ' ops=[a]')}; ${chosen('x@2', ` ops=[${second}]`)};
   ${chosen('z@3', ' ops=[c]')}; n1 executed slot=1 op=a; n1 executed slot=3 op=c`;
@@ -310,11 +310,11 @@ const LOGS: Exception[] = [
     name: 'omitted-noop',
     profiles: MULTI,
     header: REPLICAS,
-    correct: `${logOf('noop')}; n2 applied x; n2 applied z@3`,
+    correct: `${logOf('noop')}; n2 applied 1 x; n2 applied 3 z`,
     twins: {
-      'leaves out a command': `${logOf('y')}; n2 applied x; n2 applied z@3`,
+      'leaves out a command': `${logOf('y')}; n2 applied 1 x; n2 applied 3 z`,
       'takes a slot for a no-op before it is chosen': `${CHOSEN_X}; n1 accept 1 noop@2;
-        ${chosen('z@3')}; n2 applied x; n2 applied z@3`,
+        ${chosen('z@3')}; n2 applied 1 x; n2 applied 3 z`,
     },
   },
   {
@@ -330,7 +330,7 @@ const LOGS: Exception[] = [
     header: { complete: ['propose', 'applied', 'snapshot', 'restart'] },
     correct: LEFT_OUT_2,
     twins: {
-      'one replica loses a command': `${LEFT_OUT_2}; n3 applied x; n3 applied y@2`,
+      'one replica loses a command': `${LEFT_OUT_2}; n3 applied 1 x; n3 applied 2 y`,
       'all replicas lose an acknowledged command': `${LEFT_OUT_2}; n1 returned op=b slot=2`,
       'all replicas lose a command': {
         run: LEFT_OUT_2,
@@ -342,18 +342,18 @@ const LOGS: Exception[] = [
     name: 'older snapshot',
     profiles: MULTI,
     header: REPLICAS,
-    correct: `${APPLIED_ALL}; n2 snapshot upto=1 installed=true; n2 applied y@2; n2 applied z@3`,
+    correct: `${APPLIED_ALL}; n2 snapshot upto=1 installed=true; n2 applied 2 y; n2 applied 3 z`,
     twins: {
       'keeps its position': {
-        run: 'n2 applied x; n2 applied y@2; n2 snapshot upto=1 installed=true; n2 applied z@3',
+        run: 'n2 applied 1 x; n2 applied 2 y; n2 snapshot upto=1 installed=true; n2 applied 3 z',
         header: { complete: ['applied', 'snapshot', 'restart'] },
       },
       'keeps its position, and logs votes': {
-        run: `${APPLIED_ALL}; n2 snapshot upto=1 installed=true; ${chosen('w@4')}; n2 applied w@4`,
+        run: `${APPLIED_ALL}; n2 snapshot upto=1 installed=true; ${chosen('w@4')}; n2 applied 4 w`,
         passesBecause: 'the snapshot may have reached only the acceptor; a result would tell',
       },
       'keeps its state': {
-        run: `${APPLIED_ALL}; n2 snapshot upto=1 installed=true; n2 applied y@2; n2 applied z@3`,
+        run: `${APPLIED_ALL}; n2 snapshot upto=1 installed=true; n2 applied 2 y; n2 applied 3 z`,
         passesBecause: 'the state is not logged; a result or a snapshot with a value would tell',
       },
     },
@@ -362,10 +362,10 @@ const LOGS: Exception[] = [
     name: 'unlogged snapshot',
     profiles: MULTI,
     header: { complete: [...PAXOS_KINDS, 'applied'] },
-    correct: `${APPLIED_ALL}; n3 applied x; n3 applied z@3`,
+    correct: `${APPLIED_ALL}; n3 applied 1 x; n3 applied 3 z`,
     twins: {
       'leaves out a command': {
-        run: `${APPLIED_ALL}; n3 applied x; n3 applied z@3`,
+        run: `${APPLIED_ALL}; n3 applied 1 x; n3 applied 3 z`,
         passesBecause: 'it may have installed a snapshot; logged snapshots would tell',
       },
     },
@@ -374,12 +374,12 @@ const LOGS: Exception[] = [
     name: 'replay after a restart',
     profiles: MULTI,
     header: REPLICAS,
-    correct: `${APPLIED_ALL}; n2 crash; n2 restart; n2 applied x; n2 applied y@2`,
+    correct: `${APPLIED_ALL}; n2 crash; n2 restart; n2 applied 1 x; n2 applied 2 y`,
     twins: {
-      'replays without a restart': `${APPLIED_ALL}; n2 applied x`,
-      'skips a slot in the replay': `${APPLIED_ALL}; n2 crash; n2 restart; n2 applied x; n2 applied z@3`,
+      'replays without a restart': `${APPLIED_ALL}; n2 applied 1 x`,
+      'skips a slot in the replay': `${APPLIED_ALL}; n2 crash; n2 restart; n2 applied 1 x; n2 applied 3 z`,
       'replays onto its stored state': {
-        run: `${APPLIED_ALL}; n2 crash; n2 restart; n2 applied x; n2 applied y@2`,
+        run: `${APPLIED_ALL}; n2 crash; n2 restart; n2 applied 1 x; n2 applied 2 y`,
         passesBecause: 'the state is not logged; a result or a snapshot with a value would tell',
       },
     },
@@ -544,7 +544,8 @@ const OTHER_PROFILES: Exception[] = [
 ];
 
 const REBOOT = 'n1 crash; n1 restart';
-const RIVALS = 'n1 prepare 1; n2 prepare 1; n1 promise 1 >n1; n2 promise 1 >n2; n3 promise 1 >n1';
+const RIVALS =
+  'n1 prepare 1; n2 prepare 1; n1 promise 1 to=n1; n2 promise 1 to=n2; n3 promise 1 to=n1';
 
 const BALLOTS: Exception[] = [
   {
@@ -571,7 +572,7 @@ const BALLOTS: Exception[] = [
     header: { version: '1.9', ballots: { kind: 'integer', shared: true } },
     correct: `${RIVALS}; n1 accept 1 x`,
     twins: {
-      'promises a ballot twice': `${RIVALS}; n3 promise 1 >n2`,
+      'promises a ballot twice': `${RIVALS}; n3 promise 1 to=n2`,
       'counts the promises for its rival': `${RIVALS}; n2 accept 1 y`,
     },
   },

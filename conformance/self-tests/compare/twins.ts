@@ -1,6 +1,5 @@
 /** Writes the runs of exceptions.ts as trace files, in each of their profiles and in both orders. */
-import { eventsOf as wholeLogEventsOf } from '../../../src/check/profiles/whole-log/testing/scripts.js';
-import { eventOf } from '../../../src/check/testing/outcomes.js';
+import { eventsOf } from '../../../src/trace-generator/notation.js';
 import { filesOf, textOf } from '../erasure/cases.js';
 import type { Order, Run, RunEvent } from '../erasure/run.js';
 import { ORDERS } from '../erasure/run.js';
@@ -55,8 +54,8 @@ function runOf(profile: string, { run, header, omits = [] }: Script, sharedHeade
     key === 'slot' && profile !== 'multi' ? undefined : value;
   const events =
     profile === 'whole-log'
-      ? wholeLogEventsOf(run)
-      : (JSON.parse(JSON.stringify(run.split(/;\s+/).map(eventOf), dropSlot)) as RunEvent[]);
+      ? eventsOf(profile, run)
+      : (JSON.parse(JSON.stringify(eventsOf('multi', run), dropSlot)) as RunEvent[]);
   return {
     header: {
       format: 'paxos-trace',

@@ -4,7 +4,7 @@ import {
   SIMULATED_BUGS,
   simulateRun,
 } from '../../../src/check/profiles/whole-log/testing/simulator.js';
-import { RECONSTRUCTED_KINDS } from '../../../src/check/profiles/whole-log/testing/scripts.js';
+import { RECONSTRUCTED_KINDS } from '../../../src/testing/traces.js';
 import type { Run, RunEvent, RunGenerator, RunSource } from './run.js';
 
 type Protocol = Omit<SimulationOptions, 'ids' | 'bug'>;

@@ -5,7 +5,7 @@ import { propertyNamed } from '../../../model/properties/invariants.js';
 import type { StepInvariant } from '../../../model/properties/properties.js';
 import { proposalContext } from '../../../model/synod.js';
 import { storedCorpus } from '../../testing/stored.nodejs.js';
-import { eventOf } from '../../trace-generator/notation.js';
+import { eventOf, eventsOf } from '../../trace-generator/notation.js';
 import { ruleEntries } from '../../trace-generator/rule-entries.js';
 import type { CheckResult } from '../pipeline.js';
 import { check } from '../testing/harness.js';
@@ -16,7 +16,7 @@ const checkLines = (complete: readonly string[], ...texts: string[]): CheckResul
     header: { ...ruleEntries()[0]!.lines[0], complete: [...complete] },
     headerLine: 1,
     warnings: [],
-    events: texts.map((text, index) => ({ event: eventOf(text), line: index + 2 })),
+    events: texts.map((text, index) => ({ event: eventOf('synod', text), line: index + 2 })),
   });
 
 const OneVotePerBallot = propertyNamed('OneVotePerBallot') as StepInvariant;
@@ -97,9 +97,9 @@ describe('a restarted leader that reuses its ballot [ballot-owned]', () => {
   ];
   const checkAfterRestart = (...texts: string[]): CheckResult => {
     const events = [
-      ...priorHistory.map(eventOf),
+      ...eventsOf('synod', priorHistory),
       { at: 'p1', kind: 'restart' } as const,
-      ...texts.map(eventOf),
+      ...eventsOf('synod', texts),
     ];
     return check({
       file: 'test.ndjson',

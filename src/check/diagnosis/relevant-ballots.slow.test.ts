@@ -14,7 +14,7 @@ const traceOf = (texts: readonly string[]): Trace => ({
   header: { ...ruleEntries()[0]!.lines[0], complete: ['promise', 'accept', 'accepted'] },
   headerLine: 1,
   warnings: [],
-  events: texts.map((text, index) => ({ event: eventOf(text), line: index + 2 })),
+  events: texts.map((text, index) => ({ event: eventOf('synod', text), line: index + 2 })),
 });
 
 /** Returns the events of `count` ballots in which a1 and a2 choose x while a3 is down. */

@@ -1,5 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { traceIn } from '../../testing/stored.nodejs.js';
+import { buildHeader, colocated } from '../../testing/traces.js';
+import type { TraceHeader } from '../../trace/wire/wire.js';
 import type { Trust } from '../evidence/types.js';
 import { checkNodeLogs, checkTrace, toNodeLogs } from '../pipeline.js';
 import { describeCheck } from '../../report/check/check-report.js';
@@ -38,22 +40,16 @@ function eventsOf(profile: string, rounds: readonly Round[]): Event[] {
 }
 
 function traceOf(profile: string, events: readonly Event[], fields: object = {}) {
-  const header = {
-    format: 'paxos-trace',
+  const header = buildHeader({
     version: '1.6',
-    profile,
+    profile: profile as TraceHeader['profile'],
     since: 0,
-    nodes: nodesIn('1234').map((id) => ({ id, roles: ['acceptor', 'leader', 'learner'] })),
-    quorums: { kind: 'majority' },
+    nodes: colocated(nodesIn('1234')),
     ...(profile === 'whole-log' && { stamp: 'entry' }),
     ...(profile === 'fast' && { fastQuorums: { kind: 'flexible', phase1: 3, phase2: 4 } }),
-    order: 'total',
-    ballots: { kind: 'integer' },
-    source: { implementation: 'test' },
     complete: ['prepare', 'promise', 'accept', 'accepted', 'chosen', 'restart'],
-    durable: 'before-send',
     ...fields,
-  };
+  });
   const lines = [header, ...events].map((line) => `${JSON.stringify(line)}\n`);
   return traceIn(new TextEncoder().encode(lines.join('')));
 }

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { buildHeader, colocated } from '../../testing/traces.js';
 import type { MapProvenance } from '../../trace/provenance.js';
 import type { Trace } from '../../trace/trace.js';
 import type { TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
@@ -8,19 +9,15 @@ import type { Trust } from './types.js';
 
 const NODES = ['a', 'b', 'c'];
 
-const headerOf = (fields: object = {}): TraceHeader => ({
-  format: 'paxos-trace',
-  version: '1.2',
-  profile: 'multi',
-  nodes: NODES.map((id) => ({ id, roles: ['acceptor', 'leader', 'learner'] })),
-  quorums: { kind: 'majority' },
-  ballots: { kind: 'integer' },
-  order: 'per-node',
-  complete: ['promise', 'accept', 'accepted'],
-  durable: 'before-send',
-  source: { implementation: 'by hand' },
-  ...fields,
-});
+const headerOf = (fields: object = {}): TraceHeader =>
+  buildHeader({
+    version: '1.2',
+    profile: 'multi',
+    nodes: colocated(NODES),
+    order: 'per-node',
+    complete: ['promise', 'accept', 'accepted'],
+    ...fields,
+  });
 
 const traceOf = (header: TraceHeader, events: readonly object[], file = 'log'): Trace => ({
   file,

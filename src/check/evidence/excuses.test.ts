@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { checkAll } from '../../library/check.js';
+import { buildHeader, colocated } from '../../testing/traces.js';
 import type { TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
 
 const NODES = ['a', 'b', 'c', 'd', 'e'];
@@ -11,20 +12,14 @@ async function outcomeOf(
   fields: Partial<TraceHeader>,
   limits = {},
 ): Promise<string> {
-  const header: TraceHeader = {
-    format: 'paxos-trace',
+  const header = buildHeader({
     version: '1.6',
     profile: 'multi',
-    nodes: NODES.map((id) => ({ id, roles: ['leader', 'acceptor', 'learner'] })),
-    quorums: { kind: 'majority' },
-    ballots: { kind: 'integer' },
-    order: 'total',
+    nodes: colocated(NODES),
     complete: ['promise', 'accept', 'accepted', 'applied', 'snapshot'],
-    durable: 'before-send',
     noop: 'no-op',
-    source: { implementation: 'by hand' },
     ...fields,
-  };
+  });
   const lines =
     header.order === 'total'
       ? events

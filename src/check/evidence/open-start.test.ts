@@ -1,22 +1,17 @@
 import { describe, expect, test } from 'vitest';
 import { checkAll } from '../../library/check.js';
 import { describeCheck } from '../../report/check/check-report.js';
-import type { TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
+import { buildHeader, colocated } from '../../testing/traces.js';
+import type { TraceEvent } from '../../trace/wire/wire.js';
 import { checkWithBlindSpots } from '../testing/harness.js';
 import type { CheckResult } from '../types/result.js';
 
-const header: TraceHeader = {
-  format: 'paxos-trace',
+const header = buildHeader({
   version: '1.1',
   profile: 'multi',
-  nodes: ['a', 'b', 'c'].map((id) => ({ id, roles: ['leader', 'acceptor', 'learner'] })),
-  quorums: { kind: 'majority' },
-  ballots: { kind: 'integer' },
-  order: 'total',
+  nodes: colocated(['a', 'b', 'c']),
   complete: ['promise', 'accepted', 'decided'],
-  durable: 'before-send',
-  source: { implementation: 'by hand' },
-};
+});
 
 const checkLines = (
   lines: readonly TraceEvent[],

@@ -1,21 +1,15 @@
 import { describe, expect, test } from 'vitest';
 import { describeCheck } from '../../report/check/check-report.js';
-import type { TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
+import { buildHeader } from '../../testing/traces.js';
+import type { TraceEvent } from '../../trace/wire/wire.js';
 import type { CheckResult } from '../types/result.js';
 import { checkWithBlindSpots } from '../testing/harness.js';
 
-const header: TraceHeader = {
-  format: 'paxos-trace',
+const header = buildHeader({
   version: '1.0',
-  profile: 'synod',
   nodes: ['a', 'b', 'c'].map((id) => ({ id, roles: ['acceptor', 'learner'] })),
-  quorums: { kind: 'majority' },
-  ballots: { kind: 'integer' },
-  order: 'total',
   complete: ['promise', 'accepted', 'decided'],
-  durable: 'before-send',
-  source: { implementation: 'by hand' },
-};
+});
 
 /**
  * Checks a trace with two votes for one value, followed by a decision for a possibly different

@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { checkAll } from '../../library/check.js';
 import { describeCheck } from '../../report/check/check-report.js';
+import { buildHeader, colocated } from '../../testing/traces.js';
 import type { Trace } from '../../trace/trace.js';
 import type { TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
 import { writeTrace } from '../../trace/write.js';
@@ -56,21 +57,16 @@ describe.each(['multi', 'whole-log'] as const)(
         const events = allEvents.filter(({ at }) => at === node);
         return {
           file: node,
-          header: {
-            format: 'paxos-trace',
+          header: buildHeader({
             version: '1.6',
             profile,
             ...(!isMulti && { stamp: 'entry' }),
-            nodes: nodes.map((id) => ({ id, roles: ['leader', 'acceptor', 'learner'] })),
-            quorums: { kind: 'majority' },
-            ballots: { kind: 'integer' },
+            nodes: colocated(nodes),
             order: 'per-node',
             complete: ['promise', 'accept', 'accepted'],
-            durable: 'before-send',
-            source: { implementation: 'by hand' },
             ...(hasCounts && { events: events.length }),
             ...header,
-          },
+          }),
           headerLine: 1,
           warnings: [],
           events: events.map((event, i) => ({ event: { ...event, i }, line: i + 2 })),

@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { eventsOf } from '../../trace-generator/notation.js';
 import type { TraceEvent } from '../../trace/wire/wire.js';
 import type { CheckerHeader } from '../checker.js';
 import { createChecker } from '../checker.js';
@@ -447,37 +448,27 @@ test.each([2, 3])('a promise needs no floor only if all 3 nodes decided (%i did)
   expect(isAccepted && precheck.summary()).toEqual(count === 3 && checkFully(header, events));
 });
 
-const ELECTED = 'n1 promise, n1 prepare, n2 promise';
-const CHOSEN = 'n1 promise, n2 promise, n1 accepted, n1 accept, n2 accepted, n2 decided';
+const ELECTED = 'n1 promise 1; n1 prepare 1; n2 promise 1';
+const CHOSEN =
+  'n1 promise 1; n2 promise 1; n1 accepted 1 x; n1 accept 1 x; n2 accepted 1 x; n2 decided x ballot=1';
 
 test.each([
-  ['a log', 'n1 promise, n2 promise'],
-  ['a log', 'n1 promise, n2 prepare'],
-  ['a log with pairs as ballots', 'n2 promise'],
-  ['a log', 'n1 promise, n1 prepare, n1 accepted'],
-  ['a log', `${ELECTED}, n2 accepted`],
-  ['a log', `${ELECTED}, n1 accepted 1 unrequested`],
-  ['a log', `${ELECTED}, n1 accepted, n2 accepted`],
-  ['a log', `${ELECTED}, n1 accepted, n1 accept 1 noop`],
-  ['a log', `${ELECTED}, n1 crash, n1 restart, n1 accepted`],
-  ['a log without prepares', `${CHOSEN}, n1 promise 2, n2 promise 2, n1 accepted 2`],
+  ['a log', 'n1 promise 1; n2 promise 1'],
+  ['a log', 'n1 promise 1; n2 prepare 1'],
+  ['a log with pairs as ballots', 'n2 promise [1,n1]'],
+  ['a log', 'n1 promise 1; n1 prepare 1; n1 accepted 1 x'],
+  ['a log', `${ELECTED}; n2 accepted 1 x`],
+  ['a log', `${ELECTED}; n1 accepted 1 unrequested`],
+  ['a log', `${ELECTED}; n1 accepted 1 x; n2 accepted 1 x`],
+  ['a log', `${ELECTED}; n1 accepted 1 x; n1 accept 1 noop`],
+  ['a log', `${ELECTED}; n1 crash; n1 restart; n1 accepted 1 x`],
+  ['a log without prepares', `${CHOSEN}; n1 promise 2 1:x; n2 promise 2 1:x; n1 accepted 2 x`],
 ])('in %s, leaves the last of these steps to the checker: %s', (name, steps) => {
   const setup = SETUPS[name]!;
   const precheck = precheckFactoryFor(headerOf(setup))!();
-  const answers = ['n1 propose', ...steps.split(', ')].map((step) => {
-    const [at, kind, counter = '1', value = 'x'] = step.split(' ');
-    const ballot = setup.hasPairs ? [Number(counter), 'n1'] : Number(counter);
-    const vote = { ballot, slot: 1, value };
-    const fields: Record<string, Fields> = {
-      propose: { value },
-      prepare: { ballot },
-      promise: { ballot, votes: counter === '1' ? [] : [{ ...vote, ballot: 1 }] },
-      accept: vote,
-      accepted: vote,
-      decided: vote,
-    };
-    return precheck.accepts({ at, kind, ...fields[kind!] } as TraceEvent);
-  });
+  const answers = eventsOf('multi', `n1 propose value=x; ${steps}`).map((event) =>
+    precheck.accepts(event),
+  );
   expect(answers.indexOf(false)).toBe(answers.length - 1);
 });
 

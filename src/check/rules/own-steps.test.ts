@@ -7,7 +7,7 @@ const ELECTED = ['n2 promise 1', 'n2 prepare 1', 'n1 promise 1'];
 const VOTED_X = [...ELECTED, 'n2 accepted 1 x', 'n2 accept 1 x'];
 const DECIDED_X = [...VOTED_X, 'n1 accepted 1 x', 'n2 decided x'];
 const TAKEOVER = ['n3 promise 3', 'n3 prepare 3', 'n2 promise 3 1:x'];
-const CHOICE_IN_3 = ['n3 accepted 3 x', 'n3 accept 3 x', 'n1 accepted 3 x', 'n3 chosen 3 x'];
+const CHOICE_IN_3 = ['n3 accepted 3 x', 'n3 accept 3 x', 'n1 accepted 3 x', 'n3 chosen x ballot=3'];
 const WITH_OR_WITHOUT_PREPARES = [[], ['prepare']];
 
 const round = (slot: number): string[] =>
@@ -91,9 +91,7 @@ describe('a leader that stores before it sends', () => {
     ]));
 
   it('keeps its pair ballot in the search for unlogged events', async () => {
-    const run = [...DECIDED_X, 'n3 promise ballot=[2,n3]'].map((step) =>
-      step.replace(' 1', ' ballot=[1,n2]'),
-    );
+    const run = [...DECIDED_X, 'n3 promise [2,n3]'].map((step) => step.replace(' 1', ' [1,n2]'));
     expect(
       await outcomesOf(run, [['accept'], ['accepted']], undefined, { ballots: { kind: 'pair' } }),
     ).toEqual(['conforms']);
@@ -133,7 +131,7 @@ describe('a node that does not lead the ballot', () => {
   it.each(
     Object.entries({
       'another node promises too': ['n1 promise 3 1:x', 'n3 promise 3'],
-      'it answers another node': ['n3 promise 3 >n1'],
+      'it answers another node': ['n3 promise 3 to=n1'],
       'the leader prepares only other slots': ['n1 prepare 3 slot=5', 'n3 promise 3 slot=6'],
     }),
   )('needs a prepare if %s [promise-has-prepare]', async (_, steps) =>
@@ -157,12 +155,9 @@ describe('a node that does not lead the ballot', () => {
 
   it('is told apart by the owner that the ballot names', async () => {
     const check = (owner: string) =>
-      outcomesOf(
-        ['n1 accepted ballot=[1,n1] x', `n1 accepted ballot=[1,${owner}] x@2`],
-        [[]],
-        undefined,
-        { ballots: { kind: 'pair' } },
-      );
+      outcomesOf(['n1 accepted [1,n1] x', `n1 accepted [1,${owner}] x@2`], [[]], undefined, {
+        ballots: { kind: 'pair' },
+      });
     expect(await check('n1')).toEqual(['conforms']);
     expect(await check('n2')).toEqual(['vote-has-proposal']);
   });
@@ -180,7 +175,7 @@ describe('a shared ballot', () => {
     expect(await check([...DECIDED_X, 'n3 accepted 1 x'])).toEqual(['conforms']));
 
   it('is not won with the promises of its rival, where their order shows them [accept-has-quorum]', async () =>
-    expect(await check(['n2 promise 1 >n3', ...DECIDED_X.slice(1)])).toEqual([
+    expect(await check(['n2 promise 1 to=n3', ...DECIDED_X.slice(1)])).toEqual([
       'accept-has-quorum',
       'conforms',
     ]));

@@ -1,11 +1,12 @@
 /** Leaders that compete for shared ballots, in both orders, alone and in a replicated log. */
 import { describe, expect, it } from 'vitest';
-import type { TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
+import { buildHeader, buildNodeTraces, buildTrace, colocated } from '../../testing/traces.js';
+import { eventsOf } from '../../trace-generator/notation.js';
+import type { TraceHeader } from '../../trace/wire/wire.js';
 import { createChecker } from '../checker.js';
 import { CausalHorizon } from '../evidence/horizon.js';
 import { checkNodeLogs, checkTrace, toNodeLogs } from '../pipeline.js';
 import { createPrecheckFactory, exceptionsIn } from '../precheck/precheck.js';
-import { eventsOf, traceBuilder } from '../profiles/whole-log/testing/scripts.js';
 import { OMISSIONS, outcomesOf } from '../testing/outcomes.js';
 import type { CheckResult } from '../types/result.js';
 
@@ -42,16 +43,16 @@ describe('a shared ballot [ballot-owned]', () => {
   });
 
   it.each([
-    ['names it', `${CONTEST}; n2 promise 2 >n3; n2 promise 2 >n3; ${WIN}`],
+    ['names it', `${CONTEST}; n2 promise 2 to=n3; n2 promise 2 to=n3; ${WIN}`],
     ['had no rival', `n3 prepare 2; n3 promise 2; n2 promise 2; n2 promise 2; ${WIN}`],
   ])('may be promised again to a leader that %s', async (_, run) =>
     expect(await outcomes(run)).toEqual(['conforms']),
   );
 
   it.each([
-    ['to a rival', 'n2 promise 2 >n3; n2 promise 2 >n1'],
+    ['to a rival', 'n2 promise 2 to=n3; n2 promise 2 to=n1'],
     ['to an unnamed leader', 'n2 promise 2; n2 promise 2'],
-    ['after a promise to an unnamed leader', 'n2 promise 2; n2 promise 2 >n3'],
+    ['after a promise to an unnamed leader', 'n2 promise 2; n2 promise 2 to=n3'],
     ['after a restart', 'n2 promise 2; n2 crash; n2 restart; n2 promise 2'],
   ])('must not be promised again %s, even if only one leader proposes', async (_, promises) =>
     expect(await outcomes(`${CONTEST}; ${promises}; ${WIN}`, [[], ['prepare']])).toEqual([
@@ -62,7 +63,7 @@ describe('a shared ballot [ballot-owned]', () => {
   it('may have been promised to a later rival, unless the order is total', async () => {
     const run = `n3 prepare 2; n3 promise 2; n2 promise 2; n2 promise 2; ${WIN}; n1 decided x; n1 prepare 2`;
     expect(await outcomes(run)).toEqual(['conforms', 'inconclusive ballot-owned n2']);
-    expect(await outcomes(run.replaceAll('n2 promise 2', '$& >n3'))).toEqual(['conforms']);
+    expect(await outcomes(run.replaceAll('n2 promise 2', '$& to=n3'))).toEqual(['conforms']);
   });
 
   it('may have a rival if prepares can be missing', async () => {
@@ -94,7 +95,7 @@ describe('the leader of a shared ballot', () => {
   it('cannot count a promise that names a rival [accept-has-quorum]', async () =>
     expect(
       await outcomes(
-        'n1 prepare 2; n3 prepare 2; n3 promise 2; n2 promise 2 >n1; n3 accept 2 x; n1 crash; n2 crash',
+        'n1 prepare 2; n3 prepare 2; n3 promise 2; n2 promise 2 to=n1; n3 accept 2 x; n1 crash; n2 crash',
       ),
     ).toEqual(['inconclusive accept-has-quorum n3']));
 
@@ -129,18 +130,16 @@ describe('a replicated log with shared ballots', () => {
   const COMPLETE = ['prepare', 'promise', 'accept', 'accepted', 'decided'];
 
   async function outcomesIn(script: string, fields: Partial<TraceHeader> = {}): Promise<string[]> {
-    const events = eventsOf(script);
-    const traceOf = traceBuilder(NODES, {
+    const runHeader = buildHeader({
+      nodes: colocated(NODES),
       profile: 'multi',
       complete: COMPLETE,
       ...SHARED,
       ...fields,
     });
-    const eventsAt = (node: string): TraceEvent[] =>
-      events.filter(({ at }) => at === node).map((event, i) => ({ ...event, i }));
-    const logs = toNodeLogs(NODES.map((node) => traceOf(node, 'per-node', eventsAt(node))));
+    const logs = toNodeLogs(buildNodeTraces(runHeader, script));
     const results = [
-      checkTrace(traceOf('run', 'total', events), 'log'),
+      checkTrace(buildTrace(runHeader, script), 'log'),
       await checkNodeLogs(logs, 'log'),
     ];
     return [...new Set(results.map(describeResult))];
@@ -253,12 +252,15 @@ describe('a replicated log with shared ballots', () => {
   ])(
     'with shared = %s, a promise proves that its node outlived a prepare: %s',
     (shared, expected) => {
-      const { header } = traceBuilder(NODES, { ballots: { kind: 'integer', shared } })(
-        'run',
-        'per-node',
-        [],
+      const header = buildHeader({
+        profile: 'whole-log',
+        order: 'per-node',
+        ballots: { kind: 'integer', shared },
+      });
+      const [prepare, answer] = eventsOf(
+        'multi',
+        `n1 prepare ballot=2 i=0; ${promise('n2', 'i=0')}`,
       );
-      const [prepare, answer] = eventsOf(`n1 prepare ballot=2 i=0; ${promise('n2', 'i=0')}`);
       const horizon = new CausalHorizon(header);
       horizon.recordAnswer(answer!);
       horizon.recordLeaderMessage(prepare!);
@@ -285,7 +287,7 @@ describe('the declaration', () => {
       complete: ['propose'],
       ballots: { kind: 'integer', shared },
     };
-    const { header } = traceBuilder(['n1'], fields as Partial<TraceHeader>)('run', 'total', []);
+    const header = buildHeader({ nodes: colocated(['n1']), ...(fields as Partial<TraceHeader>) });
     expect(createPrecheckFactory(header, {}) === undefined).toBe(shared);
   });
 

@@ -189,7 +189,7 @@ describe('a vote for a chosen value below a promise [promise-kept]', () => {
   it.each(
     Object.entries({
       'has decided it': [...PAST, DECISION, VOTE],
-      'applies it next': [...PAST, VOTE, 'n1 applied x'],
+      'applies it next': [...PAST, VOTE, 'n1 applied 1 x'],
       'has installed a snapshot of it': [
         ...PAST,
         'n1 snapshot upto=1 installed=true',
@@ -404,7 +404,7 @@ describe('a stored entry in a longer history', () => {
 
   it('is no proposal if its ballot 0 names the node', async () => {
     const run = [...DECIDED_X, ...CAMPAIGN, 'n1 accepted 0 x', 'n1 decided x'].map((step) =>
-      step.replace(/ ([03])/, ' ballot=[$1,n1]').replace(' 1', ' ballot=[1,n2]'),
+      step.replace(/ ([03])/, ' [$1,n1]').replace(' 1', ' [1,n2]'),
     );
     expect(await outcomesOf(run, [[]], undefined, { ballots: { kind: 'pair' } })).toEqual([
       'conforms',
@@ -427,7 +427,7 @@ describe('a stored entry in a longer history', () => {
       ...VOTED_X,
       ...CAMPAIGN,
       'n3 prepare 3',
-      'n2 promise 3 1:x >n3',
+      'n2 promise 3 1:x to=n3',
       'n1 accepted 1 x',
     ];
     const ballots = { kind: 'integer', shared: true } as const;

@@ -118,7 +118,7 @@ describe(`a report of an earlier vote for the same value [${RULE}]`, () => {
     'n2 accept 2 x',
     'n1 accepted 2 x',
     'n2 accepted 2 x',
-    'n2 decided 2 x',
+    'n2 decided x ballot=2',
   ];
   const REPORTS_FIRST_VOTE = ['n3 prepare 6', 'n1 promise 6 1:x', ...ADOPTS_X];
 
@@ -129,7 +129,13 @@ describe(`a report of an earlier vote for the same value [${RULE}]`, () => {
 
   it('conforms if the later vote is counted after the report', { tags: 'long' }, async () => {
     const again = votesAgain(' 1:x').slice(0, -1);
-    const run = [...CHOSEN_X, 'n1 decided x', ...again, ...REPORTS_FIRST_VOTE, 'n2 decided 2 x'];
+    const run = [
+      ...CHOSEN_X,
+      'n1 decided x',
+      ...again,
+      ...REPORTS_FIRST_VOTE,
+      'n2 decided x ballot=2',
+    ];
     expect(await outcomesOf(run, OMISSIONS)).toEqual(['conforms']);
   });
 

@@ -1,20 +1,14 @@
 import { describe, expect, it } from 'vitest';
+import { buildHeader, colocated } from '../../testing/traces.js';
 import type { TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
 import type { CheckResult } from '../testing/harness.js';
 import { checkWithBlindSpots } from '../testing/harness.js';
 
-const HEADER: TraceHeader = {
-  format: 'paxos-trace',
+const HEADER = buildHeader({
   version: '1.1',
-  profile: 'synod',
-  nodes: ['a', 'b', 'c'].map((id) => ({ id, roles: ['acceptor', 'leader', 'learner'] })),
-  quorums: { kind: 'majority' },
-  ballots: { kind: 'integer' },
-  order: 'total',
+  nodes: colocated(['a', 'b', 'c']),
   complete: ['promise', 'accept', 'accepted'],
-  durable: 'before-send',
-  source: { implementation: 'by hand' },
-};
+});
 
 const check = (events: readonly TraceEvent[], header: Partial<TraceHeader> = {}): CheckResult =>
   checkWithBlindSpots({

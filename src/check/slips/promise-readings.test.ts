@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { eventsOf, traceBuilder } from '../profiles/whole-log/testing/scripts.js';
+import { buildHeader, buildTrace, colocated } from '../../testing/traces.js';
 import { decisionsBesidePromise, promiseOfLogEnd } from './promise-readings.js';
 import type { Cause } from './reading.js';
 
@@ -7,10 +7,9 @@ const HISTORY = `n1 accepted ballot=1 slot=1 value="x"; n1 decided slot=1 value=
   n1 accepted ballot=1 slot=2 value="y"`;
 
 function fittingReadings(promises: string, rule: Cause['rule'] = 'promise-covers-slots') {
-  const trace = traceBuilder(['n1'], { profile: 'multi' })(
-    'run',
-    'total',
-    eventsOf(`${HISTORY}; ${promises}`),
+  const trace = buildTrace(
+    buildHeader({ nodes: colocated(['n1']), profile: 'multi' }),
+    `${HISTORY}; ${promises}`,
   );
   const cause = { rule, line: 5, at: 'n1', expected: '', because: [] };
   return [decisionsBesidePromise, promiseOfLogEnd].filter((read) =>
@@ -23,7 +22,7 @@ test.each([
   ['n1 promise 2 slot=1 votes=[]', [decisionsBesidePromise]],
   ['n1 promise 2 slot=1 votes=[]; n1 promise 3 votes=[]', []],
   ['n1 promise 2 floor=3 votes=[]', []],
-  ['n1 promise 2', []],
+  ['n1 promise ballot=2', []],
 ])('a reading must fit all that is omitted in: %s', (promises, readings) =>
   expect(fittingReadings(promises)).toEqual(readings),
 );

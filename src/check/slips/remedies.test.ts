@@ -3,10 +3,10 @@
  * Each remedy is carried out by hand, as a user would, and not by the reading that suggested it.
  */
 import { describe, expect, test } from 'vitest';
+import { buildHeader, buildNodeTraces, buildTrace, colocated } from '../../testing/traces.js';
 import type { TraceHeader } from '../../trace/wire/wire.js';
 import type { Trust } from '../evidence/types.js';
 import { checkTrace, toNodeLogs } from '../pipeline.js';
-import { eventsOf, traceBuilder } from '../profiles/whole-log/testing/scripts.js';
 import type { CheckResult } from '../types/result.js';
 import { checkLogsWithSlips, SLIP_IDS, withSlips } from './slips.js';
 
@@ -121,22 +121,16 @@ async function check(
   [trust, complete]: readonly [Trust, readonly string[]],
 ): Promise<CheckResult[]> {
   const text = script.replace(/<([^|]*)\|([^>]*)>/g, isCorrected ? '$2' : '$1');
-  const events = eventsOf(text.replace(/ +/g, ' '));
-  const traceOf = traceBuilder(NODES, {
+  const runHeader = buildHeader({
+    nodes: colocated(NODES),
     profile: 'multi',
     complete: [...complete],
     ...header,
     ...(isCorrected && declares),
   });
   const options = { explorations: { left: 0 } };
-  const trace = traceOf('run', 'total', events);
-  const logs = NODES.map((node) =>
-    traceOf(
-      node,
-      'per-node',
-      events.filter(({ at }) => at === node).map((event, i) => ({ ...event, i })),
-    ),
-  );
+  const trace = buildTrace(runHeader, text);
+  const logs = buildNodeTraces(runHeader, text);
   return [
     withSlips(checkTrace(trace, trust, options), trace, trust),
     await checkLogsWithSlips(toNodeLogs(logs), trust, options),

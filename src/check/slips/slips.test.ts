@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
+import { buildHeader, buildNodeTraces, buildTrace, colocated } from '../../testing/traces.js';
 import type { TraceHeader } from '../../trace/wire/wire.js';
 import { checkTrace, toNodeLogs } from '../pipeline.js';
-import { eventsOf, traceBuilder } from '../profiles/whole-log/testing/scripts.js';
 import type { AdapterFacts } from './reading.js';
 import { checkLogsWithSlips, withSlips } from './slips.js';
 
@@ -12,7 +12,10 @@ const MULTI: Partial<TraceHeader> = {
 };
 
 function slipsIn(script: string, header = MULTI, adapter?: AdapterFacts): string {
-  const trace = traceBuilder(NODES, header)('run', 'total', eventsOf(script));
+  const trace = buildTrace(
+    buildHeader({ profile: 'whole-log', nodes: colocated(NODES), ...header }),
+    script,
+  );
   const result = checkTrace(trace, 'harness', { explorations: { left: 0 } });
   const { slips = [], ...rest } = withSlips(result, trace, 'harness', adapter);
   expect(result.first).toBeDefined();
@@ -63,13 +66,7 @@ describe.each([
   test('is named', () => expect(slipsIn(script)).toBe(ids));
 
   test('is named in per-node logs', async () => {
-    const ownEvents = (node: string) =>
-      eventsOf(script)
-        .filter(({ at }) => at === node)
-        .map((event, i) => ({ ...event, i }));
-    const logs = toNodeLogs(
-      NODES.map((node) => traceBuilder(NODES, MULTI)(node, 'per-node', ownEvents(node))),
-    );
+    const logs = toNodeLogs(buildNodeTraces(buildHeader(MULTI), script));
     const { slips = [] } = await checkLogsWithSlips(logs, 'strict', { explorations: { left: 0 } });
     expect(slips.map(({ id }) => id).join()).toBe(ids);
   });
@@ -107,10 +104,9 @@ test.each([
   ['null', 'undeclared-noop'],
   ['"z"', undefined],
 ])('the unresolved value %s gets %s', (value, id) => {
-  const trace = traceBuilder(NODES, MULTI)(
-    'run',
-    'total',
-    eventsOf(`${elect()}; ${vote(value)}; ${vote('"x"', 2)}`),
+  const trace = buildTrace(
+    buildHeader({ nodes: colocated(NODES), ...MULTI }),
+    `${elect()}; ${vote(value)}; ${vote('"x"', 2)}`,
   );
   const { verdict, slips } = withSlips(checkTrace(trace, 'log'), trace, 'log');
   expect([verdict, slips?.[0]?.id]).toEqual(['inconclusive', id]);

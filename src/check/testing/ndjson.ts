@@ -1,24 +1,22 @@
 /** Writes generated logs as trace files. */
+import { buildHeader, colocated } from '../../testing/traces.js';
+import type { TraceHeader } from '../../trace/wire/wire.js';
 import type { GeneratedLog, LogEvent } from './log.js';
 import { NODES } from './log.js';
 
-export function headerOf(log: GeneratedLog): Record<string, unknown> {
-  return {
-    format: 'paxos-trace',
+export function headerOf(log: GeneratedLog): TraceHeader {
+  return buildHeader({
     version: '1.3',
     ...(log.id !== undefined && { id: log.id }),
     profile: log.profile,
     ...(log.profile === 'whole-log' && { stamp: 'entry' }),
-    nodes: NODES.map((id) => ({ id, roles: ['acceptor', 'leader', 'learner'] })),
-    quorums: { kind: 'majority' },
+    nodes: colocated(NODES),
     ...(log.profile === 'fast' && { fastQuorums: { kind: 'flexible', phase1: 2, phase2: 3 } }),
-    ballots: { kind: 'integer' },
     order: log.order,
-    complete: log.complete,
-    durable: 'before-send',
+    complete: [...log.complete],
     source: { implementation: 'simulator' },
     ...(log.isLossy && { 'x-log': lossyProvenance(log) }),
-  };
+  });
 }
 
 const lossyProvenance = ({ complete, events }: GeneratedLog): Record<string, unknown> => ({

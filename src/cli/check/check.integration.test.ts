@@ -5,6 +5,8 @@ import { gunzipSync, gzipSync } from 'node:zlib';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { CLI_MAIN, runPaxcheck } from '../../testing/cli.js';
 import { temporaryFolder } from '../../testing/temporary-folder.js';
+import { buildHeader } from '../../testing/traces.js';
+import { nodesWith } from '../../trace-generator/headers.js';
 import { TraceError } from '../../trace/parse/errors.js';
 import { shrinkCommand } from './shrink.js';
 import { UsageError } from '../../base/usage-error.js';
@@ -13,21 +15,12 @@ import { VERSION } from '../terminal/version.js';
 let folder = '';
 beforeAll(() => {
   folder = temporaryFolder();
-  const header = {
-    format: 'paxos-trace',
+  const header = buildHeader({
     version: '1.0',
-    profile: 'synod',
-    quorums: { kind: 'majority' },
-    ballots: { kind: 'integer' },
     order: 'per-node',
-    durable: 'before-send',
-    source: { implementation: 'by hand' },
-    nodes: [
-      ...['a1', 'a2', 'a3'].map((id) => ({ id, roles: ['acceptor'] })),
-      ...['p1', 'p2'].map((id) => ({ id, roles: ['leader'] })),
-    ],
+    nodes: [...nodesWith(['acceptor'], ['a1', 'a2', 'a3']), ...nodesWith(['leader'], ['p1', 'p2'])],
     complete: ['prepare', 'promise', 'accept', 'accepted'],
-  };
+  });
   const logs: Record<string, object[]> = {
     a1: [
       { kind: 'promise', ballot: 1, votes: [] },

@@ -7,20 +7,15 @@ import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { runPaxcheck } from '../../testing/cli.js';
 import { temporaryFolder } from '../../testing/temporary-folder.js';
+import { buildHeader } from '../../testing/traces.js';
 
-const HEADER = {
-  format: 'paxos-trace',
+const HEADER = buildHeader({
   version: '1.1',
   id: 'run',
   profile: 'multi',
-  nodes: ['n1', 'n2', 'n3'].map((id) => ({ id, roles: ['acceptor', 'leader', 'learner'] })),
-  quorums: { kind: 'majority' },
-  ballots: { kind: 'integer' },
   order: 'per-node',
   complete: ['accept', 'accepted'],
-  durable: 'before-send',
-  source: { implementation: 'test' },
-};
+});
 
 /**
  * Returns a node's log for a run in which n1 proposes in slots 0 to 2, and every node votes and

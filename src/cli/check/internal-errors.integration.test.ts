@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { CLI_MAIN, runPaxcheck, startPaxcheck } from '../../testing/cli.js';
 import { temporaryFolder } from '../../testing/temporary-folder.js';
+import { buildHeader } from '../../testing/traces.js';
 
 const folder = temporaryFolder();
 
@@ -24,20 +25,14 @@ const FAULT = writeFile(
 
 /** A trace in which one node decides two values, if they differ. */
 function trace(id: string, values: readonly string[], headerFields: object = {}): string {
-  const header = {
-    format: 'paxos-trace',
+  const header = buildHeader({
     version: '1.0',
     id,
     profile: 'multi',
     nodes: [{ id: 'n1', roles: ['leader', 'acceptor', 'learner'] }],
-    quorums: { kind: 'majority' },
-    ballots: { kind: 'integer' },
-    order: 'total',
     complete: [],
-    durable: 'before-send',
-    source: { implementation: 'by hand' },
     ...headerFields,
-  };
+  });
   const events = values.map((value, i) => ({ at: 'n1', kind: 'decided', slot: 0, value, i }));
   return [header, ...events].map((line) => `${JSON.stringify(line)}\n`).join('');
 }

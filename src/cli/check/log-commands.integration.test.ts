@@ -5,6 +5,8 @@ import { gzipSync } from 'node:zlib';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { runPaxcheck } from '../../testing/cli.js';
 import { temporaryFolder } from '../../testing/temporary-folder.js';
+import { buildHeader } from '../../testing/traces.js';
+import { nodesWith } from '../../trace-generator/headers.js';
 
 let folder = '';
 /**
@@ -30,21 +32,13 @@ const EVENTS_BY_NODE: Readonly<Record<string, readonly object[]>> = {
   ],
   p2: [{ kind: 'prepare', ballot: 2 }],
 };
-const HEADER = {
-  format: 'paxos-trace',
+const HEADER = buildHeader({
   version: '1.0',
   profile: 'multi',
-  quorums: { kind: 'majority' },
-  ballots: { kind: 'integer' },
   order: 'per-node',
-  durable: 'before-send',
-  source: { implementation: 'by hand' },
-  nodes: [
-    ...['a1', 'a2', 'a3'].map((id) => ({ id, roles: ['acceptor'] })),
-    ...['p1', 'p2'].map((id) => ({ id, roles: ['leader'] })),
-  ],
+  nodes: [...nodesWith(['acceptor'], ['a1', 'a2', 'a3']), ...nodesWith(['leader'], ['p1', 'p2'])],
   complete: ['prepare', 'promise', 'accept', 'accepted'],
-};
+});
 const nodeLogText = (at: string): string =>
   [HEADER, ...EVENTS_BY_NODE[at]!.map((event, i) => ({ at, i, ...event }))]
     .map((line) => `${JSON.stringify(line)}\n`)

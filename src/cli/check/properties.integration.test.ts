@@ -26,7 +26,7 @@ import {
   simulate,
   simulateUntil,
 } from '../../check/testing/simulate.js';
-import type { CheckerHeader, Trace, TraceEvent } from '../../index.js';
+import type { Trace, TraceEvent } from '../../index.js';
 import { checkAll, createChecker, readTraces } from '../../index.js';
 import { temporaryFolder } from '../../testing/temporary-folder.js';
 
@@ -116,7 +116,7 @@ async function checkWithLibrary(log: GeneratedLog): Promise<Outcome> {
 
 function checkIncrementally(log: GeneratedLog): Outcome {
   const { order: _order, ...header } = headerOf(log);
-  const checker = createChecker(header as CheckerHeader);
+  const checker = createChecker(header);
   for (const event of log.events) checker.add(event as TraceEvent);
   return checker.result();
 }

@@ -5,25 +5,19 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { InputSummary } from '../../report/formats/inputs.js';
 import { recognisedSources } from '../../inputs/discovery.js';
 import { temporaryFolder } from '../../testing/temporary-folder.js';
+import { buildHeader } from '../../testing/traces.js';
+import { nodesWith } from '../../trace-generator/headers.js';
 import { CheckRun } from './run.js';
 import { exitCodeForTally } from './tally.js';
 
-const header = (fields: object = {}): object => ({
-  format: 'paxos-trace',
-  version: '1.0',
-  profile: 'synod',
-  nodes: [
-    ...['a1', 'a2', 'a3'].map((id) => ({ id, roles: ['acceptor'] })),
-    { id: 'p1', roles: ['leader'] },
-  ],
-  quorums: { kind: 'majority' },
-  ballots: { kind: 'integer' },
-  order: 'total',
-  complete: ['prepare', 'promise', 'accept', 'accepted'],
-  durable: 'before-send',
-  source: { implementation: 'x' },
-  ...fields,
-});
+const header = (fields: object = {}): object =>
+  buildHeader({
+    version: '1.0',
+    nodes: [...nodesWith(['acceptor'], ['a1', 'a2', 'a3']), { id: 'p1', roles: ['leader'] }],
+    complete: ['prepare', 'promise', 'accept', 'accepted'],
+    source: { implementation: 'x' },
+    ...fields,
+  });
 
 /**
  * Returns the six events of one ballot, in which two acceptors promise without reporting votes and

@@ -1,19 +1,16 @@
 import { describe, expect, it } from 'vitest';
+import { buildHeader } from '../../testing/traces.js';
 import { StderrTraces } from './stderr-trace.js';
 
 const NODES = ['n0', 'n1', 'n2'];
-const HEADER = {
-  format: 'paxos-trace',
+const HEADER = buildHeader({
   version: '1.1',
   profile: 'register',
   nodes: NODES.map((id) => ({ id, roles: ['acceptor', 'leader'] })),
-  quorums: { kind: 'majority' },
-  ballots: { kind: 'integer' },
   order: 'per-node',
   complete: ['prepare', 'promise', 'accept', 'accepted'],
   durable: 'none',
-  source: { implementation: 'test' },
-};
+});
 
 type Event = { at: string } & Record<string, unknown>;
 

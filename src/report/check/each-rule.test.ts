@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { eventsOf, traceBuilder } from '../../check/profiles/whole-log/testing/scripts.js';
 import { check } from '../../check/testing/harness.js';
+import { buildHeader, buildTrace, colocated } from '../../testing/traces.js';
 import type { TraceHeader } from '../../trace/wire/wire.js';
 import { describeCheck } from './check-report.js';
 
@@ -8,7 +8,10 @@ const NODES = ['n1', 'n2', 'n3'];
 const complete = ['promise', 'accept', 'accepted'];
 
 function reportOn(header: Partial<TraceHeader>, ...script: string[]): string {
-  const trace = traceBuilder(NODES, header)('run', 'total', eventsOf(script.join(';')));
+  const trace = buildTrace(
+    buildHeader({ profile: 'whole-log', nodes: colocated(NODES), ...header }),
+    script.join(';'),
+  );
   return describeCheck(check(trace, { explorations: { left: 0 }, maxErrors: 2 })).join('\n');
 }
 

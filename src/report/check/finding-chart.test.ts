@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { Finding } from '../../check/rules/finding.js';
-import { eventOf } from '../../trace-generator/notation.js';
+import { eventOf, eventsOf } from '../../trace-generator/notation.js';
 import { ruleEntries } from '../../trace-generator/rule-entries.js';
 import type { Trace } from '../../trace/trace.js';
 import type { TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
@@ -42,13 +42,13 @@ function answeredLines(trace: Trace, finding: Finding): [line: number, answers: 
 
 describe('the chart of a finding', () => {
   it('links an accept to the promises of its ballot, or only to those of its logged quorum', () => {
-    const promises = [
+    const promises = eventsOf('synod', [
       'p1 prepare 2',
       'a1 promise 1',
       'a1 promise 2',
       'a2 promise 2',
       'a3 promise 2',
-    ].map(eventOf);
+    ]);
     const accept: TraceEvent = { at: 'p1', kind: 'accept', ballot: 2, value: 'x' };
     expect(answeredLines(traceOf([...promises, accept]), findingAt(7)).at(-1)).toEqual([
       7,
@@ -62,7 +62,7 @@ describe('the chart of a finding', () => {
   });
 
   it('links a vote to the latest accept of its ballot and value, and a decision to the votes for its value', () => {
-    const events = [
+    const events = eventsOf('synod', [
       'p1 accept 1 x',
       'p2 accept 1 y',
       'p1 accept 2 x',
@@ -70,7 +70,7 @@ describe('the chart of a finding', () => {
       'a2 accepted 1 y',
       'a3 accepted 1 x',
       'l1 decided x',
-    ].map(eventOf);
+    ]);
     expect(answeredLines(traceOf(events), findingAt(8, [5, 7]))).toEqual([
       [2, []],
       [5, [2]],
@@ -103,7 +103,7 @@ describe('the chart of a finding', () => {
   });
 
   it('limits the number of rows and counts the contradicted lines that it omits', () => {
-    const votes = Array.from({ length: 500 }, () => eventOf('a1 accepted 1 x'));
+    const votes = Array.from({ length: 500 }, () => eventOf('synod', 'a1 accepted 1 x'));
     const { rows, omittedRelatedLines } = buildFindingChart(
       traceOf(votes),
       findingAt(
@@ -116,7 +116,7 @@ describe('the chart of a finding', () => {
   });
 
   it('is null for a line that holds no event', () => {
-    expect(buildFindingChart(traceOf([eventOf('p1 prepare 1')]), findingAt(1))).toBeNull();
+    expect(buildFindingChart(traceOf([eventOf('synod', 'p1 prepare 1')]), findingAt(1))).toBeNull();
     expect(buildFindingChart(traceOf([]), findingAt(2))).toBeNull();
   });
 });

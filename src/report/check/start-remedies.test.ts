@@ -1,7 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import type { CheckResult } from '../../check/pipeline.js';
-import { eventsOf, traceBuilder } from '../../check/profiles/whole-log/testing/scripts.js';
 import { checkAll } from '../../library/check.js';
+import { buildHeader, buildNodeTraces, buildTrace, colocated } from '../../testing/traces.js';
+import { eventsOf } from '../../trace-generator/notation.js';
 import type { TraceHeader } from '../../trace/wire/wire.js';
 import { blindSpotNotes, describeAssumption, describeGap } from './evidence.js';
 
@@ -34,14 +35,10 @@ async function checkIn(
   fields: Partial<TraceHeader> = {},
 ): Promise<CheckResult> {
   const header = { version: '1.7', stamp: 'entry', activation: 'commit', ...fields } as const;
-  const build = traceBuilder(IDS, header);
-  const events = eventsOf(script + ENDING);
-  const eventsAt = (id: string) =>
-    events.filter(({ at }) => at === id).map((event, i) => ({ ...event, i }));
+  const runHeader = buildHeader({ profile: 'whole-log', nodes: colocated(IDS), ...header });
+  const events = eventsOf('whole-log', script + ENDING);
   const traces =
-    order === 'total'
-      ? [build('log', order, events)]
-      : IDS.map((id) => build(id, order, eventsAt(id)));
+    order === 'total' ? [buildTrace(runHeader, events, 'log')] : buildNodeTraces(runHeader, events);
   return (await checkAll(traces))[0]!;
 }
 

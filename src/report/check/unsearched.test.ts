@@ -1,22 +1,17 @@
 import { expect, test } from 'vitest';
 import { check } from '../../check/testing/harness.js';
 import { readTraces } from '../../index.js';
+import { buildHeader } from '../../testing/traces.js';
 import { describeCheck } from './check-report.js';
 
 /** Checks one node that votes in each slot, logs `extra` and crashes. */
 async function reportOf(slotCount: number, extra: object[], limits = {}): Promise<string> {
-  const header = {
-    format: 'paxos-trace',
+  const header = buildHeader({
     version: '1.0',
     profile: 'multi',
     nodes: [{ id: 'n1', roles: ['leader', 'acceptor', 'learner'] }],
-    quorums: { kind: 'majority' },
-    ballots: { kind: 'integer' },
-    order: 'total',
     complete: ['promise', 'accept', 'accepted'],
-    source: { implementation: 'test' },
-    durable: 'before-send',
-  };
+  });
   const events = [
     { kind: 'promise', ballot: 1, votes: [] },
     ...Array.from({ length: slotCount }, (_, slot) => [

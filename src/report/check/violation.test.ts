@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { checkNodeTraces } from '../../check/pipeline.js';
 import type { CheckResult } from '../../check/pipeline.js';
 import { check } from '../../check/testing/harness.js';
+import { buildHeader } from '../../testing/traces.js';
 import { ruleEntries } from '../../trace-generator/rule-entries.js';
 import type { Trace } from '../../trace/trace.js';
 import type { TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
@@ -19,21 +20,15 @@ const traceOf = (file: string, header: TraceHeader, events: readonly TraceEvent[
 
 /** Checks per-node traces in which a1 votes for two values, and no proposal is logged. */
 function checkVotesWithoutProposals(trust: 'log' | 'harness'): CheckResult {
-  const header: TraceHeader = {
-    format: 'paxos-trace',
+  const header = buildHeader({
     version: '1.0',
-    profile: 'synod',
     nodes: [
       { id: 'a1', roles: ['acceptor'] },
       { id: 'p1', roles: ['leader'] },
     ],
-    quorums: { kind: 'majority' },
-    ballots: { kind: 'integer' },
     order: 'per-node',
     complete: ['prepare', 'promise', 'accept', 'accepted'],
-    durable: 'before-send',
-    source: { implementation: 'test' },
-  };
+  });
   return checkNodeTraces(
     [
       traceOf('a1.ndjson', header, [

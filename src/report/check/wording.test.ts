@@ -1,22 +1,16 @@
 import { expect, test } from 'vitest';
 import { check } from '../../check/testing/harness.js';
-import type { TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
+import { buildHeader } from '../../testing/traces.js';
+import type { TraceEvent } from '../../trace/wire/wire.js';
 import { checkJson, describeCheck } from './check-report.js';
 import { describeGap } from './evidence.js';
 import type { ResultWithAudience } from './remedies.js';
 
-const HEADER: TraceHeader = {
-  format: 'paxos-trace',
+const HEADER = buildHeader({
   version: '1.0',
-  profile: 'synod',
   nodes: [{ id: 'a1', roles: ['acceptor', 'leader'] }],
-  quorums: { kind: 'majority' },
-  ballots: { kind: 'integer' },
-  order: 'total',
   complete: ['promise', 'accepted'],
-  durable: 'before-send',
-  source: { implementation: 'test' },
-};
+});
 
 function checkBrokenPromise(value: string): ResultWithAudience {
   const events: TraceEvent[] = [

@@ -100,7 +100,7 @@ describe('problems of an inconclusive trace', () => {
 
   it('a trace that exercises no rule or has lost lines gets a warning at its header', () => {
     for (const result of [
-      check(traceOf([eventOf('p1 prepare 1')])),
+      check(traceOf([eventOf('synod', 'p1 prepare 1')])),
       check(traceOf([{ at: 'a1', kind: 'lost', count: 3 }])),
     ]) {
       expect(sarifResults((reporter) => reporter.result(result))).toMatchObject([

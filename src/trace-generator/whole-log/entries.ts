@@ -8,9 +8,10 @@ import type { CorpusEntry } from '../corpus.js';
 import type { Example, ExampleBounds } from '../example.js';
 import { entriesOf, violating } from '../example.js';
 import { SYNOD_HEADER } from '../headers.js';
+import { eventOf, eventsOf } from '../notation.js';
 import { MEMBERSHIP_PAIRS } from './membership-pairs.js';
-import type { RulePair } from './notation.js';
-import { eventOf, nodesOf } from './notation.js';
+import type { RulePair } from './runs.js';
+import { nodesOf } from './runs.js';
 import { REPLICATION_PAIRS } from './replication-pairs.js';
 import { SERVICE_PAIRS } from './service-pairs.js';
 
@@ -42,33 +43,42 @@ const violatingLine = (
   violation: string,
   after: readonly string[] = [],
 ): ReturnType<typeof violating> =>
-  violating(rule, before.map(eventOf), eventOf(violation), after.map(eventOf));
+  violating(
+    rule,
+    eventsOf('whole-log', before),
+    eventOf('whole-log', violation),
+    eventsOf('whole-log', after),
+  );
 
 const EXAMPLES: readonly Example[] = [
   {
     id: 'leader-change',
     about: 'n2 takes over with the chosen entry 1, and commits entry 2 of its own ballot',
-    events: [
+    events: eventsOf('whole-log', [
       ...COMMIT,
       ...FAILOVER,
       'n2 accept 2 2',
       'n2 accepted 2 2',
       'n3 accepted 2 2',
       'n2 chosen 2 2',
-    ].map(eventOf),
+    ]),
   },
   {
     id: 'history-stamp',
     about: 'with the stamp "history", n2 commits the adopted entry 1 again without appending',
     header: { stamp: 'history' },
-    events: [...COMMIT, ...FAILOVER, 'n2 accepted 2 1', 'n3 accepted 2 1', 'n2 chosen 2 1'].map(
-      eventOf,
-    ),
+    events: eventsOf('whole-log', [
+      ...COMMIT,
+      ...FAILOVER,
+      'n2 accepted 2 1',
+      'n3 accepted 2 1',
+      'n2 chosen 2 1',
+    ]),
   },
   {
     id: 'unchosen-entry',
     about: 'only n1 has entry 1 of ballot 1, so ballot 2 may replace it',
-    events: [
+    events: eventsOf('whole-log', [
       ...APPEND,
       'n3 promise 2 n3 [0,0]',
       'n2 promise 2 n3 [0,0]',
@@ -77,7 +87,7 @@ const EXAMPLES: readonly Example[] = [
       'n3 accepted 2 1',
       'n1 accepted 2 1',
       'n3 chosen 2 1',
-    ].map(eventOf),
+    ]),
   },
   {
     id: 'broken-promise',
@@ -133,7 +143,7 @@ function examplesOf({ rule, variant, header, start, kept, broken }: RulePair): E
       id: `${name}-kept`,
       about: kept.about,
       header: pairHeader,
-      events: [...start, ...kept.lines].map(eventOf),
+      events: eventsOf('whole-log', [...start, ...kept.lines]),
     },
     {
       id: `${name}-broken`,

@@ -1,5 +1,5 @@
 /** Handwritten examples of the rules on elections, replication and restarts. */
-import type { RulePair } from './notation.js';
+import type { RulePair } from './runs.js';
 import {
   commit,
   election,
@@ -8,7 +8,7 @@ import {
   N1_ELECTED,
   promises,
   votes,
-} from './notation.js';
+} from './runs.js';
 
 export const REPLICATION_PAIRS: readonly RulePair[] = [
   {

@@ -1,7 +1,7 @@
 /** Handwritten examples of the rules on snapshots, reads, replies and commands. */
 import type { TraceHeader } from '../../trace/wire/wire.js';
-import type { RulePair } from './notation.js';
-import { commit, election, ENTRY_APPENDED, ENTRY_CHOSEN, N1_ELECTED, votes } from './notation.js';
+import type { RulePair } from './runs.js';
+import { commit, election, ENTRY_APPENDED, ENTRY_CHOSEN, N1_ELECTED, votes } from './runs.js';
 
 const TWO_ENTRIES_CHOSEN = [...ENTRY_CHOSEN, ...commit('n1', 1, ['n2'], 2)];
 const QUORUM_COMPLETES = ['n2 accepted 1 1', 'n1 chosen 1 1'];
@@ -71,15 +71,15 @@ const CLIENT_PAIRS: readonly RulePair[] = [
       ...QUORUM_COMPLETES,
       'n1 returned w 1',
       ...election('n2', 2, ['n3'], 1),
-      'n2 read r',
+      'n2 read op=r',
     ],
     kept: {
       about: 'the new leader n2 commits in its own ballot before it answers a read',
-      lines: [...commit('n2', 2, ['n3'], 2), 'n2 read r 2'],
+      lines: [...commit('n2', 2, ['n3'], 2), 'n2 read op=r 2'],
     },
     broken: {
       about: 'the new leader n2 does not know yet that entry 1 is chosen, and misses that write',
-      violation: 'n2 read r 0',
+      violation: 'n2 read op=r 0',
     },
   },
   {
@@ -93,12 +93,12 @@ const CLIENT_PAIRS: readonly RulePair[] = [
     ],
     kept: {
       about: 'the deposed leader n1 may miss entry 2, because the read began before the reply',
-      lines: ['n1 read r', 'n2 returned w 2', 'n1 read r 1'],
+      lines: ['n1 read op=r', 'n2 returned w 2', 'n1 read op=r 1'],
     },
     broken: {
       about: 'the deposed leader n1 misses entry 2, of which a client knew before the read began',
-      before: ['n2 returned w 2', 'n1 read r'],
-      violation: 'n1 read r 1',
+      before: ['n2 returned w 2', 'n1 read op=r'],
+      violation: 'n1 read op=r 1',
     },
   },
   {

@@ -4,6 +4,8 @@ import { chosenValues, chosenVotes } from '../../../model/learner.js';
 import { slotOf } from '../../../model/slots.js';
 import { messageHistoryOf } from '../../../model/synod.js';
 import type { Consequence } from '../../check/diagnosis/impact-search.js';
+import { buildHeader } from '../../testing/traces.js';
+import { nodesWith } from '../../trace-generator/headers.js';
 import { parseRunAction } from '../run/run-action.js';
 import { DEFAULT_CONFIG, configFromOrigin } from '../run/config.js';
 import { driveCommandFor, acceptorInputs, serializeRunAsTrace } from '../run/export.js';
@@ -64,18 +66,12 @@ it.each([
 
 describe("loading a user's trace", () => {
   it('rejects two different files with the same header instead of passing them as two runs', async () => {
-    const header = {
-      format: 'paxos-trace',
+    const header = buildHeader({
       version: '1.0',
-      profile: 'synod',
       nodes: [{ id: 'a1', roles: ['acceptor'] }],
-      quorums: { kind: 'majority' },
-      ballots: { kind: 'integer' },
-      order: 'total',
       complete: [],
-      durable: 'before-send',
       source: { implementation: 'mine' },
-    };
+    });
     const file = (name: string, ballot: number) => ({
       name,
       bytes: new TextEncoder().encode(
@@ -311,17 +307,12 @@ describe("loading a user's trace", () => {
 });
 
 describe('per-node log files', () => {
-  const header = {
-    format: 'paxos-trace',
+  const header = buildHeader({
     version: '1.0',
-    quorums: { kind: 'majority' },
-    ballots: { kind: 'integer' },
     order: 'per-node',
-    durable: 'before-send',
-    source: { implementation: 'by hand' },
     complete: ['promise', 'accept', 'accepted'],
     nodes: ['n1', 'n2', 'n3'].map((id) => ({ id, roles: ['leader', 'acceptor'] })),
-  };
+  });
   const logsOf = (profile: 'synod' | 'multi') => {
     const slot = profile === 'multi' ? { slot: 7 } : {};
     const events: Record<string, object[]> = {
@@ -388,20 +379,14 @@ describe('per-node log files', () => {
 });
 
 describe('verdicts shown for a trace', () => {
-  const header = {
-    format: 'paxos-trace',
+  const header = buildHeader({
     version: '1.0',
-    quorums: { kind: 'majority' },
-    ballots: { kind: 'integer' },
-    order: 'total',
-    durable: 'before-send',
-    source: { implementation: 'by hand' },
     complete: ['prepare', 'promise', 'accept', 'accepted'],
     nodes: [
-      ...['a1', 'a2', 'a3'].map((id) => ({ id, roles: ['acceptor'] })),
+      ...nodesWith(['acceptor'], ['a1', 'a2', 'a3']),
       { id: 'p1', roles: ['leader', 'learner'] },
     ],
-  };
+  });
   const traceTextOf = (profile: string, events: readonly object[]): string =>
     [{ ...header, profile }, ...events].map((line) => `${JSON.stringify(line)}\n`).join('');
   const ballotEvents = (ballot: number, value: string, votes: readonly object[]): object[] => [

@@ -3,12 +3,14 @@ import { describe, expect, it } from 'vitest';
 import type { Quorums } from '../../../../model/quorum.js';
 import { flexible, majorities } from '../../../../model/quorum.js';
 import { randomSynodRun } from '../../../testing/random-synod-run.js';
+import { buildHeader } from '../../../testing/traces.js';
+import { nodesWith } from '../../../trace-generator/headers.js';
 import { HIDDEN_EXAMPLES } from '../../../trace-generator/hidden-examples.js';
 import { hiddenEntry } from '../../../trace-generator/rule-entries.js';
 import { checkJson, describeCheck } from '../../../report/check/check-report.js';
 import { joinParts } from '../../../trace/parts.js';
 import type { Trace } from '../../../trace/trace.js';
-import type { TraceEvent, TraceHeader } from '../../../trace/wire/wire.js';
+import type { TraceEvent } from '../../../trace/wire/wire.js';
 import { check } from '../../testing/harness.js';
 import { compileTrace } from '../../rules/compile.js';
 import { findViolations } from '../contradiction.js';
@@ -96,16 +98,12 @@ function generateTrace(random: () => number, length: number): Trace {
   const ids = Array.from({ length: quorums.acceptors }, (_, acceptor) => `a${acceptor + 1}`);
   const smallestSize = (sets: readonly number[]): number =>
     Math.min(...sets.map((set) => set.toString(2).replaceAll('0', '').length));
-  const header: TraceHeader = {
-    format: 'paxos-trace',
+  const header = buildHeader({
     version: '1.0',
-    profile: 'synod',
-    ballots: { kind: 'integer' },
     order,
-    durable: 'before-send',
     source: { implementation: 'model' },
     nodes: [
-      ...ids.map((id) => ({ id, roles: ['acceptor' as const] })),
+      ...nodesWith(['acceptor'], ids),
       { id: 'p1', roles: ['leader'] },
       { id: 'l1', roles: ['learner'] },
       { id: 'l2', roles: ['learner'] },
@@ -116,7 +114,7 @@ function generateTrace(random: () => number, length: number): Trace {
       phase2: smallestSize(quorums.phase2),
     },
     complete: KINDS.filter((kind) => !hiddenKinds.includes(kind)),
-  };
+  });
   return { file: 'log.ndjson', header, headerLine: 1, events, warnings: [] };
 }
 

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { describeCheck } from '../../../report/check/check-report.js';
+import { buildHeader, colocated } from '../../../testing/traces.js';
 import type { TraceEvent, TraceHeader } from '../../../trace/wire/wire.js';
 import type { CheckResult } from '../../pipeline.js';
 import { check, checkWithBlindSpots } from '../../testing/harness.js';
@@ -16,19 +17,12 @@ const checkEvents = (
     headerLine: 1,
     warnings: [],
     events: events.map((event, index) => ({ event: event as TraceEvent, line: index + 2 })),
-    header: {
-      format: 'paxos-trace',
-      version: '1.5',
+    header: buildHeader({
       profile: 'multi',
-      nodes: NODES.map((id) => ({ id, roles: ['leader', 'acceptor', 'learner'] })),
-      quorums: { kind: 'majority' },
-      ballots: { kind: 'integer' },
-      order: 'total',
+      nodes: colocated(NODES),
       complete: ['prepare', 'promise', 'accept', 'accepted', 'decided'],
-      durable: 'before-send',
-      source: { implementation: 'by hand' },
       ...header,
-    },
+    }),
   });
 
 const inSlot = (at: string, kind: string, ballot?: unknown, value?: string): object => ({

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
+import { eventsOf } from '../../../trace-generator/notation.js';
 import { registerEntries } from '../../../trace-generator/register-entries.js';
-import { eventOf } from '../../../trace-generator/notation.js';
 import type { Trace } from '../../../trace/trace.js';
 import type { TraceEvent, TraceHeader } from '../../../trace/wire/wire.js';
 import { createChecker } from '../../checker.js';
@@ -10,14 +10,6 @@ const entries = registerEntries().filter(({ id }) => id.includes('key-deleted'))
 const { events: _, ...HEADER } = entries[0]!.lines[0];
 const ALL = ['a1', 'a2', 'a3'];
 
-/** The corpus notation, and `a1 deletes 2` for a state with promise 2 and no vote. */
-function parse(text: string): TraceEvent {
-  const [at = '', kind, ballot] = text.split(' ');
-  if (kind === 'lost') return { at, kind };
-  if (kind !== 'deletes') return eventOf(text);
-  return { at, kind: 'state', promised: ballot === 'none' ? [] : Number(ballot), votes: [] };
-}
-
 /** One ballot in which a1 and a2 promise with the given reports. */
 const round = (ballot: number, value: string, reports: string[], voters = ALL): string[] => [
   `p1 prepare ${ballot}`,
@@ -25,7 +17,8 @@ const round = (ballot: number, value: string, reports: string[], voters = ALL): 
   `p1 accept ${ballot} ${value}`,
   ...voters.map((at) => `${at} accepted ${ballot} ${value}`),
 ];
-const deleteAll = (ballot: number | 'none'): string[] => ALL.map((at) => `${at} deletes ${ballot}`);
+/** An acceptor deletes the key by logging a state with a promise and no vote. */
+const deleteAll = (ballot: number | '[]'): string[] => ALL.map((at) => `${at} state ${ballot}`);
 
 const WRITTEN = round(1, 'x', []);
 const TOMBSTONE = [...WRITTEN, ...round(2, 'empty', ['1:x', '1:x'])];
@@ -34,7 +27,7 @@ const DELETED = [...TOMBSTONE, ...deleteAll(2)];
 
 function traceOf(lines: readonly string[], header: Partial<TraceHeader> = {}): Trace {
   const counts = new Map<string, number>();
-  const events = lines.map(parse).map((event, index) => {
+  const events = eventsOf('register', lines).map((event, index) => {
     const i = counts.get(event.at) ?? 0;
     counts.set(event.at, i + 1);
     return { event: { ...event, i }, line: index + 2 };
@@ -55,17 +48,17 @@ const SAFE: Record<string, string[]> = {
   ],
   'a3 deletes after the others have a new value': [
     ...TOMBSTONE,
-    'a1 deletes 2',
+    'a1 state 2',
     ...round(3, 'y', ['', '2:empty'], ['a1', 'a2']),
-    'a3 deletes 2',
+    'a3 state 2',
   ],
   'only a promise reveals the deletion': [...TOMBSTONE, ...round(3, 'y', [])],
   'a restart follows the deletion': [...DELETED, 'a1 crash', 'a1 restart 2', ...round(3, 'y', [])],
   'a majority deletes the tombstone that a read wrote back': [
     ...DELETED,
     ...round(3, 'empty', [], ['a1', 'a2']),
-    'a1 deletes 3',
-    'a2 deletes 3',
+    'a1 state 3',
+    'a2 state 3',
     ...round(4, 'y', []),
   ],
   'a delayed accept is refused': [...DELETED, 'a1 nack 1 accept', ...round(3, 'y', [])],
@@ -79,14 +72,14 @@ const SAFE: Record<string, string[]> = {
 };
 
 const UNSAFE: Record<string, string[]> = {
-  'only a majority holds the tombstone': [...AT_MAJORITY, 'a1 deletes 2', 'a2 deletes 2'],
-  'one acceptor deletes early': [...AT_MAJORITY, 'a1 deletes 2'],
-  'the promises are deleted too': [...TOMBSTONE, ...deleteAll('none')],
-  'the promises are deleted later': [...DELETED, ...deleteAll('none')],
+  'only a majority holds the tombstone': [...AT_MAJORITY, 'a1 state 2', 'a2 state 2'],
+  'one acceptor deletes early': [...AT_MAJORITY, 'a1 state 2'],
+  'the promises are deleted too': [...TOMBSTONE, ...deleteAll('[]')],
+  'the promises are deleted later': [...DELETED, ...deleteAll('[]')],
   'a delayed accept brings x back': [
     ...TOMBSTONE,
-    'a1 deletes none',
-    'a2 deletes 2',
+    'a1 state []',
+    'a2 state 2',
     'a1 accepted 1 x',
     ...round(3, 'x', ['1:x', '']),
   ],
@@ -95,7 +88,7 @@ const UNSAFE: Record<string, string[]> = {
     'a1 accepted 1 x',
     ...round(3, 'x', ['1:x', '']),
   ],
-  'one acceptor deletes its promise': [...TOMBSTONE, 'a1 deletes none', 'a2 deletes 2'],
+  'one acceptor deletes its promise': [...TOMBSTONE, 'a1 state []', 'a2 state 2'],
   'a3 votes for x after the deletion': [
     ...round(1, 'x', [], ['a1', 'a2']),
     ...round(2, 'empty', ['1:x', '1:x']),
@@ -108,12 +101,12 @@ const UNSAFE: Record<string, string[]> = {
     ...DELETED,
     ...round(3, 'y', []),
     ...round(4, 'empty', ['3:y', '3:y'], ['a1', 'a2']),
-    'a1 deletes 4',
+    'a1 state 4',
   ],
   'a3 has no vote but can still vote for x': [
     ...round(1, 'x', [], ['a1', 'a2']),
     ...round(2, 'empty', ['1:x', '1:x'], ['a1', 'a2']),
-    'a1 deletes 2',
+    'a1 state 2',
     'a3 accepted 1 x',
   ],
   'the new value is forgotten after a deletion': [
@@ -140,7 +133,7 @@ describe.each(['total', 'per-node'] as const)('deleting a key, in %s order', (or
 
   it('is unsafe if votes are not logged but a3 still reports x', () => {
     const lines = [
-      ...[...AT_MAJORITY, 'a2 deletes 2'].filter((line) => !line.includes('accepted')),
+      ...[...AT_MAJORITY, 'a2 state 2'].filter((line) => !line.includes('accepted')),
       ...['p1 prepare 3', 'a2 promise 3', 'a3 promise 3 1:x', 'p1 accept 3 x'],
     ];
     const complete = ['prepare', 'promise', 'accept'];
@@ -148,31 +141,25 @@ describe.each(['total', 'per-node'] as const)('deleting a key, in %s order', (or
   });
 
   it('is inconclusive if the last vote for the tombstone may be among lost lines', () => {
-    const lines = [
-      ...AT_MAJORITY,
-      'a3 lost',
-      'a1 deletes 2',
-      'a2 deletes 2',
-      ...round(3, 'y', [], []),
-    ];
+    const lines = [...AT_MAJORITY, 'a3 lost', 'a1 state 2', 'a2 state 2', ...round(3, 'y', [], [])];
     expect(checkTrace(traceOf(lines, { order }), 'log').verdict).toBe('inconclusive');
   });
 });
 
 describe('deleting a key', () => {
   it('depends on the order of the nodes only if the trace records that order', () => {
-    const lines = [...AT_MAJORITY, 'a1 deletes 2', 'a3 accepted 2 empty'];
+    const lines = [...AT_MAJORITY, 'a1 state 2', 'a3 accepted 2 empty'];
     expect(checkTrace(traceOf(lines), 'harness').verdict).toBe('unsafe');
     expect(checkTrace(traceOf(lines, { order: 'per-node' }), 'harness').verdict).toBe('conforms');
   });
 
   it("is inconclusive if a3's log file may end before its vote", () => {
-    const trace = traceOf([...AT_MAJORITY, 'a1 deletes 2'], { order: 'per-node' });
+    const trace = traceOf([...AT_MAJORITY, 'a1 state 2'], { order: 'per-node' });
     expect(checkTrace(trace, 'log').verdict).toBe('inconclusive');
   });
 
   it('lets createChecker report a violation after a deletion, and nothing before', () => {
-    const { header, events } = traceOf([...DELETED, ...round(3, 'y', []), 'a1 deletes 3']);
+    const { header, events } = traceOf([...DELETED, ...round(3, 'y', []), 'a1 state 3']);
     const checker = createChecker(header);
     const lines = events.flatMap(({ event }) => checker.add(event).map(({ line }) => line));
     expect(lines).toEqual([events.length]);

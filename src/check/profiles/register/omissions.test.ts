@@ -1,20 +1,15 @@
 import { describe, expect, it } from 'vitest';
+import { buildHeader, colocated } from '../../../testing/traces.js';
 import type { TraceEvent, TraceHeader } from '../../../trace/wire/wire.js';
 import { checkWithBlindSpots } from '../../testing/harness.js';
 
-const HEADER: TraceHeader = {
-  format: 'paxos-trace',
+const HEADER = buildHeader({
   version: '1.1',
   profile: 'register',
-  nodes: ['a', 'b', 'c'].map((id) => ({ id, roles: ['acceptor', 'leader', 'learner'] })),
-  quorums: { kind: 'majority' },
-  ballots: { kind: 'integer' },
-  order: 'total',
+  nodes: colocated(['a', 'b', 'c']),
   complete: ['propose', 'promise', 'accept', 'accepted'],
-  durable: 'before-send',
   initial: null,
-  source: { implementation: 'by hand' },
-};
+});
 
 function blamedRules(events: readonly TraceEvent[], header: Partial<TraceHeader> = {}): string[] {
   const { findings } = checkWithBlindSpots({

@@ -1,32 +1,26 @@
 import { describe, expect, it } from 'vitest';
 import { checkAll } from '../../../library/check.js';
+import { buildHeader, colocated } from '../../../testing/traces.js';
+import { eventsOf } from '../../../trace-generator/notation.js';
 import type { Trace } from '../../../trace/trace.js';
 import { readTraces } from '../../../trace/trace.js';
+import type { TraceHeader } from '../../../trace/wire/wire.js';
 
-/** A step such as "a,b accepted 2 y" stands for one event at each of the nodes. */
 async function verdictOf(
   finishes: boolean | 'quorum',
   steps: readonly string[],
-  quorums: object = { kind: 'majority' },
+  quorums: TraceHeader['quorums'] = { kind: 'majority' },
 ): Promise<string> {
-  const events = steps.flatMap((step) => {
-    const [nodes, kind, ballot, value] = step.split(' ');
-    return nodes!.split(',').map((at) => ({ at, kind, ballot: Number(ballot), value }));
-  });
-  const header = {
-    format: 'paxos-trace',
+  const events = eventsOf('register', steps);
+  const header = buildHeader({
     version: '1.1',
     profile: 'register',
-    nodes: ['a', 'b', 'c'].map((id) => ({ id, roles: ['acceptor', 'leader', 'learner'] })),
+    nodes: colocated(['a', 'b', 'c']),
     quorums,
-    ballots: { kind: 'integer' },
-    order: 'total',
     complete: ['promise', 'accepted', 'decided'],
-    durable: 'before-send',
-    source: { implementation: 'test' },
     finishes,
     noop: 'read',
-  };
+  });
   async function* bytes(): AsyncGenerator<Uint8Array> {
     const text = [header, ...events].map((line) => `${JSON.stringify(line)}\n`).join('');
     yield await Promise.resolve(new TextEncoder().encode(text));
@@ -37,9 +31,9 @@ async function verdictOf(
 }
 
 const round = (nodes: string, ballot: number, value: string): string[] => [
-  `${nodes} promise ${ballot}`,
+  `${nodes} promise ballot=${ballot}`,
   `${nodes} accepted ${ballot} ${value}`,
-  `${nodes} decided ${ballot} ${value}`,
+  `${nodes} decided ${value} ballot=${ballot}`,
 ];
 
 describe('finishes: quorum', () => {
@@ -54,12 +48,12 @@ describe('finishes: quorum', () => {
 
   it('lets a promiser learn the update after its promise', async () => {
     const [promises, ...rest] = round('b,c', 2, 'y');
-    const steps = [...round('a,b', 1, 'x'), promises!, 'c decided 1 x', ...rest];
+    const steps = [...round('a,b', 1, 'x'), promises!, 'c decided x ballot=1', ...rest];
     expect(await verdictOf('quorum', steps)).toBe('conforms');
   });
 
   it('lets a leader finish an undecided update', async () => {
-    const undecided = ['a,b promise 1', 'a,b accepted 1 x'];
+    const undecided = ['a,b promise ballot=1', 'a,b accepted 1 x'];
     const steps = [...undecided, ...round('b,c', 2, 'x'), ...round('b,c', 3, 'y')];
     expect(await verdictOf('quorum', steps)).toBe('conforms');
   });
@@ -74,7 +68,7 @@ describe('a leader with fewer promises than the declared quorum', () => {
   });
 
   it('loses an update that none of them reports', async () => {
-    const steps = [...round('a,b', 1, 'x'), 'c promise 2', ...round('b,c', 2, 'y').slice(1)];
+    const steps = [...round('a,b', 1, 'x'), 'c promise ballot=2', ...round('b,c', 2, 'y').slice(1)];
     expect(await verdictOf(false, steps)).toBe('unsafe');
   });
 });

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
+import { buildHeader, buildNodeTraces, buildTrace, colocated } from '../../../testing/traces.js';
 import type { TraceHeader } from '../../../trace/wire/wire.js';
 import type { CheckResult } from '../../testing/harness.js';
 import { checkAll } from '../../../library/check.js';
-import { eventsOf, traceBuilder } from './testing/scripts.js';
 
 const IDS = ['n1', 'n2', 'n3'];
 
@@ -21,18 +21,17 @@ const LATE_START = `n3 accepted 3 20 last=20; n1 chosen 4 49; n1 accepted 4 50; 
 
 describe.each(['total', 'per-node'])('a late trace in %s order', (order) => {
   async function check(script: string, fields: Partial<TraceHeader> = {}): Promise<CheckResult> {
-    const build = traceBuilder(IDS, { version: '1.6', stamp: 'entry', ...fields });
-    const events = eventsOf(script);
+    const runHeader = buildHeader({
+      profile: 'whole-log',
+      nodes: colocated(IDS),
+      version: '1.6',
+      stamp: 'entry',
+      ...fields,
+    });
     const traces =
       order === 'total'
-        ? [build('log', order, events)]
-        : IDS.map((id) =>
-            build(
-              id,
-              order,
-              events.filter(({ at }) => at === id).map((event, i) => ({ ...event, i })),
-            ),
-          );
+        ? [buildTrace(runHeader, script, 'log')]
+        : buildNodeTraces(runHeader, script);
     return (await checkAll(traces))[0]!;
   }
 
@@ -95,8 +94,13 @@ describe('a report of entries whose leader is not in the trace', () => {
     ['absent-member', 'n1 accepted 5 2 last=4; n1 promise 6 last=[4,4]'],
     ['open-start', 'n4 restart promised=4 log=[[1,4]]; n5 promise 6 last=[1,2]'],
   ])('is put down to an %s, rather than to a field that is logged', async (cause, ending) => {
-    const build = traceBuilder([...IDS, 'n4', 'n5'], { version: '1.6', stamp: 'entry' });
-    const [result] = await checkAll([build('log', 'total', eventsOf(start + ending))]);
+    const runHeader = buildHeader({
+      profile: 'whole-log',
+      nodes: colocated([...IDS, 'n4', 'n5']),
+      version: '1.6',
+      stamp: 'entry',
+    });
+    const [result] = await checkAll([buildTrace(runHeader, start + ending, 'log')]);
     const causes = result!.evidence!.gaps.flatMap((gap) =>
       gap.kind === 'unresolved' ? gap.blindSpots.map(({ kind }) => kind) : gap.kind,
     );

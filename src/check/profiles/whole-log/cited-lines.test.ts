@@ -1,15 +1,16 @@
 import { describe, expect, it } from 'vitest';
 import type { Stamp } from '../../../../model/whole-log/whole-log.js';
+import { buildHeader, buildTrace } from '../../../testing/traces.js';
+import { eventsOf } from '../../../trace-generator/notation.js';
 import { check } from '../../testing/harness.js';
-import { eventsOf, traceBuilder } from './testing/scripts.js';
 
 /** Entry 1 is chosen in ballot 1. Then n1 adopts its own three entries in ballot 2. */
 const START = `n2 promise 1 to=n1; n1 accept 1 1; n1 accepted 1 1; n2 accepted 1 1
   n1 accept 1 3; n1 accepted 1 3; n2 promise 2 to=n1; n1 accept 2 4; n1 accepted 2 4`;
 
 function findingAfter(script: string, stamp: Stamp = 'entry') {
-  const events = eventsOf(`${START}; ${script}`);
-  const trace = traceBuilder(['n1', 'n2', 'n3'], { stamp })('log', 'total', events);
+  const events = eventsOf('whole-log', `${START}; ${script}`);
+  const trace = buildTrace(buildHeader({ profile: 'whole-log', stamp }), events, 'log');
   const finding = check(trace, { explorations: { left: 0 } }).first!;
   return { ...finding, cited: finding.because.map((line) => events[line - 2]) };
 }
@@ -23,7 +24,7 @@ it.each([
   ['promise-reports-log', 'n2 accepted 2 4; n2 promise 3 last=[1,1]', 'n2 accepted 2 4'],
   ['leader-has-quorum', 'n1 promise 3 to=n1; n1 accept 3 5', 'n1 promise 3 to=n1'],
 ])('%s cites the events of the ballot in question', (rule, script, cited) => {
-  expect(findingAfter(script)).toMatchObject({ rule, cited: eventsOf(cited) });
+  expect(findingAfter(script)).toMatchObject({ rule, cited: eventsOf('whole-log', cited) });
 });
 
 it('says why a node that is still catching up may not report the new ballot', () => {

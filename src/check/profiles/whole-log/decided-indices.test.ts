@@ -1,10 +1,6 @@
 import { expect, test } from 'vitest';
-import {
-  commit,
-  ENTRY_CHOSEN,
-  eventOf,
-  nodesOf,
-} from '../../../trace-generator/whole-log/notation.js';
+import { eventOf } from '../../../trace-generator/notation.js';
+import { commit, ENTRY_CHOSEN, nodesOf } from '../../../trace-generator/whole-log/runs.js';
 import type { TraceHeader } from '../../../trace/wire/wire.js';
 import { withHeaderDefaults } from '../../checker.js';
 import type { CheckResult } from '../../pipeline.js';
@@ -24,7 +20,7 @@ function check(lines: readonly string[], fields: Partial<TraceHeader> = {}): Che
     ...fields,
   });
   const events = [...START, ...lines].map((text, index) => ({
-    event: eventOf(text),
+    event: eventOf('whole-log', text),
     line: index + 1,
   }));
   return checkTrace({ file: 'trace', header, headerLine: 0, warnings: [], events }, 'log');

@@ -1,25 +1,20 @@
 import { describe, expect, it } from 'vitest';
-import type { TraceEvent, TraceHeader } from '../../../trace/wire/wire.js';
+import { buildHeader, colocated } from '../../../testing/traces.js';
+import type { TraceEvent } from '../../../trace/wire/wire.js';
 import type { CheckResult } from '../../pipeline.js';
 import { checkTrace } from '../../pipeline.js';
 
 const NODES = ['a', 'b', 'c'];
 
 function check(events: readonly object[], fields: object = {}): CheckResult {
-  const header = {
-    format: 'paxos-trace',
+  const header = buildHeader({
     version: '1.3',
     profile: 'whole-log',
     stamp: 'entry',
-    nodes: NODES.map((id) => ({ id, roles: ['acceptor', 'leader', 'learner'] })),
-    quorums: { kind: 'majority' },
-    ballots: { kind: 'integer' },
-    order: 'total',
+    nodes: colocated(NODES),
     complete: [],
-    durable: 'before-send',
-    source: { implementation: 'by hand' },
     ...fields,
-  } as TraceHeader;
+  });
   const tracedEvents = events.map((event, index) => ({
     event: event as TraceEvent,
     line: index + 2,

@@ -1,10 +1,15 @@
 import { describe, expect, it } from 'vitest';
+import { buildHeader, colocated } from '../../../testing/traces.js';
+import { eventsOf } from '../../../trace-generator/notation.js';
 import type { TraceHeader } from '../../../trace/wire/wire.js';
 import { checkInOrder, checkPerNode } from './membership/testing/traces.js';
-import { eventsOf, wholeLogHeader } from './testing/scripts.js';
 
-const THREE = wholeLogHeader(['n1', 'n2', 'n3'], { stamp: 'entry' });
-const FIVE = wholeLogHeader(['n1', 'n2', 'n3', 'n4', 'n5'], { stamp: 'entry' });
+const THREE = buildHeader({ profile: 'whole-log', stamp: 'entry' });
+const FIVE = buildHeader({
+  profile: 'whole-log',
+  nodes: colocated(['n1', 'n2', 'n3', 'n4', 'n5']),
+  stamp: 'entry',
+});
 
 /** Headers under which `n1` to `n3` are the voters of entry 20. */
 const THREE_VOTERS: Record<string, TraceHeader> = {
@@ -43,7 +48,7 @@ it('finds conflicting commits even if membership changes may be unlogged', () =>
   const script = `${term(1, 'n1', '123')} ${term(2, 'n2', '245')} n4 accepted 2 1; n2 chosen 2 1;
     ${atEach('135', 'promise 3 to=n1')} n1 accept 3 1; n1 accept 3 2;
     ${atEach('135', 'accepted 3 2')} n1 chosen 3 2`;
-  expect(checkInOrder(header, eventsOf(script)).verdict).toBe('unsafe');
+  expect(checkInOrder(header, eventsOf('whole-log', script)).verdict).toBe('unsafe');
 });
 
 it.each(['chosen 4', 'decided'])('lets promises deny a `%s` if no vote is logged', (commit) => {
@@ -53,8 +58,8 @@ it.each(['chosen 4', 'decided'])('lets promises deny a `%s` if no vote is logged
   const headers: TraceHeader[] = [THREE, { ...THREE, complete: ['promise', 'accept'] }];
   for (const header of headers)
     for (const check of [checkInOrder, checkPerNode]) {
-      expect(check(header, eventsOf(run('[4,1]'))).verdict).toBe('conforms');
-      expect(check(header, eventsOf(run('[0,0]'))).verdict).toBe('inconclusive');
+      expect(check(header, eventsOf('whole-log', run('[4,1]'))).verdict).toBe('conforms');
+      expect(check(header, eventsOf('whole-log', run('[0,0]'))).verdict).toBe('inconclusive');
     }
 });
 
@@ -70,8 +75,8 @@ describe.each([
           `n1 accept 1 20; n1 accepted 1 20; n1 ${commit} 20; n1 promise 4 to=n1 last=[1,20];
       n2 promise 4 to=n1 last=[1,${lengthAtN2}]; n3 promise 4 to=n1 last=[1,5];
       n1 accept 4 20; ${commits('123', 21, 40)}`;
-        expect(check(header, eventsOf(run(20))).verdict).toBe('conforms');
-        expect(check(header, eventsOf(run(19))).verdict).toBe('inconclusive');
+        expect(check(header, eventsOf('whole-log', run(20))).verdict).toBe('conforms');
+        expect(check(header, eventsOf('whole-log', run(19))).verdict).toBe('inconclusive');
       },
     );
 
@@ -83,15 +88,15 @@ describe.each([
       const script = `n1 accept 1 20; n1 accepted 1 20; n1 chosen 1 ${commit};
       ${atEach('12', 'promise 4 to=n1 last=[1,20]')} n3 promise 4 to=n1 last=[1,5];
       n1 accept 4 20; ${commits('123', 21, 40)}`;
-      expect(check(header, eventsOf(script)).verdict).toBe(verdict);
+      expect(check(header, eventsOf('whole-log', script)).verdict).toBe(verdict);
     });
 
     it("does not excuse a follower's decision that later promises deny", () => {
       const run = (length: number): string =>
         `n3 accepted 1 20; n3 decided 20; n1 promise 4 to=n1 last=[1,${length}];
       n2 promise 4 to=n1 last=[1,19]; n1 accept 4 ${length}; ${commits('12', 21, 40)}`;
-      expect(check(header, eventsOf(run(20))).verdict).toBe('conforms');
-      expect(check(header, eventsOf(run(19))).verdict).not.toBe('conforms');
+      expect(check(header, eventsOf('whole-log', run(20))).verdict).toBe('conforms');
+      expect(check(header, eventsOf('whole-log', run(19))).verdict).not.toBe('conforms');
     });
   });
 
@@ -101,8 +106,8 @@ describe.each([
       n2 promise 4 to=n1 last=${lastAtN2}; n3 promise 4 to=n1 last=[1,5];
       n1 accept 4 20; ${commits('123', 21, 40)}`;
     const header = { ...THREE, since: 25 };
-    expect(check(header, eventsOf(run('[2,20]'))).verdict).toBe('conforms');
-    expect(check(header, eventsOf(run('[1,22]'))).verdict).toBe('inconclusive');
+    expect(check(header, eventsOf('whole-log', run('[2,20]'))).verdict).toBe('conforms');
+    expect(check(header, eventsOf('whole-log', run('[1,22]'))).verdict).toBe('inconclusive');
   });
 
   it("lets an older and a shorter log together deny a ballot's last commit", () => {
@@ -111,8 +116,8 @@ describe.each([
       n2 promise 4 to=n1 last=[1,22]; n3 promise 4 to=n1 last=[2,${lengthAtN3}];
       n1 accept 4 20; ${commits('123', 21, 40)}`;
     const header = { ...THREE, since: 25 };
-    expect(check(header, eventsOf(run(20))).verdict).toBe('conforms');
-    expect(check(header, eventsOf(run(19))).verdict).toBe('inconclusive');
+    expect(check(header, eventsOf('whole-log', run(20))).verdict).toBe('conforms');
+    expect(check(header, eventsOf('whole-log', run(19))).verdict).toBe('inconclusive');
   });
 
   it('does not excuse a commit that restarts in a higher ballot deny', () => {
@@ -121,30 +126,30 @@ describe.each([
       n2 restart promised=4 log=[[1,${lengthAtN2}]]; n3 restart promised=4 log=[[1,5]];
       n1 accept 4 20; ${commits('123', 21, 40)}`;
     const header = { ...THREE, since: 25 };
-    expect(check(header, eventsOf(run(20))).verdict).toBe('conforms');
-    expect(check(header, eventsOf(run(19))).verdict).toBe('inconclusive');
+    expect(check(header, eventsOf('whole-log', run(20))).verdict).toBe('conforms');
+    expect(check(header, eventsOf('whole-log', run(19))).verdict).toBe('inconclusive');
   });
 
   it("does not take a former leader's decision for a commit in its old ballot", () => {
     const script = `n2 accept 1 20; n2 accepted 1 20; n2 chosen 1 20;
       ${atEach('123', 'promise 4 to=n1 last=[1,20]')} n1 accept 4 20;
       ${commits('123', 21, 40)} n2 decided 40`;
-    expect(check({ ...THREE, since: 25 }, eventsOf(script)).verdict).toBe('conforms');
+    expect(check({ ...THREE, since: 25 }, eventsOf('whole-log', script)).verdict).toBe('conforms');
   });
 
   it('does not excuse an election whose voters promised the ballot to a rival', () => {
     const run = (rivalVoters: string): string =>
       `${atEach(rivalVoters, 'promise 4 to=n3 last=[1,20]')} ${commits('123', 21, 40)}`;
-    expect(check(THREE, eventsOf(run('3'))).verdict).toBe('conforms');
-    expect(check(THREE, eventsOf(run('23'))).verdict).toBe('inconclusive');
+    expect(check(THREE, eventsOf('whole-log', run('3'))).verdict).toBe('conforms');
+    expect(check(THREE, eventsOf('whole-log', run('23'))).verdict).toBe('inconclusive');
   });
 });
 
 it('lets one late file complete a quorum, but not stand for one', () => {
   const run = (voters: string): string =>
     election('1234') + commits('1234', 1, 5) + commits(voters, 6, 8) + commits('12345', 9, 40);
-  expect(checkPerNode(FIVE, eventsOf(run('12'))).verdict).toBe('conforms');
-  expect(checkPerNode(FIVE, eventsOf(run('1'))).verdict).toBe('inconclusive');
+  expect(checkPerNode(FIVE, eventsOf('whole-log', run('12'))).verdict).toBe('conforms');
+  expect(checkPerNode(FIVE, eventsOf('whole-log', run('1'))).verdict).toBe('inconclusive');
 });
 
 it("lets no node vote after its file's end in a ballot that it has left", () => {
@@ -153,48 +158,50 @@ it("lets no node vote after its file's end in a ballot that it has left", () => 
     commits('123', 1, 40) +
     atEach(deserters, 'promise 5 to=n3 last=[4,40]') +
     commits('1', 41, 41);
-  expect(checkPerNode(THREE, eventsOf(run('3'))).verdict).toBe('conforms');
-  expect(checkPerNode(THREE, eventsOf(run('23'))).verdict).toBe('inconclusive');
+  expect(checkPerNode(THREE, eventsOf('whole-log', run('3'))).verdict).toBe('conforms');
+  expect(checkPerNode(THREE, eventsOf('whole-log', run('23'))).verdict).toBe('inconclusive');
 });
 
 it("lets only a node that can win a ballot propose after its file's end", () => {
   const run = (candidate: string): string =>
     `${election('123')} ${commits('123', 1, 40)}
     ${atEach('123', `promise 5 to=${candidate} last=[4,40]`)} n2 accepted 5 41`;
-  expect(checkPerNode(THREE, eventsOf(run('n3'))).verdict).toBe('conforms');
-  expect(checkPerNode(THREE, eventsOf(run('n2'))).verdict).toBe('inconclusive');
+  expect(checkPerNode(THREE, eventsOf('whole-log', run('n3'))).verdict).toBe('conforms');
+  expect(checkPerNode(THREE, eventsOf('whole-log', run('n2'))).verdict).toBe('inconclusive');
 });
 
 it("lets no deposed leader propose after its file's end", () => {
   const run = (deserters: string): string =>
     `${election('123')} ${commits('123', 1, 40)}
     ${atEach(deserters, 'promise 5 to=n2 last=[4,40]')} n3 accepted 4 41`;
-  expect(checkPerNode(THREE, eventsOf(run('2'))).verdict).toBe('conforms');
-  expect(checkPerNode(THREE, eventsOf(run('12'))).verdict).toBe('inconclusive');
+  expect(checkPerNode(THREE, eventsOf('whole-log', run('2'))).verdict).toBe('conforms');
+  expect(checkPerNode(THREE, eventsOf('whole-log', run('12'))).verdict).toBe('inconclusive');
 });
 
 it("excuses a follower's decision in the tail only if a quorum remains in its ballot", () => {
   const run = (deserters: string): string =>
     `${election('12345')} ${commits('12345', 1, 40)}
     ${atEach(deserters, 'promise 5 to=n3')} n2 accepted 4 41; n2 decided 41`;
-  expect(checkPerNode(FIVE, eventsOf(run('34'))).verdict).toBe('conforms');
-  expect(checkPerNode(FIVE, eventsOf(run('345'))).verdict).toBe('inconclusive');
+  expect(checkPerNode(FIVE, eventsOf('whole-log', run('34'))).verdict).toBe('conforms');
+  expect(checkPerNode(FIVE, eventsOf('whole-log', run('345'))).verdict).toBe('inconclusive');
 });
 
 it("excuses a follower's decision of entries proposed after the end of the leader's file", () => {
   const script = `${election('123')} ${commits('123', 1, 40)} n3 accepted 4 42; n3 decided 42`;
-  expect(checkPerNode(THREE, eventsOf(script)).verdict).toBe('conforms');
+  expect(checkPerNode(THREE, eventsOf('whole-log', script)).verdict).toBe('conforms');
 });
 
 it.each(['chosen 4 41', 'decided 41'])(
   "lets no tail excuse a leader's unproposed `%s`",
   (commit) => {
     const script = `${election('123')} ${commits('123', 1, 40)} n1 ${commit}`;
-    expect(checkPerNode(THREE, eventsOf(script)).verdict).toBe('inconclusive');
+    expect(checkPerNode(THREE, eventsOf('whole-log', script)).verdict).toBe('inconclusive');
   },
 );
 
 it('merges per-node traces by the declared quorums, even if no node logs `configure`', () => {
   const script = commits('123', 21, 30) + commits('12', 31, 60);
-  expect(checkPerNode(THREE_VOTERS.declared!, eventsOf(script)).verdict).toBe('conforms');
+  expect(checkPerNode(THREE_VOTERS.declared!, eventsOf('whole-log', script)).verdict).toBe(
+    'conforms',
+  );
 });

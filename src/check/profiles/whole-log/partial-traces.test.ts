@@ -1,8 +1,9 @@
 /** Traces that omit optional fields, or lines of kinds that they do not declare complete. */
 import { describe, expect, it } from 'vitest';
+import { buildHeader, buildTrace, RECONSTRUCTED_KINDS } from '../../../testing/traces.js';
 import type { TraceHeader } from '../../../trace/wire/wire.js';
 import { checkWithBlindSpots } from '../../testing/harness.js';
-import { eventsOf, outcomesOf, RECONSTRUCTED_KINDS, traceBuilder } from './testing/scripts.js';
+import { outcomesOf } from './testing/scripts.js';
 
 type Fields = Partial<TraceHeader>;
 
@@ -48,7 +49,7 @@ describe('a correct run conforms', () => {
     [
       "if `chosen` without a ballot is the leader's only vote",
       RAFT,
-      `${ELECTED} n1 accept 1 1; n2 accepted 1 1; n1 chosen 1; n1 decided 1`,
+      `${ELECTED} n1 accept 1 1; n2 accepted 1 1; n1 chosen upto=1; n1 decided 1`,
     ],
   ])('%s', (_, fields, script) => {
     expect(outcomesOf(script, fields)).toEqual(['conforms', 'conforms']);
@@ -65,7 +66,7 @@ describe("a first batch of several entries is no sign of a trace's open start", 
       (upto) => `n1 accept 1 ${upto}; n2 accepted 1 ${upto}; n1 chosen 1 ${upto};`,
     );
     const script = `${opening} ${commits.join('')} n3 accepted 1 10; ${elect('n2', 'n1', 2, [1, 10])}`;
-    const trace = traceBuilder(['n1', 'n2', 'n3'], RAFT)('log', 'total', eventsOf(script));
+    const trace = buildTrace(buildHeader({ profile: 'whole-log', ...RAFT }), script, 'log');
     // The trace may be cut in its first election, but nothing is excused.
     expect(checkWithBlindSpots(trace).verdict).toBe('inconclusive');
     const declared = { ...trace, header: { ...trace.header, since: 0 } };
@@ -115,7 +116,7 @@ describe('an omission that may explain a finding', () => {
   it('is the file of a node whose promise completes the quorum', () => {
     const script = `${ONE_CHOSEN} n1 accept 1 2; n1 accepted 1 2;
       n2 promise 2 to=n2 last=[1,1]; n1 promise 2 to=n2 last=[1,2]; n2 accept 2 1`;
-    const trace = traceBuilder(['n1', 'n2', 'n3'], VIEWSTAMPED)('log', 'total', eventsOf(script));
+    const trace = buildTrace(buildHeader({ profile: 'whole-log', ...VIEWSTAMPED }), script, 'log');
     expect(checkWithBlindSpots(trace)).toMatchObject({ verdict: 'inconclusive', findings: [] });
   });
 
@@ -141,8 +142,8 @@ describe('an omission that may explain a finding', () => {
 it('names a violation that only an unlogged configuration could explain as the probable cause', () => {
   const script = `n1 configure members=[n1,n2,n3]; ${ONE_CHOSEN} n1 accept 1 2; n1 accepted 1 2;
     n1 chosen 1 2; ${elect('n2', 'n3', 2, [1, 1])}`;
-  const build = traceBuilder(['n1', 'n2', 'n3'], without('configure'));
-  expect(checkWithBlindSpots(build('log', 'total', eventsOf(script)))).toMatchObject({
+  const runHeader = buildHeader({ profile: 'whole-log', ...without('configure') });
+  expect(checkWithBlindSpots(buildTrace(runHeader, script, 'log'))).toMatchObject({
     verdict: 'unsafe',
     first: { rule: 'chosen-has-votes', unresolved: true },
   });

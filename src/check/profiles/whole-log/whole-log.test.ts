@@ -2,11 +2,11 @@ import { wholeLogAttributesOf } from '../../../../model/rules/whole-log-attribut
 import { describe, expect, it } from 'vitest';
 import { WHOLE_LOG_RULES } from '../../../../model/rules/whole-log-rules.js';
 import type { Stamp } from '../../../../model/whole-log/whole-log.js';
+import { RECONSTRUCTED_KINDS } from '../../../testing/traces.js';
 import { check, checkNodeTraces } from '../../testing/harness.js';
 import { shrink } from '../../shrink.js';
 import { readTraces } from '../../../index.js';
 import type { Trace } from '../../../trace/trace.js';
-import { RECONSTRUCTED_KINDS } from './testing/scripts.js';
 
 type Line = Readonly<Record<string, unknown>>;
 type LogEnd = readonly [ballot: number, length: number];

@@ -18,7 +18,7 @@ const checkLines = (texts: readonly string[], limits?: Limits) =>
         header: { ...ruleEntries()[0]!.lines[0], complete: ['promise', 'accept', 'accepted'] },
         headerLine: 1,
         warnings: [],
-        events: texts.map((text, index) => ({ event: eventOf(text), line: index + 2 })),
+        events: texts.map((text, index) => ({ event: eventOf('synod', text), line: index + 2 })),
       },
       7,
     )!,

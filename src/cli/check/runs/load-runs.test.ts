@@ -4,6 +4,7 @@ import { gzipSync } from 'node:zlib';
 import { beforeEach, describe, expect, it, vi } from 'vitest';
 import { builtInMapNames } from '../../../map/map-folder.js';
 import { temporaryFolder } from '../../../testing/temporary-folder.js';
+import { buildHeader, colocated } from '../../../testing/traces.js';
 import type { TraceError } from '../../../trace/parse/errors.js';
 import { describeError } from '../../../trace/parse/errors.js';
 import { loadLogs } from '../../../web/playback/trace-file.js';
@@ -30,18 +31,7 @@ function folderWith(files: Record<string, string>): string {
   return folder;
 }
 
-const HEADER = {
-  format: 'paxos-trace',
-  version: '1.0',
-  profile: 'synod',
-  nodes: ['a1', 'a2', 'a3'].map((id) => ({ id, roles: ['acceptor', 'leader', 'learner'] })),
-  quorums: { kind: 'majority' },
-  ballots: { kind: 'integer' },
-  order: 'total',
-  complete: [],
-  durable: 'before-send',
-  source: { implementation: 'by hand' },
-};
+const HEADER = buildHeader({ version: '1.0', nodes: colocated(['a1', 'a2', 'a3']), complete: [] });
 const lines = (...objects: object[]): string =>
   objects.map((object) => `${JSON.stringify(object)}\n`).join('');
 const PROMISE = { at: 'a1', kind: 'promise', ballot: 2, votes: [] };

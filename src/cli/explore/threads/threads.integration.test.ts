@@ -2,13 +2,13 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { runPaxcheck } from '../../../testing/cli.js';
+import { temporaryFolder } from '../../../testing/temporary-folder.js';
 
 const folder = temporaryFolder();
 
 /** Levels of 2,000 states. The main thread sleeps until a worker has loaded the model. */
 const MODEL = `import { existsSync, writeFileSync } from 'node:fs';
 import { isMainThread } from 'node:worker_threads';
-import { temporaryFolder } from '../../../testing/temporary-folder.js';
 export default ({ levels = 30, event }) => {
   const marker = 'loaded' + process.pid;
   if (!isMainThread) writeFileSync(marker, '');

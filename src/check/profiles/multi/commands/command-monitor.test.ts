@@ -5,7 +5,7 @@ import {
   chosenBatches,
   COMMAND_KINDS,
   commandEntries,
-  replicaEvent,
+  replicaEvents,
 } from '../../../../trace-generator/command-entries.js';
 import { logHeader } from '../../../../trace-generator/headers.js';
 import type { Trace } from '../../../../trace/trace.js';
@@ -51,7 +51,6 @@ const without = (...kinds: string[]): string[] =>
 /** Promises without votes would show that the run begins in the trace, whatever its first slot. */
 const withoutElection = (events: readonly TraceEvent[]): TraceEvent[] =>
   events.filter(({ kind }) => kind !== 'prepare' && kind !== 'promise');
-const parse = (steps: string): TraceEvent[] => steps.split(', ').map(replicaEvent);
 
 /** Returns the verdict, or for an unsafe trace the first rule. */
 function outcomeOf(events: readonly TraceEvent[], complete?: string[]): string {
@@ -72,68 +71,70 @@ describe('commands', () => {
   });
 
   it.each([
-    ['conforms', 'l1 applied 1 a, l1 skipped 2 a, l1 applied 2 a+b, l1 applied 3 c'],
-    ['conforms', 'l1 applied 1 a, l1 applied 2 a+b, l1 skipped 2 a, l1 applied 3 c'],
-    ['conforms', 'l1 applied 1 a, l1 skipped 2 a, l1 executed 2 b, l1 applied 3 c'],
-    ['conforms', 'l1 applied 1 a, l1 applied 2 a+b, l1 executed 1 a, l1 skipped 2 a'],
-    ['conforms', 'l1 executed 1 a, l1 restart, l1 skipped 1 a, l1 skipped 2 a, l1 executed 2 b'],
-    ['conforms', 'l1 executed 1 a, l1 skipped 2 a, l1 snapshot 3, l1 executed 5 d'],
+    ['conforms', 'l1 applied 1 a; l1 skipped 2 a; l1 applied 2 a+b; l1 applied 3 c'],
+    ['conforms', 'l1 applied 1 a; l1 applied 2 a+b; l1 skipped 2 a; l1 applied 3 c'],
+    ['conforms', 'l1 applied 1 a; l1 skipped 2 a; l1 executed 2 b; l1 applied 3 c'],
+    ['conforms', 'l1 applied 1 a; l1 applied 2 a+b; l1 executed 1 a; l1 skipped 2 a'],
+    ['conforms', 'l1 executed 1 a; l1 restart; l1 skipped 1 a; l1 skipped 2 a; l1 executed 2 b'],
+    ['conforms', 'l1 executed 1 a; l1 skipped 2 a; l1 snapshot 3; l1 executed 5 d'],
     [
       'conforms',
-      'l1 snapshot 2, l1 executed 3 c, l1 executed 5 d, l1 skipped 5 d, l1 executed 6 e',
+      'l1 snapshot 2; l1 executed 3 c; l1 executed 5 d; l1 skipped 5 d; l1 executed 6 e',
     ],
-    ['conforms', 'l1 snapshot 2, l1 applied 3 c, l1 skipped 5 d, l1 applied 5 d+d, l1 applied 6 e'],
-    ['executed-once', 'l1 snapshot 4, l1 applied 5 d+d'],
-    ['executed-once', 'l1 snapshot 4, l1 executed 5 d, l1 executed 5 d'],
-    ['executed-once', 'l1 executed 1 a, l1 executed 1 a'],
-    ['executed-once', 'l1 executed 1 a, l1 restart, l1 snapshot 1, l1 executed 1 a'],
-    ['same-commands', 'l1 executed 1 a, l1 executed 2 b, l1 skipped 2 a'],
-    ['same-commands', 'l1 executed 1 a ok, l2 executed 1 a error'],
-    ['same-commands', 'l1 applied 1 a, l2 skipped 1 a, l2 applied 1 a'],
-    ['batch-is-whole', 'l1 executed 1 a, l1 skipped 2 a, l1 snapshot 2'],
-    ['batch-is-whole', 'l1 executed 1 a, l1 skipped 2 a, l1 restart, l1 executed 3 c'],
-    ['batch-is-whole', 'l1 applied 1 a, l1 skipped 2 a, l1 applied 3 c'],
-    ['batch-is-whole', 'l1 executed 1 a, l1 skipped 2 a, l1 applied 2 a+b'],
-    ['applied-in-order', 'l1 executed 1 a, l1 executed 3 c'],
+    ['conforms', 'l1 snapshot 2; l1 applied 3 c; l1 skipped 5 d; l1 applied 5 d+d; l1 applied 6 e'],
+    ['executed-once', 'l1 snapshot 4; l1 applied 5 d+d'],
+    ['executed-once', 'l1 snapshot 4; l1 executed 5 d; l1 executed 5 d'],
+    ['executed-once', 'l1 executed 1 a; l1 executed 1 a'],
+    ['executed-once', 'l1 executed 1 a; l1 restart; l1 snapshot 1; l1 executed 1 a'],
+    ['same-commands', 'l1 executed 1 a; l1 executed 2 b; l1 skipped 2 a'],
+    ['same-commands', 'l1 executed 1 a ok; l2 executed 1 a error'],
+    ['same-commands', 'l1 applied 1 a; l2 skipped 1 a; l2 applied 1 a'],
+    ['batch-is-whole', 'l1 executed 1 a; l1 skipped 2 a; l1 snapshot 2'],
+    ['batch-is-whole', 'l1 executed 1 a; l1 skipped 2 a; l1 restart; l1 executed 3 c'],
+    ['batch-is-whole', 'l1 applied 1 a; l1 skipped 2 a; l1 applied 3 c'],
+    ['batch-is-whole', 'l1 executed 1 a; l1 skipped 2 a; l1 applied 2 a+b'],
+    ['applied-in-order', 'l1 executed 1 a; l1 executed 3 c'],
     ['applied-is-decided', 'l1 executed 1 c'],
-    ['applied-is-decided', 'l1 snapshot 6, l1 executed 7 f'],
+    ['applied-is-decided', 'l1 snapshot 6; l1 executed 7 f'],
   ])('gives %s for %s', (expected, steps) => {
-    expect(outcomeOf([...RETRY, ...parse(steps)])).toBe(expected);
+    expect(outcomeOf([...RETRY, ...replicaEvents(steps)])).toBe(expected);
   });
 
   it.each([
-    ['did not crash', true, ['restart'], 'l1 executed 1 a, l1 skipped 2 a, l1 executed 3 c'],
-    ['did not crash', false, [], 'l1 executed 1 a, l1 skipped 2 a, l1 executed 3 c'],
-    ['was not cut', true, [], 'l1 applied 1 a, l1 applied 2 a+b'],
-    ['was not cut', false, [], 'l1 applied 1 a, l1 applied 2 a+b, l1 applied 3 c'],
+    ['did not crash', true, ['restart'], 'l1 executed 1 a; l1 skipped 2 a; l1 executed 3 c'],
+    ['did not crash', false, [], 'l1 executed 1 a; l1 skipped 2 a; l1 executed 3 c'],
+    ['was not cut', true, [], 'l1 applied 1 a; l1 applied 2 a+b'],
+    ['was not cut', false, [], 'l1 applied 1 a; l1 applied 2 a+b; l1 applied 3 c'],
   ])('names the assumption "%s" (%s) without %j in %s', (text, isNamed, kinds, steps) => {
-    const { first } = checkWithBlindSpots(traceOf([...RETRY, ...parse(steps)], without(...kinds)));
+    const { first } = checkWithBlindSpots(
+      traceOf([...RETRY, ...replicaEvents(steps)], without(...kinds)),
+    );
     expect(first!.expected.includes(text)).toBe(isNamed);
   });
 
   it.each([
-    ['conforms', ['skipped'], 'l1 executed 1 a, l1 executed 2 b, l1 executed 3 c'],
-    ['inconclusive', ['skipped'], 'l1 executed 1 a, l1 executed 3 c'],
-    ['inconclusive', ['executed'], 'l1 executed 1 a, l1 skipped 2 a, l1 executed 3 c'],
-    ['inconclusive', [], 'l1 executed 1 a, l1 lost, l1 executed 2 b, l1 executed 3 c'],
-    ['conforms', ['restart'], 'l1 executed 1 a, l1 executed 1 a'],
-    ['executed-once', ['executed', 'skipped', 'restart'], 'l1 executed 1 a, l1 executed 2 a'],
-    ['executed-once', ['executed', 'skipped'], 'l1 applied 1 a, l1 applied 2 a+b'],
-    ['inconclusive', ['restart'], 'l1 executed 1 a, l1 skipped 2 a, l1 snapshot 2'],
-    ['inconclusive', [], 'l2 executed 1 a, l1 lost, l1 applied 2 a+b'],
-    ['inconclusive', [], 'l1 lost, l1 snapshot 1, l1 executed 3 c, l1 applied 3 c'],
+    ['conforms', ['skipped'], 'l1 executed 1 a; l1 executed 2 b; l1 executed 3 c'],
+    ['inconclusive', ['skipped'], 'l1 executed 1 a; l1 executed 3 c'],
+    ['inconclusive', ['executed'], 'l1 executed 1 a; l1 skipped 2 a; l1 executed 3 c'],
+    ['inconclusive', [], 'l1 executed 1 a; l1 lost; l1 executed 2 b; l1 executed 3 c'],
+    ['conforms', ['restart'], 'l1 executed 1 a; l1 executed 1 a'],
+    ['executed-once', ['executed', 'skipped', 'restart'], 'l1 executed 1 a; l1 executed 2 a'],
+    ['executed-once', ['executed', 'skipped'], 'l1 applied 1 a; l1 applied 2 a+b'],
+    ['inconclusive', ['restart'], 'l1 executed 1 a; l1 skipped 2 a; l1 snapshot 2'],
+    ['inconclusive', [], 'l2 executed 1 a; l1 lost; l1 applied 2 a+b'],
+    ['inconclusive', [], 'l1 lost; l1 snapshot 1; l1 executed 3 c; l1 applied 3 c'],
   ])('gives %s if %j may be unlogged, for %s', (expected, kinds, steps) => {
-    expect(outcomeOf([...RETRY, ...parse(steps)], without(...kinds))).toBe(expected);
+    expect(outcomeOf([...RETRY, ...replicaEvents(steps)], without(...kinds))).toBe(expected);
   });
 
   it('takes `applied` without `ops` for an execution only if all skips are logged', () => {
-    const events = [...RETRY, ...parse('l1 applied 1 a, l1 applied 2 a+b').map(withoutOps)];
+    const events = [...RETRY, ...replicaEvents('l1 applied 1 a; l1 applied 2 a+b').map(withoutOps)];
     expect(outcomeOf(events)).toBe('executed-once');
     expect(outcomeOf(events, without('skipped'))).toBe('inconclusive');
   });
 
   it('allows that a log file omits the skips of an `applied` line with `ops`', () => {
-    const events = [...RETRY, ...parse('l1 applied 1 a, l1 applied 2 a+b')];
+    const events = [...RETRY, ...replicaEvents('l1 applied 1 a; l1 applied 2 a+b')];
     expect(checkWithBlindSpots(traceOf(events)).verdict).toBe('unsafe');
     expect(checkWithBlindSpots(traceOf(events, without('skipped'))).verdict).toBe('inconclusive');
   });
@@ -143,7 +144,7 @@ describe('commands', () => {
       ['a', 'c'],
       ['a', 'b', 'c'],
     ]);
-    const steps = parse('l1 applied 1 a+c, l1 skipped 2 a, l1 skipped 2 c');
+    const steps = replicaEvents('l1 applied 1 a+c; l1 skipped 2 a; l1 skipped 2 c');
     expect(outcomeOf([...log, ...steps], without('executed'))).toBe('conforms');
   });
 
@@ -193,7 +194,10 @@ describe('commands', () => {
   });
 
   it('names the snapshot that covers the first execution, in either order', async () => {
-    const trace = traceOf([...RETRY, ...parse('l2 executed 1 a, l1 snapshot 1, l1 executed 2 a')]);
+    const trace = traceOf([
+      ...RETRY,
+      ...replicaEvents('l2 executed 1 a; l1 snapshot 1; l1 executed 2 a'),
+    ]);
     for (const { first } of [
       checkMultiPaxos(trace),
       await checkMultiPaxosNodeLogs(nodeLogsOf(trace)),
@@ -205,18 +209,18 @@ describe('commands', () => {
 
   it('is not unsafe if the votes for an executed slot may be among lost lines', () => {
     const verdictOf = (steps: string): string =>
-      checkWithBlindSpots(traceOf([...RETRY, ...parse(steps)])).verdict;
-    expect(verdictOf('p1 lost, a1 lost, a2 lost, l1 snapshot 6, l1 executed 7 f')).toBe(
+      checkWithBlindSpots(traceOf([...RETRY, ...replicaEvents(steps)])).verdict;
+    expect(verdictOf('p1 lost; a1 lost; a2 lost; l1 snapshot 6; l1 executed 7 f')).toBe(
       'inconclusive',
     );
     // The silent acceptor a3 is no quorum on its own.
-    expect(verdictOf('l1 snapshot 6, l1 executed 7 f')).toBe('unsafe');
+    expect(verdictOf('l1 snapshot 6; l1 executed 7 f')).toBe('unsafe');
   });
 
   it('withdraws an early verdict when the skip follows the `applied` line', () => {
     const { header, events } = traceOf([
       ...RETRY,
-      ...parse('l1 applied 1 a, l1 applied 2 a+b, l1 skipped 2 a, l1 applied 3 c'),
+      ...replicaEvents('l1 applied 1 a; l1 applied 2 a+b; l1 skipped 2 a; l1 applied 3 c'),
     ]);
     const checker = new StreamingChecker(header);
     const counts = events.map(({ event, line }) => {
@@ -228,23 +232,25 @@ describe('commands', () => {
   });
 
   it.each([
-    ['conforms', 'l1 executed 1 b', 'l2 executed 1 a, l2 executed 1 b'],
-    ['same-commands', 'l1 executed 1 b ok', 'l2 executed 1 a, l2 executed 1 b error'],
+    ['conforms', 'l1 executed 1 b', 'l2 executed 1 a; l2 executed 1 b'],
+    ['same-commands', 'l1 executed 1 b ok', 'l2 executed 1 a; l2 executed 1 b error'],
     ['applied-is-decided', 'l1 executed 1 c', 'l2 executed 1 a'],
   ])('gives %s if a restart is followed by %s, and `ops` come late', (expected, own, other) => {
     const log = chosenBatches([['a', 'b']]);
-    const steps = parse(`l1 snapshot 1, l1 restart, ${own}, ${other}`);
+    const steps = replicaEvents(`l1 snapshot 1; l1 restart; ${own}; ${other}`);
     const proposals = log.filter(({ kind }) => kind === 'accept');
     expect(outcomeOf([...log.map(withoutOps), ...steps, ...proposals])).toBe(expected);
   });
 
   it('judges a slow replica after its slots were packed', () => {
     const batches = Array.from({ length: 300 }, (_, index) => [`r${index + 1}`]);
-    const steps = batches.map(([op], index) => replicaEvent(`l1 executed ${index + 1} ${op} ok`));
+    const steps = batches.flatMap(([op], index) =>
+      replicaEvents(`l1 executed ${index + 1} ${op} ok`),
+    );
     const events = [
       ...chosenBatches(batches),
       ...steps,
-      ...parse('l2 executed 1 r1 ok, l2 executed 2 r2 error'),
+      ...replicaEvents('l2 executed 1 r1 ok; l2 executed 2 r2 error'),
     ];
     const { findings } = checkMultiPaxos(traceOf(events));
     expect(findings.map(({ rule, line }) => [rule, line])).toEqual([
@@ -263,7 +269,11 @@ describe('commands', () => {
     expect(outcomeOf([propose('a'), propose('b'), ...batch], complete)).toBe('conforms');
     expect(outcomeOf([propose('a'), ...batch], complete)).toBe('validity');
 
-    const withoutLists = [propose('a'), ...batch.map(withoutOps), ...parse('l1 executed 1 a')];
+    const withoutLists = [
+      propose('a'),
+      ...batch.map(withoutOps),
+      ...replicaEvents('l1 executed 1 a'),
+    ];
     expect(checkMultiPaxos(traceOf(withoutLists, complete))).toMatchObject({
       findings: [],
       evidence: { gaps: [{ kind: 'unlisted-batch', slot: 1 }] },
@@ -283,12 +293,12 @@ describe('commands', () => {
   });
 
   it.each([
-    'l1 applied 2 a+b, l2 executed 1 a, l2 skipped 2 a, l2 executed 2 b',
-    'l1 executed 2 b, l1 executed 3 c',
-    'l1 skipped 2 a, l1 applied 3 c',
-    'l1 snapshot 1, l1 executed 3 c, l1 applied 3 c',
+    'l1 applied 2 a+b; l2 executed 1 a; l2 skipped 2 a; l2 executed 2 b',
+    'l1 executed 2 b; l1 executed 3 c',
+    'l1 skipped 2 a; l1 applied 3 c',
+    'l1 snapshot 1; l1 executed 3 c; l1 applied 3 c',
   ])('accepts a trace that starts in mid-run with %s', (steps) => {
-    const events = [...withoutElection(RETRY), ...parse(steps)].map((event) => {
+    const events = [...withoutElection(RETRY), ...replicaEvents(steps)].map((event) => {
       const field = 'upto' in event ? 'upto' : 'slot';
       const { [field]: slot } = event as { slot?: number; upto?: number };
       return slot === undefined ? event : { ...event, [field]: slot + 500 };
@@ -317,7 +327,9 @@ describe('commands', () => {
   it.each(['l1 executed 2 b', 'l1 applied 2 a+b'])(
     'says that blaming %s as a first line assumes the start of the run',
     (step) => {
-      const { verdict, evidence } = checkWithBlindSpots(traceOf([...RETRY, ...parse(step)]));
+      const { verdict, evidence } = checkWithBlindSpots(
+        traceOf([...RETRY, ...replicaEvents(step)]),
+      );
       expect(verdict).toBe('unsafe');
       expect(evidence!.assumptions.map(({ kind }) => kind)).toContain('run-start');
     },
@@ -334,11 +346,13 @@ describe("a replica's first slot [applied-in-order]", () => {
   it.each([
     'l1 applied 2 b',
     'l1 executed 2 b',
-    'l1 restart, l1 applied 2 b, l1 applied 3 c',
-    'l1 restart, l1 executed 3 c, l1 snapshot 3',
+    'l1 restart; l1 applied 2 b; l1 applied 3 c',
+    'l1 restart; l1 executed 3 c; l1 snapshot 3',
   ])('must be the first chosen slot, unlike in %s', async (steps) => {
-    const trace = traceOf([...log, ...parse(steps)]);
-    const withoutBatches = traceOf([...log, ...parse(`l2 executed 1 a, ${steps}`)].map(withoutOps));
+    const trace = traceOf([...log, ...replicaEvents(steps)]);
+    const withoutBatches = traceOf(
+      [...log, ...replicaEvents(`l2 executed 1 a; ${steps}`)].map(withoutOps),
+    );
     expect(firstViolationIn(trace)).toBe('applied-in-order l1');
     expect(firstViolationIn(withoutBatches)).toBe('applied-in-order l1');
     expect((await checkMultiPaxosNodeLogs(nodeLogsOf(trace))).first?.rule).toBe('applied-in-order');
@@ -348,18 +362,24 @@ describe("a replica's first slot [applied-in-order]", () => {
     const isLastVote = (event: TraceEvent): boolean =>
       event.kind === 'accepted' && event.at === 'a2' && event.slot === 1;
     const events = log.filter((event) => !isLastVote(event));
-    const trace = traceOf([...events, ...parse('l1 applied 2 b'), ...log.filter(isLastVote)]);
+    const trace = traceOf([
+      ...events,
+      ...replicaEvents('l1 applied 2 b'),
+      ...log.filter(isLastVote),
+    ]);
     expect(firstViolationIn(trace)).toBe('applied-in-order l1');
   });
 
   it.each([
-    ['l1 snapshot 1, l1 applied 2 b', []],
-    ['l1 lost, l1 applied 2 b', []],
+    ['l1 snapshot 1; l1 applied 2 b', []],
+    ['l1 lost; l1 applied 2 b', []],
     ['l1 applied 2 b', ['snapshot']],
     ['l1 applied 2 b', ['applied']],
     ['l1 executed 2 b', ['executed', 'applied']],
   ])('may be late in %s, if %j may be unlogged', (steps, kinds) => {
-    expect(firstViolationIn(traceOf([...log, ...parse(steps)], without(...kinds)))).toBeUndefined();
+    expect(
+      firstViolationIn(traceOf([...log, ...replicaEvents(steps)], without(...kinds))),
+    ).toBeUndefined();
   });
 
   it.each([
@@ -370,7 +390,7 @@ describe("a replica's first slot [applied-in-order]", () => {
   ])('is compared with slot %i only if the run starts there (%s)', (firstSlot, expected, start) => {
     const startingWith = (steps: string): Trace =>
       traceOf(
-        [...start, ...parse(steps)].map((event) =>
+        [...start, ...replicaEvents(steps)].map((event) =>
           'slot' in event ? { ...event, slot: Number(event.slot) - 1 + firstSlot } : event,
         ),
       );
@@ -380,15 +400,18 @@ describe("a replica's first slot [applied-in-order]", () => {
 
   it.each([
     ['l1 applied 2 b', undefined],
-    ['l1 snapshot 0, l1 applied 1 a, l1 applied 2 b', undefined],
-    ['l1 applied 1 a, l1 applied 3 c', 'applied-in-order l1'],
+    ['l1 snapshot 0; l1 applied 1 a; l1 applied 2 b', undefined],
+    ['l1 applied 1 a; l1 applied 3 c', 'applied-in-order l1'],
   ])('is the slot that `since` names, in %s', (steps, expected) => {
-    const trace = traceOf([...log, ...parse(steps)]);
+    const trace = traceOf([...log, ...replicaEvents(steps)]);
     expect(firstViolationIn({ ...trace, header: { ...trace.header, since: 2 } })).toBe(expected);
   });
 
   it('may follow a slot without commands', () => {
-    const events = [...chosenBatches([[], ['b']]), ...parse('l1 applied 2 b, l2 executed 2 b')];
+    const events = [
+      ...chosenBatches([[], ['b']]),
+      ...replicaEvents('l1 applied 2 b; l2 executed 2 b'),
+    ];
     expect(outcomeOf(events)).toBe('conforms');
   });
 });
@@ -405,22 +428,22 @@ describe('commands below a declared `since`', () => {
   }
 
   it.each([
-    ['executed-once', 'l1 executed 1 a, l1 executed 3 a'],
-    ['executed-once', 'l1 executed 1 a, l1 executed 2 a'],
-    ['executed-once', 'l1 executed 3 a, l2 executed 1 a'],
-    ['executed-once', 'l1 applied 3 a+c, l1 applied 4 d, l1 executed 3 a, l2 executed 1 a'],
-    ['same-commands', 'l1 executed 1 a x, l2 executed 1 a y'],
-    ['applied-is-decided', 'l1 applied 1 a, l2 executed 1 z'],
-    ['applied-is-decided', 'l2 executed 1 z, l1 applied 1 a'],
-    ['applied-in-order', 'l1 applied 3 a+c, l1 applied 2 a+b'],
-    ['applied-in-order', 'l1 skipped 3 a, l1 executed 3 c, l1 executed 2 b'],
-    ['conforms', 'l1 applied 2 a+b, l1 applied 1 a, l1 applied 3 a+c'],
-    ['conforms', 'l1 executed 2 b, l1 executed 1 a, l1 executed 1 a'],
-    ['conforms', 'l1 executed 1 a, l2 skipped 1 a'],
+    ['executed-once', 'l1 executed 1 a; l1 executed 3 a'],
+    ['executed-once', 'l1 executed 1 a; l1 executed 2 a'],
+    ['executed-once', 'l1 executed 3 a; l2 executed 1 a'],
+    ['executed-once', 'l1 applied 3 a+c; l1 applied 4 d; l1 executed 3 a; l2 executed 1 a'],
+    ['same-commands', 'l1 executed 1 a x; l2 executed 1 a y'],
+    ['applied-is-decided', 'l1 applied 1 a; l2 executed 1 z'],
+    ['applied-is-decided', 'l2 executed 1 z; l1 applied 1 a'],
+    ['applied-in-order', 'l1 applied 3 a+c; l1 applied 2 a+b'],
+    ['applied-in-order', 'l1 skipped 3 a; l1 executed 3 c; l1 executed 2 b'],
+    ['conforms', 'l1 applied 2 a+b; l1 applied 1 a; l1 applied 3 a+c'],
+    ['conforms', 'l1 executed 2 b; l1 executed 1 a; l1 executed 1 a'],
+    ['conforms', 'l1 executed 1 a; l2 skipped 1 a'],
     ['conforms', 'l1 executed 1 z'],
-    ['conforms', 'l2 applied 2 a+b, l1 snapshot 1, l1 skipped 3 a, l1 executed 3 c'],
+    ['conforms', 'l2 applied 2 a+b; l1 snapshot 1; l1 skipped 3 a; l1 executed 3 c'],
   ])('gives %s for %s', (expected, steps) => {
-    expect(outcomeSince3([...log, ...parse(steps)])).toBe(expected);
+    expect(outcomeSince3([...log, ...replicaEvents(steps)])).toBe(expected);
   });
 
   it.each<TraceEvent>([
@@ -429,14 +452,16 @@ describe('commands below a declared `since`', () => {
   ])('rejects other `ops` for the same value in $kind', (event) => {
     const withoutVotes = log.filter((other) => other.kind !== 'accepted' || other.slot !== 1);
     for (const start of [log, withoutVotes])
-      expect(outcomeSince3([...start, ...parse('l1 applied 1 a'), event])).toBe('same-commands');
+      expect(outcomeSince3([...start, ...replicaEvents('l1 applied 1 a'), event])).toBe(
+        'same-commands',
+      );
   });
 
   it.each([
-    'l1 executed 1 a, l2 applied 3 a+c',
-    'l2 applied 3 a+c, l2 applied 4 d, l1 executed 1 a',
+    'l1 executed 1 a; l2 applied 3 a+c',
+    'l2 applied 3 a+c; l2 applied 4 d; l1 executed 1 a',
   ])('allows an unlogged skip in %s', (steps) => {
-    expect(outcomeSince3([...log, ...parse(steps)], without('skipped'))).toBe('conforms');
+    expect(outcomeSince3([...log, ...replicaEvents(steps)], without('skipped'))).toBe('conforms');
   });
 
   it(
@@ -444,11 +469,11 @@ describe('commands below a declared `since`', () => {
     { tags: 'long' },
     () => {
       const steps =
-        'l1 executed 1 a x, l1 applied 1 a, l1 skipped 2 a, l1 executed 2 b, l1 applied 2 a+b, ' +
-        'l1 skipped 3 a, l1 executed 3 c, l1 applied 3 a+c';
+        'l1 executed 1 a x; l1 applied 1 a; l1 skipped 2 a; l1 executed 2 b; l1 applied 2 a+b; ' +
+        'l1 skipped 3 a; l1 executed 3 c; l1 applied 3 a+c';
       const run = [
         ...log,
-        ...parse(`${steps}, l1 restart, ${steps}, ${steps.replaceAll('l1', 'l2')}`),
+        ...replicaEvents(`${steps}; l1 restart; ${steps}; ${steps.replaceAll('l1', 'l2')}`),
       ];
       const random = randomSequence(1);
       for (let count = 0; count < 50; count++) {
@@ -464,18 +489,18 @@ describe('commands below a declared `since`', () => {
 describe('a retried request in a trace without `ops`', () => {
   const run = (secondOp: string, steps: string): TraceEvent[] => [
     ...['r1', secondOp].map((op): TraceEvent => ({ at: 'p1', kind: 'propose', op, value: 'a' })),
-    ...[...chosenBatches([['a'], ['a'], ['b'], ['c']]), ...parse(steps)].map(withoutOps),
+    ...[...chosenBatches([['a'], ['a'], ['b'], ['c']]), ...replicaEvents(steps)].map(withoutOps),
   ];
-  const LEAVES_OUT = 'l1 applied 1 a, l1 applied 3 b';
-  const APPLIES = 'l2 applied 1 a, l2 applied 2 a';
+  const LEAVES_OUT = 'l1 applied 1 a; l1 applied 3 b';
+  const APPLIES = 'l2 applied 1 a; l2 applied 2 a';
 
   it.each([
     ['conforms', 'r1', LEAVES_OUT],
     ['conforms', 'r1', APPLIES],
     ['applied-in-order', 'r2', LEAVES_OUT],
-    ['applied-in-order', 'r1', 'l1 applied 1 a, l1 applied 4 c'],
-    ['same-commands', 'r1', `${LEAVES_OUT}, ${APPLIES}`],
-    ['same-commands', 'r1', `${APPLIES}, ${LEAVES_OUT}`],
+    ['applied-in-order', 'r1', 'l1 applied 1 a; l1 applied 4 c'],
+    ['same-commands', 'r1', `${LEAVES_OUT}; ${APPLIES}`],
+    ['same-commands', 'r1', `${APPLIES}; ${LEAVES_OUT}`],
   ])('gives %s if r1 and %s propose the value, for %s', (expected, secondOp, steps) => {
     expect(outcomeOf(run(secondOp, steps))).toBe(expected);
   });
@@ -528,7 +553,7 @@ function isCorrect(batches: Batches, replicas: readonly string[][]): boolean {
   for (const steps of replicas) {
     let next = 0;
     let [lastSlot, hasRestarted] = [0, false];
-    for (const event of steps.map(replicaEvent)) {
+    for (const event of replicaEvents(steps)) {
       if (event.kind === 'restart') hasRestarted = true;
       if (event.kind === 'snapshot') {
         const [upto, end] = [Number(event.upto), startOf(Number(event.upto) + 1)];
@@ -568,7 +593,7 @@ describe('random runs of two replicas (5 slots, 6 requests)', () => {
           ),
         ]);
         const replicas = ['l1', 'l2'].map((at) => correctSteps(random, at, batches));
-        const stepsOf = (): TraceEvent[] => replicas.flat().map(replicaEvent);
+        const stepsOf = (): TraceEvent[] => replicaEvents(replicas.flat());
         const log = chosenBatches(batches);
         const withoutSkips = stepsOf().filter(({ kind }) => kind !== 'skipped');
         expect([

@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { RandomNumbers } from '../../../../base/random.js';
 import { randomBelow, randomSequence } from '../../../../base/random.js';
 import { logHeader } from '../../../../trace-generator/headers.js';
+import { eventsOf } from '../../../../trace-generator/notation.js';
 import { positionInTrace } from '../../../../trace/trace.js';
 import type { TraceEvent, TraceHeader } from '../../../../trace/wire/wire.js';
 import type { Trust } from '../../../evidence/types.js';
@@ -106,25 +107,17 @@ function hasValidOrder(logs: Logs, positions = [0, 0, 0], visited = new Set<stri
   );
 }
 
-const parse = (at: string, text: string): Step[] =>
-  text.split(', ').map((words) => {
-    const [kind = '', slot] = words.split(' ');
-    const hasBallot = kind !== 'decided' && kind !== 'propose';
-    return { at, kind, slot: Number(slot), ...(hasBallot && { ballot: 1 }) };
-  });
-
 describe('a cycle across slots', () => {
-  const decidesEarly = (followers: string): Logs => [
-    parse(
-      'n1',
-      'propose 1, prepare 1, accept 1, accepted 1, decided 1, propose 2, prepare 2, accept 2',
-    ),
-    parse('n2', 'accepted 2, accepted 1'),
-    parse('n3', followers),
-  ];
+  const decidesEarly = (followers: string): Logs =>
+    [
+      `n1 propose slot=1; n1 prepare 1 slot=1; n1 accept 1 slot=1; n1 accepted 1 slot=1
+      n1 decided slot=1; n1 propose slot=2; n1 prepare 1 slot=2; n1 accept 1 slot=2`,
+      'n2 accepted 1 slot=2; n2 accepted 1 slot=1',
+      followers,
+    ].map((script) => eventsOf('multi', script) as Step[]);
 
   it('is reported at the decision that precedes its quorum [decision-has-quorum]', async () => {
-    const logs = decidesEarly('accepted 2, accepted 1');
+    const logs = decidesEarly('n3 accepted 1 slot=2; n3 accepted 1 slot=1');
     const { verdict, first, trace, unexplained } = await checkLogs(logs, 'strict');
     expect([verdict, first?.rule]).toEqual(['unsafe', 'decision-has-quorum']);
     expect(positionInTrace(trace, first!.line)).toEqual({ file: 'n1', line: 6 });
@@ -137,13 +130,19 @@ describe('a cycle across slots', () => {
   });
 
   it('is inconclusive if the late votes may repeat votes from before the traces', async () => {
-    const result = await checkLogs(decidesEarly('accepted 2, accepted 1'), 'log');
+    const result = await checkLogs(
+      decidesEarly('n3 accepted 1 slot=2; n3 accepted 1 slot=1'),
+      'log',
+    );
     expect(result).toMatchObject({ verdict: 'inconclusive', findings: [] });
     expect(result.evidence!.gaps.map(({ kind }) => kind)).toEqual(['unresolved']);
   });
 
   it('does not exist if one follower votes in order', async () => {
-    const result = await checkLogs(decidesEarly('accepted 1, accepted 2'), 'strict');
+    const result = await checkLogs(
+      decidesEarly('n3 accepted 1 slot=1; n3 accepted 1 slot=2'),
+      'strict',
+    );
     expect(result.verdict).toBe('conforms');
   });
 

@@ -1,20 +1,15 @@
 import { expect, test } from 'vitest';
-import type { TraceEvent, TraceHeader } from '../../../../trace/wire/wire.js';
+import { buildHeader } from '../../../../testing/traces.js';
+import type { TraceEvent } from '../../../../trace/wire/wire.js';
 import { check } from '../../../testing/harness.js';
 
 test("keeps the source location of a cumulative vote in the slot's trace", () => {
-  const header: TraceHeader = {
-    format: 'paxos-trace',
+  const header = buildHeader({
     version: '1.0',
     profile: 'multi',
     nodes: ['a', 'b', 'c'].map((id) => ({ id, roles: ['acceptor', 'leader'] })),
-    quorums: { kind: 'majority' },
-    ballots: { kind: 'integer' },
-    order: 'total',
     complete: ['accept', 'accepted'],
-    durable: 'before-send',
-    source: { implementation: 'by hand' },
-  };
+  });
   const events: TraceEvent[] = [
     { at: 'a', kind: 'accept', slot: 7, ballot: 1, value: 'x' },
     { at: 'a', kind: 'accepted', slot: 7, ballot: 1, value: 'x' },

@@ -1,25 +1,18 @@
 import { describe, expect, it } from 'vitest';
+import { buildHeader } from '../../../../testing/traces.js';
+import { nodesWith } from '../../../../trace-generator/headers.js';
 import { check } from '../../../testing/harness.js';
 import type { CheckResult } from '../../../pipeline.js';
-import type { TraceEvent, TraceHeader } from '../../../../trace/wire/wire.js';
+import type { TraceEvent } from '../../../../trace/wire/wire.js';
 
 const acceptors = ['a1', 'a2', 'a3'];
-const header: TraceHeader = {
-  format: 'paxos-trace',
+const header = buildHeader({
   version: '1.0',
   profile: 'multi',
   noop: 'nothing',
-  nodes: [
-    ...acceptors.map((id) => ({ id, roles: ['acceptor' as const] })),
-    ...['p1', 'p2'].map((id) => ({ id, roles: ['leader' as const] })),
-  ],
-  quorums: { kind: 'majority' },
-  ballots: { kind: 'integer' },
-  order: 'total',
-  durable: 'before-send',
+  nodes: [...nodesWith(['acceptor'], acceptors), ...nodesWith(['leader'], ['p1', 'p2'])],
   complete: ['prepare', 'promise', 'accept', 'accepted', 'chosen', 'propose'],
-  source: { implementation: 'by hand' },
-};
+});
 
 /**
  * The events that start each test's trace: the votes of a1 and a2 choose p1's value x in slot 1.

@@ -1,10 +1,15 @@
 /** Correct Raft runs with snapshots, reads and clients, whole and with parts of their logs cut. */
 import { describe, expect, it } from 'vitest';
 import { randomBelow, randomSequence } from '../../../../base/random.js';
+import {
+  buildHeader,
+  buildTrace,
+  colocated,
+  RECONSTRUCTED_KINDS,
+} from '../../../../testing/traces.js';
 import type { TraceEvent } from '../../../../trace/wire/wire.js';
 import type { CheckResult } from '../../../pipeline.js';
 import { checkNodeTraces, checkTrace } from '../../../pipeline.js';
-import { RECONSTRUCTED_KINDS, traceBuilder } from '../testing/scripts.js';
 
 const IDS = ['n1', 'n2', 'n3'];
 const RUN_COUNT = process.env.PAXCHECK_SLOW === undefined ? 10 : 100;
@@ -142,7 +147,9 @@ function runOf(below: (count: number) => number): TraceEvent[] {
   return cluster.events;
 }
 
-const traceOf = traceBuilder(IDS, {
+const HEADER = buildHeader({
+  profile: 'whole-log',
+  nodes: colocated(IDS),
   stamp: 'entry',
   complete: [...RECONSTRUCTED_KINDS, 'propose', 'applied', 'executed', 'skipped'],
 });
@@ -162,14 +169,14 @@ function checkRun(seed: number, cut: Cut): CheckResult[] {
       events.filter(({ at }) => at === id),
       below,
     );
-    return traceOf(
-      id,
-      'per-node',
+    return buildTrace(
+      { ...HEADER, order: 'per-node' },
       ownEvents.map((event, i) => ({ ...event, i })),
+      id,
     );
   });
   return [
-    checkTrace(traceOf('log', 'total', cut(events, below)), 'log'),
+    checkTrace(buildTrace(HEADER, cut(events, below), 'log'), 'log'),
     checkNodeTraces(nodeTraces, 'log'),
   ];
 }

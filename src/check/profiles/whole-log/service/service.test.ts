@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
+import { RECONSTRUCTED_KINDS } from '../../../../testing/traces.js';
 import type { TraceHeader } from '../../../../trace/wire/wire.js';
-import { outcomesOf, RECONSTRUCTED_KINDS } from '../testing/scripts.js';
+import { outcomesOf } from '../testing/scripts.js';
 
 /** The outcomes are patterns. */
 type Case = readonly [title: string, script: string, outcome: string, perNodeOutcome?: string];

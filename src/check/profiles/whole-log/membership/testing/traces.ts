@@ -1,16 +1,21 @@
 /** Builds and checks whole-log traces for the membership tests. */
 import type { Activation } from '../../../../../../model/whole-log/membership.js';
+import { buildHeader, colocated } from '../../../../../testing/traces.js';
 import type { Trace } from '../../../../../trace/trace.js';
 import type { TraceEvent, TraceHeader } from '../../../../../trace/wire/wire.js';
 import type { CheckOptions, CheckResult } from '../../../../pipeline.js';
 import { checkNodeTraces, checkTrace } from '../../../../pipeline.js';
-import { wholeLogHeader } from '../../testing/scripts.js';
 
 /** These tests are about findings, so they skip the search for a counterexample. */
 const OPTIONS: CheckOptions = { limits: { 'impact-searches': 0 } };
 
 export const headerOf = (activation: Activation, ids: readonly string[]): TraceHeader =>
-  wholeLogHeader(ids, { stamp: activation === 'stop-sign' ? 'history' : 'entry', activation });
+  buildHeader({
+    profile: 'whole-log',
+    nodes: colocated(ids),
+    stamp: activation === 'stop-sign' ? 'history' : 'entry',
+    activation,
+  });
 
 /** The first event is on line 1. */
 const traceOf = (file: string, header: TraceHeader, events: readonly TraceEvent[]): Trace => ({

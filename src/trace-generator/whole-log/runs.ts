@@ -1,40 +1,6 @@
-/** A short notation for handwritten whole-log traces, and the runs that many examples begin with. */
+/** The runs that many whole-log examples begin with. */
 import type { Verdict } from '../../../model/rules/rules.js';
-import type { TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
-
-/** The fields that a line may give without their names, in order. */
-const POSITIONAL_FIELDS: Readonly<Record<string, readonly string[]>> = {
-  promise: ['ballot', 'to', 'last'],
-  accept: ['ballot', 'upto'],
-  accepted: ['ballot', 'upto'],
-  chosen: ['ballot', 'upto'],
-  decided: ['upto'],
-  snapshot: ['upto'],
-  trim: ['upto'],
-  read: ['op', 'upto'],
-  propose: ['op'],
-  returned: ['op', 'slot'],
-  failed: ['op'],
-  applied: ['slot', 'value'],
-  executed: ['slot', 'op'],
-  skipped: ['slot', 'op'],
-};
-
-/** Parses JSON in which strings have no quotes, such as `[n1,n2]`. */
-const valueOf = (text: string): unknown =>
-  text === 'true' || JSON.parse(text.replaceAll(/[a-z]\w*/g, '"$&"'));
-
-/** Parses a line such as `n2 accepted 1 3 last=5`: the node, the kind, and then the fields. */
-export function eventOf(line: string): TraceEvent {
-  const [at, kind = '', ...words] = line.split(' ');
-  const fields = words.map((word, index): [string, unknown] => {
-    const [name, text] = word.includes('=')
-      ? word.split('=')
-      : [POSITIONAL_FIELDS[kind]![index], word];
-    return [name!, valueOf(text)];
-  });
-  return { at, kind, ...Object.fromEntries(fields) } as TraceEvent;
-}
+import type { TraceHeader } from '../../trace/wire/wire.js';
 
 export const nodesOf = (count: number): TraceHeader['nodes'] =>
   Array.from({ length: count }, (_, index) => ({
