@@ -1,10 +1,12 @@
 import { createHash } from 'node:crypto';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { beforeAll, describe, expect, it } from 'vitest';
 import { CLI_MAIN, runPaxcheck } from '../../testing/cli.js';
+import { temporaryFolder } from '../../testing/temporary-folder.js';
+import { buildHeader } from '../../testing/traces.js';
+import { nodesWith } from '../../trace-generator/headers.js';
 import { TraceError } from '../../trace/parse/errors.js';
 import { shrinkCommand } from './shrink.js';
 import { UsageError } from '../../base/usage-error.js';
@@ -12,22 +14,13 @@ import { VERSION } from '../terminal/version.js';
 
 let folder = '';
 beforeAll(() => {
-  folder = mkdtempSync(join(tmpdir(), 'check-test-'));
-  const header = {
-    format: 'paxos-trace',
+  folder = temporaryFolder();
+  const header = buildHeader({
     version: '1.0',
-    profile: 'synod',
-    quorums: { kind: 'majority' },
-    ballots: { kind: 'integer' },
     order: 'per-node',
-    durable: 'before-send',
-    source: { implementation: 'by hand' },
-    nodes: [
-      ...['a1', 'a2', 'a3'].map((id) => ({ id, roles: ['acceptor'] })),
-      ...['p1', 'p2'].map((id) => ({ id, roles: ['leader'] })),
-    ],
+    nodes: [...nodesWith(['acceptor'], ['a1', 'a2', 'a3']), ...nodesWith(['leader'], ['p1', 'p2'])],
     complete: ['prepare', 'promise', 'accept', 'accepted'],
-  };
+  });
   const logs: Record<string, object[]> = {
     a1: [
       { kind: 'promise', ballot: 1, votes: [] },
@@ -52,7 +45,6 @@ beforeAll(() => {
     else writeFileSync(join(folder, `${at}.ndjson`), text);
   }
 });
-afterAll(() => rmSync(folder, { recursive: true }));
 
 const runCli = (args: readonly string[], input?: string) =>
   runPaxcheck(args, {

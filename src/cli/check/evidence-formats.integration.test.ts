@@ -2,25 +2,20 @@
  * Runs `paxcheck check` on incomplete logs, and verifies that every output format says which files
  * were read and which rules could not be checked.
  */
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { beforeAll, describe, expect, it } from 'vitest';
 import { runPaxcheck } from '../../testing/cli.js';
+import { temporaryFolder } from '../../testing/temporary-folder.js';
+import { buildHeader } from '../../testing/traces.js';
 
-const HEADER = {
-  format: 'paxos-trace',
+const HEADER = buildHeader({
   version: '1.1',
   id: 'run',
   profile: 'multi',
-  nodes: ['n1', 'n2', 'n3'].map((id) => ({ id, roles: ['acceptor', 'leader', 'learner'] })),
-  quorums: { kind: 'majority' },
-  ballots: { kind: 'integer' },
   order: 'per-node',
   complete: ['accept', 'accepted'],
-  durable: 'before-send',
-  source: { implementation: 'test' },
-};
+});
 
 /**
  * Returns a node's log for a run in which n1 proposes in slots 0 to 2, and every node votes and
@@ -39,7 +34,7 @@ function buildNodeLog(nodeId: string): string {
 
 let folder = '';
 beforeAll(() => {
-  folder = mkdtempSync(join(tmpdir(), 'evidence-formats-'));
+  folder = temporaryFolder();
   mkdirSync(join(folder, 'logs'));
   // Leave the log of the leader n1 out of the folder.
   for (const node of ['n2', 'n3'])
@@ -47,7 +42,6 @@ beforeAll(() => {
   writeFileSync(join(folder, 'logs', 'notes.txt'), 'copied on Monday\n');
   writeFileSync(join(folder, 'n1.ndjson'), buildNodeLog('n1'));
 });
-afterAll(() => rmSync(folder, { recursive: true }));
 
 function check(format: string, ...paths: string[]) {
   const summary = join(folder, 'summary.md');

@@ -1,12 +1,12 @@
 import { once } from 'node:events';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { CLI_MAIN, runPaxcheck, startPaxcheck } from '../../testing/cli.js';
+import { temporaryFolder } from '../../testing/temporary-folder.js';
+import { buildHeader } from '../../testing/traces.js';
 
-const folder = mkdtempSync(join(tmpdir(), 'paxcheck-test-'));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const folder = temporaryFolder();
 
 function writeFile(name: string, ...texts: string[]): string {
   writeFileSync(join(folder, name), texts.join(''));
@@ -25,20 +25,14 @@ const FAULT = writeFile(
 
 /** A trace in which one node decides two values, if they differ. */
 function trace(id: string, values: readonly string[], headerFields: object = {}): string {
-  const header = {
-    format: 'paxos-trace',
+  const header = buildHeader({
     version: '1.0',
     id,
     profile: 'multi',
     nodes: [{ id: 'n1', roles: ['leader', 'acceptor', 'learner'] }],
-    quorums: { kind: 'majority' },
-    ballots: { kind: 'integer' },
-    order: 'total',
     complete: [],
-    durable: 'before-send',
-    source: { implementation: 'by hand' },
     ...headerFields,
-  };
+  });
   const events = values.map((value, i) => ({ at: 'n1', kind: 'decided', slot: 0, value, i }));
   return [header, ...events].map((line) => `${JSON.stringify(line)}\n`).join('');
 }

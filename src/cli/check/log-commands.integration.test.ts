@@ -1,18 +1,12 @@
-import {
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  writeFileSync,
-} from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { gzipSync } from 'node:zlib';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { beforeAll, describe, expect, it } from 'vitest';
 import { runPaxcheck } from '../../testing/cli.js';
+import { temporaryFolder } from '../../testing/temporary-folder.js';
+import { buildHeader } from '../../testing/traces.js';
+import { nodesWith } from '../../trace-generator/headers.js';
 
 let folder = '';
 /**
@@ -38,35 +32,26 @@ const EVENTS_BY_NODE: Readonly<Record<string, readonly object[]>> = {
   ],
   p2: [{ kind: 'prepare', ballot: 2 }],
 };
-const HEADER = {
-  format: 'paxos-trace',
+const HEADER = buildHeader({
   version: '1.0',
   profile: 'multi',
-  quorums: { kind: 'majority' },
-  ballots: { kind: 'integer' },
   order: 'per-node',
-  durable: 'before-send',
-  source: { implementation: 'by hand' },
-  nodes: [
-    ...['a1', 'a2', 'a3'].map((id) => ({ id, roles: ['acceptor'] })),
-    ...['p1', 'p2'].map((id) => ({ id, roles: ['leader'] })),
-  ],
+  nodes: [...nodesWith(['acceptor'], ['a1', 'a2', 'a3']), ...nodesWith(['leader'], ['p1', 'p2'])],
   complete: ['prepare', 'promise', 'accept', 'accepted'],
-};
+});
 const nodeLogText = (at: string): string =>
   [HEADER, ...EVENTS_BY_NODE[at]!.map((event, i) => ({ at, i, ...event }))]
     .map((line) => `${JSON.stringify(line)}\n`)
     .join('');
 
 beforeAll(() => {
-  folder = mkdtempSync(join(tmpdir(), 'log-commands-test-'));
+  folder = temporaryFolder();
   mkdirSync(join(folder, 'logs'));
   for (const at of Object.keys(EVENTS_BY_NODE)) {
     if (at === 'p1') writeFileSync(join(folder, 'logs/p1.ndjson.gz'), gzipSync(nodeLogText(at)));
     else writeFileSync(join(folder, `logs/${at}.ndjson`), nodeLogText(at));
   }
 });
-afterAll(() => rmSync(folder, { recursive: true }));
 
 const runCli = (args: readonly string[], input?: string) =>
   runPaxcheck(args, { cwd: folder, input });
