@@ -119,7 +119,10 @@ describe('--force-new-cluster', () => {
   it.each(['forced-loss', 'forced-loss-json'])(
     'is unsafe if the appended removals hide lost writes (%s)',
     async (run) =>
-      expect(await check(logsOf(run))).toEqual({ verdict: 'unsafe', rules: ['leader-has-chosen'] }),
+      expect(await check(logsOf(run))).toEqual({
+        verdict: 'unsafe',
+        rules: ['leader-has-chosen', 'agreement'],
+      }),
   );
 
   it('is inconclusive without the earlier lines of the member', async () => {

@@ -19,6 +19,12 @@ const REPORTED_Y = `${CHOSEN_Y}; n1 accepted 3 y; n3 prepare 5; n1 promise 5 3:y
 
 const N3_CAMPAIGNS = `${CHOSEN_X}; n3 prepare 3; n3 promise 3`;
 
+const LIKE_A_FETCHED_ENTRY = {
+  passesIn: 'total',
+  passesBecause: 'a node may deliver a fetched entry late; a vote before the decision would tell',
+} as const;
+const N3_ADOPTS = `${VOTED_X}; n3 prepare 3; n3 promise 3; n1 promise 3 1:x`;
+
 const ACCEPTORS: Exception[] = [
   {
     name: 'copied-vote',
@@ -26,13 +32,29 @@ const ACCEPTORS: Exception[] = [
     correct: `${N3_CAMPAIGNS}; n1 decided x; n3 decided x; n3 accepted 1 x`,
     variants: { 'decides next': `${N3_CAMPAIGNS}; n1 decided x; n3 accepted 1 x; n3 decided x` },
     twins: {
-      'ignores its promise': `${N3_CAMPAIGNS}; n1 decided x; n3 accepted 1 x`,
-      'hears of the decision later': `${N3_CAMPAIGNS}; n1 decided x; n3 accepted 1 x; n3 prepare 6;
-        n3 decided x`,
+      'ignores its promise before any decision': `${N3_CAMPAIGNS}; n3 accepted 1 x; n1 decided x`,
+      'ignores its promise': {
+        run: `${N3_CAMPAIGNS}; n1 decided x; n3 accepted 1 x`,
+        ...LIKE_A_FETCHED_ENTRY,
+      },
+      'hears of the decision later': {
+        run: `${N3_CAMPAIGNS}; n1 decided x; n3 accepted 1 x; n3 prepare 6; n3 decided x`,
+        ...LIKE_A_FETCHED_ENTRY,
+      },
       'hears of the decision next': {
         run: `${N3_CAMPAIGNS}; n1 decided x; n3 accepted 1 x; n3 decided x`,
         passesBecause: 'a copy gives the same events; a vote before the decision would tell',
       },
+    },
+  },
+  {
+    name: 'adopted-entry',
+    profiles: BOTH,
+    correct: `${N3_ADOPTS}; n3 accepted 1 x`,
+    twins: {
+      'ignores its promise to a rival': `${N3_ADOPTS}; n2 promise 3; n2 accepted 1 x`,
+      'counts the entry as a vote': `${N3_ADOPTS}; n3 accepted 1 x; n3 decided x`,
+      'overwrites a higher vote': `${N3_ADOPTS}; n3 accept 3 x; n3 accepted 3 x; n3 accepted 1 x`,
     },
   },
   {

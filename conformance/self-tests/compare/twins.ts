@@ -14,6 +14,8 @@ export interface Script {
   readonly omits?: readonly string[];
   /** Why correct nodes can write the same trace, and what would expose the bug. */
   readonly passesBecause?: string;
+  /** The only order in which that holds, if it does not in both. */
+  readonly passesIn?: Order;
 }
 
 export interface Exception {
@@ -80,12 +82,14 @@ export function subjectsOf(exception: Exception): ScriptedSubject[] {
   const { orders = hasOpenEnds ? (['per-node'] as const) : ORDERS } = exception;
   return Object.entries({ correct, ...variants, ...twins }).flatMap(([title, entry]) => {
     const script: Script = typeof entry === 'string' ? { run: entry } : entry;
+    const reasonIn = (order: Order): string | undefined =>
+      (script.passesIn ?? order) === order ? script.passesBecause : undefined;
     const subjectOf = (profile: string, order: Order): ScriptedSubject => ({
       group: title in twins ? 'twins of exceptions' : 'exceptions',
       name: `${name}, ${title}, ${profile}, ${order}`,
       bug: title in twins ? 'safety' : undefined,
       rightVerdict: title in twins ? undefined : exception.verdict,
-      mayShowTooLittle: script.passesBecause !== undefined,
+      mayShowTooLittle: reasonIn(order) !== undefined,
       title,
       files: filesOf({
         run: runOf(profile, script, header),
@@ -95,7 +99,7 @@ export function subjectsOf(exception: Exception): ScriptedSubject[] {
         isCounted: !hasOpenEnds,
       }).map(textOf),
       order,
-      passesBecause: script.passesBecause,
+      passesBecause: reasonIn(order),
     });
     return profiles.flatMap((profile) => orders.map((order) => subjectOf(profile, order)));
   });

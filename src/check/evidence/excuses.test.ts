@@ -315,8 +315,12 @@ describe.each<[string, string, TraceEvent[], Partial<TraceHeader>]>([
   [
     'many elections in the first slot',
     'promise-has-prepare',
-    [{ at: 'a', kind: 'prepare', ballot: 42 }, ...emptyPromises(['b'], 40, 1), vote('c', 1, 36)],
-    { complete: ['prepare', 'promise'], events: 3 },
+    [
+      { at: 'a', kind: 'prepare', ballot: 42 },
+      ...emptyPromises(['b', 'd'], 40, 1),
+      vote('c', 1, 36),
+    ],
+    { complete: ['prepare', 'promise'], events: 4 },
   ],
   [
     "only the leader's initial configuration",

@@ -93,8 +93,14 @@ export function proposesByVote(
   if (isFastIn(state.quorums, vote.ballot)) return undefined;
   const { proposals = [], voters = [] } = symbols.usersOf?.(vote.ballot) ?? {};
   if (proposals.some(({ at, value }) => at === node && value === vote.value)) return 'shown';
-  // A vote that differs from the ballot's proposal, and is never sent, is just a wrong vote.
-  if (proposed.length > 0) return undefined;
+  if (proposed.length > 0) {
+    // A vote that differs from the ballot's proposal is just wrong, unless its leader has forgotten
+    // that. A stream, whose cache ignores a voter's restarts, finds a violation either way.
+    const owner = symbols.usersOf && state.ownerOf(vote.ballot);
+    return owner?.at === node && owner.node !== state.nodes.incarnationOf(node)
+      ? 'shown'
+      : undefined;
+  }
   // Other votes show that a proposal is missing from the trace, and that may have been "any".
   if (symbols.fast !== undefined && voters.some((voter) => voter !== node)) return undefined;
   const leadership = leadershipOf(checker, node, vote.ballot, voters);

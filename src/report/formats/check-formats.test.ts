@@ -12,7 +12,7 @@ import { sarifReporter } from './check-sarif.js';
 const violatingTraces = storedCorpus()
   .map(([, trace]) => trace)
   .filter(({ file, header }) => file.startsWith('rejected/rule-') && header.order === 'total')
-  .slice(0, 14);
+  .slice(0, 20);
 const results = violatingTraces.map((trace) => check(trace));
 const hostileFileName = 'a,b:c%"<&]]>\u0007\n.ndjson';
 const parseError = traceError(

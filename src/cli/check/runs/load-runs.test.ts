@@ -111,7 +111,7 @@ describe('shrink, web and convert', () => {
       await expect(shrink(folder)).rejects.toThrow('Missing events could explain');
       expect(await pageVerdictOf(folder, { strict: true })).toBe('unsafe');
       await shrink(folder, '--strict');
-      expect(messages.at(-1)).toContain('a1.ndjson:2 violates vote-has-proposal');
+      expect(messages.at(-1)).toContain('a1.ndjson:3 violates decision-has-quorum');
     },
   );
 
@@ -137,9 +137,9 @@ describe('shrink, web and convert', () => {
     const reportedVote = { slot: 1, ballot: 1, value: 'w' };
     // The promise needs the events of slot 1. The proposal in slot 2 is removed, but not its vote.
     const events = [
-      { at: 'a1', kind: 'accept', ...reportedVote },
+      { at: 'a2', kind: 'accept', ...reportedVote },
       { at: 'a1', kind: 'accepted', ...reportedVote },
-      { ...LATE_VOTE, kind: 'accept', slot: 2 },
+      { ...LATE_VOTE, at: 'a2', kind: 'accept', slot: 2 },
       { ...PROMISE, votes: [reportedVote] },
       { ...LATE_VOTE, slot: 2 },
     ];
