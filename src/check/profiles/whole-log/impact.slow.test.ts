@@ -4,7 +4,7 @@ import type { MembershipBounds } from '../../../../model/whole-log/membership-cl
 import { membershipCluster } from '../../../../model/whole-log/membership-cluster.js';
 import { randomBelow, randomSequence } from '../../../base/random.js';
 import { readTraces } from '../../../index.js';
-import { traceOfMembershipRun } from '../../../report/explore/general/membership-trace.js';
+import { traceOfMembershipRun } from '../../../trace/from-membership-run.js';
 import type { Trace } from '../../../trace/trace.js';
 import type { TraceEvent } from '../../../trace/wire/wire.js';
 import { createImpactBudget } from '../../types/result.js';

@@ -20,7 +20,7 @@ import { formatNumberedSteps } from '../../text/run.js';
 import { formatEntryCount } from '../../text/whole-log-run.js';
 import { fieldLines, modelName, mutantLines } from '../layout.js';
 import type { GeneralModel } from './general-model.js';
-import { leaderNameIn, namesOf, traceOfMembershipRun } from './membership-trace.js';
+import { leaderNameIn, namesOf, traceOfMembershipRun } from '../../../trace/from-membership-run.js';
 
 const ACTIVATION_DESCRIPTIONS: Readonly<Record<Activation, string>> = {
   append: "A change takes effect once it is in a node's log, as in Raft.",

@@ -14,7 +14,7 @@ import { plural } from '../../../base/base.js';
 import { numberLines } from '../../text/lines.js';
 import type { GeneralModel } from './general-model.js';
 import { fieldLines, modelName, mutantLines } from '../layout.js';
-import { replicaName, requestName, serviceTrace } from './service-trace.js';
+import { replicaName, requestName, serviceTrace } from '../../../trace/from-service-run.js';
 
 type ServiceRule = keyof typeof SERVICE_INVARIANTS;
 

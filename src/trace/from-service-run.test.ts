@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest';
-import { SERVICE_MUTANTS } from '../../../../model/replica/service-mutants.js';
-import { service } from '../../../../model/replica/service.js';
-import { randomBelow, randomSequence } from '../../../base/random.js';
-import { exploreProtocol } from '../../../engine/general/protocol.js';
-import type { CheckResult } from '../../../index.js';
-import { checkAll, readTraces } from '../../../index.js';
-import { serviceTrace } from './service-trace.js';
+import { SERVICE_MUTANTS } from '../../model/replica/service-mutants.js';
+import { service } from '../../model/replica/service.js';
+import { randomBelow, randomSequence } from '../base/random.js';
+import { exploreProtocol } from '../engine/general/protocol.js';
+import type { CheckResult } from '../index.js';
+import { checkAll, readTraces } from '../index.js';
+import { serviceTrace } from './from-service-run.js';
 
 async function checkLines(lines: readonly object[]): Promise<CheckResult> {
   const text = lines.map((line) => `${JSON.stringify(line)}\n`).join('');

@@ -3,14 +3,14 @@ import type {
   MembershipAction,
   MembershipBounds,
   MembershipState,
-} from '../../../../model/whole-log/membership-cluster.js';
-import { membershipCluster } from '../../../../model/whole-log/membership-cluster.js';
-import { MEMBERSHIP_MUTANTS } from '../../../../model/whole-log/membership-mutants.js';
-import { randomBelow, randomSequence } from '../../../base/random.js';
-import type { ProtocolRun } from '../../../engine/general/protocol.js';
-import { exploreProtocol } from '../../../engine/general/protocol.js';
-import { check, readTraces } from '../../../index.js';
-import { traceOfMembershipRun } from './membership-trace.js';
+} from '../../model/whole-log/membership-cluster.js';
+import { membershipCluster } from '../../model/whole-log/membership-cluster.js';
+import { MEMBERSHIP_MUTANTS } from '../../model/whole-log/membership-mutants.js';
+import { randomBelow, randomSequence } from '../base/random.js';
+import type { ProtocolRun } from '../engine/general/protocol.js';
+import { exploreProtocol } from '../engine/general/protocol.js';
+import { check, readTraces } from '../index.js';
+import { traceOfMembershipRun } from './from-membership-run.js';
 
 type Run = ProtocolRun<MembershipState, MembershipAction>;
 

@@ -1,21 +1,26 @@
 /** Converts a run of the model of membership changes to a `whole-log` trace. */
-import type { AcceptorSet } from '../../../../model/quorum.js';
-import { membersOf } from '../../../../model/quorum.js';
-import { PLAIN_NAMES } from '../../../../model/types.js';
-import type { Activation } from '../../../../model/whole-log/membership.js';
+import type { AcceptorSet } from '../../model/quorum.js';
+import { membersOf } from '../../model/quorum.js';
+import { PLAIN_NAMES } from '../../model/types.js';
+import type { Activation } from '../../model/whole-log/membership.js';
 import type {
   LoggedConfiguration,
   MembershipAction,
   MembershipEvent,
   MembershipState,
-} from '../../../../model/whole-log/membership-cluster.js';
+} from '../../model/whole-log/membership-cluster.js';
 import {
   committedAt,
   configurationAt,
   leaderIn,
   stampFor,
-} from '../../../../model/whole-log/membership-cluster.js';
-import type { ProtocolRun } from '../../../engine/general/protocol.js';
+} from '../../model/whole-log/membership-cluster.js';
+import type { ProtocolStep } from '../../model/protocol.js';
+
+interface Run {
+  readonly start: MembershipState;
+  readonly transitions: readonly ProtocolStep<MembershipState, MembershipAction>[];
+}
 
 type Line = Readonly<Record<string, unknown>>;
 
@@ -88,7 +93,7 @@ function linesOf(
 }
 
 export function traceOfMembershipRun(
-  { start, transitions }: ProtocolRun<MembershipState, MembershipAction>,
+  { start, transitions }: Run,
   { activation, id }: { readonly activation: Activation; readonly id: string },
 ): Line[] {
   const ids = start.nodes.map((_, node) => PLAIN_NAMES.acceptor(node));
