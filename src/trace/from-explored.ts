@@ -1,25 +1,29 @@
 /**
  * Converts a run of any model to a trace. For models with reconfiguration, it adds `configure`
- * events that name the quorums in force.
+ * events that name the quorums in force, and for a register it adds the clients' operations.
  */
+import { modelProfileOf } from '../../model/profiles.js';
 import type { Quorums } from '../../model/quorum.js';
 import { membersOf } from '../../model/quorum.js';
 import { slotsOf, valuesInSlot } from '../../model/slots.js';
 import type { Cluster, Synod } from '../../model/synod.js';
 import { messageHistoryOf } from '../../model/synod.js';
 import { PLAIN_NAMES } from '../../model/types.js';
+import { traceOfRegisterRun } from './from-register-run.js';
 import type { RunLike, RunTraceOptions } from './from-run.js';
 import { traceOfRun } from './from-run.js';
 import type { ConfigureEvent, TraceEvent, TraceHeader } from './wire/wire.js';
 
-export const traceOfExploredRun = (
+export function traceOfExploredRun(
   protocol: Synod,
   run: RunLike,
   options: RunTraceOptions = {},
-): [TraceHeader, ...TraceEvent[]] =>
-  protocol.quorums.inForce === undefined
+): [TraceHeader, ...TraceEvent[]] {
+  if (modelProfileOf(protocol).hasDerivedValues) return traceOfRegisterRun(protocol, run, options);
+  return protocol.quorums.inForce === undefined
     ? traceOfRun(protocol, run, options)
     : traceWithConfigurations(protocol, run, options);
+}
 
 function traceWithConfigurations(
   protocol: Synod,

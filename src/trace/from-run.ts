@@ -45,7 +45,7 @@ const encodeVoteWithValue: VoteEncoder = ({ ballot, value }) => ({
  * Returns the value that a ballot writes to a CASPaxos register. Every ballot writes a different
  * value.
  */
-const valueOfBallot = (ballot: Ballot): string => `v${ballot}`;
+export const valueOfBallot = (ballot: Ballot): string => `v${ballot}`;
 const encodeRegisterVote: VoteEncoder = ({ ballot }) => ({ ballot, value: valueOfBallot(ballot) });
 /**
  * Encodes a Fast Paxos vote or proposal. An "any" proposal, which lets clients propose values

@@ -3,6 +3,7 @@ import { exitCodeOf } from '../../base/exit-code.js';
 import { exploreJson } from '../../report/explore/explore-json.js';
 import type { AnyRun, ExploreReport } from '../../report/explore/explore-report.js';
 import {
+  CORE_SAFETY_PROPERTIES,
   hasInvariant,
   reportedViolationOf,
   witnessOf,
@@ -41,12 +42,41 @@ function saveCounterexample(text: string | undefined, file: string): void {
   else saveResult(file, text);
 }
 
+/**
+ * Warns if `check` finds no violation in the saved trace. A violation of safety always shows (see
+ * mutant-defaults.slow.test.ts), but a weaker property may concern steps that have not happened.
+ */
+async function warnIfTraceHidesViolation<R extends AnyRun>(
+  report: ExploreReport<R>,
+  file: string,
+): Promise<void> {
+  const { describeLemmaViolations, traceOf } = report.model;
+  const violation = reportedViolationOf(report);
+  if (violation === undefined || traceOf === undefined) return;
+  const { name, run } = violation;
+  if (describeLemmaViolations === undefined || CORE_SAFETY_PROPERTIES.includes(name)) return;
+  const [{ order: _order, events: _count, ...header }, ...events] = traceOf(run, name) as [
+    TraceHeader,
+    ...TraceEvent[],
+  ];
+  const checker = (await import('../../check/checker.js')).createChecker(header);
+  for (const event of events) checker.add(event);
+  if (checker.result().first === undefined)
+    printError(
+      `paxcheck: "paxcheck check" will find no violation in ${file}. ${name} concerns the model's ` +
+        'state and what can happen next, but a trace shows only the events so far.',
+    );
+}
+
 /** Prints the report, sets the exit code, and saves or opens the counterexample on request. */
 export async function printReport<R extends AnyRun>(
   report: ExploreReport<R>,
   options: ExploreOptions,
 ): Promise<void> {
-  if (options.trace !== undefined) saveCounterexample(counterexampleTrace(report), options.trace);
+  if (options.trace !== undefined) {
+    saveCounterexample(counterexampleTrace(report), options.trace);
+    await warnIfTraceHidesViolation(report, options.trace);
+  }
   const textOptions = {
     paint: paintVerdict,
     verbose: options.verbose,

@@ -166,6 +166,16 @@ export function recoveryRows(result: CheckResult): EvidenceRow[] {
   return note === undefined ? [] : [{ label: 'untested', ...note }];
 }
 
+/** A register's leader may propose any value, so only its clients can show that one is wrong. */
+function newValueRows(result: CheckResult): EvidenceRow[] {
+  const { register, verdict, exercised } = result;
+  if (register !== true || verdict !== 'conforms' || (exercised.linearizable ?? 0) > 0) return [];
+  const text =
+    "the leaders' new values were not checked, so an update may have been lost or applied twice";
+  const remedy = `log the clients' operations in "total" order, and list "propose" under "complete"`;
+  return [{ label: 'untested', text, ...(!hasFixedLogging(result) && { remedy }) }];
+}
+
 const passedOverNotes = (result: CheckResult): EvidenceNote[] =>
   (result.evidence?.passedOver ?? []).map((group) => ({
     ...describePassedOver(group, result),
@@ -197,6 +207,7 @@ export const evidenceRows = (result: CheckResult): EvidenceRow[] => [
     [...new Set([...result.notTested, ...result.lacking.map(({ rule }) => rule)])],
     result,
   ),
+  ...newValueRows(result),
   ...recoveryRows(result),
 ];
 
@@ -220,6 +231,7 @@ export function briefLimitationRows(result: CheckResult): EvidenceRow[] {
       lacking.map(({ rule }) => rule),
       result,
     ),
+    ...newValueRows(result).filter(isRelevant),
   ];
 }
 

@@ -138,7 +138,7 @@ export const LIMIT_DESCRIPTIONS: Readonly<Record<StopReason, string>> = {
   levels: 'the search reached the fixed limit of 254 steps per run',
 };
 
-const CORE_SAFETY_PROPERTIES: readonly string[] = [
+export const CORE_SAFETY_PROPERTIES: readonly string[] = [
   ...CONSENSUS,
   ...safetyPropertyNames({ profile: 'register' }),
 ];
