@@ -3,9 +3,11 @@ import { describe, expect, it } from 'vitest';
 import { RULES } from '../../model/rules/rules.js';
 import { chosenValues } from '../../model/learner.js';
 import { FAST_MUTANTS } from '../../model/mutants/fast-mutants.js';
+import { LOG_MUTANTS } from '../../model/mutants/log-mutants.js';
 import type { Mutant } from '../../model/mutants/mutant.js';
 import { MUTANTS } from '../../model/mutants/mutants.js';
 import { initialCluster, messageHistoryOf, synod } from '../../model/synod.js';
+import { WHOLE_LOG_MUTANTS } from '../../model/whole-log/mutants.js';
 import { coveringRuns } from '../trace-generator/coverage-entries.js';
 import { bytesOf, storedTraces, traceIn } from '../testing/stored.nodejs.js';
 import { eventOf } from '../trace-generator/notation.js';
@@ -91,9 +93,36 @@ describe('the trace corpus', () => {
     expect(coveredPairs.size).toBe(48);
   });
 
+  it.each([
+    ['multi', 'accept accepted crash decided nack prepare promise restart'],
+    ['register', 'accept accepted crash decided nack prepare promise propose restart returned'],
+    ['whole-log-entry', 'accept accepted chosen promise'],
+    ['whole-log-history', 'accept accepted chosen promise'],
+  ])('has correct runs of the %s model with every kind of event', (name, expectedKinds) => {
+    const kinds = storedTraces()
+      .filter(({ id }) => id.startsWith(`run-${name}-`))
+      .flatMap((stored) => traceIn(bytesOf(stored)).events.map(({ event }) => event.kind));
+    expect([...new Set(kinds)].sort().join(' ')).toBe(expectedKinds);
+  });
+
   it("has a trace for every rule-violating mutant, each with the mutant's rule", () => {
     const mutantTraces = storedTraces().filter(({ id }) => id.startsWith('mutant-'));
-    const allMutants: readonly Mutant[] = [...MUTANTS, ...FAST_MUTANTS];
+    const allMutants: readonly Pick<Mutant, 'id' | 'breaks' | 'rule'>[] = [
+      ...MUTANTS,
+      ...FAST_MUTANTS,
+      ...LOG_MUTANTS,
+      ...[
+        // mutant-defaults.slow.test.ts gives the reasons for the registers' rules.
+        { id: 'C1', rule: 'linearizable' },
+        { id: 'C2', rule: 'decision-has-quorum' },
+        { id: 'C3', rule: 'promise-kept' },
+        { id: 'C4', rule: 'linearizable' },
+        { id: 'C5', rule: 'promise-kept' },
+        ...WHOLE_LOG_MUTANTS.flatMap(({ id }) =>
+          id === 'chosen-has-votes' ? [] : { id, rule: id },
+        ),
+      ].map((mutant) => ({ ...mutant, breaks: 'agreement' as const })),
+    ];
     const expected = allMutants
       .filter(
         ({ breaks }) => breaks === 'agreement' || breaks === 'validity' || breaks === 'invariant',

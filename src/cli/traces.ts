@@ -14,6 +14,8 @@ import { clientEntries } from '../trace-generator/client-entries.js';
 import { registerEntries } from '../trace-generator/register-entries.js';
 import { designEntries } from '../trace-generator/design-entries.js';
 import { hiddenEntries, ruleEntries } from '../trace-generator/rule-entries.js';
+import { counterexampleEntries } from '../trace-generator/counterexample-entries.js';
+import { walkEntries } from '../trace-generator/walk-entries.js';
 import { wholeLogEntries } from '../trace-generator/whole-log/entries.js';
 import { writeTrace } from '../trace/write.js';
 import { plural } from '../base/base.js';
@@ -44,6 +46,8 @@ export const corpusEntries = (): CorpusEntry[] => [
   ...registerEntries(),
   ...clientEntries(),
   ...wholeLogEntries(),
+  ...walkEntries(),
+  ...counterexampleEntries(),
 ];
 
 const corpusFolderName = ({ firstViolation, expectedVerdict }: CorpusEntry): string =>

@@ -4,8 +4,8 @@
  * that is independent of paxcheck's own output.
  *
  * The rule examples are handwritten (rule-entries.ts). The mutant counterexamples
- * (mutant-entries.ts) and the correct runs (coverage-entries.ts) come from the model.
- * testing/stored.nodejs.ts reads the committed files.
+ * (mutant-entries.ts, counterexample-entries.ts) and the correct runs (coverage-entries.ts,
+ * walk-entries.ts) come from the models. testing/stored.nodejs.ts reads the committed files.
  */
 import type { Verdict } from '../../model/rules/rules.js';
 import type { TraceEvent, TraceHeader } from '../trace/wire/wire.js';

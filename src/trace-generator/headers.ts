@@ -42,7 +42,7 @@ export const SYNOD_HEADER: TraceHeader = {
   order: 'total',
   complete: ['prepare', 'promise', 'accept', 'accepted', 'nack', 'decided', 'crash', 'restart'],
   durable: 'before-send',
-  source: { implementation: 'written by hand' },
+  source: { implementation: 'scripted example' },
 };
 
 /** Returns the header for Multi-Paxos runs without reconfiguration. */
