@@ -151,6 +151,7 @@ describe('the causes of a finding (`because`)', () => {
       // Skip whole-log and linearizability findings, which `findViolations` does not check.
       if (trace.header.profile === 'whole-log' || result.first?.rule === 'linearizable') return;
       for (const finding of result.findings.filter(isSerious)) {
+        if (finding.rule === 'linearizable') continue;
         const isDamage = finding.blocked.some(({ conjunct }) => conjunct in commandsAreIntact);
         if (SERVICE_RULES.includes(finding.rule) || isDamage) {
           expectCausesOfServiceFinding(trace, finding);
