@@ -94,7 +94,7 @@ it.each(allMutants().filter(({ breaks }) => breaks === 'progress' || breaks === 
   'the saved trace of $id, which breaks only $breaks, fails the check or comes with a warning',
   async ({ id }) => {
     const error = vi.spyOn(console, 'error').mockImplementation(() => undefined);
-    await exploreJson('--mutant', id, '--ballots', '2', ...SAVE);
+    await exploreJson('--mutant', id, ...SAVE);
     const hasWarning = error.mock.calls.join().includes('will find no violation');
     expect(hasWarning).toBe(!['unsafe', 'deviates'].includes(checkSavedTrace().verdict));
   },
