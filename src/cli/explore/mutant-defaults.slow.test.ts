@@ -1,19 +1,18 @@
 /** Follows every mutant from its search in the default bounds to the check of its saved trace. */
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, afterEach, expect, it, vi } from 'vitest';
+import { afterEach, expect, it, vi } from 'vitest';
 import { check } from '../../index.js';
 import { traceIn } from '../../testing/stored.nodejs.js';
+import { temporaryFolder } from '../../testing/temporary-folder.js';
 import { exploreCommand } from './explore.js';
 import { allMutants, mutantsOfProtocol } from './mutant-catalogue.js';
 
-const folder = mkdtempSync(join(tmpdir(), 'paxcheck-'));
+const folder = temporaryFolder();
 const traceFile = join(folder, 'counterexample.ndjson');
 const SAVE = ['--save-trace', traceFile];
 const checkSavedTrace = () => check(traceIn(readFileSync(traceFile)));
 
-afterAll(() => rmSync(folder, { recursive: true, maxRetries: 5 }));
 afterEach(() => {
   rmSync(traceFile, { force: true });
   vi.restoreAllMocks();
