@@ -161,11 +161,14 @@ export class FindingClassifier {
       this.classifyAt(this.index.eventsByLine.get(line)!, alternatives, hasEnded);
     const resolution = resolve(prerequisites);
     if (resolution?.excuse === undefined) return resolution;
-    if (prerequisites.every(({ chosenValue }) => chosenValue === undefined)) return resolution;
+    const excusable = prerequisites.filter(({ isInexcusable }) => isInexcusable !== true);
+    if (
+      excusable.length === prerequisites.length &&
+      excusable.every(({ chosenValue }) => chosenValue === undefined)
+    )
+      return resolution;
     const { excuse: _excuse, ...unexcused } = resolution;
-    return (
-      resolve(prerequisites.flatMap((each) => this.withoutDeniedVotes(each, line))) ?? unexcused
-    );
+    return resolve(excusable.flatMap((each) => this.withoutDeniedVotes(each, line))) ?? unexcused;
   }
 
   /** Leaves out the voters whose promises deny the choice. The result is empty if too few remain. */

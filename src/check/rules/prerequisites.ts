@@ -36,6 +36,8 @@ export interface Prerequisite {
   readonly changesReport?: boolean;
   /** True if the event may be missing wherever its kind is not complete. */
   readonly mayBeInferred?: boolean;
+  /** True if the event is an exception's only evidence, whose absence no late start excuses. */
+  readonly isInexcusable?: boolean;
   /** True if the event may also come just after the finding, with which its node's events end. */
   readonly mayFollow?: boolean;
   /** See `MissingEvents.isApproximate`. */

@@ -3,6 +3,7 @@ import { describe, expect, it } from 'vitest';
 import type { TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
 import { createChecker } from '../checker.js';
 import type { Trust } from '../evidence/types.js';
+import type { CheckResult } from '../types/result.js';
 import { OMISSIONS, outcomesOf } from '../testing/outcomes.js';
 
 const VOTED_X = [
@@ -351,6 +352,20 @@ describe('an entry that a promise reports [promise-kept]', () => {
     expect(
       await outcomesOf([...VOTED_X, ...CAMPAIGN, ENTRY], [[]], undefined, { complete }),
     ).toEqual(['inconclusive']);
+  });
+
+  it.each([
+    ['proposal', [...CAMPAIGN, 'n2 promise 3 1:x', ENTRY]],
+    ['promise', [...VOTED_X, ...CAMPAIGN, ENTRY]],
+  ])('is unresolved, and not excused by a late start, without its %s', async (_, run) => {
+    const later = ['n2 accept 1 y', 'n2 accepted 1 y', 'n3 accepted 1 y', 'n2 decided y'];
+    const steps = [...later.map((step) => `${step} slot=2`), ...run];
+    const outcomeOf = ({ verdict, evidence }: CheckResult): string =>
+      [verdict, ...evidence!.gaps.flatMap((gap) => ('rule' in gap ? gap.rule : []))].join();
+    const withSlot1 = steps.map((step) => step.replace(/ (prepare|promise) \d/, '$& slot=1'));
+    expect(
+      await outcomesOf(withSlot1, [[]], outcomeOf, { version: '1.8', since: 2 }, 'log'),
+    ).toEqual(['inconclusive,promise-kept']);
   });
 
   it('may be recovered and reported', async () =>

@@ -21,7 +21,7 @@ import { isProposalJustified } from './leader.js';
 import { highestLedBallot } from './node-facts.js';
 import { proposesByVote } from './own-steps.js';
 import type { Prerequisite } from './prerequisites.js';
-import { anyDecision, ownEvent, quorumOfVotes } from './prerequisites.js';
+import { anyDecision, ownEvent, proposalFor, quorumOfVotes } from './prerequisites.js';
 import { allowsShortcuts } from './reports.js';
 import { isForRival } from './shared-ballots.js';
 import type { AcceptorRecord } from './state.js';
@@ -105,6 +105,11 @@ function reportsTo(checker: CheckerContext, node: string): Vote[] {
     .flatMap(({ vote }) => vote ?? []);
 }
 
+/** A report of an entry from before the trace is itself taken on trust, so it is no evidence. */
+const showsOrigin = (checker: CheckerContext, entry: Vote): boolean =>
+  valuesProposedIn(checker, entry.ballot).includes(entry.value) ||
+  checker.state.acceptors.some((_, acceptor) => checker.state.hasStored(acceptor, entry));
+
 const takesReport = (
   checker: CheckerContext,
   node: string,
@@ -113,7 +118,7 @@ const takesReport = (
 ): boolean =>
   allows(storesReport, { entry, reports, vote: highestVote(recordOf(checker, node).history) });
 
-/** Returns the missing promises or prepare with which the entry would have been reported to the node. */
+/** Returns the missing events with which the entry would have been reported to the node. */
 function prerequisitesOfReport(checker: CheckerContext, node: string, entry: Vote): Prerequisite[] {
   const { symbols, state } = checker;
   if (symbols.usersOf === undefined || !takesReport(checker, node, entry)) return [];
@@ -127,22 +132,22 @@ function prerequisitesOfReport(checker: CheckerContext, node: string, entry: Vot
       return symbols.acceptors.flatMap((peer) => {
         const { history } = recordOf(checker, peer);
         const promises = promisesForBallot(history, ballot);
-        if (!isOwn && promises.some(({ vote }) => sameVote(vote, entry)))
-          return ownEvent('prepare', node, ballot);
+        if (promises.some(({ vote }) => sameVote(vote, entry)))
+          return isOwn ? proposalFor(checker, entry) : ownEvent('prepare', node, ballot);
         const mayReport = promises.length === 0 && hasVote(history, entry);
         return mayReport && (isOwn || !isComplete(checker, 'prepare'))
           ? ownEvent('promise', peer, ballot)
           : [];
       });
     })
-    .map((prerequisite) => ({ ...prerequisite, mayBeInferred: true }));
+    .map((prerequisite) => ({ ...prerequisite, mayBeInferred: true, isInexcusable: true }));
 }
 
 function sourceOf(checker: CheckerContext, node: string, entry: Vote): Source | undefined {
   const decision = decisionAsSource(checker, node, entry);
   if (decision === 'decision') return decision;
   const isReported =
-    takesReport(checker, node, entry, reportsTo(checker, node)) ||
+    (showsOrigin(checker, entry) && takesReport(checker, node, entry, reportsTo(checker, node))) ||
     (checker.symbols.assumesSources === true &&
       prerequisitesOfReport(checker, node, entry).length > 0);
   return isReported ? 'report' : decision;
