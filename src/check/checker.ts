@@ -17,7 +17,6 @@ import type { CheckOptions, CheckResult } from './pipeline.js';
 import { TraceCheck } from './pipeline.js';
 import { checkProfileOf } from './profiles/profiles.js';
 import type { Finding } from './rules/finding.js';
-import { isSafetyFailure } from './rules/finding.js';
 
 /**
  * A trace header in which only `nodes` is required. The defaults are single-decree Paxos, majority

@@ -1,4 +1,5 @@
 /** The short notation of events in example traces and tests, and some runs to begin with. */
+import { isMultiPaxos, isWholeLog } from '../trace/wire/profiles.js';
 import type { TraceEvent, TraceHeader } from '../trace/wire/wire.js';
 
 type Profile = TraceHeader['profile'];
@@ -60,7 +61,7 @@ const parseJson = (text: string): unknown =>
 
 /** In Multi-Paxos, a value is in slot 1 unless it ends like `x@2`. */
 function parseValue(profile: Profile, text: string): Fields {
-  if (profile !== 'multi') return { value: parseJson(text) };
+  if (!isMultiPaxos({ profile })) return { value: parseJson(text) };
   const [value = '', slot = 1] = text.split('@');
   return { slot: Number(slot), value: parseJson(value) };
 }
@@ -88,7 +89,7 @@ export function eventOf(profile: Profile, step: Step): TraceEvent {
       if (name === undefined) throw new Error(`"${word}" needs a field name in "${step}".`);
       if (name === 'value' && !('slot' in event)) Object.assign(event, parseValue(profile, word));
       else event[name] = parseJson(word);
-      if (profile !== 'whole-log' && KINDS_WITH_VOTES.includes(kind)) event.votes ??= votes;
+      if (!isWholeLog({ profile }) && KINDS_WITH_VOTES.includes(kind)) event.votes ??= votes;
     }
   }
   return event as unknown as TraceEvent;

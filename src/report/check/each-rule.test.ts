@@ -34,7 +34,7 @@ test('shows a new rule in a slot beyond those that are examined for the habit', 
   );
   expect(report).toMatch(/^Cause: .*\[vote-has-proposal\] at n2 in slot 1$/m);
   expect(report).toMatch(
-    /^Also: .*\[one-value-per-ballot\] at n1 in slot 290\n  Expected: .*Actual: /m,
+    /^Also: .*\[one-value-per-ballot\] at n1 in slot 290\n {2}Expected: .*Actual: /m,
   );
   expect(report).toContain('at least 1 more violation (vote-has-proposal)');
 });
