@@ -1,20 +1,17 @@
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { gzipSync } from 'node:zlib';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { runPaxcheck } from '../testing/cli.js';
+import { temporaryFolder } from '../testing/temporary-folder.js';
+import { buildHeader } from '../testing/traces.js';
 
 const TRACE_PATH = fileURLToPath(
   new URL('../../traces/rejected/rule-promise-reports-highest-vote-broken.ndjson', import.meta.url),
 );
 
-let folder = '';
-beforeAll(() => {
-  folder = mkdtempSync(join(tmpdir(), 'convert-test-'));
-});
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = temporaryFolder();
 
 const runCli = (...args: string[]) => runPaxcheck(args, { cwd: folder });
 const readOutput = (file: string): string => readFileSync(join(folder, file), 'utf8');
@@ -55,21 +52,15 @@ describe('paxcheck convert', () => {
   });
 
   it('puts per-node logs into a causally valid order', () => {
-    const header = {
-      format: 'paxos-trace',
+    const header = buildHeader({
       version: '1.0',
-      profile: 'synod',
-      quorums: { kind: 'majority' },
-      ballots: { kind: 'integer' },
       order: 'per-node',
-      durable: 'before-send',
-      source: { implementation: 'by hand' },
       complete: ['prepare', 'promise'],
       nodes: [
         { id: 'a1', roles: ['acceptor'] },
         { id: 'p1', roles: ['leader'] },
       ],
-    };
+    });
     const events = {
       a1: { kind: 'promise', ballot: 1, votes: [] },
       p1: { kind: 'prepare', ballot: 1 },

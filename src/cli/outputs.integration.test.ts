@@ -1,27 +1,21 @@
 /** What a trace's unusual content becomes in each output, and what happens to a trace that is too large. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { runPaxcheck } from '../testing/cli.js';
+import { temporaryFolder } from '../testing/temporary-folder.js';
+import { buildHeader } from '../testing/traces.js';
 
-const cwd = mkdtempSync(join(tmpdir(), 'paxcheck-outputs-'));
-afterAll(() => rmSync(cwd, { recursive: true }));
+const cwd = temporaryFolder();
 
 const WIDE = '9223372036854775809';
-const HEADER = {
-  format: 'paxos-trace',
+const HEADER = buildHeader({
   version: '1.7',
   profile: 'multi',
   nodes: [{ id: 'a', roles: ['acceptor', 'leader', 'learner'] }],
-  quorums: { kind: 'majority' },
-  ballots: { kind: 'integer' },
-  order: 'total',
   since: 0,
   complete: ['accept', 'accepted'],
-  durable: 'before-send',
-  source: { implementation: 'by hand' },
-};
+});
 
 const round = (slot: number, value: string) =>
   ['accept', 'accepted', 'decided'].map((kind) => ({ at: 'a', kind, ballot: 1, slot, value }));

@@ -19,6 +19,12 @@ const REPORTED_Y = `${CHOSEN_Y}; n1 accepted 3 y; n3 prepare 5; n1 promise 5 3:y
 
 const N3_CAMPAIGNS = `${CHOSEN_X}; n3 prepare 3; n3 promise 3`;
 
+const LIKE_A_FETCHED_ENTRY = {
+  passesIn: 'total',
+  passesBecause: 'a node may deliver a fetched entry late; a vote before the decision would tell',
+} as const;
+const N3_ADOPTS = `${VOTED_X}; n3 prepare 3; n3 promise 3; n1 promise 3 1:x`;
+
 const ACCEPTORS: Exception[] = [
   {
     name: 'copied-vote',
@@ -26,13 +32,29 @@ const ACCEPTORS: Exception[] = [
     correct: `${N3_CAMPAIGNS}; n1 decided x; n3 decided x; n3 accepted 1 x`,
     variants: { 'decides next': `${N3_CAMPAIGNS}; n1 decided x; n3 accepted 1 x; n3 decided x` },
     twins: {
-      'ignores its promise': `${N3_CAMPAIGNS}; n1 decided x; n3 accepted 1 x`,
-      'hears of the decision later': `${N3_CAMPAIGNS}; n1 decided x; n3 accepted 1 x; n3 prepare 6;
-        n3 decided x`,
+      'ignores its promise before any decision': `${N3_CAMPAIGNS}; n3 accepted 1 x; n1 decided x`,
+      'ignores its promise': {
+        run: `${N3_CAMPAIGNS}; n1 decided x; n3 accepted 1 x`,
+        ...LIKE_A_FETCHED_ENTRY,
+      },
+      'hears of the decision later': {
+        run: `${N3_CAMPAIGNS}; n1 decided x; n3 accepted 1 x; n3 prepare 6; n3 decided x`,
+        ...LIKE_A_FETCHED_ENTRY,
+      },
       'hears of the decision next': {
         run: `${N3_CAMPAIGNS}; n1 decided x; n3 accepted 1 x; n3 decided x`,
         passesBecause: 'a copy gives the same events; a vote before the decision would tell',
       },
+    },
+  },
+  {
+    name: 'adopted-entry',
+    profiles: BOTH,
+    correct: `${N3_ADOPTS}; n3 accepted 1 x`,
+    twins: {
+      'ignores its promise to a rival': `${N3_ADOPTS}; n2 promise 3; n2 accepted 1 x`,
+      'counts the entry as a vote': `${N3_ADOPTS}; n3 accepted 1 x; n3 decided x`,
+      'overwrites a higher vote': `${N3_ADOPTS}; n3 accept 3 x; n3 accepted 3 x; n3 accepted 1 x`,
     },
   },
   {
@@ -261,10 +283,10 @@ const decidedSlots = (first: number, last: number): string =>
 const REPLICAS = { complete: [...PAXOS_KINDS, 'applied', 'snapshot'], noop: 'noop' };
 const logOf = (second: string): string =>
   `${ELECTED}; ${chosen('x')}; ${chosen(`${second}@2`)}; ${chosen('z@3')}`;
-const APPLIED_ALL = `${logOf('y')}; n2 applied x; n2 applied y@2; n2 applied z@3`;
+const APPLIED_ALL = `${logOf('y')}; n2 applied 1 x; n2 applied 2 y; n2 applied 3 z`;
 const TWO_READS = 'n1 read; n1 read upto=2; n1 read; n1 read upto=1';
 const REQUESTED_XYZ = 'n1 propose value=x op=a; n1 propose value=y op=b; n1 propose value=z op=c';
-const LEFT_OUT_2 = `${REQUESTED_XYZ}; n1 applied x; n1 applied z@3; n2 applied x; n2 applied z@3`;
+const LEFT_OUT_2 = `${REQUESTED_XYZ}; n1 applied 1 x; n1 applied 3 z; n2 applied 1 x; n2 applied 3 z`;
 const commands = (second: string): string =>
   `${ELECTED}; ${chosen('x', ' ops=[a]')}; ${chosen('x@2', ` ops=[${second}]`)};
   ${chosen('z@3', ' ops=[c]')}; n1 executed slot=1 op=a; n1 executed slot=3 op=c`;
@@ -310,11 +332,11 @@ const LOGS: Exception[] = [
     name: 'omitted-noop',
     profiles: MULTI,
     header: REPLICAS,
-    correct: `${logOf('noop')}; n2 applied x; n2 applied z@3`,
+    correct: `${logOf('noop')}; n2 applied 1 x; n2 applied 3 z`,
     twins: {
-      'leaves out a command': `${logOf('y')}; n2 applied x; n2 applied z@3`,
+      'leaves out a command': `${logOf('y')}; n2 applied 1 x; n2 applied 3 z`,
       'takes a slot for a no-op before it is chosen': `${CHOSEN_X}; n1 accept 1 noop@2;
-        ${chosen('z@3')}; n2 applied x; n2 applied z@3`,
+        ${chosen('z@3')}; n2 applied 1 x; n2 applied 3 z`,
     },
   },
   {
@@ -330,7 +352,7 @@ const LOGS: Exception[] = [
     header: { complete: ['propose', 'applied', 'snapshot', 'restart'] },
     correct: LEFT_OUT_2,
     twins: {
-      'one replica loses a command': `${LEFT_OUT_2}; n3 applied x; n3 applied y@2`,
+      'one replica loses a command': `${LEFT_OUT_2}; n3 applied 1 x; n3 applied 2 y`,
       'all replicas lose an acknowledged command': `${LEFT_OUT_2}; n1 returned op=b slot=2`,
       'all replicas lose a command': {
         run: LEFT_OUT_2,
@@ -342,18 +364,18 @@ const LOGS: Exception[] = [
     name: 'older snapshot',
     profiles: MULTI,
     header: REPLICAS,
-    correct: `${APPLIED_ALL}; n2 snapshot upto=1 installed=true; n2 applied y@2; n2 applied z@3`,
+    correct: `${APPLIED_ALL}; n2 snapshot upto=1 installed=true; n2 applied 2 y; n2 applied 3 z`,
     twins: {
       'keeps its position': {
-        run: 'n2 applied x; n2 applied y@2; n2 snapshot upto=1 installed=true; n2 applied z@3',
+        run: 'n2 applied 1 x; n2 applied 2 y; n2 snapshot upto=1 installed=true; n2 applied 3 z',
         header: { complete: ['applied', 'snapshot', 'restart'] },
       },
       'keeps its position, and logs votes': {
-        run: `${APPLIED_ALL}; n2 snapshot upto=1 installed=true; ${chosen('w@4')}; n2 applied w@4`,
+        run: `${APPLIED_ALL}; n2 snapshot upto=1 installed=true; ${chosen('w@4')}; n2 applied 4 w`,
         passesBecause: 'the snapshot may have reached only the acceptor; a result would tell',
       },
       'keeps its state': {
-        run: `${APPLIED_ALL}; n2 snapshot upto=1 installed=true; n2 applied y@2; n2 applied z@3`,
+        run: `${APPLIED_ALL}; n2 snapshot upto=1 installed=true; n2 applied 2 y; n2 applied 3 z`,
         passesBecause: 'the state is not logged; a result or a snapshot with a value would tell',
       },
     },
@@ -362,10 +384,10 @@ const LOGS: Exception[] = [
     name: 'unlogged snapshot',
     profiles: MULTI,
     header: { complete: [...PAXOS_KINDS, 'applied'] },
-    correct: `${APPLIED_ALL}; n3 applied x; n3 applied z@3`,
+    correct: `${APPLIED_ALL}; n3 applied 1 x; n3 applied 3 z`,
     twins: {
       'leaves out a command': {
-        run: `${APPLIED_ALL}; n3 applied x; n3 applied z@3`,
+        run: `${APPLIED_ALL}; n3 applied 1 x; n3 applied 3 z`,
         passesBecause: 'it may have installed a snapshot; logged snapshots would tell',
       },
     },
@@ -374,12 +396,12 @@ const LOGS: Exception[] = [
     name: 'replay after a restart',
     profiles: MULTI,
     header: REPLICAS,
-    correct: `${APPLIED_ALL}; n2 crash; n2 restart; n2 applied x; n2 applied y@2`,
+    correct: `${APPLIED_ALL}; n2 crash; n2 restart; n2 applied 1 x; n2 applied 2 y`,
     twins: {
-      'replays without a restart': `${APPLIED_ALL}; n2 applied x`,
-      'skips a slot in the replay': `${APPLIED_ALL}; n2 crash; n2 restart; n2 applied x; n2 applied z@3`,
+      'replays without a restart': `${APPLIED_ALL}; n2 applied 1 x`,
+      'skips a slot in the replay': `${APPLIED_ALL}; n2 crash; n2 restart; n2 applied 1 x; n2 applied 3 z`,
       'replays onto its stored state': {
-        run: `${APPLIED_ALL}; n2 crash; n2 restart; n2 applied x; n2 applied y@2`,
+        run: `${APPLIED_ALL}; n2 crash; n2 restart; n2 applied 1 x; n2 applied 2 y`,
         passesBecause: 'the state is not logged; a result or a snapshot with a value would tell',
       },
     },
@@ -544,7 +566,8 @@ const OTHER_PROFILES: Exception[] = [
 ];
 
 const REBOOT = 'n1 crash; n1 restart';
-const RIVALS = 'n1 prepare 1; n2 prepare 1; n1 promise 1 >n1; n2 promise 1 >n2; n3 promise 1 >n1';
+const RIVALS =
+  'n1 prepare 1; n2 prepare 1; n1 promise 1 to=n1; n2 promise 1 to=n2; n3 promise 1 to=n1';
 
 const BALLOTS: Exception[] = [
   {
@@ -571,7 +594,7 @@ const BALLOTS: Exception[] = [
     header: { version: '1.9', ballots: { kind: 'integer', shared: true } },
     correct: `${RIVALS}; n1 accept 1 x`,
     twins: {
-      'promises a ballot twice': `${RIVALS}; n3 promise 1 >n2`,
+      'promises a ballot twice': `${RIVALS}; n3 promise 1 to=n2`,
       'counts the promises for its rival': `${RIVALS}; n2 accept 1 y`,
     },
   },

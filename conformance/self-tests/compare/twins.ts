@@ -1,6 +1,5 @@
 /** Writes the runs of exceptions.ts as trace files, in each of their profiles and in both orders. */
-import { eventsOf as wholeLogEventsOf } from '../../../src/check/profiles/whole-log/testing/scripts.js';
-import { eventOf } from '../../../src/check/testing/outcomes.js';
+import { eventsOf } from '../../../src/trace-generator/notation.js';
 import { filesOf, textOf } from '../erasure/cases.js';
 import type { Order, Run, RunEvent } from '../erasure/run.js';
 import { ORDERS } from '../erasure/run.js';
@@ -15,6 +14,8 @@ export interface Script {
   readonly omits?: readonly string[];
   /** Why correct nodes can write the same trace, and what would expose the bug. */
   readonly passesBecause?: string;
+  /** The only order in which that holds, if it does not in both. */
+  readonly passesIn?: Order;
 }
 
 export interface Exception {
@@ -55,8 +56,8 @@ function runOf(profile: string, { run, header, omits = [] }: Script, sharedHeade
     key === 'slot' && profile !== 'multi' ? undefined : value;
   const events =
     profile === 'whole-log'
-      ? wholeLogEventsOf(run)
-      : (JSON.parse(JSON.stringify(run.split(/;\s+/).map(eventOf), dropSlot)) as RunEvent[]);
+      ? eventsOf(profile, run)
+      : (JSON.parse(JSON.stringify(eventsOf('multi', run), dropSlot)) as RunEvent[]);
   return {
     header: {
       format: 'paxos-trace',
@@ -81,12 +82,14 @@ export function subjectsOf(exception: Exception): ScriptedSubject[] {
   const { orders = hasOpenEnds ? (['per-node'] as const) : ORDERS } = exception;
   return Object.entries({ correct, ...variants, ...twins }).flatMap(([title, entry]) => {
     const script: Script = typeof entry === 'string' ? { run: entry } : entry;
+    const reasonIn = (order: Order): string | undefined =>
+      (script.passesIn ?? order) === order ? script.passesBecause : undefined;
     const subjectOf = (profile: string, order: Order): ScriptedSubject => ({
       group: title in twins ? 'twins of exceptions' : 'exceptions',
       name: `${name}, ${title}, ${profile}, ${order}`,
       bug: title in twins ? 'safety' : undefined,
       rightVerdict: title in twins ? undefined : exception.verdict,
-      mayShowTooLittle: script.passesBecause !== undefined,
+      mayShowTooLittle: reasonIn(order) !== undefined,
       title,
       files: filesOf({
         run: runOf(profile, script, header),
@@ -96,7 +99,7 @@ export function subjectsOf(exception: Exception): ScriptedSubject[] {
         isCounted: !hasOpenEnds,
       }).map(textOf),
       order,
-      passesBecause: script.passesBecause,
+      passesBecause: reasonIn(order),
     });
     return profiles.flatMap((profile) => orders.map((order) => subjectOf(profile, order)));
   });

@@ -3,6 +3,7 @@ import { describe, expect, it } from 'vitest';
 import type { TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
 import { createChecker } from '../checker.js';
 import type { Trust } from '../evidence/types.js';
+import type { CheckResult } from '../types/result.js';
 import { OMISSIONS, outcomesOf } from '../testing/outcomes.js';
 
 const VOTED_X = [
@@ -189,7 +190,7 @@ describe('a vote for a chosen value below a promise [promise-kept]', () => {
   it.each(
     Object.entries({
       'has decided it': [...PAST, DECISION, VOTE],
-      'applies it next': [...PAST, VOTE, 'n1 applied x'],
+      'applies it next': [...PAST, VOTE, 'n1 applied 1 x'],
       'has installed a snapshot of it': [
         ...PAST,
         'n1 snapshot upto=1 installed=true',
@@ -353,6 +354,20 @@ describe('an entry that a promise reports [promise-kept]', () => {
     ).toEqual(['inconclusive']);
   });
 
+  it.each([
+    ['proposal', [...CAMPAIGN, 'n2 promise 3 1:x', ENTRY]],
+    ['promise', [...VOTED_X, ...CAMPAIGN, ENTRY]],
+  ])('is unresolved, and not excused by a late start, without its %s', async (_, run) => {
+    const later = ['n2 accept 1 y', 'n2 accepted 1 y', 'n3 accepted 1 y', 'n2 decided y'];
+    const steps = [...later.map((step) => `${step} slot=2`), ...run];
+    const outcomeOf = ({ verdict, evidence }: CheckResult): string =>
+      [verdict, ...evidence!.gaps.flatMap((gap) => ('rule' in gap ? gap.rule : []))].join();
+    const withSlot1 = steps.map((step) => step.replace(/ (prepare|promise) \d/, '$& slot=1'));
+    expect(
+      await outcomesOf(withSlot1, [[]], outcomeOf, { version: '1.8', since: 2 }, 'log'),
+    ).toEqual(['inconclusive,promise-kept']);
+  });
+
   it('may be recovered and reported', async () =>
     expect(await outcomesOf([...MERGED, 'n1 restart 1:x', ...REPORT])).toEqual(['conforms']));
 
@@ -404,7 +419,7 @@ describe('a stored entry in a longer history', () => {
 
   it('is no proposal if its ballot 0 names the node', async () => {
     const run = [...DECIDED_X, ...CAMPAIGN, 'n1 accepted 0 x', 'n1 decided x'].map((step) =>
-      step.replace(/ ([03])/, ' ballot=[$1,n1]').replace(' 1', ' ballot=[1,n2]'),
+      step.replace(/ ([03])/, ' [$1,n1]').replace(' 1', ' [1,n2]'),
     );
     expect(await outcomesOf(run, [[]], undefined, { ballots: { kind: 'pair' } })).toEqual([
       'conforms',
@@ -427,7 +442,7 @@ describe('a stored entry in a longer history', () => {
       ...VOTED_X,
       ...CAMPAIGN,
       'n3 prepare 3',
-      'n2 promise 3 1:x >n3',
+      'n2 promise 3 1:x to=n3',
       'n1 accepted 1 x',
     ];
     const ballots = { kind: 'integer', shared: true } as const;

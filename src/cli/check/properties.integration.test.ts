@@ -3,11 +3,10 @@
  * checker is invoked. Starting the CLI is slow, so each invocation checks
  * many generated runs. A failure prints the shortest failing run.
  */
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import fc from 'fast-check';
-import { afterAll, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { startPaxcheck } from '../../testing/cli.js';
 import {
   hasDisagreement,
@@ -27,13 +26,13 @@ import {
   simulate,
   simulateUntil,
 } from '../../check/testing/simulate.js';
-import type { CheckerHeader, Trace, TraceEvent } from '../../index.js';
+import type { Trace, TraceEvent } from '../../index.js';
 import { checkAll, createChecker, readTraces } from '../../index.js';
+import { temporaryFolder } from '../../testing/temporary-folder.js';
 
 const RUNS_PER_PROFILE = 40;
 
-const root = mkdtempSync(join(tmpdir(), 'paxcheck-properties-'));
-afterAll(() => rmSync(root, { recursive: true, force: true }));
+const root = temporaryFolder();
 
 interface Outcome {
   readonly verdict: string;
@@ -117,7 +116,7 @@ async function checkWithLibrary(log: GeneratedLog): Promise<Outcome> {
 
 function checkIncrementally(log: GeneratedLog): Outcome {
   const { order: _order, ...header } = headerOf(log);
-  const checker = createChecker(header as CheckerHeader);
+  const checker = createChecker(header);
   for (const event of log.events) checker.add(event as TraceEvent);
   return checker.result();
 }

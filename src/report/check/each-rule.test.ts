@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { eventsOf, traceBuilder } from '../../check/profiles/whole-log/testing/scripts.js';
 import { check } from '../../check/testing/harness.js';
+import { buildHeader, buildTrace, colocated } from '../../testing/traces.js';
 import type { TraceHeader } from '../../trace/wire/wire.js';
 import { describeCheck } from './check-report.js';
 
@@ -8,7 +8,10 @@ const NODES = ['n1', 'n2', 'n3'];
 const complete = ['promise', 'accept', 'accepted'];
 
 function reportOn(header: Partial<TraceHeader>, ...script: string[]): string {
-  const trace = traceBuilder(NODES, header)('run', 'total', eventsOf(script.join(';')));
+  const trace = buildTrace(
+    buildHeader({ profile: 'whole-log', nodes: colocated(NODES), ...header }),
+    script.join(';'),
+  );
   return describeCheck(check(trace, { explorations: { left: 0 }, maxErrors: 2 })).join('\n');
 }
 
@@ -31,7 +34,7 @@ test('shows a new rule in a slot beyond those that are examined for the habit', 
   );
   expect(report).toMatch(/^Cause: .*\[vote-has-proposal\] at n2 in slot 1$/m);
   expect(report).toMatch(
-    /^Also: .*\[one-value-per-ballot\] at n1 in slot 290\n  Expected: .*Actual: /m,
+    /^Also: .*\[one-value-per-ballot\] at n1 in slot 290\n {2}Expected: .*Actual: /m,
   );
   expect(report).toContain('at least 1 more violation (vote-has-proposal)');
 });

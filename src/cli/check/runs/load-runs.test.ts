@@ -1,9 +1,10 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
-import { afterAll, beforeEach, describe, expect, it, vi } from 'vitest';
+import { beforeEach, describe, expect, it, vi } from 'vitest';
 import { builtInMapNames } from '../../../map/map-folder.js';
+import { temporaryFolder } from '../../../testing/temporary-folder.js';
+import { buildHeader, colocated } from '../../../testing/traces.js';
 import type { TraceError } from '../../../trace/parse/errors.js';
 import { describeError } from '../../../trace/parse/errors.js';
 import { loadLogs } from '../../../web/playback/trace-file.js';
@@ -13,8 +14,7 @@ import type { InputOptions } from './input-options.js';
 import { loadAllRuns } from './load-runs.js';
 import { toPageTraces } from './page-traces.js';
 
-const root = mkdtempSync(join(tmpdir(), 'load-runs-test-'));
-afterAll(() => rmSync(root, { recursive: true }));
+const root = temporaryFolder();
 
 let messages: string[] = [];
 beforeEach(() => {
@@ -31,18 +31,7 @@ function folderWith(files: Record<string, string>): string {
   return folder;
 }
 
-const HEADER = {
-  format: 'paxos-trace',
-  version: '1.0',
-  profile: 'synod',
-  nodes: ['a1', 'a2', 'a3'].map((id) => ({ id, roles: ['acceptor', 'leader', 'learner'] })),
-  quorums: { kind: 'majority' },
-  ballots: { kind: 'integer' },
-  order: 'total',
-  complete: [],
-  durable: 'before-send',
-  source: { implementation: 'by hand' },
-};
+const HEADER = buildHeader({ version: '1.0', nodes: colocated(['a1', 'a2', 'a3']), complete: [] });
 const lines = (...objects: object[]): string =>
   objects.map((object) => `${JSON.stringify(object)}\n`).join('');
 const PROMISE = { at: 'a1', kind: 'promise', ballot: 2, votes: [] };
@@ -122,7 +111,7 @@ describe('shrink, web and convert', () => {
       await expect(shrink(folder)).rejects.toThrow('Missing events could explain');
       expect(await pageVerdictOf(folder, { strict: true })).toBe('unsafe');
       await shrink(folder, '--strict');
-      expect(messages.at(-1)).toContain('a1.ndjson:2 violates vote-has-proposal');
+      expect(messages.at(-1)).toContain('a1.ndjson:3 violates decision-has-quorum');
     },
   );
 
@@ -148,9 +137,9 @@ describe('shrink, web and convert', () => {
     const reportedVote = { slot: 1, ballot: 1, value: 'w' };
     // The promise needs the events of slot 1. The proposal in slot 2 is removed, but not its vote.
     const events = [
-      { at: 'a1', kind: 'accept', ...reportedVote },
+      { at: 'a2', kind: 'accept', ...reportedVote },
       { at: 'a1', kind: 'accepted', ...reportedVote },
-      { ...LATE_VOTE, kind: 'accept', slot: 2 },
+      { ...LATE_VOTE, at: 'a2', kind: 'accept', slot: 2 },
       { ...PROMISE, votes: [reportedVote] },
       { ...LATE_VOTE, slot: 2 },
     ];
