@@ -142,3 +142,32 @@ describe('the advice to add --reduce', () => {
     expect(status).toBe(2);
   });
 });
+
+describe('a search on sets of states', () => {
+  /** Twelve counters from 0 to 3 have 4^12 states. The first three can add up to 9. */
+  const COUNTERS = `import { nodeProtocol } from 'paxcheck/model';
+export default ({ max = 9 }) => nodeProtocol({
+  nodes: Object.fromEntries([...'abcdefghijkl'].map((name) =>
+    [name, { names: [name], initial: 0, steps: { count: (n) => n < 3 ? { state: n + 1 } : [] } }])),
+  properties: [{ name: 'Small', kind: 'state', holds: ({ nodes }) => nodes.a.a + nodes.b.b + nodes.c.c <= max }],
+});`;
+  const file = join(folder, 'counters.mjs');
+  writeFileSync(file, COUNTERS);
+  const run = async (...flags: string[]) => {
+    const args = ['explore', '--module', file, '--reduce', '--max-states', '30000', ...flags];
+    const { status, stdout } = await resultOf(startPaxcheck(args));
+    return { status, text: stdout.replaceAll(/\s+/g, ' ') };
+  };
+
+  it('counts all states, and says which statistics do not', async () => {
+    const { status, text } = await run();
+    expect(text).toMatch(/16,777,216 states.*sets of states.*only the first 20,\d+ states/);
+    expect(status).toBe(0);
+  });
+
+  it('says that a violation lies beyond the limit', async () => {
+    const { status, text } = await run('--param', 'max=8');
+    expect(text).toContain('a reachable state violates Small');
+    expect(status).toBe(2);
+  });
+});

@@ -4,7 +4,7 @@
  * search.test.ts compares it with reference-explorer.ts on random protocols.
  */
 import type { Protocol } from '../../../model/protocol.js';
-import type { SearchLimits, StopReason } from '../search-limits.js';
+import type { Progress, SearchLimits, StopReason } from '../search-limits.js';
 import { sumCoverage } from './coverage/coverage.js';
 import type { Frontier, OrderFindings, SharedValue } from './frontier.js';
 import { compareKeyOrders } from './key-order-sample.js';
@@ -23,6 +23,8 @@ export interface GeneralSearchOptions extends SearchLimits, ShareOptions, FieldO
   readonly helpers?: SearchHelpers | undefined;
   /** Whether a complete search ends with a comparison of the orders of keys and inboxes. */
   readonly comparesOrders?: boolean;
+  /** For tests: after this many states, a reduced search goes on with sets, whatever they cost. */
+  readonly setsAfter?: number;
 }
 
 export type SearchOutcome<S, A> = Omit<
@@ -41,6 +43,9 @@ export class GeneralSearch<S, A> {
   /** The latest report of each thread that has joined. */
   private readonly reports: ShareReport[] = [];
   private limit: StopReason | null = null;
+  private pauseAt = Infinity;
+  /** The progress of the work that is done during pauses. */
+  private beside: Progress = { states: 0, bytes: 0 };
 
   constructor(
     private readonly protocol: Protocol<S, A>,
@@ -58,13 +63,20 @@ export class GeneralSearch<S, A> {
     return yield* this.conclude();
   }
 
-  /** The first half of `run`. Returns the limit that ended it. */
-  *explore(): Generator<undefined, StopReason | null> {
+  /**
+   * The first half of `run`. Returns the limit that ended it. It pauses once it has more than
+   * `pauseAt` states, and the next call goes on from there.
+   */
+  *explore(pauseAt = Infinity): Generator<undefined, StopReason | null> {
     const { share } = this;
-    this.allocate();
-    share.visitInitial();
-    this.reports.push(share.report());
-    while (this.canContinue()) {
+    this.pauseAt = pauseAt;
+    if (pauseAt === Infinity) this.beside = { states: 0, bytes: 0 };
+    if (this.reports.length === 0) {
+      this.allocate();
+      share.visitInitial();
+      this.reports.push(share.report());
+    }
+    while (this.canContinue() && this.distinct <= pauseAt) {
       if (share.visited.shouldGrow(this.total('distinct'))) yield* this.grow();
       else if (this.total('remaining') > 0) yield* this.expand(this.level, []);
       else yield* this.expand(this.level + 1, yield* this.balance());
@@ -106,6 +118,21 @@ export class GeneralSearch<S, A> {
     };
   }
 
+  get distinct(): number {
+    return this.total('distinct');
+  }
+
+  get hasViolation(): boolean {
+    return this.share.findings.hasViolation;
+  }
+
+  /** Applies the limits to other work, which shares the heap and the memo, and shows its progress. */
+  pollDuringPause(beside: Progress): void {
+    this.beside = beside;
+    this.reports[0] = this.share.report();
+    this.pollLimits();
+  }
+
   private total(field: 'distinct' | 'transitions' | 'remaining' | 'waiting' | 'bytes'): number {
     return this.reports.reduce((sum, report) => sum + report[field], 0);
   }
@@ -122,13 +149,13 @@ export class GeneralSearch<S, A> {
     return this.share.visited.bytes + this.total('bytes');
   }
 
-  private canContinue(): boolean {
+  canContinue(): boolean {
     if (this.limit !== null || this.share.isDecided()) return false;
     if (this.total('distinct') > (this.options.maxStates ?? Infinity)) this.limit = 'states';
     return this.limit === null && this.queueLength > 0;
   }
 
-  private hasRoomFor(extraBytes: number): boolean {
+  hasRoomFor(extraBytes: number): boolean {
     return this.bytes + extraBytes <= (this.options.maxBytes ?? Number.MAX_SAFE_INTEGER);
   }
 
@@ -140,8 +167,8 @@ export class GeneralSearch<S, A> {
       memoSize: this.frontier.memoSize ?? 0,
     });
     progress?.({
-      states: this.total('distinct'),
-      bytes: this.bytes,
+      states: Math.max(this.distinct, this.beside.states),
+      bytes: this.bytes + this.beside.bytes,
       length: this.level,
       queue: this.queueLength,
     });
@@ -187,7 +214,7 @@ export class GeneralSearch<S, A> {
       buffers,
       signal,
       slotQuota: quotaOf(this.share.visited.capacity),
-      stateQuota: quotaOf(maxStates),
+      stateQuota: quotaOf(Math.min(maxStates, this.pauseAt)),
       soloWidth: threadCount > 1 ? 0 : (helpers?.minLevelWidth ?? Infinity),
     } as const;
     Atomics.store(signal, 0, this.limit === null ? RUN : STOP);

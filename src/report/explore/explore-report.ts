@@ -184,8 +184,14 @@ export function describeOutcome<R extends AnyRun>(report: ExploreReport<R>): str
   );
   if (result.verdict === 'unsafe')
     return model.describeViolation(selectViolation(result.properties)!.name).headline;
-  if (isSearch && result.verdict === 'inconclusive')
-    return LIMIT_DESCRIPTIONS[result.limit ?? 'interrupt'];
+  if (report.random === undefined && result.verdict === 'inconclusive') {
+    const { reduction, limit } = report.result;
+    const violated = reduction?.applied === true ? reduction.violatedBeyondLimit : undefined;
+    const stop = LIMIT_DESCRIPTIONS[limit ?? 'interrupt'];
+    return violated === undefined
+      ? stop
+      : `a reachable state violates ${violated}, but ${stop} before a counterexample was found`;
+  }
   if (failedNames.length > 0)
     return (
       model.describeLemmaViolations?.(failedNames, isSearch) ??

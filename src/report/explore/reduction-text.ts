@@ -37,11 +37,16 @@ export function sizeAdviceOf<R>(report: SearchReport<R>): string[] {
 export function messageReductionLines(reduction: MessageReduction): string[] {
   if (!reduction.applied)
     return fieldLines('Note', `--reduce is off, because ${reduction.reason}.`);
-  const { wholeInboxes } = reduction;
+  const { wholeInboxes, sets } = reduction;
   const exception =
     wholeInboxes.length === 0 ? '' : ` All messages to ${wholeInboxes.join(', ')} were kept.`;
-  return fieldLines(
+  const lines = fieldLines(
     'Reduced',
     `States count as one if they differ only in messages that can have no further effect.${exception}`,
   );
+  if (sets === undefined) return lines;
+  const setsText =
+    'The search was completed on sets of states. Step counts, depth and witnesses ' +
+    `cover only the first ${count(sets.ordinaryStates)} states.`;
+  return [...lines, ...fieldLines('Sets', setsText)];
 }

@@ -27,6 +27,7 @@ import {
   QUICK_REDUCTION_WORKLOADS,
   REDUCTION_WORKLOADS,
   reductionTask,
+  SET_WORKLOADS,
 } from './reduction-tasks.js';
 import type { BenchResults, TaskResults } from './results.js';
 import type { BenchHarness } from './rounds.js';
@@ -107,8 +108,9 @@ function tasksFor(
   const reduction = (quick ? QUICK_REDUCTION_WORKLOADS : REDUCTION_WORKLOADS).map((workload) =>
     reductionTask(workload, peers, builds),
   );
+  const sets = quick ? [] : SET_WORKLOADS.map((workload) => reductionTask(workload, peers, builds));
   const commands = [...startupTasks(builds), ...(quick ? [] : driveTasks(builds))];
-  return Object.entries({ peers: explorations, models, reduction, commands }).flatMap(
+  return Object.entries({ peers: explorations, models, reduction, sets, commands }).flatMap(
     ([part, tasks]) => (only === undefined || only === part ? tasks : []),
   );
 }

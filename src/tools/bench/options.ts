@@ -10,7 +10,7 @@ export interface BenchOptions {
   readonly runs: number;
   readonly maxSeconds: number;
   readonly text: 'packed' | 'faithful' | 'both';
-  readonly only?: 'peers' | 'models' | 'reduction' | 'commands' | 'micro';
+  readonly only?: 'peers' | 'models' | 'reduction' | 'sets' | 'commands' | 'micro';
   readonly beside?: string;
   readonly json?: string;
   readonly against?: string;
@@ -24,6 +24,7 @@ Examples:
   npm run bench -- --beside ../before      Alternate with another checkout, to cancel out machine noise
   npm run bench -- --only models           Compare only the custom models with Stateright
   npm run bench -- --only reduction        Compare custom models with and without --reduce
+  npm run bench -- --only sets             Compare searches on sets of states with Stateright
   npm run bench -- --only micro --runs 9   Time only the inner loops
 
 A tool that reports a wrong state count is marked as wrong, and its time is not compared.
@@ -83,6 +84,7 @@ export function parseBenchOptions(args: readonly string[]): BenchOptions {
         'peers',
         'models',
         'reduction',
+        'sets',
         'commands',
         'micro',
       ] as const),

@@ -15,6 +15,7 @@ interface ReductionWorkload extends ModuleRequest {
   readonly states: number;
   /** The same model in Stateright, whose time is then the reference. */
   readonly peerModel?: ModelSize;
+  readonly skipsUnreduced?: boolean;
   readonly goal?: Omit<CpuGoal, 'mode'>;
 }
 
@@ -31,22 +32,52 @@ const epaxos = (recoveries: number) => ({
   peerModel: { model: 'epaxos', bounds: [recoveries] } as const,
 });
 
-const irreduciblePaxos = (ballots: number) => ({
+const PAXOS_FILE = 'src/tools/bench/peers/models/paxos-module.ts';
+
+const paxos = (ballots: number) => ({
   id: `reduce-paxos-${ballots}`,
-  file: 'src/tools/bench/peers/models/paxos-module.ts',
+  file: PAXOS_FILE,
   params: [`ballots=${ballots}`],
+  peerModel: { model: 'paxos', bounds: [3, ballots, 1] } as const,
 });
+
+/** Models with separate roles, on which sets of states gain most. */
+export const SET_WORKLOADS: readonly ReductionWorkload[] = [
+  { ...paxos(4), states: 2_825_761, goal: { maxRatio: 0.2 } },
+  {
+    id: 'reduce-commit-9',
+    file: 'src/tools/bench/peers/models/commit-module.ts',
+    params: ['members=9'],
+    peerModel: { model: 'commit', bounds: [9] } as const,
+    states: 10_340_352,
+    goal: { maxRatio: 0.1 },
+  },
+  {
+    id: 'reduce-paxos-commit',
+    file: 'docs/examples/paxos-commit.ts',
+    params: [],
+    peerModel: { model: 'paxos-commit', bounds: [2, 2] } as const,
+    states: 1_321_761,
+    goal: { maxRatio: 1 },
+  },
+  // Too large for Stateright. Compare its time with Stateright's in the first task.
+  {
+    id: 'reduce-paxos-5-acceptors',
+    file: PAXOS_FILE,
+    params: ['acceptors=5', 'ballots=3', 'values=2'],
+    states: 407_216_225,
+  },
+].map((workload) => ({ ...workload, skipsUnreduced: true }));
 
 export const REDUCTION_WORKLOADS: readonly ReductionWorkload[] = [
   { ...multiPaxos(3), states: 30_475_994, goal: { maxRatio: 0.05, maxMegabytes: 250 } },
   { ...epaxos(4), states: 9_265_069, goal: { maxRatio: 0.1 } },
-  { ...irreduciblePaxos(4), states: 2_825_761, goal: { maxRatio: 1.3 } },
 ];
 
 export const QUICK_REDUCTION_WORKLOADS: readonly ReductionWorkload[] = [
   { ...multiPaxos(2), states: 194_332 },
   { ...epaxos(1), states: 621 },
-  { ...irreduciblePaxos(2), states: 1_681 },
+  { ...paxos(2), states: 1_681 },
 ];
 
 export function reductionTask(
@@ -54,18 +85,21 @@ export function reductionTask(
   peers: readonly Peer[],
   builds: readonly PaxcheckBuild[],
 ): BenchTask {
-  const { id, file, params, states, peerModel, goal } = workload;
+  const { id, file, params, states, peerModel, goal, skipsUnreduced = false } = workload;
+  const ownReference = skipsUnreduced ? MODULE_MODES.reduced : MODULE_MODES.unreduced;
   return {
     id,
     title: [file, ...params].join(', '),
     unit: 'states',
     right: { count: states },
     cpuComparison: {
-      reference: peerModel ? FASTEST_PEER : { who: PAXCHECK_NAME, mode: MODULE_MODES.unreduced },
+      reference: peerModel ? FASTEST_PEER : { who: PAXCHECK_NAME, mode: ownReference },
       goals: goal ? [{ mode: MODULE_MODES.reduced, ...goal }] : [],
     },
     contenders: [
-      ...builds.flatMap((build) => paxcheckModuleContenders(workload, build)),
+      ...builds
+        .flatMap((build) => paxcheckModuleContenders(workload, build))
+        .filter(({ mode }) => !skipsUnreduced || mode === MODULE_MODES.reduced),
       ...peers
         .flatMap((peer) => (peerModel && peer.modelContenders?.(peerModel)) ?? [])
         .filter(({ mode }) => mode === FASTEST_PEER.mode),

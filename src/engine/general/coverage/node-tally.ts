@@ -63,7 +63,7 @@ export class NodeTally {
     this.idOf(node, 'receive', typeNameOf(message));
   }
 
-  private idOf(node: number, kind: Kind, name?: string): number {
+  idOf(node: number, kind: Kind, name?: string): number {
     const ids = this.idsByNode[node]![kind];
     const known = ids.get(name);
     if (known !== undefined) return known;

@@ -18,6 +18,9 @@ const ENVELOPE_TAG = 1;
 const RECEIVER_TAG = 2;
 const NO_EFFECTS = 0;
 
+const idIn = <T>(ids: ValueIds<T>, value: T, mayRecur: boolean): number =>
+  mayRecur ? ids.idOfRecurring(value) : ids.idOf(value);
+
 export class EffectLists {
   /** Sparse, because each beginning of a result's sequence has an id too. */
   readonly lists: (readonly NumberedEffect[] | undefined)[] = [[]];
@@ -29,8 +32,16 @@ export class EffectLists {
     private readonly envelopes: ValueIds<NodeEnvelope<unknown>>,
   ) {}
 
-  /** `current` is the id of the local state that the handler was given, if that is known. */
-  idOf(node: number, effects: readonly Effect[], current: number = ABSENT): number {
+  /**
+   * `current` is the id of the local state that the handler was given, if that is known.
+   * For `mayRecur`, see `ValueIds.idOfRecurring`.
+   */
+  idOf(
+    node: number,
+    effects: readonly Effect[],
+    current: number = ABSENT,
+    mayRecur = false,
+  ): number {
     const { indexByName, nodes } = this.cluster;
     const locals = this.locals[node]!;
     const from = nodes[node]!.name;
@@ -38,11 +49,11 @@ export class EffectLists {
     const numbered: NumberedEffect[] = [];
     let id = NO_EFFECTS;
     for (const { local: state, sent } of effects) {
-      const local = state === currentState ? current : locals.idOf(state);
+      const local = state === currentState ? current : idIn(locals, state, mayRecur);
       id = this.extend(id, local, LOCAL_TAG);
       const sends: NumberedEffect['sends'][number][] = [];
       for (const { to, message } of sent) {
-        const envelope = this.envelopes.idOf({ from, message });
+        const envelope = idIn(this.envelopes, { from, message }, mayRecur);
         id = this.extend(id, envelope, ENVELOPE_TAG);
         for (const name of to) {
           const receiver = indexByName.get(name)!;

@@ -21,7 +21,7 @@ import type { ValueIds } from './values.js';
 const MAX_EXTRA_MISSES = 512;
 
 /** The ways to use an object that involve more than the value of one field. */
-const OTHER_TRAPS = [
+export const OTHER_TRAPS = [
   'has',
   'ownKeys',
   'getOwnPropertyDescriptor',
@@ -33,7 +33,7 @@ const OTHER_TRAPS = [
 type Local = Readonly<Record<string, unknown>>;
 
 /** Also tells 0 from -0, as the property could if the local states differ in another field. */
-function textOf(value: unknown): string {
+export function textOf(value: unknown): string {
   if (typeof value === 'string') return JSON.stringify(value);
   if (Array.isArray(value)) return `[${value.map(textOf).join()}]`;
   if (typeof value === 'object' && value !== null) return `{${textOf(Object.entries(value))}}`;
@@ -51,7 +51,7 @@ interface Field {
 }
 
 /** Node's `inspect` bypasses the traps, but calls this hook on the proxy's target. */
-const INSPECT = Symbol.for('nodejs.util.inspect.custom');
+export const INSPECT = Symbol.for('nodejs.util.inspect.custom');
 
 /** The target of the proxy that stands for a local state. */
 interface Watched {

@@ -16,6 +16,7 @@ import { quoteState } from '../plain-data.js';
 import { notDeterministic } from '../properties.js';
 import { EffectLists } from './effects.js';
 import type { NumberedEffect } from './effects.js';
+import { EMPTY_INBOX } from './inboxes.js';
 import type { InboxIds } from './inboxes.js';
 import type { CallLog, RecordedCall } from './orders/recorded-call.js';
 import { ABSENT, IntList, PairMap } from '../tables.js';
@@ -114,6 +115,40 @@ export class HandlerCalls implements CallLog {
     return this.lookUp(handler, local, NOT_READ) ?? this.call(handler, local, inbox);
   }
 
+  /** Returns undefined if the step reads its inbox in this local state. */
+  stepWithoutInbox(
+    node: number,
+    name: string,
+    local: number,
+  ): readonly NumberedEffect[] | undefined {
+    const handler = this.steps[node]!.get(name)!;
+    const known = this.lookUp(handler, local, NOT_READ);
+    if (known !== undefined) return known;
+    let readCount = 0;
+    this.readArgument = () => {
+      readCount++;
+      throw new Error('The step will be called again, with an inbox.');
+    };
+    try {
+      handler.run(this.locals[node]!.values[local]);
+    } catch (error) {
+      if (readCount === 0) throw error;
+    }
+    if (readCount > 0) return undefined;
+    this.call(handler, local, EMPTY_INBOX, true);
+    return this.lookUp(handler, local, NOT_READ);
+  }
+
+  /** Like `step`, for the search on sets. It has dropped no message, so `onInboxRead` need not know. */
+  stepOnWholeInbox(
+    node: number,
+    name: string,
+    local: number,
+    inbox: number,
+  ): readonly NumberedEffect[] {
+    return this.call(this.steps[node]!.get(name)!, local, inbox, true);
+  }
+
   receive(node: number, local: number, envelope: number): readonly NumberedEffect[] {
     const handler = this.receivers[node]!;
     return this.lookUp(handler, local, envelope) ?? this.call(handler, local, envelope);
@@ -191,7 +226,12 @@ export class HandlerCalls implements CallLog {
     return id === ABSENT ? undefined : this.effects.lists[id];
   }
 
-  private call(handler: Handler, local: number, offered: number): readonly NumberedEffect[] {
+  private call(
+    handler: Handler,
+    local: number,
+    offered: number,
+    isForSets = false,
+  ): readonly NumberedEffect[] {
     const { inboxes, callCount } = this;
     const { node, subject, takesInbox } = handler;
     const locals = this.locals[node]!;
@@ -199,7 +239,7 @@ export class HandlerCalls implements CallLog {
     let argument = NOT_READ;
     this.readArgument = () => {
       argument = offered;
-      if (takesInbox) this.onInboxRead?.(node);
+      if (takesInbox && !isForSets) this.onInboxRead?.(node);
       return takesInbox ? inboxes.lend(offered) : inboxes.envelopes.values[offered];
     };
     const result = handler.run(state);
@@ -212,7 +252,7 @@ export class HandlerCalls implements CallLog {
     if (isSampled && literalOf(result) !== literalOf(handler.run(state)))
       throw notDeterministic(`${subject} gave different results for ${quoteState(state)}`);
     if (isSampled) inboxes.assertIntact(subject);
-    const id = this.effects.idOf(node, result, local);
+    const id = this.effects.idOf(node, result, local, isForSets && hasReadInbox && !isSampled);
     // Only one view has this local state and inbox, and the view keeps its own moves.
     if (hasReadInbox) this.inboxReaders.add(handler);
     else handler.results.add(local, argument, id);

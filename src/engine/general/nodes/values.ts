@@ -17,6 +17,8 @@ import type { Snapshot } from './snapshot.js';
 /** Bounds the memory for snapshots. The earliest values are checked most often. */
 const MAX_SNAPSHOTS = 1 << 14;
 
+const MAX_RECENT_VALUES = 4;
+
 interface Variants<T> {
   readonly firstId: number;
   /** The text that all variants share. */
@@ -63,6 +65,25 @@ function keyCountOf(value: unknown): number {
   return items.reduce((sum: number, item) => sum + keyCountOf(item), ownCount);
 }
 
+/** True if the value has the same keys, in the same order, and the same items as the plain data. */
+function isCopyOf(data: unknown, value: unknown): boolean {
+  if (data === value) return true;
+  if (typeof data !== 'object' || typeof value !== 'object' || data === null || value === null)
+    return false;
+  if (Array.isArray(data)) {
+    if (!Array.isArray(value) || data.length !== value.length) return false;
+    for (let index = 0; index < data.length; index++)
+      if (!isCopyOf(data[index], value[index])) return false;
+    return true;
+  }
+  if (!isPlainObject(value)) return false;
+  const keys = Object.keys(data);
+  let count = 0;
+  for (const key in value)
+    if (key !== keys[count++] || !isCopyOf((data as typeof value)[key], value[key])) return false;
+  return count === keys.length;
+}
+
 /** Tells apart the same values as `orderedText`, several times faster. */
 function identityOf(value: unknown): string {
   const json = jsonOf(value);
@@ -82,6 +103,7 @@ export class ValueIds<T> {
   textLength = 0;
   /** The variants of a value share one entry. */
   private readonly variants: Variants<T>[] = [];
+  private readonly recentIds: number[] = [];
   private readonly texts: string[] = [];
   private readonly snapshots = new Map<number, Snapshot>();
   private readonly idByText = new Map<string, number>();
@@ -97,6 +119,14 @@ export class ValueIds<T> {
   idOf(value: T): number {
     const text = identityOf(value);
     return this.idByText.get(text) ?? this.add(value, text);
+  }
+
+  /** Faster than `idOf` if few values recur, but it does not notice a `hiddenPartOf` such a value. */
+  idOfRecurring(value: T): number {
+    const { recentIds, values } = this;
+    for (const id of recentIds) if (isCopyOf(values[id], value)) return id;
+    if (recentIds.unshift(this.idOf(value)) > MAX_RECENT_VALUES) recentIds.pop();
+    return recentIds[0]!;
   }
 
   /** Returns the same id for all variants of a value. */

@@ -110,7 +110,16 @@ export class DeadMessages {
     if (this.hasMisledModel) throw new Error('The inbox lacks messages, so the search restarts.');
   }
 
-  private keepInboxOf(reader: number): void {
+  /** Takes over the graphs and the whole inboxes that another search of the same memo has found. */
+  learnFrom({ keepsInbox, vertices }: DeadMessages): void {
+    for (const node of keepsInbox.keys()) if (keepsInbox[node]!) this.keepInboxOf(node);
+    for (const { node, local, successors } of vertices
+      .flat()
+      .filter((vertex) => vertex !== undefined))
+      for (const successor of successors) this.noteMove(node, local, successor.local);
+  }
+
+  keepInboxOf(reader: number): void {
     const { nodes } = this.cluster;
     for (const [node, { group, symmetric = false }] of nodes.entries()) {
       if (node !== reader && !(symmetric && group === nodes[reader]!.group)) continue;

@@ -2,15 +2,15 @@
 import { clusterBehind } from '../../../../../model/nodes/node-protocol.js';
 import type { Protocol } from '../../../../../model/protocol.js';
 import type { Frontier } from '../../frontier.js';
-import { ModelError } from '../../model-error.js';
+import { isFatal } from '../../model-error.js';
 import type { GeneralSearchOptions, SearchOutcome } from '../../search.js';
 import { GeneralSearch } from '../../search.js';
+import type { MessageReduction } from '../../types.js';
 import { NodeFrontier } from '../node-frontier.js';
+import type { ClusterProperty } from '../properties.js';
+import { withProof } from '../sets/outcome.js';
+import { Turns } from '../sets/turns.js';
 import { markDetour } from './unreduced-run.js';
-
-/** These damage the memo, or are found by sampling, so another pass might not raise them again. */
-const isFatal = (error: unknown): boolean =>
-  error instanceof ModelError && ['STATE_MODIFIED', 'NOT_DETERMINISTIC'].includes(error.code);
 
 /** The protocol must have no `obstacleToReduction`. */
 export function* searchInPasses<S, A>(
@@ -37,17 +37,32 @@ export function* searchInPasses<S, A>(
       if (!frontier.isRefuted) options.onFailure?.(frontier.protocolStepsOf(stepIndices));
     },
   };
+  const newTurns = (): Turns =>
+    new Turns(cluster, protocol.properties as readonly ClusterProperty[], frontier, options);
+  let turns = newTurns();
   for (let passes = 1; ; passes++) {
-    const outcome = yield* runPass(protocol, frontier, passOptions);
+    const outcome = yield* runPass(protocol, frontier, turns, passOptions);
     if (deadMessages.hasMisledModel) {
       frontier = newFrontier();
       deadMessages = frontier.dropDeadMessages(keepsInbox);
+      turns = newTurns();
     } else if (outcome === undefined) {
       frontier.startNextPass();
     } else {
-      const wholeInboxes = nodes.filter((_, node) => keepsInbox[node]).map(({ name }) => name);
+      const { result } = turns;
+      const proof = result?.kind === 'proof' ? result : undefined;
+      const isWhole = proof?.keepsInbox ?? keepsInbox;
+      const reduction: MessageReduction = {
+        applied: true,
+        passes,
+        wholeInboxes: nodes.filter((_, node) => isWhole[node]).map(({ name }) => name),
+        ...(proof && { sets: { ordinaryStates: outcome.distinct } }),
+        ...(result?.kind === 'violation' &&
+          outcome.verdict === 'inconclusive' && { violatedBeyondLimit: result.violated }),
+      };
       const properties = outcome.properties.map((property) => markDetour(cluster, property));
-      return { ...outcome, properties, reduction: { applied: true, passes, wholeInboxes } };
+      const ordinary = { ...outcome, properties, reduction };
+      return proof === undefined ? ordinary : withProof(ordinary, frontier, proof);
     }
   }
 }
@@ -56,11 +71,13 @@ export function* searchInPasses<S, A>(
 function* runPass<S, A>(
   protocol: Protocol<S, A>,
   frontier: Frontier,
+  turns: Turns,
   options: GeneralSearchOptions,
 ): Generator<undefined, SearchOutcome<S, A> | undefined> {
   try {
     const search = new GeneralSearch(protocol, frontier, options);
-    const limit = yield* search.explore();
+    const limit = yield* turns.explore(search);
+    if (turns.result?.kind === 'proof') return yield* search.conclude();
     // Each pass may visit `maxStates`, but all share the time and the memory.
     if (frontier.isRefuted === true && (limit === null || limit === 'states')) return undefined;
     return yield* search.conclude();

@@ -19,7 +19,7 @@ import { MoveCheck } from './move-check.js';
 import { PropertyCheck } from './property-check.js';
 
 export class SymmetricFrontier<S, A> extends NodeFrontier<S, A> implements ReductionFacts {
-  protected override readonly mergesRenamings = true;
+  override readonly mergesRenamings = true;
   private readonly images: Images;
   private readonly canonicalRow: CanonicalRow;
   private readonly moveCheck: MoveCheck;

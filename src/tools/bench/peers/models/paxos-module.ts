@@ -1,7 +1,5 @@
-/**
- * A model for `explore --module` that gains nothing from `--reduce`. With one value, the leaders'
- * states determine the acceptors' inboxes, and the other inboxes are read as a whole.
- */
+/** Single-decree Paxos for `explore --module`. Its leaders and its invariant read inboxes. */
 import { paxosNodes } from '../node-models.js';
 
-export default ({ ballots }: { ballots: number }) => paxosNodes(3, ballots, 1);
+export default ({ acceptors = 3, ballots = 3, values = 1, isCareless = false }) =>
+  paxosNodes(acceptors, ballots, values, isCareless);
