@@ -2,6 +2,7 @@ import { inspect } from 'node:util';
 import { describe, expect, it } from 'vitest';
 import epaxos from '../../../docs/examples/epaxos.js';
 import multiPaxos from '../../../docs/examples/multi-paxos.js';
+import paxos from '../../../docs/examples/paxos.js';
 import paxosCommit from '../../../docs/examples/paxos-commit.js';
 import paxosVariant from '../../../docs/examples/paxos-variant.js';
 import viewstampedReplication from '../../../docs/examples/viewstamped-replication.js';
@@ -35,6 +36,7 @@ function itGives<S, A>(verdict: string, title: string, protocol: Protocol<S, A>)
 
 itGives('unsafe', 'Paxos with promises in memory', paxosVariant());
 itGives('conforms', 'Paxos with promises on disk', paxosVariant({ syncPromises: true }));
+itGives('conforms', 'Paxos with two values', paxos({ ballots: 2 }));
 itGives('unsafe', 'Paxos with careless acceptors', paxosNodes(3, 2, 2, true));
 itGives('conforms', 'Paxos with inbox readers', paxosNodes(3, 2, 2));
 itGives('unsafe', 'two-phase commit with a hasty coordinator', commitNodes(4, true));
@@ -113,6 +115,32 @@ describe('sets find the violation of an invariant that', () => {
   ])('%s', (_, holds) => {
     expect(verdictOf(calls({}, holds))).toBe('unsafe');
   });
+});
+
+it('sets compare the key orders of local states that agree on what a property reads', () => {
+  // The note 1 comes with one order only. The note 2 comes with that order first.
+  const states = [
+    { heard: {}, note: 0 },
+    { heard: { a: true, b: true }, note: 1 },
+    { heard: { a: true, b: true }, note: 2 },
+    { heard: { b: true, a: true }, note: 2 },
+  ];
+  const model = calls(
+    {
+      receive: ({ note }) =>
+        states.filter((state) => state.note - 1 === note).map((state) => ({ state })),
+    },
+    ({ nodes }) => Object.keys(nodes.servers.s!.heard)[0] !== 'b',
+  );
+  expect(verdictOf(model)).toBe('unsafe');
+});
+
+it('sets show a property every inbox, also of messages that a node sent to itself', () => {
+  const remind = ({ heard }: Server) => (heard.a ? { send: { to: 's', message: 'note' } } : []);
+  const model = calls({ steps: { remind } }, ({ inboxes }) =>
+    inboxes.s!.every(({ from }) => from !== 's'),
+  );
+  expect(verdictOf(model)).toBe('unsafe');
 });
 
 it('sets go on after a step that needs an empty inbox', () => {
