@@ -98,7 +98,7 @@ export class InboxSteps {
     const { memo, usage, meter } = this.pass;
     const { local, inboxSteps } = reader.cell;
     const guards: Guards = new Map();
-    meter.work += COSTS.translation;
+    meter.work += COSTS.operation;
     usage.noteInboxRead(this.level.node, local, inbox);
     for (let step = 0; step < inboxSteps.length; step++) {
       const effects = memo.calls.stepOnWholeInbox(this.level.node, inboxSteps[step]!, local, inbox);

@@ -7,11 +7,11 @@ export const COSTS = {
   /** Translating a handler's result, or an inbox, for the sets. */
   translation: 30,
   /** Running a handler or a property. */
-  call: 100,
+  call: 50,
   /** The ordinary search visits states, or classes under symmetry, and learns the moves of views. */
   state: 30,
   class: 80,
-  view: 250,
+  view: 300,
 } as const;
 
 /** A few milliseconds. */
