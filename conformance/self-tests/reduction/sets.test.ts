@@ -143,6 +143,42 @@ it('sets show a property every inbox, also of messages that a node sent to itsel
   expect(verdictOf(model)).toBe('unsafe');
 });
 
+it.each<[NodeNetwork, string[]]>([
+  [{}, ['xy']],
+  [{ duplication: true }, ['xx', 'xy']],
+  [{ duplication: true, loss: true }, ['xx', 'xy', 'yy']],
+  [{ reordering: true }, ['xy', 'yx']],
+  ['persistent', ['xx', 'xy', 'yx', 'yy']],
+])('on the network %j, sets deliver x and y through a channel as %j', (network, expected) => {
+  const send = ['x', 'y'].map((message) => ({ to: 'r', message }));
+  const model = nodeProtocol<{ senders: boolean; receivers: string }, string>({
+    network,
+    nodes: {
+      senders: {
+        names: ['s'],
+        initial: false,
+        steps: { go: (hasSent) => (hasSent ? [] : { state: true, send }) },
+      },
+      // The step puts this node above the sender.
+      receivers: {
+        names: ['r'],
+        initial: '',
+        steps: { idle: () => [] },
+        receive: (text, message) => ({ state: (text + message).slice(0, 2) }),
+      },
+    },
+    properties: ['xx', 'xy', 'yx', 'yy'].map((name) => ({
+      name,
+      kind: 'possibility',
+      holds: ({ nodes }) => nodes.receivers.r === name,
+    })),
+  });
+  const { properties } = exploreProtocol(model, ONLY_SETS);
+  expect(properties.filter(({ holds }) => holds === true).map(({ name }) => name)).toEqual(
+    expected,
+  );
+});
+
 it('sets go on after a step that needs an empty inbox', () => {
   const model = calls(
     {
