@@ -1,8 +1,10 @@
 /** The public API for reading and writing traces, and for deriving them from runs of the model. */
 import { stringifyWithBigInts } from '../base/exact-json.js';
+import { modelProfileOf } from '../../model/profiles.js';
 import type { Synod } from '../../model/synod.js';
 import { isObject, omitUndefined } from '../base/objects.js';
 import { describeEvent as eventText } from '../report/text/event.js';
+import { traceOfRegisterRun } from '../trace/from-register-run.js';
 import type { RunLike, RunTraceOptions } from '../trace/from-run.js';
 import { traceOfRun as traceOf } from '../trace/from-run.js';
 import type { ReadLimits, Trace } from '../trace/trace.js';
@@ -126,7 +128,7 @@ export function writeTrace(header: TraceHeader, events: Iterable<TraceEvent>): s
 
 /**
  * Converts a run of the model to the trace that its nodes would have logged: the header followed by
- * the events.
+ * the events. A register's trace also has its clients' operations.
  *
  * ```ts
  * import { clusterOf, explore, traceOfRun } from 'paxcheck';
@@ -151,7 +153,8 @@ export function traceOfRun(
       lenientOptions({ id: stringValidator, title: stringValidator, quorums: acceptAnyValue }),
     ],
   });
-  return traceOf(protocol, run, omitUndefined(options));
+  const convert = modelProfileOf(protocol).hasDerivedValues ? traceOfRegisterRun : traceOf;
+  return convert(protocol, run, omitUndefined(options));
 }
 
 /**

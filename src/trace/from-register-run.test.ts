@@ -3,7 +3,7 @@ import { REGISTER_MUTANTS, registerWith } from '../../model/mutants/register-mut
 import { register } from '../../model/register.js';
 import type { Action, Synod, Transition } from '../../model/synod.js';
 import { initialCluster, take } from '../../model/synod.js';
-import { check } from '../index.js';
+import { check, traceOfRun as publicTraceOfRun } from '../index.js';
 import { describeCheck } from '../report/check/check-report.js';
 import { traceIn } from '../testing/stored.nodejs.js';
 import { traceOfExploredRun } from './from-explored.js';
@@ -32,6 +32,11 @@ it('shows an update of an outdated value [linearizable]', () => {
   expect(checkUpdates(register(1, 3), [0, 1, 2]).verdict).toBe('conforms');
   expect(checkUpdates(register(1, 3), [0, 1, 1])).toMatchObject(NOT_LINEARIZABLE);
 });
+
+it('shows it through the library too [linearizable]', () =>
+  expect(checkUpdates(register(1, 3), [0, 1, 1], publicTraceOfRun)).toMatchObject(
+    NOT_LINEARIZABLE,
+  ));
 
 it('shows an update that is applied twice [linearizable]', () => {
   const mutant = REGISTER_MUTANTS.find(({ id }) => id === 'C1')!;

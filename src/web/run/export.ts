@@ -3,7 +3,7 @@
  */
 import { PLAIN_NAMES } from '../../../model/types.js';
 import type { Transition } from '../../../model/synod.js';
-import { traceOfRun } from '../../trace/from-run.js';
+import { traceOfExploredRun } from '../../trace/from-explored.js';
 import { writeTrace } from '../../trace/write.js';
 import type { Run } from './run.js';
 import { executeRun } from './run.js';
@@ -14,7 +14,7 @@ export function serializeRunAsTrace(run: Run, title: string): string {
   const transitions = steps.flatMap(({ transition }): Transition[] =>
     transition === null ? [] : [transition],
   );
-  const [header, ...events] = traceOfRun(protocol, { start, transitions }, { title });
+  const [header, ...events] = traceOfExploredRun(protocol, { start, transitions }, { title });
   return writeTrace(header, events);
 }
 
