@@ -148,3 +148,30 @@ test.each([
     place,
   ),
 );
+
+test('a second rule is shown under Also, with its step marked', async () => {
+  const module: NodeModule = {
+    complete: ['promise', 'accepted'],
+    createNode: () => ({
+      propose: () => ({
+        out,
+        events: [
+          { kind: 'promise', ballot: 2, votes: [] },
+          { kind: 'accepted', ballot: 1, value: 'x' },
+        ],
+      }),
+      deliver: () => ({
+        events: [
+          { kind: 'accepted', ballot: 1, value: 'x' },
+          { kind: 'promise', ballot: 3, votes: [] },
+        ],
+      }),
+    }),
+  };
+  const report = await replay(module, REQUEST, DELIVERY);
+  const rule = 'promise-reports-highest-vote';
+  const text = describeClusterReport(report).join('\n');
+  expect(text).toContain(`Also: event 5 [${rule}] at n2`);
+  expect(text).toContain('* 2. deliver');
+  expect(report.findings[0]!.violations).toContainEqual(expect.objectContaining({ rule, line: 5 }));
+});
