@@ -14,6 +14,7 @@ import {
   formatList,
   groupBlindSpots,
   describeUntestedRule,
+  ruleCoverageOf,
 } from './evidence.js';
 import { unknownImpactReason, unknownImpactRemedy } from './impact.js';
 import { commonFolder, inputFilesOf } from './places.js';
@@ -204,7 +205,7 @@ export const evidenceRows = (result: CheckResult): EvidenceRow[] => [
   ...unsearchedSlotRows(result),
   ...labelNotes('unjudged', passedOverNotes(result)),
   ...untestedRows(
-    [...new Set([...result.notTested, ...result.lacking.map(({ rule }) => rule)])],
+    [...new Set([...ruleCoverageOf(result).untested, ...result.lacking.map(({ rule }) => rule)])],
     result,
   ),
   ...newValueRows(result),

@@ -248,7 +248,7 @@ describe('the text report', () => {
 
   it('has no caveat for a pass with nothing assumed, and counts the files if there are several', () => {
     expect(describeCheck(overrideEvidence(passingResult, {}))).toEqual([
-      'CONFORMS  rule-promise-kept-kept: no violations; 7 of 25 rules exercised (9 events)',
+      'CONFORMS  rule-promise-kept-kept: no violations; 7 of 20 rules exercised (9 events)',
       'Read:     run.ndjson',
       ...recoveryLines,
     ]);
@@ -301,7 +301,7 @@ describe('the text report', () => {
       `Gap:      ${describeVerdict(result)}`,
       '  To fix: supply the log file of n1',
       'Read:     run.ndjson',
-      'Checked:  7 of 25 rules exercised (9 events)',
+      'Checked:  7 of 20 rules exercised (9 events)',
     ]);
   });
 
@@ -322,7 +322,7 @@ describe('evidence in every report format', () => {
     (_, report) => {
       for (const phrase of [
         '2 files: n2.log and n3.log',
-        '7 of 25 rules exercised',
+        '7 of 20 rules exercised',
         'cannot check vote-has-proposal at line 7',
         'values of equal size are equal',
         'the log file of n2 may end before the run did',
@@ -418,7 +418,7 @@ describe('evidence in JSON output', () => {
       trust: 'log',
       files: ['n2.log', 'n3.log'],
       map: 'ceph',
-      checked: '7 of 25 rules exercised (9 events); fully checked from slot 42 up to slot 97',
+      checked: '7 of 20 rules exercised (9 events); fully checked from slot 42 up to slot 97',
       blindSpots: BLIND_SPOTS,
       gaps: GAPS,
     });

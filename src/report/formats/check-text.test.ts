@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { CheckResult } from '../../check/pipeline.js';
 import { check } from '../../check/testing/harness.js';
+import { buildHeader, buildTrace } from '../../testing/traces.js';
 import { ruleEntries } from '../../trace-generator/rule-entries.js';
 import type { TraceEvent } from '../../trace/wire/wire.js';
 import { githubReporter } from './check-github.js';
@@ -166,5 +167,25 @@ describe('text from a log file', () => {
       '',
     );
     expect(text).not.toMatch(UNSAFE_OUTPUT);
+  });
+});
+
+describe('the rules of a pass', () => {
+  const single = checkExample('rule-promise-kept-kept', 'single');
+  const log = check(
+    buildTrace(buildHeader({ profile: 'multi', complete: [] }), 'n1,n2 decided slot=1 value=x'),
+  );
+
+  it('include those about slots only for a replicated log', () => {
+    expect(renderText([single], { verbose: true })).not.toContain('read-is-fresh');
+    expect(renderText([log], { verbose: true })).toContain('read-is-fresh');
+  });
+
+  it('count as exercised only if some trace exercises them, whatever its profile', () => {
+    const rules = Object.keys({ ...single.exercised, ...log.exercised });
+    const tested = rules.filter((rule) => single.exercised[rule]! + log.exercised[rule]! > 0);
+    expect(renderText([single, log])).toContain(
+      `2 traces: no violations; ${tested.length} of ${rules.length} rules`,
+    );
   });
 });

@@ -2,8 +2,6 @@
 import { count, plural } from '../../../base/base.js';
 import type { CommandCoverage } from '../commands.js';
 import type { ClusterCoverage } from '../coverage.js';
-import type { RuleId } from '../../../../model/rules/rules.js';
-import type { ClusterReport } from './report.js';
 
 interface CoveredReport {
   readonly reached: ClusterCoverage;
@@ -13,21 +11,6 @@ interface CoveredReport {
   readonly withoutSlots?: true;
   readonly rules: readonly { readonly exercised: number }[];
 }
-
-const SLOT_RULES: readonly string[] = [
-  'promise-covers-slots',
-  'applied-is-decided',
-  'applied-in-order',
-  'configuration-of-slot',
-  'read-is-fresh',
-] satisfies RuleId[];
-
-/** Leaves out the unexercised rules about a replicated log, if the nodes have none. */
-export const applicableRules = ({
-  rules,
-  withoutSlots,
-}: Pick<ClusterReport, 'rules' | 'withoutSlots'>): ClusterReport['rules'] =>
-  rules.filter(({ id, exercised }) => !withoutSlots || exercised > 0 || !SLOT_RULES.includes(id));
 
 /** The counts that depend on the adapter's events, with their labels. */
 const EVENT_COUNTS = [

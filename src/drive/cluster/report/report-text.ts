@@ -12,7 +12,8 @@ import {
   isBriefPass,
   layOutDriveReport,
 } from '../../../report/text/drive-layout.js';
-import { applicableRules, coverageLines } from './coverage-text.js';
+import { applicableRules } from '../../../report/text/applicable-rules.js';
+import { coverageLines } from './coverage-text.js';
 import { CONFIRMATION_FACTOR } from '../liveness/phase.js';
 import { ASSERTION } from '../node-failure.js';
 import { MIN_RUNS, MIN_SCHEDULES } from '../search/budget.js';
