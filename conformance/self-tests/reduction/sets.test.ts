@@ -248,6 +248,28 @@ describe('the ordinary search', () => {
     });
   });
 
+  it('does not overrule that violation by a symmetry that is wrongly assumed', () => {
+    const counters = (names: string[], max: number): NodeGroup<number, never> => ({
+      names,
+      initial: 0,
+      steps: { count: (value) => (value < max ? { state: value + 1 } : []) },
+    });
+    const model = nodeProtocol<{ twins: number; clocks: number }, never>({
+      nodes: {
+        twins: { ...counters(['a', 'b'], 1), symmetric: true },
+        clocks: counters(['c'], 100),
+      },
+      properties: [
+        {
+          name: 'Safe',
+          kind: 'state',
+          holds: ({ nodes: { twins, clocks } }) => clocks.c! < 100 || twins.a! >= twins.b!,
+        },
+      ],
+    });
+    expect(exploreProtocol(model, { ...eager, symmetry: 'assume' }).verdict).toBe('unsafe');
+  });
+
   it('gives the run to an exception that sets met', () => {
     const runs: (readonly number[])[] = [];
     const model = calls({ receive: () => JSON.parse('broken') as never });

@@ -12,12 +12,15 @@ import { withProof } from '../sets/outcome.js';
 import { Turns } from '../sets/turns.js';
 import { markDetour } from './unreduced-run.js';
 
-/** The protocol must have no `obstacleToReduction`. */
+/**
+ * The protocol must have no `obstacleToReduction`. Returns undefined if the search has merged
+ * symmetric states, and has missed a violation that the sets reached.
+ */
 export function* searchInPasses<S, A>(
   protocol: Protocol<S, A>,
   createFrontier: () => Frontier,
   options: GeneralSearchOptions,
-): Generator<undefined, SearchOutcome<S, A>> {
+): Generator<undefined, SearchOutcome<S, A> | undefined> {
   const cluster = clusterBehind(protocol)!;
   const { nodes } = cluster;
   // The inbox of a node that cannot receive exists to be read, perhaps only by a recovery.
@@ -50,6 +53,9 @@ export function* searchInPasses<S, A>(
       frontier.startNextPass();
     } else {
       const { result } = turns;
+      const hasMissedViolation =
+        result?.kind === 'violation' && outcome.complete && outcome.verdict !== 'unsafe';
+      if (hasMissedViolation && frontier.mergesRenamings) return undefined;
       const proof = result?.kind === 'proof' ? result : undefined;
       const isWhole = proof?.keepsInbox ?? keepsInbox;
       const reduction: MessageReduction = {
