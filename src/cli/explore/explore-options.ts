@@ -57,8 +57,8 @@ const HELP: HelpPage = {
       'membership, snapshots and reads add those features to whole-log. ' +
       'deletion is a register whose key can be deleted.',
     'With --module, the default export of a JavaScript or TypeScript file is a Protocol, or a function ' +
-      'that takes the --param values and returns one. --reduce applies to a node model with a persistent ' +
-      'network and no step property, and then uses one thread. See docs/guides/custom-models.md.',
+      'that takes the --param values and returns one. --reduce applies to a node model without a step ' +
+      'property, and then uses one thread. See docs/guides/custom-models.md.',
     'With --stamp entry, a log has the ballot of its last entry, as in Raft. With --stamp history, ' +
       "a log takes a leader's ballot once it contains that leader's whole initial log, as in Viewstamped Replication.",
     'In built-in models, the safety properties are checked even with --invariant. The search stops at ' +
