@@ -21,9 +21,10 @@ const headerLine = (headerFields: object = {}): string =>
     buildHeader({
       version: '1.0',
       id: 'large',
-      nodes: ['a1', 'a2', 'a3']
-        .map((id) => ({ id, roles: ['acceptor'] }))
-        .concat({ id: 'p1', roles: ['leader'] }),
+      nodes: ['a1', 'a2', 'a3', 'p1'].map((id) => ({
+        id,
+        roles: [id === 'p1' ? 'leader' : 'acceptor'],
+      })),
       complete: [],
       source: { implementation: 'a test' },
       ...headerFields,
