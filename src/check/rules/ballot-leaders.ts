@@ -16,6 +16,9 @@ export interface BallotUsers {
 export const leaderNamedBy = (token: BallotToken | undefined): string | undefined =>
   Array.isArray(token) ? token[1] : undefined;
 
+/** Stands for the leader of a ballot in which no node sends, if a leader's events may be missing. */
+export const ABSENT_LEADER = '(absent leader)';
+
 type LeadersInLog = (token: BallotToken) => readonly string[];
 
 /** A symbol survives copies of a header, but cannot come from a file. */

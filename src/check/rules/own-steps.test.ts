@@ -153,6 +153,14 @@ describe('a node that does not lead the ballot', () => {
     ]);
   });
 
+  it("does not pass as the leader if the real one's events may be missing", async () => {
+    const run = ['n1 promise 1', 'n1 accepted 1 x'];
+    expect(await outcomesOf(run, WITH_OR_WITHOUT_PREPARES)).toEqual(['conforms']);
+    expect(await outcomesOf(run, WITH_OR_WITHOUT_PREPARES, undefined, {}, 'log')).toEqual([
+      'inconclusive',
+    ]);
+  });
+
   it('is told apart by the owner that the ballot names', async () => {
     const check = (owner: string) =>
       outcomesOf(['n1 accepted [1,n1] x', `n1 accepted [1,${owner}] x@2`], [[]], undefined, {

@@ -13,7 +13,7 @@ import type { Ballot, Vote } from '../../../model/types.js';
 import { sameVote } from '../../../model/types.js';
 import type { TraceHeader } from '../../trace/wire/wire.js';
 import type { Learning } from './awaited-decisions.js';
-import { leadersInLog } from './ballot-leaders.js';
+import { ABSENT_LEADER, leadersInLog } from './ballot-leaders.js';
 import type { CheckerContext } from './context.js';
 import { isComplete, markException, valuesProposedIn } from './context.js';
 import { hiddenVoteContext, mayBeUnloggedVote } from './hidden-votes.js';
@@ -94,7 +94,11 @@ function campaignsFor({ symbols, state }: CheckerContext, node: string, ballot: 
 /** Needs a whole trace. Other slots count only if this one shows no leader. */
 export function knownLeadersOf(symbols: SymbolTable, ballot: Ballot): readonly string[] {
   const leaders = [symbols.namedLeaderOf(ballot) ?? [], symbols.usersOf!(ballot).leaders].flat();
-  return leaders.length > 0 ? leaders : leadersInLog(symbols.header, symbols.tokenOf?.(ballot));
+  return leaders.length > 0
+    ? leaders
+    : leadersInLog(symbols.header, symbols.tokenOf?.(ballot)).filter(
+        (node) => node !== ABSENT_LEADER,
+      );
 }
 
 function reportsTo(checker: CheckerContext, node: string): Vote[] {

@@ -4,6 +4,8 @@
  */
 import type { JoinedParts } from '../../trace/parts.js';
 import type { Trace, TracedEvent } from '../../trace/trace.js';
+import type { BlindSpots } from '../evidence/blind-spots.js';
+import { ABSENT_LEADER, withLeadersInLog } from '../rules/ballot-leaders.js';
 import type { Analysis } from '../types/analysis.js';
 import type { CheckContext } from '../types/profile.js';
 import { hasIncomparableValues } from './comparable.js';
@@ -11,10 +13,18 @@ import { analyzeDecision } from './decision.js';
 import { OmissionCounter, withoutAssumedCoverage } from './partial-events.js';
 import { linearizeWithInferredFields, inferOmittedFields } from './infer-fields.js';
 
+const withAbsentLeader = <Run extends Pick<Trace, 'header'>>(run: Run, spots: BlindSpots): Run =>
+  spots.mayLackLeader
+    ? { ...run, header: withLeadersInLog(run.header, () => [ABSENT_LEADER]) }
+    : run;
+
 export function analyzeInOrder(trace: Trace, { blindSpots, options }: CheckContext): Analysis {
   const visibility = { spots: blindSpots };
   return accountForOmittedFields(
-    analyzeDecision(inferOmittedFields(trace, visibility), { ...options, visibility }),
+    analyzeDecision(inferOmittedFields(withAbsentLeader(trace, blindSpots), visibility), {
+      ...options,
+      visibility,
+    }),
     trace.events,
   );
 }
@@ -24,7 +34,10 @@ export function analyzeUnordered(
   { blindSpots, options }: CheckContext,
 ): Analysis {
   const visibility = { spots: blindSpots };
-  const { trace, unexplained } = linearizeWithInferredFields(parts, visibility);
+  const { trace, unexplained } = linearizeWithInferredFields(
+    withAbsentLeader(parts, blindSpots),
+    visibility,
+  );
   const analysis = analyzeDecision(trace, { ...options, visibility, unexplained });
   // The log files may have no valid interleaving although no rule is violated, for example if their
   // `cause` fields contradict each other.

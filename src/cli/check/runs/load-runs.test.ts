@@ -111,7 +111,7 @@ describe('shrink, web and convert', () => {
       await expect(shrink(folder)).rejects.toThrow('Missing events could explain');
       expect(await pageVerdictOf(folder, { strict: true })).toBe('unsafe');
       await shrink(folder, '--strict');
-      expect(messages.at(-1)).toContain('a1.ndjson:3 violates decision-has-quorum');
+      expect(messages.at(-1)).toContain('a1.ndjson:2 violates vote-has-proposal');
     },
   );
 

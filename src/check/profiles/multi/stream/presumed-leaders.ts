@@ -7,7 +7,8 @@ import { leadsBallot } from '../../../../../model/rules/own-steps.js';
 import type { Ballot } from '../../../../../model/types.js';
 import type { TracedEvent } from '../../../../trace/trace.js';
 import type { TraceEvent, TraceHeader } from '../../../../trace/wire/wire.js';
-import { withLeadersInLog } from '../../../rules/ballot-leaders.js';
+import type { BlindSpots } from '../../../evidence/blind-spots.js';
+import { ABSENT_LEADER, withLeadersInLog } from '../../../rules/ballot-leaders.js';
 import type { SlotTransition } from '../slots/state-cache.js';
 import type { StreamingSymbols } from '../../../symbols/streaming-symbols.js';
 import type { CandidateViolations } from './candidate-violations.js';
@@ -26,6 +27,7 @@ export class PresumedLeaders {
   constructor(
     private readonly symbols: StreamingSymbols,
     private readonly candidates: CandidateViolations,
+    private readonly blindSpots: BlindSpots | undefined,
   ) {}
 
   feed(event: TraceEvent): void {
@@ -55,7 +57,7 @@ export class PresumedLeaders {
   end(): void {
     for (const [ballot, presumptions] of this.presumptions)
       for (const [node, presumption] of presumptions) {
-        const leaders = this.senders.get(ballot) ?? [];
+        const leaders = this.leadersOf(ballot);
         if (allows(leadsBallot, { node, leaders, answerers: [] })) continue;
         const { slot, rule } = presumption;
         this.candidates.add(slot, presumption, { suspectedRules: [rule], isCertain: false });
@@ -63,10 +65,11 @@ export class PresumedLeaders {
       }
   }
 
+  private leadersOf(ballot: Ballot): readonly string[] {
+    return this.senders.get(ballot) ?? (this.blindSpots?.mayLackLeader ? [ABSENT_LEADER] : []);
+  }
+
   markHeader(header: TraceHeader): TraceHeader {
-    return withLeadersInLog(
-      header,
-      (token) => this.senders.get(this.symbols.ranks.rankOf(token)) ?? [],
-    );
+    return withLeadersInLog(header, (token) => this.leadersOf(this.symbols.ranks.rankOf(token)));
   }
 }
