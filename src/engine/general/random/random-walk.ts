@@ -9,7 +9,7 @@ import { sumCoverage } from '../coverage/coverage.js';
 import { Swarm } from './swarm.js';
 import type { Stepper, WalkCounts, WalkOptions } from './walk-loop.js';
 import { runWalks } from './walk-loop.js';
-import { NodeWalker } from './node-walker.js';
+import { NodeWalker } from '../nodes/random/node-walker.js';
 import type { Walker } from './walker.js';
 import { StateWalker } from './walker.js';
 import type { FailureListener } from '../model-error.js';

@@ -1,15 +1,15 @@
 import { describe, expect, it } from 'vitest';
-import { clusterBehind, nodeProtocol } from '../../../../model/nodes/node-protocol.js';
-import type { NodeGroup, NodeState } from '../../../../model/nodes/types.js';
-import type { Protocol } from '../../../../model/protocol.js';
-import { runToCompletion } from '../../search-limits.js';
-import { burstModel } from '../../testing/burst-node-model.js';
-import { phasedModel } from '../../testing/phased-node-model.js';
-import { CONSUMING_NETWORKS, randomModel } from '../../testing/random-node-model.js';
+import { clusterBehind, nodeProtocol } from '../../../../../model/nodes/node-protocol.js';
+import type { NodeGroup, NodeState } from '../../../../../model/nodes/types.js';
+import type { Protocol } from '../../../../../model/protocol.js';
+import { runToCompletion } from '../../../search-limits.js';
+import { burstModel } from '../../../testing/burst-node-model.js';
+import { phasedModel } from '../../../testing/phased-node-model.js';
+import { CONSUMING_NETWORKS, randomModel } from '../../../testing/random-node-model.js';
 import { NodeWalker } from './node-walker.js';
-import { walkProtocol } from './random-walk.js';
-import { StateWalker } from './walker.js';
-import type { Walker } from './walker.js';
+import { walkProtocol } from '../../random/random-walk.js';
+import { StateWalker } from '../../random/walker.js';
+import type { Walker } from '../../random/walker.js';
 
 const OPTIONS = { runs: 8, depth: 20, seed: 1, exhaust: true, watchesFields: true };
 

@@ -2,28 +2,28 @@
  * Walks a node model with memoised handlers. It must list and weigh the steps exactly as
  * `StateWalker` does, so that a seed keeps its runs; node-walker.test.ts compares the two.
  */
-import type { Cluster } from '../../../../model/nodes/cluster.js';
-import type { ClusterState } from '../../../../model/nodes/exchanges.js';
-import { crashSteps, localSteps } from '../../../../model/nodes/local-steps.js';
-import type { NodeAction } from '../../../../model/nodes/types.js';
-import type { Protocol } from '../../../../model/protocol.js';
-import type { RandomNumbers } from '../../../base/random.js';
-import { sumCoverage } from '../coverage/coverage.js';
-import type { Coverage } from '../coverage/coverage.js';
-import { NodeTally } from '../coverage/node-tally.js';
-import { FieldWatch } from '../fields/field-watch.js';
-import type { FieldOptions } from '../fields/field-watch.js';
-import type { FieldUse } from '../fields/missing-fields.js';
-import type { ClusterProperty } from '../nodes/properties.js';
-import { canonicalText, quoteState } from '../plain-data.js';
-import { evaluate, notDeterministic } from '../properties.js';
-import { isSampled } from '../state-frontier.js';
+import type { Cluster } from '../../../../../model/nodes/cluster.js';
+import type { ClusterState } from '../../../../../model/nodes/exchanges.js';
+import { crashSteps, localSteps } from '../../../../../model/nodes/local-steps.js';
+import type { NodeAction } from '../../../../../model/nodes/types.js';
+import type { Protocol } from '../../../../../model/protocol.js';
+import type { RandomNumbers } from '../../../../base/random.js';
+import { sumCoverage } from '../../coverage/coverage.js';
+import type { Coverage } from '../../coverage/coverage.js';
+import { NodeTally } from '../../coverage/node-tally.js';
+import { FieldWatch } from '../../fields/field-watch.js';
+import type { FieldOptions } from '../../fields/field-watch.js';
+import type { FieldUse } from '../../fields/missing-fields.js';
+import type { ClusterProperty } from '../properties.js';
+import { canonicalText, quoteState } from '../../plain-data.js';
+import { evaluate, notDeterministic } from '../../properties.js';
+import { isSampled } from '../../state-frontier.js';
 import { CachedState } from './cached-state.js';
 import { MoveCache } from './move-cache.js';
 import type { Move, MoveList } from './move-cache.js';
 import { NodesHash } from './nodes-hash.js';
-import type { Swarm } from './swarm.js';
-import type { Walker } from './walker.js';
+import type { Swarm } from '../../random/swarm.js';
+import type { Walker } from '../../random/walker.js';
 
 /** Local states can be unbounded, so the cache starts afresh once it has about this size. */
 const MAX_CACHE_BYTES = 64 * 2 ** 20;
