@@ -88,11 +88,11 @@ describe('a stored decision [promise-kept]', () => {
     expect(rules).toEqual(['promise-kept']);
   });
 
-  it('needs its source even if it is only below another vote', async () => {
+  it('is not assumed if the vote is only below another vote', async () => {
     const election = ['n3 prepare 2', 'n3 promise 2 1:x', 'n2 promise 2 1:x', 'n3 accept 2 x'];
     const votes = [...election, 'n1 accepted 2 x', 'n1 accepted 1 x'];
     expect(await outcomesOf([...CHOSEN_X, ...votes])).toEqual(['vote-monotone']);
-    expect(await outcomesOf([...DECIDED_X, ...votes, 'n1 decided x'])).toEqual(['conforms']);
+    expect(await outcomesOf([...DECIDED_X, ...votes, 'n1 decided x'])).toEqual(['vote-monotone']);
   });
 
   it('is not blamed if the votes that chose it were lost', async () => {
@@ -367,6 +367,11 @@ describe('an entry that a promise reports [promise-kept]', () => {
       await outcomesOf(withSlot1, [[]], outcomeOf, { version: '1.8', since: 2 }, 'log'),
     ).toEqual(['inconclusive,promise-kept']);
   });
+
+  it('is a violation if neither a report nor a campaign is logged', async () =>
+    expect(
+      await outcomesOf([...VOTED_X, ...CAMPAIGN, ENTRY], [['prepare']], undefined, {}, 'log'),
+    ).toEqual(['promise-kept']));
 
   it('may be recovered and reported', async () =>
     expect(await outcomesOf([...MERGED, 'n1 restart 1:x', ...REPORT])).toEqual(['conforms']));

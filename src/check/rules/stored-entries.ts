@@ -49,9 +49,11 @@ function canBeVote(checker: CheckerContext, node: string, vote: Vote): boolean {
   const acceptor = checker.symbols.acceptors.indexOf(node);
   const { history } = recordOf(checker, node);
   if (hasVote(history, vote)) return true;
+  // An entry that is only below another vote more likely shows that voting does not raise the promise.
+  const promised = isComplete(checker, 'promise') ? highestPromise(history) : maxBal(history);
   const isInTime = mayBeUnloggedVote(checker, acceptor, vote)
     ? allows(hiddenVoteWasPossible, hiddenVoteContext(checker, acceptor, vote))
-    : vote.ballot >= maxBal(history);
+    : vote.ballot >= promised;
   if (!isInTime) return false;
   const proposed = valuesProposedIn(checker, vote.ballot);
   if (proposed.length > 0) return proposed.includes(vote.value);
@@ -139,9 +141,7 @@ function prerequisitesOfReport(checker: CheckerContext, node: string, entry: Vot
         if (promises.some(({ vote }) => sameVote(vote, entry)))
           return isOwn ? proposalFor(checker, entry) : ownEvent('prepare', node, ballot);
         const mayReport = promises.length === 0 && hasVote(history, entry);
-        return mayReport && (isOwn || !isComplete(checker, 'prepare'))
-          ? ownEvent('promise', peer, ballot)
-          : [];
+        return mayReport && isOwn ? ownEvent('promise', peer, ballot) : [];
       });
     })
     .map((prerequisite) => ({ ...prerequisite, mayBeInferred: true, isInexcusable: true }));

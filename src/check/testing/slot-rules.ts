@@ -399,7 +399,11 @@ export class SlotRules implements CompletionRules<SlotState> {
     const votedStates = this.voteOrPropose(state, at, ballot, value);
     const hasSource =
       this.isDecided(state, event, value) || this.wasReported(state, at, ballot, value);
-    return votedStates.length === 0 && hasSource
+    const isOnlyBelowVote =
+      this.log.complete.includes('promise') &&
+      state.proposals[ballot] === value &&
+      ballot >= highestBallotIn(state.acceptors[at].promises);
+    return votedStates.length === 0 && hasSource && !isOnlyBelowVote
       ? this.store(state, at, ballot, value)
       : votedStates;
   }
@@ -434,14 +438,23 @@ export class SlotRules implements CompletionRules<SlotState> {
           (vote) => vote.ballot === ballot,
         ),
     );
-    const ownBallots = BALLOTS.filter((own) => isHeldByPeer && this.logsPromise(node, own)).filter(
-      (own) =>
-        leaders[own] === undefined
-          ? this.blindSpots.isKindUnlogged('prepare') &&
-            !this.log.events.some(
-              (event) => event.kind === 'accept' && event.ballot === own && event.at !== node,
-            )
-          : leaders[own] === node,
+    const showsCampaignOrReport = (own: number): boolean =>
+      this.log.events.some(
+        (event) =>
+          event.ballot === own &&
+          (event.at === node
+            ? event.kind === 'prepare' || event.kind === 'accept'
+            : this.reportedVotes(event).some((vote) => vote.ballot === ballot)),
+      );
+    const ownBallots = BALLOTS.filter(
+      (own) => isHeldByPeer && showsCampaignOrReport(own) && this.logsPromise(node, own),
+    ).filter((own) =>
+      leaders[own] === undefined
+        ? this.blindSpots.isKindUnlogged('prepare') &&
+          !this.log.events.some(
+            (event) => event.kind === 'accept' && event.ballot === own && event.at !== node,
+          )
+        : leaders[own] === node,
     );
     return (
       ballot > highestBallotIn(acceptors[node].votes) &&
