@@ -10,7 +10,7 @@ import type { RecordedSearch } from './searches.js';
 import type { RecordedLiveness } from './liveness-cases.js';
 import { LIVENESS_CASES, runLivenessCase } from './liveness-cases.js';
 import { replaceTables } from './page.js';
-import { resultTables } from './tables.js';
+import { tablesByPage } from './tables.js';
 import { formatFailedClauses, summarizeProof } from './proof-tables.js';
 import type { RecordedProof } from './proofs.js';
 import { fingerprint, PROOF_TARGETS, systemFor } from './proofs.js';
@@ -28,15 +28,12 @@ const {
 };
 
 describe('the recorded results (spec/results.json)', () => {
-  it('match docs/reference/measurements.md (npm run results updates its tables)', () => {
-    const page = readSpecFile('../docs/reference/measurements.md');
-    const tables = resultTables({
-      tlc: JSON.parse(readSpecFile('tla/results.json')) as RecordedComparisons,
-      searches,
-      proofs,
-      lives: livenessResults,
-    });
-    expect(page).toBe(replaceTables(page, tables));
+  it('match the manual (npm run results updates its tables)', () => {
+    const tlc = JSON.parse(readSpecFile('tla/results.json')) as RecordedComparisons;
+    for (const [path, tables] of tablesByPage({ tlc, searches, proofs, lives: livenessResults })) {
+      const page = readSpecFile(`../${path}`);
+      expect(page).toBe(replaceTables(page, tables));
+    }
   });
 
   it('match the current formulas of the reference and every mutant (if not: npm run results -- --record)', () => {

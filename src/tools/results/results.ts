@@ -1,5 +1,5 @@
 /**
- * `npm run results`: updates the tables of docs/reference/measurements.md from the recorded results.
+ * `npm run results`: updates the manual's tables from the recorded results.
  * With --record, it first runs the missing searches (searches.ts), proofs (proofs.ts) and liveness
  * checks (liveness-cases.ts).
  */
@@ -19,7 +19,7 @@ import {
   describeLiveness,
 } from './liveness-cases.js';
 import { replaceTables } from './page.js';
-import { resultTables } from './tables.js';
+import { tablesByPage } from './tables.js';
 import type { RecordedProof } from './proofs.js';
 import { fingerprint, isSameProofTarget, PROOF_TARGETS, runProof } from './proofs.js';
 
@@ -102,11 +102,8 @@ async function record(): Promise<void> {
 }
 
 if (process.argv.includes('--record')) await record();
-const pageFile = new URL('../../../docs/reference/measurements.md', import.meta.url);
-const tables = resultTables({
-  tlc: readSpecJson('tla/results.json') as RecordedComparisons,
-  searches,
-  proofs,
-  lives,
-});
-writeFileSync(pageFile, replaceTables(readFileSync(pageFile, 'utf8'), tables));
+const tlc = readSpecJson('tla/results.json') as RecordedComparisons;
+for (const [path, tables] of tablesByPage({ tlc, searches, proofs, lives })) {
+  const pageFile = new URL(`../../../${path}`, import.meta.url);
+  writeFileSync(pageFile, replaceTables(readFileSync(pageFile, 'utf8'), tables));
+}

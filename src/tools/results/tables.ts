@@ -1,4 +1,4 @@
-/** Builds the tables of docs/reference/measurements.md that show recorded results. */
+/** Builds the manual's tables that show recorded results. */
 import { count, plural } from '../../base/base.js';
 import type { TimingOrigin } from '../bench/machine.js';
 import type { Comparison, RecordedComparisons } from '../tla/comparison.js';
@@ -146,7 +146,7 @@ const livenessTable = (lives: readonly RecordedLiveness[]): string[] =>
   );
 
 /** Returns the lines of each table, by the name that marks its place on the page. */
-export const resultTables = ({ searches, tlc, proofs, lives }: RecordedResults): Tables => ({
+const resultTables = ({ searches, tlc, proofs, lives }: RecordedResults): Tables => ({
   ...tlcTables(tlc),
   ...searchTables(searches),
   ...proofTables(proofs),
@@ -159,3 +159,17 @@ export const resultTables = ({ searches, tlc, proofs, lives }: RecordedResults):
     ],
   ),
 });
+
+const MUTANT_TABLES = new Set(['bounds', 'safe-variants', 'mutant-proofs', 'tlc-unconfirmed']);
+
+/** Returns the tables of each page, by its path in the repository. */
+export function tablesByPage(results: RecordedResults): Map<string, Tables> {
+  const measurements: Tables = {};
+  const mutants: Tables = {};
+  for (const [name, lines] of Object.entries(resultTables(results)))
+    (MUTANT_TABLES.has(name) ? mutants : measurements)[name] = lines;
+  return new Map([
+    ['docs/reference/measurements.md', measurements],
+    ['docs/internals/recorded-results.md', mutants],
+  ]);
+}
