@@ -132,7 +132,7 @@ export type ExploreReport<R> = SearchReport<R> | WalkReport<R>;
 
 export const LIMIT_DESCRIPTIONS: Readonly<Record<StopReason, string>> = {
   states: 'the search reached the state limit (--max-states)',
-  memory: 'the search reached the memory limit (--max-memory)',
+  memory: 'the search ran out of memory',
   time: 'the search reached the time limit (--max-seconds)',
   interrupt: 'the search was interrupted',
   levels: 'the search reached the fixed limit of 254 steps per run',
