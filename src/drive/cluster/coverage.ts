@@ -4,6 +4,8 @@ import { stringifyExactJson } from '../../base/exact-json.js';
 import { canonicalJson } from '../../trace/wire/values.js';
 import type { DecisionFields } from '../adapter/profiles.js';
 import type { DrivenCluster } from './cluster.js';
+import type { OperationCounts } from './client-operations.js';
+import { ClientOperations } from './client-operations.js';
 import type { CommandCoverage } from './commands.js';
 import { RequestEntries } from './request-entries.js';
 import type { RequiredKinds } from './required-kinds.js';
@@ -50,6 +52,8 @@ export interface ClusterCoverage {
   readonly livenessChecks: number;
   /** The reads of a replicated log, if there were any. They are not among `requests`. */
   readonly reads?: Readonly<Record<'sent' | 'answered', number>>;
+  /** A register's operations, without the compare-and-sets that were unlikely to match. */
+  readonly operationsByKind?: OperationCounts;
   /** Set if a run with reads has a reply that names its slot, which later reads must reflect. */
   readonly hasReplyWithSlot?: true;
   /** Unlike the counts, this includes the events of liveness phases. */
@@ -150,6 +154,18 @@ const mergeKinds = (
 const mergeReads = ({ reads: a }: ClusterCoverage, { reads: b }: ClusterCoverage) =>
   a && b && { reads: { sent: a.sent + b.sent, answered: a.answered + b.answered } };
 
+const mergeOperations = (
+  { operationsByKind: a }: ClusterCoverage,
+  { operationsByKind: b }: ClusterCoverage,
+) =>
+  a &&
+  b && {
+    operationsByKind: {
+      taken: addCounts(a.taken, b.taken),
+      completed: addCounts(a.completed, b.completed),
+    },
+  };
+
 const mergeWholeLog = ({ wholeLog: a }: ClusterCoverage, { wholeLog: b }: ClusterCoverage) =>
   a &&
   b && {
@@ -188,6 +204,7 @@ export const mergeCoverage = (a: ClusterCoverage, b: ClusterCoverage): ClusterCo
     }),
   ...mergeKinds(a, b),
   ...mergeReads(a, b),
+  ...mergeOperations(a, b),
   ...mergeCommands(a, b),
   ...mergeWholeLog(a, b),
   ...mergeSettings(a, b),
@@ -340,6 +357,7 @@ export function coverageOfRun(cluster: DrivenCluster): ClusterCoverage {
     livenessChecks: 0,
     ...(tally.reads.sent > 0 && { reads: tally.reads }),
     ...(tally.reads.sent > 0 && tally.hasReplyWithSlot && { hasReplyWithSlot: true }),
+    ...(profile.hasMutableValue && { operationsByKind: new ClientOperations(cluster).count() }),
     ...requiredKindsOf(cluster),
     ...commandCoverageOf(cluster),
     ...wholeLogCoverageOf(cluster),

@@ -14,10 +14,25 @@ interface EventGap {
   readonly remedy: string;
 }
 
-/** A node may ignore a read, so a few unanswered ones say nothing about its adapter. */
-const MAX_READS_WITHOUT_ANSWER = 200;
+/** A node may ignore an operation, so a few unanswered ones say nothing about its adapter. */
+const MAX_WITHOUT_ANSWER = 200;
 
-export function listEventGaps({ reads, wholeLog, decisions }: ClusterCoverage): EventGap[] {
+function listUnansweredKinds({ operations, operationsByKind }: ClusterCoverage): EventGap[] {
+  // Nodes that report no answer at all are judged by their decisions.
+  if (operations === null || operationsByKind === undefined) return [];
+  const { taken, completed } = operationsByKind;
+  return Object.entries(taken)
+    .filter(([kind, total]) => total > MAX_WITHOUT_ANSWER && !(kind in completed))
+    .map(([kind, total]) => ({
+      reason: `the nodes took ${count(total)} ${kind === 'compare-and-set' ? 'matching ' : ''}${kind}s, but completed none`,
+      remedy:
+        `Check that a ${kind} can complete, and report its answer as {"kind":"returned","op":...}. ` +
+        'If the nodes lack this operation, answer it with "skip".',
+    }));
+}
+
+export function listEventGaps(reached: ClusterCoverage): EventGap[] {
+  const { reads, wholeLog, decisions } = reached;
   const { unresolvedRules = {}, missingEvents = {}, comparedRuns } = wholeLog ?? {};
   const rules = Object.keys(unresolvedRules);
   return [
@@ -35,10 +50,11 @@ export function listEventGaps({ reads, wholeLog, decisions }: ClusterCoverage): 
         'in the answer to hello.',
     },
     reads?.answered === 0 &&
-      reads.sent > MAX_READS_WITHOUT_ANSWER && {
+      reads.sent > MAX_WITHOUT_ANSWER && {
         reason: `the adapter declares caps.reads, but answered none of ${count(reads.sent)} reads`,
         remedy: 'Report the answer to a read as {"kind":"read","op":...,"upto":...}.',
       },
+    ...listUnansweredKinds(reached),
   ].filter((gap) => gap !== false);
 }
 

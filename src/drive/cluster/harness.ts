@@ -332,7 +332,15 @@ export class ClusterHarness {
   }
 
   /** Says what a run's last liveness phase waits for once a request has completed. */
-  goalsIn({ nodes, profile }: DrivenCluster): Pick<Outage, 'write' | 'catchUp' | 'witnesses'> {
+  goalsIn(cluster: DrivenCluster): Omit<Outage, 'node'> {
+    const { checkVersion: version } = cluster;
+    return { ...this.flagsFor(cluster), ...(version !== undefined && { version }) };
+  }
+
+  private flagsFor({
+    nodes,
+    profile,
+  }: DrivenCluster): Pick<Outage, 'write' | 'catchUp' | 'witnesses'> {
     if (profile.hasMutableValue) return { write: true };
     const { catchesUp, witnesses } = this.traits;
     if (witnesses === undefined) return catchesUp ? { catchUp: true } : {};

@@ -8,7 +8,7 @@ import { truncateText } from '../text/lines.js';
 import type { FieldType } from './actions.js';
 import { ACTIONS, fieldsOf } from './actions.js';
 import type { NodeAction } from './schedule.js';
-import { cutOf } from './schedule.js';
+import { SIMULATOR_VERSION, cutOf } from './schedule.js';
 
 const MAX_VALUE_CHARS = 100;
 
@@ -71,6 +71,12 @@ const CHECKS: Readonly<Record<FieldType, Check>> = {
   steps: mustBe('a number of steps', ({ value }) => isCount(value, 1_000_000)),
   ms: mustBe('a number of milliseconds', ({ value }) => isCount(value, 1e12)),
   flag: optional(mustBe('true or false', ({ value }) => typeof value === 'boolean')),
+  version: optional(
+    mustBe(
+      `a number up to ${SIMULATOR_VERSION}; a higher one needs a newer paxcheck`,
+      ({ value }) => isCount(value, SIMULATOR_VERSION),
+    ),
+  ),
   keeps: optional((field) => oneOf(field, ['syncs', 'writes'])),
   nodes: optional(mustBe('a list of nodes', ({ value, nodes }) => isListOf(value, nodes))),
   down: optional((field) =>

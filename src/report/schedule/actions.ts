@@ -18,6 +18,7 @@ export type FieldType =
   | 'steps'
   | 'ms'
   | 'flag'
+  | 'version'
   | 'keeps'
   | 'nodes'
   | 'down';
@@ -163,6 +164,8 @@ export const ACTIONS: { readonly [Do in NodeAction['do']]: ActionKind<NodeAction
       steps: 'steps',
       down: 'down',
       sudden: 'flag',
+      load: 'flag',
+      version: 'version',
       write: 'flag',
       catchUp: 'flag',
       witnesses: 'nodes',
@@ -171,8 +174,8 @@ export const ACTIONS: { readonly [Do in NodeAction['do']]: ActionKind<NodeAction
     noun: 'liveness check',
     countedAs: null,
     shape: 'network',
-    text: ({ down, node }) =>
-      `liveness check: ${formatFaultsEnd(down)}, and a client sends new requests, first to ${node}`,
+    text: ({ down, node, load }) =>
+      `liveness check: ${formatFaultsEnd(down)}, and ${load ? 'clients keep sending' : 'a client sends'} new requests, first to ${node}`,
     faults: ({ down = [] }, node) => ({ cutOffFrom: [], isDown: down.includes(node) }),
   },
 };

@@ -53,6 +53,9 @@ export type NodeAction =
   | { readonly do: 'wait'; readonly node: string; readonly ms: number }
   | LivenessCheck;
 
+/** Searches use this version (simulation/run-id.ts). It rises at most once for each release. */
+export const SIMULATOR_VERSION = 4;
+
 /**
  * The liveness phase: heals the network, restarts all nodes and sends requests to one node until
  * a value is decided, for at most `steps` steps.
@@ -65,6 +68,10 @@ export type LivenessCheck = Readonly<{
   down?: readonly string[];
   /** If true, they go down at once. Otherwise a change of members is finished first. */
   sudden?: boolean;
+  /** If true, clients keep sending to the others, until one of those reaches another. */
+  load?: boolean;
+  /** The properties that this version of the simulator checks at the end of a run must hold too. */
+  version?: number;
   /** If true, a register must then complete a write. */
   write?: boolean;
   /** If true, every reachable replica must then catch up. */

@@ -14,6 +14,7 @@ export const CATCH_UP: LivenessProperty = {
       return laggard && { laggard };
     };
   },
+  needsMembers: true,
   stepsPerAction: 2,
   group: 'lag',
   rank: -2,

@@ -28,7 +28,7 @@ function clusterOf(events: object[], fields: object = {}, header = {}): DrivenCl
   return cluster as unknown as DrivenCluster;
 }
 
-const PHASE = { isLag: false, finishedChanges: 0 };
+const PHASE = { needsMembers: false, finishedChanges: 0 };
 
 const isBinding = (down: string[], ...run: Parameters<typeof clusterOf>): boolean =>
   stallCounts(clusterOf(...run), { ...PHASE, down, sudden: true });
@@ -110,7 +110,7 @@ test('a hidden change excuses every stall but that of the whole cluster', () => 
   const hiding = clusterOf([], { ...fields, cutSteps: { mayHide: () => true } });
   const reporting = clusterOf([], { ...fields, cutSteps: { mayHide: () => false } });
   expect(stallCounts(hiding, PHASE)).toBe(true);
-  for (const phase of [{ isLag: true }, { down: ['n3'] }]) {
+  for (const phase of [{ needsMembers: true }, { down: ['n3'] }]) {
     expect(stallCounts(hiding, { ...PHASE, ...phase })).toBe(false);
     expect(stallCounts(reporting, { ...PHASE, ...phase })).toBe(true);
   }

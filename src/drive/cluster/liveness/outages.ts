@@ -17,8 +17,8 @@ const RECENT_DELIVERIES = 20;
 const REQUESTS_AFTER_CHANGE = 2;
 
 interface StalledPhase extends Pick<LivenessCheck, 'down' | 'sudden'> {
-  /** True if requests complete, but a replica does not catch up. */
-  readonly isLag: boolean;
+  /** See `LivenessProperty`. */
+  readonly needsMembers: boolean;
   /** The changes of members that were finished to prepare the outage. */
   readonly finishedChanges: number;
 }
@@ -26,9 +26,9 @@ interface StalledPhase extends Pick<LivenessCheck, 'down' | 'sudden'> {
 /** Returns true if no correct protocol could have stalled in this liveness phase. */
 export function stallCounts(
   cluster: DrivenCluster,
-  { down = [], sudden, isLag, finishedChanges }: StalledPhase,
+  { down = [], sudden, needsMembers, finishedChanges }: StalledPhase,
 ): boolean {
-  if (down.length === 0) return !(isLag && mayHideChange(cluster));
+  if (down.length === 0) return !(needsMembers && mayHideChange(cluster));
   return sudden ? mustProgress(cluster, down) : isPreparedFor(cluster, down, finishedChanges);
 }
 

@@ -5,14 +5,15 @@
  *
  * Paxos promises progress only on a network that is fast compared with the timeouts. Messages
  * therefore arrive before the next timer fires, which also ends duels between equal timeouts. The
- * phase uses no randomness, so a `quiet` action replays.
+ * phase depends on no seed, so a `quiet` action replays.
  */
 import type { LivenessCheck } from '../../../report/schedule/schedule.js';
 import type { TraceEvent } from '../../../trace/wire/wire.js';
 import type { ClientRequest } from '../../../trace/client-request.js';
 import type { DrivenCluster } from '../cluster.js';
 import { MAX_MESSAGES_IN_FLIGHT } from '../cluster.js';
-import type { InFlightMessage } from '../in-flight.js';
+import { DeliveryOrder } from './delivery-order.js';
+import { SteadyLoad } from './steady-load.js';
 import type { LivenessProperty, Pending } from './property.js';
 import { LIVENESS_PROPERTIES } from './properties.js';
 import { LongTimers } from './long-timers.js';
@@ -32,6 +33,8 @@ export interface StuckNode {
   readonly reason: string;
   /** Set if a request has completed, but this replica does not catch up. */
   readonly laggard?: Laggard;
+  /** Set if clients kept sending to the end, because no survivor ever reached another. */
+  readonly isUnderLoad?: true;
   /** Set if the phase was cut off while the nodes were busy, so they might still recover. */
   readonly isUnconfirmed?: true;
 }
@@ -49,6 +52,15 @@ export interface LivenessPhase extends Omit<LivenessCheck, 'do'> {
  * thousands of runs must not fail a correct node, and a healthy cluster never uses the extra steps.
  */
 export const CONFIRMATION_FACTOR = 40;
+
+/** After this multiple of the phase's steps, messages arrive in a random order. */
+const OVERDUE_FACTOR = 4;
+
+/**
+ * A client that waits for one kind of operation sends its usual requests in one round of this many.
+ * A read may need a write to elect a leader, and a compare-and-set needs the current value.
+ */
+const ROUNDS_PER_USUAL_ROUND = 3;
 
 /** An idle cluster is stuck once every node that the client asks has ignored this many requests. */
 const MAX_IGNORED_REQUESTS = 4;
@@ -107,8 +119,8 @@ export async function runLivenessPhase(
   const stuckNode = await healed.findStuckNode();
   const { doubtfulSkip } = healed.longTimers;
   if (stuckNode === null && doubtfulSkip === undefined) return { hasRun: true, stuckNode };
-  const isLag = stuckNode?.laggard !== undefined;
-  if (!stallCounts(cluster, { ...phase, isLag, finishedChanges })) {
+  const needsMembers = stuckNode?.property.needsMembers === true;
+  if (!stallCounts(cluster, { ...phase, needsMembers, finishedChanges })) {
     cluster.hasExcusedStall = true;
     return { hasRun: true, stuckNode: null };
   }
@@ -153,6 +165,10 @@ class HealedCluster {
   private readonly graceEndMs: number;
   private graceSteps = 0;
   private pending: Pending | undefined;
+  /** Set when the client has been served, and turns to another kind of operation. */
+  private startsAfresh = false;
+  private readonly order: DeliveryOrder;
+  private readonly load: SteadyLoad;
 
   constructor(
     private readonly cluster: DrivenCluster,
@@ -167,25 +183,32 @@ class HealedCluster {
     this.graceEndMs = cluster.clocks === undefined ? 0 : cluster.nowMs + LEASE_GRACE.ms;
     this.progress = cluster.profile.isSingleDecree ? null : new RequestProgress(cluster);
     this.properties = LIVENESS_PROPERTIES.filter(({ appliesTo }) => appliesTo(phase, cluster));
+    this.order = new DeliveryOrder(cluster);
+    this.load = new SteadyLoad(cluster);
+    if (!phase.load || !phase.down?.length) this.load.end();
   }
 
   async findStuckNode(): Promise<StuckNode | null> {
     const { cluster, nodes, phase } = this;
-    const { recorder } = cluster;
+    const { recorder, performedActions } = cluster;
     let node = this.firstMemberFrom(nodes.indexOf(phase.node));
     let [request] = phase.requests;
     let ignoredCount = 0;
     for (let attempt = 0; this.mayContinue; attempt++) {
       if (cluster.nowMs < this.graceEndMs) this.graceSteps = this.steps;
+      if (this.startsAfresh) attempt = ignoredCount = 0;
+      this.startsAfresh = false;
       // A log receives each request twice, to test retries. Each write to a register is unique.
-      if (attempt % 2 === 0 || cluster.profile.hasMutableValue) request = this.newRequest(attempt);
-      const [stepsBefore, eventsBefore] = [this.steps, recorder.events.length];
+      if (attempt % 2 === 0 || cluster.profile.hasMutableValue || this.pending?.request)
+        request = this.newRequest(attempt);
+      const [stepsBefore, eventsBefore] = [performedActions.length, recorder.events.length];
       await cluster.apply({ do: 'propose', node, ...request });
       if (await this.awaitCompletion(node, attempt)) return null;
       if (phase.isCutOff(this.steps)) break;
+      if (this.startsAfresh) continue;
       if (this.knowsDecisionSilently(node, eventsBefore)) return null;
       const staysAtNode = this.owesDecision(node);
-      ignoredCount = this.steps === stepsBefore + 1 ? ignoredCount + 1 : 0;
+      ignoredCount = performedActions.length === stepsBefore + 1 ? ignoredCount + 1 : 0;
       if (ignoredCount >= MAX_IGNORED_REQUESTS * (staysAtNode ? 1 : nodes.length))
         return this.stuck(
           staysAtNode
@@ -200,8 +223,11 @@ class HealedCluster {
       return { ...this.stuck('the check was cut off'), isUnconfirmed: true };
     // A run that reached the size limits early has not had the time to recover.
     if (this.steps < phase.steps) return null;
+    const awaited = this.pending?.request?.does;
+    if (awaited !== undefined)
+      return this.stuck(`no node completes a ${awaited}, although the client keeps asking each`);
     return this.stuck(
-      this.progress?.hasDecidedRequest === true && this.pending?.request === undefined
+      this.progress?.hasDecidedRequest === true
         ? 'a new request was decided, but no node applied or answered it'
         : 'the nodes stay busy, but complete none of the requests that the client keeps sending',
     );
@@ -222,10 +248,22 @@ class HealedCluster {
     if (this.cluster.clocks === undefined || this.progress === null) return false;
     for (const node of nodes) {
       if (!this.mayContinue) break;
-      await this.cluster.apply({ do: 'propose', node, ...this.newRequest(0) });
-      await this.deliverMessages(MIN_HOPS_BETWEEN_TIMERS, null);
-      if (this.isComplete(node)) return true;
+      if (await this.ask(node)) return true;
     }
+    return false;
+  }
+
+  /** Sends a request, and lets no time pass. Returns true if the phase is then complete. */
+  private async ask(node: string): Promise<boolean> {
+    await this.cluster.apply({ do: 'propose', node, ...this.newRequest(0) });
+    await this.deliverMessages(MIN_HOPS_BETWEEN_TIMERS, null);
+    return this.isComplete(node);
+  }
+
+  /** Only timers let time pass, so nodes without one get no load. Returns true if a node served. */
+  private async sendLoad(): Promise<boolean> {
+    if (this.timers.length > 0) return this.load.sendRound(this.nodes, (node) => this.ask(node));
+    this.load.end();
     return false;
   }
 
@@ -238,14 +276,16 @@ class HealedCluster {
   }
 
   private get steps(): number {
-    return this.cluster.performedActions.length - this.firstStep;
+    return this.cluster.performedActions.length - this.firstStep - this.load.steps;
   }
 
   private get stepLimit(): number {
     const { stepsPerAction } = this.properties[0]!;
     const limit = CONFIRMATION_FACTOR * this.phase.steps + stepsPerAction * this.firstStep;
     return (
-      limit + Math.max(this.earlierSteps, Math.min(this.graceSteps, LEASE_GRACE.stepLimits * limit))
+      limit +
+      this.load.backlogSteps +
+      Math.max(this.earlierSteps, Math.min(this.graceSteps, LEASE_GRACE.stepLimits * limit))
     );
   }
 
@@ -273,12 +313,16 @@ class HealedCluster {
       steps: this.steps,
       reason,
       ...(laggard && { laggard }),
+      ...(this.load.isOn && { isUnderLoad: true }),
     };
   }
 
-  private newRequest(index: number): ClientRequest {
-    const { requests } = this.phase;
-    const request = this.pending?.request ?? requests[index % requests.length]!;
+  private newRequest(attempt: number): ClientRequest {
+    const { requests, version } = this.phase;
+    const round = Math.floor(attempt / this.nodes.length) + 1;
+    const isUsualRound = version !== undefined && round % ROUNDS_PER_USUAL_ROUND === 0;
+    const usual = requests[attempt % requests.length]!;
+    const request = isUsualRound ? usual : (this.pending?.request ?? usual);
     return this.progress?.withUnusedValue(request) ?? request;
   }
 
@@ -286,8 +330,7 @@ class HealedCluster {
   private async awaitCompletion(node: string, attempt: number): Promise<boolean> {
     const { cluster } = this;
     const nodeCount = this.nodes.length;
-    // Proposers that retry without a timer can duel forever if messages arrive in order. Every
-    // second attempt therefore gives one node the faster links, and each node gets such a turn.
+    // Every second attempt gives one node the faster links, and each node gets such a turn.
     const isFavoured = ((attempt % nodeCount) + Math.floor(attempt / nodeCount)) % 2 === 1;
     const favouredNode = isFavoured ? node : null;
     const timersAtStart = this.timers;
@@ -296,8 +339,10 @@ class HealedCluster {
     for (let waits = patience; ; waits--) {
       await this.deliverMessages(MIN_HOPS_BETWEEN_TIMERS + attempt, favouredNode);
       if (this.isComplete(node)) return true;
+      if (this.startsAfresh) return false;
       if (waits === patience && hasSent && (await this.tryLeases([node]))) return true;
       if (waits === 0 || !this.mayContinue) break;
+      if (this.phase.load && (await this.sendLoad())) return true;
       const timer = this.nextTimer(favouredNode);
       const { inFlightCount } = cluster;
       if (timer !== undefined) await this.fire(timer);
@@ -325,25 +370,16 @@ class HealedCluster {
   private async deliverMessages(hops: number, favouredNode: string | null): Promise<void> {
     const { cluster } = this;
     for (let hop = 0; hop < hops && cluster.inFlightCount > 0; hop++) {
-      if (this.steps > SETTLING_STEPS && this.isServing()) return;
+      if (this.steps > SETTLING_STEPS && (this.isServing() || this.startsAfresh)) return;
       for (let left = cluster.inFlightCount; left > 0 && this.mayContinue; left--) {
-        const favouredMessage = favouredNode === null ? undefined : this.messageOf(favouredNode);
-        const message = favouredMessage ?? cluster.oldestInFlight()!;
+        const isOverdue = this.steps >= OVERDUE_FACTOR * this.phase.steps;
+        const message = isOverdue ? this.order.atRandom() : this.order.inTurn(favouredNode);
         const arrives = this.nodes.includes(message.from) && this.nodes.includes(message.to);
+        if (arrives) this.load.noteArrival(message);
         const outcome = cluster.applyToMessage(arrives ? 'deliver' : 'drop', message);
         if (outcome instanceof Promise) await outcome;
       }
     }
-  }
-
-  /** Returns a message from or to the node that is first on its link. */
-  private messageOf(node: string): InFlightMessage | undefined {
-    const { cluster } = this;
-    for (const peer of cluster.nodes) {
-      const message = cluster.oldestOnLink(node, peer) ?? cluster.oldestOnLink(peer, node);
-      if (message !== undefined) return message;
-    }
-    return undefined;
   }
 
   /**
@@ -377,12 +413,14 @@ class HealedCluster {
   private isServing(): boolean {
     if (this.progress?.hasCompletedRequest() !== true) return false;
     const { properties, phase, cluster, nodes } = this;
+    this.load.end();
     this.pending = this.findPending?.();
     while (this.pending === undefined && properties.length > 1) {
       properties.shift();
       this.earlierSteps = this.steps;
       this.findPending = properties[0]!.watch?.(phase, cluster, nodes);
       this.pending = this.findPending?.();
+      this.startsAfresh = phase.version !== undefined && this.pending?.request !== undefined;
     }
     return this.pending === undefined;
   }

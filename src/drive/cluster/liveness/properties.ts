@@ -4,12 +4,12 @@ import type { LivenessCheck, NodeAction } from '../../../report/schedule/schedul
 import type { Laggard } from '../replica-positions.js';
 import { CATCH_UP } from './catch-up.js';
 import { FAULT_TOLERANCE } from './fault-tolerance.js';
+import { OPERATIONS } from './operations.js';
 import { PROGRESS } from './progress.js';
 import type { LivenessProperty } from './property.js';
-import { WRITES } from './register-writes.js';
 
 /** In the order in which a phase waits for them. */
-export const LIVENESS_PROPERTIES = [PROGRESS, FAULT_TOLERANCE, WRITES, CATCH_UP] as const;
+export const LIVENESS_PROPERTIES = [PROGRESS, FAULT_TOLERANCE, CATCH_UP, ...OPERATIONS] as const;
 
 export const livenessPropertyNamed = (trigger: string): LivenessProperty =>
   LIVENESS_PROPERTIES.find(({ name }) => name === trigger) ?? PROGRESS;
@@ -21,8 +21,9 @@ export function describeStall(stall: {
   readonly laggard?: Laggard | undefined;
 }): string {
   const problem = livenessPropertyNamed(stall.trigger).problem(stall.laggard);
-  const { down = [] } = stall.actions.at(-1) as LivenessCheck;
+  const { down = [], load } = stall.actions.at(-1) as LivenessCheck;
   return down.length === 0
     ? `${problem} after all faults are healed`
-    : `${problem} while ${joinWithAnd(down)} ${down.length === 1 ? 'is' : 'are'} unreachable`;
+    : `${problem} while ${joinWithAnd(down)} ${down.length === 1 ? 'is' : 'are'} unreachable` +
+        (load ? ' and clients keep sending' : '');
 }

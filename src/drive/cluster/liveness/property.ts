@@ -24,6 +24,7 @@ export interface Pending {
 export interface LivenessProperty {
   /** The `trigger` of its findings. */
   readonly name: string;
+  /** A new property asks for the check's `version`, so that saved schedules keep their verdicts. */
   readonly appliesTo: (check: Check, cluster: DrivenCluster) => boolean;
   /**
    * Every property needs a completed request. One that needs more is watched from then on, by a
@@ -34,6 +35,8 @@ export interface LivenessProperty {
     cluster: DrivenCluster,
     nodes: readonly string[],
   ) => () => Pending | undefined;
+  /** If true, a stall does not count while a crash may hide a change of members. */
+  readonly needsMembers?: boolean;
   /** A longer run leaves more to recover from, so each of its actions adds to the step limit. */
   readonly stepsPerAction: number;
   /** A search reports the failure with the highest rank in each group. */

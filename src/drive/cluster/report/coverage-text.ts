@@ -23,6 +23,7 @@ const EVENT_COUNTS = [
 
 /** The faults whose JSON keys do not explain them. */
 const FAULT_LABELS: ReadonlyMap<string, string> = new Map([
+  ['jointTimeouts', 'simultaneous timeouts'],
   ['oldRetries', 'retries of old requests'],
   ['releasesAfterCatchingUp', 'old messages after a catch-up'],
 ]);

@@ -289,6 +289,10 @@ const DUPLICATES_ADVICE =
   '"links": {"once": true} in the answer to hello, or export it from a module. ' +
   'TCP does not rule it out if a node resends a message, such as after reconnecting.';
 
+const LOAD_ADVICE =
+  'While clients kept sending, no reachable node sent a message to another. Look for a timer that ' +
+  'each request restarts, such as the election timeout, in the node or its adapter.';
+
 const lacksVotes = ({ rule, cause, events }: ClusterFinding): boolean =>
   ['agreement', 'decision-stable', LINEARIZABILITY_RULE.id].includes(cause ?? rule) &&
   !events.some(({ event }) => event.kind === 'accepted');
@@ -630,6 +634,7 @@ function suggestNextSteps(
     if (stuckNode === null) return [];
     const isIdle = stuckNode.steps < harness.options.quietSteps;
     return [
+      stuckNode.isUnderLoad === true && LOAD_ADVICE,
       stuckNode.property.advice(isIdle && actions.length === 1),
       !isIdle && harness.hosts.hello.clocks !== undefined && LONG_LEASE_ADVICE,
     ].filter((advice) => advice !== false);

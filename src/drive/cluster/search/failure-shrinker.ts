@@ -184,21 +184,21 @@ export class FailureShrinker {
     return shrunk;
   }
 
-  /** A stall is blamed on unreachable nodes only if the whole cluster would get through. */
+  /** A stall is blamed on unreachable nodes, or on load, only if it needs them. */
   private async withoutNeedlessOutage(failure: Failure): Promise<Failure> {
     const { harness } = this;
     const { actions, cluster } = failure.run;
-    const { down = [], sudden: _, ...check } = actions.at(-1) as LivenessCheck;
-    if (down.length === 0 || harness.options.shrinkRuns === 0 || harness.options.isLate())
-      return failure;
-    const run = await harness.run(
-      [...actions.slice(0, -1), check],
-      'consensus',
-      true,
-      cluster.setup,
-    );
+    const { load, ...withoutLoad } = actions.at(-1) as LivenessCheck;
+    const { down = [], sudden: _, ...withoutOutage } = withoutLoad;
+    if (down.length === 0 || harness.options.shrinkRuns === 0) return failure;
     const target = withinGroup(targetFor(failure), failure, this.groupOf);
-    return target.hasSameFailure(run) ? { ...failure, run } : failure;
+    for (const check of load ? [withoutOutage, withoutLoad] : [withoutOutage]) {
+      if (harness.options.isLate()) break;
+      const simpler = [...actions.slice(0, -1), check];
+      const run = await harness.run(simpler, 'consensus', true, cluster.setup);
+      if (target.hasSameFailure(run)) return { ...failure, run };
+    }
+    return failure;
   }
 
   /** Confirming that a busy cluster is stuck is slow, so only the shortest schedule is confirmed. */

@@ -33,6 +33,7 @@ export async function runWithMinorityDown(
   const length = random.pick([...start.keys(), start.length]);
   const run = await harness.attempt(async () => {
     const cluster = await harness.createCluster(original.setup);
+    cluster.checkVersion = original.checkVersion;
     for (const action of actionsBeforeOutage(original, length))
       if (action.do !== 'quiet') await cluster.apply(action);
     const phase = {

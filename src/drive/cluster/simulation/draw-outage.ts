@@ -4,7 +4,7 @@ import type { Outage } from '../harness.js';
 import { findLeader, listOutages, mustProgress } from '../liveness/outages.js';
 import type { Simulation } from './policies/policy.js';
 
-type Scene = Pick<Simulation, 'harness' | 'network'>;
+type Scene = Pick<Simulation, 'harness' | 'network' | 'drawLoad'>;
 
 /** Each round completes a request. A change may take effect some slots later, and two more must follow. */
 const MAX_ROUNDS_PER_CHANGE = 8;
@@ -14,7 +14,7 @@ const NEWCOMER_SHARE = 0.7;
 
 /** Draws an outage. If the cluster must get through it, it is counted, and the caller must make it. */
 export function drawOutage(
-  { harness: { traits, options }, network }: Scene,
+  { harness: { traits, options }, network, drawLoad }: Scene,
   random: RandomChoices,
   isWanted: (down: readonly string[]) => boolean = () => true,
 ): { outage: Outage; isBinding: boolean } {
@@ -35,7 +35,8 @@ export function drawOutage(
     if (!membership.hasQuorumsWithout([...down, ...membership.newcomers]))
       network.count('outagesNeedingNewMembers');
   }
-  return { outage: { node, down, sudden: true }, isBinding };
+  const load = isBinding && down.some((id) => id === leader) && drawLoad?.();
+  return { outage: { node, down, sudden: true, ...(load && { load }) }, isBinding };
 }
 
 /**

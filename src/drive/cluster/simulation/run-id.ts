@@ -2,9 +2,7 @@
  * What a run's number says. Users save `--seed S --run K`, so the number includes the version of
  * the simulator that made the run.
  */
-
-/** Searches use this version. It rises at most once for each release. */
-const VERSION = 3;
+import { SIMULATOR_VERSION } from '../../../report/schedule/schedule.js';
 
 /** The first version with each change to a policy or to the simulator. Parts state their own. */
 const CHANGES = {
@@ -17,6 +15,7 @@ const CHANGES = {
   drawnCuts: 3,
   pacedRuns: 3,
   sharedKills: 3,
+  versionedChecks: 4,
 };
 
 const RUNS_PER_VERSION = 200_000_000_000;
@@ -37,7 +36,8 @@ const KIND_OFFSETS = {
 
 export type RunKind = keyof typeof KIND_OFFSETS;
 
-export const MAX_RUN_NUMBER = VERSION * RUNS_PER_VERSION + CRASH_FREE_OFFSET + 15_000_000_000;
+export const MAX_RUN_NUMBER =
+  SIMULATOR_VERSION * RUNS_PER_VERSION + CRASH_FREE_OFFSET + 15_000_000_000;
 
 export interface RunId {
   readonly version: number;
@@ -53,7 +53,7 @@ export interface RunId {
 }
 
 export const numberRun = ({
-  version = VERSION,
+  version = SIMULATOR_VERSION,
   kind = 'timed',
   index = 0,
   isEven = false,

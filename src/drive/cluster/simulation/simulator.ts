@@ -128,6 +128,7 @@ export async function simulateRun(
     ...setup,
   });
   cluster.isViolationKnown = isViolationKnown;
+  cluster.checkVersion = id.has('versionedChecks') ? id.version : undefined;
   onRunStart?.(cluster);
   let endsAtViolation: boolean | undefined;
   const cannotContinue = (): boolean => {

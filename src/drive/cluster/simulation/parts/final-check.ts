@@ -11,12 +11,13 @@ const OUTAGE_RATE = 0.4;
 const withOutageRate =
   (outageRate: number): Part['join'] =>
   (random) => ({
-    *finalChecks({ harness, network }, { livenessRate, wantsLiveness }) {
+    *finalChecks(simulation, { livenessRate, wantsLiveness }) {
+      const { harness, network } = simulation;
       const catchUpRate = harness.traits.catchesUp || wantsLiveness ? CATCH_UP_RATE : 0;
       if (network.random.chance(livenessRate) || random.chance(catchUpRate))
         yield { node: network.random.pick(network.cluster.nodes) };
       else if (random.chance(outageRate)) {
-        const { outage, isBinding } = drawOutage({ harness, network }, random);
+        const { outage, isBinding } = drawOutage(simulation, random);
         if (isBinding) yield outage;
       }
     },

@@ -3,6 +3,7 @@ import type { ClusterCoverage } from '../../coverage.js';
 import type { NodeHosts } from '../../hosts.js';
 import type { RunId } from '../run-id.js';
 import { parseRunNumber } from '../run-id.js';
+import { JOINT_TIMEOUTS, OUTAGES_UNDER_LOAD } from './contested-outages.js';
 import { FINAL_CHECK, FINAL_CHECK_OR_OUTAGE } from './final-check.js';
 import { CRASHES_KEEPING_WRITES } from './kept-writes.js';
 import { KILLS } from './kills.js';
@@ -26,6 +27,8 @@ const PARTS: readonly Part[] = [
   OPERATOR,
   LEASE_TAKEOVERS,
   RELEASES_AFTER_CATCH_UP,
+  JOINT_TIMEOUTS,
+  OUTAGES_UNDER_LOAD,
   FINAL_CHECK,
   FINAL_CHECK_OR_OUTAGE,
   OUTAGES_AFTER_CHANGES,

@@ -14,6 +14,10 @@ export interface Simulation {
   readonly clients: Clients;
   /** Sends an operator's command to a node. Set if the run has an operator. */
   command?: (node: string) => Promise<void>;
+  /** A part may let the nodes act that a rolling outage is about to leave by themselves. */
+  beforeOutage?: (survivors: readonly string[]) => Promise<void>;
+  /** Returns true if clients keep sending during this outage of the leader. */
+  drawLoad?: () => boolean;
 }
 
 interface PlayResult {

@@ -3,10 +3,8 @@
  * between. A fault thus lasts until the others have served, so that logs grow and a bare quorum
  * must work from whatever state the last outage has left.
  */
-import type { ClusterHarness, Outage, Stall } from '../../harness.js';
+import type { Outage, Stall } from '../../harness.js';
 import { findLeader } from '../../liveness/outages.js';
-import type { Clients } from '../clients.js';
-import type { Network } from '../network.js';
 import { SCRIPTED_CLIENTS } from '../clients.js';
 import { drawOutage, drawOutageAfterChange } from '../draw-outage.js';
 import type { Policy, Simulation } from './policy.js';
@@ -44,8 +42,8 @@ export const ROLLING: Policy = {
       ...random.pickEach({ ...SCRIPTED_CLIENTS, nodeCount: [3, 3, 3, 5] }),
       livenessRate: 1,
       isIrreplaceable: true,
-      play: async ({ harness, network, clients, command }) => ({
-        stall: await new RollingOutages(harness, network, clients, command).run(
+      play: async (simulation) => ({
+        stall: await new RollingOutages(simulation).run(
           id.has('finishedChanges') && id.index % FINISHING_INTERVAL === 0,
         ),
       }),
@@ -60,10 +58,10 @@ class RollingOutages {
   private candidate: string | undefined;
 
   constructor(
-    private readonly harness: ClusterHarness,
-    private readonly network: Network,
-    private readonly clients: Clients,
-    private readonly command: Simulation['command'],
+    private readonly simulation: Simulation,
+    private readonly harness = simulation.harness,
+    private readonly network = simulation.network,
+    private readonly clients = simulation.clients,
     private readonly random = network.random,
   ) {
     this.rates = random.pickEach(RATES);
@@ -83,6 +81,8 @@ class RollingOutages {
     ) {
       for (const outage of this.nextChecks(finishesChanges)) {
         this.down = outage.down ?? [];
+        const survivors = cluster.nodes.filter((node) => !this.down.includes(node));
+        if (this.down.length > 0) await this.simulation.beforeOutage?.(survivors);
         const stall = await cluster.withoutFaults(() =>
           harness.findStall(cluster, outage, () => network.isOver()),
         );
@@ -108,23 +108,23 @@ class RollingOutages {
   }
 
   private *nextChecks(finishesChanges: boolean): Iterable<Outage> {
-    const { harness, network, random } = this;
+    const { simulation, network, random } = this;
     const { takenCommands, knowsMembers } = network.cluster;
     const isChanging = knowsMembers && takenCommands.length > this.finishedCommandCount;
     if (isChanging && finishesChanges) {
       this.finishedCommandCount = takenCommands.length;
-      yield* drawOutageAfterChange({ harness, network }, random);
+      yield* drawOutageAfterChange(simulation, random);
       if (this.down.length > 0) return;
     }
     yield this.nextOutage();
   }
 
   private nextOutage(): Outage {
-    const { harness, network, random, rates, down: earlier } = this;
+    const { simulation, random, rates, down: earlier } = this;
     const leader = this.candidate ?? this.leader;
     const hitsLeader = random.chance(rates.leaderDown);
     const lasts = random.chance(rates.sameDown);
-    const { outage } = drawOutage({ harness, network }, random, (down) =>
+    const { outage } = drawOutage(simulation, random, (down) =>
       lasts ? down.some((node) => earlier.includes(node)) : down.includes(leader) === hitsLeader,
     );
     return outage;
@@ -132,7 +132,7 @@ class RollingOutages {
 
   private async serveWithoutMinority(): Promise<void> {
     const { network, random, leader } = this;
-    if (random.chance(this.rates.command)) await this.command?.(leader);
+    if (random.chance(this.rates.command)) await this.simulation.command?.(leader);
     for (let count = random.pick(MISSED_REQUESTS); count > 0; count--) {
       await this.clients.sendRequestTo(leader);
       await network.deliverOldest(DELIVERIES_PER_REQUEST);

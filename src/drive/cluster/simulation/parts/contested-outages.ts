@@ -1,0 +1,43 @@
+/** What makes it harder for the survivors of an outage to elect a leader. */
+import type { Part } from './part.js';
+
+/** Of the rolling outages. */
+const JOINT_TIMEOUT_SHARE = 0.3;
+
+/** Of the outages that cut the leader off. */
+const LOAD_SHARE = 0.4;
+
+/** A liveness phase delivers every message before the next timer, so it never splits a vote itself. */
+export const JOINT_TIMEOUTS: Part = {
+  name: 'jointTimeouts',
+  since: 4,
+  join: (random) => ({
+    start(simulation) {
+      const { network } = simulation;
+      simulation.beforeOutage = async (survivors) => {
+        if (!random.chance(JOINT_TIMEOUT_SHARE)) return;
+        for (const message of network.cluster.inFlightMessages)
+          if (!network.isOver()) network.drop(message);
+        let candidateCount = 0;
+        for (const node of survivors) if (await network.waitFor('campaign', node)) candidateCount++;
+        if (candidateCount > 1) network.count(JOINT_TIMEOUTS.name);
+      };
+    },
+  }),
+};
+
+export const OUTAGES_UNDER_LOAD: Part = {
+  name: 'outagesUnderLoad',
+  since: 4,
+  join: (random) => ({
+    start(simulation) {
+      const { network } = simulation;
+      if (network.cluster.profile.isSingleDecree) return;
+      simulation.drawLoad = () => {
+        const hasLoad = random.chance(LOAD_SHARE);
+        if (hasLoad) network.count(OUTAGES_UNDER_LOAD.name);
+        return hasLoad;
+      };
+    },
+  }),
+};
