@@ -3,6 +3,8 @@ import { createThreeNodeHarness } from '../../../../conformance/subjects/nodes/t
 import { readSchedule, serializeSchedule } from '../../../report/schedule/schedule-file.js';
 import type { ClientDeed, NodeEvent } from '../../../trace/wire/wire.js';
 import type { Effects, NodeModule } from '../../adapter/module/node.js';
+import { coverageOfRun, mergeCoverage } from '../coverage.js';
+import { listEventGaps } from '../event-advice.js';
 import { recordedScheduleOf } from '../report/recorded-schedule.js';
 import { driveClusterModule } from '../search/drive.js';
 
@@ -14,6 +16,9 @@ interface Design {
   readonly answers?: 'all' | 'reads' | 'none';
   readonly decides?: boolean;
   readonly complete?: string[];
+  /** It ignores this operation, unless that is a compare-and-set that does not match. */
+  readonly loses?: ClientDeed;
+  readonly failsMismatches?: boolean;
   /** The only node that takes writes. */
   readonly writer?: string;
   /** What a frozen register answers to an update. */
@@ -34,6 +39,10 @@ function register(design: Design, freezes: boolean): NodeModule {
         propose(value, { does = 'write', expected, op } = {}) {
           if (refuses.includes(does)) return { skip: { reason: 'not implemented' } };
           const applied = does === 'write' || (does !== 'read' && expected === current);
+          const isMismatch = does === 'compare-and-set' && !applied;
+          if (does === design.loses && !isMismatch) return undefined;
+          if (isMismatch && design.failsMismatches)
+            return { events: [{ kind: 'failed', op: op! }] };
           if (applied && node !== (writer ?? node)) return { skip: { reason: 'not the writer' } };
           if (applied && freezes && current !== null) return design.refusal;
           if (applied) current = value;
@@ -118,4 +127,45 @@ test('a search finds a frozen register, and its schedule fails until that is fix
   const replay = readSchedule(serializeSchedule(recordedScheduleOf(report.findings[0]!, report)));
   expect((await drive(true, { replay })).verdict).toBe('deviates');
   expect((await drive(false, { replay })).findings).toEqual([]);
+});
+
+const EVERY_KIND = { write: true, version: 4 };
+
+test.each<[Design, string | undefined]>([
+  [{ complete: ['returned'] }, undefined],
+  [{ complete: ['returned'], loses: 'read' }, 'read check'],
+  [{ complete: ['returned'], loses: 'compare-and-set' }, 'compare-and-set check'],
+  [{ complete: ['returned'], refuses: ['read'], failsMismatches: true }, undefined],
+  [{ complete: ['returned'], refuses: ['write'], failsMismatches: true }, undefined],
+  [{ complete: ['returned'], refuses: ['compare-and-set'] }, undefined],
+  [{ complete: ['returned'], writer: 'n2' }, undefined],
+  [{ answers: 'none', decides: true }, undefined],
+  [{ answers: 'reads', decides: true }, undefined],
+])('of every kind, a register with %j fails: %s', async (design, property) => {
+  expect(await stallOf(design, false, EVERY_KIND)).toBe(property);
+  expect(await stallOf(design, false)).toBeUndefined();
+});
+
+test.each<[Design, string | undefined]>([
+  [{}, undefined],
+  [{ loses: 'read' }, 'reads, but completed none'],
+  [{ loses: 'compare-and-set' }, 'matching compare-and-sets, but completed none'],
+  [{ refuses: ['compare-and-set'] }, undefined],
+  [{ answers: 'reads' }, undefined],
+  [{ answers: 'none', decides: true }, undefined],
+])('after many operations, a register with %j lacks: %s', async (design, gap) => {
+  const harness = await createThreeNodeHarness(register(design, false));
+  const requests = [
+    { does: 'write', value: 'x' },
+    { does: 'read', value: null },
+    { does: 'compare-and-set', value: 'y', expected: 'other' },
+    { does: 'compare-and-set', value: 'z', expected: 'x' },
+    { does: 'read', value: null },
+  ] as const;
+  const actions = requests.map((request) => ({ do: 'propose', node: 'n1', ...request }) as const);
+  const reached = coverageOfRun((await harness.run(actions, 'consensus')).cluster);
+  const gapsAfter = (runs: number) =>
+    listEventGaps(Array.from({ length: runs }, () => reached).reduce(mergeCoverage));
+  expect(gapsAfter(design.loses === 'read' ? 100 : 200)).toEqual([]);
+  expect(gapsAfter(201)).toMatchObject(gap ? [{ reason: expect.stringContaining(gap) }] : []);
 });

@@ -120,7 +120,10 @@ export async function runLivenessPhase(
   const { doubtfulSkip } = healed.longTimers;
   if (stuckNode === null && doubtfulSkip === undefined) return { hasRun: true, stuckNode };
   const needsMembers = stuckNode?.property.needsMembers === true;
-  if (!stallCounts(cluster, { ...phase, needsMembers, finishedChanges })) {
+  if (
+    healed.load.excusesStall ||
+    !stallCounts(cluster, { ...phase, needsMembers, finishedChanges })
+  ) {
     cluster.hasExcusedStall = true;
     return { hasRun: true, stuckNode: null };
   }
@@ -168,7 +171,7 @@ class HealedCluster {
   /** Set when the client has been served, and turns to another kind of operation. */
   private startsAfresh = false;
   private readonly order: DeliveryOrder;
-  private readonly load: SteadyLoad;
+  readonly load: SteadyLoad;
 
   constructor(
     private readonly cluster: DrivenCluster,
@@ -283,9 +286,7 @@ class HealedCluster {
     const { stepsPerAction } = this.properties[0]!;
     const limit = CONFIRMATION_FACTOR * this.phase.steps + stepsPerAction * this.firstStep;
     return (
-      limit +
-      this.load.backlogSteps +
-      Math.max(this.earlierSteps, Math.min(this.graceSteps, LEASE_GRACE.stepLimits * limit))
+      limit + Math.max(this.earlierSteps, Math.min(this.graceSteps, LEASE_GRACE.stepLimits * limit))
     );
   }
 
@@ -375,9 +376,9 @@ class HealedCluster {
         const isOverdue = this.steps >= OVERDUE_FACTOR * this.phase.steps;
         const message = isOverdue ? this.order.atRandom() : this.order.inTurn(favouredNode);
         const arrives = this.nodes.includes(message.from) && this.nodes.includes(message.to);
-        if (arrives) this.load.noteArrival(message);
         const outcome = cluster.applyToMessage(arrives ? 'deliver' : 'drop', message);
         if (outcome instanceof Promise) await outcome;
+        this.load.noteMessage(message, arrives);
       }
     }
   }

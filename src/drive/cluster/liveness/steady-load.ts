@@ -12,14 +12,16 @@ const MS_PER_STEP = 10;
 /** The load ends if it causes more steps than this, as when each tick repeats every open request. */
 const MAX_WORK = { atFirst: 200, perCountedStep: 20 };
 
-/** The nodes may have kept every request for the next leader. */
-const BACKLOG_STEPS_PER_REQUEST = 20;
+/** The nodes may keep every request for the next leader, who can be expected to cope with this many. */
+const MAX_BACKLOG = 100;
 
 export class SteadyLoad {
   private start: { readonly step: number; readonly ms: number } | undefined;
   private lastRoundMs: number | undefined;
   private requestCount = 0;
-  private requestSteps = 0;
+  /** The steps of the requests, and the messages to unreachable nodes, which may repeat them. */
+  private ownSteps = 0;
+  private wasTooHeavy = false;
   /** Set once the load has ended. */
   private totalSteps: number | undefined;
 
@@ -34,9 +36,9 @@ export class SteadyLoad {
     return this.totalSteps ?? this.stepsSinceStart - this.countedSteps;
   }
 
-  /** The further steps that the nodes may need after the load. */
-  get backlogSteps(): number {
-    return this.isOn ? 0 : BACKLOG_STEPS_PER_REQUEST * this.requestCount;
+  /** True if the load has ended, but has left so much work that a correct cluster may seem stuck. */
+  get excusesStall(): boolean {
+    return !this.isOn && (this.wasTooHeavy || this.requestCount > MAX_BACKLOG);
   }
 
   /** Sends a request to each node, unless no time has passed. Returns true once `send` does. */
@@ -46,21 +48,24 @@ export class SteadyLoad {
   ): Promise<boolean> {
     const { nowMs, performedActions } = this.cluster;
     this.start ??= { step: performedActions.length, ms: nowMs };
-    if (this.isTooHeavy) this.end();
+    this.endIfTooHeavy();
     if (nowMs === this.lastRoundMs) return false;
     this.lastRoundMs = nowMs;
     for (const node of nodes) {
       if (!this.isOn) break;
-      const firstStep = performedActions.length;
+      const otherSteps = performedActions.length - this.ownSteps;
       this.requestCount++;
       if (await send(node)) return true;
-      this.requestSteps += performedActions.length - firstStep;
+      this.ownSteps = performedActions.length - otherSteps;
     }
     return false;
   }
 
-  noteArrival({ from, to }: InFlightMessage): void {
-    if (this.isOn && (from !== to || this.isTooHeavy)) this.end();
+  noteMessage({ from, to }: InFlightMessage, hasArrived: boolean): void {
+    if (!this.isOn) return;
+    if (!hasArrived) this.ownSteps++;
+    if (hasArrived && from !== to) this.end();
+    else this.endIfTooHeavy();
   }
 
   end(): void {
@@ -73,13 +78,14 @@ export class SteadyLoad {
 
   private get countedSteps(): number {
     const elapsedMs = this.cluster.nowMs - (this.start?.ms ?? 0);
-    return Math.min(this.stepsSinceStart - this.requestSteps, Math.floor(elapsedMs / MS_PER_STEP));
+    return Math.min(this.stepsSinceStart - this.ownSteps, Math.floor(elapsedMs / MS_PER_STEP));
   }
 
-  private get isTooHeavy(): boolean {
-    return (
+  private endIfTooHeavy(): void {
+    if (!this.isOn) return;
+    this.wasTooHeavy =
       this.steps > MAX_WORK.atFirst + MAX_WORK.perCountedStep * this.countedSteps ||
-      this.cluster.recorder.events.length > MAX_EVENTS_PER_RUN / 2
-    );
+      this.cluster.recorder.events.length > MAX_EVENTS_PER_RUN / 2;
+    if (this.wasTooHeavy) this.end();
   }
 }

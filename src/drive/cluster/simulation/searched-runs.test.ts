@@ -69,12 +69,12 @@ describe.each(Object.entries(SUBJECTS))('the node %s', (name, create) => {
     await expect(digests).toMatchFileSnapshot(`searched-runs/${name}.txt`);
   });
 
-  test('keeps the runs of 0.4.0', { tags: 'long' }, async () => {
+  test.each([3, 4])('keeps the runs of version %i', { tags: 'long' }, async (version) => {
     const runs = [...numbers(KINDS, [0, 3]), ...numbers(EVEN_AND_CRASH_FREE, [1])];
     const digests = await digestsOf(
       create(),
-      runs.map((number) => number + 200e9),
+      runs.map((number) => number + (version - 2) * 200e9),
     );
-    await expect(digests).toMatchFileSnapshot(`searched-runs/${name}-version-3.txt`);
+    await expect(digests).toMatchFileSnapshot(`searched-runs/${name}-version-${version}.txt`);
   });
 });
