@@ -135,6 +135,67 @@ it('sets compare the key orders of local states that agree on what a property re
   expect(verdictOf(model)).toBe('unsafe');
 });
 
+describe.each(['property', 'step'])('if a %s depends on the order of keys', (reader) => {
+  const firstKeyOf = (keys: object) => Object.keys(keys)[0] ?? '';
+  // The sender announces its first key, so the invariant holds.
+  const model = nodeProtocol<
+    { senders: { keys: object; first: string } | number; receivers: string },
+    string
+  >({
+    nodes: {
+      senders: {
+        names: ['s'],
+        initial: 0,
+        steps: {
+          go(state) {
+            if (typeof state === 'object')
+              return reader === 'step'
+                ? { state: { ...state, first: firstKeyOf(state.keys) } }
+                : [];
+            if (state < 3) return { state: state + 1 };
+            return [
+              { a: 1, b: 1 },
+              { b: 1, a: 1 },
+            ].map((keys) => ({
+              state: { keys, first: '' },
+              send: { to: 'r', message: firstKeyOf(keys) },
+            }));
+          },
+        },
+      },
+      receivers: { names: ['r'], initial: '', receive: (_, state) => ({ state }) },
+    },
+    properties: [
+      {
+        name: 'Safe',
+        kind: 'state',
+        holds({ nodes }) {
+          const { s } = nodes.senders;
+          if (typeof s !== 'object' || nodes.receivers.r !== 'b') return true;
+          return (reader === 'step' ? s.first : firstKeyOf(s.keys)) !== 'a';
+        },
+      },
+    ],
+  });
+
+  it('sets are repeated with each order, and name no false violation', () => {
+    expect(exploreProtocol(model, ONLY_SETS)).toMatchObject({
+      verdict: 'conforms',
+      keyOrder: 'explored',
+    });
+  });
+});
+
+it('sets name an exception that lies beyond the limit', () => {
+  const receive = (): never => {
+    throw new Error('out of order');
+  };
+  expect(exploreProtocol(calls({ receive }), ONLY_SETS)).toMatchObject({
+    verdict: 'inconclusive',
+    reduction: { thrownBeyondLimit: 'out of order' },
+  });
+});
+
 it('sets show a property every inbox, also of messages that a node sent to itself', () => {
   const remind = ({ heard }: Server) => (heard.a ? { send: { to: 's', message: 'note' } } : []);
   const model = calls({ steps: { remind } }, ({ inboxes }) =>

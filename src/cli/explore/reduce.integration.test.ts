@@ -146,10 +146,10 @@ describe('the advice to add --reduce', () => {
 describe('a search on sets of states', () => {
   /** Twelve counters from 0 to 3 have 4^12 states. The first three can add up to 9. */
   const COUNTERS = `import { nodeProtocol } from 'paxcheck/model';
-export default ({ max = 9 }) => nodeProtocol({
+export default ({ max = 9, throws = false }) => nodeProtocol({
   nodes: Object.fromEntries([...'abcdefghijkl'].map((name) =>
     [name, { names: [name], initial: 0, steps: { count: (n) => n < 3 ? { state: n + 1 } : [] } }])),
-  properties: [{ name: 'Small', kind: 'state', holds: ({ nodes }) => nodes.a.a + nodes.b.b + nodes.c.c <= max }],
+  properties: [{ name: 'Small', kind: 'state', holds: ({ nodes }) => nodes.a.a + nodes.b.b + nodes.c.c <= max || (throws && missing) }],
 });`;
   const file = join(folder, 'counters.mjs');
   writeFileSync(file, COUNTERS);
@@ -163,6 +163,12 @@ export default ({ max = 9 }) => nodeProtocol({
     const { status, text } = await run();
     expect(text).toMatch(/16,777,216 states.*sets of states.*only the first 20,\d+ states/);
     expect(status).toBe(0);
+  });
+
+  it('quotes an exception that lies beyond the limit', async () => {
+    const { status, text } = await run('--param', 'max=8', '--param', 'throws=true');
+    expect(text).toContain('exception: missing is not defined');
+    expect(status).toBe(2);
   });
 
   it('says that a violation lies beyond the limit', async () => {

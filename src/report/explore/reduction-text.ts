@@ -1,4 +1,5 @@
 /** What the reports say about making the search of a user's model smaller. */
+import { showText } from '../../trace/parse/show.js';
 import { count } from '../../base/base.js';
 import type { MessageReduction, WidestPart } from '../../engine/general/types.js';
 import type { SearchReport } from './explore-report.js';
@@ -37,13 +38,19 @@ export function sizeAdviceOf<R>(report: SearchReport<R>): string[] {
 export function messageReductionLines(reduction: MessageReduction): string[] {
   if (!reduction.applied)
     return fieldLines('Note', `--reduce is off, because ${reduction.reason}.`);
-  const { wholeInboxes, sets } = reduction;
+  const { wholeInboxes, sets, thrownBeyondLimit } = reduction;
   const exception =
     wholeInboxes.length === 0 ? '' : ` All messages to ${wholeInboxes.join(', ')} were kept.`;
   const lines = fieldLines(
     'Reduced',
     `States count as one if they differ only in messages that can have no further effect.${exception}`,
   );
+  if (thrownBeyondLimit !== undefined) {
+    const text =
+      `The search on sets of states ended with an exception: ${showText(thrownBeyondLimit)}. ` +
+      'To see the run that leads to it, let the search go on for longer, or lower the bounds.';
+    lines.push(...fieldLines('Sets', text));
+  }
   if (sets === undefined) return lines;
   const setsText =
     'The search was completed on sets of states. Step counts, depth and witnesses ' +

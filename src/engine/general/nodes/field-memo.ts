@@ -12,6 +12,7 @@ import {
   MAX_FIELDS,
   wholeOf,
 } from './inputs.js';
+import { ProxyTarget, refuseProxy, REFUSING_TRAPS, tryOnProxies } from './lazy-records.js';
 import { ReadTree } from './read-tree.js';
 import type { NumberedInputs } from './read-tree.js';
 import { ABSENT } from '../tables.js';
@@ -19,16 +20,6 @@ import type { ValueIds } from './values.js';
 
 /** A miss costs a second evaluation, so the memo gives up at this many more misses than hits. */
 const MAX_EXTRA_MISSES = 512;
-
-/** The ways to use an object that involve more than the value of one field. */
-export const OTHER_TRAPS = [
-  'has',
-  'ownKeys',
-  'getOwnPropertyDescriptor',
-  'set',
-  'deleteProperty',
-  'defineProperty',
-];
 
 type Local = Readonly<Record<string, unknown>>;
 
@@ -50,15 +41,15 @@ interface Field {
   readonly ids: number[][];
 }
 
-/** Node's `inspect` bypasses the traps, but calls this hook on the proxy's target. */
-export const INSPECT = Symbol.for('nodejs.util.inspect.custom');
-
 /** The target of the proxy that stands for a local state. */
-interface Watched {
-  readonly input: number;
-  readonly local: Local;
-  readonly reads: Set<number>;
-  readonly [INSPECT]: () => never;
+class Watched extends ProxyTarget {
+  constructor(
+    readonly input: number,
+    readonly local: Local,
+    readonly reads: Set<number>,
+  ) {
+    super();
+  }
 }
 
 /** Returns what the property gets in place of an input's value. */
@@ -71,16 +62,10 @@ export class FieldMemo implements NumberedInputs {
   private readonly extraMisses: number[];
   private readonly fields: Field[] = [];
   private readonly numberByKey = new Map<string, number>();
-  private watchedProperty = 0;
-  /** Gives up first, because the property may catch the exception. */
-  private readonly refuse = (): never => {
-    this.giveUp(this.watchedProperty);
-    throw new Error('The property uses more than single fields.');
-  };
   private readonly traps: ProxyHandler<Watched> = {
-    ...Object.fromEntries(OTHER_TRAPS.map((trap) => [trap, this.refuse])),
+    ...REFUSING_TRAPS,
     get: ({ input, local, reads }, key) => {
-      if (typeof key === 'symbol') return this.refuse();
+      if (typeof key === 'symbol') return refuseProxy();
       reads.add(input | ((this.numberByKey.get(key) ?? this.numberKey(key)) << FIELD_SHIFT));
       return local[key];
     },
@@ -119,9 +104,9 @@ export class FieldMemo implements NumberedInputs {
   ): number[] | undefined {
     if (this.trees[propertyIndex] === undefined) return undefined;
     const reads = new Set<number>();
-    this.watchedProperty = propertyIndex;
     try {
-      if (evaluate(this.watcherFor(reads)) !== answer) this.giveUp(propertyIndex);
+      if (tryOnProxies(() => evaluate(this.watcherFor(reads))) !== answer)
+        this.giveUp(propertyIndex);
       // This throws if the property tells equal fields apart, as a cache by identity does.
       this.trees.at(propertyIndex)?.record(reads, answer);
     } catch {
@@ -154,7 +139,7 @@ export class FieldMemo implements NumberedInputs {
 
   /** A field that is named after a node moves in a renaming, so it counts as the whole state. */
   private numberKey(key: string): number {
-    if (key in Object.prototype) this.refuse();
+    if (key in Object.prototype) refuseProxy();
     const isWhole = this.nodeNames.has(key) || this.fields.length === MAX_FIELDS;
     const number = isWhole ? 0 : this.addField(key);
     this.numberByKey.set(key, number);
@@ -168,15 +153,12 @@ export class FieldMemo implements NumberedInputs {
       reads.add(isLocal ? input | (SHAPE << FIELD_SHIFT) : input);
       if (!isLocal || !isRecord(value)) return value;
       if (!proxies.has(input))
-        proxies.set(
-          input,
-          new Proxy({ input, local: value, reads, [INSPECT]: this.refuse }, this.traps),
-        );
+        proxies.set(input, new Proxy(new Watched(input, value, reads), this.traps));
       return proxies.get(input);
     };
   }
 
-  private giveUp(propertyIndex: number): void {
+  giveUp(propertyIndex: number): void {
     this.trees[propertyIndex] = undefined;
     this.lostCount++;
   }

@@ -38,9 +38,12 @@ export class NodeOrders implements OrderComparison {
         );
       this.inboxOrder = yield* compareInboxOrders(this.network, this.logs);
     }
+    return { keyOrder: yield* this.compareKeyOrders(), inboxOrder: this.inboxOrder };
+  }
+
+  *compareKeyOrders(): Generator<undefined, OrderFindings['keyOrder']> {
     const hasVariants = this.tables.some((table) => table.hasVariants);
-    const keyOrder = hasVariants ? yield* this.keyOrders.compare() : 'compared';
-    return { keyOrder, inboxOrder: this.inboxOrder };
+    return hasVariants ? yield* this.keyOrders.compare() : 'compared';
   }
 
   takeNewValues(): SharedValue[] {

@@ -5,32 +5,12 @@ import { refuseMutation } from '../values.js';
 import { canonicalText } from '../../plain-data.js';
 import type { Local, Move, MoveCache } from './move-cache.js';
 
-/** The state as a property sees it. Few read the inboxes, so those are built on demand. */
-class LazyState implements ClusterState {
-  /** An own field survives `{ ...state }`, and one shared getter keeps the object cheap. */
-  private static readonly INBOXES = {
-    enumerable: true,
-    get(this: LazyState) {
-      return this.#state.readInboxes();
-    },
-  };
+type Group = ClusterState['nodes'][string];
 
-  declare readonly nodes: ClusterState['nodes'];
-  declare readonly inboxes: ClusterState['inboxes'];
-  declare readonly crashes: number;
-  readonly #state: CachedState;
-
-  constructor(state: CachedState) {
-    this.#state = state;
-    this.nodes = state.nodes;
-    Object.defineProperty(this, 'inboxes', LazyState.INBOXES);
-    this.crashes = state.crashes;
-  }
-}
-
+/** The records that a property sees are built on demand. */
 export class CachedState {
-  private plain: ClusterState | undefined;
-  private plainInboxes: ClusterState['inboxes'] | undefined;
+  private plainInboxes: ClusterState['inboxes'] | undefined = undefined;
+  private wasRead = false;
 
   private constructor(
     private readonly cluster: Cluster,
@@ -38,29 +18,40 @@ export class CachedState {
     readonly locals: readonly Local[],
     readonly inboxes: readonly (readonly number[])[],
     readonly crashes: number,
-    readonly nodes: ClusterState['nodes'],
+    /** In the order of `cluster.groups`. A group keeps its identity until a member changes. */
+    readonly groups: (Group | undefined)[],
   ) {}
 
   static of(cluster: Cluster, cache: MoveCache, state: ClusterState): CachedState {
-    const nodes = Object.fromEntries(
-      cluster.groups.map((group) => [group, { ...state.nodes[group] }]),
+    const locals = cluster.nodes.map(({ group, name }, node) =>
+      cache.localOf(node, state.nodes[group]![name]),
     );
-    const locals = cluster.nodes.map(({ group, name }, node) => {
-      const local = cache.localOf(node, nodes[group]![name]);
-      nodes[group]![name] = local.value;
-      return local;
-    });
     const inboxes = cluster.nodes.map(({ name }) =>
       state.inboxes[name]!.map((envelope) => cache.inboxes.envelopes.idOf(envelope)),
     );
-    return new CachedState(cluster, cache, locals, inboxes, state.crashes, nodes);
+    const groups = cluster.groups.map(() => undefined);
+    return new CachedState(cluster, cache, locals, inboxes, state.crashes, groups);
   }
 
-  get value(): ClusterState {
-    return (this.plain ??= new LazyState(this));
+  toPlain(): ClusterState {
+    const nodes = Object.fromEntries(
+      this.cluster.groups.map((group, index) => [group, this.readGroup(index)]),
+    );
+    return { nodes, inboxes: this.readInboxes(), crashes: this.crashes };
+  }
+
+  readGroup(index: number): Group {
+    this.wasRead = true;
+    const known = this.groups[index];
+    if (known !== undefined) return known;
+    const members: Record<string, unknown> = {};
+    for (const { node, group, value } of this.locals)
+      if (group === index) members[this.cluster.nodes[node]!.name] = value;
+    return (this.groups[index] = members);
   }
 
   readInboxes(): ClusterState['inboxes'] {
+    this.wasRead = true;
     return (this.plainInboxes ??= Object.fromEntries(
       this.cluster.nodes.map(({ name }, node) => [
         name,
@@ -77,22 +68,16 @@ export class CachedState {
   after({ action, local, sends, consumes }: Move, position: number): CachedState {
     const { cluster, cache } = this;
     const { node } = local;
-    let { locals, nodes } = this;
-    if (local !== locals[node]) {
-      const { group, name } = cluster.nodes[node]!;
-      const members = { ...nodes[group] };
-      const groups = { ...nodes };
-      members[name] = local.value;
-      groups[group] = members;
-      nodes = groups;
-      locals = locals.map((other) => (other.node === node ? local : other));
-    }
+    const locals = this.locals.slice();
+    const groups = this.groups.slice();
+    if (local !== locals[node]) groups[local.group] = undefined;
+    locals[node] = local;
     const inboxes = this.inboxes.slice();
     if (consumes) inboxes[node] = inboxes[node]!.filter((_, index) => index !== position);
     for (const { receiver, envelope } of sends)
       inboxes[receiver] = cache.inboxes.listAfterSending(inboxes[receiver]!, envelope);
     const crashes = this.crashes + (action.kind === 'crash' ? 1 : 0);
-    return new CachedState(cluster, cache, locals, inboxes, crashes, nodes);
+    return new CachedState(cluster, cache, locals, inboxes, crashes, groups);
   }
 
   /** Ignores the order of keys. */
@@ -112,17 +97,20 @@ export class CachedState {
     );
   }
 
-  /** Throws ModelError if a property has modified `value`; within a local state, only if `isDeep`. */
+  /** Throws ModelError if a property has modified what it read; within a local state, only if `isDeep`. */
   assertIntact(isDeep: boolean): void {
-    if (this.plain === undefined) return;
+    if (!this.wasRead) return;
     const { cluster, cache, plainInboxes } = this;
     const { envelopes } = cache.inboxes;
     const culprit = 'A property';
-    for (const { node, id, value } of this.locals) {
-      const { group, name } = cluster.nodes[node]!;
-      if (isDeep) cache.values[node]!.assertIntact(id, culprit);
-      const shown = this.plain.nodes[group]?.[name];
-      if (shown !== value) refuseMutation(culprit, canonicalText(value), shown ?? null);
+    for (const { node, group, id, value } of this.locals) {
+      const { name } = cluster.nodes[node]!;
+      const members = this.groups[group];
+      if (members !== undefined) {
+        if (isDeep) cache.values[node]!.assertIntact(id, culprit);
+        if (members[name] !== value)
+          refuseMutation(culprit, canonicalText(value), members[name] ?? null);
+      }
       if (plainInboxes === undefined) continue;
       const ids = this.inboxes[node]!;
       const inbox = plainInboxes[name] ?? [];

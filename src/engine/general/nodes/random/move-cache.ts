@@ -19,6 +19,8 @@ import type { StepTraits } from '../../random/swarm.js';
 /** A local state of one node, with the moves that are known from there. */
 export interface Local {
   readonly node: number;
+  /** The index in `cluster.groups`. */
+  readonly group: number;
   readonly id: number;
   readonly value: unknown;
   /** See nodes-hash.ts. */
@@ -203,6 +205,7 @@ export class MoveCache {
     const value = this.values[node]!.values[id];
     return (this.locals[node]![id] ??= {
       node,
+      group: this.cluster.groups.indexOf(this.cluster.nodes[node]!.group),
       id,
       value,
       term: termOf(this.cluster.nodes[node]!.name, this.hashOf(value)),

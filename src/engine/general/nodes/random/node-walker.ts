@@ -16,12 +16,13 @@ import type { FieldOptions } from '../../fields/field-watch.js';
 import type { FieldUse } from '../../fields/missing-fields.js';
 import type { ClusterProperty } from '../properties.js';
 import { canonicalText, quoteState } from '../../plain-data.js';
-import { evaluate, notDeterministic } from '../../properties.js';
+import { notDeterministic } from '../../properties.js';
 import { isSampled } from '../../state-frontier.js';
 import { CachedState } from './cached-state.js';
 import { MoveCache } from './move-cache.js';
 import type { Move, MoveList } from './move-cache.js';
 import { NodesHash } from './nodes-hash.js';
+import { WalkedProperty } from './walked-property.js';
 import type { Swarm } from '../../random/swarm.js';
 import type { Walker } from '../../random/walker.js';
 
@@ -44,8 +45,7 @@ export class NodeWalker<S, A> implements Walker<S, A> {
   private action!: NodeAction<unknown>;
   /** The moves of each node in the source. */
   private lists: (MoveList | undefined)[] = [];
-  /** For each state property, its latest answer that did not depend on an inbox. */
-  private readonly answers: ({ state: CachedState; holds: boolean } | undefined)[] = [];
+  private readonly walked: readonly WalkedProperty[];
   /** For each node, the envelopes that the coverage already counts as used. */
   private usedEnvelopes: (true | undefined)[][];
   private stateCountAtRenewal = 0;
@@ -58,6 +58,7 @@ export class NodeWalker<S, A> implements Walker<S, A> {
     private readonly maxCacheBytes = MAX_CACHE_BYTES,
   ) {
     this.properties = protocol.properties as readonly ClusterProperty[];
+    this.walked = this.properties.map((property) => new WalkedProperty(cluster, property));
     this.cache = new MoveCache(cluster);
     this.tally = new NodeTally(cluster);
     this.watch = watchesFields ? new FieldWatch(this.properties, cluster) : undefined;
@@ -126,19 +127,17 @@ export class NodeWalker<S, A> implements Walker<S, A> {
   }
 
   holds(propertyIndex: number): boolean {
-    const { candidate, action, watch } = this;
-    const known = this.answers[propertyIndex];
-    if (known?.state.locals === candidate.locals && known.state.crashes === candidate.crashes)
-      return known.holds;
-    const property = this.properties[propertyIndex]!;
-    const isOfStep = property.kind === 'step';
-    const source = (isOfStep ? this.source : candidate).value;
-    const step = { action, next: candidate.value };
-    const holds = evaluate(property, source, step);
+    const { source, candidate, action, watch } = this;
+    const walked = this.walked[propertyIndex]!;
+    const known = walked.lookUp(candidate);
+    if (known !== undefined) return known;
+    const holds = walked.evaluate(source, action, candidate);
+    const isOfStep = this.properties[propertyIndex]!.kind === 'step';
     if (isOfStep) watch?.action.note(action);
-    else if (!candidate.wereInboxesRead) this.answers[propertyIndex] = { state: candidate, holds };
-    if (watch?.takeTurn(propertyIndex) === true)
-      watch.watchProperty(propertyIndex, { ...source }, { action, next: { ...step.next } });
+    if (watch?.takeTurn(propertyIndex) === true) {
+      const next = candidate.toPlain();
+      watch.watchProperty(propertyIndex, isOfStep ? source.toPlain() : next, { action, next });
+    }
     return holds;
   }
 
@@ -216,9 +215,8 @@ export class NodeWalker<S, A> implements Walker<S, A> {
     this.isWasteful = this.cache.localCount > this.stateCount - this.stateCountAtRenewal;
     this.stateCountAtRenewal = this.stateCount;
     this.cache = new MoveCache(this.cluster);
-    this.candidate = CachedState.of(this.cluster, this.cache, this.candidate.value);
+    this.candidate = CachedState.of(this.cluster, this.cache, this.candidate.toPlain());
     this.initial = undefined;
-    this.answers.length = 0;
     this.usedEnvelopes = this.cluster.nodes.map(() => []);
   }
 }

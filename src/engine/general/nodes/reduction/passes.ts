@@ -8,7 +8,7 @@ import { GeneralSearch } from '../../search.js';
 import type { MessageReduction } from '../../types.js';
 import { NodeFrontier } from '../node-frontier.js';
 import type { ClusterProperty } from '../properties.js';
-import { withProof } from '../sets/outcome.js';
+import { withProof, withViolation } from '../sets/outcome.js';
 import { Turns } from '../sets/turns.js';
 import { markDetour } from './unreduced-run.js';
 
@@ -57,17 +57,19 @@ export function* searchInPasses<S, A>(
         result?.kind === 'violation' && outcome.complete && outcome.verdict !== 'unsafe';
       if (hasMissedViolation && frontier.mergesRenamings) return undefined;
       const proof = result?.kind === 'proof' ? result : undefined;
+      const isCutShort = outcome.verdict === 'inconclusive';
       const isWhole = proof?.keepsInbox ?? keepsInbox;
       const reduction: MessageReduction = {
         applied: true,
         passes,
         wholeInboxes: nodes.filter((_, node) => isWhole[node]).map(({ name }) => name),
         ...(proof && { sets: { ordinaryStates: outcome.distinct } }),
-        ...(result?.kind === 'violation' &&
-          outcome.verdict === 'inconclusive' && { violatedBeyondLimit: result.violated }),
+        ...(result?.kind === 'exception' && isCutShort && { thrownBeyondLimit: result.message }),
       };
       const properties = outcome.properties.map((property) => markDetour(cluster, property));
       const ordinary = { ...outcome, properties, reduction };
+      if (result?.kind === 'violation' && isCutShort)
+        return yield* withViolation(ordinary, cluster.network, frontier.views, result);
       return proof === undefined ? ordinary : withProof(ordinary, frontier, proof);
     }
   }

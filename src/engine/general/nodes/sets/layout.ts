@@ -52,6 +52,7 @@ export class Cell {
  * that repeats one forever would never let that happen, so the sets give up at this many extra copies.
  */
 const MAX_REPEATS = 8;
+export class TooManyRepeats extends Error {}
 
 export class Level {
   /** The first cell is that of the initial state. */
@@ -77,8 +78,7 @@ export class Level {
     if (known !== ABSENT) return cells[known]!;
     while (depths.length <= local) depths.push(0);
     const envelopes = this.inboxes.envelopeIdsOf(inbox);
-    if (envelopes.length - new Set(envelopes).size > MAX_REPEATS)
-      throw new Error('Sets do not suit a model that repeats its messages this often.');
+    if (envelopes.length - new Set(envelopes).size > MAX_REPEATS) throw new TooManyRepeats();
     const id = ids.add(local, inbox, cells.length);
     return (cells[id] = new Cell(id, local, inbox, envelopes));
   }

@@ -1,10 +1,18 @@
-/** Completes the outcome of an unfinished ordinary search with a proof on sets. */
+/** Completes the outcome of an unfinished ordinary search with what the sets have found. */
+import type { NodeNetwork } from '../../../../../model/nodes/types.js';
 import { sumCoverage } from '../../coverage/coverage.js';
 import type { Coverage } from '../../coverage/coverage.js';
 import { missingFieldsOf } from '../../fields/missing-fields.js';
 import type { Frontier } from '../../frontier.js';
+import { runUntil } from '../../pacer.js';
 import type { SearchOutcome } from '../../search.js';
-import type { Proof } from './set-search.js';
+import type { MessageReduction } from '../../types.js';
+import { NodeOrders } from '../orders/node-orders.js';
+import type { Views } from '../views.js';
+import type { Proof, Violation } from './set-search.js';
+
+/** About a second. The search has been told to stop, so it must not take much longer. */
+const MAX_LATE_SLICES = 100;
 
 /** Keeps the ordinary search's counts, but turns a 0 into a 1 if the sets have done such a step. */
 function mergedCoverage(ordinary: Coverage, ofSets: Coverage): Coverage {
@@ -42,4 +50,30 @@ export function withProof<S, A>(
     }),
     orders: proof.orders,
   };
+}
+
+/**
+ * Names a violation that lies beyond the search's limit. Sets keep one order of each object's keys,
+ * so it is real only if neither the handlers nor the violation depend on that order.
+ */
+export function* withViolation<S, A>(
+  outcome: SearchOutcome<S, A> & { readonly reduction: MessageReduction },
+  network: NodeNetwork,
+  views: Views,
+  { violated, call }: Violation,
+): Generator<undefined, SearchOutcome<S, A>> {
+  const log = { isSample: false, callCount: 1, callAt: () => call, readsInbox: () => false };
+  const orders = new NodeOrders(network, views, [log, views.calls], false);
+  const mayGoOn = outcome.limit === 'states';
+  let slices = 0;
+  const keyOrder = yield* runUntil(
+    orders.compareKeyOrders(),
+    () => !mayGoOn && ++slices > MAX_LATE_SLICES,
+  );
+  // This has the search repeated, with each order as a state of its own.
+  if (keyOrder === 'matters' && mayGoOn)
+    return { ...outcome, orders: { keyOrder, inboxOrder: 'sampled' } };
+  if (keyOrder === 'matters' || keyOrder === undefined) return outcome;
+  const reduction = { ...outcome.reduction, violatedBeyondLimit: violated };
+  return { ...outcome, reduction };
 }

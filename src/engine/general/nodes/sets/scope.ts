@@ -6,7 +6,8 @@
 import type { Cluster } from '../../../../../model/nodes/cluster.js';
 import type { ClusterState } from '../../../../../model/nodes/exchanges.js';
 import { isRecord } from '../../fields/place.js';
-import { INSPECT, OTHER_TRAPS, textOf } from '../field-memo.js';
+import { textOf } from '../field-memo.js';
+import { ProxyTarget, recordMaker, REFUSING_TRAPS } from '../lazy-records.js';
 
 export interface Input {
   readonly kind: 'local' | 'inbox';
@@ -38,36 +39,51 @@ export class Scope {
     const fields = this.fieldsByGroup.get(group)!;
     if (kind === 'inbox' || fields === 'all' || !isRecord(value)) return value;
     const readAll = (): never => this.widen(() => this.fieldsByGroup.set(group, 'all'));
-    const traps: ProxyHandler<object> = {
+    return new Proxy(new ProxyTarget(), {
+      ...REFUSING_TRAPS,
+      // Unlike a refusal, these leave the other groups as they are.
+      has: readAll,
+      ownKeys: readAll,
+      getOwnPropertyDescriptor: readAll,
       get: (_, key) => {
         if (typeof key === 'symbol' || key in Object.prototype) return readAll();
         return fields.includes(key) ? value[key] : this.widen(() => fields.push(key));
       },
-    };
-    for (const trap of OTHER_TRAPS) Reflect.set(traps, trap, readAll);
-    return new Proxy({ [INSPECT]: readAll }, traps);
+    });
   }
 
-  /** For a property that does not work on proxies. */
-  includeAllFields(): void {
-    for (const group of this.fieldsByGroup.keys()) this.fieldsByGroup.set(group, 'all');
+  /** Does away with the proxies of local states, or else of `nodes`, or else of `inboxes`. False if none is left. */
+  makePlainer(): boolean {
+    const { cluster, fieldsByGroup, inputs } = this;
+    if ([...fieldsByGroup.values()].some((fields) => fields !== 'all')) {
+      for (const group of fieldsByGroup.keys()) fieldsByGroup.set(group, 'all');
+    } else {
+      if (inputs.length === 2 * cluster.nodes.length) return false;
+      const kind = this.coversAll('local') ? 'inbox' : 'local';
+      for (const node of cluster.nodes.keys()) this.include(kind, node);
+    }
     this.version++;
+    return true;
   }
 
-  /**
-   * Returns a function that builds a state from the values of the current `inputs`. Each state is a
-   * new object, because a property may cache results by the identity of its argument.
-   */
+  /** Returns a function that builds a state from the values of the current `inputs`. */
   stateMaker(): (values: Values, crashes: number) => ClusterState {
     const { groups, nodes } = this.cluster;
     const makeInboxes = this.recordMaker('inbox', [...nodes.keys()]);
-    const groupMakers = groups.map((group) => this.recordMaker('local', this.membersOf(group)));
-    return (values, crashes) => {
-      const locals: Record<string, unknown> = {};
-      for (let index = 0; index < groups.length; index++)
-        locals[groups[index]!] = groupMakers[index]!(values);
-      return { nodes: locals, inboxes: makeInboxes(values), crashes } as ClusterState;
-    };
+    const makeNodes = recordMaker<Values>(
+      groups.map((group) => {
+        const makeGroup = this.recordMaker('local', this.membersOf(group));
+        return [group, (values) => makeGroup(values, true)];
+      }),
+    );
+    const hasAllLocals = this.coversAll('local');
+    const hasAllInboxes = this.coversAll('inbox');
+    return (values, crashes) =>
+      ({
+        nodes: makeNodes(values, hasAllLocals),
+        inboxes: makeInboxes(values, hasAllInboxes),
+        crashes,
+      }) as ClusterState;
   }
 
   /** For code that copies whole states, this one has initial values outside the scope. */
@@ -83,22 +99,19 @@ export class Scope {
     return { nodes, inboxes, crashes } as ClusterState;
   }
 
-  private recordMaker(kind: Input['kind'], nodes: readonly number[]): (values: Values) => unknown {
-    const entries = nodes.map((node) => ({
-      name: this.cluster.nodes[node]!.name,
-      position: this.positionOf(kind, node),
-      outside: { enumerable: true, get: () => this.widen(() => this.include(kind, node)) },
-    }));
-    const make = (values: Values): unknown => {
-      const record: Record<string, unknown> = {};
-      for (const { name, position, outside } of entries)
-        if (position < 0) Object.defineProperty(record, name, outside);
-        else record[name] = values[position];
-      return record;
-    };
-    if (entries.some(({ position }) => position >= 0)) return make;
-    const unread = make([]);
-    return () => unread;
+  private recordMaker(kind: Input['kind'], nodes: readonly number[]) {
+    return recordMaker<Values>(
+      nodes.map((node) => {
+        const position = this.positionOf(kind, node);
+        const read = (values: Values): unknown =>
+          position < 0 ? this.widen(() => this.include(kind, node)) : values[position];
+        return [this.cluster.nodes[node]!.name, read];
+      }),
+    );
+  }
+
+  private coversAll(kind: Input['kind']): boolean {
+    return this.cluster.nodes.every((_, node) => this.positionOf(kind, node) >= 0);
   }
 
   private include(kind: Input['kind'], node: number): void {

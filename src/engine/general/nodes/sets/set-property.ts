@@ -1,6 +1,7 @@
 /** Looks in sets of states for a violation of an invariant, or a witness of a possibility. */
 import { randomBelow, randomSequence } from '../../../../base/random.js';
 import { evaluate, notDeterministic, stepTo } from '../../properties.js';
+import { tryOnProxies } from '../lazy-records.js';
 import type { CallLog, RecordedCall } from '../orders/recorded-call.js';
 import { MAX_KEPT_EVALUATIONS } from '../properties.js';
 import type { ClusterProperty } from '../properties.js';
@@ -19,6 +20,21 @@ interface Evaluation {
   readonly crashes: number;
   readonly answer: boolean;
 }
+
+/** Repeats an evaluation that gave false. It outlives the sets, so it must not refer to them. */
+const violatingCall = (
+  { subject, args }: RecordedCall,
+  property: ClusterProperty,
+  makeState: Projection['makeState'],
+  crashes: number,
+): RecordedCall => ({
+  subject,
+  args,
+  hasSameResult(values) {
+    const state = makeState(values, crashes);
+    return !evaluate(property, state, stepTo(state));
+  },
+});
 
 export class SetProperty implements CallLog {
   /** True once a violation or a witness has been found. */
@@ -83,6 +99,13 @@ export class SetProperty implements CallLog {
     };
   }
 
+  /** Returns the evaluation that has violated the invariant. */
+  violation(): RecordedCall {
+    const last = this.callCount - 1;
+    const { crashes } = this.evaluations[last]!;
+    return violatingCall(this.callAt(last), this.property, this.projection.makeState, crashes);
+  }
+
   /** True if the property has read outside the scope with which the states were searched. */
   get hasLeftScope(): boolean {
     return this.scope.version !== this.projection.scopeVersion;
@@ -131,7 +154,7 @@ export class SetProperty implements CallLog {
     } catch (error) {
       if (this.hasLeftScope) return undefined;
       if (!hasProxy) throw error;
-      this.scope.includeAllFields();
+      this.scope.makePlainer();
       return undefined;
     }
   }
@@ -142,17 +165,20 @@ export class SetProperty implements CallLog {
     );
   }
 
-  private answerFor(values: readonly unknown[], crashes: number): boolean {
+  private answerFor(values: readonly unknown[], crashes: number): boolean | undefined {
     this.pass.meter.work += COSTS.call;
     const state = this.projection.makeState(values, crashes);
-    return evaluate(this.property, state, stepTo(state));
+    const evaluateOnce = (): boolean => evaluate(this.property, state, stepTo(state));
+    const answer = tryOnProxies(evaluateOnce);
+    if (answer !== undefined || this.hasLeftScope) return answer;
+    return this.scope.makePlainer() ? undefined : evaluateOnce();
   }
 
-  /** Reservoir sampling, except that a witness is always kept, because the verdict rests on it. */
+  /** Reservoir sampling, except that a witness or a violation is always kept, as the last. */
   private keep(evaluation: Evaluation): void {
     const count = ++this.evaluationCount;
-    const isWitness = evaluation.answer && this.property.kind === 'possibility';
-    if (count <= MAX_KEPT_EVALUATIONS || isWitness) {
+    const isDecisive = evaluation.answer === (this.property.kind === 'possibility');
+    if (count <= MAX_KEPT_EVALUATIONS || isDecisive) {
       this.evaluations.push(evaluation);
       return;
     }

@@ -7,12 +7,13 @@ import type { Coverage } from '../../coverage/coverage.js';
 import type { FieldUse } from '../../fields/missing-fields.js';
 import type { OrderFindings } from '../../frontier.js';
 import { NodeOrders } from '../orders/node-orders.js';
+import type { RecordedCall } from '../orders/recorded-call.js';
 import type { ClusterProperty } from '../properties.js';
 import { DeadMessages } from '../reduction/dead-messages.js';
 import type { Views } from '../views.js';
 import { Diagrams } from './diagrams.js';
 import type { Diagram } from './diagrams.js';
-import { Layout, PassOutdated } from './layout.js';
+import { Layout, PassOutdated, TooManyRepeats } from './layout.js';
 import { ModelUsage } from './model-usage.js';
 import type { Pass } from './pass.js';
 import { Saturation } from './saturation.js';
@@ -44,9 +45,15 @@ export interface Proof {
   readonly fieldUses: readonly FieldUse[];
 }
 
+export interface Violation {
+  readonly kind: 'violation';
+  readonly violated: string;
+  readonly call: RecordedCall;
+}
+
 /** Undefined if the sets cannot decide. */
 export type SetResult =
-  Proof | { readonly kind: 'violation'; readonly violated: string } | undefined;
+  Proof | Violation | { readonly kind: 'exception'; readonly message: string } | undefined;
 
 export class SetSearch {
   readonly meter = new WorkMeter();
@@ -86,6 +93,7 @@ export class SetSearch {
       try {
         return yield* this.runPass(this.newPass(deadMessages));
       } catch (error) {
+        if (error instanceof TooManyRepeats) return undefined;
         if (!(error instanceof PassOutdated)) throw error;
       }
     }
@@ -119,8 +127,8 @@ export class SetSearch {
         refutedAt ??= meter.work;
         if (meter.work > REFUTED_GROWTH * refutedAt) throw new PassOutdated();
       } else if (meter.work > CHECK_GROWTH * checkedAt) {
-        const violated = yield* findViolation(checks, saturation.reachedSoFar());
-        if (violated !== undefined) return { kind: 'violation', violated };
+        const violation = yield* findViolation(checks, saturation.reachedSoFar());
+        if (violation !== undefined) return violation;
         checkedAt = meter.work;
       }
       yield;
@@ -128,8 +136,8 @@ export class SetSearch {
     const states = slice.value;
     this.reachedCount = Math.max(this.reachedCount, pass.diagrams.roughSizeOf(states));
     if (deadMessages.isRefuted) throw new PassOutdated();
-    const violated = yield* findViolation(checks, states);
-    if (violated !== undefined) return { kind: 'violation', violated };
+    const violation = yield* findViolation(checks, states);
+    if (violation !== undefined) return violation;
     for (const check of checks) yield* check.search(states);
     return yield* this.conclude(pass, checks, states);
   }
@@ -193,10 +201,11 @@ const isViolated = ({ property, isFound }: SetProperty): boolean =>
 function* findViolation(
   checks: readonly SetProperty[],
   states: Diagram,
-): Generator<undefined, string | undefined> {
+): Generator<undefined, Violation | undefined> {
   for (const check of checks) {
     if (check.property.kind === 'state') yield* check.search(states);
-    if (isViolated(check)) return check.property.name;
+    if (isViolated(check))
+      return { kind: 'violation', violated: check.property.name, call: check.violation() };
   }
   return undefined;
 }

@@ -117,6 +117,10 @@ export class Turns {
     } catch (error) {
       // The ordinary search meets any other error itself, with its run, unless a violation comes first.
       if (isFatal(error) || (search.isConcluding && error instanceof ModelError)) throw error;
+      this.result = {
+        kind: 'exception',
+        message: error instanceof Error ? error.message : String(error),
+      };
     }
     this.sets = undefined;
     return true;
