@@ -12,6 +12,7 @@ import { withStuckStates } from '../../report/explore/general/recovery-report.js
 import { formatValue } from '../../report/explore/general/state-text.js';
 import { showText } from '../../trace/parse/show.js';
 import { NODE_MODEL_HINT } from '../../web/playback/model-file.js';
+import { withDefaultOptimization } from '../loader/optimization.js';
 import { printError, redirectModuleOutput } from '../terminal/print.js';
 import { hasFields } from '../../base/objects.js';
 import { UsageError } from '../../base/usage-error.js';
@@ -60,7 +61,7 @@ async function importModule(file: string): Promise<Fields> {
       'There is no such file.',
       'Pass --module a .ts, .mts, .js, .mjs or .cjs file.',
     );
-  await import('../loader/register.mjs');
+  await withDefaultOptimization(() => import('../loader/register.mjs'));
   // The loader's hooks do not apply to `require`, which CommonJS models use.
   const modelExports: unknown = await import(MODEL_ENTRY_POINT);
   const { require } = Module.prototype as { require: (this: Module, id: string) => unknown };

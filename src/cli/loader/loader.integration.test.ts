@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process';
-import { cpSync, mkdirSync, mkdtempSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { beforeAll, describe, expect, it } from 'vitest';
@@ -75,6 +75,29 @@ describe('the TypeScript loader without ts-node', () => {
     }
     expect(run()).toEqual(['42\n', '', 0]);
   });
+});
+
+it('a build compiles a file once, and replaces its entry after an edit', () => {
+  const root = join(folder, 'build');
+  const loader = join(root, 'src/cli/loader');
+  cpSync(join(folder, 'loader'), loader, { recursive: true });
+  writeFileSync(join(loader, '../main.js'), '');
+  cpSync(
+    fileURLToPath(new URL('../../../node_modules/@swc', import.meta.url)),
+    join(root, 'node_modules/@swc'),
+    { recursive: true },
+  );
+  const print = (word: string): string => {
+    writeFileSync(join(root, 'a.ts'), `console.log('${word}' as string);`);
+    const args = ['--import', pathToFileURL(join(loader, 'register.mjs')).href, 'a.ts'];
+    return spawnSync(process.execPath, args, { cwd: root, encoding: 'utf8' }).stdout.trim();
+  };
+  expect(['one', 'two'].map(print)).toEqual(['one', 'two']);
+  const cache = join(root, '.cache/modules');
+  const entries = readdirSync(cache).map((name) => join(cache, name));
+  expect(entries).toHaveLength(1);
+  writeFileSync(entries[0]!, readFileSync(entries[0]!, 'utf8').replace('two', 'cached'));
+  expect(print('two')).toBe('cached');
 });
 
 describe('the TypeScript loader of a checkout', () => {

@@ -12,10 +12,15 @@ import { compilerFor, compilerKey } from './compiler.mjs';
 
 /** @import { LoadHook, LoadHookContext, ResolveHook, ResolveHookContext } from 'node:module' */
 
-/**
- * The folder that caches compiled TypeScript. It exists only in a checkout.
- */
-const CACHE_FOLDER = new URL('../../../node_modules/.cache/paxcheck/', import.meta.url);
+/** Returns the folder that caches compiled TypeScript. A build shares that of main.ts. */
+function findCacheFolder() {
+  const urlOf = (/** @type {string} */ path) => new URL(path, import.meta.url);
+  if (existsSync(urlOf('../main.js'))) return urlOf('../../../.cache/modules/');
+  const isCheckout = existsSync(urlOf('../../../node_modules/.package-lock.json'));
+  return isCheckout ? urlOf('../../../node_modules/.cache/paxcheck/') : undefined;
+}
+
+const CACHE_FOLDER = findCacheFolder();
 
 /** The package's entry points, relative to this file both in a checkout and in the build. */
 const ENTRY_POINTS = new Map([
@@ -112,18 +117,23 @@ export function load(url, context, nextLoad) {
  * @param {string} path
  */
 function compileWithCache(text, path) {
-  const key = createHash('sha256')
-    .update(JSON.stringify([compilerKey, path, text]))
-    .digest('hex');
-  const file = new URL(`${key}.mjs`, CACHE_FOLDER);
+  if (CACHE_FOLDER === undefined) return compile(compilerFor(path), text, path);
+  // A file has one entry, so that editing it does not fill the cache.
+  const file = new URL(hashOf(path), CACHE_FOLDER);
+  const key = hashOf(compilerKey + text);
   try {
-    return readFileSync(file, 'utf8');
+    const entry = readFileSync(file, 'utf8');
+    if (entry.endsWith(key)) return entry.slice(0, -key.length);
   } catch {
-    const source = compile(compilerFor(path), text, path);
-    writeCacheEntry(file, source);
-    return source;
+    // The file has no entry yet.
   }
+  const source = compile(compilerFor(path), text, path);
+  writeCacheEntry(file, source + key);
+  return source;
 }
+
+/** @param {string} text */
+const hashOf = (text) => createHash('sha256').update(text).digest('hex');
 
 /**
  * Writes a cache entry through a temporary file, so that no reader sees a partial entry. Write
@@ -134,9 +144,9 @@ function compileWithCache(text, path) {
 function writeCacheEntry(file, source) {
   try {
     const tempFile = new URL(`${file.href}.${process.pid}-${threadId}`);
-    if (!existsSync(new URL('../../../node_modules/.package-lock.json', import.meta.url))) return;
-    mkdirSync(CACHE_FOLDER, { recursive: true });
-    writeFileSync(tempFile, source);
+    mkdirSync(new URL('.', file), { recursive: true });
+    // Others who share the installation must not see the user's code.
+    writeFileSync(tempFile, source, { mode: 0o600 });
     renameSync(tempFile, file);
   } catch {
     // The cache only saves time, so continue without it.
