@@ -130,9 +130,9 @@ export class InboxIds {
       if (place === MERGED) return envelopeIds;
       if (place === AFTER) break;
     }
-    const extended = [...envelopeIds, envelopeId];
-    for (let index = envelopeIds.length; index > position; index--)
-      extended[index] = envelopeIds[index - 1]!;
+    const extended = new Array<number>(envelopeIds.length + 1);
+    for (let index = 0; index < envelopeIds.length; index++)
+      extended[index < position ? index : index + 1] = envelopeIds[index]!;
     extended[position] = envelopeId;
     return extended;
   }

@@ -28,6 +28,10 @@ export interface ProtocolWalkResult<S, A> extends Readonly<WalkCounts> {
   readonly missingFields?: readonly MissingField[];
 }
 
+/** A cache pays only once it has filled, so it may waste this much, plus a share of all the work. */
+const FREE_WASTE = 10_000;
+const WASTE_SHARE = 0.05;
+
 function walkerFor<S, A>(protocol: Protocol<S, A>, options: FieldOptions): Walker<S, A> {
   const cluster = clusterBehind(protocol);
   return cluster === undefined
@@ -51,7 +55,7 @@ export function* walkProtocol<S, A>(
   try {
     const counts = yield* runWalks(stepper, options);
     walker.finish?.();
-    const walkers = [...new Set([walker, stepper.walker])];
+    const walkers = stepper.plainWalker === undefined ? [walker] : [walker, stepper.plainWalker];
     return {
       ...stepper.findings.results(false),
       ...counts,
@@ -69,13 +73,17 @@ export function* walkProtocol<S, A>(
 class ProtocolStepper<S, A> implements Stepper {
   readonly findings: Findings<S, A>;
   stepIndices: number[] = [];
+  plainWalker: Walker<S, A> | undefined;
+  private walker: Walker<S, A>;
+  private listedSteps = 0;
 
   constructor(
     private readonly protocol: Protocol<S, A>,
     private readonly swarm: Swarm<S, A> | undefined,
-    public walker: Walker<S, A>,
+    private readonly preferred: Walker<S, A>,
     private readonly options: FieldOptions,
   ) {
+    this.walker = preferred;
     this.findings = new Findings(protocol, { holds: (index) => this.walker.holds(index) });
   }
 
@@ -84,7 +92,10 @@ class ProtocolStepper<S, A> implements Stepper {
   }
 
   start(): void {
-    if (this.walker.isWasteful === true) this.walker = new StateWalker(this.protocol, this.options);
+    const isWasteful = (this.preferred.waste ?? 0) > FREE_WASTE + WASTE_SHARE * this.listedSteps;
+    this.walker = isWasteful
+      ? (this.plainWalker ??= new StateWalker(this.protocol, this.options))
+      : this.preferred;
     this.stepIndices = [];
     this.swarm?.startRun();
     this.walker.selectInitial();
@@ -93,8 +104,9 @@ class ProtocolStepper<S, A> implements Stepper {
 
   step(random: RandomNumbers): boolean {
     const { walker, findings, stepIndices, swarm } = this;
-    const untried: number[] = [];
-    for (let index = 0, count = walker.advance(); index < count; index++) untried.push(index);
+    const untried = new Array<number>(walker.advance());
+    for (let index = 0; index < untried.length; index++) untried[index] = index;
+    this.listedSteps += untried.length;
     if (swarm !== undefined) walker.weighSteps(swarm, random);
     while (untried.length > 0) {
       const position = swarm?.draw(untried, random) ?? randomBelow(random, untried.length);

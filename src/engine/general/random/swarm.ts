@@ -30,6 +30,10 @@ export interface StepTraits {
   target: number;
   /** True if no node changes its state or sends a message. */
   isIdle: boolean;
+  /** The swarm notes here what it has looked up for the step, which is valid during that `run`. */
+  run: number;
+  firstTurn: number;
+  kindIndex: number;
 }
 
 const counterOf = (target: number): number => target & (VISIT_COUNTERS - 1);
@@ -57,7 +61,9 @@ export class Swarm<S, A> {
   private readonly fingerprinter = new HashFingerprinter();
   /** Counts over all runs, so that later runs go where earlier ones did not. */
   private readonly visits = new Uint32Array(VISIT_COUNTERS);
-  private readonly factorByKind = new Map<string, number>();
+  private run = 1;
+  private readonly indexByKind = new Map<string, number>();
+  private readonly kindFactors: number[] = [];
   /** Counts the states of the run that have been weighed. */
   private turn = 0;
   private readonly firstTurnByEvent = new Map<StepTraits['event'], number>();
@@ -71,7 +77,8 @@ export class Swarm<S, A> {
   }
 
   startRun(): void {
-    this.factorByKind.clear();
+    this.run++;
+    this.indexByKind.clear();
     this.firstTurnByEvent.clear();
     this.turn = 0;
     this.newEventFactor = undefined;
@@ -81,25 +88,24 @@ export class Swarm<S, A> {
     const traits = this.isNodeModel
       ? this.nodeTraits(source as ClusterState, steps as readonly NodeStep[])
       : this.plainTraits(source, steps);
-    this.weigh(traits, random);
+    this.weigh(traits, traits.length, random);
   }
 
-  weigh(traits: readonly StepTraits[], random: RandomNumbers): void {
-    const { factorByKind, firstTurnByEvent, weights } = this;
+  /** Weighs the first `count` steps. */
+  weigh(traits: readonly StepTraits[], count: number, random: RandomNumbers): void {
+    const { kindFactors, weights } = this;
     const newEventFactor = (this.newEventFactor ??= factorFrom(random));
     const turn = this.turn++;
     this.traits = traits;
     // In a loop of their own, the reads that miss the processor's cache overlap.
-    for (let index = 0; index < traits.length; index++)
+    for (let index = 0; index < count; index++)
       weights[index] = this.visits[counterOf(traits[index]!.target)]!;
-    for (let index = 0; index < traits.length; index++) {
-      const { kind, event, isIdle } = traits[index]!;
-      let factor = factorByKind.get(kind);
-      if (factor === undefined) factorByKind.set(kind, (factor = factorFrom(random)));
-      let firstTurn = firstTurnByEvent.get(event);
-      if (firstTurn === undefined) firstTurnByEvent.set(event, (firstTurn = turn));
+    for (let index = 0; index < count; index++) {
+      const step = traits[index]!;
+      if (step.run !== this.run) this.lookUp(step, turn, random);
+      const { kindIndex, firstTurn, isIdle } = step;
       const eventFactor = firstTurn === turn ? newEventFactor : 1;
-      const weight = factor * (isIdle ? IDLE_STEP_FACTOR : eventFactor);
+      const weight = kindFactors[kindIndex]! * (isIdle ? IDLE_STEP_FACTOR : eventFactor);
       const visits = weights[index]!;
       weights[index] =
         weight / (visits < PENALTIES.length ? PENALTIES[visits]! : penaltyOf(visits));
@@ -122,12 +128,34 @@ export class Swarm<S, A> {
     this.visits[counterOf(this.traits[stepIndex]!.target)]!++;
   }
 
+  private lookUp(step: StepTraits, turn: number, random: RandomNumbers): void {
+    const { indexByKind, firstTurnByEvent } = this;
+    let kindIndex = indexByKind.get(step.kind);
+    if (kindIndex === undefined) {
+      indexByKind.set(step.kind, (kindIndex = indexByKind.size));
+      this.kindFactors[kindIndex] = factorFrom(random);
+    }
+    let firstTurn = firstTurnByEvent.get(step.event);
+    if (firstTurn === undefined) firstTurnByEvent.set(step.event, (firstTurn = turn));
+    step.run = this.run;
+    step.kindIndex = kindIndex;
+    step.firstTurn = firstTurn;
+  }
+
   private plainTraits(source: S, steps: readonly ProtocolStep<S, A>[]): StepTraits[] {
     this.fingerprinter.setBase(source);
     return steps.map(({ action, next }) => {
       const kind = kindOf(action);
       const event = typeof action === 'string' ? action : kind;
-      return { kind, event, target: this.hashOf(next), isIdle: false };
+      return {
+        kind,
+        event,
+        target: this.hashOf(next),
+        isIdle: false,
+        run: 0,
+        firstTurn: 0,
+        kindIndex: 0,
+      };
     });
   }
 
@@ -142,6 +170,9 @@ export class Swarm<S, A> {
         event: this.hashOf(event),
         target,
         isIdle: target === sourceHash && sent.length === 0,
+        run: 0,
+        firstTurn: 0,
+        kindIndex: 0,
       };
     });
   }

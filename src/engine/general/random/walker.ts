@@ -12,8 +12,8 @@ export interface Walker<S, A> extends Pick<
   Frontier,
   'selectInitial' | 'select' | 'holds' | 'coverage' | 'fieldUses'
 > {
-  /** True once a `StateWalker` would be faster. */
-  readonly isWasteful?: boolean;
+  /** How many more steps a `StateWalker` would have listed in the time that this one has taken. */
+  readonly waste?: number;
   /** Makes the candidate the source, and returns its number of steps. */
   advance(): number;
   weighSteps(swarm: Swarm<S, A>, random: RandomNumbers): void;

@@ -7,6 +7,14 @@ import type { Local, Move, MoveCache } from './move-cache.js';
 
 type Group = ClusterState['nodes'][string];
 
+/** Unlike `filter`, allocates no spare capacity. */
+function without(inbox: readonly number[], position: number): number[] {
+  const rest = new Array<number>(inbox.length - 1);
+  for (let index = 0; index < rest.length; index++)
+    rest[index] = inbox[index < position ? index : index + 1]!;
+  return rest;
+}
+
 /** The records that a property sees are built on demand. */
 export class CachedState {
   private plainInboxes: ClusterState['inboxes'] | undefined = undefined;
@@ -73,7 +81,7 @@ export class CachedState {
     if (local !== locals[node]) groups[local.group] = undefined;
     locals[node] = local;
     const inboxes = this.inboxes.slice();
-    if (consumes) inboxes[node] = inboxes[node]!.filter((_, index) => index !== position);
+    if (consumes) inboxes[node] = without(inboxes[node]!, position);
     for (const { receiver, envelope } of sends)
       inboxes[receiver] = cache.inboxes.listAfterSending(inboxes[receiver]!, envelope);
     const crashes = this.crashes + (action.kind === 'crash' ? 1 : 0);

@@ -8,6 +8,7 @@ import type { Inbox } from '../../../../../model/nodes/network.js';
 import type { NodeAction } from '../../../../../model/nodes/types.js';
 import { HashFingerprinter } from '../../fingerprint.js';
 import type { Hash } from '../../fingerprint.js';
+import { ABSENT, PairMap } from '../../tables.js';
 import type { NumberedEffect } from '../effects.js';
 import { HandlerCalls } from '../handler-calls.js';
 import { InboxIds } from '../inboxes.js';
@@ -29,12 +30,13 @@ export interface Local {
   steps: readonly Move[] | undefined;
   stepsByInbox: Map<number, readonly Move[]> | undefined;
   crashes: readonly Move[] | undefined;
-  /** By twice the envelope's id, plus one if it waits behind another in a FIFO channel. */
-  deliveries: Map<number, readonly Move[]> | undefined;
 }
 
-/** The walker sets `target` and `isIdle` anew in each state. */
-export interface Move extends StepTraits {
+/**
+ * The walker sets `target` and `isIdle` anew in each state. The move's own hash is what it adds to its
+ * node's term. Most time goes into waiting for memory, so weighing a move reads no other object.
+ */
+export interface Move extends StepTraits, Hash {
   readonly action: NodeAction<unknown>;
   readonly local: Local;
   readonly sends: NumberedEffect['sends'];
@@ -45,14 +47,21 @@ export interface Move extends StepTraits {
   coverageRow: number | undefined;
 }
 
-export interface MoveList {
-  readonly moves: Move[];
+/** Is reused from state to state, so only the first `length` items count. */
+export class MoveList {
+  length = 0;
+  readonly moves: Move[] = [];
   /** For each move, the position of its message in the inbox. */
-  readonly positions: number[];
+  readonly positions: number[] = [];
+
+  add(move: Move, position: number): void {
+    this.moves[this.length] = move;
+    this.positions[this.length++] = position;
+  }
 }
 
 const NO_MESSAGE = -1;
-const NO_MOVES: readonly Move[] = [];
+const NO_DELIVERIES = 0;
 
 /** Rough sizes on the heap. A value is also kept as two texts and a snapshot. */
 const BYTES_PER_CHARACTER = 12;
@@ -63,18 +72,25 @@ const BYTES_PER_ENTRY = 50;
 export class MoveCache {
   readonly values: ValueIds<unknown>[];
   readonly inboxes: InboxIds;
+  moveCount = 0;
   private readonly calls: HandlerCalls;
   private readonly locals: (Local | undefined)[][];
   private readonly fingerprinter = new HashFingerprinter();
   /** Equal kinds share one string, which makes them quick to look up. */
   private readonly kinds = new Map<string, string>();
-  private moveCount = 0;
+  /** The moves for one local state and envelope follow each other, and end with undefined. */
+  private readonly deliveries: (Move | undefined)[] = [undefined];
+  /** By node, local state and twice the envelope's id, plus one if it waits in a FIFO channel. */
+  private readonly deliveryStarts: PairMap[];
+  private readonly losesMessages: boolean;
   private deliveryCount = 0;
   private inboxReads = 0;
 
   constructor(private readonly cluster: Cluster) {
     this.values = cluster.nodes.map(() => new ValueIds(false));
     this.locals = cluster.nodes.map(() => []);
+    this.deliveryStarts = cluster.nodes.map(() => new PairMap());
+    this.losesMessages = cluster.network !== 'persistent' && cluster.network.loss === true;
     this.inboxes = new InboxIds(cluster.network, false);
     this.calls = new HandlerCalls(cluster, this.values, this.inboxes, () => this.inboxReads++);
   }
@@ -91,10 +107,6 @@ export class MoveCache {
     );
   }
 
-  get localCount(): number {
-    return this.values.reduce((sum, { values }) => sum + values.length, 0);
-  }
-
   localOf(node: number, value: unknown): Local {
     return this.localWithId(node, this.values[node]!.idOf(value));
   }
@@ -104,24 +116,26 @@ export class MoveCache {
   }
 
   /** Lists a node's moves in the order of the protocol's `next`. */
-  movesOf(local: Local, inbox: readonly number[], canCrash: boolean): MoveList {
-    const list: MoveList = { moves: [], positions: [] };
-    append(list, local.steps ?? this.stepsOf(local, inbox), NO_MESSAGE);
+  listMoves(list: MoveList, local: Local, inbox: readonly number[], canCrash: boolean): void {
+    const { deliveries } = this;
+    list.length = 0;
+    for (const move of local.steps ?? this.stepsOf(local, inbox)) list.add(move, NO_MESSAGE);
     const envelopes = this.inboxes.envelopes.values;
     const keepsOrder = isFifo(this.cluster.network);
-    const deliveries = (local.deliveries ??= new Map<number, readonly Move[]>());
+    const starts = this.deliveryStarts[local.node]!;
     for (let position = 0; position < inbox.length; position++) {
       const id = inbox[position]!;
       const waits =
         keepsOrder && position > 0 && envelopes[inbox[position - 1]!]!.from === envelopes[id]!.from;
-      const key = 2 * id + Number(waits);
-      let moves = deliveries.get(key);
-      if (moves === undefined)
-        deliveries.set(key, (moves = this.learnDeliveries(local, inbox, position)));
-      append(list, moves, position);
+      if (waits && !this.losesMessages) continue;
+      const key = 2 * id + (waits ? 1 : 0);
+      let index = starts.get(local.id, key);
+      if (index === ABSENT)
+        index = starts.add(local.id, key, this.learnDeliveries(local, inbox, position));
+      while (deliveries[index] !== undefined) list.add(deliveries[index++]!, position);
     }
-    if (canCrash) append(list, (local.crashes ??= this.learnCrashes(local)), NO_MESSAGE);
-    return list;
+    if (canCrash)
+      for (const move of (local.crashes ??= this.learnCrashes(local))) list.add(move, NO_MESSAGE);
   }
 
   /** Finds the modifications that no check of a call's own arguments could see. */
@@ -147,28 +161,27 @@ export class MoveCache {
     return moves;
   }
 
-  private learnDeliveries(
-    local: Local,
-    inbox: readonly number[],
-    position: number,
-  ): readonly Move[] {
+  /** Returns their start in `deliveries`. */
+  private learnDeliveries(local: Local, inbox: readonly number[], position: number): number {
     const node = this.cluster.nodes[local.node]!.name;
     const envelopes = this.envelopesOf(inbox);
     const { from, message } = envelopes[position]!;
-    const moves: Move[] = [];
+    const { deliveries } = this;
+    const start = deliveries.length;
     for (const { kind, inbox: rest } of networkEvents(this.cluster.network, envelopes, position)) {
       const consumes = rest !== envelopes;
       let effects =
         kind === 'lose' ? [] : this.calls.receive(local.node, local.id, inbox[position]!);
       if (effects.length === 0 && consumes) effects = [{ local: local.id, sent: [], sends: [] }];
       for (const effect of effects)
-        moves.push(
+        deliveries.push(
           this.moveOf(local, effect, { kind, node, from, message, sent: effect.sent }, consumes),
         );
     }
     this.deliveryCount++;
-    // A copy has no spare capacity.
-    return moves.length === 0 ? NO_MOVES : moves.slice();
+    if (deliveries.length === start) return NO_DELIVERIES;
+    deliveries.push(undefined);
+    return start;
   }
 
   private learnCrashes(local: Local): Move[] {
@@ -179,7 +192,7 @@ export class MoveCache {
   }
 
   private moveOf(
-    { node }: Local,
+    { node, term }: Local,
     { local, sends }: NumberedEffect,
     action: NodeAction<unknown>,
     consumes = false,
@@ -187,15 +200,21 @@ export class MoveCache {
     const kind = kindOfNodeAction(action);
     if (!this.kinds.has(kind)) this.kinds.set(kind, kind);
     this.moveCount++;
+    const after = this.localWithId(node, local);
     return {
       kind: this.kinds.get(kind)!,
       event: this.hashOf({ ...action, sent: undefined }).low,
       target: 0,
       isIdle: false,
-      action,
-      local: this.localWithId(node, local),
-      sends,
+      run: 0,
+      firstTurn: 0,
+      kindIndex: 0,
+      low: (after.term.low - term.low) | 0,
+      high: (after.term.high - term.high) | 0,
       isSilent: action.sent.length === 0,
+      action,
+      local: after,
+      sends,
       consumes,
       coverageRow: undefined,
     };
@@ -212,7 +231,6 @@ export class MoveCache {
       steps: undefined,
       stepsByInbox: undefined,
       crashes: undefined,
-      deliveries: undefined,
     });
   }
 
@@ -220,12 +238,5 @@ export class MoveCache {
     const { fingerprinter } = this;
     fingerprinter.fingerprint(value);
     return { low: fingerprinter.words[0]!, high: fingerprinter.words[1]! };
-  }
-}
-
-function append(list: MoveList, moves: readonly Move[], position: number): void {
-  for (const move of moves) {
-    list.moves.push(move);
-    list.positions.push(position);
   }
 }

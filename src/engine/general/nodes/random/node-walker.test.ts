@@ -82,14 +82,17 @@ it('bounds the cache even within one run', () => {
   const protocol = counter((local) => add(local));
   const walker = cachedWalker(protocol, 200_000);
   walk(protocol, walker, { runs: 1, depth: 2000 });
-  expect(walker.cache.localCount).toBeLessThan(300);
+  expect(walker.cache.values[0]!.values.length).toBeLessThan(300);
 });
 
-it('gives up the cache if local states do not repeat, and keeps the coverage', () => {
-  const protocol = counter((local) => [1, 100, 10_000].map((amount) => add(local, amount)));
-  const walker = cachedWalker(protocol, 0);
-  expect(walk(protocol, walker).coverage).toMatchObject([{ taken: 160 }]);
-  expect(walker.coverage()).toMatchObject([{ taken: 20 }]);
+it('sets the cache aside if local states do not repeat, and keeps the runs and the coverage', () => {
+  const amounts = Array.from({ length: 8 }, (_, power) => 50 ** power);
+  const protocol = counter((local) => amounts.map((amount) => add(local, amount)));
+  const walker = cachedWalker(protocol);
+  const result = walk(protocol, walker, { runs: 30 });
+  expect(result).toEqual(walk(protocol, new StateWalker(protocol, OPTIONS), { runs: 30 }));
+  expect(result.coverage).toMatchObject([{ taken: 600 }]);
+  expect(walker.coverage()[0]!.taken).toBeLessThan(300);
 });
 
 it('evaluates a property again if only an inbox has changed', () => {

@@ -19,8 +19,8 @@ import { canonicalText, quoteState } from '../../plain-data.js';
 import { notDeterministic } from '../../properties.js';
 import { isSampled } from '../../state-frontier.js';
 import { CachedState } from './cached-state.js';
-import { MoveCache } from './move-cache.js';
-import type { Move, MoveList } from './move-cache.js';
+import { MoveCache, MoveList } from './move-cache.js';
+import type { Move } from './move-cache.js';
 import { NodesHash } from './nodes-hash.js';
 import { WalkedProperty } from './walked-property.js';
 import type { Swarm } from '../../random/swarm.js';
@@ -28,12 +28,13 @@ import type { Walker } from '../../random/walker.js';
 
 /** Local states can be unbounded, so the cache starts afresh once it has about this size. */
 const MAX_CACHE_BYTES = 64 * 2 ** 20;
+/** Learning a move takes about as long as listing this many without the cache. */
+const COST_OF_LEARNING = 8;
 /** How often the walker checks the cache's size, and the contents of the local states. */
-const STEPS_PER_CHECK = 16;
+const STEPS_PER_CHECK = 64;
 
 export class NodeWalker<S, A> implements Walker<S, A> {
   cache: MoveCache;
-  isWasteful = false;
   private readonly properties: readonly ClusterProperty[];
   private readonly tally: NodeTally;
   private readonly watch: FieldWatch<ClusterState, NodeAction<unknown>> | undefined;
@@ -44,11 +45,14 @@ export class NodeWalker<S, A> implements Walker<S, A> {
   /** The action that has reached the candidate. */
   private action!: NodeAction<unknown>;
   /** The moves of each node in the source. */
-  private lists: (MoveList | undefined)[] = [];
+  private readonly lists: readonly MoveList[];
+  private readonly allMoves: Move[] = [];
+  private readonly hasStepProperty: boolean;
   private readonly walked: readonly WalkedProperty[];
   /** For each node, the envelopes that the coverage already counts as used. */
   private usedEnvelopes: (true | undefined)[][];
-  private stateCountAtRenewal = 0;
+  private listedMoves = 0;
+  private discardedMoves = 0;
   private stateCount = 0;
 
   constructor(
@@ -59,11 +63,17 @@ export class NodeWalker<S, A> implements Walker<S, A> {
   ) {
     this.properties = protocol.properties as readonly ClusterProperty[];
     this.walked = this.properties.map((property) => new WalkedProperty(cluster, property));
+    this.hasStepProperty = this.properties.some(({ kind }) => kind === 'step');
+    this.lists = cluster.nodes.map(() => new MoveList());
     this.cache = new MoveCache(cluster);
     this.tally = new NodeTally(cluster);
     this.watch = watchesFields ? new FieldWatch(this.properties, cluster) : undefined;
     this.nodesHash = new NodesHash(cluster);
     this.usedEnvelopes = cluster.nodes.map(() => []);
+  }
+
+  get waste(): number {
+    return COST_OF_LEARNING * (this.discardedMoves + this.cache.moveCount) - this.listedMoves;
   }
 
   selectInitial(): void {
@@ -73,7 +83,6 @@ export class NodeWalker<S, A> implements Walker<S, A> {
       this.watch?.state.note(initial);
     }
     this.source = this.candidate = this.initial;
-    this.lists = [];
   }
 
   advance(): number {
@@ -89,34 +98,35 @@ export class NodeWalker<S, A> implements Walker<S, A> {
         source.locals[node] === previous.locals[node] &&
         source.inboxes[node] === previous.inboxes[node] &&
         source.crashes === previous.crashes;
-      if (!isUnchanged || lists[node] === undefined) lists[node] = this.expand(node);
+      if (!isUnchanged || source === this.initial) this.expand(node);
       if (isSampled(stateNumber)) this.assertDeterministic(node);
-      stepCount += lists[node]!.moves.length;
+      stepCount += lists[node]!.length;
     }
+    this.listedMoves += stepCount;
     return stepCount;
   }
 
   weighSteps(swarm: Swarm<S, A>, random: RandomNumbers): void {
-    const { nodesHash, source, lists } = this;
-    const moves: Move[] = [];
-    nodesHash.set(source.locals);
-    for (const local of source.locals)
-      for (const move of lists[local.node]!.moves) {
-        move.target =
-          move.local === local
-            ? nodesHash.word
-            : nodesHash.wordAfter(local.node, local.term, move.local.term);
+    const { nodesHash, lists, allMoves } = this;
+    nodesHash.set(this.source.locals);
+    let count = 0;
+    for (let node = 0; node < lists.length; node++) {
+      const { moves, length } = lists[node]!;
+      for (let index = 0; index < length; index++) {
+        const move = moves[index]!;
+        move.target = nodesHash.wordAfter(node, move);
         move.isIdle = move.target === nodesHash.word && move.isSilent;
-        moves.push(move);
+        allMoves[count++] = move;
       }
-    swarm.weigh(moves, random);
+    }
+    swarm.weigh(allMoves, count, random);
   }
 
   select(stepIndex: number): boolean {
     const { source, lists, tally } = this;
     let node = 0;
     let index = stepIndex;
-    while (index >= lists[node]!.moves.length) index -= lists[node++]!.moves.length;
+    while (index >= lists[node]!.length) index -= lists[node++]!.length;
     const move = lists[node]!.moves[index]!;
     this.candidate = source.after(move, lists[node]!.positions[index]!);
     this.action = move.action;
@@ -158,12 +168,12 @@ export class NodeWalker<S, A> implements Walker<S, A> {
   }
 
   /** Lists a node's moves in the source, and shows its state to the coverage and the watch. */
-  private expand(node: number): MoveList {
+  private expand(node: number): void {
     const { cache, watch, canCrash } = this;
     const local = this.source.locals[node]!;
     const inbox = this.source.inboxes[node]!;
     const isFirstCrash = canCrash && local.crashes === undefined;
-    const list = cache.movesOf(local, inbox, canCrash);
+    cache.listMoves(this.lists[node]!, local, inbox, canCrash);
     const used = this.usedEnvelopes[node]!;
     if (
       inbox.some((id) => used[id] !== true) &&
@@ -174,7 +184,6 @@ export class NodeWalker<S, A> implements Walker<S, A> {
       for (const crash of local.crashes!) watch?.noteRestart(node, local.value, crash.local.value);
     if (watch?.lacksDroppedField(node, local.value) === true)
       watch.watchHandlers(node, local.value, () => cache.envelopesOf(inbox));
-    return list;
   }
 
   /** Shows the move's fields to the watch, and returns its row of the coverage. */
@@ -190,7 +199,7 @@ export class NodeWalker<S, A> implements Walker<S, A> {
   private assertStatesIntact(stateNumber: number): void {
     const isDeep = isSampled(stateNumber) || stateNumber % STEPS_PER_CHECK === 0;
     this.candidate.assertIntact(isDeep);
-    if (this.properties.some(({ kind }) => kind === 'step')) this.source.assertIntact(isDeep);
+    if (this.hasStepProperty) this.source.assertIntact(isDeep);
   }
 
   /** The cache would hide a handler that answers differently only after some time. */
@@ -201,7 +210,8 @@ export class NodeWalker<S, A> implements Walker<S, A> {
     const steps = localSteps(this.cluster, definition, value, inbox);
     if (this.canCrash) steps.push(...crashSteps(definition, value, inbox));
     const actual = steps.map(({ action, local }) => [action.sent, local]);
-    const cached = this.lists[node]!.moves.map(({ action, local }) => [action.sent, local.value]);
+    const { moves, length } = this.lists[node]!;
+    const cached = moves.slice(0, length).map(({ action, local }) => [action.sent, local.value]);
     if (canonicalText(actual) === canonicalText(cached)) return;
     this.cache.assertIntact();
     throw notDeterministic(
@@ -211,9 +221,7 @@ export class NodeWalker<S, A> implements Walker<S, A> {
 
   private renewCache(): void {
     this.cache.assertIntact();
-    // Numbering a new local state takes about as long as a step without the cache.
-    this.isWasteful = this.cache.localCount > this.stateCount - this.stateCountAtRenewal;
-    this.stateCountAtRenewal = this.stateCount;
+    this.discardedMoves += this.cache.moveCount;
     this.cache = new MoveCache(this.cluster);
     this.candidate = CachedState.of(this.cluster, this.cache, this.candidate.toPlain());
     this.initial = undefined;

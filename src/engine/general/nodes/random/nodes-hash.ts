@@ -53,12 +53,12 @@ export class NodesHash {
     }
   }
 
-  /** Returns the word that results if one node's term is replaced. */
-  wordAfter(node: number, before: Hash, after: Hash): number {
+  /** Returns the word that results if `change` is added to one node's term. */
+  wordAfter(node: number, change: Hash): number {
     const { changed } = this;
     const group = this.groupByNode[node]!;
-    changed.low = (group.low - before.low + after.low) | 0;
-    changed.high = (group.high - before.high + after.high) | 0;
+    changed.low = (group.low + change.low) | 0;
+    changed.high = (group.high + change.high) | 0;
     return (this.word - group.termLow + termLowOf(changed, group.keyLow)) | 0;
   }
 }
