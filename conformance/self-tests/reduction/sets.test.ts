@@ -382,13 +382,13 @@ it(
   'a large search goes on with sets by itself, and has the count of Stateright',
   { tags: 'long' },
   () => {
-    expect(
-      exploreProtocol(paxosNodes(3, 4, 1), { reduce: true, maxStates: 100_000 }),
-    ).toMatchObject({
-      verdict: 'conforms',
-      distinct: 2_825_761,
-      collisionProbability: 0,
-      reduction: { sets: {} },
-    });
+    expect(exploreProtocol(paxosNodes(3, 4, 1), { reduce: true, maxStates: 30_000 })).toMatchObject(
+      {
+        verdict: 'conforms',
+        distinct: 2_825_761,
+        collisionProbability: 0,
+        reduction: { sets: {} },
+      },
+    );
   },
 );

@@ -17,7 +17,7 @@ import type { Snapshot } from './snapshot.js';
 /** Bounds the memory for snapshots. The earliest values are checked most often. */
 const MAX_SNAPSHOTS = 1 << 14;
 
-const MAX_RECENT_VALUES = 4;
+const MAX_RECENT_VALUES = 8;
 
 interface Variants<T> {
   readonly firstId: number;
@@ -124,7 +124,12 @@ export class ValueIds<T> {
   /** Faster than `idOf` if few values recur, but it does not notice a `hiddenPartOf` such a value. */
   idOfRecurring(value: T): number {
     const { recentIds, values } = this;
-    for (const id of recentIds) if (isCopyOf(values[id], value)) return id;
+    for (let place = 0; place < recentIds.length; place++) {
+      const id = recentIds[place]!;
+      if (!isCopyOf(values[id], value)) continue;
+      for (; place > 0; place--) recentIds[place] = recentIds[place - 1]!;
+      return (recentIds[0] = id);
+    }
     if (recentIds.unshift(this.idOf(value)) > MAX_RECENT_VALUES) recentIds.pop();
     return recentIds[0]!;
   }

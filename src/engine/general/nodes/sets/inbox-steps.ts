@@ -12,14 +12,21 @@ import { COSTS } from './work.js';
 
 type Guards = Map<Move, Diagram>;
 
+/** The results of a cell's first few steps on one inbox. Many inboxes share them. */
+interface Results {
+  readonly guards: Guards;
+  /** By the result of the next step. */
+  readonly next: Map<readonly NumberedEffect[], Results>;
+}
+
 /** What is known about one cell. */
 interface Reader {
   readonly cell: Cell;
   /** The contents on which the steps have run. */
   tried: Diagram;
   readonly guards: Guards;
-  /** For each step, the moves of each result. Equal moves are one object, and share a guard. */
-  readonly results: readonly Map<readonly NumberedEffect[], readonly Move[]>[];
+  readonly results: Results;
+  /** Equal moves are one object, and share a guard. */
   readonly distinctMoves: Map<string, Move>;
 }
 
@@ -56,7 +63,7 @@ export class InboxSteps {
       cell,
       tried: EMPTY,
       guards: new Map(),
-      results: cell.inboxSteps.map(() => new Map()),
+      results: { guards: new Map(), next: new Map() },
       distinctMoves: new Map(),
     };
     this.readers.set(cell, reader);
@@ -83,8 +90,9 @@ export class InboxSteps {
       const below =
         child === UNIT ? this.run(reader, extended) : yield* this.classify(reader, child, extended);
       if (meter.shouldYield()) yield;
+      if (below !== branches.at(-1)?.below)
+        for (const move of below.keys()) guards.set(move, EMPTY);
       branches.push({ id, below });
-      for (const move of below.keys()) guards.set(move, EMPTY);
     }
     for (const move of guards.keys()) {
       const start = diagrams.begin();
@@ -97,15 +105,14 @@ export class InboxSteps {
   private run(reader: Reader, inbox: number): Guards {
     const { memo, usage, meter } = this.pass;
     const { local, inboxSteps } = reader.cell;
-    const guards: Guards = new Map();
+    let { results } = reader;
     meter.work += COSTS.operation;
     usage.noteInboxRead(this.level.node, local, inbox);
-    for (let step = 0; step < inboxSteps.length; step++) {
-      const effects = memo.calls.stepOnWholeInbox(this.level.node, inboxSteps[step]!, local, inbox);
-      const moves = reader.results[step]!.get(effects) ?? this.learnResult(reader, step, effects);
-      for (const move of moves) guards.set(move, UNIT);
+    for (const name of inboxSteps) {
+      const effects = memo.calls.stepOnWholeInbox(this.level.node, name, local, inbox);
+      results = results.next.get(effects) ?? this.learnResult(reader, results, name, effects);
     }
-    return guards;
+    return results.guards;
   }
 
   /** A guard can leave a set open: it may exclude a message that the levels below can still send. */
@@ -115,18 +122,18 @@ export class InboxSteps {
   }
 
   private learnResult(
-    { cell, results, distinctMoves }: Reader,
-    step: number,
+    { cell, distinctMoves }: Reader,
+    earlier: Results,
+    step: string,
     effects: readonly NumberedEffect[],
-  ): Move[] {
-    const moves = this.moves
-      .ofStep(this.level, cell, cell.inboxSteps[step]!, effects)
-      .map((move) => {
-        const name = [move.target.id, move.below?.key].join();
-        if (!distinctMoves.has(name)) distinctMoves.set(name, this.afterGuard(move));
-        return distinctMoves.get(name)!;
-      });
-    results[step]!.set(effects, moves);
-    return moves;
+  ): Results {
+    const results: Results = { guards: new Map(earlier.guards), next: new Map() };
+    for (const move of this.moves.ofStep(this.level, cell, step, effects)) {
+      const name = [move.target.id, move.below?.key].join();
+      if (!distinctMoves.has(name)) distinctMoves.set(name, this.afterGuard(move));
+      results.guards.set(distinctMoves.get(name)!, UNIT);
+    }
+    earlier.next.set(effects, results);
+    return results;
   }
 }

@@ -85,12 +85,13 @@ export class ModelUsage {
   *coverage(): Generator<undefined, Coverage> {
     const { locals, inboxes } = this.memo;
     for (const [node, usages] of this.usages.entries()) {
-      const used = new Set<number>();
+      const used = new Uint8Array(inboxes.envelopes.values.length);
+      const isUsed = (envelope: number): boolean => used[envelope] === 1;
       for (const [local, { readInboxes }] of usages)
         yield* visitPaced(readInboxes, (inbox) => {
-          if (inboxes.everyEnvelope(inbox, (envelope) => used.has(envelope))) return;
+          if (inboxes.everyEnvelope(inbox, isUsed)) return;
           if (this.tally.noteInbox(node, locals[node]!.values[local], inboxes.valueOf(inbox)))
-            for (const envelope of inboxes.envelopeIdsOf(inbox)) used.add(envelope);
+            for (const envelope of inboxes.envelopeIdsOf(inbox)) used[envelope] = 1;
         });
     }
     return this.tally.rows;

@@ -18,6 +18,8 @@ const FREE_SHARE = 0.1;
 const EARNED_SHARE = 0.5;
 /** Even then they do only this multiple of its work, because it may be about to find a violation. */
 const MAX_SHARE = 8;
+/** Most violations are shallow, so that multiple is reached only after this much ordinary work. */
+const RAMP_WORK = 4_500_000;
 /** Diagrams are never freed. Beyond the first size, they are kept only while they earn their work. */
 const MAX_FREE_BYTES = 2 ** 27;
 const MAX_BYTES = 2 ** 31;
@@ -97,9 +99,15 @@ export class Turns {
     const lead = reachedCount / (mergesRenamings ? classSizeOf(this.cluster) : 1) / this.visitCount;
     // A handler's new input is a view that the ordinary search would have to learn too.
     const spared = Math.max(lead * ordinaryWork, this.callsOfSets * (COSTS.call + COSTS.view));
+    // A low state limit must not end the search before the sets have had their full share.
+    const progress = Math.max(
+      ordinaryWork / RAMP_WORK,
+      this.visitCount / (this.options.maxStates ?? Infinity),
+    );
+    const maxShare = MAX_SHARE * Math.min(1, progress) ** 2;
     return {
       free: FREE_SHARE * ordinaryWork,
-      earned: Math.min(MAX_SHARE * ordinaryWork, EARNED_SHARE * spared),
+      earned: Math.min(maxShare * ordinaryWork, EARNED_SHARE * spared),
     };
   }
 
