@@ -80,7 +80,9 @@ describe.each<[string, (value: object, other: object) => boolean]>([
     ['the inboxes', ({ inboxes }) => inboxes],
   ])('on %s', (_, partOf) => {
     const holds = (state: State): boolean => !areAlike(partOf(state), partOf(LAST_STEP.next));
-    const holdsEarly = (state: State): boolean => state.nodes.counters.c!.count < 3 || holds(state);
+    // This one needs plain data only late, which then changes the order of its reads.
+    const holdsEarly = (state: State): boolean =>
+      state.crashes + state.nodes.counters.c!.count < 3 || holds(state);
     for (const model of [modelWith(holds), modelWith(holdsEarly)]) {
       for (const result of [
         exploreProtocol(model),
