@@ -1,3 +1,4 @@
+import { inspect } from 'node:util';
 import { describe, expect, it } from 'vitest';
 import { nodeProtocol } from '../../../model/nodes/node-protocol.js';
 import type { NodeContext, NodeGroup, NodeModel } from '../../../model/nodes/types.js';
@@ -401,6 +402,22 @@ describe('invariants', () => {
       (await check({ p, a: [1, 2].flatMap(round) }, changes)).invariants[0]!.firstSkippedAt;
     expect(await skipOf(ask(1))).toMatchObject({ file: 'a', line: 3 });
     expect(await skipOf(ask(1), ask(2))).toBeUndefined();
+  });
+
+  it('shows the values to an invariant that prints the inboxes', async () => {
+    const changes = invariant(
+      ({ inboxes }) => !inspect(inboxes, { depth: 9 }).includes('ballot: 2'),
+    );
+    expect(await outcomeOf({ p: [ask(1)] }, changes)).toBe('conforms');
+    expect(await outcomeOf({ p: [ask(1), ask(2)] }, changes)).toBe('unsafe p:2');
+  });
+
+  it('judges a printed group as any other once a file is cut', async () => {
+    const files = { p: [ask(1)], a: [1, 5].flatMap(round), b: [1, 2].flatMap(round) };
+    const listed = invariant(({ nodes }) => !Object.values(nodes.acceptors).includes(5));
+    const printed = invariant(({ nodes }) => !inspect(nodes.acceptors).includes('5'));
+    expect(await outcomeOf(files, listed)).not.toBe('conforms');
+    expect(await outcomeOf(files, printed)).toBe(await outcomeOf(files, listed));
   });
 
   it('shows a step invariant the inboxes before and after the step', async () => {
