@@ -32,6 +32,25 @@ impl Node {
         }
     }
 
+    pub fn start_read(&mut self, op: String, host: &mut Host) {
+        let context = format!("{:x}.{}.{}", host.random(), host.id, host.incarnation);
+        self.reads.insert(context.clone().into(), op);
+        self.raw.read_index(context.into());
+    }
+
+    /// An answer may be a copy, or older than a restart, but it must reach the node that asked.
+    pub fn confirm_reads(&mut self, reads: Vec<ReadState>, host: &Host) {
+        for read in reads {
+            let context = String::from_utf8_lossy(&read.request_ctx);
+            let reader = context.split('.').nth(1);
+            assert!(
+                reader == Some(&host.id),
+                "received the answer to another node's read"
+            );
+            self.confirmed_reads.push(read);
+        }
+    }
+
     pub fn answer_reads(&mut self, host: &mut Host) {
         let applied = self.applied();
         for read in self
@@ -53,7 +72,7 @@ impl Node {
 
     pub fn take_snapshot(&mut self, host: &mut Host) {
         let mut snapshot = Snapshot::new();
-        snapshot.data = serde_json::to_vec(&self.executed).unwrap().into();
+        snapshot.data = json!([self.executed, self.change_index]).to_string().into();
         let metadata = snapshot.mut_metadata();
         metadata.index = self.applied();
         metadata.term = self.raw.store().term(metadata.index).unwrap();
@@ -67,7 +86,7 @@ impl Node {
 
     pub fn install(&mut self, snapshot: Snapshot, host: &mut Host) {
         let &SnapshotMetadata { index, term, .. } = snapshot.get_metadata();
-        self.executed = serde_json::from_slice(&snapshot.data).unwrap();
+        (self.executed, self.change_index) = serde_json::from_slice(&snapshot.data).unwrap();
         self.committed.clear();
         self.raw.mut_store().install(snapshot, &mut host.disk);
         let fields = json!({"installed": true, "upto": index, "ballot": term, "last": index});

@@ -7,6 +7,7 @@ mod known_bugs;
 mod machine;
 mod members;
 mod store;
+mod timeout;
 mod wire;
 
 use host::{Host, Request};
@@ -14,6 +15,7 @@ use raft::{prelude::*, StateRole, NO_LIMIT};
 use serde_json::{json, Value};
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use store::Store;
+use timeout::TimeoutWatcher;
 use wire::{name, number};
 
 const TICK_MS: u64 = 100;
@@ -47,12 +49,14 @@ fn draw_config(host: &mut Host, applied: u64) -> Config {
 
 struct Node {
     raw: RawNode<Store>,
-    timeout_ticks: usize,
+    timeouts: TimeoutWatcher,
     /// How long a request for a snapshot has been pending.
     resync_ticks: usize,
     /// Entries that wait to be applied.
     committed: VecDeque<Entry>,
     executed: BTreeSet<String>,
+    /// The index of the last applied change of members, or 0.
+    change_index: u64,
     /// The requests whose clients wait here. Each attempt at a read has a context of its own.
     writes: BTreeSet<String>,
     reads: BTreeMap<Vec<u8>, String>,
@@ -64,9 +68,7 @@ impl host::Node for Node {
     fn on_request(&mut self, host: &mut Host, request: Request) {
         let op = request.op.unwrap();
         if request.does.as_deref() == Some("read") {
-            let context = format!("{:x}.{}.{}", host.random(), host.id, host.incarnation);
-            self.reads.insert(context.clone().into(), op);
-            self.raw.read_index(context.into());
+            self.start_read(op, host);
         } else {
             let command = json!([op, request.value]).to_string();
             // To a client, a refused proposal is a lost request.
@@ -119,12 +121,15 @@ impl Node {
             host.report().event("restart", fields);
         }
         let config = draw_config(host, store.snapshot.get_metadata().index);
-        let logger = slog::Logger::root(slog::Discard, slog::o!());
+        let timeouts = TimeoutWatcher::default();
+        // The initial snapshot has no data.
+        let (executed, change_index) =
+            serde_json::from_slice(&store.snapshot.data).unwrap_or_default();
         let mut node = Self {
-            // The initial snapshot has no data.
-            executed: serde_json::from_slice(&store.snapshot.data).unwrap_or_default(),
-            raw: RawNode::new(&config, store, &logger).unwrap(),
-            timeout_ticks: ELECTION_TICKS,
+            executed,
+            change_index,
+            raw: RawNode::new(&config, store, &timeouts.logger()).unwrap(),
+            timeouts,
             resync_ticks: 0,
             committed: VecDeque::new(),
             writes: BTreeSet::new(),
@@ -132,6 +137,9 @@ impl Node {
             confirmed_reads: vec![],
             forwarded_reads: BTreeSet::new(),
         };
+        if host.incarnation > 0 {
+            node.report_members(host);
+        }
         node.tick(host);
         node.flush(host);
         node
@@ -142,12 +150,7 @@ impl Node {
     }
 
     fn tick(&mut self, host: &mut Host) {
-        // The library's own random timeouts cannot be seeded.
-        let raft = &mut self.raw.raft;
-        if raft.election_elapsed == 0 {
-            self.timeout_ticks = ELECTION_TICKS + host.random() as usize % ELECTION_TICKS;
-        }
-        raft.set_randomized_election_timeout(self.timeout_ticks);
+        self.timeouts.replace_new_timeout(&mut self.raw.raft, host);
         self.raw.tick();
         self.time_out_resync();
         host.set_timer("tick", TICK_MS);
@@ -184,7 +187,7 @@ impl Node {
             self.send(&sent, host);
             self.save(&ready, host);
             self.send(ready.persisted_messages(), host);
-            self.confirmed_reads.extend(ready.take_read_states());
+            self.confirm_reads(ready.take_read_states(), host);
             self.decide(ready.take_committed_entries(), host);
 
             let mut rest = self.raw.advance_append(ready);

@@ -48,12 +48,18 @@ impl Node {
 
     pub fn apply_change(&mut self, entry: &Entry, host: &mut Host) {
         let change = ConfChangeV2::parse_from_bytes(&entry.data).unwrap();
-        let members = self.raw.apply_conf_change(&change).unwrap();
+        self.raw.apply_conf_change(&change).unwrap();
+        self.change_index = entry.index;
+        self.report_members(host);
+        self.step_down_if_no_voter();
+    }
+
+    pub fn report_members(&self, host: &mut Host) {
+        let members = self.members();
         let names = |ids: Vec<u64>| Vec::from_iter(ids.into_iter().map(name));
         host.report()
             .with("members", names(members.voters))
             .with("outgoing", names(members.voters_outgoing))
-            .event("configure", json!({"from": entry.index}));
-        self.step_down_if_no_voter();
+            .event("configure", json!({"from": self.change_index}));
     }
 }
