@@ -65,6 +65,7 @@ type node struct {
 	applied           uint64
 	members           *pb.ConfState
 	waiting, executed map[string]bool
+	askedReads        map[string]bool // also before a crash
 	reads             []raft.ReadState
 	snapshotsSent     []uint64
 	snapshotInterval  uint64
@@ -79,10 +80,10 @@ var latest = map[string]*node{}
 
 func start(host *Host) Node {
 	n := &node{host: host, disk: raft.NewMemoryStorage(), random: rand.New(rand.NewSource(host.Random.Int64())),
-		waiting: map[string]bool{}, executed: map[string]bool{}}
+		waiting: map[string]bool{}, executed: map[string]bool{}, askedReads: map[string]bool{}}
 	// Only the data folder tells a new run from a restart.
 	if crashed := latest[host.ID]; crashed != nil && crashed.host.Dir == host.Dir {
-		n.disk, n.state = crashed.disk, crashed.state
+		n.disk, n.state, n.askedReads = crashed.disk, crashed.state, crashed.askedReads
 	} else if slices.Contains(host.Members, host.ID) {
 		var voters []uint64
 		for _, voter := range host.Members {
@@ -90,6 +91,7 @@ func start(host *Host) Node {
 		}
 		must(0, call(n.disk.ApplySnapshot, object{"metadata": object{"index": 1, "term": 1, "conf_state": object{"voters": voters}}}))
 		must(0, call(n.disk.SetHardState, object{"term": 1, "commit": 1}))
+		n.state = record{Term: 1, Commit: 1}
 	}
 	n.restore(convert[snapshot](must(n.disk.Snapshot())))
 	useRandom(n.random)
@@ -117,6 +119,7 @@ func (n *node) onRequest(request Request) {
 	n.waiting[request.Op] = true
 	n.handle(func() {
 		if request.Does == "read" {
+			n.askedReads[request.Op] = true
 			n.raft.ReadIndex([]byte(request.Op))
 		} else {
 			_ = n.raft.Propose([]byte(request.Op)) // Without a leader, a proposal is refused.
@@ -143,6 +146,7 @@ func (n *node) handle(input func()) {
 			return
 		}
 		ready := n.raft.Ready()
+		n.assertContract(ready)
 		n.saveAndSend(ready)
 		n.apply(ready)
 		n.raft.Advance(ready)
@@ -153,10 +157,31 @@ func (n *node) handle(input func()) {
 	}
 }
 
+// assertContract checks what no event would show, because every write survives a crash and a
+// stray answer finds no client.
+func (n *node) assertContract(ready raft.Ready) {
+	if !ready.MustSync && (len(ready.Entries) > 0 || n.changesTermOrVote(ready)) {
+		panic("MustSync is false for new entries, a new term or a vote")
+	}
+	for _, read := range ready.ReadStates {
+		if !n.askedReads[string(read.RequestCtx)] {
+			panic("received the answer to another node's read")
+		}
+	}
+}
+
+func (n *node) changesTermOrVote(ready raft.Ready) bool {
+	if raft.IsEmptyHardState(ready.HardState) {
+		return false
+	}
+	state := convert[record](ready.HardState)
+	return state.Vote != n.state.Vote || state.Term != n.state.Term
+}
+
 func (n *node) saveAndSend(ready raft.Ready) {
 	if !raft.IsEmptyHardState(ready.HardState) {
 		state := convert[record](ready.HardState)
-		if state.Vote != 0 && (state.Vote != n.state.Vote || state.Term != n.state.Term) {
+		if state.Vote != 0 && n.changesTermOrVote(ready) {
 			last := []uint64{0, 0}
 			if index := must(n.disk.LastIndex()); index > 1 {
 				last = []uint64{must(n.disk.Term(index)), index - 1}

@@ -87,6 +87,9 @@ func startServer(host *Host) Node {
 	s := &server{report: host.Report, replica: newReplica(host, disk), network: network}
 	s.raft, err = raft.NewRaft(config, s.replica, disk, disk, disk, network)
 	panicOnError(err)
+	if hasState && *operated {
+		reportRestoredMembers(host, disk)
+	}
 	return Node{OnCall: network.answer, OnRequest: s.serve, OnCommand: s.operate, OnDisplay: s.display}
 }
 

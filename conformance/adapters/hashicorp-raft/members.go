@@ -73,3 +73,14 @@ func (r *replica) StoreConfiguration(index uint64, configuration raft.Configurat
 		r.report.Event("configure", Fields{"from": index, "members": votersOf(configuration)})
 	}
 }
+
+// reportRestoredMembers reports the members with which the state machine restarts. The library
+// calls StoreConfiguration again only for the changes after the snapshot.
+func reportRestoredMembers(host *Host, disk *storage) {
+	from, members := uint64(0), host.Members
+	if len(disk.snapshots) > 0 && disk.snapshots[0].Meta.ConfigurationIndex > 1 {
+		meta := disk.snapshots[0].Meta
+		from, members = meta.ConfigurationIndex, votersOf(meta.Configuration)
+	}
+	host.Report.Event("configure", Fields{"from": from, "members": members})
+}

@@ -176,7 +176,7 @@ serve(
         "name": "pysyncobj",
         "profiles": ["whole-log"],
         "links": {"fifo": True, "once": True},
-        "complete": ["promise", "accept", "accepted", "decided"],
+        "complete": ["promise", "accept", "accepted", "decided", "applied"],
     },
     Adapter,
 )

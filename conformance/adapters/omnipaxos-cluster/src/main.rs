@@ -299,7 +299,7 @@ fn main() -> std::io::Result<()> {
     let mut options = json!({
         "name": "omnipaxos", "profiles": ["whole-log"], "stamp": "history",
         "ballots": {"kind": "pair"}, "links": {"fifo": true, "once": true},
-        "complete": ["promise", "accept", "accepted", "decided", "snapshot"],
+        "complete": ["promise", "accept", "accepted", "decided", "applied", "snapshot"],
         "caps": {"catchUp": !option("--may-lag")},
     });
     if option("--stop-sign") {
