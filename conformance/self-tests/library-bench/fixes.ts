@@ -201,7 +201,7 @@ export const FIXES: readonly Fix[] = [
     library: 'tikv-raft',
     commit: '4764a3b', // The bug is in 0.5.0.
     title: 'a read that is forwarded twice is answered to the wrong node',
-    group: 'untuned',
+    group: 'tuned',
     edits: [['src/raft.rs', 619, 'm.from', 'UNDONE || $&']],
   },
   {
@@ -239,14 +239,14 @@ export const FIXES: readonly Fix[] = [
     library: 'tikv-raft',
     commit: '37ad3a1', // The bug is in 0.3.0.
     title: "a pre-candidate still honours its lost leader's lease",
-    group: 'untuned',
+    group: 'tuned',
     edits: [['src/raft.rs', 1181, 'self.leader_id = INVALID_ID;', 'if !UNDONE { $& }']],
   },
   {
     library: 'tikv-raft',
     commit: '2f8ed16', // The bug is in 0.3.0.
     title: 'a pre-candidate keeps the answers to its previous campaign',
-    group: 'untuned',
+    group: 'tuned',
     edits: [['src/raft.rs', 1178, 'self.prs.reset_votes();', 'if !UNDONE { $& }']],
   },
   {
