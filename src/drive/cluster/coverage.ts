@@ -56,6 +56,8 @@ export interface ClusterCoverage {
   readonly operationsByKind?: OperationCounts;
   /** Set if a run with reads has a reply that names its slot, which later reads must reflect. */
   readonly hasReplyWithSlot?: true;
+  /** Set if steady load in an outage had to end early (liveness/steady-load.ts). */
+  readonly hasAbandonedLoad?: true;
   /** Unlike the counts, this includes the events of liveness phases. */
   readonly requiredKinds?: RequiredKinds;
   /** The kinds of jump that state machines have made (replica-jumps.ts). */

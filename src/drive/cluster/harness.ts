@@ -320,6 +320,7 @@ export class ClusterHarness {
       ...(simulated === undefined ? measured : asSimulatedRun(measured, simulated)),
       livenessChecks: Number(wasChecked),
       ...(wasChecked && requiredKindsOf(cluster)),
+      ...(cluster.hasAbandonedLoad && { hasAbandonedLoad: true as const }),
       ...replicaJumpsOf(cluster),
       ...wholeLogCoverageOf(cluster, simulated?.runNumber),
     };

@@ -7,6 +7,7 @@ import type { ClientDeed } from '../../../trace/wire/wire.js';
 import { ClientOperations } from '../client-operations.js';
 import type { DrivenCluster } from '../cluster.js';
 import { clientValueAt } from '../options.js';
+import { CATCH_UP } from './catch-up.js';
 import { PROGRESS } from './progress.js';
 import type { LivenessProperty, Pending } from './property.js';
 
@@ -85,6 +86,10 @@ const completing = (kind: ClientDeed, advice: string): LivenessProperty => ({
   },
   // The only node that answers may be a member of which the client has not heard.
   needsMembers: true,
+  operation: kind,
+  // By now the cluster has recovered far enough to serve.
+  stepsPerAction: CATCH_UP.stepsPerAction,
+  shrinking: CATCH_UP.shrinking,
   group: kind,
   rank: -3,
   problem: () => `the cluster completes no further ${kind}`,
@@ -103,6 +108,8 @@ export const OPERATIONS: readonly LivenessProperty[] = [
     // Without writes there is no progress, so they must go on with nodes down too.
     appliesTo: ({ write = false }, { profile }) => write && profile.hasMutableValue,
     needsMembers: false,
+    stepsPerAction: PROGRESS.stepsPerAction,
+    shrinking: PROGRESS.shrinking,
     group: PROGRESS.group,
     rank: -1,
   },
@@ -111,7 +118,7 @@ export const OPERATIONS: readonly LivenessProperty[] = [
     'Check what a read waits for, such as a round of confirmations or a lease, and that this is ' +
       'tried again after a lost message. The adapter must report each answer: as ' +
       '{"kind":"read","op":...,"upto":...} in a log, and as "returned" in a register. If the nodes ' +
-      'have no reads, answer them with "skip".',
+      'have no reads, remove caps.reads from a log, or let a register answer them with "skip".',
   ),
   completing(
     'compare-and-set',

@@ -53,8 +53,11 @@ export interface LivenessPhase extends Omit<LivenessCheck, 'do'> {
  */
 export const CONFIRMATION_FACTOR = 40;
 
-/** After this multiple of the phase's steps, messages arrive in a random order. */
-const OVERDUE_FACTOR = 4;
+/**
+ * Once a property has taken this many deliveries for each of the phase's steps, their order is random.
+ * Timers do not count, so a saved run that only waits for a long timeout stays as it is.
+ */
+const OVERDUE_FACTOR = 3;
 
 /**
  * A client that waits for one kind of operation sends its usual requests in one round of this many.
@@ -117,6 +120,7 @@ export async function runLivenessPhase(
   if (down.length > 0) await cluster.apply({ do: 'partition', groups: [others, down] });
   const healed = new HealedCluster(cluster, others, phase, stopCondition);
   const stuckNode = await healed.findStuckNode();
+  cluster.hasAbandonedLoad ||= healed.load.wasTooHeavy;
   const { doubtfulSkip } = healed.longTimers;
   if (stuckNode === null && doubtfulSkip === undefined) return { hasRun: true, stuckNode };
   const needsMembers = stuckNode?.property.needsMembers === true;
@@ -165,6 +169,7 @@ class HealedCluster {
   private findPending: (() => Pending | undefined) | undefined;
   /** The steps that the earlier properties took. */
   private earlierSteps = 0;
+  private deliveryCount = 0;
   private readonly graceEndMs: number;
   private graceSteps = 0;
   private pending: Pending | undefined;
@@ -226,9 +231,8 @@ class HealedCluster {
       return { ...this.stuck('the check was cut off'), isUnconfirmed: true };
     // A run that reached the size limits early has not had the time to recover.
     if (this.steps < phase.steps) return null;
-    const awaited = this.pending?.request?.does;
-    if (awaited !== undefined)
-      return this.stuck(`no node completes a ${awaited}, although the client keeps asking each`);
+    if (this.pending?.request !== undefined)
+      return this.stuck('the client keeps asking each node in turn');
     return this.stuck(
       this.progress?.hasDecidedRequest === true
         ? 'a new request was decided, but no node applied or answered it'
@@ -257,15 +261,16 @@ class HealedCluster {
   }
 
   /** Sends a request, and lets no time pass. Returns true if the phase is then complete. */
-  private async ask(node: string): Promise<boolean> {
-    await this.cluster.apply({ do: 'propose', node, ...this.newRequest(0) });
+  private async ask(node: string, turn = 0): Promise<boolean> {
+    await this.cluster.apply({ do: 'propose', node, ...this.newRequest(turn) });
     await this.deliverMessages(MIN_HOPS_BETWEEN_TIMERS, null);
     return this.isComplete(node);
   }
 
   /** Only timers let time pass, so nodes without one get no load. Returns true if a node served. */
   private async sendLoad(): Promise<boolean> {
-    if (this.timers.length > 0) return this.load.sendRound(this.nodes, (node) => this.ask(node));
+    if (this.timers.length > 0)
+      return this.load.sendRound(this.nodes, (node, round) => this.ask(node, round));
     this.load.end();
     return false;
   }
@@ -283,7 +288,8 @@ class HealedCluster {
   }
 
   private get stepLimit(): number {
-    const { stepsPerAction } = this.properties[0]!;
+    // Nodes that exchange no message are not working off a backlog.
+    const stepsPerAction = this.load.isOn ? 0 : this.properties[0]!.stepsPerAction;
     const limit = CONFIRMATION_FACTOR * this.phase.steps + stepsPerAction * this.firstStep;
     return (
       limit + Math.max(this.earlierSteps, Math.min(this.graceSteps, LEASE_GRACE.stepLimits * limit))
@@ -373,11 +379,12 @@ class HealedCluster {
     for (let hop = 0; hop < hops && cluster.inFlightCount > 0; hop++) {
       if (this.steps > SETTLING_STEPS && (this.isServing() || this.startsAfresh)) return;
       for (let left = cluster.inFlightCount; left > 0 && this.mayContinue; left--) {
-        const isOverdue = this.steps >= OVERDUE_FACTOR * this.phase.steps;
+        const isOverdue = this.deliveryCount >= OVERDUE_FACTOR * this.phase.steps;
         const message = isOverdue ? this.order.atRandom() : this.order.inTurn(favouredNode);
         const arrives = this.nodes.includes(message.from) && this.nodes.includes(message.to);
         const outcome = cluster.applyToMessage(arrives ? 'deliver' : 'drop', message);
         if (outcome instanceof Promise) await outcome;
+        if (arrives) this.deliveryCount++;
         this.load.noteMessage(message, arrives);
       }
     }
@@ -419,6 +426,7 @@ class HealedCluster {
     while (this.pending === undefined && properties.length > 1) {
       properties.shift();
       this.earlierSteps = this.steps;
+      this.deliveryCount = 0;
       this.findPending = properties[0]!.watch?.(phase, cluster, nodes);
       this.pending = this.findPending?.();
       this.startsAfresh = phase.version !== undefined && this.pending?.request !== undefined;

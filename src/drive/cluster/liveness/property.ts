@@ -45,6 +45,8 @@ export interface LivenessProperty {
   /** The share of the usual steps that a trial's phase gets, and the work for all trials. */
   readonly shrinking: { readonly phaseShare: number; readonly maxSteps: number };
   readonly problem: (laggard: Laggard | undefined) => string;
+  /** The kind of operation that it waits for, if not any request. */
+  readonly operation?: string;
   /** Labels the steps of the phase that a report shows. */
   readonly stepsLabel: string;
   /** `isIdleFromStart` is true if the nodes did nothing in a run without faults. */

@@ -94,7 +94,7 @@ test.each<Design>([{ tickMs: 0 }, { repeatsRequests: true }])(
   async (design) => {
     const stuck = { ...design, timeoutTicks: Infinity };
     const { cluster } = await check(stuck, true);
-    expect(cluster.hasExcusedStall).toBe(true);
+    expect([cluster.hasExcusedStall, cluster.hasAbandonedLoad]).toEqual([true, true]);
     expect(cluster.performedActions.length).toBeLessThan(10_000);
     expect((await check(stuck, false)).stuckNode).not.toBeNull();
   },

@@ -16,12 +16,12 @@ const MAX_WORK = { atFirst: 200, perCountedStep: 20 };
 const MAX_BACKLOG = 100;
 
 export class SteadyLoad {
+  wasTooHeavy = false;
   private start: { readonly step: number; readonly ms: number } | undefined;
   private lastRoundMs: number | undefined;
   private requestCount = 0;
   /** The steps of the requests, and the messages to unreachable nodes, which may repeat them. */
   private ownSteps = 0;
-  private wasTooHeavy = false;
   /** Set once the load has ended. */
   private totalSteps: number | undefined;
 
@@ -44,18 +44,19 @@ export class SteadyLoad {
   /** Sends a request to each node, unless no time has passed. Returns true once `send` does. */
   async sendRound(
     nodes: readonly string[],
-    send: (node: string) => Promise<boolean>,
+    send: (node: string, round: number) => Promise<boolean>,
   ): Promise<boolean> {
     const { nowMs, performedActions } = this.cluster;
     this.start ??= { step: performedActions.length, ms: nowMs };
     this.endIfTooHeavy();
     if (nowMs === this.lastRoundMs) return false;
     this.lastRoundMs = nowMs;
+    const round = this.requestCount / nodes.length;
     for (const node of nodes) {
       if (!this.isOn) break;
       const otherSteps = performedActions.length - this.ownSteps;
       this.requestCount++;
-      if (await send(node)) return true;
+      if (await send(node, round)) return true;
       this.ownSteps = performedActions.length - otherSteps;
     }
     return false;

@@ -186,7 +186,8 @@ function findingOfRun(
     };
   }
   if (failureKind === 'stuck') {
-    const { node, steps, reason, laggard } = run.stuckNode!;
+    const { node, steps, reason, laggard, property } = run.stuckNode!;
+    const { operation } = property;
     return {
       ...commonFields,
       rule: 'stuck',
@@ -196,9 +197,11 @@ function findingOfRun(
       lastActions: performedActions.slice(actions.length - 1).slice(-MAX_LAST_ACTIONS),
       because: [],
       check: [],
-      sentence: sentenceOf('stuck'),
-      expected: 'a decision',
-      got: `no request completed in ${steps} steps: ${reason}`,
+      sentence: operation
+        ? 'Once all faults have ended, some node must complete each kind of operation.'
+        : sentenceOf('stuck'),
+      expected: operation ? `a completed ${operation}` : 'a decision',
+      got: `no ${operation ?? 'request'} completed in ${steps} steps: ${reason}`,
       ...(laggard && describeLag(laggard, performedActions.slice(-steps))),
     };
   }

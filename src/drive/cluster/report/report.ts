@@ -634,8 +634,9 @@ function suggestNextSteps(
     if (stuckNode === null) return [];
     const isIdle = stuckNode.steps < harness.options.quietSteps;
     return [
-      stuckNode.isUnderLoad === true && LOAD_ADVICE,
-      stuckNode.property.advice(isIdle && actions.length === 1),
+      stuckNode.isUnderLoad
+        ? LOAD_ADVICE
+        : stuckNode.property.advice(isIdle && actions.length === 1),
       !isIdle && harness.hosts.hello.clocks !== undefined && LONG_LEASE_ADVICE,
     ].filter((advice) => advice !== false);
   });

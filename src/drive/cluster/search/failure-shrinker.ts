@@ -190,9 +190,11 @@ export class FailureShrinker {
     const { actions, cluster } = failure.run;
     const { load, ...withoutLoad } = actions.at(-1) as LivenessCheck;
     const { down = [], sudden: _, ...withoutOutage } = withoutLoad;
-    if (down.length === 0 || harness.options.shrinkRuns === 0) return failure;
+    const mayShrink = down.length > 0 && harness.options.shrinkRuns > 0;
+    // The advice depends on whether the load is needed, so that is tried even without shrinking.
+    const checks = [...(mayShrink ? [withoutOutage] : []), ...(load ? [withoutLoad] : [])];
     const target = withinGroup(targetFor(failure), failure, this.groupOf);
-    for (const check of load ? [withoutOutage, withoutLoad] : [withoutOutage]) {
+    for (const check of checks) {
       if (harness.options.isLate()) break;
       const simpler = [...actions.slice(0, -1), check];
       const run = await harness.run(simpler, 'consensus', true, cluster.setup);

@@ -40,4 +40,8 @@ export const OUTAGES_UNDER_LOAD: Part = {
       };
     },
   }),
+  listUntested: ({ reached }) => [
+    reached.hasAbandonedLoad === true &&
+      'lasting load in some outages (it caused too many steps, and was ended early)',
+  ],
 };
