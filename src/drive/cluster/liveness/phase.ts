@@ -204,8 +204,7 @@ class HealedCluster {
     let ignoredCount = 0;
     for (let attempt = 0; this.mayContinue; attempt++) {
       if (cluster.nowMs < this.graceEndMs) this.graceSteps = this.steps;
-      if (this.startsAfresh) attempt = ignoredCount = 0;
-      this.startsAfresh = false;
+      if (this.takeFreshStart()) attempt = ignoredCount = 0;
       // A log receives each request twice, to test retries. Each write to a register is unique.
       if (attempt % 2 === 0 || cluster.profile.hasMutableValue || this.pending?.request)
         request = this.newRequest(attempt);
@@ -238,6 +237,12 @@ class HealedCluster {
         ? 'a new request was decided, but no node applied or answered it'
         : 'the nodes stay busy, but complete none of the requests that the client keeps sending',
     );
+  }
+
+  private takeFreshStart(): boolean {
+    const { startsAfresh } = this;
+    this.startsAfresh = false;
+    return startsAfresh;
   }
 
   /** Only timers would otherwise let a lease end. Returns true if a request completed first. */
