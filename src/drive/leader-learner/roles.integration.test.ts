@@ -130,7 +130,8 @@ describe('leader suite: state carried over from earlier ballots', () => {
     bored: [2, 'accept-takes-highest-vote', 6],
     impatient: [3, 'accept-takes-highest-vote', 9],
     hasty: [2, 'accept-has-quorum', 6],
-    counting: [2, 'ballot-owned', 5],
+    // A request, a timeout into a foreign ballot, and two promises bring that ballot's second value.
+    counting: [2, 'one-value-per-ballot', 4],
   };
 
   test.each(
@@ -142,6 +143,7 @@ describe('leader suite: state carried over from earlier ballots', () => {
     const report = await driveLeader(module(), length);
     expect(report).toMatchObject({ verdict: 'unsafe', consequence: { property: 'Agreement' } });
     expect(report.proof ?? report.symptom).toMatchObject({ rule });
+    if (id === 'counting') expect(report.symptom).toMatchObject({ rule: 'ballot-owned' });
     expect((report.proof ?? report.symptom)?.inputs).toHaveLength(inputCount);
   });
 
