@@ -80,7 +80,8 @@ describe('checking files in threads', () => {
       for await (const source of traceSources(paths))
         expected.push(...(await collectAll(checkLocally(source))));
       expect(expected.filter(({ kind }) => kind === 'misread')).toHaveLength(2);
-      expect(expected.filter(({ kind }) => kind === 'judged')).toHaveLength(21);
+      // One of the 20 files is nonsense, and a file is read once however often it is named.
+      expect(expected.filter(({ kind }) => kind === 'judged')).toHaveLength(19);
       for (const threads of [1, 3])
         expect(
           await collectAll(checkInThreads(traceSources(paths), task, threads, checkLocally)),
