@@ -69,7 +69,11 @@ type JoinedPart = PartInRun & { readonly name: string };
 const joinParts = (harness: ClusterHarness, id: RunId): JoinedPart[] =>
   partsOf(id).flatMap((part) => {
     const { name } = part;
-    const joined = part.join(new RandomChoices(harness.options.seed, streamOf(name, id)), harness);
+    const joined = part.join(
+      new RandomChoices(harness.options.seed, streamOf(name, id)),
+      harness,
+      id,
+    );
     return joined === undefined ? [] : { ...joined, name };
   });
 

@@ -45,7 +45,8 @@ test(
   'a search names the load that keeps a leader from being replaced',
   { tags: 'long' },
   async () => {
-    const options = { runs: 12, schedules: 0, shrinkRuns: 3, quietSteps: 100 };
+    // With this seed, so short a search has an outage under load.
+    const options = { seed: 2, runs: 34, schedules: 0, shrinkRuns: 3, quietSteps: 100 };
     const report = await driveClusterModule(ticking(true), 'nodes', options);
     expect(report.verdict).toBe('deviates');
     expect(report.summary).toContain('unreachable and clients keep sending');

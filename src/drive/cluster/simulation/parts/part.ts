@@ -6,6 +6,7 @@ import type { ClusterHarness, Outage } from '../../harness.js';
 import type { NodeHosts } from '../../hosts.js';
 import type { Simulation } from '../policies/policy.js';
 import type { Script } from '../policies/stage.js';
+import type { RunId } from '../run-id.js';
 
 export interface Part {
   /** Names its random stream, and its count in a report. */
@@ -14,7 +15,7 @@ export interface Part {
   readonly since: number;
   readonly until?: number;
   /** Returns undefined if this run goes without it. */
-  join(random: RandomChoices, harness: ClusterHarness): PartInRun | undefined;
+  join(random: RandomChoices, harness: ClusterHarness, id: RunId): PartInRun | undefined;
   /** Says what it could not test, and why. */
   listUntested?(result: TestResult): (string | false)[];
 }

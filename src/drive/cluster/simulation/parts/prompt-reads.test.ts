@@ -5,6 +5,7 @@ import type { NodeModule } from '../../../adapter/module/node.js';
 import { UNWATCHED } from '../../timer-roles.js';
 import { Clients, SCRIPTED_CLIENTS } from '../clients.js';
 import { Network } from '../network.js';
+import { parseRunNumber } from '../run-id.js';
 import { NodeTime } from '../node-time.js';
 import { PROMPT_READS } from './prompt-reads.js';
 
@@ -35,7 +36,10 @@ describe.each(['multi', 'register'] as const)('under the profile %s', (profile) 
     const network = new Network(cluster, random, new NodeTime(cluster, UNWATCHED), () => false);
     const limits = { proposals: 100, values: 100 };
     const clients = new Clients(harness, network, random.pickEach(SCRIPTED_CLIENTS), limits);
-    PROMPT_READS.join(random, harness)!.start!({ harness, network, clients }, false);
+    PROMPT_READS.join(random, harness, parseRunNumber())!.start!(
+      { harness, network, clients },
+      false,
+    );
     return {
       write: async (node: string) => {
         const does = profile === 'register' && { does: 'write' as const };

@@ -6,6 +6,7 @@ import type { DriveLinks } from '../../../../trace/wire/wire.js';
 import { createPlainNetwork } from '../../search/plain-network.js';
 import type { Simulation } from '../policies/policy.js';
 import { ALL_WAVES, Waves } from '../policies/waves.js';
+import { parseRunNumber } from '../run-id.js';
 import { RELEASES_AFTER_CATCH_UP } from './stale-messages.js';
 
 /** n1's proposal is held, and n5 decides another value with `voters`. Returns what n2 then received. */
@@ -14,7 +15,10 @@ async function overtake(voters: string[], links: DriveLinks = {}) {
   const cluster = await harness.createCluster();
   const network = createPlainNetwork(harness, cluster);
   const random = Object.assign(new RandomChoices(1, 0), { chance: () => true, pick: () => 'n2' });
-  RELEASES_AFTER_CATCH_UP.join(random, harness)!.start!({ network } as Simulation, false);
+  RELEASES_AFTER_CATCH_UP.join(random, harness, parseRunNumber())!.start!(
+    { network } as Simulation,
+    false,
+  );
   const waves = new Waves(network);
   await network.perform({ do: 'propose', node: 'n1', value: 'x' });
   await waves.spread(['n1', 'n2', 'n3'], 2);
