@@ -53,6 +53,24 @@ const COUNTERS = `({ max = 3, sum = Infinity, name = 'Bounded' } = {}) => ({
 const counters = ['--module', write('counters.mjs', `export default ${COUNTERS};`)];
 
 describe('explore --module', () => {
+  it('finds the violation of a property that hides the failure of a saved structuredClone', async () => {
+    write(
+      'copy.mjs',
+      `const clone = structuredClone;
+      export function copy(value) { try { return clone(value); } catch { return {}; } }`,
+    );
+    const file = write(
+      'copying.mjs',
+      `import { copy } from './copy.mjs';
+      import { nodeProtocol } from 'paxcheck/model';
+      export default nodeProtocol({
+        nodes: { counters: { names: ['c'], initial: 0, steps: { up: (n) => (n < 4 ? { state: n + 1 } : []) } } },
+        properties: [{ name: 'NeverFour', kind: 'state', holds: ({ nodes }) => copy(nodes.counters).c !== 4 }],
+      });`,
+    );
+    expect(await exploreJson(['--module', file])).toMatchObject({ status: 1, verdict: 'unsafe' });
+  });
+
   it.each([
     ['async.mts', `const make: unknown = ${COUNTERS};\nexport default async () => make();`],
     ['named.js', `console.log('not in the report');\nexport const model = (${COUNTERS})();`],

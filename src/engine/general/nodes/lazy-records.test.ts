@@ -46,6 +46,8 @@ function orNull(read: () => unknown): unknown {
   }
 }
 
+const savedClone = structuredClone;
+
 const alikeIn = (read: (value: object) => unknown) => (value: object, other: object) =>
   JSON.stringify(read(value)) === JSON.stringify(read(other));
 
@@ -69,6 +71,8 @@ describe.each<[string, (value: object, other: object) => boolean]>([
   ['structuredClone', alikeIn(structuredClone)],
   ['structuredClone in a try block', alikeIn((value) => orNull(() => structuredClone(value)))],
   ['serialize', alikeIn((value) => deserialize(serialize(value)))],
+  ['a saved structuredClone in a try block', alikeIn((value) => orNull(() => savedClone(value)))],
+  ['serialize in a try block', alikeIn((value) => orNull(() => deserialize(serialize(value))))],
   ['isDeepStrictEqual', isDeepStrictEqual],
   ['an assertion', (value, other) => orNull(() => deepStrictEqual(value, other)) !== null],
 ])('every search finds the violation of a property that uses %s', (_, areAlike) => {
@@ -115,6 +119,14 @@ it.each([0, Infinity])(
     expect(structuredClone).toBe(clone);
   },
 );
+
+it('leaves the results and errors of native copies as they are', () => {
+  const buffer = new ArrayBuffer(8);
+  expect(structuredClone(buffer, { transfer: [buffer] }).byteLength).toBe(8);
+  expect(buffer.byteLength).toBe(0);
+  expect(() => structuredClone(Symbol())).toThrow(DOMException);
+  expect(() => serialize(Symbol())).toThrow(/not be cloned/);
+});
 
 it('reports a clone that fails on plain data too', () => {
   const model = modelWith(

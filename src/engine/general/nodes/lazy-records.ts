@@ -31,22 +31,32 @@ export const REFUSING_TRAPS: ProxyHandler<ProxyTarget> = {
   preventExtensions: refuseProxy,
 };
 
-const nativeClone = structuredClone;
+/** A native copy of a proxy fails without calling a trap. The function behaves as before. */
+function countFailuresOf(owner: object, name: string): void {
+  const watched = new Proxy(Reflect.get(owner, name) as () => unknown, {
+    apply(copy, self, args): unknown {
+      try {
+        return Reflect.apply(copy, self, args);
+      } catch (error) {
+        refusalCount++;
+        throw error;
+      }
+    },
+  });
+  Reflect.set(owner, name, watched);
+}
 
-const watchedClone: typeof structuredClone = (value, options) => {
-  try {
-    return nativeClone(value, options);
-  } catch {
-    return refuseProxy();
-  }
-};
+/** A browser has no `process`, and some test environments have no `structuredClone`. */
+const runtime: Partial<Pick<typeof globalThis, 'process' | 'structuredClone'>> = globalThis;
+const serializer = runtime.process?.getBuiltinModule('node:v8').Serializer.prototype;
+
+// This cannot wait for a search, because a model may save the function when it loads.
+if (runtime.structuredClone !== undefined) countFailuresOf(runtime, 'structuredClone');
+if (serializer !== undefined) countFailuresOf(serializer, 'writeValue');
 
 /** Returns undefined if the evaluation has refused a proxy. */
 export function tryOnProxies(evaluate: () => boolean): boolean | undefined {
   const countBefore = refusalCount;
-  const clone = structuredClone;
-  // Cloning a proxy fails without calling a trap, and the property may catch the exception.
-  globalThis.structuredClone = watchedClone;
   try {
     const answer = evaluate();
     return refusalCount === countBefore ? answer : undefined;
@@ -54,8 +64,6 @@ export function tryOnProxies(evaluate: () => boolean): boolean | undefined {
     const isFailedClone = error instanceof Error && error.message.includes('could not be cloned');
     if (refusalCount === countBefore && !isFailedClone) throw error;
     return undefined;
-  } finally {
-    globalThis.structuredClone = clone;
   }
 }
 
