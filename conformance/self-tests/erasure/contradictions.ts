@@ -106,8 +106,17 @@ const promiseOmitsVote: PairTest = (vote, promise, { decides, stamp }) =>
       promise.last[1] === 0
     : reportedBallot(promise, vote.slot) < vote.ballot!);
 
+/** A copy is no vote, so a promise may leave it out (spec/synod.md, "Stored entries"). */
+const mayOmitCopy: PairTest = (entry, _, profile) =>
+  profile.events
+    .slice(0, profile.events.indexOf(entry))
+    .some(
+      (promise) =>
+        voteViolatesPromise(promise, entry, profile) && mayBeCopy(promise, entry, profile),
+    );
+
 const promiseHidesVote: PairTest = (...pair) =>
-  promiseOmitsVote(...pair) && !mayFollowSilentTrim(...pair);
+  promiseOmitsVote(...pair) && !mayFollowSilentTrim(...pair) && !mayOmitCopy(...pair);
 
 const restartForgetsPromise: PairTest = (promise, { kind, at, promised = Infinity }) =>
   promise.kind === 'promise' &&

@@ -41,6 +41,13 @@ describe('a stored decision [promise-kept]', () => {
   describe.each(
     Object.entries({
       'below a promise': [...DECIDED_X, ...CAMPAIGN, ...COPY],
+      'that a later promise leaves out': [
+        ...DECIDED_X,
+        ...CAMPAIGN,
+        ...COPY,
+        'n3 prepare 5',
+        'n1 promise 5',
+      ],
       'in place of a higher vote': [...DECIDED_X, ...ADOPTS_X, ...COPY, ...REPORT],
       'under ballot 0': [
         ...DECIDED_X,
