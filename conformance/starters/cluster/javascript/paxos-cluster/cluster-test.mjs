@@ -18,7 +18,7 @@ process.chdir(fileURLToPath(new URL('..', import.meta.url)));
 function drive(options) {
   const command = `${PAXCHECK} drive --role cluster --strict ${options} -- node "${MAIN}"`;
   const { status, stdout, stderr } = spawnSync(command, { shell: true, encoding: 'utf8' });
-  if (status !== 0) throw new Error(stdout + stderr);
+  if (status !== 0) throw new Error(stderr + stdout);
 }
 
 for (const name of existsSync(SCHEDULES) ? readdirSync(SCHEDULES) : []) {

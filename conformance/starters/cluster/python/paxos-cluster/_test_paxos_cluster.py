@@ -38,7 +38,7 @@ def drive(*options: str) -> None:
         check=False,
     )
     if result.returncode != 0:
-        pytest.fail(result.stdout + result.stderr, pytrace=False)
+        pytest.fail(result.stderr + result.stdout, pytrace=False)
 
 
 @pytest.mark.parametrize("schedule", SCHEDULES, ids=[path.name for path in SCHEDULES])

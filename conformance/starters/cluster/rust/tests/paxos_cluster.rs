@@ -57,7 +57,7 @@ fn drive(options: &str, schedule: &str, node: &str) {
             .output()
     };
     let output = output.expect("cannot start a shell to run paxcheck");
-    let report = [output.stdout, output.stderr].concat();
+    let report = [output.stderr, output.stdout].concat();
     let report = String::from_utf8_lossy(&report);
     assert!(output.status.success(), "{}:\n{}", schedule, report);
 }
