@@ -36,6 +36,22 @@ async function compareWithChecker(file: VectorFile, faultSeed: number): Promise<
   return failures[0]?.rule ?? 'none';
 }
 
+it('the checker blames a vote below a promise, even for the value of a trimmed slot', () => {
+  const vote = { slot: 1, ballot: 1, value: 'x' };
+  const exchanges = [
+    {
+      input: { command: 'deliver', message: { kind: 'prepare', ballot: 2 } },
+      outputs: [{ kind: 'promise', ballot: 2, votes: [] }],
+    },
+    { input: { command: 'trim', upto: 1 }, outputs: [] },
+    {
+      input: { command: 'deliver', message: { kind: 'accept', ...vote } },
+      outputs: [{ kind: 'accepted', ...vote }],
+    },
+  ];
+  expect(firstViolationIn(loadShipped('multi-acceptor').init, exchanges)).toBe(2);
+});
+
 const ROLES = [
   {
     name: 'acceptor',

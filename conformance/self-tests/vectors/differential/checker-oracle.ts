@@ -153,12 +153,14 @@ export function traceOfExchanges(init: Message, exchanges: readonly Exchange[]):
     exchanges.map(({ input }) => input),
   );
   for (const exchange of exchanges) builder.addExchange(exchange);
+  // A vector's `accepted` is a message. At a learner, the checker could take it for a stored decision.
+  const rolesOf = (id: string): ['acceptor'] | ['acceptor', 'learner'] =>
+    builder.entries.some(({ event }) => event.at === id && event.kind === 'decided')
+      ? ['acceptor', 'learner']
+      : ['acceptor'];
   const nodes: TraceHeader['nodes'] = [
     { id: RIVAL, roles: ['leader'] },
-    ...(init.nodes as string[]).map((id) => ({
-      id,
-      roles: ['acceptor', 'learner'] as ['acceptor', 'learner'],
-    })),
+    ...(init.nodes as string[]).map((id) => ({ id, roles: rolesOf(id) })),
   ];
   if (init.role === 'leader' || init.role === 'learner')
     nodes.push({ id: String(init.node), roles: [init.role] });
