@@ -1,0 +1,192 @@
+import { deepStrictEqual } from 'node:assert';
+import { format, inspect, isDeepStrictEqual } from 'node:util';
+import { deserialize, serialize } from 'node:v8';
+import { MessageChannel, receiveMessageOnPort } from 'node:worker_threads';
+import { beforeAll, describe, expect, it } from 'vitest';
+import { nodeProtocol } from '../../../../model/nodes/node-protocol.js';
+import type { NodeState } from '../../../../model/nodes/types.js';
+import { runToCompletion } from '../../search-limits.js';
+import { exploreProtocol } from '../protocol.js';
+import { walkProtocol } from '../random/random-walk.js';
+import { watchNativeCopies } from './native-copies.nodejs.js';
+
+type Locals = { counters: { count: number }; listeners: null };
+type State = NodeState<Locals, number>;
+
+const modelWith = (
+  holds: (state: State, step?: object) => boolean,
+  kind: 'state' | 'step' = 'state',
+) =>
+  nodeProtocol<Locals, number>({
+    nodes: {
+      counters: {
+        names: ['c'],
+        initial: { count: 0 },
+        steps: {
+          up: ({ count }) =>
+            count < 4 ? { state: { count: count + 1 }, send: { to: 'l', message: count } } : [],
+        },
+      },
+      listeners: { names: ['l'], initial: null, receive: () => [] },
+    },
+    properties: [{ name: 'Safe', kind, holds }],
+  });
+
+const plain = modelWith(() => true);
+const stepAfter = (count: number): ReturnType<typeof plain.next>[number] =>
+  plain.next(count === 0 ? plain.initial : stepAfter(count - 1).next)[0]!;
+/** Always a new one, because some properties freeze it. */
+const lastStep = () => stepAfter(3);
+
+const walk = (model: typeof plain) =>
+  runToCompletion(walkProtocol(model, { runs: 1, depth: 9, seed: 1 }));
+
+function orNull(read: () => unknown): unknown {
+  try {
+    return read();
+  } catch {
+    return null;
+  }
+}
+
+let savedClone = structuredClone;
+
+function copyThroughPort(value: object): unknown {
+  const { port1, port2 } = new MessageChannel();
+  try {
+    port1.postMessage(value);
+    return receiveMessageOnPort(port2)!.message;
+  } finally {
+    port1.close();
+  }
+}
+
+const alikeIn = (read: (value: object) => unknown) => (value: object, other: object) =>
+  JSON.stringify(read(value)) === JSON.stringify(read(other));
+
+describe.each([
+  ['in the library', () => undefined],
+  ['in a command', watchNativeCopies],
+])('%s', (_, start) => {
+  beforeAll(() => {
+    const stop = start();
+    savedClone = structuredClone;
+    return stop;
+  });
+
+  describe.each<[string, (value: object, other: object) => boolean]>([
+    ['inspect', alikeIn((value) => inspect(value, { depth: null }))],
+    [
+      'inspect without hooks',
+      alikeIn((value) => inspect(value, { depth: null, customInspect: false })),
+    ],
+    ['inspect in a try block', alikeIn((value) => orNull(() => inspect(value, { depth: null })))],
+    ['format', alikeIn((value) => format('%s %o', value, value))],
+    ['descriptors', alikeIn(Object.getOwnPropertyDescriptors)],
+    [
+      'own keys',
+      alikeIn((value) =>
+        Reflect.ownKeys(value).map((key): unknown => key in value && Reflect.get(value, key)),
+      ),
+    ],
+    ['a spread', alikeIn((value) => ({ ...value }))],
+    ['freeze', alikeIn(Object.freeze)],
+    ['structuredClone', alikeIn(structuredClone)],
+    ['structuredClone in a try block', alikeIn((value) => orNull(() => structuredClone(value)))],
+    ['serialize', alikeIn((value) => deserialize(serialize(value)))],
+    ['a saved structuredClone in a try block', alikeIn((value) => orNull(() => savedClone(value)))],
+    ['serialize in a try block', alikeIn((value) => orNull(() => deserialize(serialize(value))))],
+    ['a message port in a try block', alikeIn((value) => orNull(() => copyThroughPort(value)))],
+    [
+      'inspect after a copy in one try block',
+      alikeIn((value) =>
+        orNull(() => [Object.keys(savedClone(value)), inspect(value, { depth: null })]),
+      ),
+    ],
+    ['isDeepStrictEqual', isDeepStrictEqual],
+    ['an assertion', (value, other) => orNull(() => deepStrictEqual(value, other)) !== null],
+  ])('every search finds the violation of a property that uses %s', (_, areAlike) => {
+    it.each<[string, (state: State) => object]>([
+      ['the state', (state) => state],
+      ['the nodes', ({ nodes }) => nodes],
+      ['a group', ({ nodes }) => nodes.counters],
+      ['a local state', ({ nodes }) => nodes.counters.c!],
+      ['the inboxes', ({ inboxes }) => inboxes],
+    ])('on %s', (_, partOf) => {
+      const holds = (state: State): boolean => !areAlike(partOf(state), partOf(lastStep().next));
+      // This one needs plain data only late, which then changes the order of its reads.
+      const holdsEarly = (state: State): boolean =>
+        state.crashes + state.nodes.counters.c!.count < 3 || holds(state);
+      for (const model of [modelWith(holds), modelWith(holdsEarly)]) {
+        for (const result of [
+          exploreProtocol(model),
+          exploreProtocol(model, { reduce: true }),
+          walk(model),
+        ])
+          expect(result.properties[0]!.run?.transitions).toHaveLength(4);
+        const onSets = exploreProtocol(model, { reduce: true, setsAfter: 0, maxStates: 1 });
+        expect(onSets.reduction).toMatchObject({ violatedBeyondLimit: 'Safe' });
+      }
+    });
+
+    it('on a step', () => {
+      const model = modelWith((_, step) => !areAlike(step!, lastStep()), 'step');
+      for (const result of [exploreProtocol(model), walk(model)])
+        expect(result.properties[0]!.run?.transitions).toHaveLength(4);
+    });
+  });
+
+  it.each([0, Infinity])(
+    'a property that clones the nodes reads no inbox (sets after %d states)',
+    (setsAfter) => {
+      const clone = structuredClone;
+      const model = modelWith(({ nodes }) => structuredClone(nodes).counters.c!.count < 5);
+      expect(exploreProtocol(model, { reduce: true, setsAfter })).toMatchObject({
+        verdict: 'conforms',
+        // The counter has no `receive`.
+        reduction: { wholeInboxes: expect.not.arrayContaining(['l']) as unknown },
+      });
+      expect(structuredClone).toBe(clone);
+    },
+  );
+
+  it('leaves the results and errors of native copies as they are', () => {
+    const buffer = new ArrayBuffer(8);
+    expect(structuredClone(buffer, { transfer: [buffer] }).byteLength).toBe(8);
+    expect(buffer.byteLength).toBe(0);
+    expect(() => structuredClone(Symbol())).toThrow(DOMException);
+    expect(() => serialize(Symbol())).toThrow(/not be cloned/);
+  });
+
+  it('reports a clone that fails on plain data too', () => {
+    const model = modelWith(
+      ({ nodes }) => nodes.counters.c!.count < 3 || structuredClone(() => true)(),
+    );
+    expect(() => exploreProtocol(model, { reduce: true, setsAfter: 0 })).toThrow(/not be cloned/);
+    expect(() => walk(model)).toThrow(/not be cloned/);
+  });
+
+  it('finds the violation if the fallback for a failed copy reads the same fields', () => {
+    const model = modelWith(({ nodes: { counters } }) => {
+      try {
+        return savedClone(counters).c!.count < 4;
+      } catch {
+        return counters.c !== undefined;
+      }
+    });
+    expect(exploreProtocol(model).verdict).toBe('unsafe');
+  });
+
+  it('refuses a modification that a second evaluation would undo', () => {
+    const model = () =>
+      modelWith(({ nodes }) => {
+        const counter = nodes.counters.c!;
+        if (Math.abs(counter.count) === 4) counter.count *= -1;
+        return true;
+      });
+    const onSets = { reduce: true, setsAfter: 0, maxStates: 1 };
+    expect(() => exploreProtocol(model())).toThrow(/modified its input/);
+    expect(() => exploreProtocol(model(), onSets)).toThrow(/modified its input/);
+    expect(() => walk(model())).toThrow(/modified its input/);
+  });
+});
