@@ -25,6 +25,9 @@ export class EffectLists {
   /** Sparse, because each beginning of a result's sequence has an id too. */
   readonly lists: (readonly NumberedEffect[] | undefined)[] = [[]];
   private readonly extended = new PairMap();
+  /** The latest result's numbers. Few results are new, and only those need objects. */
+  private readonly spelled: number[] = [];
+  private spelledCount = 0;
 
   constructor(
     private readonly cluster: Cluster,
@@ -42,28 +45,22 @@ export class EffectLists {
     current: number = ABSENT,
     mayRecur = false,
   ): number {
+    if (effects.length === 0) return NO_EFFECTS;
     const { indexByName, nodes } = this.cluster;
     const locals = this.locals[node]!;
     const from = nodes[node]!.name;
     const currentState = current === ABSENT ? undefined : locals.values[current];
-    const numbered: NumberedEffect[] = [];
     let id = NO_EFFECTS;
+    this.spelledCount = 0;
     for (const { local: state, sent } of effects) {
       const local = state === currentState ? current : idIn(locals, state, mayRecur);
       id = this.extend(id, local, LOCAL_TAG);
-      const sends: NumberedEffect['sends'][number][] = [];
       for (const { to, message } of sent) {
-        const envelope = idIn(this.envelopes, { from, message }, mayRecur);
-        id = this.extend(id, envelope, ENVELOPE_TAG);
-        for (const name of to) {
-          const receiver = indexByName.get(name)!;
-          id = this.extend(id, receiver, RECEIVER_TAG);
-          sends.push({ receiver, envelope });
-        }
+        id = this.extend(id, idIn(this.envelopes, { from, message }, mayRecur), ENVELOPE_TAG);
+        for (const name of to) id = this.extend(id, indexByName.get(name)!, RECEIVER_TAG);
       }
-      numbered.push({ local, sent, sends });
     }
-    this.lists[id] ??= numbered;
+    this.lists[id] ??= this.numbered(effects);
     return id;
   }
 
@@ -83,7 +80,23 @@ export class EffectLists {
     return texts.size === otherTexts.size && [...texts].every((text) => otherTexts.has(text));
   }
 
+  /** Takes the result that has just been spelled. */
+  private numbered(effects: readonly Effect[]): NumberedEffect[] {
+    let position = 0;
+    const next = (): number => this.spelled[position++]!;
+    return effects.map(({ sent }) => {
+      const local = next();
+      const sends: NumberedEffect['sends'][number][] = [];
+      for (const { to } of sent) {
+        const envelope = next();
+        sends.push(...to.map(() => ({ receiver: next(), envelope })));
+      }
+      return { local, sent, sends };
+    });
+  }
+
   private extend(prefix: number, value: number, tag: number): number {
+    this.spelled[this.spelledCount++] = value;
     const symbol = 4 * value + tag;
     const known = this.extended.get(prefix, symbol);
     if (known !== ABSENT) return known;

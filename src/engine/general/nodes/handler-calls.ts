@@ -28,6 +28,7 @@ interface Handler {
   readonly node: number;
   readonly subject: string;
   readonly takesInbox: boolean;
+  hasReadInbox: boolean;
   run(local: unknown): Effect[];
   /** The id of the effects for a local state and the id of the argument, or `NOT_READ`. */
   readonly results: PairMap;
@@ -54,7 +55,6 @@ export class HandlerCalls implements CallLog {
   private readonly steps: Map<string, Handler>[];
   private readonly receivers: Handler[];
   private readonly restarts: Handler[];
-  private readonly inboxReaders = new Set<Handler>();
   /** Returns the running handler's inbox or envelope. */
   private readArgument: () => unknown = refuseNewRead;
 
@@ -73,7 +73,15 @@ export class HandlerCalls implements CallLog {
     ): Handler => {
       const subject = `${title} of ${cluster.nodes[node]!.name}`;
       const id = this.handlers.length;
-      return (this.handlers[id] = { id, node, subject, takesInbox, run, results: new PairMap() });
+      return (this.handlers[id] = {
+        id,
+        node,
+        subject,
+        takesInbox,
+        hasReadInbox: false,
+        run,
+        results: new PairMap(),
+      });
     };
     const readInbox = (): Inbox => this.readArgument() as Inbox;
     const readEnvelope = (): NodeEnvelope<unknown> => this.readArgument() as NodeEnvelope<unknown>;
@@ -182,7 +190,7 @@ export class HandlerCalls implements CallLog {
   }
 
   hasReadInbox(node: number, name: string): boolean {
-    return this.inboxReaders.has(this.steps[node]!.get(name)!);
+    return this.steps[node]!.get(name)!.hasReadInbox;
   }
 
   get callCount(): number {
@@ -254,7 +262,7 @@ export class HandlerCalls implements CallLog {
     if (isSampled) inboxes.assertIntact(subject);
     const id = this.effects.idOf(node, result, local, isForSets && hasReadInbox && !isSampled);
     // Only one view has this local state and inbox, and the view keeps its own moves.
-    if (hasReadInbox) this.inboxReaders.add(handler);
+    if (hasReadInbox) handler.hasReadInbox = true;
     else handler.results.add(local, argument, id);
     this.calls.push(handler.id, local, argument, id);
     return this.effects.lists[id]!;

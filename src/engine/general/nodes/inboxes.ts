@@ -48,10 +48,9 @@ export class InboxIds {
   private readonly places = new PairMap();
   /** Scratch space for the envelopes that follow a new one. */
   private readonly displaced: number[] = [];
-  /** The arrays that the running step or property has read, each with a copy of its contents. */
+  /** The arrays that the running step or property has read are the first `loanCount`. */
   private readonly loans: Loan[] = [];
-  /** A node's steps read the same inbox one after the other. */
-  private latest = { id: EMPTY_INBOX, inbox: [] as Inbox };
+  private loanCount = 0;
   private integrityChecks = 0;
 
   constructor(
@@ -172,19 +171,18 @@ export class InboxIds {
 
   /** Returns the inbox for the model's code. Call `assertIntact` when that code has returned. */
   lend(id: number): Inbox {
-    const loan = this.loans.find((other) => other.id === id);
-    if (loan !== undefined) return loan.inbox;
-    if (this.latest.id !== id) this.latest = { id, inbox: this.valueOf(id) };
-    const original = this.latest.inbox;
-    const inbox = original.slice();
-    this.loans.push({ id, inbox, original });
-    return inbox;
+    const { loans } = this;
+    for (let index = 0; index < this.loanCount; index++)
+      if (loans[index]!.id === id) return loans[index]!.inbox;
+    // A node's steps read the same inbox one after the other.
+    const earlier = loans.at(this.loanCount);
+    const original = earlier?.id === id ? earlier.original : this.valueOf(id);
+    return (loans[this.loanCount++] = { id, inbox: original.slice(), original }).inbox;
   }
 
   /** Checks the inboxes that were lent since the last call. */
   assertIntact(culprit: string): void {
-    for (let loan = this.loans.pop(); loan !== undefined; loan = this.loans.pop())
-      this.assertLoanIntact(loan, culprit);
+    while (this.loanCount > 0) this.assertLoanIntact(this.loans[--this.loanCount]!, culprit);
   }
 
   argumentOf(id: number): Argument {

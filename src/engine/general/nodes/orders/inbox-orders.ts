@@ -50,11 +50,12 @@ function inChannelOrder(original: Inbox, reordered: Inbox): Inbox {
 
 const isLongInbox = ({ isInbox, parts }: Argument): boolean => isInbox === true && parts.length > 1;
 
-function inboxReadersOf(log: CallLog): number[] {
-  const indices: number[] = [];
-  for (let index = 0; index < log.callCount; index++)
-    if (log.readsInbox(index)) indices.push(index);
-  return indices;
+function inboxReadersOf(log: CallLog): Int32Array {
+  const indices = new Int32Array(log.callCount);
+  let count = 0;
+  for (let index = 0; index < indices.length; index++)
+    if (log.readsInbox(index)) indices[count++] = index;
+  return indices.subarray(0, count);
 }
 
 const describe = (inbox: Inbox): string =>

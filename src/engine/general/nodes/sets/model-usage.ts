@@ -116,7 +116,8 @@ export class ModelUsage {
         const dropped = deadMessages.droppedIn(node, local);
         if (this.usages[node]!.has(local)) watchHandlers(local, () => []);
         for (const id of [...received, ...dropped]) watchHandlers(local, () => [id]);
-        for (const inbox of readInboxes) watchHandlers(local, () => inboxes.envelopeIdsOf(inbox));
+        if (watch.lacksDroppedField(node, values[local]))
+          for (const inbox of readInboxes) watchHandlers(local, () => inboxes.envelopeIdsOf(inbox));
         if (restarted !== undefined) for (const id of dropped) watchHandlers(restarted, () => [id]);
       }
     }
