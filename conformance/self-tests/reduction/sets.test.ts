@@ -186,6 +186,50 @@ describe.each(['property', 'step'])('if a %s depends on the order of keys', (rea
   });
 });
 
+describe('a pass that has dropped a live message', () => {
+  /** "lock" seems dead until the door is open. The violation needs "enter" to overtake it. */
+  const door = (network: NodeNetwork, lock: () => string) =>
+    nodeProtocol<{ doors: string; callers: number }, string>({
+      network,
+      nodes: {
+        doors: {
+          names: ['d'],
+          initial: 'closed',
+          receive(state, message) {
+            if (message === 'open' && state === 'closed') return { state: 'open' };
+            if (message === 'lock' && state === 'open') return { state: lock() };
+            return message === 'enter' && state !== 'locked' ? { state: 'entered' } : [];
+          },
+        },
+        callers: {
+          names: ['c'],
+          initial: 0,
+          steps: {
+            wake: (phase) => (phase === 0 ? { state: 1 } : []),
+            call: (phase) =>
+              phase === 1
+                ? {
+                    state: 2,
+                    send: ['open', 'lock', 'enter'].map((message) => ({ to: 'd', message })),
+                  }
+                : [],
+          },
+        },
+      },
+      properties: [
+        { name: 'Safe', kind: 'state', holds: ({ nodes }) => nodes.doors.d !== 'entered' },
+      ],
+    });
+
+  it('names no violation on a FIFO network', () => {
+    expect(verdictOf(door({}, () => 'locked'))).toBe('conforms');
+  });
+
+  it('ends the sets at a violation on any other, before a second pass delivers that message', () => {
+    expect(verdictOf(door({ reordering: true }, () => expect.unreachable()))).toBe('unsafe');
+  });
+});
+
 it('sets name an exception that lies beyond the limit', () => {
   const receive = (): never => {
     throw new Error('out of order');

@@ -3,6 +3,7 @@
  * works in passes. conformance/self-tests/reduction/sets.test.ts compares the two.
  */
 import type { Cluster } from '../../../../../model/nodes/cluster.js';
+import { isFifo } from '../../../../../model/nodes/network.js';
 import type { Coverage } from '../../coverage/coverage.js';
 import type { FieldUse } from '../../fields/missing-fields.js';
 import type { OrderFindings } from '../../frontier.js';
@@ -126,7 +127,8 @@ export class SetSearch {
       if (deadMessages.isRefuted) {
         refutedAt ??= meter.work;
         if (meter.work > REFUTED_GROWTH * refutedAt) throw new PassOutdated();
-      } else if (meter.work > CHECK_GROWTH * checkedAt) {
+      }
+      if (meter.work > CHECK_GROWTH * checkedAt && hasOnlyRealStates(pass)) {
         const violation = yield* findViolation(checks, saturation.reachedSoFar());
         if (violation !== undefined) return violation;
         checkedAt = meter.work;
@@ -135,9 +137,9 @@ export class SetSearch {
     }
     const states = slice.value;
     this.reachedCount = Math.max(this.reachedCount, pass.diagrams.roughSizeOf(states));
-    if (deadMessages.isRefuted) throw new PassOutdated();
-    const violation = yield* findViolation(checks, states);
+    const violation = hasOnlyRealStates(pass) ? yield* findViolation(checks, states) : undefined;
     if (violation !== undefined) return violation;
+    if (deadMessages.isRefuted) throw new PassOutdated();
     for (const check of checks) yield* check.search(states);
     return yield* this.conclude(pass, checks, states);
   }
@@ -194,6 +196,10 @@ export class SetSearch {
     }
   }
 }
+
+/** A live message that was dropped might just be slow, unless those behind it must wait for it. */
+const hasOnlyRealStates = ({ deadMessages, cluster }: Pass): boolean =>
+  !deadMessages.isRefuted || !isFifo(cluster.network);
 
 const isViolated = ({ property, isFound }: SetProperty): boolean =>
   property.kind === 'state' && isFound;
