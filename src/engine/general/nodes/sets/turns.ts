@@ -5,6 +5,8 @@ import { isFatal, ModelError } from '../../model-error.js';
 import type { GeneralSearch, GeneralSearchOptions } from '../../search.js';
 import type { NodeFrontier } from '../node-frontier.js';
 import type { ClusterProperty } from '../properties.js';
+import { budgetFor } from './budget.js';
+import type { Budget } from './budget.js';
 import { SetSearch } from './set-search.js';
 import type { SetResult } from './set-search.js';
 import { COSTS } from './work.js';
@@ -12,14 +14,6 @@ import { COSTS } from './work.js';
 /** A smaller search ends before sets could gain much, and gives witnesses and full statistics. */
 const MIN_STATES = 20_000;
 const STATES_PER_TURN = 2_000;
-/** Sets may always do this share of the ordinary search's work. */
-const FREE_SHARE = 0.1;
-/** They may also do this share of the work that it would need for the states that they have reached. */
-const EARNED_SHARE = 0.5;
-/** Even then they do only this multiple of its work, because it may be about to find a violation. */
-const MAX_SHARE = 8;
-/** Most violations are shallow, so that multiple is reached only after this much ordinary work. */
-const RAMP_WORK = 4_500_000;
 /** Diagrams are never freed. Beyond the first size, they are kept only while they earn their work. */
 const MAX_FREE_BYTES = 2 ** 27;
 const MAX_BYTES = 2 ** 31;
@@ -86,10 +80,7 @@ export class Turns {
     }
   }
 
-  private budgetOf({ reachedCount }: SetSearch): {
-    readonly free: number;
-    readonly earned: number;
-  } {
+  private budgetOf({ reachedCount }: SetSearch): Budget {
     if (this.options.setsAfter !== undefined) return { free: 0, earned: Infinity };
     const { mergesRenamings, memoSize, views } = this.frontier;
     const ordinaryWork =
@@ -97,18 +88,8 @@ export class Turns {
       memoSize * COSTS.view +
       (views.calls.callCount - this.callsOfSets) * COSTS.call;
     const lead = reachedCount / (mergesRenamings ? classSizeOf(this.cluster) : 1) / this.visitCount;
-    // A handler's new input is a view that the ordinary search would have to learn too.
-    const spared = Math.max(lead * ordinaryWork, this.callsOfSets * (COSTS.call + COSTS.view));
-    // A low state limit must not end the search before the sets have had their full share.
-    const progress = Math.max(
-      ordinaryWork / RAMP_WORK,
-      this.visitCount / (this.options.maxStates ?? Infinity),
-    );
-    const maxShare = MAX_SHARE * Math.min(1, progress) ** 2;
-    return {
-      free: FREE_SHARE * ordinaryWork,
-      earned: Math.min(maxShare * ordinaryWork, EARNED_SHARE * spared),
-    };
+    const limitUsed = this.visitCount / (this.options.maxStates ?? Infinity);
+    return budgetFor({ ordinaryWork, lead, callsOfSets: this.callsOfSets, limitUsed });
   }
 
   /** Returns true if the sets have ended. */

@@ -7,7 +7,7 @@ export const COSTS = {
   /** Translating a handler's result, or an inbox, for the sets. */
   translation: 30,
   /** Running a handler or a property. */
-  call: 50,
+  call: 30,
   /** The ordinary search visits states, or classes under symmetry, and learns the moves of views. */
   state: 30,
   class: 80,
