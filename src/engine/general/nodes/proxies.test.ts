@@ -177,6 +177,18 @@ describe.each([
     expect(exploreProtocol(model).verdict).toBe('unsafe');
   });
 
+  it('still drops messages if a property caches its answers', () => {
+    const answers = new Map<number, boolean>();
+    const model = modelWith((state) => {
+      const { count } = state.nodes.counters.c!;
+      if (!answers.has(count)) answers.set(count, state.nodes.counters.c!.count < 5);
+      return answers.get(count)!;
+    });
+    expect(exploreProtocol(model, { reduce: true }).reduction).toMatchObject({
+      wholeInboxes: ['c'],
+    });
+  });
+
   it('refuses a modification that a second evaluation would undo', () => {
     const model = () =>
       modelWith(({ nodes }) => {

@@ -1,6 +1,5 @@
 /** Looks in sets of states for a violation of an invariant, or a witness of a possibility. */
 import { randomBelow, randomSequence } from '../../../../base/random.js';
-import { ModelError } from '../../model-error.js';
 import { evaluate, notDeterministic, stepTo } from '../../properties.js';
 import type { CallLog, RecordedCall } from '../orders/recorded-call.js';
 import { MAX_KEPT_EVALUATIONS } from '../properties.js';
@@ -160,7 +159,6 @@ export class SetProperty implements CallLog {
       if (!isRepeated || this.answerFor(() => values, crashes) === answer) return answer;
       throw notDeterministic(`${this.subject} behaved differently on equal values`);
     } catch (error) {
-      if (error instanceof ModelError && error.code === 'STATE_MODIFIED') throw error;
       if (this.hasLeftScope) return undefined;
       if (!hasProxy) throw error;
       this.scope.makePlainer();
