@@ -6,7 +6,6 @@ import { clusterBehind } from '../../../model/nodes/node-protocol.js';
 import type { Protocol } from '../../../model/protocol.js';
 import type { FailureListener } from '../../engine/general/model-error.js';
 import { ModelError } from '../../engine/general/model-error.js';
-import { watchNativeCopies } from '../../engine/general/nodes/native-copies.nodejs.js';
 import { failureContextLines } from '../../report/explore/general/failure-context.js';
 import { moduleModel } from '../../report/explore/general/module-report.js';
 import { withStuckStates } from '../../report/explore/general/recovery-report.js';
@@ -176,7 +175,6 @@ export async function loadProtocol(
   file: string,
   params: Fields,
 ): Promise<Protocol<unknown, unknown>> {
-  watchNativeCopies();
   const exported = selectExport(await importModule(file));
   const protocol = asProtocol(
     await (typeof exported === 'function'

@@ -12,13 +12,7 @@ import {
   MAX_FIELDS,
   wholeOf,
 } from './inputs.js';
-import {
-  ProxyTarget,
-  refuseProxy,
-  unlistedProxy,
-  REFUSING_TRAPS,
-  tryOnProxies,
-} from './proxies.js';
+import { ProxyTarget, refuseProxy, REFUSING_TRAPS, tryOnProxies } from './lazy-records.js';
 import { ReadTree } from './read-tree.js';
 import type { NumberedInputs } from './read-tree.js';
 import { ABSENT } from '../tables.js';
@@ -159,7 +153,7 @@ export class FieldMemo implements NumberedInputs {
       reads.add(isLocal ? input | (SHAPE << FIELD_SHIFT) : input);
       if (!isLocal || !isRecord(value)) return value;
       if (!proxies.has(input))
-        proxies.set(input, unlistedProxy(new Watched(input, value, reads), this.traps));
+        proxies.set(input, new Proxy(new Watched(input, value, reads), this.traps));
       return proxies.get(input);
     };
   }

@@ -1,5 +1,71 @@
-/** Makes the records of a state, whose fields are computed only when a property reads them. */
-import { countRead, isRepeating, ProxyTarget, refuseProxy, REFUSING_TRAPS } from './proxies.js';
+/**
+ * Proxies tell which parts of a state a property reads. They behave like plain data, except in native
+ * code such as `inspect` and `structuredClone`. Such a use *refuses* the proxy and voids the
+ * evaluation. lazy-records.test.ts tries each way of reading a state in each kind of search.
+ */
+
+let refusalCount = 0;
+
+/** The count tells what has happened, because the property may catch the exception. */
+export function refuseProxy(): never {
+  refusalCount++;
+  throw new Error('The property needs plain data, so it will be evaluated again.');
+}
+
+/** Node's `inspect` bypasses the traps, but reads the target's tag whatever its options are. */
+export class ProxyTarget {
+  get [Symbol.toStringTag](): never {
+    return refuseProxy();
+  }
+}
+
+/** The traps of a proxy that supports only `get`. */
+export const REFUSING_TRAPS: ProxyHandler<ProxyTarget> = {
+  getPrototypeOf: () => Object.prototype,
+  has: refuseProxy,
+  ownKeys: refuseProxy,
+  getOwnPropertyDescriptor: refuseProxy,
+  set: refuseProxy,
+  deleteProperty: refuseProxy,
+  defineProperty: refuseProxy,
+  preventExtensions: refuseProxy,
+};
+
+/** A native copy of a proxy fails without calling a trap. The function behaves as before. */
+function countFailuresOf(owner: object, name: string): void {
+  const watched = new Proxy(Reflect.get(owner, name) as () => unknown, {
+    apply(copy, self, args): unknown {
+      try {
+        return Reflect.apply(copy, self, args);
+      } catch (error) {
+        refusalCount++;
+        throw error;
+      }
+    },
+  });
+  Reflect.set(owner, name, watched);
+}
+
+/** A browser has no `process`, and some test environments have no `structuredClone`. */
+const runtime: Partial<Pick<typeof globalThis, 'process' | 'structuredClone'>> = globalThis;
+const serializer = runtime.process?.getBuiltinModule('node:v8').Serializer.prototype;
+
+// This cannot wait for a search, because a model may save the function when it loads.
+if (runtime.structuredClone !== undefined) countFailuresOf(runtime, 'structuredClone');
+if (serializer !== undefined) countFailuresOf(serializer, 'writeValue');
+
+/** Returns undefined if the evaluation has refused a proxy. */
+export function tryOnProxies(evaluate: () => boolean): boolean | undefined {
+  const countBefore = refusalCount;
+  try {
+    const answer = evaluate();
+    return refusalCount === countBefore ? answer : undefined;
+  } catch (error) {
+    const isFailedClone = error instanceof Error && error.message.includes('could not be cloned');
+    if (refusalCount === countBefore && !isFailedClone) throw error;
+    return undefined;
+  }
+}
 
 /**
  * A property's *plainness* says which records of its state are plain objects. It rises with each
@@ -28,14 +94,10 @@ class RecordTarget<C> extends ProxyTarget {
 export function recordMaker<C>(fields: Fields<C>): (context: C, isPlain: boolean) => unknown {
   const keys = Object.keys(Object.fromEntries(fields));
   const indices = new Map<string | symbol, number>(fields.map(([key], index) => [key, index]));
-  const valueOf = ({ values, context }: RecordTarget<C>, key: string | symbol): unknown => {
+  const get = ({ values, context }: RecordTarget<C>, key: string | symbol): unknown => {
     const index = indices.get(key);
     if (index === undefined) return Reflect.get({}, key);
     return (values[index] ??= fields[index]![1](context));
-  };
-  const get = (target: RecordTarget<C>, key: string | symbol): unknown => {
-    if (indices.has(key)) countRead();
-    return valueOf(target, key);
   };
   const traps: ProxyHandler<RecordTarget<C>> = {
     ...REFUSING_TRAPS,
@@ -44,22 +106,13 @@ export function recordMaker<C>(fields: Fields<C>): (context: C, isPlain: boolean
     ownKeys: () => keys,
     getOwnPropertyDescriptor: (target, key) =>
       indices.has(key)
-        ? { value: valueOf(target, key), writable: true, enumerable: true, configurable: true }
+        ? { value: get(target, key), writable: true, enumerable: true, configurable: true }
         : undefined,
     set: (_, key) => !indices.has(key) && refuseProxy(),
     deleteProperty: (_, key) => !indices.has(key),
   };
-  const withGetters = (target: RecordTarget<C>): object => {
-    const record = {};
-    for (const key of keys)
-      Object.defineProperty(record, key, { get: () => get(target, key), enumerable: true });
-    return record;
-  };
   return (context, isPlain) => {
-    if (!isPlain) {
-      const target = new RecordTarget(context, fields.length);
-      return isRepeating() ? withGetters(target) : new Proxy(target, traps);
-    }
+    if (!isPlain) return new Proxy(new RecordTarget(context, fields.length), traps);
     const record: Record<string, unknown> = {};
     for (const [key, read] of fields) record[key] = read(context);
     return record;

@@ -3,9 +3,8 @@ import type { Cluster } from '../../../../../model/nodes/cluster.js';
 import type { ClusterState } from '../../../../../model/nodes/exchanges.js';
 import type { NodeAction } from '../../../../../model/nodes/types.js';
 import { evaluate } from '../../properties.js';
-import { PLAIN, recordMaker } from '../lazy-records.js';
+import { PLAIN, recordMaker, tryOnProxies } from '../lazy-records.js';
 import type { ClusterProperty } from '../properties.js';
-import { tryOnProxies } from '../proxies.js';
 import type { CachedState } from './cached-state.js';
 
 export class WalkedProperty {
@@ -44,16 +43,10 @@ export class WalkedProperty {
     const isOfStep = this.property.kind === 'step';
     const isPlain = this.plainness === PLAIN.everything;
     this.readGroups = [];
-    const evaluateOnce = (): boolean => {
-      const next = this.makeState(state, isPlain) as ClusterState;
-      const before = isOfStep ? (this.makeState(source, isPlain) as ClusterState) : next;
-      return evaluate(this.property, before, { action, next });
-    };
-    const assertIntact = (): void => {
-      state.assertIntact(true);
-      if (isOfStep) source.assertIntact(true);
-    };
-    const holds = isPlain ? evaluateOnce() : tryOnProxies(evaluateOnce, assertIntact);
+    const next = this.makeState(state, isPlain) as ClusterState;
+    const before = isOfStep ? (this.makeState(source, isPlain) as ClusterState) : next;
+    const evaluateOnce = (): boolean => evaluate(this.property, before, { action, next });
+    const holds = isPlain ? evaluateOnce() : tryOnProxies(evaluateOnce);
     if (holds === undefined) {
       this.plainness++;
       return this.evaluate(source, action, state);

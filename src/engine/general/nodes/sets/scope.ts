@@ -7,8 +7,7 @@ import type { Cluster } from '../../../../../model/nodes/cluster.js';
 import type { ClusterState } from '../../../../../model/nodes/exchanges.js';
 import { isRecord } from '../../fields/place.js';
 import { textOf } from '../field-memo.js';
-import { recordMaker } from '../lazy-records.js';
-import { ProxyTarget, refuseProxy, unlistedProxy, REFUSING_TRAPS } from '../proxies.js';
+import { ProxyTarget, recordMaker, REFUSING_TRAPS } from '../lazy-records.js';
 
 export interface Input {
   readonly kind: 'local' | 'inbox';
@@ -40,7 +39,7 @@ export class Scope {
     const fields = this.fieldsByGroup.get(group)!;
     if (kind === 'inbox' || fields === 'all' || !isRecord(value)) return value;
     const readAll = (): never => this.widen(() => this.fieldsByGroup.set(group, 'all'));
-    return unlistedProxy(new ProxyTarget(), {
+    return new Proxy(new ProxyTarget(), {
       ...REFUSING_TRAPS,
       // Unlike a refusal, these leave the other groups as they are.
       has: readAll,
@@ -131,9 +130,10 @@ export class Scope {
     return this.cluster.nodes.flatMap((node, index) => (node.group === group ? [index] : []));
   }
 
+  /** The version tells what has happened, because the property may catch the exception. */
   private widen(change: () => unknown): never {
     change();
     this.version++;
-    return refuseProxy();
+    throw new Error('The property reads more than before, so it will be evaluated again.');
   }
 }

@@ -1,10 +1,10 @@
 /** Looks in sets of states for a violation of an invariant, or a witness of a possibility. */
 import { randomBelow, randomSequence } from '../../../../base/random.js';
 import { evaluate, notDeterministic, stepTo } from '../../properties.js';
+import { tryOnProxies } from '../lazy-records.js';
 import type { CallLog, RecordedCall } from '../orders/recorded-call.js';
 import { MAX_KEPT_EVALUATIONS } from '../properties.js';
 import type { ClusterProperty } from '../properties.js';
-import { tryOnProxies } from '../proxies.js';
 import type { Diagram } from './diagrams.js';
 import { CRASH_LEVEL } from './layout.js';
 import type { Pass } from './pass.js';
@@ -95,7 +95,7 @@ export class SetProperty implements CallLog {
       args: inputs.map(({ kind, node }, position) =>
         (kind === 'local' ? locals[node]! : inboxes).argumentOf(ids[position]!),
       ),
-      hasSameResult: (values) => this.answerFor(() => this.fenced(values), crashes) === answer,
+      hasSameResult: (values) => this.answerFor(this.fenced(values), crashes) === answer,
     };
   }
 
@@ -130,13 +130,10 @@ export class SetProperty implements CallLog {
         ? memo.locals[node]!.values[ids[position]!]
         : memo.inboxes.lend(ids[position]!),
     );
-    const assertIntact = (): void => {
-      for (const [position, { kind, node }] of inputs.entries())
-        if (kind === 'local') memo.locals[node]!.assertIntact(ids[position]!, this.subject);
-      memo.inboxes.assertIntact(this.subject);
-    };
-    const answer = this.confirmedAnswerFor(values, crashes, assertIntact);
-    assertIntact();
+    const answer = this.confirmedAnswerFor(values, crashes);
+    for (const [position, { kind, node }] of inputs.entries())
+      if (kind === 'local') memo.locals[node]!.assertIntact(ids[position]!, this.subject);
+    memo.inboxes.assertIntact(this.subject);
     if (answer === undefined || this.hasLeftScope) return undefined;
     usage.noteEvaluation(this.index, () => this.scope.paddedState(values, crashes));
     this.keep({ ids, crashes, answer });
@@ -144,19 +141,15 @@ export class SetProperty implements CallLog {
   }
 
   /** An answer on proxies counts only if the plain values give it too. */
-  private confirmedAnswerFor(
-    values: readonly unknown[],
-    crashes: number,
-    assertIntact: () => void,
-  ): boolean | undefined {
-    const hasProxy = this.fenced(values).some((value, position) => value !== values[position]);
+  private confirmedAnswerFor(values: readonly unknown[], crashes: number): boolean | undefined {
+    const fenced = this.fenced(values);
+    const hasProxy = fenced.some((value, position) => value !== values[position]);
     const count = this.evaluationCount;
     const isRepeated = hasProxy || count < SAMPLE_INTERVAL || count % SAMPLE_INTERVAL === 0;
     try {
-      const answer = this.answerFor(() => this.fenced(values), crashes, assertIntact);
-      assertIntact();
+      const answer = this.answerFor(fenced, crashes);
       if (this.hasLeftScope) return undefined;
-      if (!isRepeated || this.answerFor(() => values, crashes) === answer) return answer;
+      if (!isRepeated || this.answerFor(values, crashes) === answer) return answer;
       throw notDeterministic(`${this.subject} behaved differently on equal values`);
     } catch (error) {
       if (this.hasLeftScope) return undefined;
@@ -172,17 +165,11 @@ export class SetProperty implements CallLog {
     );
   }
 
-  private answerFor(
-    makeValues: () => readonly unknown[],
-    crashes: number,
-    beforeRepeat?: () => void,
-  ): boolean | undefined {
+  private answerFor(values: readonly unknown[], crashes: number): boolean | undefined {
     this.pass.meter.work += COSTS.call;
-    const evaluateOnce = (): boolean => {
-      const state = this.projection.makeState(makeValues(), crashes);
-      return evaluate(this.property, state, stepTo(state));
-    };
-    const answer = tryOnProxies(evaluateOnce, beforeRepeat);
+    const state = this.projection.makeState(values, crashes);
+    const evaluateOnce = (): boolean => evaluate(this.property, state, stepTo(state));
+    const answer = tryOnProxies(evaluateOnce);
     if (answer !== undefined || this.hasLeftScope) return answer;
     return this.scope.makePlainer() ? undefined : evaluateOnce();
   }
