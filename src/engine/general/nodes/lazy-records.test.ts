@@ -1,6 +1,7 @@
 import { deepStrictEqual } from 'node:assert';
 import { format, inspect, isDeepStrictEqual } from 'node:util';
 import { deserialize, serialize } from 'node:v8';
+import { MessageChannel, receiveMessageOnPort } from 'node:worker_threads';
 import { describe, expect, it } from 'vitest';
 import { nodeProtocol } from '../../../../model/nodes/node-protocol.js';
 import type { NodeState } from '../../../../model/nodes/types.js';
@@ -48,6 +49,16 @@ function orNull(read: () => unknown): unknown {
 
 const savedClone = structuredClone;
 
+function copyThroughPort(value: object): unknown {
+  const { port1, port2 } = new MessageChannel();
+  try {
+    port1.postMessage(value);
+    return receiveMessageOnPort(port2)!.message;
+  } finally {
+    port1.close();
+  }
+}
+
 const alikeIn = (read: (value: object) => unknown) => (value: object, other: object) =>
   JSON.stringify(read(value)) === JSON.stringify(read(other));
 
@@ -73,6 +84,11 @@ describe.each<[string, (value: object, other: object) => boolean]>([
   ['serialize', alikeIn((value) => deserialize(serialize(value)))],
   ['a saved structuredClone in a try block', alikeIn((value) => orNull(() => savedClone(value)))],
   ['serialize in a try block', alikeIn((value) => orNull(() => deserialize(serialize(value))))],
+  ['a message port in a try block', alikeIn((value) => orNull(() => copyThroughPort(value)))],
+  [
+    'a copy that nothing watches',
+    alikeIn((detail) => new PerformanceMark('copy', { detail }).detail),
+  ],
   ['isDeepStrictEqual', isDeepStrictEqual],
   ['an assertion', (value, other) => orNull(() => deepStrictEqual(value, other)) !== null],
 ])('every search finds the violation of a property that uses %s', (_, areAlike) => {

@@ -47,12 +47,15 @@ function countFailuresOf(owner: object, name: string): void {
 }
 
 /** A browser has no `process`, and some test environments have no `structuredClone`. */
-const runtime: Partial<Pick<typeof globalThis, 'process' | 'structuredClone'>> = globalThis;
+const runtime: Partial<Pick<typeof globalThis, 'process' | 'structuredClone' | 'MessagePort'>> =
+  globalThis;
 const serializer = runtime.process?.getBuiltinModule('node:v8').Serializer.prototype;
 
 // This cannot wait for a search, because a model may save the function when it loads.
 if (runtime.structuredClone !== undefined) countFailuresOf(runtime, 'structuredClone');
 if (serializer !== undefined) countFailuresOf(serializer, 'writeValue');
+if (runtime.MessagePort !== undefined)
+  countFailuresOf(runtime.MessagePort.prototype, 'postMessage');
 
 /** Returns undefined if the evaluation has refused a proxy. */
 export function tryOnProxies(evaluate: () => boolean): boolean | undefined {
