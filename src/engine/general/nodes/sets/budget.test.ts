@@ -13,7 +13,7 @@ function shareAfter(states: number, changes: Partial<Standing> = {}): number {
 
 it('adds a quarter to a long search, however far ahead the sets are', () => {
   expect(shareAfter(5e6)).toBe(0.25);
-  expect(shareAfter(1e9, { callsOfSets: 1e9, limitUsed: 1 })).toBe(0.25);
+  expect(shareAfter(1e9, { callsOfSets: 1e9, limitUsed: 0.9 })).toBe(0.25);
 });
 
 it('adds a tenth if the sets are behind', () => {
@@ -23,5 +23,5 @@ it('adds a tenth if the sets are behind', () => {
 it('gives a head start once no shallow violation is found, or at the state limit', () => {
   expect(shareAfter(20_000)).toBeLessThan(0.5);
   expect(shareAfter(150_000)).toBe(8);
-  expect(shareAfter(20_000, { limitUsed: 1 })).toBe(8);
+  for (const states of [2e4, 2e7]) expect(shareAfter(states, { limitUsed: 1 })).toBe(8);
 });

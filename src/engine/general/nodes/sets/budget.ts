@@ -17,7 +17,7 @@ export interface Standing {
   /** The sets have reached this many times the states of the ordinary search. */
   readonly lead: number;
   readonly callsOfSets: number;
-  /** The share of its state limit that the ordinary search has used. */
+  /** The share of its state limit that the ordinary search may have used by the sets' next turn. */
   readonly limitUsed: number;
 }
 
@@ -30,9 +30,10 @@ export interface Budget {
 export function budgetFor({ ordinaryWork, lead, callsOfSets, limitUsed }: Standing): Budget {
   // A handler's new input is a view that the ordinary search would have to learn too.
   const spared = Math.max(lead * ordinaryWork, callsOfSets * (COSTS.call + COSTS.view));
-  // A low state limit must not end the search before the sets have had their full multiple.
+  // The state limit must not end the search before the sets have had their full multiple.
   const ramp = Math.min(1, Math.max(ordinaryWork / RAMP_WORK, limitUsed)) ** 2;
-  const headStart = Math.min(HEAD_START.work, HEAD_START.multiple * ramp * ordinaryWork);
+  const maxWork = limitUsed < 1 ? HEAD_START.work : Infinity;
+  const headStart = Math.min(maxWork, HEAD_START.multiple * ramp * ordinaryWork);
   const ceiling = Math.max(headStart, MAX_SHARE * ordinaryWork);
   return { free: FREE_SHARE * ordinaryWork, earned: Math.min(ceiling, EARNED_SHARE * spared) };
 }

@@ -88,7 +88,9 @@ export class Turns {
       memoSize * COSTS.view +
       (views.calls.callCount - this.callsOfSets) * COSTS.call;
     const lead = reachedCount / (mergesRenamings ? classSizeOf(this.cluster) : 1) / this.visitCount;
-    const limitUsed = this.visitCount / (this.options.maxStates ?? Infinity);
+    // A turn of the ordinary search runs a little beyond its states.
+    const limitUsed =
+      (this.visitCount + 2 * STATES_PER_TURN) / (this.options.maxStates ?? Infinity);
     return budgetFor({ ordinaryWork, lead, callsOfSets: this.callsOfSets, limitUsed });
   }
 
