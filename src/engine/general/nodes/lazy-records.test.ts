@@ -85,10 +85,7 @@ describe.each<[string, (value: object, other: object) => boolean]>([
   ['a saved structuredClone in a try block', alikeIn((value) => orNull(() => savedClone(value)))],
   ['serialize in a try block', alikeIn((value) => orNull(() => deserialize(serialize(value))))],
   ['a message port in a try block', alikeIn((value) => orNull(() => copyThroughPort(value)))],
-  [
-    'a copy that nothing watches',
-    alikeIn((detail) => new PerformanceMark('copy', { detail }).detail),
-  ],
+  ['a copy that nothing watches', alikeIn((detail) => performance.mark('copy', { detail }).detail)],
   ['isDeepStrictEqual', isDeepStrictEqual],
   ['an assertion', (value, other) => orNull(() => deepStrictEqual(value, other)) !== null],
 ])('every search finds the violation of a property that uses %s', (_, areAlike) => {
