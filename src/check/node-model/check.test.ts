@@ -421,17 +421,17 @@ describe('invariants', () => {
   });
 
   it('shows a step invariant the inboxes before and after the step', async () => {
-    const lengths: string[] = [];
+    const lengths = new Set<string>();
     const properties: Model['properties'] = [
       {
         name: 'Spy',
         kind: 'step',
         holds: ({ inboxes }, { next }) =>
-          lengths.push(`${inboxes.a!.length} to ${next.inboxes.a!.length}`) > 0,
+          lengths.add(`${inboxes.a!.length} to ${next.inboxes.a!.length}`).size > 0,
       },
     ];
     await check({ p: [ask(1), ask(2)], a: round(2) }, { network: { loss: true }, properties });
-    expect(lengths).toEqual(['0 to 1', '1 to 2', '1 to 0']);
+    expect([...lengths]).toEqual(['0 to 1', '1 to 2', '1 to 0']);
   });
 
   it('reads a long inbox at intervals and at the end', { tags: 'long' }, async () => {

@@ -12,16 +12,14 @@ import {
   MAX_FIELDS,
   wholeOf,
 } from './inputs.js';
-import { ProxyTarget, refuseProxy, REFUSING_TRAPS, tryOnProxies } from './lazy-records.js';
 import { ReadTree } from './read-tree.js';
 import type { NumberedInputs } from './read-tree.js';
 import { ABSENT } from '../tables.js';
 import type { ValueIds } from './values.js';
+import { WatchedLocal } from './watched-local.js';
 
 /** A miss costs a second evaluation, so the memo gives up at this many more misses than hits. */
 const MAX_EXTRA_MISSES = 512;
-
-type Local = Readonly<Record<string, unknown>>;
 
 /** Also tells 0 from -0, as the property could if the local states differ in another field. */
 export function textOf(value: unknown): string {
@@ -41,17 +39,6 @@ interface Field {
   readonly ids: number[][];
 }
 
-/** The target of the proxy that stands for a local state. */
-class Watched extends ProxyTarget {
-  constructor(
-    readonly input: number,
-    readonly local: Local,
-    readonly reads: Set<number>,
-  ) {
-    super();
-  }
-}
-
 /** Returns what the property gets in place of an input's value. */
 export type Watcher = (input: number, value: unknown) => unknown;
 
@@ -62,14 +49,6 @@ export class FieldMemo implements NumberedInputs {
   private readonly extraMisses: number[];
   private readonly fields: Field[] = [];
   private readonly numberByKey = new Map<string, number>();
-  private readonly traps: ProxyHandler<Watched> = {
-    ...REFUSING_TRAPS,
-    get: ({ input, local, reads }, key) => {
-      if (typeof key === 'symbol') return refuseProxy();
-      reads.add(input | ((this.numberByKey.get(key) ?? this.numberKey(key)) << FIELD_SHIFT));
-      return local[key];
-    },
-  };
 
   constructor(
     names: readonly string[],
@@ -105,8 +84,7 @@ export class FieldMemo implements NumberedInputs {
     if (this.trees[propertyIndex] === undefined) return undefined;
     const reads = new Set<number>();
     try {
-      if (tryOnProxies(() => evaluate(this.watcherFor(reads))) !== answer)
-        this.giveUp(propertyIndex);
+      if (evaluate(this.watcherFor(propertyIndex, reads)) !== answer) this.giveUp(propertyIndex);
       // This throws if the property tells equal fields apart, as a cache by identity does.
       this.trees.at(propertyIndex)?.record(reads, answer);
     } catch {
@@ -139,26 +117,25 @@ export class FieldMemo implements NumberedInputs {
 
   /** A field that is named after a node moves in a renaming, so it counts as the whole state. */
   private numberKey(key: string): number {
-    if (key in Object.prototype) refuseProxy();
     const isWhole = this.nodeNames.has(key) || this.fields.length === MAX_FIELDS;
     const number = isWhole ? 0 : this.addField(key);
     this.numberByKey.set(key, number);
     return number;
   }
 
-  private watcherFor(reads: Set<number>): Watcher {
-    const proxies = new Map<number, unknown>();
+  private watcherFor(propertyIndex: number, reads: Set<number>): Watcher {
     return (input, value) => {
       const isLocal = (input & KIND_MASK) === LOCAL_INPUT;
       reads.add(isLocal ? input | (SHAPE << FIELD_SHIFT) : input);
       if (!isLocal || !isRecord(value)) return value;
-      if (!proxies.has(input))
-        proxies.set(input, new Proxy(new Watched(input, value, reads), this.traps));
-      return proxies.get(input);
+      return new WatchedLocal(value, (key) => {
+        if (key === undefined) this.giveUp(propertyIndex);
+        else reads.add(input | ((this.numberByKey.get(key) ?? this.numberKey(key)) << FIELD_SHIFT));
+      });
     };
   }
 
-  giveUp(propertyIndex: number): void {
+  private giveUp(propertyIndex: number): void {
     this.trees[propertyIndex] = undefined;
     this.lostCount++;
   }

@@ -2,7 +2,7 @@ import { deepStrictEqual } from 'node:assert';
 import { format, inspect, isDeepStrictEqual } from 'node:util';
 import { deserialize, serialize } from 'node:v8';
 import { MessageChannel, receiveMessageOnPort } from 'node:worker_threads';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { nodeProtocol } from '../../../../model/nodes/node-protocol.js';
 import type { NodeState } from '../../../../model/nodes/types.js';
 import { runToCompletion } from '../../search-limits.js';
@@ -39,6 +39,19 @@ const LAST_STEP = stepAfter(3);
 const walk = (model: typeof plain) =>
   runToCompletion(walkProtocol(model, { runs: 1, depth: 9, seed: 1 }));
 
+/** Each search gets a new property, whose cache is empty. */
+function expectViolation(makeProperty: () => (state: State) => boolean): void {
+  const model = () => modelWith(makeProperty());
+  for (const result of [
+    exploreProtocol(model()),
+    exploreProtocol(model(), { reduce: true }),
+    walk(model()),
+  ])
+    expect(result.properties[0]!.run?.transitions).toHaveLength(4);
+  const onSets = exploreProtocol(model(), { reduce: true, setsAfter: 0, maxStates: 1 });
+  expect(onSets.reduction).toMatchObject({ violatedBeyondLimit: 'Safe' });
+}
+
 function orNull(read: () => unknown): unknown {
   try {
     return read();
@@ -47,7 +60,27 @@ function orNull(read: () => unknown): unknown {
   }
 }
 
-const savedClone = structuredClone;
+/** Saved before the engine loads. */
+const savedClone = vi.hoisted(() => structuredClone);
+
+function cachedBy<T, R>(keyOf: (value: T) => unknown, compute: (value: T) => R) {
+  const cache = new Map<unknown, R>();
+  return (value: T): R => {
+    const key = keyOf(value);
+    if (!cache.has(key)) cache.set(key, compute(value));
+    return cache.get(key)!;
+  };
+}
+
+/** Keeps its latest argument, and compares the next one with it. */
+function cachedOnce<T, R>(compute: (value: T) => R) {
+  let latest: { value: T; result: R } | undefined;
+  return (value: T): R => {
+    if (latest === undefined || !isDeepStrictEqual(latest.value, value))
+      latest = { value, result: compute(value) };
+    return latest.result;
+  };
+}
 
 function copyThroughPort(value: object): unknown {
   const { port1, port2 } = new MessageChannel();
@@ -86,6 +119,18 @@ describe.each<[string, (value: object, other: object) => boolean]>([
   ['serialize in a try block', alikeIn((value) => orNull(() => deserialize(serialize(value))))],
   ['a message port in a try block', alikeIn((value) => orNull(() => copyThroughPort(value)))],
   ['a copy that nothing watches', alikeIn((detail) => performance.mark('copy', { detail }).detail)],
+  [
+    'performance.mark in a try block',
+    alikeIn((detail) => orNull(() => performance.mark('copy', { detail }).detail)),
+  ],
+  [
+    'inspect after a clone',
+    alikeIn((value) => orNull(() => [savedClone(value), inspect(value, { depth: null })])),
+  ],
+  [
+    'a clone after inspect',
+    alikeIn((value) => inspect(value).includes('Getter') || orNull(() => savedClone(value))),
+  ],
   ['isDeepStrictEqual', isDeepStrictEqual],
   ['an assertion', (value, other) => orNull(() => deepStrictEqual(value, other)) !== null],
 ])('every search finds the violation of a property that uses %s', (_, areAlike) => {
@@ -96,20 +141,23 @@ describe.each<[string, (value: object, other: object) => boolean]>([
     ['a local state', ({ nodes }) => nodes.counters.c!],
     ['the inboxes', ({ inboxes }) => inboxes],
   ])('on %s', (_, partOf) => {
-    const holds = (state: State): boolean => !areAlike(partOf(state), partOf(LAST_STEP.next));
+    const isSafe = (part: object): boolean => !areAlike(part, partOf(LAST_STEP.next));
+    const onPart = (holds: typeof isSafe) => (state: State) => holds(partOf(state));
+    expectViolation(() => onPart(isSafe));
     // This one needs plain data only late, which then changes the order of its reads.
-    const holdsEarly = (state: State): boolean =>
-      state.crashes + state.nodes.counters.c!.count < 3 || holds(state);
-    for (const model of [modelWith(holds), modelWith(holdsEarly)]) {
-      for (const result of [
-        exploreProtocol(model),
-        exploreProtocol(model, { reduce: true }),
-        walk(model),
-      ])
-        expect(result.properties[0]!.run?.transitions).toHaveLength(4);
-      const onSets = exploreProtocol(model, { reduce: true, setsAfter: 0, maxStates: 1 });
-      expect(onSets.reduction).toMatchObject({ violatedBeyondLimit: 'Safe' });
-    }
+    expectViolation(
+      () => (state) => state.crashes + state.nodes.counters.c!.count < 3 || isSafe(partOf(state)),
+    );
+    expectViolation(() => onPart(cachedBy(JSON.stringify, isSafe)));
+  });
+
+  it('and no other, if it caches its answers', () => {
+    const equalsItsCopy = (state: State) =>
+      areAlike(state, JSON.parse(JSON.stringify(state)) as State);
+    for (const options of [{}, { reduce: true }, { reduce: true, setsAfter: 0 }])
+      expect(
+        exploreProtocol(modelWith(cachedBy(JSON.stringify, equalsItsCopy)), options).verdict,
+      ).toBe('conforms');
   });
 
   it('on a step', () => {
@@ -122,23 +170,55 @@ describe.each<[string, (value: object, other: object) => boolean]>([
 it.each([0, Infinity])(
   'a property that clones the nodes reads no inbox (sets after %d states)',
   (setsAfter) => {
-    const clone = structuredClone;
     const model = modelWith(({ nodes }) => structuredClone(nodes).counters.c!.count < 5);
     expect(exploreProtocol(model, { reduce: true, setsAfter })).toMatchObject({
       verdict: 'conforms',
       // The counter has no `receive`.
       reduction: { wholeInboxes: expect.not.arrayContaining(['l']) as unknown },
     });
-    expect(structuredClone).toBe(clone);
+    expect(structuredClone).toBe(savedClone);
   },
 );
 
-it('leaves the results and errors of native copies as they are', () => {
-  const buffer = new ArrayBuffer(8);
-  expect(structuredClone(buffer, { transfer: [buffer] }).byteLength).toBe(8);
-  expect(buffer.byteLength).toBe(0);
-  expect(() => structuredClone(Symbol())).toThrow(DOMException);
-  expect(() => serialize(Symbol())).toThrow(/not be cloned/);
+it('ends if a property keeps its argument', () => {
+  expectViolation(() => cachedOnce(({ nodes }: State) => nodes.counters.c!.count < 4));
+});
+
+it('gives a cache by identity no object twice that it has read', () => {
+  const copy = () =>
+    cachedBy(
+      (part: object) => part,
+      (part) => JSON.stringify(orNull(() => savedClone(part))),
+    );
+  for (const partOf of [
+    (state: State) => state.nodes.counters,
+    (state: State) => state.nodes.counters.c!,
+  ])
+    expectViolation(() => {
+      const textOf = copy();
+      return (state) => !textOf(partOf(state)).includes('4');
+    });
+});
+
+it.each<[string, () => (text: string) => boolean]>([
+  [
+    'only once',
+    () => {
+      let count = 0;
+      return (text) => text === '4' && count++ === 0;
+    },
+  ],
+  ['on every other call', () => RegExp.prototype.test.bind(/4/g)],
+])('refuses a property that reports its violation %s', (_, makeTest) => {
+  const isBad = makeTest();
+  const model = modelWith(({ nodes }) => !isBad(String(nodes.counters.c!.count)));
+  expect(() => exploreProtocol(model)).toThrow(/not deterministic/);
+});
+
+it('refuses a modification that a second call would undo', () => {
+  const model = modelWith(({ inboxes }) => Array.prototype.reverse.call(inboxes.l).length < 9);
+  expect(() => exploreProtocol(model)).toThrow(/modified its input/);
+  expect(() => walk(model)).toThrow(/modified its input/);
 });
 
 it('reports a clone that fails on plain data too', () => {

@@ -1,123 +1,172 @@
 /**
- * Proxies tell which parts of a state a property reads. They behave like plain data, except in native
- * code such as `inspect` and `structuredClone`. Such a use *refuses* the proxy and voids the
- * evaluation. lazy-records.test.ts tries each way of reading a state in each kind of search.
+ * A lazy record computes a field when a property first reads it. No object can do that and also pass
+ * for plain data: `inspect` and descriptors do not call getters, and `structuredClone` fails on a
+ * proxy. A record therefore has both forms, and lazy-evaluation.ts checks one with the other.
  */
 
-let refusalCount = 0;
+/** One call of a property. What it has read is never shown again, because it may cache by identity. */
+export class Attempt {
+  /** True if the property has used a proxy for more than getting fields. */
+  isRefused = false;
 
-/** The count tells what has happened, because the property may catch the exception. */
-export function refuseProxy(): never {
-  refusalCount++;
+  constructor(readonly form: 'getters' | 'proxies') {}
+
+  show(value: unknown): unknown {
+    return value instanceof Lazy ? value.shownIn(this) : value;
+  }
+}
+
+/** Is the target of its own proxy. */
+export abstract class Lazy {
+  protected attempt!: Attempt;
+  private shown: unknown;
+
+  shownIn(attempt: Attempt): unknown {
+    if (attempt !== this.attempt) {
+      this.attempt = attempt;
+      this.shown = this.makeObject();
+    }
+    return this.shown;
+  }
+
+  /** Counts everything as read, so that the next attempt gets plain data. */
+  refuse(): object {
+    // Attempts would never end for a proxy that the property has kept, or for a field that throws.
+    if (!this.isPlain) {
+      this.readAll();
+      this.attempt.isRefused = true;
+    }
+    return this.makeObject();
+  }
+
+  /** Node's `inspect` bypasses the traps, but reads the target's tag whatever its options are. */
+  get [Symbol.toStringTag](): never {
+    return interrupt(this);
+  }
+
+  protected abstract readonly isPlain: boolean;
+  abstract get(key: string | symbol): unknown;
+  abstract has(key: string | symbol): boolean;
+  protected abstract readAll(): void;
+  protected abstract makeObject(): object;
+}
+
+function interrupt(target: Lazy): never {
+  target.refuse();
   throw new Error('The property needs plain data, so it will be evaluated again.');
 }
 
-/** Node's `inspect` bypasses the traps, but reads the target's tag whatever its options are. */
-export class ProxyTarget {
-  get [Symbol.toStringTag](): never {
-    return refuseProxy();
-  }
-}
-
-/** The traps of a proxy that supports only `get`. */
-export const REFUSING_TRAPS: ProxyHandler<ProxyTarget> = {
+export const TRAPS: ProxyHandler<Lazy> = {
+  get: (target, key) => target.get(key),
+  has: (target, key) => target.has(key),
   getPrototypeOf: () => Object.prototype,
-  has: refuseProxy,
-  ownKeys: refuseProxy,
-  getOwnPropertyDescriptor: refuseProxy,
-  set: refuseProxy,
-  deleteProperty: refuseProxy,
-  defineProperty: refuseProxy,
-  preventExtensions: refuseProxy,
+  ownKeys: (target) => Reflect.ownKeys(target.refuse()),
+  getOwnPropertyDescriptor: (target, key) =>
+    Reflect.getOwnPropertyDescriptor({ ...target.refuse() }, key),
+  set: interrupt,
+  deleteProperty: interrupt,
+  defineProperty: interrupt,
+  preventExtensions: interrupt,
 };
 
-/** A native copy of a proxy fails without calling a trap. The function behaves as before. */
-function countFailuresOf(owner: object, name: string): void {
-  const watched = new Proxy(Reflect.get(owner, name) as () => unknown, {
-    apply(copy, self, args): unknown {
-      try {
-        return Reflect.apply(copy, self, args);
-      } catch (error) {
-        refusalCount++;
-        throw error;
-      }
-    },
-  });
-  Reflect.set(owner, name, watched);
+export interface Field<C> {
+  readonly key: string;
+  /** The value of an eager field may be lazy itself. */
+  readonly read: (context: C) => unknown;
+  /** An eager field is computed before the property runs. */
+  readonly isEager?: () => boolean;
 }
 
-/** A browser has no `process`, and some test environments have no `structuredClone`. */
-const runtime: Partial<Pick<typeof globalThis, 'process' | 'structuredClone' | 'MessagePort'>> =
-  globalThis;
-const serializer = runtime.process?.getBuiltinModule('node:v8').Serializer.prototype;
+const UNREAD = Symbol();
 
-// This cannot wait for a search, because a model may save the function when it loads.
-if (runtime.structuredClone !== undefined) countFailuresOf(runtime, 'structuredClone');
-if (serializer !== undefined) countFailuresOf(serializer, 'writeValue');
-if (runtime.MessagePort !== undefined)
-  countFailuresOf(runtime.MessagePort.prototype, 'postMessage');
+export class LazyRecord<C> extends Lazy {
+  private readonly indices: ReadonlyMap<string | symbol, number>;
+  private readonly getters: readonly PropertyDescriptor[];
+  private readonly values: unknown[];
+  private context!: C;
+  private unreadCount = 0;
+  /** Is slow to create, so it is kept for as long as it has told the properties nothing. */
+  private withGetters: Record<string, unknown> | undefined;
 
-/** Returns undefined if the evaluation has refused a proxy. */
-export function tryOnProxies(evaluate: () => boolean): boolean | undefined {
-  const countBefore = refusalCount;
-  try {
-    const answer = evaluate();
-    return refusalCount === countBefore ? answer : undefined;
-  } catch (error) {
-    const isFailedClone = error instanceof Error && error.message.includes('could not be cloned');
-    if (refusalCount === countBefore && !isFailedClone) throw error;
-    return undefined;
-  }
-}
-
-/**
- * A property's *plainness* says which records of its state are plain objects. It rises with each
- * refusal, and no further, because a plain record counts as read in full.
- */
-export const PLAIN = { nothing: 0, groups: 1, nodes: 2, inboxes: 3, everything: 4 } as const;
-
-export type Fields<C> = readonly (readonly [key: string, read: (context: C) => unknown])[];
-
-class RecordTarget<C> extends ProxyTarget {
-  readonly values: unknown[];
-
-  constructor(
-    readonly context: C,
-    fieldCount: number,
-  ) {
+  constructor(private readonly fields: readonly Field<C>[]) {
     super();
-    this.values = new Array<unknown>(fieldCount);
+    this.indices = new Map(fields.map(({ key }, index) => [key, index]));
+    this.getters = fields.map((_, index) => ({
+      get: () => this.fieldAt(index),
+      enumerable: true,
+      configurable: true,
+    }));
+    this.values = fields.map(() => UNREAD);
   }
-}
 
-/**
- * Returns a function that makes records with these fields. Unless a record is plain, it computes a
- * field when that is first read. Each is a new object, because a property may cache by identity.
- */
-export function recordMaker<C>(fields: Fields<C>): (context: C, isPlain: boolean) => unknown {
-  const keys = Object.keys(Object.fromEntries(fields));
-  const indices = new Map<string | symbol, number>(fields.map(([key], index) => [key, index]));
-  const get = ({ values, context }: RecordTarget<C>, key: string | symbol): unknown => {
-    const index = indices.get(key);
-    if (index === undefined) return Reflect.get({}, key);
-    return (values[index] ??= fields[index]![1](context));
-  };
-  const traps: ProxyHandler<RecordTarget<C>> = {
-    ...REFUSING_TRAPS,
-    get,
-    has: (_, key) => indices.has(key) || key in Object.prototype,
-    ownKeys: () => keys,
-    getOwnPropertyDescriptor: (target, key) =>
-      indices.has(key)
-        ? { value: get(target, key), writable: true, enumerable: true, configurable: true }
-        : undefined,
-    set: (_, key) => !indices.has(key) && refuseProxy(),
-    deleteProperty: (_, key) => !indices.has(key),
-  };
-  return (context, isPlain) => {
-    if (!isPlain) return new Proxy(new RecordTarget(context, fields.length), traps);
-    const record: Record<string, unknown> = {};
-    for (const [key, read] of fields) record[key] = read(context);
-    return record;
-  };
+  protected get isPlain(): boolean {
+    return this.unreadCount === 0;
+  }
+
+  private get isUntouched(): boolean {
+    return this.unreadCount === this.fields.length;
+  }
+
+  /** Prepares the record for another evaluation. */
+  reset(context: C): this {
+    const { fields, values } = this;
+    this.context = context;
+    if (this.isUntouched) return this;
+    this.withGetters = undefined;
+    this.unreadCount = 0;
+    for (let index = 0; index < fields.length; index++) {
+      const { read, isEager } = fields[index]!;
+      values[index] = isEager?.() === true ? read(context) : UNREAD;
+      if (values[index] === UNREAD) this.unreadCount++;
+    }
+    return this;
+  }
+
+  get(key: string | symbol): unknown {
+    const index = this.indices.get(key);
+    return index === undefined ? Reflect.get({}, key) : this.fieldAt(index);
+  }
+
+  has(key: string | symbol): boolean {
+    return this.indices.has(key) || key in Object.prototype;
+  }
+
+  protected readAll(): void {
+    for (const index of this.values.keys()) this.fieldAt(index);
+  }
+
+  protected makeObject(): object {
+    if (this.isPlain) return this.fill({});
+    if (this.attempt.form === 'proxies') return new Proxy(this, TRAPS);
+    if (this.withGetters === undefined || !this.isUntouched) this.withGetters = this.fill({});
+    return this.withGetters;
+  }
+
+  private fill(object: Record<string, unknown>): Record<string, unknown> {
+    const { fields, values, getters } = this;
+    for (let index = 0; index < fields.length; index++) {
+      const { key } = fields[index]!;
+      if (values[index] === UNREAD) Object.defineProperty(object, key, getters[index]!);
+      else object[key] = this.attempt.show(values[index]);
+    }
+    return object;
+  }
+
+  private fieldAt(index: number): unknown {
+    if (this.values[index] === UNREAD) {
+      this.values[index] = this.fields[index]!.read(this.context);
+      if (--this.unreadCount === 0) this.replaceGetters();
+    }
+    return this.attempt.show(this.values[index]);
+  }
+
+  /** A property that caches by value reads its key first. What it then computes must be right at once. */
+  private replaceGetters(): void {
+    const { withGetters, fields } = this;
+    if (withGetters === undefined || !Object.isExtensible(withGetters)) return;
+    // Deleting from the end is several times faster than redefining.
+    for (let index = fields.length - 1; index >= 0; index--)
+      Reflect.deleteProperty(withGetters, fields[index]!.key);
+    this.fill(withGetters);
+  }
 }

@@ -1,38 +1,44 @@
-/** Builds the states that properties get, whose parts are fetched only when they are read. */
+/** Builds the arguments of properties, whose parts are fetched only when they are read. */
 import type { Cluster } from '../../../../model/nodes/cluster.js';
-import type { ClusterState } from '../../../../model/nodes/exchanges.js';
-import { PLAIN, recordMaker } from './lazy-records.js';
-import type { Fields } from './lazy-records.js';
+import { LazyRecord } from './lazy-records.js';
+import type { Field, Lazy } from './lazy-records.js';
 
-/** A node is given by its index in the cluster. */
+/** Nodes and groups are given by their indices in the cluster. */
 interface StateReader<C> {
-  readonly plainness: (context: C) => number;
   readonly local: (node: number, context: C) => unknown;
   readonly inbox: (node: number, context: C) => unknown;
   readonly crashes: (context: C) => unknown;
+  /** Getters are slow to create, so a reader can supply the parts whose reads it need not learn. */
+  readonly wholeGroup?: (group: number, context: C) => unknown;
+  readonly watchesCrashes?: () => boolean;
 }
 
-interface LazyStates<C> {
-  readonly stateOf: (context: C) => ClusterState;
-  readonly inboxesOf: (context: C) => ClusterState['inboxes'];
-}
+export const always = (): boolean => true;
 
-export function lazyStates<C>({ groups, nodes }: Cluster, reader: StateReader<C>): LazyStates<C> {
-  const record = (plainFrom: number, fields: Fields<C>): ((context: C) => unknown) => {
-    const make = recordMaker(fields);
-    return (context) => make(context, reader.plainness(context) >= plainFrom);
-  };
-  const byNode = (read: StateReader<C>['local']): Fields<C> =>
-    nodes.map(({ name }, node) => [name, (context) => read(node, context)]);
-  const byGroup: Fields<C> = groups.map((group) => {
-    const members = byNode(reader.local).filter((_, node) => nodes[node]!.group === group);
-    return [group, record(PLAIN.groups, members)];
-  });
-  const inboxesOf = record(PLAIN.inboxes, byNode(reader.inbox));
-  const stateOf = record(PLAIN.everything, [
-    ['nodes', record(PLAIN.nodes, byGroup)],
-    ['inboxes', inboxesOf],
-    ['crashes', reader.crashes],
+export function lazyState<C>({ groups, nodes }: Cluster, reader: StateReader<C>): LazyRecord<C> {
+  const byNode = (read: StateReader<C>['local']): Field<C>[] =>
+    nodes.map(({ name }, node) => ({ key: name, read: (context) => read(node, context) }));
+  const byGroup = new LazyRecord<C>(
+    groups.map((key, index) => {
+      const members = new LazyRecord(
+        byNode(reader.local).filter((_, node) => nodes[node]!.group === key),
+      );
+      const read = (context: C): unknown =>
+        reader.wholeGroup?.(index, context) ?? members.reset(context);
+      return { key, read, isEager: always };
+    }),
+  );
+  const inboxes = new LazyRecord(byNode(reader.inbox));
+  return new LazyRecord<C>([
+    { key: 'nodes', read: (context) => byGroup.reset(context), isEager: always },
+    { key: 'inboxes', read: (context) => inboxes.reset(context), isEager: always },
+    { key: 'crashes', read: reader.crashes, isEager: () => reader.watchesCrashes?.() !== true },
   ]);
-  return { stateOf, inboxesOf } as LazyStates<C>;
 }
+
+/** Its context is the next state. */
+export const lazyStep = (action: Omit<Field<Lazy>, 'key'>): LazyRecord<Lazy> =>
+  new LazyRecord<Lazy>([
+    { key: 'action', ...action },
+    { key: 'next', read: (next) => next, isEager: always },
+  ]);

@@ -1,33 +1,29 @@
-/** Evaluates a property along random runs, but only if a group that it has read has changed. */
+/** Evaluates a property along random runs, but only if a group that it has ever read has changed. */
 import type { Cluster } from '../../../../../model/nodes/cluster.js';
-import type { ClusterState } from '../../../../../model/nodes/exchanges.js';
 import type { NodeAction } from '../../../../../model/nodes/types.js';
 import { evaluate } from '../../properties.js';
-import { PLAIN, recordMaker, tryOnProxies } from '../lazy-records.js';
+import { evaluateLazily } from '../lazy-evaluation.js';
+import type { LazyRecord } from '../lazy-records.js';
+import { always, lazyState, lazyStep } from '../lazy-states.js';
 import type { ClusterProperty } from '../properties.js';
 import type { CachedState } from './cached-state.js';
 
 export class WalkedProperty {
-  private plainness: number = PLAIN.groups;
-  private readonly makeState: (state: CachedState, isPlain: boolean) => unknown;
-  private readGroups: number[] = [];
+  private readonly source: LazyRecord<CachedState>;
+  private readonly next: LazyRecord<CachedState>;
+  private readonly step = lazyStep({ read: () => this.action, isEager: always });
+  private action: NodeAction<unknown> | undefined;
+  private readonly readGroups: number[] = [];
+  private readsInboxes = false;
   /** The latest evaluation, unless it may depend on an inbox or a step. */
   private latest: { readonly state: CachedState; readonly holds: boolean } | undefined;
 
   constructor(
-    { groups }: Cluster,
+    cluster: Cluster,
     private readonly property: ClusterProperty,
   ) {
-    const readerOf = (index: number) => (state: CachedState) => {
-      this.readGroups.push(index);
-      return state.readGroup(index);
-    };
-    const makeNodes = recordMaker(groups.map((group, index) => [group, readerOf(index)]));
-    this.makeState = recordMaker<CachedState>([
-      ['nodes', (state) => makeNodes(state, this.plainness >= PLAIN.nodes)],
-      ['inboxes', (state) => state.readInboxes()],
-      ['crashes', (state) => state.crashes],
-    ]);
+    this.source = this.lazyState(cluster);
+    this.next = this.lazyState(cluster);
   }
 
   /** Returns the answer if it must be the same as last time. */
@@ -40,18 +36,36 @@ export class WalkedProperty {
   }
 
   evaluate(source: CachedState, action: NodeAction<unknown>, state: CachedState): boolean {
-    const isOfStep = this.property.kind === 'step';
-    const isPlain = this.plainness === PLAIN.everything;
-    this.readGroups = [];
-    const next = this.makeState(state, isPlain) as ClusterState;
-    const before = isOfStep ? (this.makeState(source, isPlain) as ClusterState) : next;
-    const evaluateOnce = (): boolean => evaluate(this.property, before, { action, next });
-    const holds = isPlain ? evaluateOnce() : tryOnProxies(evaluateOnce);
-    if (holds === undefined) {
-      this.plainness++;
-      return this.evaluate(source, action, state);
+    const { property } = this;
+    const isOfStep = property.kind === 'step';
+    if (this.readsInboxes) {
+      const next = state.toPlain();
+      return evaluate(property, isOfStep ? source.toPlain() : next, { action, next });
     }
+    this.action = action;
+    const holds = evaluateLazily(property, () => {
+      const next = this.next.reset(state);
+      return isOfStep ? [this.source.reset(source), this.step.reset(next)] : [next];
+    });
     this.latest = isOfStep || state.wereInboxesRead ? undefined : { state, holds };
     return holds;
+  }
+
+  private lazyState(cluster: Cluster): LazyRecord<CachedState> {
+    const { readGroups } = this;
+    return lazyState(cluster, {
+      wholeGroup: (group, state) =>
+        readGroups.includes(group) ? state.readGroup(group) : undefined,
+      local: (node, state) => {
+        const { group } = state.locals[node]!;
+        if (!readGroups.includes(group)) readGroups.push(group);
+        return state.readGroup(group)[cluster.nodes[node]!.name];
+      },
+      inbox: (node, state) => {
+        this.readsInboxes = true;
+        return state.readInboxes()[cluster.nodes[node]!.name];
+      },
+      crashes: ({ crashes }) => crashes,
+    });
   }
 }

@@ -1,5 +1,4 @@
 /** Reduces sets of states to one vector for each combination of values in a property's scope. */
-import type { ClusterState } from '../../../../../model/nodes/exchanges.js';
 import { EMPTY } from './diagrams.js';
 import type { ByLevel, Diagram } from './diagrams.js';
 import { CRASH_LEVEL } from './layout.js';
@@ -11,7 +10,6 @@ const unchanged = (cell: number): number => cell;
 
 export class Projection {
   readonly inputs: readonly Input[];
-  readonly makeState: (values: readonly unknown[], crashes: number) => ClusterState;
   readonly scopeVersion: number;
   private readonly representatives: ByLevel<number>;
   /** By node, and then by local state. */
@@ -24,7 +22,6 @@ export class Projection {
   ) {
     const { layout, diagrams, cluster } = pass;
     this.inputs = [...scope.inputs];
-    this.makeState = scope.stateMaker();
     this.scopeVersion = scope.version;
     this.texts = cluster.nodes.map(() => new Map<number, string>());
     const functions = new Map([[CRASH_LEVEL, unchanged]]);

@@ -1,7 +1,7 @@
 /** Looks in sets of states for a violation of an invariant, or a witness of a possibility. */
 import { randomBelow, randomSequence } from '../../../../base/random.js';
 import { evaluate, notDeterministic, stepTo } from '../../properties.js';
-import { tryOnProxies } from '../lazy-records.js';
+import { answerOf, areAlike, outcomeOf } from '../lazy-evaluation.js';
 import type { CallLog, RecordedCall } from '../orders/recorded-call.js';
 import { MAX_KEPT_EVALUATIONS } from '../properties.js';
 import type { ClusterProperty } from '../properties.js';
@@ -22,19 +22,20 @@ interface Evaluation {
 }
 
 /** Repeats an evaluation that gave false. It outlives the sets, so it must not refer to them. */
-const violatingCall = (
+function violatingCall(
   { subject, args }: RecordedCall,
   property: ClusterProperty,
-  makeState: Projection['makeState'],
+  scope: Scope,
   crashes: number,
-): RecordedCall => ({
-  subject,
-  args,
-  hasSameResult(values) {
-    const state = makeState(values, crashes);
-    return !evaluate(property, state, stepTo(state));
-  },
-});
+): RecordedCall {
+  const { version } = scope;
+  return {
+    subject,
+    args,
+    hasSameResult: (values) =>
+      scope.evaluate(property, values, crashes) === false && scope.version === version,
+  };
+}
 
 export class SetProperty implements CallLog {
   /** True once a violation or a witness has been found. */
@@ -103,7 +104,7 @@ export class SetProperty implements CallLog {
   violation(): RecordedCall {
     const last = this.callCount - 1;
     const { crashes } = this.evaluations[last]!;
-    return violatingCall(this.callAt(last), this.property, this.projection.makeState, crashes);
+    return violatingCall(this.callAt(last), this.property, this.scope, crashes);
   }
 
   /** True if the property has read outside the scope with which the states were searched. */
@@ -130,33 +131,41 @@ export class SetProperty implements CallLog {
         ? memo.locals[node]!.values[ids[position]!]
         : memo.inboxes.lend(ids[position]!),
     );
-    const answer = this.confirmedAnswerFor(values, crashes);
-    for (const [position, { kind, node }] of inputs.entries())
-      if (kind === 'local') memo.locals[node]!.assertIntact(ids[position]!, this.subject);
-    memo.inboxes.assertIntact(this.subject);
-    if (answer === undefined || this.hasLeftScope) return undefined;
+    const answer = this.confirmedAnswerFor(ids, values, crashes);
+    if (answer === undefined) return undefined;
     usage.noteEvaluation(this.index, () => this.scope.paddedState(values, crashes));
     this.keep({ ids, crashes, answer });
     return answer;
   }
 
-  /** An answer on proxies counts only if the plain values give it too. */
-  private confirmedAnswerFor(values: readonly unknown[], crashes: number): boolean | undefined {
+  private assertIntact(ids: readonly number[]): void {
+    const { locals, inboxes } = this.pass.memo;
+    for (const [position, { kind, node }] of this.projection.inputs.entries())
+      if (kind === 'local') locals[node]!.assertIntact(ids[position]!, this.subject);
+    inboxes.assertIntact(this.subject);
+  }
+
+  /** An answer on stand-ins counts only if plain data give it too. These come first, to fill any cache. */
+  private confirmedAnswerFor(
+    ids: readonly number[],
+    values: readonly unknown[],
+    crashes: number,
+  ): boolean | undefined {
     const fenced = this.fenced(values);
-    const hasProxy = fenced.some((value, position) => value !== values[position]);
+    const hasStandIn = fenced.some((value, position) => value !== values[position]);
     const count = this.evaluationCount;
-    const isRepeated = hasProxy || count < SAMPLE_INTERVAL || count % SAMPLE_INTERVAL === 0;
-    try {
-      const answer = this.answerFor(fenced, crashes);
-      if (this.hasLeftScope) return undefined;
-      if (!isRepeated || this.answerFor(values, crashes) === answer) return answer;
-      throw notDeterministic(`${this.subject} behaved differently on equal values`);
-    } catch (error) {
-      if (this.hasLeftScope) return undefined;
-      if (!hasProxy) throw error;
-      this.scope.makePlainer();
-      return undefined;
-    }
+    if (!hasStandIn && count >= SAMPLE_INTERVAL && count % SAMPLE_INTERVAL !== 0)
+      return this.answerFor(values, crashes, () => this.assertIntact(ids));
+    const state = this.scope.paddedState(values, crashes);
+    this.pass.meter.work += COSTS.call;
+    const outcome = outcomeOf(() => evaluate(this.property, state, stepTo(state)));
+    this.assertIntact(ids);
+    const fencedOutcome = outcomeOf(() => this.answerFor(fenced, crashes) === true);
+    if (this.hasLeftScope) return undefined;
+    if (areAlike(outcome, fencedOutcome)) return answerOf(outcome);
+    if (!hasStandIn) throw notDeterministic(`${this.subject} behaved differently on equal values`);
+    this.scope.includeAllFields();
+    return undefined;
   }
 
   private fenced(values: readonly unknown[]): unknown[] {
@@ -165,13 +174,13 @@ export class SetProperty implements CallLog {
     );
   }
 
-  private answerFor(values: readonly unknown[], crashes: number): boolean | undefined {
+  private answerFor(
+    values: readonly unknown[],
+    crashes: number,
+    assertIntact?: () => void,
+  ): boolean | undefined {
     this.pass.meter.work += COSTS.call;
-    const state = this.projection.makeState(values, crashes);
-    const evaluateOnce = (): boolean => evaluate(this.property, state, stepTo(state));
-    const answer = tryOnProxies(evaluateOnce);
-    if (answer !== undefined || this.hasLeftScope) return answer;
-    return this.scope.makePlainer() ? undefined : evaluateOnce();
+    return this.scope.evaluate(this.property, values, crashes, assertIntact);
   }
 
   /** Reservoir sampling, except that a witness or a violation is always kept, as the last. */
