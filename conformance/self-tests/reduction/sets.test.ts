@@ -342,6 +342,18 @@ it('sets report an idle step, a misspelt field, and a field that a restart drops
   expect(missingFields!.map(({ field }) => field).sort()).toEqual(['haerd', 'note']);
 });
 
+it('sets report a dropped field that a step reads only with two messages in its inbox', () => {
+  const model = calls({
+    steps: {
+      tally: (state, { inbox }) => (inbox.length === 2 && state.note === 0 ? { state } : []),
+    },
+    receive: () => [],
+    restart: ({ heard }) => ({ heard }),
+  });
+  const { missingFields } = exploreProtocol(model, { ...ONLY_SETS, watchesFields: true });
+  expect(missingFields).toMatchObject([{ field: 'note' }]);
+});
+
 describe('the ordinary search', () => {
   const eager = { reduce: true, setsAfter: 0 };
 

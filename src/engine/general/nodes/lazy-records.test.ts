@@ -2,7 +2,7 @@ import { deepStrictEqual } from 'node:assert';
 import { format, inspect, isDeepStrictEqual } from 'node:util';
 import { deserialize, serialize } from 'node:v8';
 import { MessageChannel, receiveMessageOnPort } from 'node:worker_threads';
-import { describe, expect, it, vi } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { nodeProtocol } from '../../../../model/nodes/node-protocol.js';
 import type { NodeState } from '../../../../model/nodes/types.js';
 import { runToCompletion } from '../../search-limits.js';
@@ -60,8 +60,7 @@ function orNull(read: () => unknown): unknown {
   }
 }
 
-/** Saved before the engine loads. */
-const savedClone = vi.hoisted(() => structuredClone);
+const savedClone = structuredClone;
 
 function cachedBy<T, R>(keyOf: (value: T) => unknown, compute: (value: T) => R) {
   const cache = new Map<unknown, R>();
@@ -179,6 +178,43 @@ it.each([0, Infinity])(
     expect(structuredClone).toBe(savedClone);
   },
 );
+
+it('notices a clone of a local state that an earlier search has shown', () => {
+  const { properties } = modelWith(
+    ({ nodes }) => orNull(() => savedClone(nodes.counters.c!).count) !== 4,
+  );
+  const model = modelWith(({ nodes }) => nodes.counters.c!.count < 9);
+  const options = { reduce: true, setsAfter: 0 };
+  expect(exploreProtocol(model, options).verdict).toBe('conforms');
+  expect(exploreProtocol({ ...model, properties }, options).verdict).toBe('unsafe');
+});
+
+it.each([1, 200])('lets sets ignore an exception outside the scope, after %d steps', (last) => {
+  const up = (count: number) =>
+    count < last ? { state: count + 1, send: { to: 'c', message: 1 } } : [];
+  const model = nodeProtocol<{ counters: number }, number>({
+    nodes: { counters: { names: ['c'], initial: 0, steps: { up } } },
+    properties: [
+      {
+        name: 'Safe',
+        kind: 'state',
+        holds: ({ nodes, inboxes }) => nodes.counters.c! < last || inboxes.c![0]!.message === 1,
+      },
+    ],
+  });
+  const result = exploreProtocol(model, { reduce: true, setsAfter: 0, maxStates: 1 });
+  expect(result.verdict).toBe('conforms');
+});
+
+it('repeats a refused evaluation with new objects', () => {
+  const isSafe = cachedBy(
+    (step: typeof LAST_STEP) => step,
+    ({ next }) =>
+      !inspect(next.nodes).includes('4') || orNull(() => savedClone(next.inboxes)) === null,
+  );
+  const model = modelWith((_, step) => isSafe(step as typeof LAST_STEP), 'step');
+  expect(exploreProtocol(model).verdict).toBe('unsafe');
+});
 
 it('ends if a property keeps its argument', () => {
   expectViolation(() => cachedOnce(({ nodes }: State) => nodes.counters.c!.count < 4));
