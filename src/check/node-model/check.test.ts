@@ -420,6 +420,14 @@ describe('invariants', () => {
     expect(await outcomeOf(files, printed)).toBe(await outcomeOf(files, listed));
   });
 
+  it('counts the nodes of a group without needing their states', async () => {
+    const files = { p: [ask(1)], a: round(1), b: [1, 2].flatMap(round) };
+    const counted = invariant(
+      ({ nodes }) => nodes.acceptors.b! <= Object.keys(nodes.proposers).length,
+    );
+    expect(await outcomeOf(files, counted)).toMatch(/^unsafe b/);
+  });
+
   it('shows a step invariant the inboxes before and after the step', async () => {
     const lengths = new Set<string>();
     const properties: Model['properties'] = [
@@ -430,7 +438,11 @@ describe('invariants', () => {
           lengths.add(`${inboxes.a!.length} to ${next.inboxes.a!.length}`).size > 0,
       },
     ];
-    await check({ p: [ask(1), ask(2)], a: round(2) }, { network: { loss: true }, properties });
+    const result = await check(
+      { p: [ask(1), ask(2)], a: round(2) },
+      { network: { loss: true }, properties },
+    );
+    expect(result.invariants[0]!.evaluations).toBe(3);
     expect([...lengths]).toEqual(['0 to 1', '1 to 2', '1 to 0']);
   });
 

@@ -3,7 +3,6 @@
  * search, and most renamings, have a new combination of local states but not of those fields.
  * field-memo.test.ts compares the results with those of the plain search.
  */
-import { isRecord } from '../fields/place.js';
 import {
   COLUMN_SHIFT,
   FIELD_SHIFT,
@@ -12,11 +11,12 @@ import {
   MAX_FIELDS,
   wholeOf,
 } from './inputs.js';
+import { fieldOf, hasFields, LazyLocals } from './lazy-locals.js';
+import type { FieldKey } from './lazy-locals.js';
 import { ReadTree } from './read-tree.js';
 import type { NumberedInputs } from './read-tree.js';
 import { ABSENT } from '../tables.js';
 import type { ValueIds } from './values.js';
-import { WatchedLocal } from './watched-local.js';
 
 /** A miss costs a second evaluation, so the memo gives up at this many more misses than hits. */
 const MAX_EXTRA_MISSES = 512;
@@ -29,11 +29,11 @@ export function textOf(value: unknown): string {
   return Object.is(value, -0) ? '-0' : String(value);
 }
 
-/** Every read of a local state starts with this field. It holds the state if that is not a record. */
+/** Every read of a local state starts with this field. It holds the state if that has no fields. */
 const SHAPE = 1;
 
 interface Field {
-  readonly key: string;
+  readonly key: FieldKey;
   readonly idByText: Map<string, number>;
   /** By node, and then by local state. */
   readonly ids: number[][];
@@ -48,7 +48,8 @@ export class FieldMemo implements NumberedInputs {
   private readonly trees: (ReadTree | undefined)[];
   private readonly extraMisses: number[];
   private readonly fields: Field[] = [];
-  private readonly numberByKey = new Map<string, number>();
+  private readonly numberByKey = new Map<FieldKey, number>();
+  private readonly lazyLocalsByInput = new Map<number, LazyLocals>();
 
   constructor(
     names: readonly string[],
@@ -106,18 +107,21 @@ export class FieldMemo implements NumberedInputs {
 
   private idOf(number: number, local: unknown): number {
     const { key, idByText } = this.fields[number]!;
-    const text = isRecord(local) ? (number === SHAPE ? '' : textOf(local[key])) : textOf(local);
+    const text = hasFields(local)
+      ? textOf(number === SHAPE ? undefined : fieldOf(local, key))
+      : `whole ${textOf(local)}`;
     if (!idByText.has(text)) idByText.set(text, idByText.size);
     return idByText.get(text)!;
   }
 
-  private addField(key: string): number {
+  private addField(key: FieldKey): number {
     return this.fields.push({ key, idByText: new Map(), ids: this.locals.map(() => []) }) - 1;
   }
 
   /** A field that is named after a node moves in a renaming, so it counts as the whole state. */
-  private numberKey(key: string): number {
-    const isWhole = this.nodeNames.has(key) || this.fields.length === MAX_FIELDS;
+  private numberKey(key: FieldKey): number {
+    const isWhole =
+      (typeof key === 'string' && this.nodeNames.has(key)) || this.fields.length === MAX_FIELDS;
     const number = isWhole ? 0 : this.addField(key);
     this.numberByKey.set(key, number);
     return number;
@@ -127,8 +131,10 @@ export class FieldMemo implements NumberedInputs {
     return (input, value) => {
       const isLocal = (input & KIND_MASK) === LOCAL_INPUT;
       reads.add(isLocal ? input | (SHAPE << FIELD_SHIFT) : input);
-      if (!isLocal || !isRecord(value)) return value;
-      return new WatchedLocal(value, (key) => {
+      if (!isLocal || !hasFields(value)) return value;
+      const lazyLocals = this.lazyLocalsByInput.get(input) ?? new LazyLocals();
+      this.lazyLocalsByInput.set(input, lazyLocals);
+      return lazyLocals.watch(value, (key) => {
         if (key === undefined) this.giveUp(propertyIndex);
         else reads.add(input | ((this.numberByKey.get(key) ?? this.numberKey(key)) << FIELD_SHIFT));
       });

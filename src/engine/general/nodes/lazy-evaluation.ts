@@ -8,13 +8,12 @@ import type { NodeAction } from '../../../../model/nodes/types.js';
 import type { ProtocolProperty, ProtocolStep } from '../../../../model/protocol.js';
 import { evaluate, stepTo } from '../properties.js';
 import { Attempt } from './lazy-records.js';
-import type { Lazy } from './lazy-records.js';
 
 type Action = NodeAction<unknown>;
 type Property = ProtocolProperty<ClusterState, Action>;
 
-/** Only a step invariant has a step. */
-export type LazyArguments = readonly [state: Lazy, step?: Lazy];
+/** Lazy records. Only a step invariant has a step. */
+export type LazyArguments = readonly [state: object, step?: object];
 
 export type Outcome = boolean | { readonly error: unknown };
 
@@ -57,7 +56,7 @@ export function evaluateLazily(
     assertIntact?.();
     check = new Attempt('proxies');
     last = attempted(property, args, check);
-  } while (check.isRefused);
+  } while (check.mustRepeat);
   if (areAlike(first, last)) return answerOf(first);
   // Either the getters have misled the property, or it remembers its calls and only the first counts.
   const isRepeatable =

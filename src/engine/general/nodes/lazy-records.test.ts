@@ -167,9 +167,12 @@ describe.each<[string, (value: object, other: object) => boolean]>([
 });
 
 it.each([0, Infinity])(
-  'a property that clones the nodes reads no inbox (sets after %d states)',
+  'a property that clones the nodes and counts the inboxes reads no inbox (sets after %d states)',
   (setsAfter) => {
-    const model = modelWith(({ nodes }) => structuredClone(nodes).counters.c!.count < 5);
+    const model = modelWith(
+      ({ nodes, inboxes }) =>
+        structuredClone(nodes).counters.c!.count < 5 && Object.keys(inboxes).length === 2,
+    );
     expect(exploreProtocol(model, { reduce: true, setsAfter })).toMatchObject({
       verdict: 'conforms',
       // The counter has no `receive`.
@@ -178,16 +181,6 @@ it.each([0, Infinity])(
     expect(structuredClone).toBe(savedClone);
   },
 );
-
-it('notices a clone of a local state that an earlier search has shown', () => {
-  const { properties } = modelWith(
-    ({ nodes }) => orNull(() => savedClone(nodes.counters.c!).count) !== 4,
-  );
-  const model = modelWith(({ nodes }) => nodes.counters.c!.count < 9);
-  const options = { reduce: true, setsAfter: 0 };
-  expect(exploreProtocol(model, options).verdict).toBe('conforms');
-  expect(exploreProtocol({ ...model, properties }, options).verdict).toBe('unsafe');
-});
 
 it.each([1, 200])('lets sets ignore an exception outside the scope, after %d steps', (last) => {
   const up = (count: number) =>
@@ -214,6 +207,71 @@ it('repeats a refused evaluation with new objects', () => {
   );
   const model = modelWith((_, step) => isSafe(step as typeof LAST_STEP), 'step');
   expect(exploreProtocol(model).verdict).toBe('unsafe');
+});
+
+it('shows a property only the keys and the values of a reachable state', () => {
+  const seen = new Set<string>();
+  const model = modelWith(({ nodes, inboxes }) => {
+    const local = nodes.counters.c!;
+    if (local.count > 0) seen.add([local.count - inboxes.l!.length, Object.keys(local)].join());
+    return true;
+  });
+  for (const setsAfter of [0, Infinity]) exploreProtocol(model, { reduce: true, setsAfter });
+  expect([...seen]).toEqual(['0,count']);
+});
+
+it('refuses a property that caches what it answers when the sets interrupt it', () => {
+  const holds = cachedBy(
+    ({ nodes }: State) => nodes.counters.c!.count,
+    ({ nodes }) => orNull(() => savedClone(nodes).counters.c!.count) !== 4,
+  );
+  expect(() => exploreProtocol(modelWith(holds), { reduce: true, setsAfter: 0 })).toThrow(
+    /not deterministic/,
+  );
+});
+
+it.each([{}, { count: 0 }])('notices a field that is added to a cloned %j', (initial) => {
+  const add = (local: object) => ({ state: { ...local, added: true } });
+  const model = nodeProtocol<{ counters: object }, never>({
+    nodes: { counters: { names: ['c'], initial, steps: { add } } },
+    properties: [
+      {
+        name: 'Safe',
+        kind: 'state',
+        holds: ({ nodes }) => !('added' in savedClone(nodes.counters.c!)),
+      },
+    ],
+  });
+  for (const setsAfter of [0, Infinity])
+    expect(exploreProtocol(model, { reduce: true, setsAfter }).verdict).toBe('unsafe');
+});
+
+it('finds a violation that inspect shows on the first read of a group', () => {
+  expectViolation(
+    () =>
+      ({ nodes }) =>
+        nodes.counters.c!.count < 4 || !inspect(nodes.listeners).includes('null'),
+  );
+});
+
+it.each<[string, (group: Record<string, unknown>) => unknown]>([
+  ['replaces', (group) => (group.c = null)],
+  ['deletes', (group) => delete group.c],
+])('refuses a property that %s a node', (_, modify) => {
+  const model = modelWith(({ nodes }) => modify(nodes.counters) !== undefined);
+  expect(() => exploreProtocol(model)).toThrow(TypeError);
+});
+
+it('refuses a property that reverses a local state in random runs', () => {
+  const model = nodeProtocol<{ lists: number[] }, never>({
+    nodes: { lists: { names: ['l'], initial: [1, 2], steps: { idle: () => [] } } },
+    properties: [
+      { name: 'Safe', kind: 'state', holds: ({ nodes }) => nodes.lists.l!.reverse().length === 2 },
+    ],
+  });
+  expect(() => runToCompletion(walkProtocol(model, { runs: 1, depth: 9, seed: 1 }))).toThrow(
+    /modified its input/,
+  );
 });
 
 it('ends if a property keeps its argument', () => {
@@ -246,9 +304,11 @@ it.each<[string, () => (text: string) => boolean]>([
   ],
   ['on every other call', () => RegExp.prototype.test.bind(/4/g)],
 ])('refuses a property that reports its violation %s', (_, makeTest) => {
-  const isBad = makeTest();
-  const model = modelWith(({ nodes }) => !isBad(String(nodes.counters.c!.count)));
-  expect(() => exploreProtocol(model)).toThrow(/not deterministic/);
+  for (const options of [{}, { reduce: true, setsAfter: 0 }]) {
+    const isBad = makeTest();
+    const model = modelWith(({ nodes }) => !isBad(String(nodes.counters.c!.count)));
+    expect(() => exploreProtocol(model, options)).toThrow(/not deterministic/);
+  }
 });
 
 it('refuses a modification that a second call would undo', () => {

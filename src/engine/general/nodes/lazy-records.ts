@@ -6,90 +6,62 @@
 
 /** One call of a property. What it has read is never shown again, because it may cache by identity. */
 export class Attempt {
-  /** True if the property has used a proxy for more than getting fields. */
-  isRefused = false;
+  /** True if the property has used a field in a way that getters do not show. */
+  mustRepeat = false;
 
   constructor(readonly form: 'getters' | 'proxies') {}
 
   show(value: unknown): unknown {
-    return value instanceof Lazy ? value.shownIn(this) : value;
+    return value instanceof LazyRecord ? value.shownIn(this) : value;
   }
 }
-
-/** Is the target of its own proxy. */
-export abstract class Lazy {
-  protected attempt!: Attempt;
-  private shown: unknown;
-
-  shownIn(attempt: Attempt): unknown {
-    if (attempt !== this.attempt) {
-      this.attempt = attempt;
-      this.shown = this.makeObject();
-    }
-    return this.shown;
-  }
-
-  /** Counts everything as read, so that the next attempt gets plain data. */
-  refuse(): object {
-    // Attempts would never end for a proxy that the property has kept, or for a field that throws.
-    if (!this.isPlain) {
-      this.readAll();
-      this.attempt.isRefused = true;
-    }
-    return this.makeObject();
-  }
-
-  /** Node's `inspect` bypasses the traps, but reads the target's tag whatever its options are. */
-  get [Symbol.toStringTag](): never {
-    return interrupt(this);
-  }
-
-  protected abstract readonly isPlain: boolean;
-  abstract get(key: string | symbol): unknown;
-  abstract has(key: string | symbol): boolean;
-  protected abstract readAll(): void;
-  protected abstract makeObject(): object;
-}
-
-function interrupt(target: Lazy): never {
-  target.refuse();
-  throw new Error('The property needs plain data, so it will be evaluated again.');
-}
-
-export const TRAPS: ProxyHandler<Lazy> = {
-  get: (target, key) => target.get(key),
-  has: (target, key) => target.has(key),
-  getPrototypeOf: () => Object.prototype,
-  ownKeys: (target) => Reflect.ownKeys(target.refuse()),
-  getOwnPropertyDescriptor: (target, key) =>
-    Reflect.getOwnPropertyDescriptor({ ...target.refuse() }, key),
-  set: interrupt,
-  deleteProperty: interrupt,
-  defineProperty: interrupt,
-  preventExtensions: interrupt,
-};
 
 export interface Field<C> {
   readonly key: string;
-  /** The value of an eager field may be lazy itself. */
+  /** The value may be a lazy record itself. */
   readonly read: (context: C) => unknown;
   /** An eager field is computed before the property runs. */
   readonly isEager?: () => boolean;
+  /** `Object.keys` asks for each descriptor. That of a costly field reads it only if its value is used. */
+  readonly isCostly?: boolean;
 }
+
+type Key = string | symbol;
+type Data = Record<string, unknown>;
 
 const UNREAD = Symbol();
 
-export class LazyRecord<C> extends Lazy {
-  private readonly indices: ReadonlyMap<string | symbol, number>;
+const TRAPS: ProxyHandler<LazyRecord<never>> = {
+  get: (record, key) => record.get(key),
+  has: (record, key) => record.keys().includes(key) || key in Object.prototype,
+  ownKeys: (record) => record.keys(),
+  getOwnPropertyDescriptor: (record, key) => record.describe(key),
+  getPrototypeOf: () => Object.prototype,
+  set: (record, key) => !record.keys().includes(key) && record.interrupt(),
+  deleteProperty: (record, key) => !record.keys().includes(key),
+  defineProperty: (record) => record.interrupt(),
+  preventExtensions: (record) => record.interrupt(),
+};
+
+/** Has every trap. */
+const INTERRUPTING_TRAPS: ProxyHandler<LazyRecord<never>> = new Proxy(
+  {},
+  { get: () => (record: LazyRecord<never>) => record.interrupt() },
+);
+
+export class LazyRecord<C> {
+  protected context!: C;
+  private readonly indices: ReadonlyMap<Key, number>;
   private readonly getters: readonly PropertyDescriptor[];
   private readonly values: unknown[];
-  private context!: C;
   private unreadCount = 0;
-  /** Is slow to create, so it is kept for as long as it has told the properties nothing. */
-  private withGetters: Record<string, unknown> | undefined;
+  private attempt!: Attempt;
+  private shown: unknown;
+  /** Is slow to create, so it is kept for as long as the record is untouched. */
+  private withGetters: Data | undefined;
+  private isTouched = true;
 
   constructor(private readonly fields: readonly Field<C>[]) {
-    super();
     this.indices = new Map(fields.map(({ key }, index) => [key, index]));
     this.getters = fields.map((_, index) => ({
       get: () => this.fieldAt(index),
@@ -99,19 +71,11 @@ export class LazyRecord<C> extends Lazy {
     this.values = fields.map(() => UNREAD);
   }
 
-  protected get isPlain(): boolean {
-    return this.unreadCount === 0;
-  }
-
-  private get isUntouched(): boolean {
-    return this.unreadCount === this.fields.length;
-  }
-
   /** Prepares the record for another evaluation. */
   reset(context: C): this {
     const { fields, values } = this;
     this.context = context;
-    if (this.isUntouched) return this;
+    if (!this.isTouched) return this;
     this.withGetters = undefined;
     this.unreadCount = 0;
     for (let index = 0; index < fields.length; index++) {
@@ -119,30 +83,57 @@ export class LazyRecord<C> extends Lazy {
       values[index] = isEager?.() === true ? read(context) : UNREAD;
       if (values[index] === UNREAD) this.unreadCount++;
     }
+    this.isTouched = this.unreadCount < fields.length;
     return this;
   }
 
-  get(key: string | symbol): unknown {
+  shownIn(attempt: Attempt): unknown {
+    if (attempt !== this.attempt) {
+      this.attempt = attempt;
+      this.shown = this.makeObject();
+    }
+    return this.shown;
+  }
+
+  get(key: Key): unknown {
     const index = this.indices.get(key);
     return index === undefined ? Reflect.get({}, key) : this.fieldAt(index);
   }
 
-  has(key: string | symbol): boolean {
-    return this.indices.has(key) || key in Object.prototype;
+  keys(): Key[] {
+    return [...this.indices.keys()];
   }
 
-  protected readAll(): void {
-    for (const index of this.values.keys()) this.fieldAt(index);
+  describe(key: Key): PropertyDescriptor | undefined {
+    const index = this.indices.get(key);
+    if (index === undefined) return undefined;
+    const isWithheld = this.fields[index]!.isCostly === true && this.values[index] === UNREAD;
+    const value = isWithheld ? new Proxy<object>(this, INTERRUPTING_TRAPS) : this.reveal(index);
+    return { value, writable: true, enumerable: true, configurable: true };
   }
 
-  protected makeObject(): object {
-    if (this.isPlain) return this.fill({});
-    if (this.attempt.form === 'proxies') return new Proxy(this, TRAPS);
-    if (this.withGetters === undefined || !this.isUntouched) this.withGetters = this.fill({});
+  /** Ends the attempt. The next one gets plain data. */
+  interrupt(): never {
+    for (const index of this.values.keys()) this.reveal(index);
+    throw new Error('The property needs plain data, so it will be evaluated again.');
+  }
+
+  /** Node's `inspect` bypasses the traps, but reads the target's tag whatever its options are. */
+  get [Symbol.toStringTag](): never {
+    return this.interrupt();
+  }
+
+  /** Called before the last field is read. From then on, no use of the record can be seen. */
+  protected beforePlain?(): void;
+
+  private makeObject(): object {
+    if (this.unreadCount === 0) return this.fill({});
+    if (this.attempt.form === 'proxies') return new Proxy<object>(this, TRAPS);
+    if (this.withGetters === undefined || this.isTouched) this.withGetters = this.fill({});
     return this.withGetters;
   }
 
-  private fill(object: Record<string, unknown>): Record<string, unknown> {
+  private fill(object: Data): Data {
     const { fields, values, getters } = this;
     for (let index = 0; index < fields.length; index++) {
       const { key } = fields[index]!;
@@ -152,8 +143,18 @@ export class LazyRecord<C> extends Lazy {
     return object;
   }
 
+  /** Each repeat needs a newly read field, so the attempts end even if reading one throws. */
+  private reveal(index: number): unknown {
+    const isNew = this.values[index] === UNREAD;
+    const value = this.fieldAt(index);
+    if (isNew) this.attempt.mustRepeat = true;
+    return value;
+  }
+
   private fieldAt(index: number): unknown {
     if (this.values[index] === UNREAD) {
+      this.isTouched = true;
+      if (this.unreadCount === 1) this.beforePlain?.();
       this.values[index] = this.fields[index]!.read(this.context);
       if (--this.unreadCount === 0) this.replaceGetters();
     }

@@ -1,7 +1,9 @@
 /** Builds the arguments of properties, whose parts are fetched only when they are read. */
 import type { Cluster } from '../../../../model/nodes/cluster.js';
 import { LazyRecord } from './lazy-records.js';
-import type { Field, Lazy } from './lazy-records.js';
+import type { Field } from './lazy-records.js';
+
+type Part = 'local' | 'inbox';
 
 /** Nodes and groups are given by their indices in the cluster. */
 interface StateReader<C> {
@@ -11,24 +13,30 @@ interface StateReader<C> {
   /** Getters are slow to create, so a reader can supply the parts whose reads it need not learn. */
   readonly wholeGroup?: (group: number, context: C) => unknown;
   readonly watchesCrashes?: () => boolean;
+  /** Reading an inbox ends its reduction, and in a cut trace a local state may be unknown. */
+  readonly costly?: readonly Part[];
 }
 
 export const always = (): boolean => true;
 
 export function lazyState<C>({ groups, nodes }: Cluster, reader: StateReader<C>): LazyRecord<C> {
-  const byNode = (read: StateReader<C>['local']): Field<C>[] =>
-    nodes.map(({ name }, node) => ({ key: name, read: (context) => read(node, context) }));
+  const byNode = (part: Part): Field<C>[] =>
+    nodes.map(({ name }, node) => ({
+      key: name,
+      read: (context) => reader[part](node, context),
+      isCostly: reader.costly?.includes(part) === true,
+    }));
   const byGroup = new LazyRecord<C>(
     groups.map((key, index) => {
       const members = new LazyRecord(
-        byNode(reader.local).filter((_, node) => nodes[node]!.group === key),
+        byNode('local').filter((_, node) => nodes[node]!.group === key),
       );
       const read = (context: C): unknown =>
         reader.wholeGroup?.(index, context) ?? members.reset(context);
       return { key, read, isEager: always };
     }),
   );
-  const inboxes = new LazyRecord(byNode(reader.inbox));
+  const inboxes = new LazyRecord(byNode('inbox'));
   return new LazyRecord<C>([
     { key: 'nodes', read: (context) => byGroup.reset(context), isEager: always },
     { key: 'inboxes', read: (context) => inboxes.reset(context), isEager: always },
@@ -37,8 +45,8 @@ export function lazyState<C>({ groups, nodes }: Cluster, reader: StateReader<C>)
 }
 
 /** Its context is the next state. */
-export const lazyStep = (action: Omit<Field<Lazy>, 'key'>): LazyRecord<Lazy> =>
-  new LazyRecord<Lazy>([
+export const lazyStep = (action: Omit<Field<object>, 'key'>): LazyRecord<object> =>
+  new LazyRecord<object>([
     { key: 'action', ...action },
     { key: 'next', read: (next) => next, isEager: always },
   ]);

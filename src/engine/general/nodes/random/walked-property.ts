@@ -2,7 +2,9 @@
 import type { Cluster } from '../../../../../model/nodes/cluster.js';
 import type { NodeAction } from '../../../../../model/nodes/types.js';
 import { evaluate } from '../../properties.js';
+import { isSampled } from '../../state-frontier.js';
 import { evaluateLazily } from '../lazy-evaluation.js';
+import type { LazyArguments } from '../lazy-evaluation.js';
 import type { LazyRecord } from '../lazy-records.js';
 import { always, lazyState, lazyStep } from '../lazy-states.js';
 import type { ClusterProperty } from '../properties.js';
@@ -14,6 +16,9 @@ export class WalkedProperty {
   private readonly step = lazyStep({ read: () => this.action, isEager: always });
   private action: NodeAction<unknown> | undefined;
   private readonly readGroups: number[] = [];
+  /** The first so many are given as they are. This must not change within an evaluation. */
+  private plainGroupCount = 0;
+  private evaluationCount = 0;
   private readsInboxes = false;
   /** The latest evaluation, unless it may depend on an inbox or a step. */
   private latest: { readonly state: CachedState; readonly holds: boolean } | undefined;
@@ -43,9 +48,15 @@ export class WalkedProperty {
       return evaluate(property, isOfStep ? source.toPlain() : next, { action, next });
     }
     this.action = action;
-    const holds = evaluateLazily(property, () => {
+    this.plainGroupCount = this.readGroups.length;
+    const makeArguments = (): LazyArguments => {
       const next = this.next.reset(state);
       return isOfStep ? [this.source.reset(source), this.step.reset(next)] : [next];
+    };
+    const holds = evaluateLazily(property, makeArguments, () => {
+      if (!isSampled(this.evaluationCount++)) return;
+      state.assertIntact(true);
+      if (isOfStep) source.assertIntact(true);
     });
     this.latest = isOfStep || state.wereInboxesRead ? undefined : { state, holds };
     return holds;
@@ -54,8 +65,12 @@ export class WalkedProperty {
   private lazyState(cluster: Cluster): LazyRecord<CachedState> {
     const { readGroups } = this;
     return lazyState(cluster, {
-      wholeGroup: (group, state) =>
-        readGroups.includes(group) ? state.readGroup(group) : undefined,
+      wholeGroup: (group, state) => {
+        const position = readGroups.indexOf(group);
+        return position >= 0 && position < this.plainGroupCount
+          ? state.readGroup(group)
+          : undefined;
+      },
       local: (node, state) => {
         const { group } = state.locals[node]!;
         if (!readGroups.includes(group)) readGroups.push(group);

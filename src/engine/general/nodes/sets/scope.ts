@@ -4,13 +4,16 @@
  */
 import type { Cluster } from '../../../../../model/nodes/cluster.js';
 import type { ClusterState } from '../../../../../model/nodes/exchanges.js';
-import { isRecord } from '../../fields/place.js';
+import { isFatal } from '../../model-error.js';
+import { notDeterministic } from '../../properties.js';
 import { textOf } from '../field-memo.js';
-import { evaluateLazily } from '../lazy-evaluation.js';
+import { answerOf, evaluateLazily, outcomeOf } from '../lazy-evaluation.js';
+import type { Outcome } from '../lazy-evaluation.js';
+import { fieldOf, hasFields, LazyLocals } from '../lazy-locals.js';
+import type { FieldKey } from '../lazy-locals.js';
 import { LazyRecord } from '../lazy-records.js';
 import { always, lazyState } from '../lazy-states.js';
 import type { ClusterProperty } from '../properties.js';
-import { WatchedLocal } from '../watched-local.js';
 
 export interface Input {
   readonly kind: 'local' | 'inbox';
@@ -30,13 +33,15 @@ export class Scope {
   version = 0;
   readonly inputs: Input[] = [];
   /** A property usually treats a group's nodes alike, so they enter the scope together. */
-  private readonly fieldsByGroup = new Map<string, string[] | 'all'>();
+  private readonly fieldsByGroup = new Map<string, Set<FieldKey> | 'all'>();
   /** By node, the position among the inputs. */
   private readonly positions = {
     local: new Map<number, number>(),
     inbox: new Map<number, number>(),
   };
   private readonly state: LazyRecord<Context>;
+  /** What the running evaluation has asked for beyond the scope. */
+  private widenings: (() => void)[] = [];
 
   constructor(private readonly cluster: Cluster) {
     const groups = cluster.groups.map((group) => this.eagerGroup(group));
@@ -46,6 +51,7 @@ export class Scope {
       local: (node, { values }) => this.read('local', node, values),
       inbox: (node, { values }) => this.read('inbox', node, values),
       crashes: ({ crashes }) => crashes,
+      costly: ['inbox'],
     });
   }
 
@@ -56,34 +62,39 @@ export class Scope {
     crashes: number,
     assertIntact?: () => void,
   ): boolean | undefined {
-    const { version } = this;
-    try {
-      const answer = evaluateLazily(
-        property,
-        () => [this.state.reset({ values, crashes })],
-        assertIntact,
-      );
-      return this.version === version ? answer : undefined;
-    } catch (error) {
-      if (this.version === version) throw error;
-      return undefined;
-    }
+    const makeArguments = (): [object] => [this.state.reset({ values, crashes })];
+    const run = (): Outcome => {
+      this.widenings = [];
+      return outcomeOf(() => evaluateLazily(property, makeArguments, assertIntact));
+    };
+    const outcome = run();
+    if (this.widenings.length === 0) return answerOf(outcome);
+    if (typeof outcome === 'object' && isFatal(outcome.error)) throw outcome.error;
+    // The property may have caught the interruption, and cached what it answered then.
+    run();
+    if (this.widenings.length === 0)
+      throw notDeterministic(`Property ${property.name} behaved differently on equal values`);
+    for (const widen of this.widenings) widen();
+    this.version++;
+    return undefined;
   }
 
   /** Is equal for two local states of the node only if they agree on the scope. */
   textOf(node: number, local: unknown): string {
     const fields = this.fieldsByGroup.get(this.cluster.nodes[node]!.group);
     if (fields === undefined) return '';
-    if (fields === 'all' || !isRecord(local)) return textOf(local);
-    return `fields ${textOf(fields.map((field) => local[field]))}`;
+    if (fields === 'all' || !hasFields(local)) return textOf(local);
+    return `fields ${textOf([...fields].map((key) => fieldOf(local, key)))}`;
   }
 
-  /** Returns the input's value, or a stand-in if only some of its fields are in the scope. */
-  fence({ kind, node }: Input, value: unknown): unknown {
-    const { group } = this.cluster.nodes[node]!;
-    const fields = this.fieldsByGroup.get(group)!;
-    if (kind === 'inbox' || fields === 'all' || !isRecord(value)) return value;
-    return new WatchedLocal(value, (key) => this.includeField(group, key));
+  /** True if the scope covers each of the values as a whole. */
+  coversWhole(values: Values): boolean {
+    return this.inputs.every(
+      ({ kind, node }, position) =>
+        kind === 'inbox' ||
+        this.fieldsByGroup.get(this.cluster.nodes[node]!.group) === 'all' ||
+        !hasFields(values[position]),
+    );
   }
 
   includeAllFields(): void {
@@ -91,54 +102,57 @@ export class Scope {
     this.version++;
   }
 
-  /** Returns plain data, with initial values outside the scope. */
+  /** Returns plain data, with initial values outside the scope, for a property that stays within it. */
   paddedState(values: Values, crashes: number): ClusterState {
     const nodes: Record<string, Record<string, unknown>> = {};
     const inboxes: Record<string, unknown> = {};
     for (const group of this.cluster.groups) nodes[group] = {};
-    for (const [node, { name, group }] of this.cluster.nodes.entries()) {
-      nodes[group]![name] = this.valueOf('local', node, values);
-      inboxes[name] = this.valueOf('inbox', node, values);
+    for (const [node, { name, group, initial }] of this.cluster.nodes.entries()) {
+      const position = this.positions.local.get(node);
+      nodes[group]![name] = position === undefined ? initial : values[position];
+      inboxes[name] = values[this.positions.inbox.get(node) ?? values.length] ?? [];
     }
     return { nodes, inboxes, crashes } as ClusterState;
   }
 
   private eagerGroup(group: string): LazyRecord<Values> {
+    const onRead = (key?: FieldKey): void => this.noteField(group, key);
     return new LazyRecord<Values>(
-      this.membersOf(group).map((node) => ({
-        key: this.cluster.nodes[node]!.name,
-        read: (values) => this.valueOf('local', node, values),
-        isEager: always,
-      })),
+      this.membersOf(group).map((node) => {
+        const lazyLocals = new LazyLocals();
+        const read = (values: Values): unknown => {
+          const local = this.read('local', node, values);
+          const isWhole = this.fieldsByGroup.get(group) === 'all' || !hasFields(local);
+          return isWhole ? local : lazyLocals.watch(local, onRead);
+        };
+        return { key: this.cluster.nodes[node]!.name, read, isEager: always };
+      }),
     );
   }
 
   private read(kind: Input['kind'], node: number, values: Values): unknown {
-    if (!this.positions[kind].has(node)) this.include(kind, node);
-    return this.valueOf(kind, node, values);
+    return values[this.positions[kind].get(node) ?? this.widen(() => this.include(kind, node))];
   }
 
-  /** A missing value is an initial one. An exception could be caught, and its effect cached. */
-  private valueOf(kind: Input['kind'], node: number, values: Values): unknown {
-    const position = this.positions[kind].get(node) ?? Infinity;
-    if (position < values.length) return values[position];
-    return kind === 'local' ? this.cluster.nodes[node]!.initial : [];
+  private noteField(group: string, key: FieldKey | undefined): void {
+    const fields = this.fieldsByGroup.get(group)!;
+    if (fields === 'all') return;
+    if (key === undefined) this.widen(() => this.fieldsByGroup.set(group, 'all'));
+    if (!fields.has(key)) this.widen(() => fields.add(key));
+  }
+
+  /** The values beyond the scope belong to other states, and a property may not end on such a mix. */
+  private widen(change: () => unknown): never {
+    this.widenings.push(change);
+    throw new Error('The property reads more than before, so it will be evaluated again.');
   }
 
   private include(kind: Input['kind'], node: number): void {
-    this.version++;
+    if (this.positions[kind].has(node)) return;
     const { group } = this.cluster.nodes[node]!;
-    if (kind === 'local') this.fieldsByGroup.set(group, []);
+    if (kind === 'local') this.fieldsByGroup.set(group, new Set());
     for (const member of kind === 'local' ? this.membersOf(group) : [node])
       this.positions[kind].set(member, this.inputs.push({ kind, node: member }) - 1);
-  }
-
-  /** Without a key, includes all fields. */
-  private includeField(group: string, key: string | undefined): void {
-    const fields = this.fieldsByGroup.get(group)!;
-    if (fields === 'all' || (key !== undefined && fields.includes(key))) return;
-    this.fieldsByGroup.set(group, key === undefined ? 'all' : [...fields, key]);
-    this.version++;
   }
 
   private membersOf(group: string): number[] {

@@ -1,5 +1,6 @@
 /** Looks in sets of states for a violation of an invariant, or a witness of a possibility. */
 import { randomBelow, randomSequence } from '../../../../base/random.js';
+import { isFatal } from '../../model-error.js';
 import { evaluate, notDeterministic, stepTo } from '../../properties.js';
 import { answerOf, areAlike, outcomeOf } from '../lazy-evaluation.js';
 import type { CallLog, RecordedCall } from '../orders/recorded-call.js';
@@ -33,7 +34,7 @@ function violatingCall(
     subject,
     args,
     hasSameResult: (values) =>
-      scope.evaluate(property, values, crashes) === false && scope.version === version,
+      scope.version === version && scope.evaluate(property, values, crashes) === false,
   };
 }
 
@@ -96,7 +97,7 @@ export class SetProperty implements CallLog {
       args: inputs.map(({ kind, node }, position) =>
         (kind === 'local' ? locals[node]! : inboxes).argumentOf(ids[position]!),
       ),
-      hasSameResult: (values) => this.answerFor(this.fenced(values), crashes) === answer,
+      hasSameResult: (values) => !this.hasLeftScope && this.answerFor(values, crashes) === answer,
     };
   }
 
@@ -145,33 +146,30 @@ export class SetProperty implements CallLog {
     inboxes.assertIntact(this.subject);
   }
 
-  /** An answer on stand-ins counts only if plain data give it too. These come first, to fill any cache. */
+  /** An answer on single fields counts only if the local states themselves give it too. */
   private confirmedAnswerFor(
     ids: readonly number[],
     values: readonly unknown[],
     crashes: number,
   ): boolean | undefined {
-    const fenced = this.fenced(values);
-    const hasStandIn = fenced.some((value, position) => value !== values[position]);
-    const count = this.evaluationCount;
-    if (!hasStandIn && count >= SAMPLE_INTERVAL && count % SAMPLE_INTERVAL !== 0)
-      return this.answerFor(values, crashes, () => this.assertIntact(ids));
-    const state = this.scope.paddedState(values, crashes);
-    this.pass.meter.work += COSTS.call;
-    const outcome = outcomeOf(() => evaluate(this.property, state, stepTo(state)));
-    this.assertIntact(ids);
-    const fencedOutcome = outcomeOf(() => this.answerFor(fenced, crashes) === true);
+    const { scope, evaluationCount: count } = this;
+    const assertIntact = (): void => this.assertIntact(ids);
+    const ask = () => outcomeOf(() => this.answerFor(values, crashes, assertIntact) === true);
+    const outcome = ask();
     if (this.hasLeftScope) return undefined;
-    if (areAlike(outcome, fencedOutcome)) return answerOf(outcome);
-    if (!hasStandIn) throw notDeterministic(`${this.subject} behaved differently on equal values`);
-    this.scope.includeAllFields();
+    if (typeof outcome === 'object' && isFatal(outcome.error)) throw outcome.error;
+    const isWhole = scope.coversWhole(values);
+    if (isWhole && count >= SAMPLE_INTERVAL && count % SAMPLE_INTERVAL !== 0)
+      return answerOf(outcome);
+    const state = scope.paddedState(values, crashes);
+    this.pass.meter.work += COSTS.call;
+    const plainOutcome = outcomeOf(() => evaluate(this.property, state, stepTo(state)));
+    assertIntact();
+    if (areAlike(outcome, plainOutcome)) return answerOf(plainOutcome);
+    if (isWhole || !areAlike(outcome, ask()))
+      throw notDeterministic(`${this.subject} behaved differently on equal values`);
+    scope.includeAllFields();
     return undefined;
-  }
-
-  private fenced(values: readonly unknown[]): unknown[] {
-    return this.projection.inputs.map((input, position) =>
-      this.scope.fence(input, values[position]),
-    );
   }
 
   private answerFor(
