@@ -3,6 +3,7 @@
  * search, and most renamings, have a new combination of local states but not of those fields.
  * field-memo.test.ts compares the results with those of the plain search.
  */
+import { isRecord } from '../fields/place.js';
 import {
   COLUMN_SHIFT,
   FIELD_SHIFT,
@@ -11,8 +12,7 @@ import {
   MAX_FIELDS,
   wholeOf,
 } from './inputs.js';
-import { fieldOf, hasFields, LazyLocals } from './lazy-locals.js';
-import type { FieldKey } from './lazy-locals.js';
+import { LazyLocals } from './lazy-locals.js';
 import { ReadTree } from './read-tree.js';
 import type { NumberedInputs } from './read-tree.js';
 import { ABSENT } from '../tables.js';
@@ -29,11 +29,11 @@ export function textOf(value: unknown): string {
   return Object.is(value, -0) ? '-0' : String(value);
 }
 
-/** Every read of a local state starts with this field. It holds the state if that has no fields. */
+/** Every read of a local state starts with this field. It holds a record's keys, or any other state. */
 const SHAPE = 1;
 
 interface Field {
-  readonly key: FieldKey;
+  readonly key: string;
   readonly idByText: Map<string, number>;
   /** By node, and then by local state. */
   readonly ids: number[][];
@@ -48,7 +48,7 @@ export class FieldMemo implements NumberedInputs {
   private readonly trees: (ReadTree | undefined)[];
   private readonly extraMisses: number[];
   private readonly fields: Field[] = [];
-  private readonly numberByKey = new Map<FieldKey, number>();
+  private readonly numberByKey = new Map<string, number>();
   private readonly lazyLocalsByInput = new Map<number, LazyLocals>();
 
   constructor(
@@ -85,7 +85,7 @@ export class FieldMemo implements NumberedInputs {
     if (this.trees[propertyIndex] === undefined) return undefined;
     const reads = new Set<number>();
     try {
-      if (evaluate(this.watcherFor(propertyIndex, reads)) !== answer) this.giveUp(propertyIndex);
+      if (evaluate(this.watcherFor(reads)) !== answer) this.giveUp(propertyIndex);
       // This throws if the property tells equal fields apart, as a cache by identity does.
       this.trees.at(propertyIndex)?.record(reads, answer);
     } catch {
@@ -107,36 +107,34 @@ export class FieldMemo implements NumberedInputs {
 
   private idOf(number: number, local: unknown): number {
     const { key, idByText } = this.fields[number]!;
-    const text = hasFields(local)
-      ? textOf(number === SHAPE ? undefined : fieldOf(local, key))
+    const text = isRecord(local)
+      ? textOf(number === SHAPE ? Object.keys(local) : local[key])
       : `whole ${textOf(local)}`;
     if (!idByText.has(text)) idByText.set(text, idByText.size);
     return idByText.get(text)!;
   }
 
-  private addField(key: FieldKey): number {
+  private addField(key: string): number {
     return this.fields.push({ key, idByText: new Map(), ids: this.locals.map(() => []) }) - 1;
   }
 
   /** A field that is named after a node moves in a renaming, so it counts as the whole state. */
-  private numberKey(key: FieldKey): number {
-    const isWhole =
-      (typeof key === 'string' && this.nodeNames.has(key)) || this.fields.length === MAX_FIELDS;
+  private numberKey(key: string): number {
+    const isWhole = this.nodeNames.has(key) || this.fields.length === MAX_FIELDS;
     const number = isWhole ? 0 : this.addField(key);
     this.numberByKey.set(key, number);
     return number;
   }
 
-  private watcherFor(propertyIndex: number, reads: Set<number>): Watcher {
+  private watcherFor(reads: Set<number>): Watcher {
     return (input, value) => {
       const isLocal = (input & KIND_MASK) === LOCAL_INPUT;
       reads.add(isLocal ? input | (SHAPE << FIELD_SHIFT) : input);
-      if (!isLocal || !hasFields(value)) return value;
+      if (!isLocal || !isRecord(value)) return value;
       const lazyLocals = this.lazyLocalsByInput.get(input) ?? new LazyLocals();
       this.lazyLocalsByInput.set(input, lazyLocals);
       return lazyLocals.watch(value, (key) => {
-        if (key === undefined) this.giveUp(propertyIndex);
-        else reads.add(input | ((this.numberByKey.get(key) ?? this.numberKey(key)) << FIELD_SHIFT));
+        reads.add(input | ((this.numberByKey.get(key) ?? this.numberKey(key)) << FIELD_SHIFT));
       });
     };
   }

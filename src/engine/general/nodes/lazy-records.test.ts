@@ -246,6 +246,26 @@ it.each([{}, { count: 0 }])('notices a field that is added to a cloned %j', (ini
     expect(exploreProtocol(model, { reduce: true, setsAfter }).verdict).toBe('unsafe');
 });
 
+it('shows the sets no local state that lacks a key by mistake', () => {
+  const seen = new Set<boolean>();
+  const add = () => ({ state: { old: 1, added: 1 }, send: { to: 'c', message: 1 } });
+  const model = nodeProtocol<{ stores: object; clients: boolean }, number>({
+    nodes: {
+      stores: { names: ['s'], initial: { old: 1 }, steps: { add } },
+      clients: { names: ['c'], initial: false, receive: () => ({ state: true }) },
+    },
+    properties: [
+      {
+        name: 'Safe',
+        kind: 'state',
+        holds: ({ nodes }) => !nodes.clients.c || seen.add('added' in nodes.stores.s!).size > 0,
+      },
+    ],
+  });
+  exploreProtocol(model, { reduce: true, setsAfter: 0, maxStates: 1 });
+  expect([...seen]).toEqual([true]);
+});
+
 it('finds a violation that inspect shows on the first read of a group', () => {
   expectViolation(
     () =>

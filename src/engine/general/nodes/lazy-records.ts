@@ -50,7 +50,7 @@ const INTERRUPTING_TRAPS: ProxyHandler<LazyRecord<never>> = new Proxy(
 );
 
 export class LazyRecord<C> {
-  protected context!: C;
+  private context!: C;
   private readonly indices: ReadonlyMap<Key, number>;
   private readonly getters: readonly PropertyDescriptor[];
   private readonly values: unknown[];
@@ -123,9 +123,6 @@ export class LazyRecord<C> {
     return this.interrupt();
   }
 
-  /** Called before the last field is read. From then on, no use of the record can be seen. */
-  protected beforePlain?(): void;
-
   private makeObject(): object {
     if (this.unreadCount === 0) return this.fill({});
     if (this.attempt.form === 'proxies') return new Proxy<object>(this, TRAPS);
@@ -154,7 +151,6 @@ export class LazyRecord<C> {
   private fieldAt(index: number): unknown {
     if (this.values[index] === UNREAD) {
       this.isTouched = true;
-      if (this.unreadCount === 1) this.beforePlain?.();
       this.values[index] = this.fields[index]!.read(this.context);
       if (--this.unreadCount === 0) this.replaceGetters();
     }

@@ -4,13 +4,13 @@
  */
 import type { Cluster } from '../../../../../model/nodes/cluster.js';
 import type { ClusterState } from '../../../../../model/nodes/exchanges.js';
+import { isRecord } from '../../fields/place.js';
 import { isFatal } from '../../model-error.js';
 import { notDeterministic } from '../../properties.js';
 import { textOf } from '../field-memo.js';
 import { answerOf, evaluateLazily, outcomeOf } from '../lazy-evaluation.js';
 import type { Outcome } from '../lazy-evaluation.js';
-import { fieldOf, hasFields, LazyLocals } from '../lazy-locals.js';
-import type { FieldKey } from '../lazy-locals.js';
+import { LazyLocals } from '../lazy-locals.js';
 import { LazyRecord } from '../lazy-records.js';
 import { always, lazyState } from '../lazy-states.js';
 import type { ClusterProperty } from '../properties.js';
@@ -33,7 +33,7 @@ export class Scope {
   version = 0;
   readonly inputs: Input[] = [];
   /** A property usually treats a group's nodes alike, so they enter the scope together. */
-  private readonly fieldsByGroup = new Map<string, Set<FieldKey> | 'all'>();
+  private readonly fieldsByGroup = new Map<string, Set<string> | 'all'>();
   /** By node, the position among the inputs. */
   private readonly positions = {
     local: new Map<number, number>(),
@@ -83,8 +83,8 @@ export class Scope {
   textOf(node: number, local: unknown): string {
     const fields = this.fieldsByGroup.get(this.cluster.nodes[node]!.group);
     if (fields === undefined) return '';
-    if (fields === 'all' || !hasFields(local)) return textOf(local);
-    return `fields ${textOf([...fields].map((key) => fieldOf(local, key)))}`;
+    if (fields === 'all' || !isRecord(local)) return textOf(local);
+    return `fields ${textOf(Object.keys(local).map((key) => (fields.has(key) ? [key, local[key]] : key)))}`;
   }
 
   /** True if the scope covers each of the values as a whole. */
@@ -93,7 +93,7 @@ export class Scope {
       ({ kind, node }, position) =>
         kind === 'inbox' ||
         this.fieldsByGroup.get(this.cluster.nodes[node]!.group) === 'all' ||
-        !hasFields(values[position]),
+        !isRecord(values[position]),
     );
   }
 
@@ -116,13 +116,13 @@ export class Scope {
   }
 
   private eagerGroup(group: string): LazyRecord<Values> {
-    const onRead = (key?: FieldKey): void => this.noteField(group, key);
+    const onRead = (key: string): void => this.noteField(group, key);
     return new LazyRecord<Values>(
       this.membersOf(group).map((node) => {
         const lazyLocals = new LazyLocals();
         const read = (values: Values): unknown => {
           const local = this.read('local', node, values);
-          const isWhole = this.fieldsByGroup.get(group) === 'all' || !hasFields(local);
+          const isWhole = this.fieldsByGroup.get(group) === 'all' || !isRecord(local);
           return isWhole ? local : lazyLocals.watch(local, onRead);
         };
         return { key: this.cluster.nodes[node]!.name, read, isEager: always };
@@ -134,11 +134,9 @@ export class Scope {
     return values[this.positions[kind].get(node) ?? this.widen(() => this.include(kind, node))];
   }
 
-  private noteField(group: string, key: FieldKey | undefined): void {
+  private noteField(group: string, key: string): void {
     const fields = this.fieldsByGroup.get(group)!;
-    if (fields === 'all') return;
-    if (key === undefined) this.widen(() => this.fieldsByGroup.set(group, 'all'));
-    if (!fields.has(key)) this.widen(() => fields.add(key));
+    if (fields !== 'all' && !fields.has(key)) this.widen(() => fields.add(key));
   }
 
   /** The values beyond the scope belong to other states, and a property may not end on such a mix. */
