@@ -94,7 +94,8 @@ export function* compareInboxOrders(
       for (const order of orders) {
         const reordered = isFifo(network) ? inChannelOrder(inbox, order) : order;
         values[index] = reordered;
-        if (!behavesAlike(call, values)) throw dependsOnOrder(call.subject, inbox, reordered);
+        // A difference refuses the model, and `some` may meet another sender first.
+        if (!behavesAlike(call, values, true)) throw dependsOnOrder(call.subject, inbox, reordered);
       }
       values[index] = inbox;
     }

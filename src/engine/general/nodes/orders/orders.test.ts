@@ -265,3 +265,40 @@ describe('a node model that reads an inbox', () => {
     expect(() => explore({ reordering: true }, firstOfA)).toThrow(refusal('Step pick of r'));
   });
 });
+
+describe('a property that reads a further node in another order', () => {
+  it.each([false, true])('of keys is checked on all states of that node (reduce: %s)', (reduce) => {
+    const fill = (table: object | null) =>
+      table ? [] : [{ state: { x: 0, y: 0 } }, { state: { y: 0, x: 0 } }];
+    const model = nodeProtocol<{ tables: object | null; flags: boolean }, never>({
+      nodes: {
+        tables: { names: ['t'], initial: null, steps: { fill } },
+        flags: { names: ['f'], initial: false, steps: { raise: () => ({ state: true }) } },
+      },
+      properties: [
+        {
+          name: 'Safe',
+          kind: 'state',
+          holds: ({ nodes }) => Object.keys(nodes.tables.t ?? {})[0] !== 'y' || !nodes.flags.f,
+        },
+      ],
+    });
+    expect(exploreProtocol(model, { reduce }).verdict).toBe('unsafe');
+  });
+
+  it('of an inbox is not refused', () => {
+    const call = () => ({ state: true, send: { to: 'a', message: 1 } });
+    const model = nodeProtocol<{ callers: boolean }, number>({
+      nodes: { callers: { names: ['a', 'b'], initial: false, steps: { call } } },
+      properties: [
+        {
+          name: 'Safe',
+          kind: 'state',
+          holds: ({ nodes, inboxes }) =>
+            inboxes.a!.length === 0 || inboxes.a!.some(({ from }) => nodes.callers[from]),
+        },
+      ],
+    });
+    expect(exploreProtocol(model).verdict).toBe('conforms');
+  });
+});

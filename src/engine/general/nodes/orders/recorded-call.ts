@@ -20,8 +20,11 @@ export interface RecordedCall {
   /** The start of a sentence, such as "Step retry of p1". */
   readonly subject: string;
   readonly args: readonly Argument[];
-  /** Repeats the call with one value for each argument. */
-  hasSameResult(values: readonly unknown[]): boolean;
+  /**
+   * Repeats the call with one value for each argument. Unless it `mayReadMore`, a property that reads
+   * anything else counts as different, because the call stands for states that differ there.
+   */
+  hasSameResult(values: readonly unknown[], mayReadMore?: boolean): boolean;
 }
 
 export interface CallLog {
@@ -37,9 +40,10 @@ export interface CallLog {
 export function behavesAlike(
   call: Pick<RecordedCall, 'hasSameResult'>,
   values: readonly unknown[],
+  mayReadMore = false,
 ): boolean {
   try {
-    return call.hasSameResult(values);
+    return call.hasSameResult(values, mayReadMore);
   } catch {
     return false;
   }
