@@ -85,6 +85,14 @@ it('bounds the cache even within one run', () => {
   expect(walker.cache.values[0]!.values.length).toBeLessThan(300);
 });
 
+it('forgets the answers of properties with the cache', () => {
+  const protocol = counter(
+    (local) => add(local),
+    ({ nodes }) => nodes.counters.n!.count !== LATE,
+  );
+  expect(walk(protocol, cachedWalker(protocol, 60_000), ONE_LONG_RUN).verdict).toBe('unsafe');
+});
+
 it('sets the cache aside if local states do not repeat, and keeps the runs and the coverage', () => {
   const amounts = Array.from({ length: 8 }, (_, power) => 50 ** power);
   const protocol = counter((local) => amounts.map((amount) => add(local, amount)));

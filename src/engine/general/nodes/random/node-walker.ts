@@ -225,6 +225,7 @@ export class NodeWalker<S, A> implements Walker<S, A> {
     this.cache = new MoveCache(this.cluster);
     this.candidate = CachedState.of(this.cluster, this.cache, this.candidate.toPlain());
     this.initial = undefined;
+    for (const walked of this.walked) walked.forgetAnswers();
     this.usedEnvelopes = this.cluster.nodes.map(() => []);
   }
 }

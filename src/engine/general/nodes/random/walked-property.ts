@@ -1,4 +1,4 @@
-/** Evaluates a property along random runs, but only if a group that it has ever read has changed. */
+/** Evaluates a property along random runs, once for each content of the groups that it has ever read. */
 import type { Cluster } from '../../../../../model/nodes/cluster.js';
 import type { NodeAction } from '../../../../../model/nodes/types.js';
 import { evaluate } from '../../properties.js';
@@ -8,9 +8,11 @@ import type { LazyArguments } from '../lazy-evaluation.js';
 import type { LazyRecord } from '../lazy-records.js';
 import { always, lazyState, lazyStep } from '../lazy-states.js';
 import type { ClusterProperty } from '../properties.js';
+import { ReadTree } from '../read-tree.js';
+import type { NumberedInputs } from '../read-tree.js';
 import type { CachedState } from './cached-state.js';
 
-export class WalkedProperty {
+export class WalkedProperty implements NumberedInputs {
   private readonly source: LazyRecord<CachedState>;
   private readonly next: LazyRecord<CachedState>;
   private readonly step = lazyStep({ read: () => this.action, isEager: always });
@@ -20,26 +22,38 @@ export class WalkedProperty {
   private plainGroupCount = 0;
   private evaluationCount = 0;
   private readsInboxes = false;
-  /** The latest evaluation, unless it may depend on an inbox or a step. */
-  private latest: { readonly state: CachedState; readonly holds: boolean } | undefined;
+  /** Holds no answer that may depend on an inbox or a step. */
+  private readonly answers: ReadTree;
+  /** The nodes of `readGroups`. The index after the last node stands for the number of crashes. */
+  private readonly inputs: number[];
+  private current!: CachedState;
 
   constructor(
     cluster: Cluster,
     private readonly property: ClusterProperty,
   ) {
+    this.answers = new ReadTree(property.name, this);
+    this.inputs = [cluster.nodes.length];
     this.source = this.lazyState(cluster);
     this.next = this.lazyState(cluster);
   }
 
-  /** Returns the answer if it must be the same as last time. */
-  lookUp({ groups, crashes }: CachedState): boolean | undefined {
-    const { latest } = this;
-    if (latest?.state.crashes !== crashes) return undefined;
-    for (const index of this.readGroups)
-      if (groups[index] !== latest.state.groups[index]) return undefined;
-    return latest.holds;
+  lookUp(state: CachedState): boolean | undefined {
+    this.current = state;
+    return this.answers.lookUp();
   }
 
+  valueIdOf(input: number): number {
+    const { locals, crashes } = this.current;
+    return input < locals.length ? locals[input]!.id : crashes;
+  }
+
+  /** The ids of a new cache stand for other local states. */
+  forgetAnswers(): void {
+    this.answers.clear();
+  }
+
+  /** `lookUp` must have failed on `state`. */
   evaluate(source: CachedState, action: NodeAction<unknown>, state: CachedState): boolean {
     const { property } = this;
     const isOfStep = property.kind === 'step';
@@ -58,7 +72,7 @@ export class WalkedProperty {
       state.assertIntact(true);
       if (isOfStep) source.assertIntact(true);
     });
-    this.latest = isOfStep || state.wereInboxesRead ? undefined : { state, holds };
+    if (!isOfStep && !state.wereInboxesRead) this.answers.record(this.inputs, holds);
     return holds;
   }
 
@@ -73,7 +87,10 @@ export class WalkedProperty {
       },
       local: (node, state) => {
         const { group } = state.locals[node]!;
-        if (!readGroups.includes(group)) readGroups.push(group);
+        if (!readGroups.includes(group)) {
+          readGroups.push(group);
+          for (const local of state.locals) if (local.group === group) this.inputs.push(local.node);
+        }
         return state.readGroup(group)[cluster.nodes[node]!.name];
       },
       inbox: (node, state) => {
