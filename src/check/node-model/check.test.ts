@@ -426,6 +426,10 @@ describe('invariants', () => {
       ({ nodes }) => nodes.acceptors.b! <= Object.keys(nodes.proposers).length,
     );
     expect(await outcomeOf(files, counted)).toMatch(/^unsafe b/);
+    const described = invariant(
+      ({ nodes }) => !(Object.getOwnPropertyDescriptor(nodes.acceptors, 'b')!.value > 1),
+    );
+    expect(await outcomeOf(files, described)).toMatch(/^unsafe b/);
   });
 
   it('shows a step invariant the inboxes before and after the step', async () => {

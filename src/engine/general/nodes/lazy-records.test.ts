@@ -167,12 +167,9 @@ describe.each<[string, (value: object, other: object) => boolean]>([
 });
 
 it.each([0, Infinity])(
-  'a property that clones the nodes and counts the inboxes reads no inbox (sets after %d states)',
+  'a property that clones the nodes reads no inbox (sets after %d states)',
   (setsAfter) => {
-    const model = modelWith(
-      ({ nodes, inboxes }) =>
-        structuredClone(nodes).counters.c!.count < 5 && Object.keys(inboxes).length === 2,
-    );
+    const model = modelWith(({ nodes }) => structuredClone(nodes).counters.c!.count < 5);
     expect(exploreProtocol(model, { reduce: true, setsAfter })).toMatchObject({
       verdict: 'conforms',
       // The counter has no `receive`.
@@ -292,6 +289,13 @@ it('refuses a property that reverses a local state in random runs', () => {
   expect(() => runToCompletion(walkProtocol(model, { runs: 1, depth: 9, seed: 1 }))).toThrow(
     /modified its input/,
   );
+});
+
+it('puts the inbox itself into its descriptor', () => {
+  expectViolation(() => ({ inboxes }) => {
+    const inbox: unknown = Object.getOwnPropertyDescriptor(inboxes, 'l')!.value;
+    return !Array.isArray(inbox) || inbox.length < 4;
+  });
 });
 
 it('ends if a property keeps its argument', () => {

@@ -3,8 +3,6 @@ import type { Cluster } from '../../../../model/nodes/cluster.js';
 import { LazyRecord } from './lazy-records.js';
 import type { Field } from './lazy-records.js';
 
-type Part = 'local' | 'inbox';
-
 /** Nodes and groups are given by their indices in the cluster. */
 interface StateReader<C> {
   readonly local: (node: number, context: C) => unknown;
@@ -13,18 +11,18 @@ interface StateReader<C> {
   /** Getters are slow to create, so a reader can supply the parts whose reads it need not learn. */
   readonly wholeGroup?: (group: number, context: C) => unknown;
   readonly watchesCrashes?: () => boolean;
-  /** Reading an inbox ends its reduction, and in a cut trace a local state may be unknown. */
-  readonly costly?: readonly Part[];
+  /** In a cut trace, a local state may be unknown. See `Field`. */
+  readonly areLocalsCostly?: boolean;
 }
 
 export const always = (): boolean => true;
 
 export function lazyState<C>({ groups, nodes }: Cluster, reader: StateReader<C>): LazyRecord<C> {
-  const byNode = (part: Part): Field<C>[] =>
+  const byNode = (part: 'local' | 'inbox'): Field<C>[] =>
     nodes.map(({ name }, node) => ({
       key: name,
       read: (context) => reader[part](node, context),
-      isCostly: reader.costly?.includes(part) === true,
+      isCostly: part === 'local' && reader.areLocalsCostly === true,
     }));
   const byGroup = new LazyRecord<C>(
     groups.map((key, index) => {

@@ -51,7 +51,6 @@ export class Scope {
       local: (node, { values }) => this.read('local', node, values),
       inbox: (node, { values }) => this.read('inbox', node, values),
       crashes: ({ crashes }) => crashes,
-      costly: ['inbox'],
     });
   }
 
