@@ -5,46 +5,30 @@
 import type { Fields } from '../fields/place.js';
 import { LazyRecord } from './lazy-records.js';
 
-/** A dictionary can have any number of key lists. */
+/** A node can have any number of local states. */
 const MAX_RECORDS = 256;
 
 type OnRead = (key: string) => void;
 
-interface Context {
-  readonly local: Fields;
-  readonly onRead: OnRead;
-}
-
-type LazyLocal = LazyRecord<Context>;
-
-const lazyLocal = (keys: readonly string[]): LazyLocal =>
+const lazyLocal = (local: Fields): LazyRecord<OnRead> =>
   new LazyRecord(
-    keys.map((key) => ({
+    Object.keys(local).map((key) => ({
       key,
-      read({ local, onRead }: Context): unknown {
+      read(onRead: OnRead): unknown {
         onRead(key);
         return local[key];
       },
     })),
   );
 
-/** Serves one place in a property's arguments, and reuses its records. */
+/** Serves one place in a property's arguments. Each record stands for one local state, in case it is kept. */
 export class LazyLocals {
-  private readonly byKeys = new Map<string, LazyLocal>();
-  private readonly byLocal = new Map<Fields, LazyLocal>();
+  private readonly records = new Map<Fields, LazyRecord<OnRead>>();
 
   watch(local: Fields, onRead: OnRead): unknown {
-    return (this.byLocal.get(local) ?? this.recordFor(local)).reset({ local, onRead });
-  }
-
-  private recordFor(local: Fields): LazyLocal {
-    const { byKeys, byLocal } = this;
-    for (const cache of [byKeys, byLocal]) if (cache.size >= MAX_RECORDS) cache.clear();
-    const keys = Object.keys(local);
-    const text = JSON.stringify(keys);
-    const record = byKeys.get(text) ?? lazyLocal(keys);
-    byKeys.set(text, record);
-    byLocal.set(local, record);
-    return record;
+    const { records } = this;
+    if (records.size >= MAX_RECORDS) records.clear();
+    if (!records.has(local)) records.set(local, lazyLocal(local));
+    return records.get(local)!.reset(onRead);
   }
 }

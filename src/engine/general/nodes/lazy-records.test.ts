@@ -298,6 +298,21 @@ it('puts the inbox itself into its descriptor', () => {
   });
 });
 
+it('shows a property that keeps a local state no later one in its place', () => {
+  type Local = { count: number; other: number };
+  const up = ({ count }: Local) => (count < 4 ? { state: { count: count + 1, other: 0 } } : []);
+  let latest: { local: Local; isSafe: boolean } | undefined;
+  const isSafe = (local: Local): boolean => {
+    if (latest?.local.count !== local.count) latest = { local, isSafe: local.count < 4 };
+    return latest.isSafe;
+  };
+  const model = nodeProtocol<{ counters: Local }, never>({
+    nodes: { counters: { names: ['c'], initial: { count: 0, other: 0 }, steps: { up } } },
+    properties: [{ name: 'Safe', kind: 'state', holds: ({ nodes }) => isSafe(nodes.counters.c!) }],
+  });
+  expect(exploreProtocol(model, { reduce: true, setsAfter: 0 }).verdict).toBe('unsafe');
+});
+
 it('ends if a property keeps its argument', () => {
   expectViolation(() => cachedOnce(({ nodes }: State) => nodes.counters.c!.count < 4));
 });
