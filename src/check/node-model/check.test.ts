@@ -412,6 +412,18 @@ describe('invariants', () => {
     expect(await outcomeOf({ p: [ask(1), ask(2)] }, changes)).toBe('unsafe p:2');
   });
 
+  it('shows the values to an invariant that copies the inboxes and hides any error', async () => {
+    const changes = invariant(({ inboxes }) => {
+      try {
+        return structuredClone(inboxes).a!.length < 2;
+      } catch {
+        return true;
+      }
+    });
+    expect(await outcomeOf({ p: [ask(1)] }, changes)).toBe('conforms');
+    expect(await outcomeOf({ p: [ask(1), ask(2)] }, changes)).toBe('unsafe p:2');
+  });
+
   it('judges a printed group as any other once a file is cut', async () => {
     const files = { p: [ask(1)], a: [1, 5].flatMap(round), b: [1, 2].flatMap(round) };
     const listed = invariant(({ nodes }) => !Object.values(nodes.acceptors).includes(5));

@@ -363,3 +363,41 @@ it('reports a clone that fails on plain data too', () => {
   expect(() => exploreProtocol(model, { reduce: true, setsAfter: 0 })).toThrow(/not be cloned/);
   expect(() => walk(model)).toThrow(/not be cloned/);
 });
+
+it('finds the violation if the fallback for a failed copy reads the same fields', () => {
+  const model = modelWith(({ nodes: { counters } }) => {
+    try {
+      return savedClone(counters).c!.count < 4;
+    } catch {
+      return counters.c !== undefined;
+    }
+  });
+  expect(exploreProtocol(model).verdict).toBe('unsafe');
+});
+
+it('refuses a modification that a second evaluation would undo', () => {
+  const model = () =>
+    modelWith(({ nodes }) => {
+      const counter = nodes.counters.c!;
+      if (Math.abs(counter.count) === 4) counter.count *= -1;
+      return true;
+    });
+  const onSets = { reduce: true, setsAfter: 0, maxStates: 1 };
+  expect(() => exploreProtocol(model())).toThrow(/modified its input/);
+  expect(() => exploreProtocol(model(), onSets)).toThrow(/modified its input/);
+  expect(() => walk(model())).toThrow(/modified its input/);
+});
+
+it('lists numeric names in the order of a plain object', () => {
+  const model = nodeProtocol<{ servers: number }, never>({
+    nodes: { servers: { names: ['2', '1'], initial: 0, steps: { idle: () => [] } } },
+    properties: [
+      {
+        name: 'Safe',
+        kind: 'state',
+        holds: ({ nodes }) => Reflect.ownKeys(nodes.servers)[0] !== '1',
+      },
+    ],
+  });
+  expect(exploreProtocol(model).verdict).toBe('unsafe');
+});

@@ -33,12 +33,12 @@ const UNREAD = Symbol();
 
 const TRAPS: ProxyHandler<LazyRecord<never>> = {
   get: (record, key) => record.get(key),
-  has: (record, key) => record.keys().includes(key) || key in Object.prototype,
+  has: (record, key) => record.has(key) || key in Object.prototype,
   ownKeys: (record) => record.keys(),
   getOwnPropertyDescriptor: (record, key) => record.describe(key),
   getPrototypeOf: () => Object.prototype,
-  set: (record, key) => !record.keys().includes(key) && record.interrupt(),
-  deleteProperty: (record, key) => !record.keys().includes(key),
+  set: (record, key) => !record.has(key) && record.interrupt(),
+  deleteProperty: (record, key) => !record.has(key),
   defineProperty: (record) => record.interrupt(),
   preventExtensions: (record) => record.interrupt(),
 };
@@ -100,8 +100,13 @@ export class LazyRecord<C> {
     return index === undefined ? Reflect.get({}, key) : this.fieldAt(index);
   }
 
-  keys(): Key[] {
-    return [...this.indices.keys()];
+  has(key: Key): boolean {
+    return this.indices.has(key);
+  }
+
+  /** An object lists its numeric keys first, in ascending order. */
+  keys(): string[] {
+    return Object.keys(Object.fromEntries(this.indices));
   }
 
   describe(key: Key): PropertyDescriptor | undefined {
