@@ -86,13 +86,10 @@ func Run(file *File, start func(Init) Adapter, abilities []string) (results []Re
 	}
 	for _, group := range file.Groups {
 		groupID, ended := file.ID+"/"+group.ID, 0
-		var first *testCase
+		var furthest *testCase
 		for _, steps := range group.Cases {
 			c := &testCase{File: file, outputNames: outputNames, declared: abilities, seen: map[string]bool{}}
 			c.result = Result{ID: groupID + "/" + steps, Status: "skipped"}
-			if first == nil {
-				first = c
-			}
 			if len(group.skipReasons(abilities)) == 0 {
 				if err := c.run(start, strings.Split(steps, " ")); err != nil {
 					return nil, err
@@ -101,10 +98,13 @@ func Run(file *File, start func(Init) Adapter, abilities []string) (results []Re
 			if c.result.Status == "ended" {
 				ended++
 			}
+			if furthest == nil || c.result.Step > furthest.result.Step {
+				furthest = c
+			}
 			results = append(results, c.result)
 		}
 		if group.Progress && ended > 0 && ended == len(group.Cases) {
-			text := first.describe(groupID, "progress", "every case of the group ended early, like this one")
+			text := furthest.describe(groupID, "progress", group.About)
 			results = append(results, Result{ID: groupID, Status: "failed", Rule: "progress", Text: text})
 		}
 	}

@@ -36,6 +36,7 @@ export type VectorFile = {
 };
 type Group = {
   id: string;
+  about?: string;
   requires: string[];
   unless?: string[];
   progress: boolean;
@@ -151,6 +152,7 @@ class Case {
   readonly history: { label: string; name: string; sent?: Message[] }[] = [];
   readonly context: Context;
   readonly adapter: Adapter;
+  lastStep = 0;
 
   constructor(context: Context, adapter: Adapter) {
     this.context = context;
@@ -329,8 +331,8 @@ export async function run(
     summary.failures.push({ id, step, rule, text: lines.join('\n  ') });
   };
   async function runCase(id: string, steps: string[], testCase: Case): Promise<void> {
-    for (const [index, name] of steps.entries()) {
-      const step = index + 1;
+    for (const name of steps) {
+      const step = ++testCase.lastStep;
       const stop = await testCase.step(name, `${step}. `);
       if (stop === undefined) continue;
       if (stop.rule === ENDED) summary.ended++;
@@ -345,19 +347,19 @@ export async function run(
       summary.skipped += group.cases.length;
       continue;
     }
-    let firstCase: Case | undefined;
+    let furthest: Case | undefined;
     for (const line of group.cases) {
       const adapter = await start(structuredClone(file.init));
       const testCase = new Case({ file, outputNames, abilities }, adapter);
-      firstCase ??= testCase;
       try {
         await runCase(`${id}/${line}`, line.split(' '), testCase);
       } finally {
         await adapter.closeNode?.();
       }
+      if (testCase.lastStep > (furthest?.lastStep ?? 0)) furthest = testCase;
     }
-    if (group.progress && firstCase && summary.ended - endedBefore === group.cases.length)
-      fail(id, 0, 'progress', firstCase, 'every case of the group ended early, like this one');
+    if (group.progress && furthest && summary.ended - endedBefore === group.cases.length)
+      fail(id, 0, 'progress', furthest, group.about ?? 'No case was completed.');
   }
   return summary;
 }

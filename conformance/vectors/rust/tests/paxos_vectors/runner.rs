@@ -78,24 +78,28 @@ pub fn run(file: &Value, start: impl Fn(&Value) -> Adapter, abilities: &[&str]) 
             summary.skipped += case_count;
             continue;
         }
-        let mut first_history = None;
+        let (mut furthest_step, mut furthest_history) = (0, None);
         for line in texts(&group["cases"]) {
             let id = format!("{group_id}/{line}");
             let (replay, stop) = catch_unwind(AssertUnwindSafe(|| run_case(line)))
                 .unwrap_or_else(|_| panic!("the panic above occurred in the case {}", id));
             match stop {
                 None => summary.completed += 1,
-                Some((_, Stop::Ended)) => summary.ended += 1,
+                Some((step, Stop::Ended)) => {
+                    summary.ended += 1;
+                    if step > furthest_step {
+                        (furthest_step, furthest_history) = (step, Some(replay.describe()));
+                    }
+                }
                 Some((step, Stop::Failed(rule, detail))) => {
                     let failure = failure(id, step, rule, detail, replay.describe());
                     summary.failures.push(failure);
                 }
             }
-            first_history.get_or_insert_with(|| replay.describe());
         }
         let is_stuck = group["progress"] == true && summary.ended - ended_before == case_count;
-        if let Some(history) = first_history.filter(|_| is_stuck) {
-            let what = "every case of the group ended early, like this one";
+        if let Some(history) = furthest_history.filter(|_| is_stuck) {
+            let what = text(&group["about"]);
             let failure = failure(group_id, 0, "progress", what.into(), history);
             summary.failures.push(failure);
         }

@@ -102,28 +102,32 @@ final class Runner {
   private void runGroup(VectorFile.Group group, Starter starter) {
     String groupId = table.id() + "/" + group.id();
     int endedBefore = summary.ended;
-    String firstHistory = null;
+    int furthestStep = 0;
+    String furthestHistory = "";
     for (String line : group.cases()) {
       String id = groupId + "/" + line;
       try {
         Node node = starter.start(table.init().deepCopy());
         try {
-          runCase(id, VectorFile.stepsOf(line), node);
+          int lastStep = runCase(id, VectorFile.stepsOf(line), node);
+          if (lastStep > furthestStep) {
+            furthestStep = lastStep;
+            furthestHistory = describeHistory();
+          }
         } finally {
           node.closeNode();
         }
       } catch (Exception | AssertionError error) {
         throw new IllegalStateException("error in the case " + id + ": " + error, error);
       }
-      firstHistory = firstHistory == null ? describeHistory() : firstHistory;
     }
     if (group.progress() && summary.ended - endedBefore == group.cases().size()) {
-      String what = "every case of the group ended early, like this one";
-      fail(groupId, 0, "progress", firstHistory + what);
+      fail(groupId, 0, "progress", furthestHistory + group.about());
     }
   }
 
-  private void runCase(String id, List<String> steps, Node node) throws Exception {
+  /** Returns the number of the last step that ran. */
+  private int runCase(String id, List<String> steps, Node node) throws Exception {
     seen.clear();
     own.clear();
     history.clear();
@@ -134,13 +138,14 @@ final class Runner {
           table.waits().containsKey(name) ? await(name, label, node) : give(name, label, node);
       if (stop == ENDED) {
         summary.ended++;
-        return;
+        return step;
       } else if (stop != null) {
         fail(id, step, stop.rule, describeHistory() + "step " + step + " " + stop.detail);
-        return;
+        return step;
       }
     }
     summary.completed++;
+    return steps.size();
   }
 
   private void fail(String id, int step, String rule, String detail) {
