@@ -1,0 +1,38 @@
+import { spawnSync } from 'node:child_process';
+import { existsSync, readFileSync } from 'node:fs';
+import { Command } from '@commander-js/extra-typings';
+import { selectTests } from './select.js';
+
+const command = new Command('npm run test:changed --')
+  .description('Run the tests that the changed files are named after or mention.')
+  .argument('[commit]', 'the commit to compare the working tree with', 'HEAD')
+  .option('--list', 'only list the test files')
+  .parse();
+const [commit] = command.processedArgs;
+
+function listFiles(subcommand: string, ...args: string[]): string[] {
+  const git = spawnSync('git', [subcommand, '-z', ...args], { encoding: 'utf8' });
+  if (git.status !== 0) command.error(git.error?.message ?? git.stderr.trim());
+  return git.stdout.split('\0').filter((file) => existsSync(file));
+}
+
+const newFiles = listFiles('ls-files', '--others', '--exclude-standard');
+const tests = [...listFiles('ls-files'), ...newFiles].filter((file) => file.endsWith('.test.ts'));
+const changedSources = [...listFiles('diff', '--name-only', commit, '--'), ...newFiles].filter(
+  (file) => /^(model|src|conformance)\/.*\.(tsx?|mjs)$/.test(file),
+);
+
+const selected = new Set<string>();
+for (const file of changedSources) {
+  const ownTests = selectTests(file, readFileSync(file, 'utf8'), tests);
+  if (ownTests.length === 0) process.stderr.write(`Found no test for ${file}.\n`);
+  for (const test of ownTests) selected.add(test);
+}
+for (const test of selected) process.stdout.write(`${test}\n`);
+
+if (selected.size === 0) {
+  process.stderr.write(`No tests to run for the changes since ${commit}.\n`);
+} else if (!command.opts().list) {
+  const args = ['node_modules/vitest/vitest.mjs', 'run', ...selected];
+  process.exitCode = spawnSync(process.execPath, args, { stdio: 'inherit' }).status ?? 1;
+}
