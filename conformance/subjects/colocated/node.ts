@@ -42,6 +42,8 @@ export interface NodeDesign {
   readonly proposesNoopWhenElected?: boolean;
   /** True if the node's promises pass on the votes that other acceptors reported to it. */
   readonly passesOnReports?: boolean;
+  /** A bug of such a node: it acknowledges any proposal that it holds, even below its promise. */
+  readonly acknowledgesHeldEntries?: boolean;
   /** True if the node takes a majority of equal reported votes for a decision. */
   readonly decidesOnReports?: boolean;
   /** True if the node counts replies without looking at their ballots or senders. */
@@ -303,6 +305,9 @@ class ColocatedNode implements LocalLeader {
       request.kind === 'prepare'
         ? promisedBySlot.values()
         : [promisedBySlot.get(request.slot ?? 1) ?? 0];
+    const held = request.kind === 'accept' ? this.votes.get(request.slot ?? 1) : undefined;
+    if (this.design.acknowledgesHeldEntries === true && held?.ballot === ballot)
+      return [{ kind: 'accepted', ...this.toWire(held) }];
     if (ballot < Math.max(this.promised, ...slotPromises)) return this.refuse(request);
     this.disk.promised = this.promised = ballot;
     if (this.design.stepsDown === true) this.term = undefined;

@@ -78,6 +78,14 @@ describe('a colocated node', () => {
     },
   );
 
+  it('is unsafe if it acknowledges an entry that it has only adopted [promise-kept]', async () => {
+    const report = await drive(
+      colocatedNode({ passesOnReports: true, acknowledgesHeldEntries: true }),
+    );
+    expect(report.verdict).toBe('unsafe');
+    expect(report.rules.find(({ id }) => id === 'promise-kept')?.result).toBe('broken');
+  });
+
   it('is inconclusive if it decides on the kind of report that it passes on', async () => {
     const report = await driveSample(
       colocatedNode({ passesOnReports: true, decidesOnReports: true }),

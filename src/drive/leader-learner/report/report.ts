@@ -24,7 +24,7 @@ export interface RoleCase {
   readonly got: string;
   /**
    * The scenario as a paxos-trace, one entry per line. `paxcheck check` reports the same violation
-   * for it.
+   * for it, unless the violating vote looks like a stored entry.
    */
   readonly trace: readonly [TraceHeader, ...TraceEvent[]];
 }

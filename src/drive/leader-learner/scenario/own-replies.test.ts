@@ -101,6 +101,13 @@ class Script {
     });
   }
 
+  /** A rival sends a proposal, which only a1 receives. */
+  afterRivalProposal(proposal: Request): this {
+    this.take(this.toAction(proposal));
+    this.handle(A1, proposal);
+    return this;
+  }
+
   /** A rival gets promises for this ballot from a1 and a2. */
   afterRivalElection(ballot = 1): this {
     this.take(this.toAction(prepare(ballot)));
@@ -137,6 +144,28 @@ const afterLowerVote = (slot: number): Script =>
 const proposesInSlot2 = (script: Script, value: string): Script =>
   script.input({ kind: 'propose', value: 'z' }, { out: [inSlot(2, accept(3, value))] });
 const OWN_VOTE = { ballot: 3, value: 'x' };
+
+describe('a late proposal of an entry that a promise has reported to the node', () => {
+  const entry = { ballot: 1, value: 'y' };
+  const proposal = accept(1, 'y');
+
+  it.each([
+    ['must not be acknowledged if its own promise denied it', promise(4), ['promise-kept']],
+    ['may be acknowledged if its own promise reported it', promise(4, entry), []],
+  ])('%s [promise-kept]', (_, ownPromise, rules) => {
+    const script = new Script()
+      .afterRivalElection()
+      .afterRivalProposal(proposal)
+      .opens(3)
+      .hears(A1, prepare(3))
+      .answers(prepare(4), ownPromise)
+      .input(
+        { kind: 'deliver', from: 'a1', message: { kind: 'accept', ...entry } },
+        { out: [], replies: [accepted(1, 'y')] },
+      );
+    expect(script.violatedRules).toEqual(rules);
+  });
+});
 
 describe("a colocated node's own promises and votes", () => {
   it.each(

@@ -128,6 +128,7 @@ export function scenarioToTrace(
         ballot: (pair) =>
           config.ballots.format(config.ballots.rankOfPair(pair as [number | string, string])),
         omitsDecisionBallots: true,
+        countsEveryVote: true,
       },
     },
     eventCountAfterStep,
