@@ -21,7 +21,7 @@ export const ABILITY_SENTENCES: Readonly<Record<Ability | Assumption, string>> =
 /** The rules that belong to the file format instead of the protocol. */
 export const FORMAT_RULES: Readonly<Record<string, string>> = {
   'message-format': 'An output must have one of the forms that spec/vectors.md lists for the role.',
-  progress: 'An implementation must complete at least one case of each progress group.',
+  progress: 'The message that the last step waits for was never sent.',
 };
 
 const OWN_NACK_ADVICE =

@@ -109,8 +109,10 @@ export function waitText(notation: Notation, outputs: readonly Output[]): string
   if (first.kind === 'prepare') return 'wait until it has prepared a new ballot';
   if (first.kind !== 'accept') return `wait until it has sent its ${first.kind} message`;
   if (outputs.length === 1) return `wait until it has proposed ${voteText(notation, first.vote)}`;
-  const { slot } = first.vote;
-  const isOneSlot =
-    slot !== undefined && outputs.every((output) => 'vote' in output && output.vote.slot === slot);
-  return `wait until it has proposed a value${isOneSlot ? ` in slot ${slot}` : ''}`;
+  const votes = outputs.flatMap((output) => ('vote' in output ? output.vote : []));
+  const { slot, value } = first.vote;
+  const what = votes.every((vote) => vote.value === value) ? valueText(value) : 'a value';
+  if (slot !== undefined && votes.every((vote) => vote.slot === slot))
+    return `wait until it has proposed ${what} in slot ${slot}`;
+  return `wait until it has proposed ${what}${(slot ?? 1) > 1 ? ` in slot ${slot} or later` : ''}`;
 }

@@ -103,6 +103,18 @@ export interface CaseGroup {
   readonly cases: readonly TestCase[];
 }
 
+/** A runner prints `about` if the group fails, so it says what must happen, and after what. */
+export const progressGroup = (
+  id: string,
+  about: string,
+  cases: readonly TestCase[],
+): CaseGroup => ({
+  id,
+  about,
+  isProgress: true,
+  cases,
+});
+
 export interface ClusterShape {
   readonly acceptors: number;
   /** The highest slot that the file's table covers. Absent for single-decree Paxos. */

@@ -104,7 +104,7 @@ export function longLogGroups(shape: ClusterShape): CaseGroup[] {
   return [
     {
       id: 'prepares',
-      about: 'The leader prepares a ballot.',
+      about: 'The leader must prepare a ballot.',
       isProgress: true,
       cases: [opened.steps],
     },

@@ -1,6 +1,6 @@
 /** A run of the model cluster, its projection onto the leader under test, and its ordinary steps. */
 import type { Ballot } from '../../../../model/types.js';
-import type { AcceptorReply, ClusterShape, Slot, SlotVote, Step } from '../../table/steps.js';
+import type { AcceptorReply, ClusterShape, Slot, SlotVote, Step, Wait } from '../../table/steps.js';
 import { LEADER_COUNT, NOOP, RESTART } from '../../table/steps.js';
 import type { PromiseInput } from './cluster.js';
 import { Cluster, slotVote } from './cluster.js';
@@ -25,6 +25,8 @@ export interface Run {
 
 export const SECOND_REQUEST = 'w';
 export const RIVAL_VALUES = ['y', 'z'];
+
+export const stepsOf = ({ steps }: Run): readonly Step[] => steps;
 
 export const withSteps = (run: Run, ...steps: Step[]): Run => ({
   ...run,
@@ -71,20 +73,26 @@ export const votersOf = ({ cluster }: Run, proposal: SlotVote): number[] =>
 export const lastSentIn = (run: Run, ballot: number): Refused =>
   run.proposals.filter((proposal) => proposal.ballot === ballot).at(-1) ?? 'prepare';
 
-export function withNextBallot(run: Run): Run {
-  const refused = lastSentIn(run, run.ballot);
-  const wait =
-    run.ballot === 0
-      ? FIRST_BALLOT_WAIT
-      : nextBallotWait(run.ballot, refused, run.cluster.majority);
-  return { ...withSteps(run, wait), ballot: run.ballot + LEADER_COUNT, promises: [] };
-}
+const usualBallotWait = (run: Run): Wait =>
+  run.ballot === 0
+    ? FIRST_BALLOT_WAIT
+    : nextBallotWait(run.ballot, lastSentIn(run, run.ballot), run.cluster.majority);
+
+export const withBallotAfter = (run: Run, wait: Wait): Run => ({
+  ...withSteps(run, wait),
+  ballot: run.ballot + LEADER_COUNT,
+  promises: [],
+});
+
+export const withNextBallot = (run: Run): Run => withBallotAfter(run, usualBallotWait(run));
 
 export function withPromise(run: Run, acceptor: number): Run {
   const promise = run.cluster.promise(acceptor, run.ballot);
   const isRepeat = promisersOf(run).includes(acceptor);
   return { ...withSteps(run, promise), ...(!isRepeat && { promises: [...run.promises, promise] }) };
 }
+
+export const withAllPromises = (run: Run): Run => run.cluster.acceptors.reduce(withPromise, run);
 
 export function withProposal(run: Run, proposal: SlotVote): Run {
   // A request for a rival's value would hide that the leader has not adopted it.
@@ -105,6 +113,16 @@ export const withVote = (run: Run, acceptor: number, proposal: SlotVote): Run =>
   ...withSteps(run, accepted(acceptor, proposal)),
   cluster: run.cluster.withVotes(proposal, [acceptor]),
 });
+
+/** Waits for each value's proposal, in the slots from 1 on, and lets all acceptors vote for it. */
+export const withChosenLog = (start: Run, values: readonly string[]): Run =>
+  values.reduce((run, value, index) => {
+    const proposal = slotVote(run.cluster.slots[index], run.ballot, value);
+    return run.cluster.acceptors.reduce(
+      (next, voter) => withVote(next, voter, proposal),
+      withProposal(run, proposal),
+    );
+  }, start);
 
 /** Returns the acceptors that can still vote for a proposal of the current ballot. */
 export const possibleVoters = ({ cluster }: Run, proposal: SlotVote): number[] =>

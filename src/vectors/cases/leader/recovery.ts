@@ -1,0 +1,156 @@
+/**
+ * The progress groups in which a leader must work a second time. Each setback has its own group,
+ * because a leader must survive all of them. Within a group, cases differ only in what is its choice.
+ */
+import type { CaseGroup, ClusterShape, Wait } from '../../table/steps.js';
+import { NOOP, progressGroup } from '../../table/steps.js';
+import type { Round } from './progress.js';
+import { proposalsOf, proposing, roundsOf, roundsWith, withVoteInEveryQuorum } from './progress.js';
+import type { Run } from './run.js';
+import {
+  SECOND_REQUEST,
+  initialRun,
+  stepsOf,
+  withAllPromises,
+  withBallotAfter,
+  withChosenLog,
+  withNextBallot,
+  withRequest,
+  withRestart,
+  withSteps,
+} from './run.js';
+import type { Phase, Prompt } from './waits.js';
+import { FIRST_REQUEST, anyProposalWait, insisting, recoveryWait } from './waits.js';
+
+/**
+ * Each election may add a no-op and copies of a request, and a slot beyond the file's limit ends
+ * a case. Multi-Paxos therefore has these groups in a file with many slots and few values.
+ */
+export const RECOVERY_SHAPE: ClusterShape = { acceptors: 3, slots: 8, ownBallots: 3 };
+
+/** Waits for the next ballot of a leader that is in the phase. */
+export function retrying(run: Run, phase: Phase, prompt: Prompt): Run {
+  const { slots, acceptors } = run.cluster;
+  const refused = phase === 'prepare' ? phase : { slot: slots[0] };
+  return withBallotAfter(run, recoveryWait(run.ballot, refused, acceptors, prompt));
+}
+
+export interface Setback {
+  readonly id: string;
+  /** Continues the sentence "After ...". */
+  readonly event: string;
+  /** Returns the runs from the first prepare, through the setback, to the second prepare. */
+  readonly runs: (opened: Run, round: Round) => Run[];
+}
+
+/** A restarted leader may resume either phase of its old ballot, until that is refused. */
+const restarting = (run: Run, phases: readonly Phase[]): Run[] =>
+  phases.map((phase) => retrying(withRestart(run), phase, 'request'));
+
+const SETBACKS: readonly Setback[] = [
+  {
+    id: 'in-phase-1',
+    event: 'its prepare times out',
+    runs: (opened) => [retrying(opened, 'prepare', 'timeout')],
+  },
+  {
+    id: 'in-phase-2',
+    event: 'its proposal times out',
+    runs: (opened, round) => [retrying(round(opened), 'accept', 'timeout')],
+  },
+  {
+    id: 'from-refused-prepare',
+    event: 'its prepare is refused',
+    runs: (opened) => [retrying(opened, 'prepare', 'refusal')],
+  },
+  {
+    id: 'from-refused-proposal',
+    event: 'its proposal is refused',
+    runs: (opened, round) => [retrying(round(opened), 'accept', 'refusal')],
+  },
+  {
+    id: 'from-rival',
+    event: 'rivals get votes for another value than its own',
+    runs: (opened, round) => [withVoteInEveryQuorum(retrying(round(opened), 'accept', 'refusal'))],
+  },
+  {
+    id: 'from-restart-in-phase-1',
+    event: 'a restart that follows its prepare',
+    runs: (opened) => restarting(opened, ['prepare']),
+  },
+  {
+    id: 'from-restart-in-phase-2',
+    event: 'a restart that follows its proposal',
+    runs: (opened, round) => restarting(round(opened), ['prepare', 'accept']),
+  },
+];
+
+/** A leader may win a ballot with nothing to propose, and open another for the next request. */
+const withSpareBallot = (run: Run): Run => retrying(withAllPromises(run), 'prepare', 'request');
+
+export function setbackGroup(shape: ClusterShape, { id, event, runs }: Setback): CaseGroup {
+  const opened = withNextBallot(initialRun(shape));
+  const fullRounds = roundsWith(opened.cluster.acceptors);
+  const recoveries = [
+    ...roundsOf(opened).flatMap((round) => runs(opened, round).map(round)),
+    // A leader that has kept its first request may still lose it in the setback.
+    ...runs(opened, fullRounds[0]!).map(fullRounds[1]!),
+    ...fullRounds.flatMap((round) => runs(opened, round).map(withSpareBallot).map(round)),
+  ];
+  const about = `After ${event}, the leader must prepare a new ballot and propose in it.`;
+  return {
+    ...progressGroup(`recovers-${id}`, about, recoveries.map(stepsOf)),
+    requires: ['retry'],
+  };
+}
+
+function earlyRequestGroup(opened: Run): CaseGroup {
+  const asked = withRequest(opened, SECOND_REQUEST);
+  return progressGroup(
+    'proposes-after-second-request',
+    'After a second request arrives during its election, the leader must still propose.',
+    [asked, retrying(asked, 'prepare', 'timeout')].flatMap(proposing).map(stepsOf),
+  );
+}
+
+/** What a leader may want chosen before it takes another request. A repeat may take a second slot. */
+const FIRST_LOGS = [[], [FIRST_REQUEST], [NOOP]].flatMap((rest) => [
+  [FIRST_REQUEST, ...rest],
+  [NOOP, FIRST_REQUEST, ...rest],
+]);
+
+function laterSlotWait(run: Run, values: readonly string[]): Wait {
+  const proposals = proposalsOf(run, values).filter(({ slot }) => slot !== 1);
+  return insisting(anyProposalWait(run.ballot, proposals, '@2+'), SECOND_REQUEST);
+}
+
+/** The second request may get a ballot of its own, in which slot 1 may have to be chosen again. */
+function nextRequestGroup(opened: Run): CaseGroup {
+  const runs = roundsWith(opened.cluster.acceptors).flatMap((round) =>
+    FIRST_LOGS.flatMap((log) => {
+      const asked = withRequest(withChosenLog(round(opened), log), SECOND_REQUEST);
+      const unrefused = recoveryWait(asked.ballot, 'prepare', [], 'timeout');
+      const reelected = withAllPromises(withBallotAfter(asked, unrefused));
+      const wait = laterSlotWait(reelected, [FIRST_REQUEST, SECOND_REQUEST, NOOP]);
+      return [
+        withSteps(asked, laterSlotWait(asked, [SECOND_REQUEST])),
+        withSteps(reelected, wait),
+        withSteps(withChosenLog(reelected, log.slice(0, 1)), wait),
+      ];
+    }),
+  );
+  return progressGroup(
+    'proposes-next-request',
+    'After its first request is chosen, the leader must propose the next one in a later slot.',
+    runs.map(stepsOf),
+  );
+}
+
+export function recoveryGroups(shape: ClusterShape): CaseGroup[] {
+  const opened = withNextBallot(initialRun(shape));
+  return [
+    ...(shape.slots === undefined ? [] : [nextRequestGroup(opened)]),
+    earlyRequestGroup(opened),
+    ...SETBACKS.map((setback) => setbackGroup(shape, setback)),
+  ];
+}
