@@ -2,7 +2,8 @@
  * `npm run mutation-score [-- suites or ids]`: prints the mutation score of the test suites. Exits
  * with 1 if any implementation gets an unexpected verdict. These implementations have handwritten
  * bugs; with the first argument `source`, source/ generates the bugs mechanically. With `models`,
- * models/ does the same for the vectors of node models. Whole nodes are scored by ../compare.
+ * models/ does the same for the vectors of node models, and with `held-out`, held-out/ scores the
+ * vectors on leaders that were not used for tuning. Whole nodes are scored by ../compare.
  */
 import {
   SUITES,
@@ -25,6 +26,10 @@ if (requestedNames[0] === 'source') {
 if (requestedNames[0] === 'models') {
   const { printModelScores } = await import('./models/command.js');
   process.exit(await printModelScores(requestedNames.slice(1), isJson));
+}
+if (requestedNames[0] === 'held-out') {
+  const { printHeldOutScores } = await import('./held-out/command.js');
+  process.exit(await printHeldOutScores(requestedNames.slice(1), isJson));
 }
 const acceptorEntries = entries().map((entry): SuiteEntry => ({
   suite: 'acceptor',

@@ -86,10 +86,14 @@ function textBetween(source: string, start: Position, end: Position): string {
 
 const quote = (code: string): string => `\`${code.replace(/\s+/g, ' ')}\``;
 
-/** Instruments a file that imports only types and the given `modules`, which are listed by name. */
+/**
+ * Instruments a file that imports only types and the given `modules`, which are listed by name.
+ * `promiseClass` replaces its `Promise`, even in async functions.
+ */
 export async function mutateSource<Exports>(
   file: URL,
   modules: Readonly<Record<string, object>> = {},
+  promiseClass: PromiseConstructor = Promise,
 ): Promise<MutatedSource<Exports>> {
   const name = fileURLToPath(file);
   const content = wrapStatements(readFileSync(file, 'utf8'));
@@ -97,14 +101,21 @@ export async function mutateSource<Exports>(
     [{ name, content, mutate: true }],
     { plugins: null, excludedMutations: [], ignorers: [], noHeader: true },
   );
+  // For ES2016, async functions become generators that use the `Promise` in scope.
+  const target = promiseClass === Promise ? ts.ScriptTarget.ES2022 : ts.ScriptTarget.ES2016;
   const { outputText } = ts.transpileModule(files[0]!.content, {
-    compilerOptions: { target: ts.ScriptTarget.ES2022, module: ts.ModuleKind.CommonJS },
+    compilerOptions: { target, module: ts.ModuleKind.CommonJS },
   });
-  const evaluate = compileFunction(outputText, ['exports', 'require', ...STRYKER_HOOKS], {
-    filename: name,
-  }) as (
+  const evaluate = compileFunction(
+    outputText,
+    ['exports', 'require', 'Promise', ...STRYKER_HOOKS],
+    {
+      filename: name,
+    },
+  ) as (
     exports: object,
     require: (name: string) => object | undefined,
+    promiseClass: PromiseConstructor,
     isActive: (id: string) => boolean,
     countStep: () => void,
   ) => void;
@@ -122,7 +133,7 @@ export async function mutateSource<Exports>(
       return true;
     }
     const exports = {};
-    evaluate(exports, (moduleName) => modules[moduleName], isActive, countStep);
+    evaluate(exports, (moduleName) => modules[moduleName], promiseClass, isActive, countStep);
     return {
       exports: exports as Exports,
       bounded(action) {

@@ -1,7 +1,8 @@
 /**
  * Runs a Multi-Paxos leader or colocated node in seeded random clusters, and looks for a slot with
- * two chosen values. It is the independent judge of the mutants, so it has its own acceptors and
- * rival leaders, and shares no code with the model, the checker or the generators of test cases.
+ * two chosen values, or for a leader that is stuck for good. It is the independent judge of the
+ * mutants, so it has its own acceptors and rival leaders, and shares no code with the model, the
+ * checker or the generators of test cases.
  */
 import { randomBelow, randomSequence } from '../../../../src/base/random.js';
 import { StepLimitError } from './mutants.js';
@@ -12,6 +13,8 @@ import { isWellFormed } from './well-formed.js';
 export interface ClusterSubject {
   readonly start: Start;
   readonly isColocated: boolean;
+  /** The subject uses only slot 1, which is never trimmed. */
+  readonly isSingleDecree?: boolean;
 }
 
 export interface Disagreement {
@@ -28,6 +31,8 @@ const STEPS_PER_RUN = [40, 80, 160, 400];
 const MAX_EXCEPTIONS = 3;
 /** A hang is slow, so it ends the run, and the search ends after this many. */
 const MAX_HANGS = 10;
+/** A leader is stuck after this many requests, each with a timeout, or this many deliveries. */
+const RECOVERY_LIMITS = { requests: 200, deliveries: 200_000 };
 
 class Acceptor {
   floor = 1;
@@ -144,11 +149,38 @@ class Cluster {
     return observer.conflict;
   }
 
+  /**
+   * Ends the faults and the competition, and delivers every delayed message. Returns true if a new
+   * request is then chosen, or any value in single-decree Paxos. Gaps in the log do not count.
+   */
+  recovers(): boolean {
+    const { inTransit, observer, busyLeader, subject } = this;
+    const requests = new Set<string>();
+    let deliveries = 0;
+    const deliverAll = (): void => {
+      while (inTransit.length + this.delayed.length > 0 && deliveries < RECOVERY_LIMITS.deliveries)
+        for (const envelope of [...this.delayed.splice(0), ...inTransit.splice(0)]) {
+          deliveries++;
+          if (envelope.to === busyLeader || isRequest(envelope.message)) this.deliver(envelope);
+        }
+    };
+    while (requests.size < RECOVERY_LIMITS.requests && deliveries < RECOVERY_LIMITS.deliveries) {
+      this.request(1);
+      requests.add(`v${this.requestCount}`);
+      deliverAll();
+      this.call(busyLeader, (process) => process.timeout());
+      deliverAll();
+      for (const value of observer.chosen.values())
+        if (subject.isSingleDecree || requests.has(value)) return true;
+    }
+    return false;
+  }
+
   /** Returns the events of this run, each repeated in proportion to its probability. */
   private chooseEvents(): (() => void)[] {
     const repeated = (counts: number[], event: () => void): (() => void)[] =>
       new Array<() => void>(this.pick(counts)).fill(event);
-    const rivalSlots = this.pick([1, 2, 4, 14]);
+    const rivalSlots = this.subject.isSingleDecree ? 1 : this.pick([1, 2, 4, 14]);
     return [
       ...repeated([2, 5], () => this.request(1)),
       ...repeated([0, 0, 0, 0, 1], () => this.request(12)),
@@ -203,6 +235,7 @@ class Cluster {
   }
 
   private trim(acceptor: Acceptor | undefined): void {
+    if (this.subject.isSingleDecree) return;
     while (acceptor && this.observer.chosen.has(acceptor.floor) && this.happens(80))
       acceptor.floor++;
   }
@@ -312,6 +345,21 @@ export function findDisagreement(subject: ClusterSubject, runs: number): Disagre
     } catch (error) {
       if (!(error instanceof StepLimitError)) throw error;
       hangCount++;
+    }
+  }
+  return undefined;
+}
+
+/** Returns the first seed up to `runs` in which the subject hangs, or does not recover afterwards. */
+export function findStall(subject: ClusterSubject, runs: number): number | undefined {
+  for (let seed = 1; seed <= runs; seed++) {
+    try {
+      const cluster = new Cluster(subject, seed);
+      cluster.run();
+      if (!cluster.recovers()) return seed;
+    } catch (error) {
+      if (!(error instanceof StepLimitError)) throw error;
+      return seed;
     }
   }
   return undefined;

@@ -28,13 +28,21 @@ export interface RouteResult {
   readonly detail: string;
 }
 
+/** Single-decree messages have no slot, but a subject's messages name slot 1. */
+const withSlot = (message: Message): Message =>
+  message.kind === 'promise'
+    ? { ...message, votes: message.votes.map((vote) => ({ ...vote, slot: 1 })) }
+    : ({ ...message, slot: 1 } as Message);
+const withoutSlot = ({ slot: _slot, ...message }: Message & { slot?: number }): object => message;
+
 /** Returns a module with its own, empty disks. The adapter has no logic, and is not mutated. */
-function moduleOf({ start, isColocated }: ClusterSubject): LeaderModule {
+function moduleOf({ start, isColocated, isSingleDecree }: ClusterSubject): LeaderModule {
   const disks = new Map<string, Disk>();
-  const announce = (messages: Message[]): DriveAnnouncement[] => messages as DriveAnnouncement[];
+  const announce = (messages: Message[]): DriveAnnouncement[] =>
+    (isSingleDecree ? messages.map(withoutSlot) : messages) as DriveAnnouncement[];
+  const receive = (message: Message): Message => (isSingleDecree ? withSlot(message) : message);
   return {
-    profiles: ['multi'],
-    noop: 'noop',
+    ...(!isSingleDecree && { profiles: ['multi'], noop: 'noop' }),
     capabilities: { crash: true, ...(isColocated && { colocated: true }) },
     disks: 'names',
     createLeader({ node, nodes, leaders = [node], dir }) {
@@ -44,16 +52,17 @@ function moduleOf({ start, isColocated }: ClusterSubject): LeaderModule {
       return {
         propose: (value) => announce(process.propose(value as string)),
         fire: () => announce(process.timeout()),
-        deliver: (message, from) => announce(process.deliver(message as Message, from)),
+        deliver: (message, from) => announce(process.deliver(receive(message as Message), from)),
       };
     },
   };
 }
 
-/** Loads the Multi-Paxos files of the subject's role, and no single-decree file. */
-export const loadVectorFiles = (isColocated: boolean): VectorFile[] =>
+/** Loads the files of the subject's role: either the Multi-Paxos or the single-decree ones. */
+export const loadVectorFiles = (isColocated: boolean, isSingleDecree = false): VectorFile[] =>
   readdirSync(shippedVectorPath(''), { recursive: true, encoding: 'utf8' })
-    .filter((path) => (isColocated ? /^colocated.multi-/ : /^multi-leader-/).test(path))
+    .filter((path) => (isColocated ? /^colocated.+json$/ : /^(multi-)?leader-/).test(path))
+    .filter((path) => path.includes('multi-') !== isSingleDecree)
     .sort()
     .map((path) => loadShipped(path.replace(/\.json$/, '')));
 
@@ -62,10 +71,14 @@ const errorResult = (error: unknown): RouteResult => ({
   detail: String(error).split('\n')[0]!,
 });
 
-/** Replays the files group by group, and stops after the first group with a violation or error. */
-async function replayFiles(
+/**
+ * Replays the files group by group, and stops after the first group with a violation or error, or
+ * with `stopsAtStall` after the first that fails at all.
+ */
+export async function replayFiles(
   subject: ClusterSubject,
   files: readonly VectorFile[],
+  { stopsAtStall = false } = {},
 ): Promise<RouteResult> {
   let result: RouteResult = { outcome: 'passed', detail: 'no failure' };
   try {
@@ -85,7 +98,9 @@ async function replayFiles(
             detail: `[${rule}] ${id}`,
           };
         }
-        if (failures.length > 0) result = { outcome: 'undecided', detail: '[progress]' };
+        if (failures.length > 0)
+          result = { outcome: 'undecided', detail: `[progress] ${failures[0]!.id}` };
+        if (failures.length > 0 && stopsAtStall) return result;
       }
   } catch (error) {
     return errorResult(error);
@@ -121,8 +136,8 @@ async function driveLeader(subject: ClusterSubject, options: DriveOptions): Prom
  * Treats a subject as the random cluster does: an exception restarts it, and a malformed message is
  * lost. Without this, an error would hide whether the cases can find a mutant's safety violation.
  */
-const supervised = ({ start, isColocated }: ClusterSubject): ClusterSubject => ({
-  isColocated,
+const supervised = ({ start, ...traits }: ClusterSubject): ClusterSubject => ({
+  ...traits,
   start(membership, disk) {
     let process: Process | undefined;
     function call(input: (process: Process) => Message[]): Message[] {

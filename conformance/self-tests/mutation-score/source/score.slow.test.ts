@@ -1,6 +1,6 @@
 import { beforeAll, describe, expect, test } from 'vitest';
 import { shuffleMutants } from './mutants.js';
-import { findDisagreement } from './random-cluster.js';
+import { findDisagreement, findStall } from './random-cluster.js';
 import { loadVectorFiles, replayVectors, runDrive, showsViolation } from './routes.js';
 import { isRejected } from './score.js';
 import type { MutatedSubject } from './subjects.js';
@@ -36,6 +36,7 @@ describe.each(SOURCE_SUBJECTS)('$name', (subject) => {
 
   test('passes the random cluster and the vectors without a mutation', async () => {
     expect(findDisagreement(mutated.load(), CLUSTER_RUNS)).toBeUndefined();
+    expect(findStall(mutated.load(), CLUSTER_RUNS)).toBeUndefined();
     expect(await replayVectors(mutated.load(), files)).toMatchObject({ outcome: 'passed' });
   });
 
@@ -54,6 +55,22 @@ describe.each(SOURCE_SUBJECTS)('$name', (subject) => {
         expect(await runDrive(loaded), mutant.description).toSatisfy(isCaught);
     }
   });
+});
+
+test('the random cluster finds a stall in a leader that cannot start a second term', async () => {
+  const { load } = await mutateSubject({ name: 'pipelined-leader', isColocated: false });
+  const subject = load();
+  const start: typeof subject.start = (membership, disk) => {
+    const process = subject.start(membership, disk);
+    return {
+      ...process,
+      deliver: (message, from) =>
+        message.kind === 'promise' && message.ballot > membership.leaders.length
+          ? []
+          : process.deliver(message, from),
+    };
+  };
+  expect(findStall({ ...subject, start }, CLUSTER_RUNS)).toBeDefined();
 });
 
 test.each([

@@ -1,6 +1,6 @@
 /** Lists the correct implementations whose source is mutated, and starts their mutants. */
 import type { ClusterModule } from '../../../../src/drive/drive.js';
-import type { MutatedSource, SourceMutant } from './mutants.js';
+import type { LoadedSource, SourceMutant } from './mutants.js';
 import { mutateSource } from './mutants.js';
 import { nodeModuleOf } from './node-module.js';
 import type { ClusterSubject } from './random-cluster.js';
@@ -38,12 +38,14 @@ export async function mutateSubject(subject: SourceSubject): Promise<MutatedSubj
   const source = await mutateSource<{ start: Start }>(fileOf(subject.name));
   return {
     mutants: source.mutants,
-    load: (mutant) => ({ isColocated: subject.isColocated, start: boundedStart(source, mutant) }),
+    load: (mutant) => ({
+      isColocated: subject.isColocated,
+      start: boundedStart(source.load(mutant)),
+    }),
   };
 }
 
-function boundedStart(source: MutatedSource<{ start: Start }>, mutant?: SourceMutant): Start {
-  const { exports, bounded } = source.load(mutant);
+export function boundedStart({ exports, bounded }: LoadedSource<{ start: Start }>): Start {
   return (membership, disk) => {
     const process = bounded(() => exports.start(membership, disk));
     return {
