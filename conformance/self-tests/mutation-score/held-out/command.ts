@@ -17,7 +17,8 @@ const SUBJECTS = {
   'scout-leader': () => mutateSubject({ name: 'scout-leader', isColocated: false }),
   gryadka: mutateGryadka,
 };
-const SAFETY_RUNS = 500;
+/** The single-decree subject, gryadka, is slow to run. */
+const SAFETY_RUNS = { multi: 2000, singleDecree: 500 };
 const LIVENESS_RUNS = 200;
 const FAULTS = ['unsafe', 'stuck'] as const;
 const OUTCOME_LABELS = [
@@ -42,7 +43,8 @@ const command = createMutantCommand('held-out', 'the subjects to mutate (default
 );
 
 function faultOf(subject: ClusterSubject): Fault | undefined {
-  if (findDisagreement(subject, SAFETY_RUNS) !== undefined) return 'unsafe';
+  const runs = subject.isSingleDecree ? SAFETY_RUNS.singleDecree : SAFETY_RUNS.multi;
+  if (findDisagreement(subject, runs) !== undefined) return 'unsafe';
   return findStall(subject, LIVENESS_RUNS) === undefined ? undefined : 'stuck';
 }
 
