@@ -19,7 +19,9 @@ const shippedPaths = readdirSync(shippedVectorPath(''), { recursive: true, encod
 const duplicatesIn = (items: readonly string[]): string[] =>
   [...items].sort().filter((item, index, sorted) => item === sorted[index - 1]);
 
-const FIXTURE_IDS = ['small', 'optional', 'model', 'model-fifo'].map((id) => `fixtures/${id}`);
+const FIXTURE_IDS = ['small', 'optional', 'progress', 'model', 'model-fifo'].map(
+  (id) => `fixtures/${id}`,
+);
 
 describe.each([...VECTOR_FILE_IDS, ...FIXTURE_IDS])('%s.json', (id) => {
   it('matches the schema', () => {

@@ -4,10 +4,8 @@ import type { VectorFile } from '../../vectors/typescript/runner.js';
 import { load } from '../../vectors/typescript/runner.js';
 
 export const loadLeaderFiles = (prefix: 'leader' | 'multi-leader'): VectorFile[] =>
-  [3, 4, 5].map((acceptors) =>
+  [3, 4, 5, ...(prefix === 'leader' ? [] : ['progress'])].map((suffix) =>
     load(
-      fileURLToPath(
-        new URL(`../../../traces/vectors/${prefix}-${acceptors}.json`, import.meta.url),
-      ),
+      fileURLToPath(new URL(`../../../traces/vectors/${prefix}-${suffix}.json`, import.meta.url)),
     ),
   );

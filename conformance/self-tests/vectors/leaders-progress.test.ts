@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { loadLeaderFiles } from './leader-files.js';
+import { loadShipped } from './shipped-files.js';
 import type { Adapter, Message } from '../../vectors/typescript/runner.js';
 import { run } from '../../vectors/typescript/runner.js';
 
@@ -63,10 +63,13 @@ function createLeader(timing: Timing, { nodes, noop }: Message): Adapter {
   };
 }
 
-const FILES = [loadLeaderFiles('leader')[0]!, loadLeaderFiles('multi-leader')[0]!].map((file) => ({
-  ...file,
-  groups: file.groups.filter(({ progress }) => progress),
-}));
+// These leaders use only slot 1. recovery.test.ts has those with a log.
+const FILES = ['leader-3', 'multi-leader-3', 'multi-leader-progress']
+  .map(loadShipped)
+  .map((file) => ({
+    ...file,
+    groups: file.groups.filter(({ id, progress }) => progress && !id.startsWith('next-request')),
+  }));
 
 async function failedGroups(timing: Timing, abilities = ['retry']): Promise<string[]> {
   const start = (init: Message): Adapter => createLeader(timing, init);

@@ -57,13 +57,36 @@ const implies = (premise: Requirement, conclusion: Requirement): boolean =>
     conclusion.anyOf.some((names) => names.every((name) => seen.includes(name))),
   );
 
+/**
+ * Maps each fact to the first one that exactly the same inputs record, since no case can tell the
+ * two apart. Without this, a promise would need two facts for each slot in which nobody votes.
+ */
+function synonymsOf(
+  role: Role,
+  inputByName: ReadonlyMap<string, Input>,
+  outputFacts: ReadonlySet<string>,
+): Map<string, string> {
+  const records = [...inputByName].flatMap(([name, input]) =>
+    [...new Set([name, ...role.factsOf(input)])].map((fact) => ({ fact, name })),
+  );
+  const firstByInputs = new Map<string, string>();
+  const synonyms = new Map<string, string>();
+  for (const [fact, sources] of groupBy(records, (record) => record.fact)) {
+    if (outputFacts.has(fact)) continue;
+    const inputs = joined(sources.map(({ name }) => name));
+    if (!firstByInputs.has(inputs)) firstByInputs.set(inputs, fact);
+    synonyms.set(fact, firstByInputs.get(inputs)!);
+  }
+  return synonyms;
+}
+
 /** Accumulates the conditions on one output over all cases. */
 class MergedConditions {
   private readonly justifications: Set<string>[];
   /** For each rule and conflicting name, the sets of names that lift the conflict. */
   private readonly conflictsByRule = new Map<string, Map<string, Set<string>>>();
 
-  constructor(private readonly first: OutputConditions) {
+  constructor(readonly first: OutputConditions) {
     this.justifications = first.needs.map(() => new Set());
   }
 
@@ -79,11 +102,14 @@ class MergedConditions {
       }
   }
 
-  toEntry({ notation }: Role): OutputEntry {
+  toEntry({ notation }: Role, synonyms: ReadonlyMap<string, string>): OutputEntry {
     const { output, facts, needs } = this.first;
     const message = notation.outputJson(output);
+    const renamed = (names: string): string =>
+      joined(names.split(' ').map((name) => synonyms.get(name) ?? name));
+    const justifications = this.justifications.map((sets) => new Set([...sets].map(renamed)));
     const mergedNeeds = needs
-      .map(({ rule }, index) => ({ rule, anyOf: minimalSets(this.justifications[index]!) }))
+      .map(({ rule }, index) => ({ rule, anyOf: minimalSets(justifications[index]!) }))
       .filter(({ anyOf }) => anyOf[0]?.length !== 0)
       // A runner reports the first requirement that fails, which an implied one never is.
       .filter((need, index, all) => !all.slice(0, index).some((earlier) => implies(earlier, need)));
@@ -104,6 +130,7 @@ class MergedConditions {
 function buildOutputs(
   role: Role,
   cases: readonly TestCase[],
+  inputByName: ReadonlyMap<string, Input>,
   ownBallotCount: number,
 ): Record<string, OutputEntry> {
   const prepares = range(1, ownBallotCount).map((own): OutputConditions => ({
@@ -118,7 +145,11 @@ function buildOutputs(
     if (!mergedByName.has(name)) mergedByName.set(name, new MergedConditions(conditions));
     mergedByName.get(name)!.add(conditions);
   }
-  return sortedRecord([...mergedByName].map(([name, merged]) => [name, merged.toEntry(role)]));
+  const outputFacts = [...mergedByName].flatMap(([name, { first }]) => [name, ...first.facts]);
+  const synonyms = synonymsOf(role, inputByName, new Set(outputFacts));
+  return sortedRecord(
+    [...mergedByName].map(([name, merged]) => [name, merged.toEntry(role, synonyms)]),
+  );
 }
 
 function buildWaits({ notation }: Role, waits: readonly Wait[]): Record<string, WaitEntry> {
@@ -196,7 +227,10 @@ export function buildVectorFile(id: string, role: Role, groups: readonly CaseGro
         ...(role.replyKinds && { replyKinds: role.replyKinds }),
       }
     : undefined;
-  const outputs = buildOutputs(role, cases, ownBallots?.count ?? 0);
+  const inputByName = new Map(
+    cases.flatMap(inputsOf).map((input) => [notation.inputName(input), input]),
+  );
+  const outputs = buildOutputs(role, cases, inputByName, ownBallots?.count ?? 0);
   const conditions = Object.values(outputs).flatMap(({ needs, notAfter }) => [
     ...needs,
     ...notAfter,
@@ -207,9 +241,6 @@ export function buildVectorFile(id: string, role: Role, groups: readonly CaseGro
         ? condition.anyOf.flat()
         : [...condition.names, ...(condition.unless ?? []).flat()],
     ),
-  );
-  const inputByName = new Map(
-    cases.flatMap(inputsOf).map((input) => [notation.inputName(input), input]),
   );
   const inputs = [...inputByName].map(([name, input]) => {
     const facts = role.factsOf(input).filter((fact) => fact !== name && usedNames.has(fact));

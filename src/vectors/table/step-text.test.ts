@@ -46,7 +46,9 @@ it('names only what all awaited proposals have in common', () => {
     );
   expect(textOf(...inSlots([1], 'x', 3))).toBe('wait until it has proposed x in slot 1, ballot $1');
   expect(textOf(...inSlots([1], 'x'), ...inSlots([1], 'y'))).toMatch(/a value in slot 1$/);
-  expect(textOf(...inSlots([1, 2], 'x'))).toMatch(/a value$/);
+  expect(textOf(...inSlots([1, 2], 'x'))).toMatch(/proposed x$/);
+  expect(textOf(...inSlots([1], 'x'), ...inSlots([2], 'y'))).toMatch(/a value$/);
+  expect(textOf(...inSlots([2, 3], 'x'))).toMatch(/x in slot 2 or later$/);
 });
 
 it('points to the colocated files only when a leader lacks a quorum', () => {

@@ -1,7 +1,15 @@
 /** The progress groups in which rivals send their requests to a colocated node. */
 import type { Ballot } from '../../../../model/types.js';
-import type { CaseGroup, ClusterShape, SlotVote, Step, TestCase } from '../../table/steps.js';
-import { LEADER_COUNT, RESTART, progressGroup } from '../../table/steps.js';
+import type {
+  CaseGroup,
+  ClusterShape,
+  Input,
+  SlotVote,
+  Step,
+  TestCase,
+  Wait,
+} from '../../table/steps.js';
+import { LEADER_COUNT, RESTART, TIMEOUT, progressGroup } from '../../table/steps.js';
 import { Cluster, slotVote } from '../leader/cluster.js';
 import type { Setback } from '../leader/recovery.js';
 import { retrying } from '../leader/recovery.js';
@@ -10,7 +18,10 @@ import { nextBallotWait } from '../leader/waits.js';
 import { answerWait, promiseWait } from './history.js';
 import { OPENING, colocatedWait } from './own-acceptor.js';
 
-const prepare = (ballot: Ballot): Step => ({ kind: 'prepare', ballot });
+/** How long a node may refuse rivals, in case a leader's lease is still running. */
+const LEASE_TIMEOUTS = 100;
+
+const prepare = (ballot: Ballot): Input => ({ kind: 'prepare', ballot });
 
 const rivalVote = ({ slots }: ClusterShape, ballot: Ballot): SlotVote =>
   slotVote(slots === undefined ? undefined : 1, ballot, RIVAL_VALUES[0]!);
@@ -39,11 +50,19 @@ export function firstAnswerGroups(shape: ClusterShape): CaseGroup[] {
   ];
 }
 
+/** A runner checks no slot below a promise's `floor`, so only a wait shows one that is too high. */
+function reportWait(ballot: Ballot, vote: SlotVote): Wait {
+  const wait = promiseWait(ballot, vote.slot, [vote]);
+  const retry = [prepare(ballot), TIMEOUT];
+  return { ...wait, label: `${wait.label}/T`, retry, times: LEASE_TIMEOUTS };
+}
+
 /** The node may open a ballot at any point, and may refuse a second rival for a while. */
 export function laterAnswerGroups(shape: ClusterShape): CaseGroup[] {
   if (shape.acceptors !== LEADER_COUNT) return [];
   const { majority } = Cluster.initial(shape);
-  const nextBallot = colocatedWait(nextBallotWait(LEADER_COUNT, 'prepare', majority));
+  const ballotAfter = (ballot: Ballot): Wait =>
+    colocatedWait(nextBallotWait(ballot, 'prepare', majority));
   const caseOf = (voted: Ballot, between: TestCase, promised: Ballot): TestCase => {
     const vote = rivalVote(shape, voted);
     return [
@@ -51,31 +70,30 @@ export function laterAnswerGroups(shape: ClusterShape): CaseGroup[] {
       ...firstPrepare(voted),
       ...awaitedVote(vote),
       ...between,
-      prepare(promised),
-      // A runner checks no slot below a `floor`, so only this wait shows one that is too high.
-      promiseWait(promised, vote.slot, [vote]),
-      ...awaitedVote(rivalVote(shape, promised)),
+      reportWait(promised, vote),
     ];
   };
   const aboveOwnBallot = (voted: Ballot, setback: TestCase): TestCase[] => [
     caseOf(voted, [...setback, ...OPENING], 4),
     caseOf(4, setback, 5),
-    caseOf(4, [...setback, nextBallot], 7),
+    caseOf(4, [...setback, ballotAfter(3)], 7),
+    caseOf(4, [...setback, ballotAfter(3), ballotAfter(6)], 10),
   ];
   const outdated: TestCase = [prepare(1), { kind: 'accept', vote: rivalVote(shape, 1) }];
   return [
     progressGroup(
       'undecided-slot',
-      'After a vote, the node must report it to the next rival, not hidden by a floor, and vote again.',
+      'After a vote, the node must report it to the next rival, and not hide it below a floor.',
       [caseOf(1, [], 2), ...aboveOwnBallot(1, [])],
     ),
-    progressGroup('votes-after-restart', 'After a restart, the node must promise and vote again.', [
-      caseOf(1, [RESTART], 2),
-      ...aboveOwnBallot(1, [RESTART]),
-    ]),
     progressGroup(
-      'votes-after-refusal',
-      'After it refuses outdated requests, the node must still vote in a higher ballot.',
+      'answers-after-restart',
+      "After a restart, the node must promise a rival's higher ballot.",
+      [caseOf(1, [RESTART], 2), ...aboveOwnBallot(1, [RESTART])],
+    ),
+    progressGroup(
+      'answers-after-refusal',
+      'After it refuses outdated requests, the node must still answer in a higher ballot.',
       [
         [prepare(2), ...outdated, ...awaitedVote(rivalVote(shape, 2))],
         ...aboveOwnBallot(2, outdated),
@@ -89,6 +107,11 @@ export function rivalSetbacks(shape: ClusterShape): Setback[] {
   const ballot = LEADER_COUNT + 1;
   const proposal: Step = { kind: 'accept', vote: rivalVote(shape, ballot) };
   return [
+    {
+      id: 'from-following',
+      event: 'the rival that it followed falls silent',
+      runs: (opened) => [{ ...opened, steps: [prepare(1), ...opened.steps] }],
+    },
     {
       id: 'from-rival-in-phase-1',
       event: "a rival's prepare interrupts its election",

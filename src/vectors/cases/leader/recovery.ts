@@ -2,10 +2,11 @@
  * The progress groups in which a leader must work a second time. Each setback has its own group,
  * because a leader must survive all of them. Within a group, cases differ only in what is its choice.
  */
-import type { CaseGroup, ClusterShape, Wait } from '../../table/steps.js';
-import { NOOP, progressGroup } from '../../table/steps.js';
+import type { CaseGroup, ClusterShape } from '../../table/steps.js';
+import { progressGroup } from '../../table/steps.js';
+import { laterSlotGroups } from './later-slots.js';
 import type { Round } from './progress.js';
-import { proposalsOf, proposing, roundsOf, roundsWith, withVoteInEveryQuorum } from './progress.js';
+import { proposing, roundsOf, roundsWith, withVoteInEveryQuorum } from './progress.js';
 import type { Run } from './run.js';
 import {
   SECOND_REQUEST,
@@ -13,20 +14,19 @@ import {
   stepsOf,
   withAllPromises,
   withBallotAfter,
-  withChosenLog,
   withNextBallot,
   withRequest,
   withRestart,
   withSteps,
 } from './run.js';
 import type { Phase, Prompt } from './waits.js';
-import { FIRST_REQUEST, anyProposalWait, insisting, recoveryWait } from './waits.js';
+import { recoveryWait } from './waits.js';
 
 /**
  * Each election may add a no-op and copies of a request, and a slot beyond the file's limit ends
  * a case. Multi-Paxos therefore has these groups in a file with many slots and few values.
  */
-export const RECOVERY_SHAPE: ClusterShape = { acceptors: 3, slots: 8, ownBallots: 3 };
+export const RECOVERY_SHAPE: ClusterShape = { acceptors: 3, slots: 7, ownBallots: 3 };
 
 /** Waits for the next ballot of a leader that is in the phase. */
 export function retrying(run: Run, phase: Phase, prompt: Prompt): Run {
@@ -74,6 +74,13 @@ const SETBACKS: readonly Setback[] = [
     runs: (opened, round) => [withVoteInEveryQuorum(retrying(round(opened), 'accept', 'refusal'))],
   },
   {
+    id: 'from-late-promise',
+    event: 'a timeout, and despite a late promise for its first ballot',
+    runs: (opened) => [
+      withSteps(retrying(opened, 'prepare', 'timeout'), opened.cluster.promise(0, opened.ballot)),
+    ],
+  },
+  {
     id: 'from-restart-in-phase-1',
     event: 'a restart that follows its prepare',
     runs: (opened) => restarting(opened, ['prepare']),
@@ -113,43 +120,10 @@ function earlyRequestGroup(opened: Run): CaseGroup {
   );
 }
 
-/** What a leader may want chosen before it takes another request. A repeat may take a second slot. */
-const FIRST_LOGS = [[], [FIRST_REQUEST], [NOOP]].flatMap((rest) => [
-  [FIRST_REQUEST, ...rest],
-  [NOOP, FIRST_REQUEST, ...rest],
-]);
-
-function laterSlotWait(run: Run, values: readonly string[]): Wait {
-  const proposals = proposalsOf(run, values).filter(({ slot }) => slot !== 1);
-  return insisting(anyProposalWait(run.ballot, proposals, '@2+'), SECOND_REQUEST);
-}
-
-/** The second request may get a ballot of its own, in which slot 1 may have to be chosen again. */
-function nextRequestGroup(opened: Run): CaseGroup {
-  const runs = roundsWith(opened.cluster.acceptors).flatMap((round) =>
-    FIRST_LOGS.flatMap((log) => {
-      const asked = withRequest(withChosenLog(round(opened), log), SECOND_REQUEST);
-      const unrefused = recoveryWait(asked.ballot, 'prepare', [], 'timeout');
-      const reelected = withAllPromises(withBallotAfter(asked, unrefused));
-      const wait = laterSlotWait(reelected, [FIRST_REQUEST, SECOND_REQUEST, NOOP]);
-      return [
-        withSteps(asked, laterSlotWait(asked, [SECOND_REQUEST])),
-        withSteps(reelected, wait),
-        withSteps(withChosenLog(reelected, log.slice(0, 1)), wait),
-      ];
-    }),
-  );
-  return progressGroup(
-    'proposes-next-request',
-    'After its first request is chosen, the leader must propose the next one in a later slot.',
-    runs.map(stepsOf),
-  );
-}
-
 export function recoveryGroups(shape: ClusterShape): CaseGroup[] {
   const opened = withNextBallot(initialRun(shape));
   return [
-    ...(shape.slots === undefined ? [] : [nextRequestGroup(opened)]),
+    ...(shape.slots === undefined ? [] : laterSlotGroups(opened)),
     earlyRequestGroup(opened),
     ...SETBACKS.map((setback) => setbackGroup(shape, setback)),
   ];
