@@ -291,3 +291,41 @@ test('random ids share a kind, and an id without a number keeps its own at any d
     undefined,
   ]);
 });
+
+/** The tick sends a request, and retries it in a new ballot if no answer comes in time. */
+const retryingTick = (retryTicks: number): NodeModule => ({
+  profiles: ['multi'],
+  createNode({ node }) {
+    const timers = [{ id: 'tick', after: 10 }];
+    let [ballot, slot, ticksLeft] = [0, 0, Infinity];
+    let value: unknown;
+    return {
+      start: () => ({ timers }),
+      propose(request) {
+        value = request;
+        return { out: [{ to: node, message: { type: 'queue', ballot } }] };
+      },
+      fire() {
+        if (--ticksLeft > 0) return { timers };
+        ticksLeft = retryTicks;
+        return { timers, out: [{ to: 'n2', message: { type: 'ask', ballot: ++ballot } }] };
+      },
+      deliver(message, to) {
+        const received = message as { type: string; ballot: number };
+        if (received.type === 'ask')
+          return { out: ['wait', 'grant'].map((type) => ({ to, message: { ...received, type } })) };
+        if (received.ballot !== ballot) return undefined;
+        if (received.type === 'wait') ticksLeft = slot === 0 ? Infinity : retryTicks;
+        if (received.type === 'queue') ticksLeft = 3;
+        if (received.type !== 'grant') return undefined;
+        ticksLeft = Infinity;
+        return { events: [{ kind: 'decided', slot: ++slot, value }] };
+      },
+    };
+  },
+});
+
+test('a tick is not taken for deferred work if its early retries starve the requests', async () => {
+  expect((await rolesOf(retryingTick(20), { tick: 10 }))[0]).toContain('polls');
+  expect((await rolesOf(retryingTick(2), { tick: 10 }))[0]).not.toContain('polls');
+});

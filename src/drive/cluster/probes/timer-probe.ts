@@ -30,8 +30,14 @@ export async function watchTimers(harness: ClusterHarness): Promise<TimerRoles |
   const work = findDeferredWork(plain, harness.hosts.hello.clocks !== undefined);
   // Behind an outbox, what a timeout sends shows only if the deferred work is part of its step.
   const prompt = work.length > 0 && (await observe(harness, { ...UNWATCHED, kinds: work }));
-  return prompt ? findTimeouts(prompt, work) : findTimeouts(plain, []);
+  // A tick that also retries can look like deferred work, but firing it at once starves the requests.
+  return prompt && countServed(prompt) >= countServed(plain)
+    ? findTimeouts(prompt, work)
+    : findTimeouts(plain, []);
 }
+
+const countServed = ({ healthy }: Observations): number =>
+  healthy.requests.filter((steps) => steps.length > 0).length;
 
 async function observe(
   harness: ClusterHarness,
