@@ -2,8 +2,10 @@
 import { isSameJson } from '../../base/objects.js';
 import { canonicalJson } from '../../trace/wire/values.js';
 import type { ClientDeed, TraceEvent } from '../../trace/wire/wire.js';
-import type { DrivenCluster } from './cluster.js';
+import type { DriveProfile } from '../adapter/profiles.js';
+import type { NodeHosts } from './hosts.js';
 import { wantsReads } from './request-ids.js';
+import type { TraceRecorder } from './trace-recorder.js';
 
 /** An operation that its node has not skipped. */
 interface TakenOperation {
@@ -20,6 +22,12 @@ type OperationFields = Pick<TraceEvent, 'at'> &
 
 /** For each kind of operation, how many the nodes took and how many of them had their effect. */
 export type OperationCounts = Readonly<Record<'taken' | 'completed', Record<string, number>>>;
+
+interface ObservedCluster {
+  readonly hosts: NodeHosts;
+  readonly profile: DriveProfile;
+  readonly skippedOperations: ReadonlySet<unknown>;
+}
 
 export class ClientOperations {
   /** The value that the last answer to a read showed. */
@@ -39,9 +47,10 @@ export class ClientOperations {
   private readonly decidedValues = new Set<string>();
   private readonly seenValues: unknown[] = [];
 
-  constructor(private readonly cluster: DrivenCluster) {
-    this.update();
-  }
+  constructor(
+    private readonly cluster: ObservedCluster,
+    private readonly recorder: TraceRecorder,
+  ) {}
 
   /** One skip may only mean that the node is busy, or does not lead. */
   isOffered(does: ClientDeed, nodes: readonly string[]): boolean {
@@ -54,6 +63,7 @@ export class ClientOperations {
 
   /** Each update has a value of its own, so one whose value shows has completed, answered or not. */
   count(): OperationCounts {
+    this.update();
     const counts: OperationCounts = { taken: {}, completed: {} };
     const shown = new Set([
       ...this.decidedValues,
@@ -68,7 +78,8 @@ export class ClientOperations {
   }
 
   update(): void {
-    const { recorder, profile } = this.cluster;
+    const { recorder } = this;
+    const { profile } = this.cluster;
     for (; this.readEventCount < recorder.events.length; this.readEventCount++) {
       const event = recorder.events[this.readEventCount]!;
       if (profile.hasMutableValue) this.observeRegister(event);

@@ -5,7 +5,6 @@ import { canonicalJson } from '../../trace/wire/values.js';
 import type { DecisionFields } from '../adapter/profiles.js';
 import type { DrivenCluster } from './cluster.js';
 import type { OperationCounts } from './client-operations.js';
-import { ClientOperations } from './client-operations.js';
 import type { CommandCoverage } from './commands.js';
 import { RequestEntries } from './request-entries.js';
 import type { RequiredKinds } from './required-kinds.js';
@@ -50,6 +49,8 @@ export interface ClusterCoverage {
   /** The `snapshot` and `trim` events. */
   readonly snapshots: number | null;
   readonly livenessChecks: number;
+  /** The liveness checks that showed neither a recovery nor a failure, by `UnjudgedReason`. */
+  readonly unjudgedChecks?: Counts;
   /** The reads of a replicated log, if there were any. They are not among `requests`. */
   readonly reads?: Readonly<Record<'sent' | 'answered', number>>;
   /** A register's operations, without the compare-and-sets that were unlikely to match. */
@@ -204,6 +205,8 @@ export const mergeCoverage = (a: ClusterCoverage, b: ClusterCoverage): ClusterCo
     b.replicaJumps && {
       replicaJumps: [...new Set([...a.replicaJumps, ...b.replicaJumps])].sort(),
     }),
+  ...(a.unjudgedChecks &&
+    b.unjudgedChecks && { unjudgedChecks: addCounts(a.unjudgedChecks, b.unjudgedChecks) }),
   ...mergeKinds(a, b),
   ...mergeReads(a, b),
   ...mergeOperations(a, b),
@@ -359,7 +362,7 @@ export function coverageOfRun(cluster: DrivenCluster): ClusterCoverage {
     livenessChecks: 0,
     ...(tally.reads.sent > 0 && { reads: tally.reads }),
     ...(tally.reads.sent > 0 && tally.hasReplyWithSlot && { hasReplyWithSlot: true }),
-    ...(profile.hasMutableValue && { operationsByKind: new ClientOperations(cluster).count() }),
+    ...(profile.hasMutableValue && { operationsByKind: cluster.operations.count() }),
     ...requiredKindsOf(cluster),
     ...commandCoverageOf(cluster),
     ...wholeLogCoverageOf(cluster),

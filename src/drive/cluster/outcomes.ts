@@ -4,7 +4,7 @@
  */
 import { isSameJson } from '../../base/objects.js';
 import { canonicalJson } from '../../trace/wire/values.js';
-import type { HelloAnswer, NodeEvent } from '../../trace/wire/wire.js';
+import type { HelloAnswer, NodeEvent, TraceEvent } from '../../trace/wire/wire.js';
 import type { DriveProfile } from '../adapter/profiles.js';
 import { driveProfileOf } from '../adapter/profiles.js';
 
@@ -34,6 +34,22 @@ export function judgingOutcomes(hello: HelloAnswer): JudgedHello {
 /** Returns true if judging these events by their outcomes would leave some out. */
 export const showsProtocol = (events: readonly { readonly kind: string }[]): boolean =>
   events.some(({ kind }) => PROTOCOL_KINDS.includes(kind));
+
+const REPORTED_OUTCOMES = [
+  ...DECISION_KINDS,
+  'applied',
+  'executed',
+  'returned',
+  'snapshot',
+  'state',
+];
+
+/** Returns true if events that `Outcomes` has filtered have anything in which harm could show. */
+export const showsOutcome = (events: readonly TraceEvent[]): boolean =>
+  events.some(
+    (event) =>
+      REPORTED_OUTCOMES.includes(event.kind) || (event.kind === 'read' && event.upto !== undefined),
+  );
 
 /** Filters the events of one run. */
 export class Outcomes {

@@ -4,6 +4,8 @@ import { exceptionsIn } from '../../check/precheck/precheck.js';
 import type { DrivenCluster } from './cluster.js';
 import type { ClusterCoverage } from './coverage.js';
 import { NO_COVERAGE, mergeCoverage } from './coverage.js';
+import type { PhaseEnding } from './liveness/ending.js';
+import { showsOutcome } from './outcomes.js';
 
 const ZERO_COUNTS = {
   /** The log lines that nodes have reported as lost. */
@@ -16,6 +18,8 @@ const ZERO_COUNTS = {
   stepCount: 0,
   crashCount: 0,
   livenessPhaseCount: 0,
+  /** The runs that were judged by their outcomes alone, and had some. */
+  outcomeRunCount: 0,
 };
 
 type CountName = keyof typeof ZERO_COUNTS;
@@ -52,10 +56,28 @@ export function addRun(total: RunStatistics, cluster: DrivenCluster): void {
     increment(total.exercisedCounts, rule, count);
   for (const reason of cluster.skipReasons) total.skipReasons.add(reason);
   total.hasDecided ||= tested || cluster.recorder.events.some(({ kind }) => kind === 'applied');
+  if (cluster.hosts.hello.outcomesOnly && showsOutcome(cluster.recorder.events))
+    total.outcomeRunCount++;
   if (!cluster.recorder.hasOwnGap) total.lostLineCount += lost;
   total.doubtfulSkip ??= cluster.doubtfulSkip;
   total.crashCount += cluster.crashCount;
   total.stepCount += cluster.performedActions.length;
+}
+
+/** Counts a liveness check of a search or a replay. */
+export function addCheck(total: RunStatistics, result: PhaseEnding): void {
+  if (result.kind !== 'not run') total.livenessPhaseCount++;
+  addLimitsOfCheck(total, result);
+}
+
+/** Notes what a check has left untested. One that was cut off may show that only when repeated. */
+export function addLimitsOfCheck(total: RunStatistics, result: PhaseEnding): void {
+  if (result.wasLoadTooHeavy) total.reached = { ...total.reached, hasAbandonedLoad: true };
+  if ('by' in result && result.by !== 'violation')
+    total.reached = mergeCoverage(total.reached, {
+      ...NO_COVERAGE,
+      unjudgedChecks: { [result.by]: 1 },
+    });
 }
 
 export function addStatistics(total: RunStatistics, more: RunStatistics): void {

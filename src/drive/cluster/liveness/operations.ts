@@ -4,7 +4,7 @@
  */
 import type { ClientRequest } from '../../../trace/client-request.js';
 import type { ClientDeed } from '../../../trace/wire/wire.js';
-import { ClientOperations } from '../client-operations.js';
+import type { ClientOperations } from '../client-operations.js';
 import type { DrivenCluster } from '../cluster.js';
 import { clientValueAt } from '../options.js';
 import { CATCH_UP } from './catch-up.js';
@@ -28,7 +28,7 @@ class AwaitedOperation {
     private readonly cluster: DrivenCluster,
     private readonly reachableNodes: readonly string[],
   ) {
-    this.operations = new ClientOperations(cluster);
+    this.operations = cluster.operations;
     this.firstEventIndex = cluster.recorder.events.length;
   }
 

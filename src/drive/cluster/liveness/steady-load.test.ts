@@ -1,6 +1,11 @@
 import { expect, test } from 'vitest';
 import { createThreeNodeHarness } from '../../../../conformance/subjects/nodes/test-cluster.js';
 import type { NodeModule } from '../../adapter/module/node.js';
+import type { LivenessCheck } from '../../../report/schedule/schedule.js';
+import { ClusterHarness } from '../harness.js';
+import { coverageLines } from '../report/coverage-text.js';
+import { driveClusterModule } from '../search/drive.js';
+import { StuckSuspects } from '../search/stuck-suspects.js';
 
 interface Design {
   readonly timeoutTicks?: number;
@@ -94,7 +99,7 @@ test.each<Design>([{ tickMs: 0 }, { repeatsRequests: true }])(
   async (design) => {
     const stuck = { ...design, timeoutTicks: Infinity };
     const { cluster } = await check(stuck, true);
-    expect([cluster.hasExcusedStall, cluster.hasAbandonedLoad]).toEqual([true, true]);
+    expect(cluster.phaseResults).toEqual([{ kind: 'excused', by: 'load', wasLoadTooHeavy: true }]);
     expect(cluster.performedActions.length).toBeLessThan(10_000);
     expect((await check(stuck, false)).stuckNode).not.toBeNull();
   },
@@ -105,3 +110,47 @@ test('a stall after a light load counts', async () => {
   expect(stuckNode?.property.name).toBe('liveness check with nodes down');
   expect(stuckNode).not.toHaveProperty('isUnderLoad');
 });
+
+const OUTAGE = { do: 'quiet', node: 'n2', steps: 10, down: ['n1'], load: true } as const;
+const BACKLOG = { timeoutTicks: 60, messagesPerRequest: Infinity };
+
+const replay = (design: Design, actions: LivenessCheck[]) =>
+  driveClusterModule(followers(design), 'followers', {
+    replay: { format: 'paxcheck-schedule', version: 1, nodes: 3, seed: 1, actions },
+  });
+
+const NO_QUORUM = { ...OUTAGE, down: ['n1', 'n2'], node: 'n3', sudden: true, load: false };
+
+test.each([
+  ['load', BACKLOG, OUTAGE],
+  ['members', {}, NO_QUORUM],
+])('a replay does not pass on a stall that the %s excused', async (excuse, design, outage) => {
+  const report = await replay(design, [outage]);
+  expect(report).toMatchObject({ verdict: 'inconclusive', replay: { excusedStall: excuse } });
+  expect(report.summary).toMatch(/^the cluster stalls/);
+  expect(report.notChecked.join()).toContain('recovery from some stalls');
+  expect(coverageLines(report)).toContain('1 liveness check; 1 stall excused');
+});
+
+test('a replay passes if its last check recovers, and counts the earlier stall', async () => {
+  const report = await replay({ timeoutTicks: 60 }, [NO_QUORUM, OUTAGE]);
+  expect(report.verdict).toBe('conforms');
+  expect(coverageLines(report)).toContain('2 liveness checks; 1 stall excused');
+});
+
+test.each([false, true])(
+  'a search counts each excused stall (postponed: %s)',
+  async (postponesConfirmation) => {
+    const { hosts, disks, options } = await createThreeNodeHarness(followers(BACKLOG), {
+      quietSteps: 10,
+    });
+    const harness = new ClusterHarness(hosts, disks, options, { postponesConfirmation });
+    const suspects = new StuckSuspects(harness, () => undefined);
+    for (let count = 0; count < 2; count++) {
+      const run = await harness.checkLiveness(await harness.createCluster(), [OUTAGE]);
+      expect(suspects.setAside(run, undefined)).toBe(postponesConfirmation);
+      if (suspects.hasPending) await suspects.checkNext(1);
+    }
+    expect(harness.reached.unjudgedChecks).toEqual({ load: 2 });
+  },
+);

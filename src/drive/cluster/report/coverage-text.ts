@@ -56,6 +56,14 @@ function describeLivenessChecks({ bounds, reached }: CoveredReport): string {
   return plural(phases, 'liveness check') + part;
 }
 
+function describeUnjudgedChecks({ unjudgedChecks = {} }: ClusterCoverage): string {
+  const { load = 0, members = 0, size = 0 } = unjudgedChecks;
+  return (
+    (load + members > 0 ? `; ${plural(load + members, 'stall')} excused` : '') +
+    (size > 0 ? `; ${count(size)} ended at the size limit` : '')
+  );
+}
+
 /** With `isBrief`, faults are named but not counted, and the totals of steps and time are left out. */
 export function coverageLines(report: CoveredReport, isBrief = false): string[] {
   const { reached, rules, outcomesOnly, withoutSlots } = report;
@@ -91,6 +99,6 @@ export function coverageLines(report: CoveredReport, isBrief = false): string[] 
       : [`not reported by the nodes: ${unreported.map(([, label]) => label).join(', ')}`]),
     `${exercisedCount} of ${plural(rules.length, 'rule')} exercised; ` +
       `${plural(reached.evidenceRuns, 'run')} completed requests (${count(reached.simulatedEvidenceRuns)} simulated)`,
-    describeLivenessChecks(report),
+    describeLivenessChecks(report) + describeUnjudgedChecks(reached),
   ];
 }

@@ -36,6 +36,8 @@ import { ASSERTION, describeFailing, isAssertion } from '../node-failure.js';
 import { LIVENESS_PROPERTIES, describeStall } from '../liveness/properties.js';
 import { formatDrift } from '../../../report/schedule/clock-text.js';
 import { LONG_LEASE_ADVICE, adviseClocks } from './lease-advice.js';
+import { EXCUSED_REPLAY, listUnjudgedChecks } from './unjudged-checks.js';
+import type { Excuse } from '../liveness/ending.js';
 import { listCaveats } from './caveats.js';
 import type { ClusterFinding } from './finding.js';
 import { buildFinding, worstFirst } from './finding.js';
@@ -56,6 +58,8 @@ export interface ReplayFit {
   readonly skipped: number;
   /** Why the schedule does not fit the nodes. The replay then cannot pass. */
   readonly mismatch?: string;
+  /** Set if the mismatch is a stall that a correct cluster may have too. */
+  readonly excusedStall?: Excuse;
   /** Set if the schedule was saved with another bound on drift than the nodes declare. */
   readonly changedClocks?: string;
 }
@@ -166,9 +170,7 @@ export function composeClusterReport(results: ClusterSuiteResults): ClusterRepor
     .map((failure) => buildFinding(failure, harness))
     .sort(worstFirst);
   const reached =
-    replayed === undefined
-      ? harness.reached
-      : { ...coverageOfRun(replayed.run.cluster), ...replicaJumpsOf(replayed.run.cluster) };
+    replayed === undefined ? harness.reached : coverageOfReplay(harness, replayed.run);
   const isCutShort = wasCutShort(results);
   const lackOfTime = isCutShort ? missingRuns(reached.simulatedRuns, requiredRuns) : null;
   const shortfall = replayed === undefined ? missingEvidence(reached, isCutShort) : null;
@@ -284,6 +286,20 @@ export function composeClusterReport(results: ClusterSuiteResults): ClusterRepor
   };
 }
 
+function coverageOfReplay(
+  { statistics }: ClusterHarness,
+  { cluster }: ClusterRun,
+): ClusterCoverage {
+  const { unjudgedChecks, hasAbandonedLoad } = statistics.reached;
+  return {
+    ...coverageOfRun(cluster),
+    ...replicaJumpsOf(cluster),
+    livenessChecks: Number(statistics.livenessPhaseCount > 0),
+    ...(unjudgedChecks && { unjudgedChecks }),
+    ...(hasAbandonedLoad && { hasAbandonedLoad }),
+  };
+}
+
 const DUPLICATES_ADVICE =
   'This schedule fails only if a message arrives twice. If your transport rules that out, declare ' +
   '"links": {"once": true} in the answer to hello, or export it from a module. ' +
@@ -300,9 +316,9 @@ const lacksVotes = ({ rule, cause, events }: ClusterFinding): boolean =>
 const mayPass = (verdict: Verdict): boolean => verdict === 'conforms' || verdict === 'deviates';
 
 function describeReplayMismatch({ replayed }: ClusterSuiteResults): string | undefined {
-  const mismatch = replayed?.fit.mismatch;
-  return mismatch === undefined
-    ? undefined
+  const { mismatch, excusedStall } = replayed?.fit ?? {};
+  return mismatch === undefined || excusedStall !== undefined
+    ? mismatch
     : `the schedule cannot be replayed on these nodes: ${mismatch}`;
 }
 
@@ -572,6 +588,12 @@ function listUnchecked(results: ClusterSuiteResults, reached: ClusterCoverage): 
       : []),
     ...listUncheckedReads(hello, reached),
     ...listUncheckedLiveness(results),
+    ...listUnjudgedChecks(reached),
+    ...(replayed?.run.checks?.some(({ kind }) => kind === 'not run')
+      ? [
+          "a liveness check of the schedule (its outage could not be prepared, or the nodes' clocks ran out)",
+        ]
+      : []),
     ...(wasCutShort(results) ? ['the schedules that remained when the time ran out'] : []),
   ];
 }
@@ -598,7 +620,8 @@ function suggestNextSteps(
   results: ClusterSuiteResults,
 ): string[] {
   const { clocks } = results.harness.hosts.hello;
-  const { mismatch, changedClocks } = results.replayed?.fit ?? {};
+  const { mismatch, changedClocks, excusedStall } = results.replayed?.fit ?? {};
+  if (excusedStall !== undefined) return [EXCUSED_REPLAY[excusedStall].advice];
   if (mismatch !== undefined && mismatch === changedClocks)
     return [
       'Search again without --replay, because the schedule may not reach its bug on other clocks. To replay it anyway, ' +

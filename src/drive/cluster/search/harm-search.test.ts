@@ -5,6 +5,7 @@ import type { NodeModule } from '../../adapter/module/node.js';
 import type { ClusterOptions } from '../options.js';
 import { composeClusterReport } from '../report/report.js';
 import { describeClusterReport } from '../report/report-text.js';
+import { searchForHarm } from './harm-search.js';
 import { FailureTriage } from './triage.js';
 
 const promise = (ballot: number): NodeEvent => ({ kind: 'promise', ballot, votes: [] });
@@ -109,3 +110,24 @@ test.each([
 ])('a harmful run that %s is shown itself', async (_, cause, padding) =>
   expect((await findingsAfter(cause, {}, padding))[0]).not.toHaveProperty('shortRun'),
 );
+
+test.each([
+  [0, { kind: 'decided', upto: 1 }],
+  [3, { kind: 'applied', slot: 1, value: null }],
+])('%i runs of whole-log nodes that report %j count as harmless', async (harmlessRuns, event) => {
+  const harness = await createThreeNodeHarness(
+    {
+      profiles: ['whole-log'],
+      noop: null,
+      capabilities: { crash: true },
+      createNode: () => ({
+        start: () => ({ events: [event] }),
+        propose: () => undefined,
+        deliver: () => undefined,
+      }),
+    },
+    { quietSteps: 0 },
+  );
+  const bounds = { runs: 3, sizes: [3], actions: 200 };
+  expect(await searchForHarm(harness, bounds, {}, () => undefined)).toEqual({ harmlessRuns });
+});

@@ -67,7 +67,7 @@ export async function searchForHarm(
         const checked = await fullHarness.run(performedActions, 'none', true, setup);
         if (findHarm(checked) !== undefined) return { harmlessRuns, run: checked };
       } else if (
-        harness.statistics.hasDecided &&
+        harness.statistics.outcomeRunCount > 0 &&
         (run?.cluster.recorder.firstViolation ?? run?.error) === undefined
       )
         harmlessRuns++;

@@ -29,6 +29,9 @@ import { judgeFailure } from './failures.js';
 import { reusedBallotRuns } from './reused-ballot.js';
 import type { ClusterReport, ReplayFit } from '../report/report.js';
 import { composeClusterReport } from '../report/report.js';
+import { EXCUSED_REPLAY } from '../report/unjudged-checks.js';
+import type { Excuse } from '../liveness/ending.js';
+import { addCheck } from '../statistics.js';
 import { formatDrift } from '../../../report/schedule/clock-text.js';
 import { formatSetting } from '../../../report/schedule/setting-text.js';
 
@@ -71,7 +74,8 @@ export async function replaySchedule(
   const counts = countMatches(schedule, counterparts);
   const hasDiverged = counts.changed + counts.skipped > 0;
   const found = listFailures(run).slice(0, reportsEachFailure(options) ? undefined : 1);
-  const { error } = run;
+  const { error, checks = [] } = run;
+  for (const check of checks) addCheck(harness.statistics, check);
   const isResumed = error === undefined && found.length === 0 && endsInResumedBallot(run);
   if (isResumed)
     for await (const longer of reusedBallotRuns(harness)) found.push(listFailures(longer)[0]!);
@@ -98,8 +102,9 @@ export async function replaySchedule(
       refusal ?? changedClocks ?? (await findSettingMismatch(harness, schedule, runs)) ?? mismatch;
   if (run.cluster.cutSteps.hasRefusedPlan && !hasFailed)
     mismatch ??= 'it has a crash within a step that now reports too many events to be cut';
-  if (!hasFailed && hasDiverged && run.cluster.hasExcusedStall)
-    mismatch ??= 'the cluster still stalls, but now in a state in which a correct one may';
+  const excusedStall =
+    hasFailed || mismatch !== undefined ? undefined : findExcusedStall(run, hasDiverged);
+  if (excusedStall !== undefined) mismatch = EXCUSED_REPLAY[excusedStall].reason;
   if (isResumed && found.length === 0)
     mismatch ??= 'it ends as a restarted leader prepares its ballot again, which shows no bug yet';
   const report = composeClusterReport({
@@ -112,6 +117,7 @@ export async function replaySchedule(
       fit: {
         ...counts,
         ...(mismatch !== undefined && { mismatch }),
+        ...(excusedStall !== undefined && { excusedStall }),
         ...(changedClocks !== undefined && { changedClocks }),
       },
       decidesWithoutFaults: probe.statistics.hasDecided,
@@ -121,6 +127,15 @@ export async function replaySchedule(
     options.keepGoing === true || options.knownFailures?.includes(ASSERTION) === true;
   if (error === undefined || (toleratesAssertions && isAssertion(error))) return report;
   throw endingIn(error, harness.latestSchedule, report);
+}
+
+/** A schedule is saved for its last check, but in a changed run the same stall may come earlier. */
+function findExcusedStall(
+  { cluster: { phaseResults } }: ClusterRun,
+  hasDiverged: boolean,
+): Excuse | undefined {
+  const results = hasDiverged ? phaseResults : phaseResults.slice(-1);
+  return results.find((result) => result.kind === 'excused')?.by;
 }
 
 /** Earlier releases reported a reused ballot at that step, but only a second value shows the bug. */

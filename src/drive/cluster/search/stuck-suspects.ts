@@ -2,6 +2,7 @@
 import type { ClusterHarness, ClusterRun } from '../harness.js';
 import type { NodeAction, RunSetup } from '../../../report/schedule/schedule.js';
 import type { LivenessProperty } from '../liveness/property.js';
+import { addLimitsOfCheck } from '../statistics.js';
 
 interface Suspect {
   /** The last action is the liveness phase. */
@@ -67,7 +68,10 @@ export class StuckSuspects {
     const { actions, setup, simulatedRun } = pending[0]!;
     this.progress(`checking whether a busy cluster is stuck, in up to ${pending.length} more runs`);
     const run = await harness.run(actions, 'consensus', true, setup, timeShare);
-    if (!harness.options.isLate(timeShare)) pending.shift();
+    if (!harness.options.isLate(timeShare)) {
+      pending.shift();
+      for (const check of run.checks ?? []) addLimitsOfCheck(harness.statistics, check);
+    }
     const { recorder, performedActions } = run.cluster;
     const isOnlyStuck = run.stuckNode !== null && recorder.firstViolation === undefined;
     // Any other failure is shrunk from the steps that the liveness phase performed.

@@ -90,7 +90,7 @@ class RollingOutages {
         if (network.isOver()) break;
       }
       // The stall did not count, but it must end with the outage.
-      if (cluster.hasExcusedStall) break;
+      if (cluster.phaseResults.some(({ kind }) => kind === 'excused')) break;
       await this.serveWithoutMinority();
       await this.startWork();
     }

@@ -1,0 +1,31 @@
+/** Names the liveness checks that showed neither a recovery nor a failure. */
+import type { ClusterCoverage } from '../coverage.js';
+import type { Excuse, UnjudgedReason } from '../liveness/ending.js';
+
+const UNTESTED: Readonly<Record<UnjudgedReason, string>> = {
+  load: 'recovery from some stalls under load (a correct cluster may be as slow with that backlog)',
+  members: 'recovery from some stalls (too few members were known to be up to date)',
+  size: 'liveness in some runs (they grew too large before the cluster had recovered)',
+};
+
+export const listUnjudgedChecks = ({ unjudgedChecks = {} }: ClusterCoverage): string[] =>
+  Object.entries(UNTESTED).flatMap(([reason, text]) => (reason in unjudgedChecks ? text : []));
+
+/** What a replay says if it ends in an excused stall. */
+export const EXCUSED_REPLAY: Readonly<Record<Excuse, { reason: string; advice: string }>> = {
+  load: {
+    reason:
+      'the cluster stalls, but with so large a backlog of requests that a correct one may too',
+    advice:
+      'Shorten the election timeout, so that fewer requests pile up, or remove "load" from the ' +
+      'schedule to test the outage alone. Also search without --replay.',
+  },
+  members: {
+    reason:
+      'the cluster stalls, but a correct one may too, because too few reachable members are ' +
+      'known to be up to date',
+    advice:
+      'Search without --replay, which tries outages that every correct cluster must survive, ' +
+      'and replace this schedule with --save if that fails.',
+  },
+};
