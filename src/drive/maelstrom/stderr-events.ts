@@ -84,12 +84,17 @@ export class StderrEvents {
 }
 
 /**
- * Returns the trace of some events of one process. Throws TraceError if a line is invalid.
+ * Returns the trace of some events of one process. An invalid event is passed to `onInvalid` and
+ * counts as lost. Throws TraceError if the header is invalid.
  *
  * Separate pipes show no order between nodes, and a killed node cannot know its number of events.
  * The trace is therefore per-node and open-ended, whatever the header says.
  */
-export function toNodeTrace(header: StderrRecord, events: readonly StderrEvent[]): Trace {
+export function toNodeTrace(
+  header: StderrRecord,
+  events: readonly StderrEvent[],
+  onInvalid: (error: TraceError, event: StderrEvent) => void,
+): Trace {
   const { events: _count, linearized: _linearized, id: _id, ...fields } = header.data;
   const context = validateHeader({ ...fields, order: 'per-node' }, header);
   const traced: TracedEvent[] = [];
@@ -97,20 +102,27 @@ export function toNodeTrace(header: StderrRecord, events: readonly StderrEvent[]
   // A node may number the events of all keys together, so `i` is replaced and `cause` is dropped.
   const append = ({ cause: _cause, ...data }: JsonObject, { file, line }: StderrRecord): void => {
     const i = nextIndexByNode.get(data.at) ?? 0;
-    nextIndexByNode.set(data.at, i + 1);
     traced.push({ line, event: validateEvent({ ...data, i }, context, { file, line }) });
+    nextIndexByNode.set(data.at, i + 1);
   };
 
   const previousByNode = new Map<unknown, StderrEvent>();
   for (const event of inNodeOrder(events)) {
     const { data, file, line } = event;
-    if (mayFollowMissingEvents(event, previousByNode.get(data.at)))
+    const isAtNode = context.header.nodes.some(({ id }) => id === data.at);
+    if (isAtNode && mayFollowMissingEvents(event, previousByNode.get(data.at)))
       append({ at: data.at, kind: 'lost' }, event);
     previousByNode.set(data.at, event);
     const kind = String(data.kind);
-    if (isUnknownKind(kind))
-      rejectMisspelledKind(kind, context.header.version, { file, line, field: 'kind' });
-    else if (!isExtensionKind(kind)) append(data, event);
+    try {
+      if (isUnknownKind(kind))
+        rejectMisspelledKind(kind, context.header.version, { file, line, field: 'kind' });
+      else if (!isExtensionKind(kind)) append(data, event);
+    } catch (error) {
+      if (!(error instanceof TraceError)) throw error;
+      onInvalid(error, event);
+      if (isAtNode) append({ at: data.at, kind: 'lost' }, event);
+    }
   }
   return {
     file: events[0]!.file,

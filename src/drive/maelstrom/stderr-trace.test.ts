@@ -152,6 +152,44 @@ describe('trace events on stderr', () => {
     expect(summary!.notes.join()).toContain('n1.log:3');
   });
 
+  const STRAY = { at: 'n1', kind: 'nack', ballot: 1, of: 'prepare', reason: 'starting' };
+
+  it.each([
+    ['an unknown field', STRAY],
+    ['a misspelled kind', { at: 'n1', kind: 'acepted', ballot: 1, value: 'x' }],
+    ['an unknown node', { at: 'n9', kind: 'prepare', ballot: 1 }],
+  ])('finds a violation beside an event with %s', async (_name, event) => {
+    const traces = collect(HEADER, twoBallots());
+    traces.addLine('n1', JSON.stringify(event));
+    expect((await traces.check())!.violation?.verdict).toBe('unsafe');
+  });
+
+  it('blames no node for an invalid event, but prevents a pass', async () => {
+    const events = ballotOf('n0', 1, 'x', { 'x-key': 1 });
+    for (const header of [HEADER, undefined])
+      for (const spoiled of events) {
+        const written = events.map((event) =>
+          event === spoiled ? { ...event, ballot: -1 } : event,
+        );
+        const summary = await collect(header, written).check();
+        expect(summary!.violation).toBeUndefined();
+        expect(summary!.invalid).toContain(`${spoiled.at}.log`);
+      }
+  });
+
+  it('prevents a pass if the header is invalid', async () => {
+    const summary = await collect({ ...HEADER, quorums: 2 }, twoBallots()).check();
+    expect(summary!.invalid).toContain('n0.log:2');
+  });
+
+  it.each([
+    ['beside a trace', HEADER, [...ballotOf('n0', 1, 'x'), { at: 'n0', kind: 'accept', peer: 3 }]],
+    ['without a trace', undefined, [{ at: 'n0', kind: 'accept', slot: 1, peer: 3 }]],
+  ])('tolerates ordinary logging that resembles an event, %s', async (_name, header, events) => {
+    const summary = await collect(header, events).check();
+    expect([summary!.invalid, summary!.violation]).toEqual([undefined, undefined]);
+  });
+
   it('adds up the rounds', async () => {
     const first = await collect(HEADER, ballotOf('n0', 1, 'x')).check();
     const second = await collect(HEADER, ballotOf('n1', 2, 'y')).check(first);

@@ -33,6 +33,8 @@ export interface StderrTraceSummary {
   readonly rulesExercised: readonly string[];
   /** Sentences about what was assumed, and what could not be checked. */
   readonly notes: readonly string[];
+  /** Describes the first invalid header or event that is no ordinary logging. It prevents a pass. */
+  readonly invalid?: string;
   /** The first of the most serious violations. */
   readonly violation?: StderrTraceViolation;
 }
@@ -121,11 +123,20 @@ export class StderrTraces {
     for (const [key, eventsOfKey] of groupByKey(events)) {
       if (performance.now() > deadlineMs) return withNote(summary, NOTES.timeLimit);
       try {
-        const result = await checkEvents(eventsOfKey, header, options);
-        summary = withResult(summary, result, key);
+        const { result, invalidLines } = await checkEvents(eventsOfKey, header, options);
+        const isTracing = declaredHeader !== undefined || result.tested;
+        const invalidEvent = invalidLines.find(({ event }) => isTracing && hasPaxosField(event));
+        if (invalidEvent) summary = withInvalid(summary, invalidEvent.error);
+        else if (invalidLines[0]) summary = withNote(summary, describeError(invalidLines[0].error));
+        summary =
+          invalidEvent && result.verdict === 'conforms'
+            ? withVerdict(summary, 'inconclusive')
+            : withResult(summary, result, key);
       } catch (error) {
         if (!(error instanceof TraceError || error instanceof LimitError)) throw error;
         summary = withNote(withVerdict(summary, 'inconclusive'), describeError(error));
+        if (error instanceof TraceError && declaredHeader !== undefined)
+          summary = withInvalid(summary, error);
       }
       if (summary.violation?.verdict === 'unsafe') break;
     }
@@ -158,16 +169,27 @@ function groupByKey(events: readonly StderrEvent[]): Map<string | undefined, Std
   return groupBy(events, (event) => event.key ?? (hasSeveralIds ? idOf(event) : undefined));
 }
 
+interface InvalidLine {
+  readonly error: TraceError;
+  readonly event: StderrEvent;
+}
+
+/** Ordinary logging may also have `at` and `kind`, as in `{"at":"n0","kind":"read","key":3}`. */
+const hasPaxosField = ({ data }: StderrEvent): boolean => 'ballot' in data || 'slot' in data;
+
 /** The events are trusted like a log file's, because a killed node's last events may be missing. */
-function checkEvents(
+async function checkEvents(
   events: readonly StderrEvent[],
   defaultHeader: StderrRecord,
   options: CheckOptions,
-): Promise<CheckResult> {
+): Promise<{ result: CheckResult; invalidLines: InvalidLine[] }> {
+  const invalidLines: InvalidLine[] = [];
   const traces = [...groupBy(events, ({ file }) => file).values()].map((eventsOfNode) =>
-    toNodeTrace(eventsOfNode[0]!.header ?? defaultHeader, eventsOfNode),
+    toNodeTrace(eventsOfNode[0]!.header ?? defaultHeader, eventsOfNode, (error, event) =>
+      invalidLines.push({ error, event }),
+    ),
   );
-  return checkNodeLogs(toNodeLogs(traces), 'log', options);
+  return { result: await checkNodeLogs(toNodeLogs(traces), 'log', options), invalidLines };
 }
 
 function withResult(
@@ -208,6 +230,11 @@ const withVerdict = (summary: StderrTraceSummary, verdict: Verdict): StderrTrace
 const withNote = (summary: StderrTraceSummary, note: string): StderrTraceSummary => ({
   ...summary,
   notes: [...new Set([...summary.notes, note])].slice(0, MAX_NOTES),
+});
+
+const withInvalid = (summary: StderrTraceSummary, error: TraceError): StderrTraceSummary => ({
+  ...withNote(summary, describeError(error)),
+  invalid: summary.invalid ?? describeError(error),
 });
 
 function describeError(error: TraceError | LimitError): string {

@@ -124,7 +124,10 @@ export function describeMaelstromReport(
     ...describeCounts(report),
     ...labelledLines('Ignored', irregularReplyLines(report)),
     ...labelledLines('Checked', checkedLines(report)),
-    ...labelledLines('Caveat', [...caveats, ...(traces?.notes ?? [])]),
+    ...labelledLines('Caveat', [
+      ...caveats,
+      ...(traces?.notes ?? []).filter((note) => !gaps.includes(note)),
+    ]),
     ...(verbose ? describeRounds(report) : []),
     '',
     ...labelledLines('Saved', savedFileLines(report)),
