@@ -90,6 +90,10 @@ const commonOptions = {
   name: stringValidator,
   progress: functionValidator,
   transcript: functionValidator,
+  knownFailures: createValidator(
+    'a list of rule ids',
+    (ids) => Array.isArray(ids) && ids.every((id) => typeof id === 'string'),
+  ),
 };
 const acceptorOptions = strictOptions({
   ...validatorsFromDefaults(SUITE_DEFAULTS),
@@ -109,10 +113,6 @@ const nodeOptions = strictOptions({
   shrinkSeconds: limitValidator,
   maxStates: integerInRange(1),
   run: integerInRange(0),
-  knownFailures: createValidator(
-    'a list of rule ids',
-    (ids) => Array.isArray(ids) && ids.every((id) => typeof id === 'string'),
-  ),
   notify: functionValidator,
   threads: integerInRange(1),
   shard: createValidator(

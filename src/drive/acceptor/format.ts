@@ -25,12 +25,14 @@ export function actionOf(input: Input): Action {
   }
 }
 
+export const RESTART_TEXT = 'crash and restart';
+
 /**
  * Formats an input, for example `prepare(2)`, `accept(1, x)`, `crash and restart`, `decided(x in
  * slot 1)`, `prepare(2, from slot 3)` or `trim(up to slot 2)`.
  */
 export function formatAcceptorInput(input: Input, names: Names = PLAIN_NAMES): string {
-  if (input.kind === 'restart') return 'crash and restart';
+  if (input.kind === 'restart') return RESTART_TEXT;
   if (input.kind === 'persist') return 'persist';
   if (input.kind === 'decided')
     return input.upto === undefined

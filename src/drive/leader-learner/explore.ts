@@ -16,7 +16,7 @@ import { reportUsesOf } from './scenario/colocated.js';
 import type { ImpactLikelihood } from './impact-heuristic.js';
 import { takeSnapshot, snapshotKey, estimateImpact } from './impact-heuristic.js';
 import type { ScenarioRunner } from './scenario/runner.js';
-import type { Scenario } from './scenario/scenario.js';
+import type { Scenario, ScenarioStep } from './scenario/scenario.js';
 import { inputsOf, inputsKeyOf } from './scenario/scenario.js';
 import type { RoleInput, RoleOutcome } from './scenario/subject.js';
 import { hasSlotNumber, isSilent } from './scenario/subject.js';
@@ -89,6 +89,9 @@ const isSafetyFinding = ({ severity }: Finding): boolean =>
  */
 const STATES_PER_IMPACT_SEARCH = 33_333;
 
+/** The rules that even a correct step can violate, once a safety rule has been violated. */
+const CONSEQUENT_RULES = ['agreement', 'decision-stable'];
+
 /** Whether a prepare is allowed depends only on its ballot. Returns undefined for other outputs. */
 function preparesKeyOf(scenario: Scenario): string | undefined {
   const lastStep = scenario.at(-1);
@@ -105,7 +108,9 @@ export class RoleFindings {
   readonly violationCounts = new Map<string, number>();
   /** The number of checked outputs of each kind. */
   readonly outputCounts = new Map<string, number>();
-  /** The shortest known violation that can lead to disagreement. */
+  /** The numbers of acceptors with which the implementation has announced a decision. */
+  readonly sizesWithDecision = new Set<number>();
+  /** The shortest violation that can lead to disagreement. A new one replaces a known failure. */
   unsafeViolation: RoleViolation | undefined;
   /**
    * The number of safety rule violations that were not model-checked for disagreement because the
@@ -120,6 +125,9 @@ export class RoleFindings {
   readonly newViolations: RoleViolation[] = [];
   /** How a colocated node has used the votes in promises. */
   readonly reportUses = new Set<ReportUse>();
+  /** The rules whose violations were put down to a known failure in the same scenario. */
+  readonly excusedRules = new Set<string>();
+  private readonly stepsWithKnownFailure = new WeakSet<ScenarioStep>();
   private impactSearchCount = 0;
   private readonly deferredViolations: DeferredViolation[] = [];
   private readonly violationFreeInputs = new Set<string>();
@@ -131,13 +139,50 @@ export class RoleFindings {
    * `maxStates` limits the states explored in each test case, and in each model checker run that
    * searches for a disagreement.
    */
-  constructor(private readonly maxStates: number) {
+  constructor(
+    private readonly maxStates: number,
+    private readonly knownFailures: readonly string[] = [],
+  ) {
     this.maxImpactSearches = Math.ceil(maxStates / STATES_PER_IMPACT_SEARCH);
   }
 
+  /** The unsafe violation, unless it is a known failure. Only this one cuts the test short. */
+  get newUnsafeViolation(): RoleViolation | undefined {
+    const violation = this.unsafeViolation;
+    return violation && this.isKnown(violation.finding) ? undefined : violation;
+  }
+
+  private isKnown({ rule }: Finding): boolean {
+    return this.knownFailures.includes(rule);
+  }
+
+  /** One counterexample is enough for the known failures. */
+  private needsCounterexample(finding: Finding): boolean {
+    return this.unsafeViolation === undefined || !this.isKnown(finding);
+  }
+
+  /** Drops the findings that only repeat the harm of a known failure. */
+  private withoutConsequences(
+    scenario: Scenario,
+    findings: readonly Finding[],
+  ): readonly Finding[] {
+    if (findings.some((finding) => isSafetyFinding(finding) && this.isKnown(finding)))
+      this.stepsWithKnownFailure.add(scenario.at(-1)!);
+    if (
+      this.unsafeViolation === undefined ||
+      !scenario.some((step) => this.stepsWithKnownFailure.has(step))
+    )
+      return findings;
+    const consequences = findings.filter(
+      (finding) => CONSEQUENT_RULES.includes(finding.rule) && !this.isKnown(finding),
+    );
+    for (const { rule } of consequences) this.excusedRules.add(rule);
+    return findings.filter((finding) => !consequences.includes(finding));
+  }
+
   /**
-   * Checks the last step of the scenario. Returns true if it violates a rule and can lead to
-   * disagreement.
+   * Checks the last step of the scenario. Returns true if it violates a rule, can lead to
+   * disagreement and is no known failure.
    */
   checkLastStep<S>(
     {
@@ -163,8 +208,11 @@ export class RoleFindings {
     );
     if (findings.length === 0 && !dependsOnCluster) this.violationFreeInputs.add(inputsKey);
     for (const use of reportUsesOf(config, scenario)) this.reportUses.add(use);
+    if (exercisedRules.includes('decision-has-quorum'))
+      this.sizesWithDecision.add(config.acceptors);
     for (const rule of exercisedRules) increment(this.exercisedCounts, rule);
-    for (const finding of findings) {
+    const causes = this.withoutConsequences(scenario, findings);
+    for (const finding of causes) {
       increment(this.violationCounts, finding.rule);
       const shortestKnownViolation = this.shortestViolations.get(finding.rule);
       if (
@@ -173,7 +221,9 @@ export class RoleFindings {
       )
         this.shortestViolations.set(finding.rule, { config, scenario, finding });
     }
-    const safetyFinding = findings.find(isSafetyFinding);
+    const safetyFinding = causes.find(
+      (finding) => isSafetyFinding(finding) && this.needsCounterexample(finding),
+    );
     if (safetyFinding === undefined) return false;
     const violation: RoleViolation = { config, scenario, finding: safetyFinding };
     this.newViolations.push(violation);
@@ -184,7 +234,7 @@ export class RoleFindings {
     // The same state has the same impact, so it is of use again only to shorten a counterexample.
     if (
       earlierCount !== undefined &&
-      (this.unsafeViolation === undefined || earlierCount <= inputCount)
+      (this.newUnsafeViolation === undefined || earlierCount <= inputCount)
     )
       return false;
     this.seenSnapshots.set(key, inputCount);
@@ -205,14 +255,16 @@ export class RoleFindings {
     for (const { violation, likelihood } of this.deferredViolations.sort(
       (a, b) => rank(a) - rank(b),
     )) {
-      if (this.unsafeViolation === undefined || likelihood === 'open') this.searchImpact(violation);
+      if (this.newUnsafeViolation === undefined || likelihood === 'open')
+        this.searchImpact(violation);
     }
   }
 
   private searchImpact(violation: RoleViolation): boolean {
+    if (!this.needsCounterexample(violation.finding)) return false;
     if (
-      this.unsafeViolation !== undefined &&
-      inputsOf(this.unsafeViolation.scenario).length <= inputsOf(violation.scenario).length
+      this.newUnsafeViolation !== undefined &&
+      inputsOf(this.newUnsafeViolation.scenario).length <= inputsOf(violation.scenario).length
     )
       return false;
     if (++this.impactSearchCount > this.maxImpactSearches) {
@@ -231,7 +283,7 @@ export class RoleFindings {
     }
     if (violation.impact.verdict !== 'unsafe') return false;
     this.unsafeViolation = violation;
-    return true;
+    return !this.isKnown(violation.finding);
   }
 }
 

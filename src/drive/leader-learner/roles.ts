@@ -115,6 +115,10 @@ async function testLearner(run: SuiteRun, values: ValueTable): Promise<void> {
       await searchLearnerSetting(run, values, slotSetting);
     pendingSlotSettings = [];
   }
+  if (run.findings.newUnsafeViolation !== undefined) return;
+  for (const size of new Set(run.situationResults.map(({ acceptors }) => acceptors)))
+    if (!run.findings.sizesWithDecision.has(size))
+      run.skippedTestNotes.push(`decisions with ${size} acceptors (the learner made none)`);
 }
 
 async function searchLearnerSetting(

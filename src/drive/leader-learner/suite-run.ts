@@ -16,6 +16,8 @@ export interface RoleOptions {
   /** The maximum number of states to explore from each starting state. */
   readonly maxStates: number;
   readonly seed: number;
+  /** The ids of rules whose violations do not end the test. */
+  readonly knownFailures?: readonly string[];
   readonly progress?: (phase: string) => void;
   /** Receives the report so far, between two scenarios, if it has a new violation. */
   readonly onFindings?: (report: RoleReport) => void;
@@ -36,7 +38,7 @@ export class SuiteRun {
     readonly subject: RoleSubject,
     readonly options: RoleOptions,
   ) {
-    this.findings = new RoleFindings(options.maxStates);
+    this.findings = new RoleFindings(options.maxStates, options.knownFailures);
   }
 
   get runners(): ScenarioRunner[] {
@@ -85,9 +87,9 @@ export class SuiteRun {
     const sequencesBefore = this.sequenceCount;
     // Once an unsafe scenario is known, explore only scenarios that are shorter than it.
     const maxUsefulInputs =
-      findings.unsafeViolation === undefined
+      findings.newUnsafeViolation === undefined
         ? Infinity
-        : inputsOf(findings.unsafeViolation.scenario).length - 1;
+        : inputsOf(findings.newUnsafeViolation.scenario).length - 1;
     const remainingInputs = Math.max(
       0,
       Math.min(length, maxUsefulInputs - inputsOf(space.scenarioOf(state)).length),

@@ -21,6 +21,8 @@ export interface DriveTextOptions {
   readonly paint?: (verdict: Verdict) => string;
   /** Adds the violated conditions, the rule table and the test statistics. */
   readonly verbose?: boolean;
+  /** True if an `unsafe` verdict may be tolerated, so that the untested areas matter. */
+  readonly hasKnownFailures?: boolean;
   /** Default: a placeholder adapter. Null omits the commands, because there is no adapter to run. */
   readonly invocation?: DriveInvocation | null;
 }
@@ -141,7 +143,7 @@ export const isBriefPass = (
 
 /**
  * Lays out a report: verdict, failure, commands, advice, bounds and caveats. Untested areas cannot
- * change an `unsafe` verdict, so such a report lists them only with `verbose`.
+ * change an `unsafe` verdict, so such a report lists them only with `verbose` or known failures.
  */
 export function layOutDriveReport(
   report: DriveReportBasics,
@@ -168,7 +170,9 @@ export function layOutDriveReport(
     ...labelledLines('Checked', bounds),
     ...labelledLines('Reached', reached),
     ...labelledLines('Assumed', assumptions),
-    ...(verbose || verdict !== 'unsafe' ? labelledLines('Untested', untested) : []),
+    ...(verbose || options.hasKnownFailures === true || verdict !== 'unsafe'
+      ? labelledLines('Untested', untested)
+      : []),
     ...(verdict === 'conforms' ? labelledLines('Next', next) : []),
     ...(verbose
       ? ['', 'Rules:', ...indent(rules.map(formatRule)), ...titledList('Statistics:', statistics)]

@@ -28,6 +28,7 @@ import {
   isSafeAtAnyLength,
   summarizeVerdict,
 } from '../suite/evidence.js';
+import type { LaterViolations } from '../suite/later-violations.js';
 import type { LongLogFailure, LongLogResults } from '../suite/long-logs.js';
 import { summarizeLongLogFailure } from '../suite/long-logs.js';
 import { UNEQUAL_WORDS } from '../alternative-namings.js';
@@ -128,6 +129,37 @@ export function composeAcceptorReport(
     ],
   };
 }
+
+export const casesIn = ({ symptom, proof, others }: AcceptorReport): ViolationCase[] =>
+  [symptom, proof, ...others].filter((violation) => violation !== undefined);
+
+/** Adds the results of going on past the known failures of `report`. */
+export function withLaterViolations(
+  report: AcceptorReport,
+  laterReport: AcceptorReport,
+  { shortestByRule, notChecked }: LaterViolations,
+): AcceptorReport {
+  const shownRules = casesIn(report).map(({ rule }) => rule);
+  const addedCases = [...shortestByRule.values()].filter(({ rule }) => !shownRules.includes(rule));
+  const rules = new Map(report.rules.map((result) => [result.id, result]));
+  for (const { rule: id } of addedCases) {
+    const exercised = (rules.get(id)?.exercised ?? 0) + 1;
+    rules.set(id, {
+      ...ruleResultOf({ id, severity: severityOf(id) }, exercised, true),
+      broken: 1,
+    });
+  }
+  const { nondeterministic } = laterReport;
+  return {
+    ...report,
+    ...(nondeterministic && { nondeterministic }),
+    others: [...report.others, ...addedCases],
+    rules: [...rules.values()],
+    notChecked: [...notChecked, ...laterReport.notChecked],
+  };
+}
+
+const severityOf = (id: string) => (id === TYPE_OK_RULE ? 'deviation' : ruleNamed(id).severity);
 
 const impactsOf = (failure: LongLogFailure | undefined): Impact[] =>
   failure === undefined ? [] : [failure.consequence === undefined ? 'harmless' : 'counterexample'];
@@ -267,7 +299,7 @@ function listRuleResults(
 ): CountedRuleResult[] {
   const ids = [...TESTABLE_RULES, ...review.violationCounts.keys(), logRule ?? []].flat();
   return [...new Set(ids)].map((id) => {
-    const severity = id === TYPE_OK_RULE ? 'deviation' : ruleNamed(id).severity;
+    const severity = severityOf(id);
     const logCount = Number(id === logRule);
     const exercised = (review.exercisedCounts.get(id) ?? 0) + logCount;
     const broken =

@@ -7,6 +7,7 @@ import type { ViolationCase } from '../case.js';
 import type { ImpactSearchResult } from '../impact.js';
 import { CLUSTER_SIZE } from '../impact.js';
 import type { ReplayResult } from '../replay.js';
+import type { LaterViolations } from './later-violations.js';
 import type { AcceptorStudy, StudyOptions } from './study.js';
 import type { AcceptorSubject } from '../acceptor.js';
 import type { TokenNaming } from '../../adapter/module/tokens.js';
@@ -20,6 +21,10 @@ export interface SuiteOptions extends StudyOptions {
    */
   readonly acceptors: number;
   readonly faulty: number;
+  /** The ids of rules whose violations do not end the test. */
+  readonly knownFailures?: readonly string[];
+  /** Set while the suite goes on past known failures. No cluster is then model-checked. */
+  readonly laterViolations?: LaterViolations;
 }
 
 export const SUITE_DEFAULTS: SuiteOptions = {

@@ -73,7 +73,7 @@ export interface LongLogResults {
  */
 export async function runLongLogs(
   subject: AcceptorSubject,
-  { seed, progress }: SuiteOptions,
+  { seed, progress, laterViolations }: SuiteOptions,
 ): Promise<LongLogResults> {
   const testedBounds = { count: 0, slots: 0, ballots: LOG_TEST_BALLOTS };
   const analyzedKinds: string[] = [];
@@ -110,6 +110,7 @@ export async function runLongLogs(
         [testedBounds.count, testedBounds.slots] = [testedBounds.count + 1, slots];
         if (
           violation === undefined ||
+          laterViolations?.record(toViolationCase(subject, violation)) === 'known' ||
           analyzedKinds.filter((analyzed) => analyzed === violation.kind).length >=
             MAX_ANALYZED_VIOLATIONS.perKind
         )

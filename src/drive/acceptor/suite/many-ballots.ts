@@ -123,7 +123,7 @@ interface ViolatingSequence {
  */
 async function findViolatingSequence(
   subject: AcceptorSubject,
-  { values, seed, progress }: SuiteOptions,
+  { values, seed, progress, laterViolations }: SuiteOptions,
 ): Promise<ViolatingSequence | null> {
   const {
     caps,
@@ -153,7 +153,8 @@ async function findViolatingSequence(
       ({ violation }) => isSafetyRule(violation.rule),
     );
     const observedCase = safetyViolation && (await reproduceCase(observations, safetyViolation));
-    if (observedCase == null) continue;
+    if (observedCase == null || laterViolations?.record(observedCase.violationCase) === 'known')
+      continue;
     const usedBallots = word.flatMap((index) => {
       const input = alphabet.inputAt(index);
       return 'ballot' in input ? [input.ballot] : [];

@@ -9,7 +9,7 @@
  * plan.ts computes the suite's size without an implementation.
  */
 import type { AcceptorReport } from '../report/acceptor-report.js';
-import { composeAcceptorReport } from '../report/compose-report.js';
+import { casesIn, composeAcceptorReport, withLaterViolations } from '../report/compose-report.js';
 import { acceptorEvidence, acceptorVerdict } from './evidence.js';
 import type { ViolationCase, ObservedSequence } from '../case.js';
 import { reproduceUnwrappedCase, reproduceCase } from '../case.js';
@@ -24,6 +24,7 @@ import {
   nonReferenceIndexes,
 } from '../impact.js';
 import { VERDICTS } from '../../../../model/rules/rules.js';
+import { plural } from '../../../base/base.js';
 import { DriverError } from '../../adapter/error.js';
 import { requireRole } from '../../adapter/roles.js';
 import { withRepeatedMessages, copiesNeeded, withImmediatePersist } from '../immediate-answers.js';
@@ -36,6 +37,7 @@ import { isSafetyRule, reviewObservations } from '../review.js';
 import type { SuiteFindings, SuiteOptions } from './findings.js';
 import { SUITE_DEFAULTS } from './findings.js';
 import type { Hypothesis } from '../learn/hypothesis.js';
+import { LaterViolations } from './later-violations.js';
 import { runLongLogs } from './long-logs.js';
 import { withManyBallots } from './many-ballots.js';
 import { retestWithOtherTokens } from './retest-tokens.js';
@@ -58,7 +60,25 @@ export async function runAcceptorSuite(
   options: Partial<SuiteOptions> & AcceptorListener = {},
 ): Promise<AcceptorReport> {
   const suiteOptions = { ...SUITE_DEFAULTS, ...options };
-  return buildAcceptorReport(subject, await collectFindings(subject, suiteOptions), suiteOptions);
+  const { knownFailures = [] } = options;
+  const { naming } = subject.tokens;
+  const runWith = async (runOptions: SuiteOptions & AcceptorListener): Promise<AcceptorReport> =>
+    buildAcceptorReport(subject, await collectFindings(subject, runOptions), runOptions);
+  const report = await runWith(suiteOptions);
+  const isKnownToBeUnsafe =
+    report.verdict === 'unsafe' &&
+    knownFailures.length > 0 &&
+    casesIn(report).every(({ rule }) => knownFailures.includes(rule));
+  if (!isKnownToBeUnsafe) return report;
+
+  // A counterexample ends the suite, so run it again and check only the rules.
+  options.onFindings?.(report);
+  if (subject.profile.hasSlots) subject.setSlotCount(1);
+  subject.setNaming(naming);
+  const laterViolations = new LaterViolations(knownFailures);
+  const { onFindings: _, ...silentOptions } = suiteOptions;
+  const laterReport = await runWith({ ...silentOptions, laterViolations });
+  return withLaterViolations(report, laterReport, laterViolations);
 }
 
 /**
@@ -77,13 +97,16 @@ export async function buildAcceptorReport(
     return composeAcceptorReport(findings);
   if (findings.cases.length > 0) options.onFindings?.(composeAcceptorReport(findings));
   const longLogs = await runLongLogs(subject, options);
+  if (longLogs.failure) options.laterViolations?.record(longLogs.failure.symptom);
   if (longLogs.failure) options.onFindings?.(composeAcceptorReport(findings, { longLogs }));
   // If the acceptor is already known to be unsafe, learning its machine would give the shortest
   // counterexample but can take minutes, so limit the machine's size.
   const isUnsafe = longLogs.failure?.consequence !== undefined;
   const twoSlotFindings = await testTwoSlots(
     subject,
-    isUnsafe ? { ...options, mostStates: MAX_STATES_FOR_SHORTER_RUN } : options,
+    isUnsafe || options.laterViolations
+      ? { ...options, mostStates: MAX_STATES_FOR_SHORTER_RUN }
+      : options,
   );
   if (isUnsafe)
     return acceptorVerdict(twoSlotFindings) === 'unsafe'
@@ -287,10 +310,18 @@ async function findingsFromStudy(
   const validatedStudy = isNondeterministic
     ? { ...acceptorStudy, machine: null, failure: 'the acceptor is nondeterministic' }
     : acceptorStudy;
-  const exploredCluster = modelCheckCluster(validatedStudy, observedCases, {
-    ...suiteOptions,
-    profile: subject.profile,
-  });
+  const { laterViolations } = suiteOptions;
+  if (validatedStudy.failure !== undefined && validatedStudy.failure !== OBSERVATIONS_ONLY.failure)
+    laterViolations?.notChecked.add(
+      `the tests that need a state machine for ${plural(suiteOptions.slots ?? 1, 'slot')} ` +
+        `(with the known failures, ${validatedStudy.failure})`,
+    );
+  const exploredCluster = laterViolations
+    ? null
+    : modelCheckCluster(validatedStudy, observedCases, {
+        ...suiteOptions,
+        profile: subject.profile,
+      });
   const needsHigherBallots =
     exploredCluster !== null &&
     validatedStudy.machine !== null &&
@@ -324,7 +355,9 @@ async function findingsFromStudy(
     subject,
     options: suiteOptions,
     study: validatedStudy,
-    cases: observedCases.map(({ violationCase }) => violationCase),
+    cases: observedCases
+      .map(({ violationCase }) => violationCase)
+      .filter((violation) => laterViolations?.record(violation) !== 'known'),
     cluster: reportedCluster,
     replay,
     naming: subject.tokens.naming,

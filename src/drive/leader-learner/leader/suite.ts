@@ -1,7 +1,7 @@
 /**
  * The leader test suite. It plays the generated cases of each cluster size. From the positions that
  * they reach, it then takes random walks and searches all short continuations. It ends at the first
- * counterexample.
+ * counterexample that is no known failure.
  */
 import { memoizeByKey } from '../../../base/memoize.js';
 import { increment } from '../../../base/counts.js';
@@ -92,7 +92,7 @@ export class LeaderSuite {
   }
 
   private isOver(): boolean {
-    return this.run.findings.unsafeViolation !== undefined || this.run.isNondeterministic;
+    return this.run.findings.newUnsafeViolation !== undefined || this.run.isNondeterministic;
   }
 
   private get isQuick(): boolean {
@@ -123,7 +123,7 @@ export class LeaderSuite {
     }
     for (const testCase of this.enlargedCases)
       if (!this.isOver()) await this.play(testCase, this.spaceFor(testCase));
-    if (findings.unsafeViolation !== undefined) await this.shorten(findings.unsafeViolation);
+    if (findings.newUnsafeViolation !== undefined) await this.shorten(findings.newUnsafeViolation);
   }
 
   /** Plays harsher cases for the latest violations, unless a counterexample is known. */

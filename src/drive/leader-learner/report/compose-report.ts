@@ -108,7 +108,7 @@ export function composeRoleReport(session: RoleSession): RoleReport {
       seed,
     },
     assumptions: listAssumptions(session),
-    notChecked: listUnchecked(session),
+    notChecked: [...listHiddenByKnownFailures(session, evidence), ...listUnchecked(session)],
     next: [
       ...suggestNextSteps(
         common.verdict,
@@ -378,6 +378,17 @@ function listAssumptions({ subject, runners, findings }: RoleSession): string[] 
       ([reason, skipCount]) =>
         `The adapter skipped the last input of ${plural(skipCount, 'sequence')}: ${reason}`,
     ),
+  ];
+}
+
+/** The verdict `unsafe` does not show the gaps, which matter if its cause is tolerated. */
+function listHiddenByKnownFailures({ findings }: RoleSession, { gaps }: SuiteEvidence): string[] {
+  if (findings.unsafeViolation === findings.newUnsafeViolation) return [];
+  return [
+    ...[...findings.excusedRules].map(
+      (rule) => `${rule} after a known failure in the same scenario`,
+    ),
+    ...gaps,
   ];
 }
 
