@@ -25,11 +25,7 @@ describe('a learner with a known failure', () => {
 
   it('is not blamed for its consequences, and the report names what was left out', async () => {
     const learner = hastyLearner((value, acceptors) => (acceptors < 5 ? value : undefined));
-    const report = await driveRoleModule('learner', learner, 'l', {
-      ...options,
-      length: 2,
-      maxStates: 2000,
-    });
+    const report = await driveRoleModule('learner', learner, 'l', options);
     expect([report.verdict, brokenRules(report)]).toEqual(['unsafe', options.knownFailures]);
     const text = describeAnyReport(report, { hasKnownFailures: true }).join('\n');
     expect(text).toContain('decision-stable after a known failure');
@@ -93,7 +89,7 @@ describe('an acceptor with a known failure', () => {
       const deliver = acceptor.deliver.bind(acceptor);
       acceptor.deliver = (...inputs) =>
         (deliver(...inputs) as DriveReply[]).map((reply) =>
-          reply.kind === 'promise' ? { ...reply, votes: [] } : reply,
+          reply.kind === 'promise' && reply.ballot === 2 ? { ...reply, votes: [] } : reply,
         );
       return acceptor;
     };
