@@ -176,17 +176,18 @@ function limitationRows({
   const skippedNames = invariants
     .filter(({ evaluations }) => evaluations === 0)
     .map(({ name }) => name);
-  if (skippedNames.length > 0) rows.push(['Note', `Not evaluated: ${skippedNames.join(', ')}.`]);
+  if (skippedNames.length > 0)
+    rows.push(['Untested', `Not evaluated: ${skippedNames.join(', ')}.`]);
   for (const { name, evaluations, firstSkippedAt } of invariants)
     if (evaluations > 0 && firstSkippedAt !== undefined)
       rows.push([
-        'Note',
+        'Untested',
         `${name} was evaluated only ${plural(evaluations, 'time')}: from ${placeOf(firstSkippedAt)} on, it reads long inboxes or state that depends on missing events.`,
       ]);
   if (invariantsStoppedAt !== undefined && skippedNames.length < invariants.length)
     rows.push([
       'Note',
-      `The global state is unknown from ${placeOf(invariantsStoppedAt)} on, so the invariants saw only the logged nodes.`,
+      `The global state is unknown from ${placeOf(invariantsStoppedAt)} on, so the invariants saw only the logged nodes and messages.`,
     ]);
   return rows;
 }
