@@ -57,6 +57,8 @@ const sequential = (...operations: readonly string[]): string =>
     })
     .join('');
 
+const OBSERVED_WRITE = sequential('write 1', 'read nil -> 1');
+
 describe('histories of one register', () => {
   test.each([
     ['a step a line', STALE_READ_EDN, 7],
@@ -102,14 +104,16 @@ describe('histories of one register', () => {
       ['0', 'conforms'],
       ['3', 'unsafe history.edn:2'],
     ])
-      expect(await checkHistory(`1 :invoke :read nil\n1 :ok :read ${readValue}\n`)).toEqual([
-        verdict,
-      ]);
+      expect(
+        await checkHistory(`1 :invoke :read nil\n1 :ok :read ${readValue}\n${OBSERVED_WRITE}`),
+      ).toEqual([verdict]);
   });
 
   it('uses a stated initial value instead of nil or 0', async () => {
     const options = { initialValue: { value: 3 } };
-    expect(await checkHistory(sequential('read nil -> 3'), options)).toEqual(['conforms']);
+    expect(await checkHistory(sequential('read nil -> 3') + OBSERVED_WRITE, options)).toEqual([
+      'conforms',
+    ]);
     expect(await checkHistory(sequential('read nil -> 0'), options)).toEqual([
       'unsafe history.edn:2',
     ]);
@@ -134,7 +138,7 @@ describe('histories of one register', () => {
       expect([
         await checkHistory(failure('cas [1 2]') + sequential('read nil -> 0')),
         await checkHistory(sequential('write 1') + failure('read nil')),
-        await checkHistory(failure('read nil') + sequential('write 1')),
+        await checkHistory(failure('read nil') + OBSERVED_WRITE),
       ]).toEqual([['unsafe history.edn:4'], ['unsafe history.edn:4'], ['conforms']]);
     },
   );
@@ -144,6 +148,24 @@ describe('histories of one register', () => {
       '0 :invoke :write 1\n0 :info :write 1\n1 :invoke :read nil\n1 :fail :read nil :key-does-not-exist\n',
     );
     expect(isUntested(check(trace!))).toBe(true);
+  });
+
+  it.each([
+    [['write 1', 'write 2'], true],
+    [['read nil', 'write 1'], true],
+    [['read nil -> 0', 'cas [0 1]'], true],
+    [['write 1', 'read nil -> 1'], false],
+    [['write 1', 'cas [1 2]'], false],
+    [['write 1', 'read nil'], false],
+  ])('tests nothing unless a client sees a write or its loss: %j', async (operations, expected) => {
+    const failure = '1 :invoke :read nil\n1 :fail :read nil\n';
+    const [trace] = await readRegisters(sequential(...operations) + failure);
+    expect(isUntested(check(trace!))).toBe(expected);
+  });
+
+  it('needs a client to see a write in only one of the keys', async () => {
+    const text = sequential('write [0 1]', 'write [1 2]', 'read [1 nil] -> [1 2]');
+    expect(await checkHistory(text)).toEqual(['0 conforms', '1 conforms']);
   });
 
   it('yields a trace that can be written and read back', async () => {

@@ -7,7 +7,12 @@ import type { HistoryProvenance } from '../trace/provenance.js';
 import type { Trace, TracedEvent } from '../trace/trace.js';
 import { canonicalJson } from '../trace/wire/values.js';
 import type { TraceEvent, TraceHeader } from '../trace/wire/wire.js';
-import { hasMissingKeyError, inferInitialValue, withMissingKeyAsResult } from './initial-value.js';
+import {
+  hasMissingKeyError,
+  inferInitialValue,
+  observesWrite,
+  withMissingKeyAsResult,
+} from './initial-value.js';
 import { layoutOf } from './layout.js';
 import type { Operation } from './operations.js';
 import { OperationReader, pairSteps } from './operations.js';
@@ -52,6 +57,9 @@ export async function readJepsenHistory(
     const register: Register = { id, operations, initialValue };
     return layout.isVersioned ? withVersions(register) : [register];
   });
+  const hasObservedWrite = plainRegisters.some(({ operations, initialValue }) =>
+    operations.some((operation) => observesWrite(operation, initialValue)),
+  );
   return plainRegisters.map((register) => {
     const gaps = register.isIncomplete === true ? [VERSIONS_GAP] : [];
     // The register of an unreadable entry is unknown. One gap is enough to keep the file from
@@ -61,7 +69,8 @@ export async function readJepsenHistory(
       gaps.push(`${file}:${line}: ${reason} Only the entries before it were checked.`);
     }
     const events = eventsOf(register.operations, file, onProgress);
-    return { file, header: headerOf(register, gaps), headerLine: 1, events, warnings: [] };
+    const header = headerOf(register, gaps, hasObservedWrite);
+    return { file, header, headerLine: 1, events, warnings: [] };
   });
 }
 
@@ -139,6 +148,7 @@ function responseOf({ does, outcome, value }: Operation, at: string, loc: string
 const headerOf = (
   { id, operations, initialValue }: Register,
   gaps: readonly string[],
+  hasObservedWrite: boolean,
 ): TraceHeader & { readonly 'x-mapped': true; readonly 'x-history': HistoryProvenance } => ({
   format: 'paxos-trace',
   version: '1.1',
@@ -161,5 +171,8 @@ const headerOf = (
   // This flag makes reports cite the lines of the Jepsen history instead of the generated trace
   // lines.
   'x-mapped': true,
-  'x-history': { unreadable: gaps.map((reason) => ({ reason, count: 1 })) },
+  'x-history': {
+    unreadable: gaps.map((reason) => ({ reason, count: 1 })),
+    ...(!hasObservedWrite && { lacksObservedWrite: true }),
+  },
 });

@@ -1,6 +1,6 @@
 /** Infers a register's initial value, and interprets errors that say that a key does not exist. */
 import type { Operation } from './operations.js';
-import { nameOf } from './step.js';
+import { isEqual, nameOf } from './step.js';
 
 /** Maelstrom's error code for a missing key, and its name. */
 const MISSING_KEY_CODE = 20;
@@ -29,6 +29,12 @@ function foundValueOf(operation: Operation): unknown {
   if (outcome === 'ok') return does === 'read' ? value : expected;
   const errorName = errorNameOf(operation);
   return errorName === 'not-found' || errorName === String(MISSING_KEY_CODE) ? null : undefined;
+}
+
+/** Returns true if the operation succeeded, and found a value that only a write can explain. */
+export function observesWrite(operation: Operation, initialValue: unknown): boolean {
+  const { does, outcome } = operation;
+  return outcome === 'ok' && does !== 'write' && !isEqual(foundValueOf(operation), initialValue);
 }
 
 /** Returns true if a client found the value before anyone could have written it. */

@@ -1,6 +1,7 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { check } from '../check/testing/harness.js';
+import { isUntested } from '../check/verdict.js';
 import { readJepsenHistory } from './history.js';
 
 interface Call {
@@ -103,7 +104,9 @@ it(
         const [trace] = await readJepsenHistory('history.json', historyOf(calls), {
           historyLayout: 'version-value',
         });
-        const { verdict } = check(trace!);
+        const result = check(trace!);
+        // The exhaustive search also accepts a history in which no client sees a write.
+        const verdict = isUntested(result) ? 'conforms' : result.verdict;
         verdicts.add(verdict);
         const isValid = [0, ...versionsOf(calls)].some((first) =>
           isLinearizable(calls, first, null),

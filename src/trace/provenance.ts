@@ -58,7 +58,10 @@ export const provenanceOf = (header: TraceHeader): MapProvenance | undefined =>
   (header as { readonly 'x-log'?: MapProvenance })['x-log'];
 
 /** The `x-history` header field, which marks a trace as one register of a client history. */
-export type HistoryProvenance = Pick<MapProvenance, 'unreadable'>;
+export interface HistoryProvenance extends Pick<MapProvenance, 'unreadable'> {
+  /** Set if no client saw a write in any register, so that a store that keeps nothing would pass. */
+  readonly lacksObservedWrite?: true;
+}
 
 export const historyProvenanceOf = (header: TraceHeader): HistoryProvenance | undefined =>
   (header as { readonly 'x-history'?: HistoryProvenance })['x-history'];

@@ -7,6 +7,7 @@ import { plural } from '../../base/base.js';
 import type { CheckResult } from '../../check/pipeline.js';
 import type { Finding } from '../../check/rules/finding.js';
 import { firstOfEachRule, isSafetyFinding } from '../../check/rules/finding.js';
+import { historyProvenanceOf } from '../../trace/provenance.js';
 import { slotSuffix } from '../text/event.js';
 import { findConflictingValues } from './agreement.js';
 import { describeCoverage, formatList } from './evidence.js';
@@ -39,9 +40,14 @@ export function describeOutcome(result: CheckResult): string {
   if (first === undefined)
     return hasGaps
       ? 'no definite violation, but the evidence is incomplete'
-      : 'the trace exercises no safety rule, so nothing was checked';
+      : describeUntested(result);
   return `${first.rule} violated${slotSuffix(first.slot)}; ${describeSeverity(result)}`;
 }
+
+const describeUntested = ({ trace }: CheckResult): string =>
+  historyProvenanceOf(trace.header)?.lacksObservedWrite === true
+    ? 'no client saw a write, so nothing was tested; record a read that returns a new value'
+    : 'the trace exercises no safety rule, so nothing was checked';
 
 /** Says how serious the violation of a trace is, if the trace is not known to be unsafe. */
 export function describeSeverity(result: CheckResult): string {

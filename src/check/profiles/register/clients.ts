@@ -2,6 +2,7 @@
 import type { Limits } from '../../evidence/limits.js';
 import { LINEARIZABILITY_RULE } from '../../../../model/rules/rules.js';
 import { shortenWithDigest } from '../../../trace/parse/show.js';
+import { historyProvenanceOf } from '../../../trace/provenance.js';
 import type { Trace } from '../../../trace/trace.js';
 import { canonicalJson } from '../../../trace/wire/values.js';
 import type { TraceEvent } from '../../../trace/wire/wire.js';
@@ -48,7 +49,8 @@ export function withLinearizability(
     tested: true,
     trace: restoreClientEvents(analysis.trace),
   };
-  if (isLinearizable === true) return checkedAnalysis;
+  if (isLinearizable === true)
+    return { ...checkedAnalysis, tested: historyProvenanceOf(header)?.lacksObservedWrite !== true };
   if (isLinearizable === null || line === undefined)
     return {
       ...checkedAnalysis,
