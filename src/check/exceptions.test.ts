@@ -8,8 +8,8 @@ import { outcomesOf } from './testing/outcomes.js';
 const ELECTION = ['n1 prepare 2', 'n1 promise 2', 'n2 promise 2'];
 const CHOICE = ['n1 accept 2 x', 'n1 accepted 2 x', 'n2 accepted 2 x', 'n1 decided x'];
 
-const exceptionsOf = (run: string[]) =>
-  outcomesOf(run, [[]], (result) => [result.verdict, ...exceptionsIn(result)].join(' '));
+const exceptionsOf = (run: string[], omitted: string[] = []) =>
+  outcomesOf(run, [omitted], (result) => [result.verdict, ...exceptionsIn(result)].join(' '));
 
 it('names none for textbook Paxos', async () =>
   expect(await exceptionsOf([...ELECTION, ...CHOICE])).toEqual(['conforms']));
@@ -27,6 +27,20 @@ it('names a prepare that is repeated after a restart', async () => {
 it('names a resumed ballot if its leader had a proposal to remember', async () => {
   const run = [...ELECTION, ...CHOICE, 'n1 crash', 'n1 restart', 'n1 prepare 2'];
   expect(await exceptionsOf(run)).toEqual(['conforms repeated-prepare resumed-ballot']);
+});
+
+it.each([
+  [
+    'n1 promise 40 10:x; n2 promise 40 20:y; n3 promise 40 30:z; n3 state 40 30:z',
+    'conforms remembered-proposal',
+  ],
+  // The first run that the search finds uses the exception, but another does not.
+  ['n2 state 4 1:z; n1 state 4 4:x; n3 state 4 3:z', 'conforms'],
+  // n1 can vote for z in ballot 15 after it has logged its state.
+  ['n1 state 10 10:x; n2 state 20 20:y; n3 state 30 30:z', 'conforms'],
+])('names an exception that only inferred events need: %s', async (run, expected) => {
+  const omitted = ['prepare', 'promise', 'accept', 'accepted'];
+  expect(await exceptionsOf(run.split('; '), omitted)).toEqual([expected]);
 });
 
 it('does not count an exception as a rule', async () => {

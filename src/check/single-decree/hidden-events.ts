@@ -34,6 +34,8 @@ import {
   findExplanation,
   needsExplanationSearch,
 } from '../diagnosis/explain/find-explanation.js';
+import type { AssumedException, Leniency } from '../diagnosis/explain/choices.js';
+import { ASSUMED_EXCEPTIONS } from '../diagnosis/explain/choices.js';
 import { extractFacts } from '../diagnosis/explain/facts.js';
 import type { Witness } from '../diagnosis/explain/witness.js';
 import { continueWitness } from '../diagnosis/explain/witness.js';
@@ -98,7 +100,7 @@ export function withHiddenEvents(
   const explanation = { steps: stepLimit - budget.left, hidden: hiddenKinds };
   if (outcome.kind === 'explained')
     return {
-      ...analysis,
+      ...withNeededExceptions(analysis, compiledTrace, outcome.exceptions),
       gaps: [...analysis.gaps, ...outcome.gaps],
       explanation: { outcome: 'found', ...explanation },
     };
@@ -144,6 +146,25 @@ export function withHiddenEvents(
   };
 }
 
+/** The budget of the search for a run without exceptions, which cannot change the verdict. */
+const MAX_TEXTBOOK_STEPS = 50_000;
+
+/** Names the exceptions that the inferred events use, unless a run without them is found. */
+function withNeededExceptions(
+  analysis: Analysis,
+  compiledTrace: CompiledTrace,
+  usedExceptions: readonly AssumedException[],
+): Analysis {
+  const unnamed = ASSUMED_EXCEPTIONS.filter((id) => (analysis.exercised[id] ?? 0) === 0);
+  const newExceptions = unnamed.filter((id) => usedExceptions.includes(id));
+  if (newExceptions.length === 0) return analysis;
+  const budget = { left: MAX_TEXTBOOK_STEPS };
+  const outcome = explainUnderAnyGuess(compiledTrace, budget, { forbiddenExceptions: unnamed });
+  if (outcome.kind === 'explained') return analysis;
+  const counts = Object.fromEntries(newExceptions.map((id) => [id, 1]));
+  return { ...analysis, exercised: { ...analysis.exercised, ...counts } };
+}
+
 /**
  * Searches for a run that explains the trace. The event-by-event rules may accept several guesses at
  * the omitted fields, so the trace is contradictory only if it is so under every guess.
@@ -151,16 +172,17 @@ export function withHiddenEvents(
 function explainUnderAnyGuess(
   compiledTrace: CompiledTrace,
   budget: ExplanationBudget,
+  leniency?: Leniency,
 ): ExplanationOutcome {
   const { trace } = compiledTrace;
-  const outcome = findExplanation(compiledTrace, trace.events, budget);
+  const outcome = findExplanation(compiledTrace, trace.events, budget, leniency);
   if (outcome.kind !== 'contradiction' || trace.supposed?.isOpen !== true) return outcome;
   for (const guess of allGuesses(asLogged(trace))) {
     budget.left -= STEPS_PER_CHECKED_EVENT * guess.events.length;
     if (budget.left < 0) return { kind: 'spent' };
     const compiledGuess = compileTrace(guess);
     if (findViolations(compiledGuess, guess.events).some(isSafetyFinding)) continue;
-    const guessOutcome = findExplanation(compiledGuess, guess.events, budget);
+    const guessOutcome = findExplanation(compiledGuess, guess.events, budget, leniency);
     if (guessOutcome.kind !== 'contradiction') return guessOutcome;
   }
   return outcome;

@@ -19,9 +19,16 @@ import { conflictWith } from './candidate-run.js';
  * its assumptions with the number of the current choice point. Returns null on success, or else the
  * numbers of the conflicting choice points.
  */
-export type Choice = (choicePoint: number) => ConflictSet | null;
+export interface Choice {
+  (choicePoint: number): ConflictSet | null;
+  readonly exception?: AssumedException;
+}
 
-/** Options that relax the leader's rules, to find out which rule the trace must have violated. */
+/** The exceptions that the search may use although no logged event shows them. */
+export const ASSUMED_EXCEPTIONS = ['remembered-proposal', 'learned-value', 'late-promise'] as const;
+export type AssumedException = (typeof ASSUMED_EXCEPTIONS)[number];
+
+/** Options that change the leader's rules, to find the rule that a trace violates or the exception it needs. */
 export interface Leniency {
   /** If true, a leader may propose without having received any promises. */
   readonly ignoresPromises?: boolean;
@@ -30,6 +37,7 @@ export interface Leniency {
    * report.
    */
   readonly allowsAnyValue?: boolean;
+  readonly forbiddenExceptions?: readonly AssumedException[];
 }
 
 export interface ChoiceOptions extends Leniency {
@@ -40,9 +48,8 @@ export interface ChoiceOptions extends Leniency {
   readonly gapCapacities: GapCapacities;
 }
 
-/** Where a leader may have got its value from, likeliest first. A `new vote` must be assumed. */
-const VALUE_SOURCES = ['known vote', 'new vote', 'remembered proposal'] as const;
-type ValueSource = (typeof VALUE_SOURCES)[number];
+/** Where a leader may have got its value from. A `new vote` must be assumed. */
+type ValueSource = 'known vote' | 'new vote' | 'remembered proposal';
 
 /**
  * Yields all ways to supply a required vote or quorum, likeliest first. Earlier backtracking
@@ -82,21 +89,52 @@ export function* choicesFor(
     case 'found':
       yield* earlyProposalChoices(candidateRun, obligation);
       if (options.ignoresPromises === true) yield () => null;
-      else
-        for (const source of VALUE_SOURCES)
-          for (const highestReportedBallot of source === 'remembered proposal'
-            ? rememberedBallots(candidateRun, obligation, options, conflicts)
-            : reportableBallots(candidateRun, obligation, options, conflicts))
-            yield* justificationChoices(
-              candidateRun,
-              obligation,
-              highestReportedBallot,
-              source,
-              options,
-              conflicts,
-            );
-      yield* repeatedDecisionChoices(candidateRun, obligation, options, conflicts);
+      else {
+        yield* choicesFrom('known vote', candidateRun, obligation, options, conflicts);
+        yield* choicesFrom('new vote', candidateRun, obligation, options, conflicts);
+        yield* underException(
+          'remembered-proposal',
+          options,
+          choicesFrom('remembered proposal', candidateRun, obligation, options, conflicts),
+        );
+      }
+      yield* underException(
+        'learned-value',
+        options,
+        repeatedDecisionChoices(candidateRun, obligation, options, conflicts),
+      );
       break;
+  }
+}
+
+function* underException(
+  exception: AssumedException,
+  { forbiddenExceptions = [] }: ChoiceOptions,
+  choices: Iterable<Choice>,
+): Generator<Choice> {
+  if (forbiddenExceptions.includes(exception)) return;
+  for (const choice of choices) yield Object.assign(choice, { exception });
+}
+
+function* choicesFrom(
+  source: ValueSource,
+  candidateRun: CandidateRun,
+  obligation: ProposalObligation,
+  options: ChoiceOptions,
+  conflicts: Set<number>,
+): Generator<Choice> {
+  const listBallots = source === 'remembered proposal' ? rememberedBallots : reportableBallots;
+  for (const ballot of listBallots(candidateRun, obligation, options, conflicts)) {
+    const choices = justificationChoices(
+      candidateRun,
+      obligation,
+      ballot,
+      source,
+      options,
+      conflicts,
+    );
+    const isLate = ballot > obligation.ballot && candidateRun.facts.mayBeUnlogged.promises;
+    yield* isLate ? underException('late-promise', options, choices) : choices;
   }
 }
 

@@ -16,7 +16,7 @@ import type { Ballot, Value, Vote } from '../../../../model/types.js';
 import type { TracedEvent } from '../../../trace/trace.js';
 import type { PromiseVote } from '../../../trace/wire/wire.js';
 import { unseenBallotOptions } from './ballots.js';
-import type { Leniency } from './choices.js';
+import type { AssumedException, Leniency } from './choices.js';
 import type { TraceFacts } from './facts.js';
 import { extractFacts } from './facts.js';
 import { searchHiddenSteps } from './search.js';
@@ -33,7 +33,12 @@ export interface ExplanationBudget {
 }
 
 export type ExplanationOutcome =
-  | { readonly kind: 'explained'; readonly witness: Witness; readonly gaps: readonly EvidenceGap[] }
+  | {
+      readonly kind: 'explained';
+      readonly witness: Witness;
+      readonly gaps: readonly EvidenceGap[];
+      readonly exceptions: readonly AssumedException[];
+    }
   | { readonly kind: 'contradiction' }
   /** No answer: the budget ran out or, with `isRunRejected`, the run found failed its re-check. */
   | { readonly kind: 'spent'; readonly isRunRejected?: true };
@@ -150,18 +155,18 @@ function explainFacts(
   const isLenient = leniency.ignoresPromises === true || leniency.allowsAnyValue === true;
   if (!isLenient && overridesBindingVotes(facts)) return { kind: 'contradiction' };
   for (const { gapCapacities, lowestBallot } of unseenBallotOptions(facts)) {
-    const { isExplained, candidateRun, usedBudget } = searchHiddenSteps(
-      facts,
-      lowestBallot,
-      { ...leniency, gapCapacities },
-      budget.left,
-    );
+    const {
+      isExplained,
+      candidateRun,
+      usedBudget,
+      exceptions = [],
+    } = searchHiddenSteps(facts, lowestBallot, { ...leniency, gapCapacities }, budget.left);
     budget.left -= usedBudget;
     if (isExplained === undefined) return { kind: 'spent' };
     if (!isExplained) continue;
     const witness = buildWitness(candidateRun);
     return isLenient || violationsInWitness(witness).length === 0
-      ? { kind: 'explained', witness, gaps: ambiguousReportsIn(facts) }
+      ? { kind: 'explained', witness, gaps: ambiguousReportsIn(facts), exceptions }
       : { kind: 'spent', isRunRejected: true };
   }
   return { kind: 'contradiction' };

@@ -5,7 +5,7 @@
  * (Prosser, "Hybrid Algorithms for the Constraint Satisfaction Problem", 1993).
  */
 import type { TraceFacts } from './facts.js';
-import type { Choice, ChoiceOptions } from './choices.js';
+import type { AssumedException, Choice, ChoiceOptions } from './choices.js';
 import { choicesFor } from './choices.js';
 import type { Obligation } from './candidate-run.js';
 import { CandidateRun } from './candidate-run.js';
@@ -24,11 +24,14 @@ export interface HiddenStepSearchResult {
   readonly candidateRun: CandidateRun;
   /** The search effort used, counted in choices tried and steps visited. */
   readonly usedBudget: number;
+  /** The exceptions that the run uses, if the trace is explained. */
+  readonly exceptions?: readonly AssumedException[];
 }
 
 interface SearchFrame {
   readonly obligation: Obligation;
   readonly choices: Iterator<Choice>;
+  currentChoice?: Choice;
   readonly conflicts: Set<number>;
   readonly undoCheckpoint: ReturnType<CandidateRun['createUndoCheckpoint']>;
   readonly markBeforeFrame: ReturnType<CandidateRun['createUndoCheckpoint']>;
@@ -54,8 +57,10 @@ export function searchHiddenSteps(
     candidateRun.order.visitedStepCount - initialVisitedCount + triedChoices;
   for (;;) {
     const obligation = candidateRun.nextObligation();
-    if (obligation === undefined)
-      return { isExplained: true, candidateRun, usedBudget: usedBudget() };
+    if (obligation === undefined) {
+      const exceptions = frames.flatMap(({ currentChoice }) => currentChoice?.exception ?? []);
+      return { isExplained: true, candidateRun, usedBudget: usedBudget(), exceptions };
+    }
     pushFrame(frames, candidateRun, obligation, options);
     let isMet = false;
     while (!isMet) {
@@ -69,6 +74,7 @@ export function searchHiddenSteps(
           return { isExplained: false, candidateRun, usedBudget: usedBudget() };
         continue;
       }
+      frame.currentChoice = choice.value;
       const failure = choice.value(frames.length);
       isMet = failure === null;
       if (failure === null) continue;
