@@ -8,8 +8,8 @@ import { outcomesOf } from './testing/outcomes.js';
 const ELECTION = ['n1 prepare 2', 'n1 promise 2', 'n2 promise 2'];
 const CHOICE = ['n1 accept 2 x', 'n1 accepted 2 x', 'n2 accepted 2 x', 'n1 decided x'];
 
-const exceptionsOf = (run: string[], omitted: string[] = []) =>
-  outcomesOf(run, [omitted], (result) => [result.verdict, ...exceptionsIn(result)].join(' '));
+const exceptionsOf = (run: string[], fields = {}) =>
+  outcomesOf(run, [[]], (result) => [result.verdict, ...exceptionsIn(result)].join(' '), fields);
 
 it('names none for textbook Paxos', async () =>
   expect(await exceptionsOf([...ELECTION, ...CHOICE])).toEqual(['conforms']));
@@ -39,8 +39,7 @@ it.each([
   // n1 can vote for z in ballot 15 after it has logged its state.
   ['n1 state 10 10:x; n2 state 20 20:y; n3 state 30 30:z', 'conforms'],
 ])('names an exception that only inferred events need: %s', async (run, expected) => {
-  const omitted = ['prepare', 'promise', 'accept', 'accepted'];
-  expect(await exceptionsOf(run.split('; '), omitted)).toEqual([expected]);
+  expect(await exceptionsOf(run.split('; '), { complete: [] })).toEqual([expected]);
 });
 
 it('does not count an exception as a rule', async () => {

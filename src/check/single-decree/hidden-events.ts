@@ -146,7 +146,7 @@ export function withHiddenEvents(
   };
 }
 
-/** The budget of the search for a run without exceptions, which cannot change the verdict. */
+/** The budget of a search for a run without an exception, which cannot change the verdict. */
 const MAX_TEXTBOOK_STEPS = 50_000;
 
 /** Names the exceptions that the inferred events use, unless a run without them is found. */
@@ -155,13 +155,18 @@ function withNeededExceptions(
   compiledTrace: CompiledTrace,
   usedExceptions: readonly AssumedException[],
 ): Analysis {
-  const unnamed = ASSUMED_EXCEPTIONS.filter((id) => (analysis.exercised[id] ?? 0) === 0);
-  const newExceptions = unnamed.filter((id) => usedExceptions.includes(id));
-  if (newExceptions.length === 0) return analysis;
-  const budget = { left: MAX_TEXTBOOK_STEPS };
-  const outcome = explainUnderAnyGuess(compiledTrace, budget, { forbiddenExceptions: unnamed });
-  if (outcome.kind === 'explained') return analysis;
-  const counts = Object.fromEntries(newExceptions.map((id) => [id, 1]));
+  if (usedExceptions.length === 0) return analysis;
+  let needed = usedExceptions;
+  for (const id of new Set(usedExceptions)) {
+    const forbiddenExceptions = ASSUMED_EXCEPTIONS.filter(
+      (other) => !analysis.exercised[other] && (other === id || !needed.includes(other)),
+    );
+    if (!forbiddenExceptions.includes(id)) continue;
+    const budget = { left: MAX_TEXTBOOK_STEPS };
+    const outcome = explainUnderAnyGuess(compiledTrace, budget, { forbiddenExceptions });
+    if (outcome.kind === 'explained') needed = outcome.exceptions;
+  }
+  const counts = Object.fromEntries(needed.map((id) => [id, 1]));
   return { ...analysis, exercised: { ...analysis.exercised, ...counts } };
 }
 

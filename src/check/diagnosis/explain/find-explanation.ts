@@ -114,12 +114,16 @@ export function findExplanation(
 ): ExplanationOutcome {
   const strictEvents = textbookEvents(compiledTrace, events);
   const outcome = explainEvents(compiledTrace, strictEvents, budget, leniency);
-  if (outcome.kind !== 'contradiction') return outcome;
+  if (isFinal(outcome, leniency)) return outcome;
   const fewerEvents = textbookEvents(compiledTrace, events, true);
   return fewerEvents.length < strictEvents.length
     ? explainEvents(compiledTrace, fewerEvents, budget, leniency)
     : outcome;
 }
+
+/** A laxer reading of the events would only replace a forbidden exception with another. */
+const isFinal = ({ kind }: ExplanationOutcome, { forbiddenExceptions }: Leniency): boolean =>
+  kind !== 'contradiction' || forbiddenExceptions !== undefined;
 
 function explainEvents(
   compiledTrace: CompiledTrace,
@@ -133,7 +137,7 @@ function explainEvents(
       budget,
       leniency,
     );
-    if (outcome.kind !== 'contradiction') return outcome;
+    if (isFinal(outcome, leniency)) return outcome;
   }
   return { kind: 'contradiction' };
 }
