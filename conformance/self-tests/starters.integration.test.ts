@@ -135,7 +135,10 @@ describe('the starter that paxcheck init writes, run with the suggested commands
       async () => {
         const { test: file, command, traces } = await initProject(project);
         expect(existsSync(file)).toBe(true);
-        expect(runShell(command)).toMatchObject({ status: 0 });
+        expect(runShell(command)).toMatchObject({
+          status: 0,
+          output: expect.stringContaining('CONFORMS'),
+        });
         const text = readFileSync(file, 'utf8');
         expect(text).toMatch(VOTE_FILTER_PATTERN);
         writeFileSync(file, text.replace(VOTE_FILTER_PATTERN, '$1 + 9'));

@@ -89,7 +89,7 @@ function checkGeneratedTest(shell, { name, test, faults }) {
     });
   }
   // The node is as generated again, so both the search and the replay must pass.
-  shell.run(`(${test.run})`);
+  assert.match(shell.run(`(${test.run})`), /CONFORMS[^]*Untested/, 'A pass must show its report.');
 }
 
 function testStarter(language) {

@@ -62,4 +62,5 @@ export function check(folder) {
     encoding: 'utf8',
   });
   if (status !== 0) throw new Error(stdout + stderr);
+  process.stdout.write(stdout + stderr); // A pass names what it left untested.
 }

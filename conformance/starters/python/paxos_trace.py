@@ -4,6 +4,7 @@ import json
 import os
 import re
 import subprocess
+import sys
 import tempfile
 import threading
 from pathlib import Path
@@ -62,3 +63,6 @@ def check(folder: Path) -> None:
     result = subprocess.run(f'{command} check --strict "{folder}"', shell=True, capture_output=True, encoding="utf-8", errors="replace", check=False)
     if result.returncode != 0:
         raise AssertionError(f"paxcheck exited with code {result.returncode}\n{result.stdout}{result.stderr}")
+    # A pass names what it left untested. pytest shows it with -s.
+    encoding = sys.stdout.encoding or "utf-8"
+    print(f"\n{result.stdout}{result.stderr}".encode(encoding, "replace").decode(encoding))

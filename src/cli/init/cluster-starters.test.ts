@@ -40,6 +40,12 @@ it('uploads the schedule of a failed job', async () => {
   });
 });
 
+it('tells Go to show the report of a pass, also in CI', async () => {
+  const dir = createProject({ 'go.mod': 'module m\n' });
+  const { next } = await initProject({ dir, what: 'cluster', ci: 'github' });
+  for (const commands of [next.at(-1), workflowIn(dir)]) expect(commands).toContain('go test -v ');
+});
+
 it('gives CI a recent Go, whatever go.mod says', async () => {
   const dir = createProject({ 'go.mod': 'module m\ngo 1.21\n' });
   await initProject({ dir, what: 'cluster', ci: 'github' });

@@ -27,8 +27,8 @@ export const pythonCluster = (folder: string): Starter => ({
 export const goCluster = (): Starter => ({
   files: clusterFiles('go'),
   goToolchain: 'go1.25.0',
-  // Go's test cache does not notice a new version of paxcheck.
-  run: ['go test -count=1 ./paxoscluster'],
+  // Go's test cache does not notice a new version of paxcheck. -v shows a passing report.
+  run: ['go test -v -count=1 ./paxoscluster'],
 });
 
 export const rustCluster = (folder: string): Starter => ({

@@ -32,7 +32,7 @@ describe('paxcheck init detects the language and the test folder', () => {
   it.each([
     [
       { 'pyproject.toml': '' },
-      ['python', 'paxos_trace.py', 'test_paxos_trace.py', 'python3 -m pytest test_paxos_trace.py'],
+      ['python', 'paxos_trace.py', 'test_paxos_trace.py', 'python3 -m pytest -s test_paxos_trace.py'],
     ],
     [
       { 'setup.py': '', 'tests/__init__.py': '' },
@@ -40,7 +40,7 @@ describe('paxcheck init detects the language and the test folder', () => {
         'python',
         'tests/paxos_trace.py',
         'tests/test_paxos_trace.py',
-        'python3 -m pytest tests/test_paxos_trace.py',
+        'python3 -m pytest -s tests/test_paxos_trace.py',
       ],
     ],
     [
@@ -49,12 +49,12 @@ describe('paxcheck init detects the language and the test folder', () => {
         'python',
         'tests/paxos_trace.py',
         'tests/test_paxos_trace.py',
-        'python3 -m pytest tests/test_paxos_trace.py',
+        'python3 -m pytest -s tests/test_paxos_trace.py',
       ],
     ],
     [
       { 'go.mod': 'module m', 'tools/release.py': '' },
-      ['go', 'paxostrace/trace.go', 'paxostrace/trace_test.go', 'go test ./paxostrace'],
+      ['go', 'paxostrace/trace.go', 'paxostrace/trace_test.go', 'go test -v ./paxostrace'],
     ],
     [
       { 'Cargo.toml': '[package]\nname = "m"' },
@@ -75,7 +75,7 @@ describe('paxcheck init detects the language and the test folder', () => {
         'java',
         'src/main/java/paxostrace/PaxosTrace.java',
         'src/test/java/paxostrace/PaxosTraceTest.java',
-        './gradlew test --tests PaxosTraceTest',
+        './gradlew test --info --tests PaxosTraceTest',
       ],
     ],
     [
@@ -109,11 +109,11 @@ describe('paxcheck init detects the language and the test folder', () => {
     ],
     [
       { 'package.json': '{"dependencies":{"paxcheck":"1"}}', 'go.mod': '' },
-      ['go', 'paxostrace/trace.go', 'paxostrace/trace_test.go', 'go test ./paxostrace'],
+      ['go', 'paxostrace/trace.go', 'paxostrace/trace_test.go', 'go test -v ./paxostrace'],
     ],
     [
       { 'package.json': '{"devDependencies":{"paxcheck":"1"}}', 'node.py': '' },
-      ['python', 'paxos_trace.py', 'test_paxos_trace.py', 'python3 -m pytest test_paxos_trace.py'],
+      ['python', 'paxos_trace.py', 'test_paxos_trace.py', 'python3 -m pytest -s test_paxos_trace.py'],
     ],
   ])('for a project with %j', async (files, expected) => {
     expect(await runInit(files)).toEqual(expected);

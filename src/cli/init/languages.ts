@@ -73,7 +73,8 @@ function pythonStarter(folder: string): Starter {
       // The template is not named test_*.py, so that pytest never collects it from node_modules.
       ['starters/python/sample.py', testPath],
     ],
-    run: [`python3 -m pytest ${testPath}`],
+    // Without -s, pytest hides a passing report, as Go does without -v.
+    run: [`python3 -m pytest -s ${testPath}`],
     allTests: ['python3 -m pytest'],
   };
 }
@@ -164,7 +165,7 @@ export const LANGUAGES: Readonly<Record<string, Language>> = {
       starterWithSameLayout(
         'go',
         ['paxostrace/trace.go', 'paxostrace/trace_test.go'],
-        'go test ./paxostrace',
+        'go test -v ./paxostrace',
         // A cached test result would write no trace.
         'go test -count=1 ./...',
       ),

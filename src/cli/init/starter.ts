@@ -58,5 +58,6 @@ export const javaBuildTool = (folder: string): string =>
 
 export const isMaven = (tool: string): boolean => tool.includes('mvn');
 
+/** Without --info, Gradle hides what a passing test prints. */
 export const javaTestCommand = (tool: string, testClass: string): string =>
-  `${tool} test ${isMaven(tool) ? '-Dtest=' : '--tests '}${testClass}`;
+  `${tool} test ${isMaven(tool) ? '-Dtest=' : '--info --tests '}${testClass}`;

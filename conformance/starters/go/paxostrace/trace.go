@@ -104,6 +104,7 @@ func Folder(name string) string {
 // T is the part of *testing.T that Check needs, so that production code does not import testing.
 type T interface {
 	Helper()
+	Logf(format string, args ...any)
 	Fatalf(format string, args ...any)
 }
 
@@ -120,7 +121,9 @@ func Check(t T, folder string) {
 		process = exec.Command("cmd", "/C", "%PAXCHECK_LINE%")
 		process.Env = append(os.Environ(), "PAXCHECK_LINE="+command+` check --strict "`+folder+`"`)
 	}
-	if report, err := process.CombinedOutput(); err != nil {
+	report, err := process.CombinedOutput()
+	if err != nil {
 		t.Fatalf("paxcheck failed (%v)\n%s", err, report)
 	}
+	t.Logf("\n%s", report) // A pass names what it left untested. Go shows it with -v.
 }

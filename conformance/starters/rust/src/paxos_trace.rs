@@ -82,4 +82,6 @@ pub fn check(folder: &Path) {
     let output = output.expect("cannot start a shell to run paxcheck");
     let report = [output.stdout, output.stderr].concat();
     assert!(output.status.success(), "{}", String::from_utf8_lossy(&report));
+    // A pass names what it left untested, and Cargo would hide a `println!`.
+    std::io::stdout().write_all(&report).expect("cannot print the report");
 }

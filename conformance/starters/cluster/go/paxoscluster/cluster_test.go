@@ -52,7 +52,9 @@ func drive(t *testing.T, program []string, options ...string) {
 		process = exec.Command("cmd", "/C", "%PAXCHECK_LINE%")
 		process.Env = append(os.Environ(), "PAXCHECK_LINE="+command)
 	}
-	if report, err := process.CombinedOutput(); err != nil {
+	report, err := process.CombinedOutput()
+	if err != nil {
 		t.Fatalf("paxcheck failed (%v)\n%s", err, report)
 	}
+	t.Logf("\n%s", report) // A pass names what it left untested. Go shows it with -v.
 }

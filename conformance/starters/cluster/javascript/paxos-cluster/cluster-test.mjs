@@ -19,6 +19,7 @@ function drive(options) {
   const command = `${PAXCHECK} drive --role cluster --strict ${options} -- node "${MAIN}"`;
   const { status, stdout, stderr } = spawnSync(command, { shell: true, encoding: 'utf8' });
   if (status !== 0) throw new Error(stderr + stdout);
+  process.stdout.write(stdout + stderr); // A pass names what it left untested.
 }
 
 for (const name of existsSync(SCHEDULES) ? readdirSync(SCHEDULES) : []) {

@@ -21,7 +21,7 @@ def quote_for_cmd(arguments: list[str]) -> str:
     return " ".join(f'"{argument}"' for argument in arguments)
 
 
-def drive(*options: str) -> None:
+def drive(capsys: pytest.CaptureFixture[str], *options: str) -> None:
     paxcheck = os.environ.get("PAXCHECK", "npx --no paxcheck")
     quote = quote_for_cmd if os.name == "nt" else shlex.join
     # Gives sets of strings one order, also in the commands that a report prints.
@@ -37,14 +37,20 @@ def drive(*options: str) -> None:
         errors="replace",  # the shell's own messages follow the locale
         check=False,
     )
+    report = result.stderr + result.stdout
     if result.returncode != 0:
-        pytest.fail(result.stderr + result.stdout, pytrace=False)
+        pytest.fail(report, pytrace=False)
+    with capsys.disabled():  # a pass names what it left untested
+        encoding = sys.stdout.encoding
+        print("\n" + report.encode(encoding, "replace").decode(encoding))
 
 
 @pytest.mark.parametrize("schedule", SCHEDULES, ids=[path.name for path in SCHEDULES])
-def test_saved_schedule(schedule: Path) -> None:
-    drive("--replay", str(schedule))
+def test_saved_schedule(schedule: Path, capsys: pytest.CaptureFixture[str]) -> None:
+    drive(capsys, "--replay", str(schedule))
 
 
-def test_cluster_under_faults() -> None:
-    drive("--random-runs=600", "--max-schedules=120", "--save=paxos-failure.json")
+def test_cluster_under_faults(capsys: pytest.CaptureFixture[str]) -> None:
+    drive(
+        capsys, "--random-runs=600", "--max-schedules=120", "--save=paxos-failure.json"
+    )

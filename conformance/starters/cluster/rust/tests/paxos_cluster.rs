@@ -1,6 +1,7 @@
 //! Runs examples/paxos_node in paxcheck's cluster simulator.
 //! To keep a failure as a regression test, move paxos-failure.json into paxos-schedules/.
 use serde_json::Value;
+use std::io::{self, Write};
 use std::process::{Command, Stdio};
 
 #[test]
@@ -60,4 +61,6 @@ fn drive(options: &str, schedule: &str, node: &str) {
     let report = [output.stderr, output.stdout].concat();
     let report = String::from_utf8_lossy(&report);
     assert!(output.status.success(), "{}:\n{}", schedule, report);
+    // A pass names what it left untested, and Cargo would hide a `println!`.
+    write!(io::stdout(), "\n{report}").expect("cannot print the report");
 }

@@ -80,6 +80,7 @@ public final class PaxosTrace {
     Process process = builder.redirectErrorStream(true).start();
     String report = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     if (process.waitFor() != 0) throw new AssertionError(report);
+    System.out.print(report); // A pass names what it left untested.
   }
 
   private void write(Map<String, Object> line) {
