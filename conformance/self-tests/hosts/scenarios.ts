@@ -623,7 +623,7 @@ export const ISOLATED_SCENARIOS: Scenarios = {
     deepEqual(
       [hello.hostVersion, hello.caps],
       [
-        6,
+        7,
         {
           cluster: false,
           crash: true,

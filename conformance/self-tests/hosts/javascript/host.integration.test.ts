@@ -16,6 +16,7 @@ async function nodeThatRuns(code: string): Promise<ProbeNode> {
   writeFileSync(
     join(folder, 'main.mjs'),
     `import { serve } from ${JSON.stringify(HOST)};
+    import assert from 'node:assert';
     import { createServer } from 'node:net';
     import * as timers from 'node:timers/promises';
     import { promisify } from 'node:util';
@@ -81,6 +82,23 @@ test.each([
 ])('answers with an error: %s', async (code, message) => {
   const node = await nodeThatRuns(code);
   await expect(node.run().then(() => node.fireAll())).rejects.toThrow(message);
+});
+
+test.each([
+  'console.assert(holds, "planted");',
+  'await Promise.allSettled([check()]);',
+  'await Promise.any([1, check()]);',
+  'await Promise.race(new Set([1, check()]).values());',
+  "await Promise.all([host.call('n2', 1, 1), check()]).catch(() => {});",
+])('an assertion cannot fail unnoticed: %s', async (code) => {
+  const node = await nodeThatRuns(
+    `const holds = host.now() === 0;
+    const check = () => timers.setTimeout(5).then(() => assert(holds, 'planted'));
+    ${code} setTimeout(note, 9, 'done');`,
+  );
+  const request = () => node.run().then(() => node.fireAll());
+  expect(await request()).toEqual(['done']);
+  await expect(request()).rejects.toThrow(/an error: .*planted/);
 });
 
 test('a host that a global keeps across a restart cannot send', async () => {

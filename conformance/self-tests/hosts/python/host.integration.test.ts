@@ -26,7 +26,7 @@ function startProgram(source: string): Probe {
 async function nodeThatRuns(...lines: string[]): Promise<ProbeNode> {
   const probe = startProgram(
     `import asyncio, gc, os, threading, time, weakref
-from paxos_host import serve
+from paxos_host import Unsupported, serve
 class Nack(Exception):
     pass
 async def fail(error, seconds=1):
@@ -125,6 +125,11 @@ describe.runIf(spawnSync('bash', ['-c', python.requires]).status === 0)('the Pyt
       'await asyncio.gather(fail(AssertionError), return_exceptions=True)',
       /an error: AssertionError/,
     ],
+    [
+      'asyncio.create_task(fail(AssertionError)).add_done_callback(lambda task: task.exception())',
+      /an error: AssertionError/,
+    ],
+    ['await fail(Unsupported)', /an error: Unsupported: .*before waiting/],
     ['await fail(Nack)', /an error: Nack/],
     ['time.sleep(1)', /a limit: .*asyncio.sleep/],
     ['threading.Thread().start()', /a limit: .*use tasks/],
@@ -132,6 +137,11 @@ describe.runIf(spawnSync('bash', ['-c', python.requires]).status === 0)('the Pyt
   ])('tells a bug from a limit of the host: %s', async (line, message) => {
     const node = await nodeThatRuns(line);
     await expect(node.run().then(() => node.fireAll())).rejects.toThrow(message);
+  });
+
+  test('a node may refuse a request before it waits', async () => {
+    const node = await nodeThatRuns('raise Unsupported');
+    expect(await node.ask('propose', { value: 'x' })).toMatchObject({ unsupported: true });
   });
 
   test('a host that a global keeps across a restart names the option for globals', async () => {

@@ -120,6 +120,14 @@ describe.skipIf(!isInstalled)('a node with tokio tasks', { timeout: 300_000 }, (
     expect(stderr).toMatch(/tasks.rs\s+is\s+too\s+old/);
   });
 
+  test('fails if a blocking task panics that nobody awaits', () => {
+    const { stdout } = driveAsync({
+      from: 'let mut votes',
+      to: 'tokio::task::spawn_blocking(|| panic!("planted")); let mut votes',
+    });
+    expect(stdout).toMatch(/^FAILED[^]*planted/);
+  });
+
   test('fails if a task panics that nobody awaits', () => {
     const { stdout, status } = driveAsync({
       from: 'let mut votes',

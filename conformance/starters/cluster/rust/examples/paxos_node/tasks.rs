@@ -127,6 +127,7 @@ pub fn start<N: AsyncNode, F: Future<Output = N> + 'static>(
     notice_panics();
     let mut builder = Builder::new_current_thread();
     builder.enable_time().start_paused(true);
+    builder.on_thread_start(|| IS_BLOCKING_THREAD.set(true));
     host.has_exact_tasks = true;
     let idleness = host.has_bounded_drift.then(|| Idleness::new(&mut builder));
     watch_clock(&mut builder, idleness.clone());
@@ -180,6 +181,7 @@ impl<N> Tasks<N> {
 
     fn step(&mut self, host: &mut Host, pass_time: impl Future) {
         HAS_PANICKED.set(false);
+        *BLOCKING_PANIC.lock().unwrap() = None;
         let elapsed = Duration::from_millis(host.now() - self.stepped_at_ms);
         mem::swap(host, &mut self.handle.lock().host);
         let passed_ms = self.handlers.block_on(&self.runtime, async {
@@ -198,6 +200,10 @@ impl<N> Tasks<N> {
         if HAS_PANICKED.get() {
             // The host has recorded the message already.
             panic::resume_unwind(Box::new(()));
+        }
+        let blocking_panic = BLOCKING_PANIC.lock().unwrap().take();
+        if let Some(message) = blocking_panic {
+            panic!("a spawn_blocking task {}", message.replacen('\n', " ", 1));
         }
         if host.is_synchronized {
             self.lag_ms = self.owed_ms(host).saturating_sub(passed_ms);
@@ -339,7 +345,11 @@ impl Idleness {
 
 thread_local! {
     static HAS_PANICKED: Cell<bool> = const { Cell::new(false) };
+    static IS_BLOCKING_THREAD: Cell<bool> = const { Cell::new(false) };
 }
+
+/// Carries a panic of `spawn_blocking` to the host's thread.
+static BLOCKING_PANIC: Mutex<Option<String>> = Mutex::new(None);
 
 /// Tokio catches a task's panic, and tells only those who await the task.
 fn notice_panics() {
@@ -353,6 +363,9 @@ fn notice_panics() {
                 let message = info.to_string();
                 if let Some(reason) = REFUSALS.iter().find(|text| message.contains(**text)) {
                     stop_at_limit(reason);
+                }
+                if IS_BLOCKING_THREAD.get() {
+                    BLOCKING_PANIC.lock().unwrap().get_or_insert(message);
                 }
             }
         }));

@@ -52,6 +52,11 @@ class ThreadsTest {
           thread.start();
           thread.join();
         }
+        case "assert" -> {
+          Thread thread = new Thread(() -> assertTrue(false));
+          thread.start();
+          thread.join();
+        }
         case "sleep" -> Thread.sleep(Long.MAX_VALUE);
         case "join" -> host.callAsync("n1", "hello", 10).join();
         case "mistake" -> host.callAsync("n1", 1, 10).handle((reply, error) -> reply.asInt());
@@ -118,6 +123,11 @@ class ThreadsTest {
   @Test
   void namesForeignThreads() throws IOException {
     assertAdvises("host.spawn", request("thread"));
+  }
+
+  @Test
+  void noticesAssertionsInForeignThreads() throws IOException {
+    assertAdvises("An assertion failed", request("assert"));
   }
 
   @Test

@@ -64,7 +64,7 @@ import java.util.stream.Stream;
  * </ul>
  */
 public final class Host {
-  private static final int HOST_VERSION = 6;
+  private static final int HOST_VERSION = 7;
 
   /** A node's handlers. Each may wait, and an exception fails the test. */
   public interface Node {
@@ -216,6 +216,7 @@ public final class Host {
     // paxcheck reads what the nodes print as UTF-8, whatever the locale.
     System.setErr(new PrintStream(System.err, true, UTF_8));
     System.setOut(System.err);
+    Thread.setDefaultUncaughtExceptionHandler(Host::noticeAssertion);
     NodeFactory factory =
         prepareFactory(createNode, hello(options).at("/caps/cluster").asBoolean());
     Map<String, Host> hosts = new HashMap<>();
@@ -813,6 +814,15 @@ public final class Host {
     // A live task gets Crashed only from the host of an earlier start.
     failure.compareAndSet(
         null, error instanceof Crashed ? new Limit(OUTSIDE_TASK_ADVICE, error) : error);
+  }
+
+  /** A thread of the node's own outlives crashes and runs, so the node may not be at fault. */
+  private static void noticeAssertion(Thread thread, Throwable error) {
+    error.printStackTrace();
+    if (error instanceof AssertionError) {
+      String problem = "An assertion failed in the thread " + thread.getName();
+      fail(new Limit(problem + ". Start that thread with host.spawn.", error));
+    }
   }
 
   /** A call's future or one derived from it, which would swallow its callback's exception. */
