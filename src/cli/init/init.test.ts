@@ -32,7 +32,12 @@ describe('paxcheck init detects the language and the test folder', () => {
   it.each([
     [
       { 'pyproject.toml': '' },
-      ['python', 'paxos_trace.py', 'test_paxos_trace.py', 'python3 -m pytest -s test_paxos_trace.py'],
+      [
+        'python',
+        'paxos_trace.py',
+        'test_paxos_trace.py',
+        'python3 -m pytest -s test_paxos_trace.py',
+      ],
     ],
     [
       { 'setup.py': '', 'tests/__init__.py': '' },
@@ -113,7 +118,12 @@ describe('paxcheck init detects the language and the test folder', () => {
     ],
     [
       { 'package.json': '{"devDependencies":{"paxcheck":"1"}}', 'node.py': '' },
-      ['python', 'paxos_trace.py', 'test_paxos_trace.py', 'python3 -m pytest -s test_paxos_trace.py'],
+      [
+        'python',
+        'paxos_trace.py',
+        'test_paxos_trace.py',
+        'python3 -m pytest -s test_paxos_trace.py',
+      ],
     ],
   ])('for a project with %j', async (files, expected) => {
     expect(await runInit(files)).toEqual(expected);

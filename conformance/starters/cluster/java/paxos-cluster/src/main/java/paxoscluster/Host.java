@@ -211,12 +211,12 @@ public final class Host {
       reloader.factory = createNode;
       throw new Crashed(); // Ends the repeated main, since serve never returns.
     }
+    Thread.setDefaultUncaughtExceptionHandler(Host::noticeAssertion);
     var input = new BufferedReader(new InputStreamReader(System.in, UTF_8));
     var output = new FileOutputStream(FileDescriptor.out);
     // paxcheck reads what the nodes print as UTF-8, whatever the locale.
     System.setErr(new PrintStream(System.err, true, UTF_8));
     System.setOut(System.err);
-    Thread.setDefaultUncaughtExceptionHandler(Host::noticeAssertion);
     NodeFactory factory =
         prepareFactory(createNode, hello(options).at("/caps/cluster").asBoolean());
     Map<String, Host> hosts = new HashMap<>();
