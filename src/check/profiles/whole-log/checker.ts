@@ -46,6 +46,7 @@ export class WholeLogChecker {
   private readonly headerViolation: Omit<Finding, 'line'> | undefined;
   private readonly headerImpact: WholeLogImpact | undefined;
   private assessedFindingCount = 0;
+  private hasHarmfulRepeat = false;
   /** For nodes that restarted without logging their recovered promise: the ballot that they had promised. */
   private readonly unreportedRestarts = new Map<string, number>();
   private longestLogLength = 0;
@@ -105,10 +106,32 @@ export class WholeLogChecker {
     const revealsHeader =
       this.headerViolation !== undefined && checkerState.membership.usesHeaderQuorums;
     if (finding === undefined)
-      return mayConfirm || mayViolateService || lowersDecidedIndex || revealsHeader;
+      return (
+        this.assessRepeat(event, line) ||
+        mayConfirm ||
+        mayViolateService ||
+        lowersDecidedIndex ||
+        revealsHeader
+      );
     this.assessedFindingCount = checkerState.findings.length;
     if (finding.severity !== 'consensus')
       this.impacts.push({ finding, safetyImpact: this.impactOf(finding, event) });
+    return true;
+  }
+
+  /**
+   * A violation that was harmless many times may do harm the next time. Stores the first such
+   * repeat, and returns true for it.
+   */
+  private assessRepeat(event: TraceEvent, line: number): boolean {
+    const { findings, lastRepeat: finding } = this.checkerState;
+    if (this.hasHarmfulRepeat || finding?.line !== line) return false;
+    const safetyImpact = this.impactOf(finding, event);
+    if (safetyImpact.kind === 'none') return false;
+    this.hasHarmfulRepeat = true;
+    findings.push(finding);
+    this.assessedFindingCount = findings.length;
+    this.impacts.push({ finding, safetyImpact });
     return true;
   }
 
@@ -139,7 +162,7 @@ export class WholeLogChecker {
    */
   analyze(trace: Trace, completeUpTo = Infinity): Analysis {
     const { seenKinds, ruleCoverage: exercisedSoFar } = this.checkerState;
-    const { definite, unresolved } = this.checkerState.classifier.finish();
+    const { definite, unresolved, dropped } = this.checkerState.classifier.finish();
     const headerImpacts = this.headerImpactsAt(trace.headerLine);
     const findings = [...headerImpacts.map(({ finding }) => finding), ...definite];
     const ruleCoverage = { ...exercisedSoFar };
@@ -205,7 +228,10 @@ export class WholeLogChecker {
       inferredKinds: ['promise', 'accept', 'accepted'].filter(
         (kind) => !seenKinds.has(kind) || !this.checkerState.symbols.isComplete(kind),
       ),
-      rulesLackingEvents: notTested.flatMap((rule) => {
+      rulesLackingEvents: Object.keys(ruleCoverage).flatMap((rule) => {
+        const droppedFinding = dropped.find((finding) => finding.rule === rule);
+        if (droppedFinding !== undefined) return { rule, kinds: droppedFinding.missingKinds };
+        if (!notTested.includes(rule)) return [];
         const { needs, trigger = '' } = wholeLogAttributesOf(rule);
         return needs !== null && seenKinds.has(trigger) && !seenKinds.has(needs)
           ? { rule, kinds: [needs] }

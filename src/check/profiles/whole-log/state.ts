@@ -19,13 +19,15 @@ import { Denials } from './stated/denials.js';
 import { kindNeededBy } from './stated/needed-kind.js';
 
 /**
- * The maximum number of findings that are stored. The first agreement violation and the first
- * finding of each cause are stored even beyond this limit.
+ * The maximum number of findings that are stored. The first agreement violation, the first
+ * finding of each cause and the first repeat that may do harm are stored even beyond this limit.
  */
 const MAX_FINDINGS = 100;
 
 export class WholeLogCheckerState extends RunState {
   readonly findings: WholeLogFinding[] = [];
+  /** The latest finding that was left out of `findings`, because it repeats a cause. */
+  lastRepeat: WholeLogFinding | undefined;
   readonly ruleCoverage: Record<string, number> = Object.fromEntries(
     [...WHOLE_LOG_RULES.map(({ id }) => id), 'restart-remembers', 'agreement'].map((id) => [id, 0]),
   );
@@ -97,11 +99,10 @@ export class WholeLogCheckerState extends RunState {
         (earlier) =>
           earlier.severity === 'consensus' && (!isDefinite || this.definiteFindings.has(earlier)),
       );
-    if (
-      !this.isLastFindingUnresolved &&
-      (this.findings.length < MAX_FINDINGS || isFirstDisagreement || this.hasNewCause(finding))
-    )
+    if (this.isLastFindingUnresolved) return false;
+    if (this.findings.length < MAX_FINDINGS || isFirstDisagreement || this.hasNewCause(finding))
       this.findings.push(finding);
+    else if (missingKinds.length === 0) this.lastRepeat = finding;
     return false;
   }
 
