@@ -3,6 +3,7 @@ import { traceError } from '../trace/parse/errors.js';
 import { showJson } from '../trace/parse/show.js';
 import type { LineRule, LogMap } from './map-file.js';
 import type { LogRecord } from './records.js';
+import { MAX_RECORD_LENGTH } from './records.js';
 import type { Captures, ListCaptures } from './syntax/templates.js';
 import { runWithTimeout } from './syntax/timeout.nodejs.js';
 
@@ -77,10 +78,12 @@ export function matchRecords(
 function matchRecord(record: LogRecord, map: LogMap): MatchedRecord | undefined {
   const { fields, parseFailure } = record;
   const matches: RuleMatch[] = [];
+  let hasCutCapture = false;
   for (let ruleIndex = 0; ruleIndex < map.lines.length; ruleIndex++) {
     const rule = map.lines[ruleIndex]!;
     const match = matchText(rule.pattern, record);
     if (match === null) continue;
+    hasCutCapture ||= parseFailure !== undefined && capturesUpToCut(match, map);
     const matchCaptures = groupsOf(match);
     if (rule.strip !== undefined) stripCaptures(rule.strip, matchCaptures);
     const lists =
@@ -88,15 +91,23 @@ function matchRecord(record: LogRecord, map: LogMap): MatchedRecord | undefined 
     matches.push({ ruleIndex, matchCaptures, lists });
     if ((rule.when ?? rule.known) === undefined && rule.continue !== true) break;
   }
-  const isDamaged = parseFailure !== undefined && mayMatchAnyRule(parseFailure.messages, map);
+  const isDamaged =
+    hasCutCapture || (parseFailure !== undefined && mayMatchAnyRule(parseFailure.messages, map));
   if (matches.length === 0 && !isDamaged) return undefined;
   return {
     record,
-    matches,
+    matches: hasCutCapture ? [] : matches,
     prefixCaptures: groupsOf(map.prefix && matchText(map.prefix, record)),
     isDamaged,
   };
 }
+
+/** Returns true if a capture that the map uses ends where a long record was truncated. */
+const capturesUpToCut = (match: RegExpExecArray, { referencedNames }: LogMap): boolean =>
+  match.index + match[0].length === MAX_RECORD_LENGTH &&
+  Object.entries(groupsOf(match)).some(
+    ([name, text]) => referencedNames.has(name) && match[0].endsWith(text),
+  );
 
 /** Matches a record's text, or else its other reading, such as the line with its wrapper. */
 const matchText = (pattern: RegExp, { text, alternativeText }: LogRecord): RegExpExecArray | null =>

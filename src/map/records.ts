@@ -57,7 +57,7 @@ interface RecordParser {
  * The number of characters to which a long log record is truncated. Patterns rarely need more, and
  * matching a large dump is slow.
  */
-const MAX_RECORD_LENGTH = 65_536;
+export const MAX_RECORD_LENGTH = 65_536;
 /**
  * Each batch is matched under a timeout, and setting up that timeout costs as much as matching a
  * thousand records.
