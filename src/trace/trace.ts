@@ -2,7 +2,7 @@
 import { fieldOf } from './wire/field-names.js';
 import { plural } from '../base/base.js';
 import type { SourcePosition } from './parse/errors.js';
-import { TraceError, traceError } from './parse/errors.js';
+import { TraceError, TraceSyntaxError, traceError } from './parse/errors.js';
 import type { Line, LineSkipper } from './parse/lines.js';
 import { LineSplitter, MAX_LINE_BYTES } from './parse/lines.js';
 import type { JsonObject } from './parse/parse.js';
@@ -137,7 +137,7 @@ export interface ReadLimits {
   readonly events?: number;
   /**
    * True if the input is still being written. It is then not an error if the last line is
-   * unterminated, or if there are fewer events than the header declares.
+   * incomplete, or if there are fewer events than the header declares.
    */
   readonly live?: boolean;
 }
@@ -220,7 +220,12 @@ export class TraceReader {
 
   /** Signals the end of the input and closes the last trace. */
   end(): void {
-    if (!this.isLive) this.splitter.end();
+    try {
+      this.splitter.end();
+    } catch (error) {
+      // The writer may be in the middle of the last line.
+      if (!this.isLive || !(error instanceof TraceSyntaxError)) throw error;
+    }
     if (this.trace === undefined)
       throw traceError(
         'EMPTY_FILE',

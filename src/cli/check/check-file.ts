@@ -406,8 +406,10 @@ export const trustOf = ({ strict }: Pick<CheckTask, 'strict'>): Trust =>
  * Returns true if `--strict` turns the trace's warnings, such as an unknown event kind or a newer
  * version, into an error.
  */
-const isRefused = ({ warnings }: Pick<Trace, 'warnings'>, { strict }: CheckTask): boolean =>
-  strict && warnings.length > 0;
+export const isRefused = (
+  { warnings }: Pick<Trace, 'warnings'>,
+  { strict }: Pick<CheckTask, 'strict'>,
+): boolean => strict && warnings.length > 0;
 
 /** Finishes the check of one trace and renders its result. A failure affects no other trace. */
 export async function outcomeOfCheck(

@@ -242,6 +242,7 @@ async function checkLive(
       ))) {
     const printed = printLiveResult(result, options);
     if (printed instanceof TraceError) addErrorToTally(tally, printed);
+    else if ('refused' in printed) tally.badFiles++;
     else addToTally(tally, toTallyEntry(printed));
   }
   if (options.format === 'text') print(formatTally(tally));

@@ -6,9 +6,12 @@
  */
 import { stat } from 'node:fs/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { isDeepStrictEqual } from 'node:util';
 import type { CheckResult } from '../../check/pipeline.js';
 import type { LogMap } from '../../map/map-file.js';
 import { isInternalError, TraceError } from '../../trace/parse/errors.js';
+import type { Trace } from '../../trace/trace.js';
+import { printError } from '../terminal/print.js';
 import { createProgressLine } from '../terminal/progress.js';
 import type { FollowOptions, LiveResult } from './follow.js';
 import { findingsKeyOf, printLiveResult } from './follow.js';
@@ -23,6 +26,13 @@ const MIN_POLL_INTERVAL_MS = 200;
  */
 const PAUSE_PER_READ_TIME = 4;
 
+const LOST_LINES_WARNING =
+  'paxcheck: A log file was truncated, replaced or removed. The violations reported so far still ' +
+  'count, but later checks cover only the remaining lines. To include rotated files, follow their folder.';
+
+/** The size of each file, under a key that survives renaming. */
+type FileSizes = ReadonlyMap<string, bigint>;
+
 /**
  * Reports violations as the log files grow. When `stopSignal` aborts, checks the files once more
  * and returns those results.
@@ -33,20 +43,27 @@ export async function followLogs(
   options: FollowOptions,
   stopSignal: AbortSignal,
 ): Promise<LiveResult[]> {
-  let [reportedFindings, checkedSizes] = ['', ''];
+  let checkedSizes: FileSizes | undefined;
+  let failingResults: LiveResult[] = [];
+  /** The failures whose lines may be gone, so that no later check can withdraw them. */
+  const keptResults: LiveResult[] = [];
   for (;;) {
     const isFinalCheck = stopSignal.aborted;
     const startMs = performance.now();
-    const sizes = await fileSizesKey(listLogFiles(files));
-    if (sizes !== checkedSizes || isFinalCheck) {
-      checkedSizes = sizes;
+    const sizes = await fileSizesOf(files);
+    if (!isDeepStrictEqual(sizes, checkedSizes) || isFinalCheck) {
       const results = await checkCurrentContents(files, map, options, isFinalCheck);
-      if (isFinalCheck) return results;
-      const failingResults = results.filter((result) => findingsKeyOf(result) !== '');
-      const currentFindings = JSON.stringify(failingResults.map(findingsKeyOf));
-      if (currentFindings !== reportedFindings)
+      // A file may also have been rotated during the check.
+      if (checkedSizes !== undefined && hasLostLines(checkedSizes, await fileSizesOf(files))) {
+        printError(LOST_LINES_WARNING);
+        keptResults.push(...withoutRepeats(failingResults, keptResults));
+      }
+      checkedSizes = sizes;
+      if (isFinalCheck) return [...withoutRepeats(keptResults, results), ...results];
+      const reportedFindings = failingResults.map(findingsKeyOf);
+      failingResults = results.filter((result) => findingsKeyOf(result) !== '');
+      if (!isDeepStrictEqual(failingResults.map(findingsKeyOf), reportedFindings))
         for (const result of failingResults) printLiveResult(result, options);
-      reportedFindings = currentFindings;
     }
     await sleep(
       Math.max(MIN_POLL_INTERVAL_MS, PAUSE_PER_READ_TIME * (performance.now() - startMs)),
@@ -58,10 +75,28 @@ export async function followLogs(
   }
 }
 
-const fileSizesKey = async (files: readonly string[]): Promise<string> =>
-  (
-    await Promise.all(files.map(async (file) => (await stat(file).catch(() => null))?.size ?? 0))
-  ).join();
+async function fileSizesOf(paths: readonly string[]): Promise<FileSizes> {
+  const sizes = new Map<string, bigint>();
+  for (const file of listLogFiles(paths)) {
+    const stats = await stat(file, { bigint: true }).catch(() => null);
+    if (stats !== null) sizes.set(`${stats.dev} ${stats.ino}`, stats.size);
+  }
+  return sizes;
+}
+
+const hasLostLines = (before: FileSizes, after: FileSizes): boolean =>
+  [...before].some(([identity, size]) => (after.get(identity) ?? 0) < size);
+
+/** Leaves out the results that have the verdict and the violations of one of the `others`. */
+function withoutRepeats(
+  results: readonly LiveResult[],
+  others: readonly LiveResult[],
+): LiveResult[] {
+  const keyOf = (result: LiveResult): string =>
+    `${'verdict' in result ? result.verdict : ''} ${findingsKeyOf(result)}`;
+  const keys = new Set(others.map(keyOf));
+  return results.filter((result) => !keys.has(keyOf(result)));
+}
 
 /**
  * Checks the current contents of the files. Returns no results if no line has matched an event yet.
@@ -81,7 +116,7 @@ async function checkCurrentContents(
       results.push(error);
     },
     modelRun: () => undefined,
-    strictError: () => undefined,
+    strictError: (refused: Trace) => void results.push({ refused }),
     end: () => '',
   };
   const run = new CheckRun(

@@ -3,6 +3,7 @@
  * violations as they appear.
  */
 import { checkJson } from '../../report/check/check-report.js';
+import { formatStrictError, listStrictErrors } from '../../report/check/problems.js';
 import { formatTraceReport } from '../../report/check/summary-text.js';
 import { toPrintableJson } from '../../report/text/terminal.js';
 import { nextCommandsFor } from '../terminal/next-commands.js';
@@ -12,7 +13,7 @@ import { TraceError, traceError } from '../../trace/parse/errors.js';
 import { openTrace } from '../../trace/files/files.js';
 import { followFile } from '../../trace/files/live-file.js';
 import { extractEmbeddedTrace } from '../../trace/files/embedded-trace.js';
-import type { TraceOpener } from '../../trace/trace.js';
+import type { Trace, TraceOpener } from '../../trace/trace.js';
 import { TraceReader } from '../../trace/trace.js';
 import type { TraceHeader } from '../../trace/wire/wire.js';
 import { repeatedHeaderError } from './rotated.js';
@@ -22,7 +23,7 @@ import type { CheckOptions, CheckResult } from '../../check/pipeline.js';
 import { TraceCheck } from '../../check/pipeline.js';
 import { checkProfileOf } from '../../check/profiles/profiles.js';
 import { DeferredFailure, replayAll } from '../../check/read.js';
-import { checkOptionsOf, trustOf } from './check-file.js';
+import { checkOptionsOf, isRefused, trustOf } from './check-file.js';
 import { print, printError } from '../terminal/print.js';
 
 export interface FollowOptions extends CheckOptions {
@@ -33,8 +34,8 @@ export interface FollowOptions extends CheckOptions {
   readonly map?: string | undefined;
 }
 
-/** A trace's result, or the internal error that prevented it. */
-export type LiveResult = CheckResult | TraceError;
+/** A trace's result, the internal error that prevented it, or a trace that `--strict` refuses. */
+export type LiveResult = CheckResult | TraceError | { readonly refused: Trace };
 
 /** The state of the trace that is currently being written. */
 interface LiveTrace {
@@ -43,6 +44,8 @@ interface LiveTrace {
   readonly check: TraceCheck;
   readonly deferredFailure: DeferredFailure;
   lastLine: number;
+  /** Known only once the trace has ended. */
+  warnings: Trace['warnings'];
   /** True if an event since the last report may have introduced a violation. */
   mayHaveNewViolation: boolean;
   /**
@@ -97,6 +100,7 @@ export async function followTraceFile(
       ),
       deferredFailure: new DeferredFailure(headerLocation),
       lastLine: headerLocation.line,
+      warnings: [],
       mayHaveNewViolation: false,
       reportedFindings: '',
     };
@@ -108,12 +112,16 @@ export async function followTraceFile(
         if (deferredFailure.attempt(() => check.push(event, line), line) !== false)
           liveTrace.mayHaveNewViolation = true;
       },
-      end: () => undefined,
+      end: ({ warnings }) => void (liveTrace.warnings = warnings),
     };
   };
   const reader = new TraceReader(file, openLiveTrace, { live: true });
   const reportProgress = async (): Promise<void> => {
-    for (const endedTrace of endedTraces) results.push(await currentCheckResult(file, endedTrace));
+    for (const endedTrace of endedTraces) {
+      const result = await currentCheckResult(file, endedTrace, options);
+      printIfChanged(result, endedTrace, options);
+      results.push(result);
+    }
     endedTraces = [];
     if (currentTrace !== undefined) await reportNewFindings(file, currentTrace, options);
   };
@@ -130,7 +138,7 @@ export async function followTraceFile(
   await reportProgress();
   return currentTrace === undefined
     ? results
-    : [...results, await currentCheckResult(file, currentTrace)];
+    : [...results, await currentCheckResult(file, currentTrace, options)];
 }
 
 /**
@@ -144,24 +152,33 @@ async function reportNewFindings(
 ): Promise<void> {
   if (!currentTrace.mayHaveNewViolation) return;
   currentTrace.mayHaveNewViolation = false;
-  const result = await currentCheckResult(file, currentTrace);
+  printIfChanged(await currentCheckResult(file, currentTrace, options), currentTrace, options);
+}
+
+function printIfChanged(result: LiveResult, trace: LiveTrace, options: FollowOptions): void {
   const findings = findingsKeyOf(result);
-  if (findings === currentTrace.reportedFindings) return;
-  currentTrace.reportedFindings = findings;
+  if (findings === trace.reportedFindings) return;
+  trace.reportedFindings = findings;
   printLiveResult(result, options);
 }
 
 /** Returns a text that changes with a result's violations or error. It is empty if there are none. */
-export const findingsKeyOf = (result: LiveResult): string =>
-  result instanceof TraceError
-    ? result.code
-    : result.findings.map(({ line, rule }) => `${line} ${rule}`).join();
+export function findingsKeyOf(result: LiveResult): string {
+  if (result instanceof TraceError) return result.code;
+  if ('refused' in result) return 'refused';
+  return result.findings.map(({ line, rule }) => `${line} ${rule}`).join();
+}
 
 /** Prints a result and returns it. If it cannot be rendered, prints and returns that error. */
 export function printLiveResult(result: LiveResult, options: FollowOptions): LiveResult {
   if (result instanceof TraceError) {
     if (options.json) jsonReporter(print).error(result);
     else reportFailure(result);
+    return result;
+  }
+  if ('refused' in result) {
+    if (options.json) jsonReporter(print).strictError(result.refused);
+    else for (const error of listStrictErrors(result.refused)) printError(formatStrictError(error));
     return result;
   }
   try {
@@ -180,9 +197,11 @@ function formatLiveResult(result: CheckResult, options: FollowOptions): string {
 
 async function currentCheckResult(
   file: string,
-  { header, headerLine, check, deferredFailure, lastLine }: LiveTrace,
+  { header, headerLine, check, deferredFailure, lastLine, warnings }: LiveTrace,
+  options: FollowOptions,
 ): Promise<LiveResult> {
-  const traceInfo = { file, header, headerLine, warnings: [] };
+  const traceInfo = { file, header, headerLine, warnings };
+  if (isRefused(traceInfo, options)) return { refused: { ...traceInfo, events: [] } };
   const pendingDiagnosis = deferredFailure.diagnose(check, traceInfo, lastLine);
   await replayAll([{ traceInfo, lastLine, ...pendingDiagnosis }], () => openTrace(file).input);
   try {

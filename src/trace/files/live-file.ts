@@ -8,7 +8,7 @@ import { showText } from '../parse/show.js';
 const CHUNK_BYTES = 256 * 1024;
 
 /**
- * Yields the file's contents and any appended bytes until `stop` is aborted. Calls `onIdle`
+ * Yields the file's contents and all bytes appended before the signal aborts. Calls `onIdle`
  * whenever it reaches the end, then waits `pollIntervalMs`. Throws TraceError FILE_NOT_READABLE,
  * including when the file is truncated, replaced or removed.
  */
@@ -20,7 +20,9 @@ export async function* followFile(
 ): AsyncGenerator<Uint8Array> {
   const handle = await openFile(file);
   try {
-    for (let offset = 0; !stopSignal.aborted;) {
+    let finalSize: number | undefined;
+    for (let offset = 0; offset < (finalSize ?? Infinity);) {
+      if (stopSignal.aborted) finalSize ??= (await handle.stat()).size;
       const buffer = new Uint8Array(CHUNK_BYTES);
       const { bytesRead } = await handle.read(buffer, 0, CHUNK_BYTES, offset);
       if (bytesRead > 0) {
@@ -28,6 +30,7 @@ export async function* followFile(
         yield buffer.subarray(0, bytesRead);
         continue;
       }
+      if (finalSize !== undefined) return;
       if ((await handle.stat()).size < offset)
         throw unreadableError(
           file,

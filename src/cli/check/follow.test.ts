@@ -1,0 +1,86 @@
+import { renameSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { beforeEach, expect, it, vi } from 'vitest';
+import { readMap } from '../../map/map-file.js';
+import { temporaryFolder } from '../../testing/temporary-folder.js';
+import { buildHeader } from '../../testing/traces.js';
+import { followLogs } from './follow-logs.js';
+import { followTraceFile } from './follow.js';
+
+beforeEach(() => {
+  vi.spyOn(console, 'log').mockReturnValue();
+  vi.spyOn(console, 'error').mockReturnValue();
+  return () => void vi.restoreAllMocks();
+});
+
+const OPTIONS = { json: true, strict: false, width: 80 };
+const event = (kind: string, value: string): string => JSON.stringify({ at: 'n1', kind, value });
+const AGREEMENT = `${JSON.stringify(buildHeader({ complete: [] }))}\n${`${event('decided', 'x')}\n`.repeat(2)}`;
+
+function fileWith(text: string): string {
+  const file = join(temporaryFolder(), 'run.log');
+  writeFileSync(file, text);
+  return file;
+}
+
+const followStopped = (text: string, strict = false) =>
+  followTraceFile(fileWith(text), { ...OPTIONS, strict }, AbortSignal.abort());
+
+it.each([
+  ['unsafe', `${event('decided', 'y')}\n`],
+  ['unsafe', event('decided', 'y')],
+  ['conforms', '{"at":"n1","ki'],
+])('checks all that was written before Ctrl-C: %s with %j', async (verdict, end) => {
+  expect(await followStopped(AGREEMENT + end)).toMatchObject([{ verdict }]);
+});
+
+it('names events of an unknown kind, which --strict refuses', async () => {
+  const text = `${AGREEMENT}${event('settled', 'y')}\n`;
+  const trace = { warnings: [{ code: 'UNKNOWN_KIND' }] };
+  expect(await followStopped(text)).toMatchObject([{ verdict: 'conforms', trace }]);
+  expect(await followStopped(text, true)).toMatchObject([{ refused: trace }]);
+});
+
+it('prints a violation even if the next trace has already begun', async () => {
+  await followStopped(`${AGREEMENT}${event('decided', 'y')}\n${AGREEMENT}`);
+  expect(vi.mocked(console.log).mock.calls).toEqual([
+    [expect.stringContaining('"verdict":"unsafe"')],
+  ]);
+});
+
+const mapWith = (complete: string[]) =>
+  readMap(
+    JSON.stringify({
+      format: 'paxcheck-map',
+      version: 1,
+      header: { profile: 'synod', complete },
+      lines: [
+        { match: '%{word:at} decided %{word:v}', events: [{ kind: 'decided', value: '{v}' }] },
+      ],
+    }),
+    'map',
+  );
+const logWith = (value: string): string => `n1 decided x\nn2 decided ${value}\n`;
+
+it.each([
+  ['truncated', logWith('x'), ['unsafe', 'conforms']],
+  ['replaced', logWith('x').repeat(2), ['unsafe', 'conforms']],
+  ['replaced', logWith('other'), ['unsafe']],
+])('keeps a violation once if its log file is %s: %j', async (change, text, verdicts) => {
+  const file = fileWith(logWith('other'));
+  const stop = new AbortController();
+  vi.mocked(console.log).mockImplementationOnce(() => {
+    if (change === 'replaced') renameSync(file, `${file}.1`);
+    writeFileSync(file, text);
+    stop.abort();
+  });
+  const results = await followLogs([file], mapWith([]), OPTIONS, stop.signal);
+  expect(results).toMatchObject(verdicts.map((verdict) => ({ verdict })));
+});
+
+it('returns a mapped trace that --strict refuses', async () => {
+  const options = { ...OPTIONS, strict: true };
+  const files = [fileWith(logWith('x'))];
+  const [result] = await followLogs(files, mapWith(['settled']), options, AbortSignal.abort());
+  expect(result).toHaveProperty('refused');
+});
