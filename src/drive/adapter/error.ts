@@ -78,3 +78,7 @@ export class DriverError extends Error {
     this.hint = advice === undefined ? HOST_LIMIT_HINT : `${advice} ${HOST_LIMIT_HINT}`;
   }
 }
+
+/** Timeouts and floods take too long to repeat, and a timeout may depend on the machine's load. */
+export const isRepeatable = (error: unknown): error is DriverError =>
+  error instanceof DriverError && !['ADAPTER_TIMEOUT', 'ADAPTER_FLOOD'].includes(error.code);

@@ -1,5 +1,5 @@
 /** Interprets the error of a node that throws, fails an assertion or exits during a run. */
-import { DriverError } from '../adapter/error.js';
+import type { DriverError } from '../adapter/error.js';
 
 /** The id of the finding, in the place of a rule's id. */
 export const ASSERTION = 'assertion';
@@ -9,10 +9,6 @@ export const failedCommandOf = ({
   command = '{}',
 }: DriverError): { readonly command?: string; readonly node?: string } =>
   JSON.parse(command) as object;
-
-/** Timeouts and floods take too long to repeat, and a timeout may depend on the machine's load. */
-export const isRepeatable = (error: unknown): error is DriverError =>
-  error instanceof DriverError && !['ADAPTER_TIMEOUT', 'ADAPTER_FLOOD'].includes(error.code);
 
 const NODE_INPUTS: readonly unknown[] = ['init', 'propose', 'deliver', 'fire', 'operate'];
 

@@ -125,14 +125,15 @@ export class SuiteRun {
   }
 
   /**
-   * Reads the answers to pipelined sequences that remain after a search ended early. If the adapter
-   * fails on one of them, the adapter is restarted and the findings stay valid.
+   * Reads the answers to pipelined sequences that remain after a search ended early. An error in
+   * one of them must not cost the user an unsafe finding.
    */
   private async drainPipeline(runner: ScenarioRunner): Promise<void> {
     try {
       await runner.drainPipeline();
     } catch (error) {
-      if (!(error instanceof DriverError)) throw error;
+      if (!(error instanceof DriverError) || this.findings.newUnsafeViolation === undefined)
+        throw error;
       await this.subject.restartAfterFailure();
     }
   }

@@ -24,6 +24,8 @@ import { CLUSTER_SIZE } from '../impact.js';
 import type { AcceptorViolation } from '../check-answer.js';
 import { findReplyViolations, checkDecisionIsChosen } from '../check-answer.js';
 import { isSafetyRule } from '../review.js';
+import { DriverError } from '../../adapter/error.js';
+import type { InputFailure } from './refusals.js';
 import type { LogMove } from './log-schedules.js';
 import { LOG_TEST_BALLOTS, SUBJECT_INDEX, VALUES_PER_SLOT } from './log-schedules.js';
 
@@ -56,18 +58,29 @@ export interface LogViolation {
   readonly steps: readonly { readonly input: Input; readonly answer: AcceptorAnswer }[];
 }
 
-/**
- * Runs the schedule on a fresh acceptor and returns the first safety violation, if any. Throws
- * DriverError.
- */
+export interface LogOutcome {
+  readonly violation?: LogViolation | undefined;
+  readonly failure?: InputFailure;
+  /** The highest slot in which the acceptor voted, or -1. */
+  readonly highestVotedSlot: number;
+}
+
+/** Runs the schedule on a fresh acceptor, up to its first safety violation or error. */
 export async function runLogSchedule(
   subject: AcceptorSubject,
   moves: readonly LogMove[],
-): Promise<LogViolation | undefined> {
+): Promise<LogOutcome> {
   await subject.startFresh();
   const runner = new ScheduleRunner(subject);
-  for (const move of moves) if (runner.violation === undefined) await runner.execute(move);
-  return runner.violation;
+  try {
+    for (const move of moves) if (runner.violation === undefined) await runner.execute(move);
+    return runner;
+  } catch (error) {
+    if (!(error instanceof DriverError)) throw error;
+    await subject.restartAfterFailure();
+    const { violation, inputs, highestVotedSlot } = runner;
+    return { violation, failure: { error, inputs }, highestVotedSlot };
+  }
 }
 
 /** Returns the ballots and values that make a reply violate this condition. */
@@ -86,6 +99,8 @@ function operandsOf(
 
 class ScheduleRunner {
   violation: LogViolation | undefined;
+  highestVotedSlot = -1;
+  readonly inputs: Input[] = [];
   private readonly transitionsBySlot: Transition[][];
   private readonly steps: LogViolation['steps'][number][] = [];
   /** The slots that the acceptor under test has been told are decided. */
@@ -172,9 +187,13 @@ class ScheduleRunner {
 
   private async sendInput(input: Input): Promise<void> {
     const { tokens, caps } = this.subject;
+    this.inputs.push(input);
     const answer = await this.subject.sendInput(input);
     this.steps.push({ input, answer });
     const { decisions = [], replies } = answer.reportedDecisions ?? { replies: answer.replies };
+    for (const reply of replies)
+      if (reply.kind === 'accepted')
+        this.highestVotedSlot = Math.max(this.highestVotedSlot, slotOf(tokens, reply.value));
     for (const { slot, value } of decisions) {
       const reportedDecision = value - slot * VALUES_PER_SLOT;
       this.recordViolation(

@@ -6,7 +6,7 @@
  * whether it can lead to disagreement.
  */
 import { distinct, referenceLearner } from '../../../../model/learner.js';
-import { namesIn } from '../../../../model/slots.js';
+import { namesIn, slotOf } from '../../../../model/slots.js';
 import type { Synod } from '../../../../model/synod.js';
 import { initialCluster } from '../../../../model/synod.js';
 import type { Value } from '../../../../model/types.js';
@@ -27,7 +27,8 @@ import {
   formatAcceptorReplies,
   formatAcceptorStep,
 } from '../format.js';
-import { DriverError } from '../../adapter/error.js';
+import type { DriverError } from '../../adapter/error.js';
+import { isRepeatable } from '../../adapter/error.js';
 import { defaultNaming } from '../../adapter/module/tokens.js';
 import type { AcceptorReport, Consequence } from '../report/acceptor-report.js';
 import type { SuiteOptions } from './findings.js';
@@ -39,8 +40,10 @@ import {
   generateSchedule,
   scriptedSchedules,
 } from './log-schedules.js';
-import type { LogViolation } from './log-schedule-runner.js';
+import type { LogOutcome, LogViolation } from './log-schedule-runner.js';
 import { SINGLE_SLOT_PROTOCOL, runLogSchedule } from './log-schedule-runner.js';
+import type { InputFailure } from './refusals.js';
+import { explainFailure, failsOnFirstVote, findFailure } from './refusals.js';
 
 /**
  * The maximum number of failing schedules that are minimized and model-checked, both in total and
@@ -64,12 +67,13 @@ export interface LongLogResults {
   readonly testedBounds: NonNullable<AcceptorReport['bounds']['logs']>;
   readonly notChecked: readonly string[];
   readonly failure: LongLogFailure | undefined;
+  /** The first error that was no refusal. */
+  readonly error?: DriverError | undefined;
 }
 
 /**
- * Runs scripted and random schedules on increasingly long replicated logs. An adapter failure ends
- * the test and restarts the adapter; it is not a violation, because an implementation may limit its
- * log length.
+ * Runs scripted and random schedules on increasingly long replicated logs. An error ends the tests
+ * of that length.
  */
 export async function runLongLogs(
   subject: AcceptorSubject,
@@ -78,6 +82,9 @@ export async function runLongLogs(
   const testedBounds = { count: 0, slots: 0, ballots: LOG_TEST_BALLOTS };
   const analyzedKinds: string[] = [];
   let failure: LongLogFailure | undefined;
+  let error: DriverError | undefined;
+  let highestVotedSlot = -1;
+  const notChecked = describeMissingCapabilities(subject);
   for (const { slots, logs, hasUnequalLengths } of subject.maxBallot < LOG_TEST_BALLOTS
     ? []
     : LOG_TEST_SIZES) {
@@ -95,45 +102,76 @@ export async function runLongLogs(
         : defaultNaming(kind, ballots, values),
     );
     const scripts = scriptedSchedules(slots, subject.caps);
-    try {
-      for (
-        let logIndex = 0;
-        logIndex < logs * (failure?.slots === slots ? SCHEDULE_FACTOR_AFTER_VIOLATION : 1) &&
-        analyzedKinds.length < MAX_ANALYZED_VIOLATIONS.total &&
-        failure?.consequence === undefined;
-        logIndex++
-      ) {
-        const moves =
-          scripts[logIndex] ??
-          generateSchedule(slots, subject.caps, randomNumbers(seed, testedBounds.count));
-        const violation = await runLogSchedule(subject, moves);
-        [testedBounds.count, testedBounds.slots] = [testedBounds.count + 1, slots];
-        if (
-          violation === undefined ||
-          laterViolations?.record(toViolationCase(subject, violation)) === 'known' ||
-          analyzedKinds.filter((analyzed) => analyzed === violation.kind).length >=
-            MAX_ANALYZED_VIOLATIONS.perKind
-        )
-          continue;
-        analyzedKinds.push(violation.kind);
-        const analysis = await analyzeViolation(subject, moves, violation);
-        if (failure === undefined || analysis.consequence !== undefined)
-          failure = { ...analysis, slots };
+    for (
+      let logIndex = 0;
+      logIndex < logs * (failure?.slots === slots ? SCHEDULE_FACTOR_AFTER_VIOLATION : 1) &&
+      analyzedKinds.length < MAX_ANALYZED_VIOLATIONS.total &&
+      failure?.consequence === undefined;
+      logIndex++
+    ) {
+      const moves =
+        scripts[logIndex] ??
+        generateSchedule(slots, subject.caps, randomNumbers(seed, testedBounds.count));
+      const outcome = await runLogSchedule(subject, moves);
+      const { violation } = outcome;
+      highestVotedSlot = Math.max(highestVotedSlot, outcome.highestVotedSlot);
+      if (violation === undefined && outcome.failure !== undefined) {
+        if (!(await isRefusal(subject, outcome.failure, highestVotedSlot)))
+          error ??= await shrinkFailure(subject, moves, outcome.failure);
+        notChecked.push(`replicated logs of ${slots} slots: ${reasonOf(outcome.failure)}`);
+        break;
       }
-    } catch (error) {
-      if (!(error instanceof DriverError)) throw error;
-      await subject.restartAfterFailure();
-      return {
-        testedBounds,
-        failure,
-        notChecked: [
-          ...describeMissingCapabilities(subject),
-          `replicated logs of ${slots} slots: ${error.message.split('\n')[0]!}`,
-        ],
-      };
+      [testedBounds.count, testedBounds.slots] = [testedBounds.count + 1, slots];
+      if (
+        violation === undefined ||
+        laterViolations?.record(toViolationCase(subject, violation)) === 'known' ||
+        analyzedKinds.filter((analyzed) => analyzed === violation.kind).length >=
+          MAX_ANALYZED_VIOLATIONS.perKind
+      )
+        continue;
+      analyzedKinds.push(violation.kind);
+      const analysis = await analyzeViolation(subject, moves, violation);
+      if (failure === undefined || analysis.consequence !== undefined)
+        failure = { ...analysis, slots };
     }
   }
-  return { testedBounds, failure, notChecked: describeMissingCapabilities(subject) };
+  return { testedBounds, failure, error, notChecked };
+}
+
+const reasonOf = ({ error }: InputFailure): string => error.message.split('\n')[0]!;
+
+/** An acceptor may limit the length of its log, and refuse a ballot or value altogether. */
+async function isRefusal(
+  subject: AcceptorSubject,
+  { inputs }: InputFailure,
+  highestVotedSlot: number,
+): Promise<boolean> {
+  const input = inputs.filter((sent) => sent.kind !== 'persist').at(-1)!;
+  if (input.kind === 'restart') return false;
+  const slot = input.kind === 'prepare' ? (input.from ?? 0) : slotOf(subject.tokens, input.value);
+  if (slot > highestVotedSlot) return true;
+  const ballot = 'ballot' in input ? input.ballot : 1;
+  if (input.kind === 'prepare')
+    return (await findFailure(subject, [{ kind: 'prepare', ballot }])) !== undefined;
+  return !('upto' in input) && failsOnFirstVote(subject, ballot, input.value % VALUES_PER_SLOT);
+}
+
+async function shrinkFailure(
+  subject: AcceptorSubject,
+  moves: readonly LogMove[],
+  original: InputFailure,
+): Promise<DriverError> {
+  const shortest = isRepeatable(original.error)
+    ? await minimizeSchedule(subject, moves, original, ({ failure }) =>
+        failure && reasonOf(failure) === reasonOf(original) ? failure : undefined,
+      )
+    : original;
+  return explainFailure(
+    subject,
+    shortest,
+    'The acceptor supports these slots, so this error is no limit on the length of its log. Fix ' +
+      'it, or answer with "skip" if the implementation does not expect the last input.',
+  );
 }
 
 const CAPABILITY_DESCRIPTIONS = {
@@ -156,7 +194,12 @@ async function analyzeViolation(
   moves: readonly LogMove[],
   originalViolation: LogViolation,
 ): Promise<Omit<LongLogFailure, 'slots'>> {
-  const minimizedViolation = await minimizeSchedule(subject, moves, originalViolation);
+  const minimizedViolation = await minimizeSchedule(
+    subject,
+    moves,
+    originalViolation,
+    ({ violation }) => (violation?.kind === originalViolation.kind ? violation : undefined),
+  );
   // Try the minimized schedule first: a shorter history usually leaves more ways to violate
   // agreement.
   for (const violation of [minimizedViolation, originalViolation]) {
@@ -167,24 +210,21 @@ async function analyzeViolation(
   return { symptom: toViolationCase(subject, minimizedViolation), consequence: undefined };
 }
 
-/**
- * Minimizes a failing schedule by removing ever smaller chunks, as long as the same kind of
- * violation remains.
- */
-async function minimizeSchedule(
+/** Minimizes a failing schedule by removing ever smaller chunks, as long as the same fault remains. */
+async function minimizeSchedule<Fault>(
   subject: AcceptorSubject,
   originalMoves: readonly LogMove[],
-  originalViolation: LogViolation,
-): Promise<LogViolation> {
-  let [moves, violation] = [originalMoves, originalViolation];
+  originalFault: Fault,
+  findSameFault: (outcome: LogOutcome) => Fault | undefined,
+): Promise<Fault> {
+  let [moves, fault] = [originalMoves, originalFault];
   for (let chunkSize = moves.length >> 1; chunkSize > 0; chunkSize >>= 1) {
     for (const reducedMoves of withoutEachChunk(() => moves, chunkSize)) {
-      const reducedViolation = await runLogSchedule(subject, reducedMoves);
-      if (reducedViolation !== undefined && reducedViolation.kind === originalViolation.kind)
-        [moves, violation] = [reducedMoves, reducedViolation];
+      const reducedFault = findSameFault(await runLogSchedule(subject, reducedMoves));
+      if (reducedFault !== undefined) [moves, fault] = [reducedMoves, reducedFault];
     }
   }
-  return violation;
+  return fault;
 }
 
 function findSafetyImpact(

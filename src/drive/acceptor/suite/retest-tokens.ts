@@ -13,7 +13,6 @@ import type { AlternativeNaming } from '../alternative-namings.js';
 import { alternativeNamings } from '../alternative-namings.js';
 import { hasSafetyViolation, isSafetyRule, reviewObservations } from '../review.js';
 import { SequenceRunner } from '../runner.js';
-import { formatAcceptorInput } from '../format.js';
 import { DriverError } from '../../adapter/error.js';
 import { counterOf } from '../../adapter/module/token-text.js';
 import type { TokenNaming } from '../../adapter/module/tokens.js';
@@ -23,6 +22,7 @@ import { runMachine } from '../learn/hypothesis.js';
 import { acceptorVerdict } from './evidence.js';
 import type { SuiteFindings, RenamingResult } from './findings.js';
 import { overwriteTests, singleWrites, withoutRestarts } from './overwrites.js';
+import { explainFailure, failsOnFirstVote, findFailure } from './refusals.js';
 import type { AcceptorStudy } from './study.js';
 import { OBSERVATIONS_ONLY } from './study.js';
 
@@ -54,6 +54,19 @@ const MAX_TIMEOUTS = 2;
  * An acceptor may reject ballots that do not fit in 31 bits without being reported as deviating.
  */
 const MIN_OPTIONAL_BALLOT = 1n << 31n;
+
+const TAKEN_TOKEN_ADVICE = {
+  ballots:
+    'A new acceptor takes each of these ballots, so this error is no refusal. Fix it, or declare ' +
+    'the highest supported ballot in "ballots": {"kind": ..., "max": N}.',
+  values:
+    'A new acceptor takes each of these values, so this error is no refusal. Fix it, or refuse ' +
+    'such a value before voting for it. If values are always words, declare "values": {"kind": "word"}.',
+};
+
+const OVERWRITE_ADVICE =
+  'The acceptor recovers each of these writes alone, but not one that has replaced another. ' +
+  'If it overwrites a file in place, a shorter record may keep the end of the old one.';
 
 /**
  * Two ways to analyze the acceptor again with the ballots and values currently in use. Both throw
@@ -103,8 +116,8 @@ class TokenRetester {
    */
   private readonly relearnedAnswers = { otherwise: new Set<string>(), unsafe: new Set<string>() };
   private timeoutCount = 0;
-  /** Set if the adapter has failed on a disk that it wrote, with tokens that it supports. */
-  private hasCorruptedDisk = false;
+  /** The first error that was no refusal. It waits, because other tokens may show unsafety. */
+  private failure: DriverError | undefined;
   /**
    * The largest tested ballots with which the acceptor behaves exactly as it does with the default,
    * small ballots.
@@ -168,6 +181,8 @@ class TokenRetester {
         this.recordUnsupported(names, 'skipped, because the adapter timed out on smaller ballots');
       else if (await this.isUnsafeWith(names)) break;
     }
+    if (this.failure !== undefined && acceptorVerdict(this.worstFindings) !== 'unsafe')
+      throw this.failure;
     subject.setNaming(this.worstFindings === baselineFindings ? naming : this.worstFindings.naming);
     return { ...this.worstFindings, renaming };
   }
@@ -206,13 +221,75 @@ class TokenRetester {
       else renaming.namingsWithOtherAnswers.push(tokensText);
     } catch (error) {
       // A later adapter failure must not hide a safety violation that was already observed.
-      if (!(error instanceof DriverError) || outcome === 'unsafe' || this.hasCorruptedDisk)
-        throw error;
-      if (error.code === 'ADAPTER_TIMEOUT') this.timeoutCount++;
-      this.recordUnsupported(names, error.message.split('\n')[0]!);
+      if (!(error instanceof DriverError) || outcome === 'unsafe') throw error;
       await subject.restartAfterFailure();
+      subject.setNaming(names);
+      const remaining = await this.examineError(error, names);
+      if (remaining !== undefined) return this.isUnsafeWith(remaining);
     }
     return false;
+  }
+
+  /** Records a refusal or a failure. Returns the tokens that remain to be tested, if any. */
+  private async examineError(
+    error: DriverError,
+    names: AlternativeNaming,
+  ): Promise<AlternativeNaming | undefined> {
+    const reason = error.message.split('\n')[0]!;
+    if (names.variedTokens === 'values') {
+      const values = await this.replaceRefusedValues(names);
+      if (values.some((value, index) => value !== names.values[index])) {
+        this.recordUnsupported(names, reason);
+        return { ...names, values };
+      }
+    } else if (error.code === 'ADAPTER_TIMEOUT' || (await this.refusesSomeBallot())) {
+      if (error.code === 'ADAPTER_TIMEOUT') this.timeoutCount++;
+      this.recordUnsupported(names, reason);
+      return undefined;
+    }
+    this.failure ??= await this.shrinkFailure(error, names);
+    return undefined;
+  }
+
+  private async replaceRefusedValues(names: TokenNaming): Promise<unknown[]> {
+    const values = [...names.values];
+    for (const index of values.keys())
+      if (await failsOnFirstVote(this.subject, 1, index))
+        values[index] = this.baselineFindings.naming.values[index];
+    return values;
+  }
+
+  private async refusesSomeBallot(): Promise<boolean> {
+    for (let ballot = this.subject.tokens.ballots; ballot > 0; ballot--)
+      if (await failsOnFirstVote(this.subject, ballot, 0)) return true;
+    return false;
+  }
+
+  /** Returns the error of the simplest test that fails, or else `error`. */
+  private async shrinkFailure(error: DriverError, names: AlternativeNaming): Promise<DriverError> {
+    const { subject } = this;
+    const { alphabet } = this.baselineFindings.study;
+    const overwrites = this.canRestart(names.shouldTestRestarts) ? overwriteTests(alphabet) : [];
+    const controls = overwrites.flatMap((word) => [
+      ...singleWrites(alphabet, word),
+      withoutRestarts(alphabet, word),
+    ]);
+    const shortestFirst = [...this.testSequences].sort((a, b) => a.length - b.length);
+    const advice = TAKEN_TOKEN_ADVICE[names.variedTokens];
+    for (const word of [...controls, ...overwrites, ...shortestFirst]) {
+      const failure = await findFailure(
+        subject,
+        word.map((index) => alphabet.inputAt(index)),
+      );
+      if (failure !== undefined)
+        return explainFailure(
+          subject,
+          failure,
+          overwrites.includes(word) ? OVERWRITE_ADVICE : advice,
+        );
+    }
+    const message = `${error.message} (with the ${describeTokens(subject, names)})`;
+    return new DriverError(error.code, message, error, advice);
   }
 
   private async isProvenByAny(results: readonly RetestResult[]): Promise<boolean> {
@@ -319,53 +396,22 @@ class TokenRetester {
    * states. Restarts that kill the process are tested only with `shouldTestRestarts`.
    */
   private async retest(shouldTestRestarts: boolean): Promise<RetestResult[]> {
-    const { restarts } = this.baselineFindings.study;
-    const canRestart = restarts === 'crash' || (restarts === 'kill' && shouldTestRestarts);
-    // These come first, because only they tell a corrupted disk from an unsupported value.
-    const overwritten = canRestart ? [await this.testOverwrites()] : [];
+    const overwritten = this.canRestart(shouldTestRestarts) ? [await this.testOverwrites()] : [];
     return [await this.compareWithMachine(this.testSequences), ...overwritten];
+  }
+
+  private canRestart(mayKill: boolean): boolean {
+    const { restarts } = this.baselineFindings.study;
+    return restarts === 'crash' || (restarts === 'kill' && mayKill);
   }
 
   /** Values of unequal length are not symmetric, so each order is run. */
   private async testOverwrites(): Promise<RetestResult> {
     const { alphabet } = this.baselineFindings.study;
     const words = overwriteTests(alphabet);
-    try {
-      // The same inputs without restarts show whether a restart is to blame for a violation.
-      const controls = words.map((word) => withoutRestarts(alphabet, word));
-      return await this.compareWithMachine([...controls, ...words], false);
-    } catch (error) {
-      if (!(error instanceof DriverError)) throw error;
-      await this.subject.restartAfterFailure();
-      for (const word of words) await this.checkRecovery(word);
-      throw error;
-    }
-  }
-
-  /**
-   * Throws DriverError if the sequence fails. Its ballots and values are not the reason if the
-   * acceptor handles them without a restart, and recovers each one alone.
-   */
-  private async checkRecovery(word: InputWord): Promise<void> {
-    const { alphabet } = this.baselineFindings.study;
-    const runner = new SequenceRunner(this.subject, alphabet);
-    for (const control of [withoutRestarts(alphabet, word), ...singleWrites(alphabet, word)])
-      await runner.run(control, true);
-    try {
-      await runner.run(word, true);
-    } catch (error) {
-      if (!(error instanceof DriverError)) throw error;
-      this.hasCorruptedDisk = true;
-      const { names } = this.subject.tokens;
-      const inputs = word.map((index) => formatAcceptorInput(alphabet.inputAt(index), names));
-      throw new DriverError(
-        error.code,
-        `${error.message} (with the inputs ${inputs.join('; ')})`,
-        error,
-        'The acceptor recovers each of these writes alone, but not one that has replaced another. ' +
-          'If it overwrites a file in place, a shorter record may keep the end of the old one.',
-      );
-    }
+    // The same inputs without restarts show whether a restart is to blame for a violation.
+    const controls = words.map((word) => withoutRestarts(alphabet, word));
+    return this.compareWithMachine([...controls, ...words], false);
   }
 
   /** Compares the acceptor's answers to these sequences with the learned machine's. */

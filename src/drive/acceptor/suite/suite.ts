@@ -112,6 +112,8 @@ export async function buildAcceptorReport(
     return acceptorVerdict(twoSlotFindings) === 'unsafe'
       ? composeAcceptorReport(twoSlotFindings, { besides: findings })
       : composeAcceptorReport(findings, { longLogs });
+  if (longLogs.error !== undefined && acceptorVerdict(twoSlotFindings) !== 'unsafe')
+    throw longLogs.error;
   return isWorse(twoSlotFindings, findings)
     ? composeAcceptorReport(twoSlotFindings, { besides: findings, longLogs })
     : composeAcceptorReport(findings, { besides: twoSlotFindings, longLogs });

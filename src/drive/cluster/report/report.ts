@@ -549,7 +549,7 @@ const ESSENTIAL_EVENT_KINDS = ['promise', 'accept', 'accepted', 'decided'];
 
 function listUnchecked(results: ClusterSuiteResults, reached: ClusterCoverage): string[] {
   const { harness, replayed, coverage } = results;
-  const { testedValues = [], failure } = coverage.values ?? {};
+  const { testedValues = [], refusals = [] } = coverage.values ?? {};
   const { hello, canCrash } = harness.hosts;
   const incompleteKinds = ESSENTIAL_EVENT_KINDS.filter(
     (kind) => hello.complete?.includes(kind) !== true,
@@ -572,9 +572,7 @@ function listUnchecked(results: ClusterSuiteResults, reached: ClusterCoverage): 
           `values other than ${['letters', ...testedValues.map((value) => JSON.stringify(value))].join(', ')}`,
         ]
       : []),
-    ...(failure === undefined
-      ? []
-      : [`the value ${JSON.stringify(failure.value)}: ${failure.reason}`]),
+    ...[...refusals].map(([value, reason]) => `the value ${JSON.stringify(value)}: ${reason}`),
     ...(hello.clocks
       ? ['clocks that jump, change their rate or stand still while a node is down']
       : []),

@@ -6,22 +6,22 @@ import { driveProfileOf } from '../../adapter/profiles.js';
 import type { Disks } from '../../adapter/temp-folder.js';
 import { ClusterHarness } from '../harness.js';
 import type { NodeHosts } from '../hosts.js';
-import { failedCommandOf } from '../node-failure.js';
+import { ASSERTION, failedCommandOf, isAssertion } from '../node-failure.js';
 import type { ClusterOptions, SimulationBounds } from '../options.js';
 import { CLUSTER_DEFAULTS, reportsEachFailure, simulationBoundsFor } from '../options.js';
 import { withFindingsOf } from '../report/combine.js';
-import { NodeFailure } from '../report/node-failure.js';
+import { NodeFailure, endingIn } from '../report/node-failure.js';
 import type { ClusterReport } from '../report/report.js';
 import { quorumsFor } from '../trace-recorder.js';
 import type { TimeBudget } from './budget.js';
-import type { FindingsListener } from './search.js';
+import type { FindingsListener, FirstRun } from './search.js';
 import { changingReports, runClusterSuite } from './search.js';
 import type { WorkSplit } from './simulated-runs.js';
 import { withRegisterAdvice } from './undeclared-register.js';
 
 /** Starts hosts for so many nodes, runs `action` on them and closes them. */
 type WithNodes = <R>(nodeCount: number, action: (hosts: NodeHosts) => Promise<R>) => Promise<R>;
-type SearchOptions = Partial<ClusterOptions> & TimeBudget & WorkSplit & FindingsListener;
+type SearchOptions = Partial<ClusterOptions> & TimeBudget & WorkSplit & FindingsListener & FirstRun;
 type SizeOptions = SearchOptions & { readonly maxSeconds?: number | undefined };
 type Sizes = Pick<SimulationBounds, 'sizes' | 'evenSize'>;
 
@@ -31,7 +31,7 @@ const FIRST_SUITE_TIME_SHARE = 0.25;
 /** Some bugs need a quorum of three, such as counting one acknowledgement twice. */
 const LARGE_CLUSTER_NODES = 5;
 
-/** A node that fails with an extra node may not support that size, so its failure must end the suite. */
+/** A node's failure ends this short suite, and is reported after the main one. */
 const HALVES_ONLY_OPTIONS = {
   schedules: 0,
   runs: 0,
@@ -73,8 +73,10 @@ function listUntestedSizes(nodes: number, hello: HelloAnswer): string[] {
 
 export class ClusterSizes {
   private readonly nodes: number;
-  /** The adapter may not support these further sizes, so their errors do not fail the test. */
+  /** The main suite leaves out these further sizes, at which the nodes do not start or soon fail. */
   private readonly errorsBySize = new Map<number, DriverError>();
+  /** The errors of nodes that had started, and so had not refused their size. */
+  private readonly failures: NodeFailure[] = [];
   /** With three nodes every fast quorum contains all, so Fast Paxos needs a suite with one more. */
   private hasSecondSuite = false;
   private hasExtraNode = false;
@@ -97,7 +99,7 @@ export class ClusterSizes {
 
   async search(): Promise<ClusterReport> {
     try {
-      return this.withSizeAdvice(await this.searchSizes());
+      return this.withSizeAdvice(this.withFailures(await this.searchSizes()));
     } catch (error) {
       if (!(error instanceof NodeFailure) || error.report === undefined) throw error;
       const report = this.withSizeAdvice(this.withEarlierFindings(error.report));
@@ -125,6 +127,20 @@ export class ClusterSizes {
       : mergeExtraNodeReport(report, this.hasSecondSuite, extra, options);
   }
 
+  /** Failures at further sizes come last, because a bug is best shown at the requested size. */
+  private withFailures(mainReport: ClusterReport): ClusterReport {
+    const { options } = this;
+    if (mainReport.verdict === 'unsafe' && !reportsEachFailure(options)) return mainReport;
+    const goesOn =
+      options.keepGoing === true || options.knownFailures?.includes(ASSERTION) === true;
+    return this.failures.reduce((report, failure) => {
+      if (goesOn && isAssertion(failure) && failure.report !== undefined)
+        return withFindingsOf(failure.report, report, false);
+      if (failure.report === undefined) failure.hint += ` ${this.adviseOn(failure.schedule.nodes)}`;
+      throw failure;
+    }, mainReport);
+  }
+
   /** Equal halves take only two short runs, and find quorum bugs that no other schedule finds. */
   private splitWithExtraNode(): Promise<ClusterReport | undefined> {
     return this.trySize(this.nodes + 1, async (hosts) => {
@@ -134,23 +150,38 @@ export class ClusterSizes {
   }
 
   private async chooseSizes(): Promise<Sizes> {
-    const { nodes, options, disks, errorsBySize } = this;
+    const { nodes, options, errorsBySize } = this;
     if (!this.hasExtraNode || this.isSizeFixed || options.runs === 0) return { sizes: [nodes] };
-    await this.trySize(LARGE_CLUSTER_NODES, async (hosts) => {
-      const harness = new ClusterHarness(
-        hosts,
-        disks,
-        { ...CLUSTER_DEFAULTS, ...options },
-        { postponesConfirmation: true },
-      );
-      const cluster = await harness.createCluster({ nodes: LARGE_CLUSTER_NODES });
-      await harness.finishRun(cluster, cluster.nodes.at(-1)!);
-    });
+    await this.trySize(LARGE_CLUSTER_NODES, (hosts) => this.probeLargeCluster(hosts));
     if (errorsBySize.has(LARGE_CLUSTER_NODES)) return { sizes: [nodes] };
     return {
       sizes: [nodes, nodes, nodes, LARGE_CLUSTER_NODES],
       ...(!errorsBySize.has(nodes + 1) && { evenSize: nodes + 1 }),
     };
+  }
+
+  /** Makes one run without faults. Throws NodeFailure. */
+  private async probeLargeCluster(hosts: NodeHosts): Promise<void> {
+    const nodes = LARGE_CLUSTER_NODES;
+    const options = { ...CLUSTER_DEFAULTS, ...this.options };
+    const harness = new ClusterHarness(hosts, this.disks, options, { postponesConfirmation: true });
+    try {
+      const { error, actions } = await harness.attempt(async () => {
+        const cluster = await harness.createCluster({ nodes });
+        return harness.finishRun(cluster, cluster.nodes.at(-1)!);
+      });
+      if (error === undefined) return;
+      // The suite shrinks the failure and throws it, unless it finds a violation behind it.
+      const report = await this.runSuite(hosts, {
+        ...HALVES_ONLY_OPTIONS,
+        nodes,
+        firstRun: actions,
+      });
+      throw endingIn(error, harness.latestSchedule, report);
+    } catch (error) {
+      if (!(error instanceof DriverError) || error instanceof NodeFailure) throw error;
+      throw new NodeFailure(error, harness.latestSchedule);
+    }
   }
 
   private runMainSuite(sizes: Sizes): Promise<ClusterReport> {
@@ -182,8 +213,8 @@ export class ClusterSizes {
     const isSupported = !this.errorsBySize.has(nodes);
     const report = await this.trySize(nodes, (hosts) => this.runSuite(hosts, { nodes }));
     const error = this.errorsBySize.get(nodes);
-    if (!isSupported || !(error instanceof NodeFailure) || error.report === undefined)
-      return report;
+    if (!isSupported || !(error instanceof NodeFailure)) return report;
+    if (error.report === undefined) throw error;
     const combined = withFindingsOf(error.report, first, true);
     throw new NodeFailure(error, error.schedule, error.shrinking, combined);
   }
@@ -229,22 +260,32 @@ export class ClusterSizes {
         throw error;
       if (error.isHostLimit === true) throw error;
       this.errorsBySize.set(size, error);
+      const hadStarted = error instanceof NodeFailure && error.schedule.actions.length > 0;
+      if (hadStarted && !this.isSizeFixed) this.failures.push(error);
       return undefined;
     }
   }
 
   /** A design may be meant for only odd sizes, and its user has not asked for this one. */
   private withSizeAdvice(report: ClusterReport): ClusterReport {
-    const failsAtOddSize = (rule: string): boolean =>
-      report.findings.some((finding) => finding.rule === rule && finding.nodes % 2 === 1);
+    const isUsual = (nodes: number): boolean => nodes % 2 === 1 && !this.errorsBySize.has(nodes);
+    const failsAtUsualSize = (rule: string): boolean =>
+      report.findings.some((finding) => finding.rule === rule && isUsual(finding.nodes));
     const other = report.findings.find(
-      ({ nodes, rule }) => nodes !== this.nodes && !failsAtOddSize(rule),
+      ({ nodes, rule }) => nodes !== this.nodes && !failsAtUsualSize(rule),
     );
     if (other === undefined) return report;
-    const advice =
-      `If your design does not support ${other.nodes} nodes, test only a size that it does: ` +
-      `use --nodes ${this.nodes}${this.options.run === undefined ? '' : ' without --run'}.`;
-    return { ...report, next: [advice, ...report.next] };
+    return { ...report, next: [this.adviseOn(other.nodes), ...report.next] };
+  }
+
+  private adviseOn(size: number): string {
+    return (
+      (this.errorsBySize.has(size)
+        ? `This failure was seen only with more than ${this.nodes} nodes. `
+        : '') +
+      `If your design does not support ${size} nodes, test only a size that it does: ` +
+      `use --nodes ${this.nodes}${this.options.run === undefined ? '' : ' without --run'}.`
+    );
   }
 
   private withUnchecked(report: ClusterReport, size: number, test = ''): ClusterReport {

@@ -42,22 +42,15 @@ test('correct nodes adopt any JSON value', async () => {
   });
 });
 
-test(
-  'nodes that throw on an edge-case value keep their verdict, and ' +
-    'the report lists the value as not checked',
-  async () => {
-    const throwingNodes = withDistortedMessages((message) => {
-      if ((message as { value?: unknown }).value === '') throw new Error('an empty value');
-      return message;
-    });
-    expect(await driveNodes(throwingNodes)).toMatchObject({
-      verdict: 'conforms',
-      notChecked: expect.arrayContaining([
-        expect.stringMatching(/^the value "": .*an empty value/),
-      ]),
-    });
-  },
-);
+test("nodes fail if they take an edge-case value, and then throw on each other's messages", async () => {
+  const throwingNodes = withDistortedMessages((message) => {
+    if ((message as { value?: unknown }).value === '') throw new Error('an empty value');
+    return message;
+  });
+  await expect(driveNodes(throwingNodes)).rejects.toMatchObject({
+    report: { findings: [{ rule: 'assertion' }] },
+  });
+});
 
 test.each([
   ['right', 'conforms'],

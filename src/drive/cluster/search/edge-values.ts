@@ -4,8 +4,11 @@
  * other schedules use letters as values.
  */
 import { canonicalJson } from '../../../trace/wire/values.js';
+import { DriverError } from '../../adapter/error.js';
 import type { ClusterHarness, ClusterRun } from '../harness.js';
+import { isAssertion } from '../node-failure.js';
 import { clientValueAt } from '../options.js';
+import { NodeFailure } from '../report/node-failure.js';
 import { ALL_WAVES } from '../simulation/policies/waves.js';
 import { FIRST_PAIR, SECOND_PAIR, runHandover, supportsHandovers } from './handovers.js';
 
@@ -27,16 +30,50 @@ export function edgeValuesFor(harness: ClusterHarness): readonly unknown[] {
 
 /**
  * Yields two runs in which a second leader must adopt the value. In the second run, the vote is
- * recovered from disk.
+ * recovered from disk. A node can refuse the value only by failing on the client's request.
  */
 export async function* valueAdoptionRuns(
   harness: ClusterHarness,
   value: unknown,
+  onRefusal: (reason: string) => void,
 ): AsyncGenerator<ClusterRun> {
   const mayRestart = harness.hosts.canCrash && harness.options.crashes > 0;
-  for (const endsWithRestart of mayRestart ? [false, true] : [false])
-    yield runHandover(harness, [
-      { electors: FIRST_PAIR, value, waves: ALL_WAVES, endsWithRestart },
-      { electors: SECOND_PAIR, value: clientValueAt(1), waves: ALL_WAVES, endsWithRestart: false },
-    ]);
+  try {
+    for (const endsWithRestart of mayRestart ? [false, true] : [false])
+      yield await runHandover(harness, [
+        { electors: FIRST_PAIR, value, waves: ALL_WAVES, endsWithRestart },
+        {
+          electors: SECOND_PAIR,
+          value: clientValueAt(1),
+          waves: ALL_WAVES,
+          endsWithRestart: false,
+        },
+      ]);
+  } catch (error) {
+    if (!(error instanceof DriverError) || !isAssertion(error)) throw error;
+    const action = harness.latestSchedule.actions.at(-1);
+    if (action?.do !== 'propose' || action.value !== value) throw error;
+    await harness.hosts.recover(action.node);
+    onRefusal(error.message.split('\n')[0]!);
+  }
+}
+
+/** Says how to refuse an edge-case value, if the failure needs one. */
+export function withValueAdvice(failure: NodeFailure, harness: ClusterHarness): NodeFailure {
+  const { schedule, shrinking, report } = failure;
+  const value = edgeValuesFor(harness).find((edgeValue) =>
+    schedule.actions.some((action) => action.do === 'propose' && action.value === edgeValue),
+  );
+  if (value === undefined) return failure;
+  const advice =
+    `If your design does not support the value ${JSON.stringify(value)}, refuse it in propose, ` +
+    'or declare "values": {"kind": "word"}.';
+  const advised = new NodeFailure(
+    failure,
+    schedule,
+    shrinking,
+    report && { ...report, next: [...report.next, advice] },
+  );
+  advised.hint += ` ${advice}`;
+  return advised;
 }

@@ -68,10 +68,10 @@ export interface SearchCoverage {
   readonly wasCutShort?: boolean;
 }
 
-/** The edge-case values that were tested, and the one on which a node failed, if any. */
+/** The edge-case values that were tested, and those that a node refused, with its reason. */
 export interface EdgeValueCoverage {
   readonly testedValues: readonly unknown[];
-  readonly failure?: { readonly value: unknown; readonly reason: string };
+  readonly refusals: ReadonlyMap<unknown, string>;
 }
 
 export function classifyFailure({

@@ -8,6 +8,7 @@
  * ../shrink shrinks them and report.ts builds the report. drive.ts starts the nodes.
  */
 import { increment } from '../../../base/counts.js';
+import type { NodeAction } from '../../../report/schedule/schedule.js';
 import type { Disks } from '../../adapter/temp-folder.js';
 import { DriverError } from '../../adapter/error.js';
 import type { DrivenCluster } from '../cluster.js';
@@ -26,7 +27,7 @@ import { Leads } from './leads.js';
 import { reusedBallotRuns } from './reused-ballot.js';
 import { KnownViolations } from './known-violations.js';
 import { splitClusterRuns } from './split-cluster.js';
-import { edgeValuesFor, valueAdoptionRuns } from './edge-values.js';
+import { edgeValuesFor, valueAdoptionRuns, withValueAdvice } from './edge-values.js';
 import { numberRun, parseRunNumber } from '../simulation/run-id.js';
 import { simulateRun } from '../simulation/simulator.js';
 import type { WorkSplit } from './simulated-runs.js';
@@ -58,6 +59,11 @@ export interface FindingsListener {
   readonly onFindings?: ((report: ClusterReport, refresh: () => ClusterReport) => void) | undefined;
 }
 
+export interface FirstRun {
+  /** The actions of a run that has failed outside the suite, which is to shrink and report it. */
+  readonly firstRun?: readonly NodeAction[];
+}
+
 /** Returns a listener that passes each report on after this change. */
 export const changingReports = (
   { onFindings }: FindingsListener,
@@ -69,7 +75,7 @@ export const changingReports = (
 export async function runClusterSuite(
   hosts: NodeHosts,
   disks: Disks,
-  options: Partial<ClusterOptions & TimeBudget> & WorkSplit & FindingsListener = {},
+  options: Partial<ClusterOptions & TimeBudget> & WorkSplit & FindingsListener & FirstRun = {},
   progress: (text: string) => void = () => undefined,
   bounds = simulationBoundsFor(options),
 ): Promise<ClusterReport> {
@@ -80,7 +86,9 @@ export async function runClusterSuite(
     { postponesConfirmation: true, followsSavedRun: !parseRunNumber(options.run).has('keptSyncs') },
   );
   const budget = { ...startBudget(harness.options, Infinity), ...options };
-  return new ClusterSuite(harness, bounds, options, budget, progress, options.onFindings).run();
+  return new ClusterSuite(harness, bounds, options, budget, progress, options.onFindings).run(
+    options.firstRun,
+  );
 }
 
 /** So many first schedules are repeated with a minority down. */
@@ -118,10 +126,11 @@ class ClusterSuite {
     this.triage = new FailureTriage(harness, progress, bounds, () => this.reportFindings());
   }
 
-  async run(): Promise<ClusterReport> {
+  async run(firstRun?: readonly NodeAction[]): Promise<ClusterReport> {
     const { harness, triage } = this;
     let values: EdgeValueCoverage;
     try {
+      if (firstRun !== undefined) await triage.examine(await harness.run(firstRun, 'none'));
       await this.search();
       values = await this.runEdgeValues();
       if (this.split.run === undefined && this.simulatedRuns.requiredCount > 0)
@@ -131,17 +140,18 @@ class ClusterSuite {
     } catch (error) {
       if (!(error instanceof DriverError)) throw error;
       const report = this.composeReport({ endedBy: error }, triage.failuresSoFar);
-      throw endingIn(error, harness.latestSchedule, report);
+      throw withValueAdvice(endingIn(error, harness.latestSchedule, report), harness);
     }
     const failure = triage.finalFailure;
     if (failure?.failureKind !== 'error') return this.composeReport({ values });
     const { error, cluster, actions } = failure.run;
-    throw endingIn(
+    const ending = endingIn(
       error!,
       { ...harness.scheduleOf(cluster), actions },
       this.composeReport({ endedBy: error }, triage.failuresSoFar),
       failure.hasRecurred === true ? failure.shrinking : undefined,
     );
+    throw withValueAdvice(ending, harness);
   }
 
   private async search(): Promise<void> {
@@ -227,27 +237,21 @@ class ClusterSuite {
     return runCount;
   }
 
-  /**
-   * Tests edge-case values such as the empty string. These tests run last, because a node may fail
-   * on such a value and no test can run after that failure.
-   */
+  /** Tests edge-case values such as the empty string. */
   private async runEdgeValues(): Promise<EdgeValueCoverage> {
+    const { harness, triage } = this;
     const testedValues: unknown[] = [];
-    for (const value of edgeValuesFor(this.harness)) {
-      if (this.isOver || this.harness.options.isLate() || this.split.run !== undefined) break;
-      try {
-        for await (const run of valueAdoptionRuns(this.harness, value)) {
-          await this.triage.examine(run);
-          if (this.triage.isOver) break;
-        }
-        await this.triage.reportLateViolation();
-      } catch (error) {
-        if (!(error instanceof DriverError)) throw error;
-        return { testedValues, failure: { value, reason: error.message.split('\n')[0]! } };
-      }
-      testedValues.push(value);
+    const refusals = new Map<unknown, string>();
+    for (const value of edgeValuesFor(harness)) {
+      if (this.isOver || harness.options.isLate() || this.split.run !== undefined) break;
+      await this.examineAll(
+        valueAdoptionRuns(harness, value, (reason) => refusals.set(value, reason)),
+      );
+      await triage.reportLateViolation();
+      await triage.reportIncidentalErrors();
+      if (!refusals.has(value)) testedValues.push(value);
     }
-    return { testedValues };
+    return { testedValues, refusals };
   }
 
   private async runRounds(): Promise<void> {

@@ -172,6 +172,11 @@ export class FailureTriage {
     if (!reportsEachFailure(this.harness.options) && this.worstByGroup.size > 1)
       this.worstByGroup.delete('deviation');
     await this.prepareAll(() => true);
+    await this.reportIncidentalErrors();
+  }
+
+  /** Reports the failures of nodes that another failure has hidden. */
+  async reportIncidentalErrors(): Promise<void> {
     for (const failure of [...this.incidentalErrors.values()])
       if (!this.failsSeverely(failure.run)) await this.keepIfWorst(failure);
     await this.prepareAll(() => true);

@@ -7,6 +7,8 @@ import { memoizeByKey } from '../../../base/memoize.js';
 import { increment } from '../../../base/counts.js';
 import { Sampler } from '../../../vectors/cases/leader/sampler.js';
 import { DriverError } from '../../adapter/error.js';
+import { counterOf } from '../../adapter/module/token-text.js';
+import type { Scenario } from '../scenario/scenario.js';
 import { inputsOf } from '../scenario/scenario.js';
 import type { ValueTable } from '../scenario/values.js';
 import type { RoleViolation } from '../explore.js';
@@ -250,8 +252,9 @@ export class LeaderSuite {
       const space = this.spaceFor(testCase);
       const isSearchable = this.isSearchable(testCase, space.config);
       const sequencesBefore = this.run.sequenceCount;
-      await this.toleratingHighBallots(reachOf(steps), async () => {
+      await this.toleratingHighBallots(reachOf(steps), async (visit) => {
         const { isComplete } = await this.play(testCase, space, undefined, (state) => {
+          visit(state);
           result.states++;
           if (isSearchable) keepIfEarliest(this.startsIn(acceptors), { space, state });
         });
@@ -346,15 +349,27 @@ export class LeaderSuite {
 
   /**
    * A correct leader that counts up to its next ballot may time out, and a ballot type may overflow.
-   * The cases with such ballots and higher ones are then reported as not checked.
+   * The cases with such ballots and higher ones are then reported as not checked. A leader that has
+   * already sent such a ballot has not overflowed.
    */
-  private async toleratingHighBallots(reach: number, play: () => Promise<void>): Promise<void> {
+  private async toleratingHighBallots(
+    reach: number,
+    play: (visit: (state: LeaderState) => void) => Promise<void>,
+  ): Promise<void> {
+    let scenario: Scenario = [];
     try {
-      await play();
+      await play((state) => ({ scenario } = state));
     } catch (error) {
       if (!(error instanceof DriverError)) throw error;
       const isTimeout = error.code === 'ADAPTER_TIMEOUT';
       if (reach < (isTimeout ? MIN_SLOW_BALLOT : MIN_OVERFLOWING_BALLOT)) throw error;
+      const bits = Math.round(Math.log2(reach));
+      if (!isTimeout && hasSentBallotFrom(2 ** bits, scenario)) {
+        error.hint =
+          `The leader had already sent a ballot of 2^${bits} or more. Fix the error, or declare ` +
+          'the highest supported ballot in "ballots": {"kind": ..., "max": N}.';
+        throw error;
+      }
       await this.run.subject.restartAfterFailure();
       this.lowestFailedReach = reach;
       const reason = isTimeout
@@ -390,6 +405,11 @@ export class LeaderSuite {
     this.run.findings.newViolations.length = 0;
   }
 }
+
+const hasSentBallotFrom = (lowest: number, scenario: Scenario): boolean =>
+  scenario
+    .flatMap((step) => (step.kind === 'input' ? step.outcome.out : []))
+    .some((message) => message.kind === 'prepare' && counterOf(message.ballot) >= lowest);
 
 function keepIfEarliest(starts: Map<string, Start>, start: Start): void {
   const position = positionOf(start.state);

@@ -1,0 +1,105 @@
+import assert from 'node:assert';
+import { expect, test } from 'vitest';
+import { LocalConnection } from '../../adapter/module/module.js';
+import { createNameOnlyDisks } from '../../adapter/temp-folder.js';
+import type { AcceptorModule } from '../../drive.js';
+import { SUITE_DEFAULTS, driveModule } from '../../drive.js';
+import { openAcceptorSubject } from '../acceptor.js';
+import { runLongLogs } from './long-logs.js';
+
+interface Vote {
+  readonly slot?: number;
+  readonly ballot: number;
+  readonly value: string;
+}
+
+interface Habits {
+  /** The acceptor throws instead of casting any other vote. */
+  readonly takes?: (vote: Vote) => boolean;
+  /** A restart loses any other vote. */
+  readonly loads?: (vote: Vote) => boolean;
+  /** If true, a restart asserts that it has lost no vote. */
+  readonly asserts?: boolean;
+  readonly trim?: () => undefined;
+}
+
+function acceptorThat({ takes, loads = () => true, asserts, trim }: Habits): AcceptorModule {
+  let disk = { dir: '', promised: 0, votes: [] as Vote[] };
+  return {
+    capabilities: { crash: true, trim: trim !== undefined },
+    disks: 'names',
+    createAcceptor: ({ dir }) => {
+      if (disk.dir !== dir) disk = { dir, promised: 0, votes: [] };
+      if (asserts === true) assert(disk.votes.every(loads), 'a vote is lost');
+      disk.votes = disk.votes.filter(loads);
+      return {
+        ...(trim && { trim }),
+        deliver: ({ kind, ...fields }) => {
+          const vote = fields as Vote;
+          if (kind === 'accept') assert(takes?.(vote) ?? true, 'not supported');
+          if (vote.ballot < disk.promised) return undefined;
+          disk.promised = vote.ballot;
+          if (kind === 'prepare')
+            return { kind: 'promise', ballot: vote.ballot, votes: disk.votes };
+          disk.votes = [...disk.votes.filter(({ slot }) => slot !== vote.slot), vote];
+          return { kind: 'accepted', ...vote };
+        },
+      };
+    },
+  };
+}
+
+const drive = (habits: Habits) =>
+  driveModule(acceptorThat(habits), 'acceptor', { ballots: 2, length: 2, extraStates: 0 });
+
+async function testLongLogs(habits: Habits) {
+  const connection = new LocalConnection({ ...acceptorThat(habits), profiles: ['multi'] }, 'log');
+  const subject = await openAcceptorSubject(connection, createNameOnlyDisks(), SUITE_DEFAULTS);
+  return runLongLogs(subject, SUITE_DEFAULTS);
+}
+
+test.each<[string, (vote: Vote) => boolean]>([
+  ['value', ({ value }) => value !== ''],
+  ['ballot', ({ ballot }) => ballot < 2 ** 32],
+])('an unusual %s may be refused, but asserting its recovery gives no pass', async (_, isUsual) => {
+  expect((await drive({ loads: isUsual })).verdict).toBe('unsafe');
+  await expect(drive({ loads: isUsual, asserts: true })).rejects.toThrow(
+    /inputs prepare[^;]*; accept[^;]*; [^;]*restart\)/,
+  );
+  expect(await drive({ takes: isUsual, loads: isUsual, asserts: true })).toMatchObject({
+    verdict: 'conforms',
+    notChecked: expect.arrayContaining([expect.stringContaining('not supported')]),
+  });
+});
+
+test('refusing one value does not skip the others of its set', async () => {
+  const habits: Habits = {
+    takes: ({ value }) => value !== '',
+    loads: ({ value }) => value !== '0',
+  };
+  expect((await drive(habits)).verdict).toBe('unsafe');
+});
+
+test('a long log may refuse a further slot or a long value', async () => {
+  const { error, notChecked } = await testLongLogs({
+    takes: ({ slot, value }) => slot! < 9 && value.length < 20,
+  });
+  expect(error).toBeUndefined();
+  expect(notChecked.slice(-2).join('\n')).toMatch(/of 6 slots: .*\n.* of 40 slots: /);
+});
+
+test.each<[string, Habits]>([
+  ['restart', { loads: ({ slot }) => slot !== 3, asserts: true }],
+  ['trim', { trim: () => assert.fail('cannot trim') }],
+])('an error in the %s of a long log is a shrunk failure', async (input, habits) => {
+  const { error } = await testLongLogs(habits);
+  expect(error?.message).toMatch(new RegExp(`with the inputs ([^;]*; ){0,3}[^;]*${input}[^;]*$`));
+});
+
+test('such an error fails the whole suite', { tags: 'long' }, async () => {
+  const module = acceptorThat({ loads: ({ slot }) => slot !== 3, asserts: true });
+  const options = { ballots: 2, length: 2, extraStates: 0 };
+  await expect(driveModule({ ...module, profiles: ['multi'] }, 'log', options)).rejects.toThrow(
+    'a vote is lost',
+  );
+});

@@ -1,0 +1,55 @@
+import assert from 'node:assert';
+import { expect, test } from 'vitest';
+import type { NodeModule } from '../../adapter/module/node.js';
+import { driveRoleModule } from '../drive.js';
+
+/** A leader that asserts a limit on its ballots, either before it sends one or only afterwards. */
+const leaderChecking = (moment: 'before' | 'after'): NodeModule => ({
+  createLeader: ({ node, nodes, leaders = [] }) => {
+    let [ballot, seen] = [0, 0];
+    let wanted: unknown;
+    const promises = new Map<string, readonly { ballot: unknown; value?: unknown }[]>();
+    const hasQuorum = (): boolean => 2 * promises.size > nodes.length;
+    const open = () => {
+      if (wanted === undefined) return undefined;
+      const round = Math.ceil(Math.max(seen, ballot) / leaders.length);
+      ballot = round * leaders.length + leaders.indexOf(node) + 1;
+      assert(moment === 'after' || ballot < 2 ** 31, 'overflow');
+      promises.clear();
+      return { kind: 'prepare', ballot } as const;
+    };
+    return {
+      propose: (value) => {
+        wanted ??= value;
+        return ballot === 0 ? open() : undefined;
+      },
+      fire: open,
+      deliver: (message, from) => {
+        assert(ballot < 2 ** 31, 'overflow');
+        if (message.kind === 'nack') seen = Math.max(seen, Number(message.promised ?? 0));
+        if (message.kind !== 'promise' || message.ballot !== ballot || hasQuorum())
+          return undefined;
+        promises.set(from, message.votes ?? []);
+        if (!hasQuorum()) return undefined;
+        const [vote] = [...promises.values()]
+          .flat()
+          .sort((a, b) => Number(b.ballot) - Number(a.ballot));
+        return { kind: 'accept', ballot, value: vote === undefined ? wanted : vote.value };
+      },
+    };
+  },
+});
+
+const drive = (moment: 'before' | 'after') =>
+  driveRoleModule('leader', leaderChecking(moment), 'leader', { length: 1 });
+
+test('a leader may overflow before it sends a high ballot', { tags: 'long' }, async () => {
+  expect(await drive('before')).toMatchObject({
+    verdict: 'conforms',
+    notChecked: expect.arrayContaining([expect.stringMatching(/^competing ballots.*overflow/)]),
+  });
+});
+
+test('an error after it has sent one is a failure', async () => {
+  await expect(drive('after')).rejects.toMatchObject({ hint: expect.stringContaining('2^31') });
+});
