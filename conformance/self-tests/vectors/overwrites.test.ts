@@ -76,12 +76,12 @@ describe('drive', () => {
   );
 
   test(
-    'lists a value as untested if the acceptor cannot recover it alone',
+    'fails an acceptor that votes for a value and cannot recover it',
     { tags: 'long' },
     async () => {
       const module = acceptor();
       const unreadable = new Set<string>();
-      const report = await drive({
+      const report = drive({
         ...module,
         async createAcceptor(init) {
           if (unreadable.has(init.dir)) throw new RangeError('too long');
@@ -95,8 +95,7 @@ describe('drive', () => {
           };
         },
       });
-      expect(report.verdict).toBe('conforms');
-      expect(report.notChecked.join()).toMatch(/values banana, fig: .*too long/);
+      await expect(report).rejects.toThrow(/too long.*accept\(1, banana\); crash and restart/s);
     },
   );
 

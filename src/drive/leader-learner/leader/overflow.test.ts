@@ -1,6 +1,6 @@
 import assert from 'node:assert';
 import { expect, test } from 'vitest';
-import type { NodeModule } from '../../adapter/module/node.js';
+import type { NodeModule } from '../../adapter/module/module.js';
 import { driveRoleModule } from '../drive.js';
 
 /** A leader that asserts a limit on its ballots, either before it sends one or only afterwards. */
