@@ -51,6 +51,7 @@ export function explainFailure(
   hint: string,
 ): DriverError {
   const texts = inputs.map((input) => formatAcceptorInput(input, tokens.names));
-  const message = `${error.message} (with the inputs ${texts.join('; ')})`;
+  const [reason = '', ...stack] = error.message.split('\n');
+  const message = [`${reason} (with the inputs ${texts.join('; ')})`, ...stack].join('\n');
   return new DriverError(error.code, message, error, hint);
 }
