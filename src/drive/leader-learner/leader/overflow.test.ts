@@ -5,7 +5,9 @@ import { driveRoleModule } from '../drive.js';
 
 /** A leader that asserts a limit on its ballots, either before it sends one or only afterwards. */
 const leaderChecking = (moment: 'before' | 'after'): NodeModule => ({
-  createLeader: ({ node, nodes, leaders = [] }) => {
+  createLeader: (init) => {
+    const { node, nodes } = init;
+    const leaders: readonly string[] = init.leaders ?? [];
     let [ballot, seen] = [0, 0];
     let wanted: unknown;
     const promises = new Map<string, readonly { ballot: unknown; value?: unknown }[]>();
