@@ -21,12 +21,16 @@ test('an old host is told what each later version tests', () => {
   expect(listUntestedByHost({ ...FIRST_JAVA_HOST, hostVersion: 3 })).toEqual([
     expect.stringMatching(/stalls.*clock.*version 4/),
     expect.stringMatching(/unsynced writes.*version 5/),
+    expect.stringMatching(/background tasks.*version 7/),
   ]);
 });
 
 test.each([
-  ['a host that only lacks clock drift', { hostVersion: 5 }],
-  ['the shipped host', { hostVersion: 6 }],
+  [
+    'a Go host that only lacks clock drift',
+    { hostVersion: 5, implementation: { name: 'node', language: 'Go' } },
+  ],
+  ['the shipped host', { hostVersion: 7 }],
   ['a newer host', { hostVersion: 99 }],
   ['an adapter without a host', { caps: { crash: true } }],
 ])('%s gets no advice', (_, fields) => {

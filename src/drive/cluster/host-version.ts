@@ -2,18 +2,20 @@
 import type { HelloAnswer } from '../../trace/wire/wire.js';
 
 const FIRST_HOST_WITH = { syncs: 3, unsynced: 5 };
-const SHIPPED_VERSION = 6;
+const SHIPPED_VERSION = 7;
 
 /**
  * What each version of the hosts made testable, in every language unless it names one. Version 6
  * only added a declaration, which `findClockProblem` refuses from older hosts.
  */
-const ADDITIONS: readonly { version: number; language?: string; tests: string }[] = [
-  { version: 2, language: 'Java', tests: 'assert statements, unless java runs with -ea' },
-  { version: FIRST_HOST_WITH.syncs, tests: 'crashes between the syncs of one step' },
-  { version: 4, tests: "stalls that a jump of one node's clock ends" },
-  { version: FIRST_HOST_WITH.unsynced, tests: 'crashes that keep unsynced writes' },
-];
+const ADDITIONS: readonly { version: number; language?: string; except?: string; tests: string }[] =
+  [
+    { version: 2, language: 'Java', tests: 'assert statements, unless java runs with -ea' },
+    { version: FIRST_HOST_WITH.syncs, tests: 'crashes between the syncs of one step' },
+    { version: 4, tests: "stalls that a jump of one node's clock ends" },
+    { version: FIRST_HOST_WITH.unsynced, tests: 'crashes that keep unsynced writes' },
+    { version: 7, except: 'Go', tests: 'some assertions in background tasks' },
+  ];
 
 /** The first hosts sent no version, but named these capabilities. Modules also name `restart`. */
 function hostVersionOf({ hostVersion, caps = {} }: HelloAnswer): number | undefined {
@@ -32,7 +34,8 @@ export function listUntestedByHost(hello: HelloAnswer): string[] {
   const version = hostVersionOf(hello) ?? Infinity;
   const own = hello.implementation.language;
   return ADDITIONS.filter(
-    (addition) => addition.version > version && (addition.language ?? own) === own,
+    ({ version: since, language = own, except = '' }) =>
+      since > version && language === own && except !== own,
   ).map((addition) => `${addition.tests} (needs version ${addition.version} of the host)`);
 }
 
@@ -44,7 +47,7 @@ export const inTermsOfHost = (hello: HelloAnswer, advice: string): string =>
 
 export function adviseHostUpdate(hello: HelloAnswer): string[] {
   const version = hostVersionOf(hello) ?? Infinity;
-  return version < ADDITIONS.at(-1)!.version
+  return listUntestedByHost(hello).length > 0
     ? [
         `${hello.hostVersion === undefined ? 'If the nodes run in a copied host, it' : 'The host'} is version ${version}, and this paxcheck ships version ${SHIPPED_VERSION}. ` +
           'Run "paxcheck init --template cluster", which says how to replace it.',
