@@ -3,6 +3,8 @@ import { expect, it } from 'vitest';
 import { EXCEPTIONS } from '../../model/rules/exceptions.js';
 import { CHECKED_RULE_IDS } from '../../model/rules/rules.js';
 import { exceptionsIn } from './precheck/precheck.js';
+import { buildHeader, buildTrace } from '../testing/traces.js';
+import { checkTrace } from './pipeline.js';
 import { outcomesOf } from './testing/outcomes.js';
 
 const ELECTION = ['n1 prepare 2', 'n1 promise 2', 'n2 promise 2'];
@@ -41,6 +43,18 @@ it.each([
 ])('names an exception that only inferred events need: %s', async (run, expected) => {
   expect(await exceptionsOf(run.split('; '), { complete: [] })).toEqual([expected]);
 });
+
+it.each([
+  ['z', ['remembered-proposal']],
+  ['y', []],
+])(
+  'names the exceptions that final votes for x, y and %s need to hold at once',
+  (value, expected) => {
+    const states = `n1 state votes=[{ballot:10,value:x}]; n2 state votes=[{ballot:20,value:y}]; n3 state votes=[{ballot:30,value:${value}}]`;
+    const result = checkTrace(buildTrace(buildHeader({ complete: [] }), states));
+    expect([result.verdict, ...exceptionsIn(result)]).toEqual(['conforms', ...expected]);
+  },
+);
 
 it('does not count an exception as a rule', async () => {
   const run = [...ELECTION, 'n1 accept 2 x', 'n1 crash', 'n1 restart', ...CHOICE];

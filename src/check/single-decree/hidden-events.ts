@@ -100,7 +100,10 @@ export function withHiddenEvents(
   const explanation = { steps: stepLimit - budget.left, hidden: hiddenKinds };
   if (outcome.kind === 'explained')
     return {
-      ...withNeededExceptions(analysis, compiledTrace, outcome.exceptions),
+      ...withNeededExceptions(
+        analysis,
+        explainFinalStates(compiledTrace) ?? { compiledTrace, usedExceptions: outcome.exceptions },
+      ),
       gaps: [...analysis.gaps, ...outcome.gaps],
       explanation: { outcome: 'found', ...explanation },
     };
@@ -149,11 +152,31 @@ export function withHiddenEvents(
 /** The budget of a search for a run without an exception, which cannot change the verdict. */
 const MAX_TEXTBOOK_STEPS = 50_000;
 
+interface InferredRun {
+  readonly compiledTrace: CompiledTrace;
+  readonly usedExceptions: readonly AssumedException[];
+}
+
+/**
+ * States that end a trace are usually a snapshot of the cluster. A run in which a node votes after
+ * its state can avoid an exception that the snapshot needs, and repeating the states rules that out.
+ */
+function explainFinalStates({ trace }: CompiledTrace): InferredRun | undefined {
+  const lastStep = trace.events.map(({ event }) => event.kind === 'state').lastIndexOf(false);
+  const states = trace.events.slice(lastStep + 1);
+  if (states.length < 2) return undefined;
+  const compiledTrace = compileTrace({ ...trace, events: [...trace.events, ...states] });
+  const budget = { left: MAX_TEXTBOOK_STEPS };
+  const outcome = findExplanation(compiledTrace, compiledTrace.trace.events, budget);
+  return outcome.kind === 'explained'
+    ? { compiledTrace, usedExceptions: outcome.exceptions }
+    : undefined;
+}
+
 /** Names the exceptions that the inferred events use, unless a run without them is found. */
 function withNeededExceptions(
   analysis: Analysis,
-  compiledTrace: CompiledTrace,
-  usedExceptions: readonly AssumedException[],
+  { compiledTrace, usedExceptions }: InferredRun,
 ): Analysis {
   if (usedExceptions.length === 0) return analysis;
   let needed = usedExceptions;
