@@ -9,7 +9,7 @@ import { distinguishingNames } from './file-names.js';
 import type { JoinTable } from './joins.js';
 import type { LineRule, LogMap } from './map-file.js';
 import { OPERATORS, parseInteger } from './syntax/operators.js';
-import type { MatchedRecord } from './matcher.js';
+import type { MatchedRecord, RuleMatch } from './matcher.js';
 import { groupsOf } from './matcher.js';
 import type { MemberList } from './members.js';
 import type { LogRecord } from './records.js';
@@ -227,7 +227,8 @@ export class MapInterpreter {
     isCollectingJoins: boolean,
   ): RecordResult {
     let result = EMPTY_RESULT;
-    for (const { ruleIndex, matchCaptures, lists } of matches) {
+    for (const match of matches) {
+      const { ruleIndex, matchCaptures } = match;
       const rule = this.map.lines[ruleIndex]!;
       const retainedCaptures = this.retainedCapturesFor(sharedCaptures, matchCaptures);
       const captures = [retainedCaptures, ...sharedCaptures];
@@ -246,7 +247,7 @@ export class MapInterpreter {
       if (!isApplicable(rule, [matchCaptures, ...captures])) continue;
       Object.assign(retainedCaptures, matchCaptures);
       if (!isCollectingJoins) {
-        const ruleResult = this.applyRule(rule, record, captures, lists);
+        const ruleResult = this.applyRule(rule, record, captures, match);
         result = result === EMPTY_RESULT ? ruleResult : mergeResults(result, ruleResult);
       }
       updateCaptures(retainedCaptures, rule, captures);
@@ -285,7 +286,7 @@ export class MapInterpreter {
     rule: LineRule,
     record: LogRecord,
     captures: CaptureLayers,
-    lists: ListCaptures,
+    { lists, unreadableList }: RuleMatch,
   ): RecordResult {
     if (rule.refuse !== undefined)
       throw traceError(
@@ -301,6 +302,14 @@ export class MapInterpreter {
     if (rule.unreadable !== undefined)
       return { ...this.unreadableResult(record, captures, rule.unreadable), rules };
     if (rule.events === undefined && rule.members === undefined) return { ...EMPTY_RESULT, rules };
+    const at = rule.events?.[0]?.at;
+    const node = typeof at === 'string' ? at : '{at}';
+    if (unreadableList !== undefined) {
+      const reason =
+        `An item of {${unreadableList}} does not match its pattern in the map's "lists". ` +
+        'Widen the pattern, or remove such items with "strip".';
+      return { ...this.unreadableResult(record, captures, reason, node), rules };
+    }
     try {
       const trace = rule.events && fillTemplate(this.map.source.trace ?? '', captures);
       const events =
@@ -313,13 +322,7 @@ export class MapInterpreter {
       const reason = this.joinedNames.includes(error.captureName)
         ? `The line matches the map, but the lines with its id give no {${error.captureName}}, or different ones.`
         : `The line matches the map, but {${error.captureName}} was not captured in it or before it.`;
-      const at = rule.events?.[0]?.at;
-      const result = this.unreadableResult(
-        record,
-        captures,
-        reason,
-        typeof at === 'string' ? at : '{at}',
-      );
+      const result = this.unreadableResult(record, captures, reason, node);
       return { ...result, rules, missingCaptureName: error.captureName };
     }
   }

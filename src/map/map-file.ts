@@ -41,6 +41,8 @@ export interface LineRule extends Pick<
    * For each list that the rule extracts from a log line, the pattern that matches one list item.
    */
   readonly lists?: Readonly<Record<string, RegExp>>;
+  /** For each list whose items have several fields, the pattern of an item's beginning. */
+  readonly itemStarts?: Readonly<Record<string, RegExp>>;
   /** For each capture, the pattern of the text to remove from it. */
   readonly strip?: Readonly<Record<string, RegExp>>;
   /** The name of the built-in map that defines the rule, if this map only includes it. */
@@ -348,7 +350,10 @@ class MapCompiler {
       pattern,
       match,
       line: this.lineOf(path),
-      ...(lists && { lists: compileEach('lists', lists) }),
+      ...(lists && {
+        lists: compileEach('lists', lists),
+        itemStarts: compileEach('lists', itemStartsOf(lists)),
+      }),
       ...(strip && { strip: compileEach('strip', strip) }),
     };
   }
@@ -513,3 +518,16 @@ class MapCompiler {
     return 1;
   }
 }
+
+/** A character of a pattern that opens no field, group, class or alternative. */
+const PLAIN = String.raw`(?:\\.|[^\\%([|])`;
+const ITEM_START = new RegExp(String.raw`^${PLAIN}*%\{[^}]+\}(${PLAIN}+)(?=%\{|\()`);
+
+/** Cuts each pattern before its second field. A mere space between the fields identifies no item. */
+const itemStartsOf = (lists: NonNullable<MapLine['lists']>): Record<string, string> =>
+  Object.fromEntries(
+    Object.entries(lists).flatMap(([name, pattern]) => {
+      const [start = '', separator = ''] = ITEM_START.exec(pattern) ?? [];
+      return /^(?:\\s|[ .*+?])*$/.test(separator) ? [] : [[name, start]];
+    }),
+  );

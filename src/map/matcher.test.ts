@@ -21,3 +21,23 @@ it.each([
   const results = await checkLogs(readMap(MAP, 'map'), { log: `n1 decided x\n${lines}\n` });
   expect(results.get('')?.verdict).toBe(verdict);
 });
+
+const PAIR = "lists: { all: '%{int:slot}=%{int:value}' }";
+
+it.each([
+  ['inconclusive', PAIR, '1=5, 2=noop'],
+  ['conforms', `${PAIR}, strip: { all: '%{int}=noop' }`, '1=5, 2=noop'],
+  ['unsafe', "lists: { all: '%{int:slot}=%{word:value}' }", '1=5, 2=noop'],
+  ['conforms', PAIR, '1=5 (term 3), 2=6; took=3ms'],
+  ['conforms', "lists: { all: '%{int:slot} %{int:value}' }", '1 5, 1 5 in 3 ms'],
+])('is %s with %s and the list %s', async (verdict, fields, items) => {
+  const map = `
+format: paxcheck-map
+version: 1
+header: { profile: multi }
+lines:
+  - { match: '%{word:at} decided %{rest:all}', ${fields},
+      events: [{ each: all, kind: decided, slot: '{slot}', value: '{value}' }] }`;
+  const log = `n1 decided 1=5, 2=6\nn2 decided 1=5\nn3 decided ${items}\n`;
+  expect((await checkLogs(readMap(map, 'map'), { log })).get('')?.verdict).toBe(verdict);
+});

@@ -12,6 +12,8 @@ export interface RuleMatch {
   readonly ruleIndex: number;
   readonly matchCaptures: Captures;
   readonly lists: ListCaptures;
+  /** The name of a list with text that begins like an item, but does not match its pattern. */
+  readonly unreadableList?: string | undefined;
 }
 
 /** A log record with the result of matching it. It is plain JSON, so that it can wait on disk. */
@@ -88,7 +90,8 @@ function matchRecord(record: LogRecord, map: LogMap): MatchedRecord | undefined 
     if (rule.strip !== undefined) stripCaptures(rule.strip, matchCaptures);
     const lists =
       rule.lists === undefined ? NO_LISTS : matchLists(rule.lists, { ...fields, ...matchCaptures });
-    matches.push({ ruleIndex, matchCaptures, lists });
+    const unreadableList = rule.lists && findUnreadableList(rule, { ...fields, ...matchCaptures });
+    matches.push({ ruleIndex, matchCaptures, lists, unreadableList });
     if ((rule.when ?? rule.known) === undefined && rule.continue !== true) break;
   }
   const isDamaged =
@@ -136,6 +139,15 @@ const matchLists = (patterns: NonNullable<LineRule['lists']>, captures: Captures
       [...(captures[name] ?? '').matchAll(pattern)].map(groupsOf),
     ]),
   );
+
+const findUnreadableList = (
+  { lists, itemStarts = {} }: LineRule,
+  captures: Captures,
+): string | undefined =>
+  Object.keys(itemStarts).find((name) => {
+    const ignoredText = (captures[name] ?? '').replace(lists![name]!, '\n');
+    return ignoredText.split('\n').some((text) => text.search(itemStarts[name]!) >= 0);
+  });
 
 /** Returns the named groups of a match, omitting those that did not participate. */
 export function groupsOf(match: RegExpExecArray | null | undefined): Record<string, string> {
