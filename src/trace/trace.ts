@@ -178,6 +178,8 @@ export type TraceOpener = (
  * a TraceError at the first invalid line.
  */
 export class TraceReader {
+  /** Describes what a live input still lacked at its end. */
+  readonly unfinishedParts: string[] = [];
   private readonly splitter: LineSplitter;
   private readonly isLive: boolean;
   private trace: OpenTrace | undefined;
@@ -225,6 +227,7 @@ export class TraceReader {
     } catch (error) {
       // The writer may be in the middle of the last line.
       if (!this.isLive || !(error instanceof TraceSyntaxError)) throw error;
+      this.unfinishedParts.push(`line ${error.location.line}, which is incomplete`);
     }
     if (this.trace === undefined)
       throw traceError(
@@ -233,6 +236,9 @@ export class TraceReader {
         { expected: 'a header', got: 'an empty file', hint: HEADER_HINT },
       );
     closeTrace(this.trace, this.isLive);
+    const missingCount = (this.trace.context.header.events ?? 0) - this.trace.lineCount;
+    if (missingCount > 0)
+      this.unfinishedParts.push(`${plural(missingCount, 'more event')} that the header declares`);
   }
 
   private parseFirstLine(line: Line): JsonObject {

@@ -34,6 +34,17 @@ it.each([
   expect(await followStopped(AGREEMENT + end)).toMatchObject([{ verdict }]);
 });
 
+it.each([
+  [['line 4, which is incomplete'], `${AGREEMENT}{"at":"n1","ki`],
+  [['1 more event'], AGREEMENT.replace('{', '{"events":3,')],
+  [[], AGREEMENT.replace('{', '{"events":2,')],
+])('names what was still unwritten at Ctrl-C: %j', async (parts, text) => {
+  expect(await followStopped(text)).toMatchObject([{ verdict: 'conforms' }]);
+  expect(vi.mocked(console.error).mock.calls.flat()).toEqual(
+    parts.map((part): unknown => expect.stringContaining(part)),
+  );
+});
+
 it('names events of an unknown kind, which --strict refuses', async () => {
   const text = `${AGREEMENT}${event('settled', 'y')}\n`;
   const trace = { warnings: [{ code: 'UNKNOWN_KIND' }] };

@@ -134,6 +134,8 @@ export async function followTraceFile(
   ))
     reader.push(chunk);
   reader.end();
+  for (const part of reader.unfinishedParts)
+    printError(`Untested: ${part}. Check the file again when the run has ended.`);
   if (skippedLines > 0) printError(describeSkippedLines(file, skippedLines));
   await reportProgress();
   return currentTrace === undefined
