@@ -1,4 +1,4 @@
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { createThreeNodeHarness } from '../../../../conformance/subjects/nodes/test-cluster.js';
 import type { NodeModule } from '../../adapter/module/node.js';
 import type { LivenessCheck } from '../../../report/schedule/schedule.js';
@@ -6,6 +6,7 @@ import { ClusterHarness } from '../harness.js';
 import { coverageLines } from '../report/coverage-text.js';
 import { driveClusterModule } from '../search/drive.js';
 import { StuckSuspects } from '../search/stuck-suspects.js';
+import { DrivenCluster } from '../cluster.js';
 
 interface Design {
   readonly timeoutTicks?: number;
@@ -131,6 +132,24 @@ test.each([
   expect(report.notChecked.join()).toContain('recovery from some stalls');
   expect(coverageLines(report)).toContain('1 liveness check; 1 stall excused');
 });
+
+test.each([
+  ['isRunningOutOfTime', true, 'a liveness check of the schedule'],
+  ['inFlightCount', Infinity, 'they grew too large'],
+] as const)(
+  'a replay names a check that %s ends, and passes only on a later one',
+  async (limit, value, note) => {
+    const getter = vi.spyOn(DrivenCluster.prototype, limit, 'get');
+    onTestFinished(() => getter.mockRestore());
+    for (const checks of [[OUTAGE], [OUTAGE, OUTAGE]]) {
+      getter.mockReturnValueOnce(value);
+      const report = await replay({ timeoutTicks: 60 }, checks);
+      expect(report.summary.includes('its last liveness check')).toBe(checks.length === 1);
+      expect(report.verdict).toBe(checks.length === 1 ? 'inconclusive' : 'conforms');
+      expect(report.notChecked.join()).toContain(note);
+    }
+  },
+);
 
 test('a replay passes if its last check recovers, and counts the earlier stall', async () => {
   const report = await replay({ timeoutTicks: 60 }, [NO_QUORUM, OUTAGE]);

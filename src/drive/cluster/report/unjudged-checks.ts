@@ -1,6 +1,6 @@
 /** Names the liveness checks that showed neither a recovery nor a failure. */
 import type { ClusterCoverage } from '../coverage.js';
-import type { Excuse, UnjudgedReason } from '../liveness/ending.js';
+import type { Excuse, PhaseEnding, UnjudgedReason } from '../liveness/ending.js';
 
 const UNTESTED: Readonly<Record<UnjudgedReason, string>> = {
   load: 'recovery from some stalls under load (a correct cluster may be as slow with that backlog)',
@@ -29,3 +29,11 @@ export const EXCUSED_REPLAY: Readonly<Record<Excuse, { reason: string; advice: s
       'and replace this schedule with --save if that fails.',
   },
 };
+
+/** Says why a check had no result, if neither a stall nor a violation is the reason. */
+export function describeUnfinishedCheck(check: PhaseEnding | undefined): string | undefined {
+  if (check?.kind === 'not run') return 'its last liveness check could not start';
+  if (check?.kind === 'ended early' && check.by === 'size')
+    return 'the run grew too large before its last liveness check had a result';
+  return undefined;
+}

@@ -29,7 +29,7 @@ import { judgeFailure } from './failures.js';
 import { reusedBallotRuns } from './reused-ballot.js';
 import type { ClusterReport, ReplayFit } from '../report/report.js';
 import { composeClusterReport } from '../report/report.js';
-import { EXCUSED_REPLAY } from '../report/unjudged-checks.js';
+import { EXCUSED_REPLAY, describeUnfinishedCheck } from '../report/unjudged-checks.js';
 import type { Excuse } from '../liveness/ending.js';
 import { addCheck } from '../statistics.js';
 import { formatDrift } from '../../../report/schedule/clock-text.js';
@@ -105,6 +105,7 @@ export async function replaySchedule(
   const excusedStall =
     hasFailed || mismatch !== undefined ? undefined : findExcusedStall(run, hasDiverged);
   if (excusedStall !== undefined) mismatch = EXCUSED_REPLAY[excusedStall].reason;
+  if (found.length === 0) mismatch ??= describeUnfinishedCheck(checks.at(-1));
   if (isResumed && found.length === 0)
     mismatch ??= 'it ends as a restarted leader prepares its ballot again, which shows no bug yet';
   const report = composeClusterReport({
