@@ -13,6 +13,7 @@ import type { ScenarioConfig } from './scenario/trace.js';
 import { findScenarioImpact, checkLastStep } from './scenario/check-scenario.js';
 import type { ReportUse } from './scenario/colocated.js';
 import { reportUsesOf } from './scenario/colocated.js';
+import { situationsOfDecision } from './decision-coverage.js';
 import type { ImpactLikelihood } from './impact-heuristic.js';
 import { takeSnapshot, snapshotKey, estimateImpact } from './impact-heuristic.js';
 import type { ScenarioRunner } from './scenario/runner.js';
@@ -108,8 +109,8 @@ export class RoleFindings {
   readonly violationCounts = new Map<string, number>();
   /** The number of checked outputs of each kind. */
   readonly outputCounts = new Map<string, number>();
-  /** The numbers of acceptors with which the implementation has announced a decision. */
-  readonly sizesWithDecision = new Set<number>();
+  /** The `SITUATIONS` in which a learner has announced a decision. */
+  readonly situationsWithDecision = new Set<string>();
   /** The shortest violation that can lead to disagreement. A new one replaces a known failure. */
   unsafeViolation: RoleViolation | undefined;
   /**
@@ -208,8 +209,9 @@ export class RoleFindings {
     );
     if (findings.length === 0 && !dependsOnCluster) this.violationFreeInputs.add(inputsKey);
     for (const use of reportUsesOf(config, scenario)) this.reportUses.add(use);
-    if (exercisedRules.includes('decision-has-quorum'))
-      this.sizesWithDecision.add(config.acceptors);
+    if (config.role === 'learner' && exercisedRules.includes('decision-has-quorum'))
+      for (const situation of situationsOfDecision(scenario, environmentOf(state)))
+        this.situationsWithDecision.add(situation);
     for (const rule of exercisedRules) increment(this.exercisedCounts, rule);
     const causes = this.withoutConsequences(scenario, findings);
     for (const finding of causes) {

@@ -13,6 +13,7 @@ import { decideVerdict } from '../verdict.js';
 import type { RoleSubject } from './scenario/subject.js';
 import { ValueTable } from './scenario/values.js';
 import { composeRoleReport } from './report/compose-report.js';
+import { SITUATIONS } from './decision-coverage.js';
 import { takeMove } from './explore.js';
 import type { LeaderSetting } from './leader/state.js';
 import { LeaderSuite, maxFaultsOf } from './leader/suite.js';
@@ -116,9 +117,15 @@ async function testLearner(run: SuiteRun, values: ValueTable): Promise<void> {
     pendingSlotSettings = [];
   }
   if (run.findings.newUnsafeViolation !== undefined) return;
-  for (const size of new Set(run.situationResults.map(({ acceptors }) => acceptors)))
-    if (!run.findings.sizesWithDecision.has(size))
-      run.skippedTestNotes.push(`decisions with ${size} acceptors (the learner made none)`);
+  const situations = new Set([
+    ...run.situationResults.map(({ acceptors }) => SITUATIONS.size(acceptors)),
+    SITUATIONS.laterBallot,
+    ...(restartMode === 'none' ? [] : [SITUATIONS.restart]),
+    ...(run.findings.hasNamedSlots ? [1, 2].map(SITUATIONS.slot) : []),
+  ]);
+  for (const situation of situations)
+    if (!run.findings.situationsWithDecision.has(situation))
+      run.skippedTestNotes.push(`decisions ${situation} (the learner made none)`);
 }
 
 async function searchLearnerSetting(

@@ -1,0 +1,45 @@
+import { expect, it } from 'vitest';
+import type { NodeModule } from '../drive.js';
+import { driveRoleModule } from '../drive.js';
+
+function learnerThatIsSilent(situation: string | undefined): NodeModule {
+  const usedDisks = new Set<unknown>();
+  let firstBallot: unknown;
+  return {
+    disks: 'names',
+    profiles: ['multi'],
+    capabilities: { restart: true, crash: true },
+    createLearner({ nodes, dir }) {
+      const isRestarted = usedDisks.has(dir);
+      usedDisks.add(dir);
+      const votersByProposal = new Map<string, Set<unknown>>();
+      return {
+        deliver(message, from) {
+          if (message.kind !== 'accepted') return [];
+          const { slot = 1, ballot, value } = message;
+          firstBallot ??= ballot;
+          if (situation === 'after a restart' && isRestarted) return [];
+          if (situation === 'in a later ballot' && ballot !== firstBallot) return [];
+          if (situation === `in slot ${slot}`) return [];
+          const key = JSON.stringify([slot, ballot]);
+          const voters = (votersByProposal.get(key) ?? new Set()).add(from);
+          votersByProposal.set(key, voters);
+          return voters.size * 2 > nodes.length ? [{ kind: 'decided', slot, value }] : [];
+        },
+      };
+    },
+  };
+}
+
+it.each([[[]], [['after a restart']], [['in a later ballot']], [['in slot 2']]])(
+  'names the situations in which a learner never decides: %j',
+  async (situations) => {
+    const report = await driveRoleModule('learner', learnerThatIsSilent(situations[0]), 'l', {
+      length: 2,
+    });
+    expect(report.verdict).toBe('conforms');
+    expect(report.notChecked.filter((note) => /^decisions (in|after) /.test(note))).toEqual(
+      situations.map((situation) => `decisions ${situation} (the learner made none)`),
+    );
+  },
+);
