@@ -12,7 +12,9 @@ const UNDELIVERED_MESSAGES = [
 export function composeResult(run: Run): MaelstromResult {
   const { settings, messageLog, traces } = run;
   const noEvidence = describeNoEvidence(run);
-  const gaps = run.isUnsafe ? [] : [noEvidence ?? [], findGaps(run), traces?.invalid ?? []].flat();
+  const gaps = run.isUnsafe
+    ? []
+    : [noEvidence ?? [], findGaps(run), traces?.invalid ?? [], traces?.unresolved ?? []].flat();
   return {
     subject: 'maelstrom',
     command: run.command,

@@ -6,7 +6,7 @@ const NODES = ['n0', 'n1', 'n2'];
 const HEADER = buildHeader({
   version: '1.1',
   profile: 'register',
-  nodes: NODES.map((id) => ({ id, roles: ['acceptor', 'leader'] })),
+  nodes: NODES.map((id) => ({ id, roles: ['acceptor', 'leader', 'learner'] })),
   order: 'per-node',
   complete: ['prepare', 'promise', 'accept', 'accepted'],
   durable: 'none',
@@ -138,6 +138,7 @@ describe('trace events on stderr', () => {
     const summary = await traces.check();
     expect(summary!.violation).toBeUndefined();
     expect(summary!.verdicts.inconclusive).toBe(1);
+    expect(summary!.unresolved).toBeUndefined();
   });
 
   it('orders the events of a node by their numbers', async () => {
@@ -188,6 +189,34 @@ describe('trace events on stderr', () => {
   ])('tolerates ordinary logging that resembles an event, %s', async (_name, header, events) => {
     const summary = await collect(header, events).check();
     expect([summary!.invalid, summary!.violation]).toEqual([undefined, undefined]);
+  });
+
+  it('prevents a pass if a decision lacks a vote, unless an earlier round may have it', async () => {
+    const header = { ...HEADER, profile: 'multi' };
+    const decision = { at: 'n0', slot: 5, kind: 'decided', ballot: 1, value: 'x' };
+    const events = ballotOf('n0', 1, 'x').map((event) =>
+      'value' in event ? { ...event, slot: 5 } : event,
+    );
+    const first = await collect(header, [...events, decision]).check();
+    expect(first!.unresolved).toBeUndefined();
+    const hasty = [...events.slice(0, -1), decision, { at: 'n1', kind: 'prepare', ballot: 2 }];
+    const expected = 'n0.log:7 violates decision-has-quorum';
+    expect((await collect(header, hasty).check())!.unresolved).toContain(expected);
+    expect((await collect({ ...header, since: 0 }, hasty).check(first))!.unresolved).toContain(
+      expected,
+    );
+    expect((await collect(header, hasty).check(first))!.unresolved).toBeUndefined();
+  });
+
+  it('names an exception that a pass needs', async () => {
+    const events = ballotOf('n0', 1, 'x');
+    const summary = await collect({ ...HEADER, durable: 'before-send' }, [
+      ...events,
+      { at: 'n0', kind: 'crash' },
+      { at: 'n0', kind: 'restart' },
+      events[0]!,
+    ]).check();
+    expect(summary!.notes.join()).toContain('exception repeated-prepare');
   });
 
   it('adds up the rounds', async () => {

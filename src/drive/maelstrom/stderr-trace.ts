@@ -4,6 +4,7 @@ import { VERDICTS } from '../../../model/rules/rules.js';
 import { groupBy } from '../../../model/util/lists.js';
 import { LimitError } from '../../base/base.js';
 import type { Limits } from '../../check/evidence/limits.js';
+import type { UnresolvedPrerequisite } from '../../check/evidence/types.js';
 import type { CheckOptions, CheckResult } from '../../check/pipeline.js';
 import { checkNodeLogs, toNodeLogs } from '../../check/pipeline.js';
 import { createImpactBudget } from '../../check/types/result.js';
@@ -35,6 +36,8 @@ export interface StderrTraceSummary {
   readonly notes: readonly string[];
   /** Describes the first invalid header or event that is no ordinary logging. It prevents a pass. */
   readonly invalid?: string;
+  /** Describes the first finding that only missing events could explain. It prevents a pass. */
+  readonly unresolved?: string;
   /** The first of the most serious violations. */
   readonly violation?: StderrTraceViolation;
 }
@@ -132,6 +135,9 @@ export class StderrTraces {
           invalidEvent && result.verdict === 'conforms'
             ? withVerdict(summary, 'inconclusive')
             : withResult(summary, result, key);
+        // Beyond the size limit, it is paxcheck that has dropped events.
+        if (this.characterCount <= MAX_TRACE_CHARACTERS)
+          summary = withUnresolved(summary, result, earlier !== undefined);
       } catch (error) {
         if (!(error instanceof TraceError || error instanceof LimitError)) throw error;
         summary = withNote(withVerdict(summary, 'inconclusive'), describeError(error));
@@ -207,6 +213,12 @@ function withResult(
     ...withVerdict(summary, verdict),
     rulesExercised: [...new Set([...summary.rulesExercised, ...exercised])].sort(),
   };
+  for (const assumption of result.evidence?.assumptions ?? [])
+    if (assumption.kind === 'exception')
+      summary = withNote(
+        summary,
+        `The trace events need the exception ${assumption.id}; see spec/synod.md.`,
+      );
   if (verdict === 'conforms') return summary;
   if (first === undefined)
     return result.tested ? withNote(summary, NOTES.insufficientEvidence) : summary;
@@ -220,6 +232,35 @@ function withResult(
     report: describeCheck(result),
   };
   return { ...summary, violation };
+}
+
+/**
+ * Even a node that flushes every event may be killed between storing a vote and logging it, or keep
+ * state from an earlier round.
+ */
+const isCausedByTest = (
+  { at, blindSpots }: UnresolvedPrerequisite,
+  isLaterRound: boolean,
+): boolean =>
+  blindSpots.some((spot) =>
+    spot.kind === 'gap' ? spot.node === at : isLaterRound && spot.kind === 'open-start',
+  );
+
+function withUnresolved(
+  summary: StderrTraceSummary,
+  result: CheckResult,
+  isLaterRound: boolean,
+): StderrTraceSummary {
+  const gap = result.evidence?.gaps
+    .filter((candidate) => candidate.kind === 'unresolved')
+    .find((candidate) => !isCausedByTest(candidate, isLaterRound));
+  if (gap === undefined || summary.unresolved !== undefined) return summary;
+  const { file, line } = positionInTrace(result.trace, gap.line);
+  const unresolved =
+    `${file}:${line} violates ${gap.rule}, unless events are missing. ` +
+    `Expected: ${gap.expected}. Actual: ${gap.got}. ` +
+    'If the nodes write and flush every event before sending its message, look for a bug there.';
+  return { ...summary, unresolved };
 }
 
 const withVerdict = (summary: StderrTraceSummary, verdict: Verdict): StderrTraceSummary => ({
