@@ -19,7 +19,7 @@ export function situationsOfDecision(
   const lastStep = steps.pop();
   const decisions = lastStep?.outcome.out ?? [];
   const slots = decisions.flatMap((decision) =>
-    'slot' in decision ? SITUATIONS.slot(Number(decision.slot)) : [],
+    'slot' in decision ? SITUATIONS.slot(decision.slot) : [],
   );
   const situations = [SITUATIONS.size(environment.cluster.acceptors.length), ...slots];
   // A learner may just repeat what it decided before the restart, or in the first ballot.
