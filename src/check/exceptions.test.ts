@@ -51,7 +51,7 @@ it.each([
   'names the exceptions that final votes for x, y and %s need to hold at once',
   (value, expected) => {
     const states = `n1 state votes=[{ballot:10,value:x}]; n2 state votes=[{ballot:20,value:y}]; n3 state votes=[{ballot:30,value:${value}}]`;
-    const result = checkTrace(buildTrace(buildHeader({ complete: [] }), states));
+    const result = checkTrace(buildTrace(buildHeader({ complete: [] }), states), 'log');
     expect([result.verdict, ...exceptionsIn(result)]).toEqual(['conforms', ...expected]);
   },
 );
