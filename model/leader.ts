@@ -214,7 +214,8 @@ export function acceptGuard(
     'ballot-opened': {
       formula: 'prepare(b) was sent',
       holds: ({ opened }) => opened,
-      numbers: ({ ballot }, names) => `no prepare was sent for ballot ${names.ballot(ballot)}`,
+      numbers: ({ ballot }, names) =>
+        `no earlier prepare for ballot ${names.ballot(ballot)} covers this proposal`,
     },
     'one-value-per-ballot': {
       formula: 'no value other than v was proposed in ballot b',

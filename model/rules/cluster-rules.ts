@@ -62,7 +62,8 @@ export const promiseHasPrepare: Guard<{
   'promise-has-prepare': {
     formula: 'prepare(b) was sent',
     holds: ({ ballot, prepares }) => prepares.includes(ballot),
-    numbers: ({ ballot }, names) => `no prepare was sent for ballot ${names.ballot(ballot)}`,
+    numbers: ({ ballot }, names) =>
+      `no earlier prepare for ballot ${names.ballot(ballot)} covers this promise`,
   },
 };
 

@@ -208,7 +208,7 @@ function checkHasPrepare(
     describeViolation: () => ({
       at,
       got: got(),
-      expected: 'an earlier prepare for this ballot',
+      expected: 'an earlier prepare that this promise answers',
       needs: () => [leaderMessage(checker, 'prepare', ballot)],
     }),
   });

@@ -72,6 +72,16 @@ function correctPromises(
   );
 }
 
+/** A `from` would mend such a promise, but not the leader that counts it in lower slots. */
+function wholeLogAdvice(run: Run): string {
+  const reportsOnlyEnds = eventsOfKind(run, 'promise').every(
+    ({ slot, votes = [] }) => slot === undefined && votes.length <= 1,
+  );
+  return reportsOnlyEnds
+    ? '. But if an election compares only the last ballot and slot of each node, as when nodes keep only their newest state, declare the profile "whole-log" instead, and report its events (spec/whole-logs.md)'
+    : '';
+}
+
 export function decisionsBesidePromise(run: FailedRun): Reading | undefined {
   const events = correctPromises(run, (promise, omitted) => {
     if (omitted.some(({ decidedValue }) => decidedValue === undefined)) return undefined;
@@ -88,7 +98,8 @@ export function decisionsBesidePromise(run: FailedRun): Reading | undefined {
       condition:
         'the reply that holds a promise also tells the leader which slots are decided, and the leader proposes nothing new in them',
       remedy:
-        'add each decision to the promise\'s "votes" as {"slot":...,"value":...,"chosen":true}, or set its "from" to the next slot if the reply gives only an index',
+        'add each decision to the promise\'s "votes" as {"slot":...,"value":...,"chosen":true}, or set its "from" to the next slot if the reply gives only an index' +
+        wholeLogAdvice(run),
     }
   );
 }
@@ -104,7 +115,8 @@ export function promiseOfLogEnd(run: FailedRun): Reading | undefined {
       events,
       condition:
         'a promise tells the leader where its unreported entries end, and the leader counts it only in later slots',
-      remedy: 'set the promise\'s "from" to the first slot after those entries',
+      remedy:
+        'set the promise\'s "from" to the first slot after those entries' + wholeLogAdvice(run),
     }
   );
 }

@@ -1,6 +1,7 @@
 /** Readings of the ballots, promises, votes and snapshots of a run. */
 import { groupBy } from '../../../model/util/lists.js';
 import type { TracedEvent } from '../../trace/trace.js';
+import { ballotOrder } from '../../trace/wire/ballots.js';
 import { isMultiPaxos, isWholeLog } from '../../trace/wire/profiles.js';
 import { whyNotShared } from '../../trace/wire/validate.js';
 import { canonicalJson } from '../../trace/wire/values.js';
@@ -11,7 +12,7 @@ import { eventsOfKind, placeOfDeclarations, rewriteEvents } from './reading.js';
 export const nodeAndBallot = ({ at, ballot }: { at: string; ballot?: unknown }): string =>
   canonicalJson([at, ballot ?? null]);
 
-const ledBallots = (run: FailedRun): Set<string> =>
+export const ledBallots = (run: FailedRun): Set<string> =>
   new Set(eventsOfKind(run, 'prepare', 'accept').map(nodeAndBallot));
 
 export function slotForFrom(run: FailedRun): Reading | undefined {
@@ -130,6 +131,28 @@ export function sharedBallots(run: FailedRun): Reading | undefined {
     condition:
       'leaders compete for the same ballots by design, and an acceptor promises each ballot to only one of them',
     remedy: `declare "shared": true under "ballots" in ${placeOfDeclarations(run)}`,
+  };
+}
+
+export function unopenedFastBallot(run: FailedRun): Reading | undefined {
+  const { header, events, adapter } = run;
+  if (header.fastQuorums === undefined) return undefined;
+  const { compare } = ballotOrder(header);
+  const [ballot] = eventsOfKind(run, 'accepted')
+    .map((vote) => vote.ballot)
+    .sort(compare);
+  if (ballot === undefined) return undefined;
+  if (eventsOfKind(run, 'prepare', 'accept').some((sent) => compare(sent.ballot, ballot) <= 0))
+    return undefined;
+  const at = Array.isArray(ballot)
+    ? ballot[1]
+    : header.nodes.find(({ roles }) => roles.includes('leader'))?.id;
+  if (at === undefined) return undefined;
+  const opening = { kind: 'accept', ballot, any: true } as const;
+  return {
+    events: [{ event: { at, ...opening }, line: events[0]!.line }, ...events],
+    condition: 'the cluster starts in a fast ballot, which no message opens',
+    remedy: `let ${at} report ${JSON.stringify(opening)} ${adapter ? 'when it first starts' : 'before any vote'}`,
   };
 }
 

@@ -16,6 +16,8 @@ interface Example {
   readonly header?: Partial<TraceHeader>;
   /** The header fields that the remedy asks for. */
   readonly declares?: Partial<TraceHeader>;
+  /** Further events, which violate this rule even after the remedy. */
+  readonly bug?: readonly [script: string, rule: string];
 }
 
 const NODES = ['n1', 'n2', 'n3'];
@@ -38,6 +40,7 @@ const decideAtN3 = (fields: string): string =>
 const X = 'ballot=2 slot=1 value="x"';
 const reportOf = (slot: number, value: string): string =>
   `votes=[{"slot":${slot},"ballot":2,"value":"${value}"}]`;
+const WITH_PREPARES = { complete: ['prepare', 'promise', 'accept', 'accepted', 'decided'] };
 const WHOLE_LOG = { profile: 'whole-log', stamp: 'entry' } as const;
 
 const EXAMPLES: Readonly<Record<string, Example>> = {
@@ -49,6 +52,46 @@ const EXAMPLES: Readonly<Record<string, Example>> = {
       n3 prepare ballot=3; n3 promise 3 votes=[]; n2 promise 3 ${reportOf(1, 'x')}
       ${decideAtN3('ballot=3 slot=1 value="x"')}`,
     declares: { ballots: { kind: 'integer', shared: true } },
+  },
+  'owner-order': {
+    script: `n1 propose value="x"; n1 propose value="y"; n2 prepare ballot=[1,"n2"]
+      ${steps(['n2 promise', 'n3 promise'], 'ballot=[1,"n2"] votes=[]')}; n1 prepare ballot=[1,"n1"]
+      ${steps(['n1 promise', 'n3 promise'], 'ballot=[1,"n1"] votes=[]')}
+      ${steps(['n1 accept', 'n1 accepted', 'n3 accepted'], 'ballot=[1,"n1"] slot=1 value="x"')}`,
+    header: { ballots: { kind: 'pair' } },
+    declares: { ballots: { kind: 'pair', owners: ['n3', 'n2', 'n1'] } },
+    bug: [
+      steps(['n2 accept', 'n2 accepted', 'n3 accepted'], 'ballot=[1,"n2"] slot=1 value="y"'),
+      'promise-kept',
+    ],
+  },
+  'stored-ballot': {
+    script: `${ELECTED}; ${decide('"x"')}; n3 promise ballot=3; n3 prepare ballot=3 from=2
+      <n2 promise ballot=3|>; n2 promise 3 from=2 votes=[]; ${decideAtN3('ballot=3 slot=2 value="y"')}`,
+    header: WITH_PREPARES,
+    bug: [
+      `n3 promise ballot=6; n3 prepare ballot=6 from=3; <n2 promise ballot=6|>
+        ${decideAtN3('ballot=6 slot=3 value="y"')}`,
+      'accept-has-quorum',
+    ],
+  },
+  'promise-before-vote': {
+    script: `${ELECTED}; n1 accept ${X}; n1 accepted ${X}
+      <|n3 accepted ${X}>; n3 promise 2 ${reportOf(1, 'x')}; <n3 accepted ${X}|>; n3 decided ${X}`,
+    header: WITH_PREPARES,
+    bug: [
+      `n3 prepare ballot=3; n2 promise 3 votes=[]; n1 accept ballot=2 slot=2 value="y"
+        n2 accepted ballot=2 slot=2 value="y"; n2 promise 3 ${reportOf(2, 'y')}`,
+      'promise-kept',
+    ],
+  },
+  'unopened-fast-ballot': {
+    script: `<|n1 accept ballot=1 any=true>; n1 propose value="x"; n1 propose value="y"
+      n1 accepted ballot=1 value="x"; ${steps(['n2 accepted', 'n3 accepted'], 'ballot=1 value="y"')}
+      n2 prepare ballot=2; ${steps(['n2 promise', 'n3 promise'], 'ballot=2 votes=[{"ballot":1,"value":"y"}]')}
+      n2 accept ballot=2 value="y"`,
+    header: { profile: 'fast', fastQuorums: { kind: 'flexible', phase1: 2, phase2: 3 } },
+    bug: ['n2 decided ballot=1 value="y"', 'decision-has-quorum'],
   },
   'history-stamp': {
     script: `n2 promise 1 to=n1; n1 accept 1 2; n1 accepted 1 2
@@ -154,6 +197,18 @@ describe.each(SLIP_IDS)('%s', (id) => {
     },
   );
 });
+
+test.each(Object.entries(EXAMPLES).filter(([, { bug }]) => bug))(
+  'the remedy for %s spares no faulty twin',
+  async (_, example) => {
+    const [events, rule] = example.bug!;
+    const twin = { ...example, script: `${example.script}; ${events}` };
+    const results = await check(twin, true, ['strict', KINDS]);
+    expect(results.map(({ first, slips }) => [first?.rule, slips])).toEqual(
+      Array(2).fill([rule, undefined]),
+    );
+  },
+);
 
 test.each([
   ['<|from=2> votes=[]', 'n2 decided slot=1 value="x"'],

@@ -12,6 +12,7 @@ import type { NodeLog, OrderedEventConsumer } from '../types/profile.js';
 import { isSafetyFinding } from '../rules/finding.js';
 import type { CheckOptions, CheckResult, Slip } from '../types/result.js';
 import { fetchedDecision } from './entry-readings.js';
+import { ownerOrder } from './owner-order.js';
 import { decisionsBesidePromise, promiseOfLogEnd } from './promise-readings.js';
 import {
   asShared,
@@ -21,10 +22,12 @@ import {
   slotForFrom,
   unelectedFirstBallot,
   unmarkedPages,
+  unopenedFastBallot,
   unreportedOwn,
   unreportedSnapshot,
 } from './protocol-readings.js';
 import type { AdapterFacts, Cause, FailedRun, Reading, Run } from './reading.js';
+import { promiseBeforeVote, storedBallot } from './storage-readings.js';
 import { ownValue, undeclaredBatch, undeclaredNoop } from './value-readings.js';
 
 const READINGS: Readonly<Record<string, (run: FailedRun) => Reading | undefined>> = {
@@ -32,6 +35,10 @@ const READINGS: Readonly<Record<string, (run: FailedRun) => Reading | undefined>
   'undeclared-batch': undeclaredBatch,
   'own-value': ownValue,
   'shared-ballots': sharedBallots,
+  'promise-before-vote': promiseBeforeVote,
+  'owner-order': ownerOrder,
+  'stored-ballot': storedBallot,
+  'unopened-fast-ballot': unopenedFastBallot,
   'history-stamp': historyStamp,
   'unelected-first-ballot': unelectedFirstBallot,
   'report-before-sync': reportBeforeSync,
@@ -63,8 +70,22 @@ const trialOptions = (): CheckOptions => ({
 /** Where missing events may explain a violation, the other readings would fit many correct logs. */
 const READINGS_OF_UNRESOLVED = ['undeclared-noop', 'undeclared-batch', 'slot-for-from'];
 
-function firstUnresolved({ evidence }: CheckResult): Cause | undefined {
-  const gap = evidence?.gaps.find((each) => each.kind === 'unresolved');
+/** A ballot that a node stores before its prepare is sent looks like clock skew. */
+const READINGS_OF_SKEW = ['stored-ballot'];
+
+const skewedLine = ({ evidence, clocks }: CheckResult): number | undefined =>
+  evidence?.gaps.some(({ kind }) => kind === 'clock-skew') ? clocks?.line : undefined;
+
+const readingsFor = (result: CheckResult): readonly string[] => {
+  if (result.first !== undefined) return SLIP_IDS;
+  return skewedLine(result) === undefined ? READINGS_OF_UNRESOLVED : READINGS_OF_SKEW;
+};
+
+function firstUnresolved(result: CheckResult): Cause | undefined {
+  const line = skewedLine(result);
+  if (line !== undefined)
+    return { rule: 'promise-has-prepare', line, at: undefined, expected: '', because: [] };
+  const gap = result.evidence?.gaps.find((each) => each.kind === 'unresolved');
   return gap && { ...gap, because: [] };
 }
 
@@ -99,7 +120,7 @@ export function withSlips(
 
   function explain(run: Run, cause: Cause, earlier: Slip[]): Slip[] | undefined {
     for (const [id, read] of Object.entries(READINGS)) {
-      if (result.first === undefined && !READINGS_OF_UNRESOLVED.includes(id)) continue;
+      if (!readingsFor(result).includes(id)) continue;
       // Readings depend on the complete kinds, which `--strict` extends.
       const reading = read({ ...run, header: applyTrust(run.header, trust), cause, adapter });
       if (reading === undefined) continue;
