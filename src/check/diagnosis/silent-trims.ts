@@ -5,14 +5,13 @@ import type { Trace } from '../../trace/trace.js';
 import { votesWithBallot } from '../../trace/wire/promise-votes.js';
 import type { BallotToken, PromiseEvent, TraceEvent } from '../../trace/wire/wire.js';
 import type { BlindSpots } from '../evidence/blind-spots.js';
+import { LEARNING_KINDS } from '../rules/awaited-decisions.js';
 import {
   compactedBy,
   isEmptyPromise,
   keepsEarlierVote,
   leadersIn,
 } from '../rules/forgotten-votes.js';
-
-const DECISION_KINDS = new Set(['chosen', 'decided', 'applied']);
 
 /**
  * Returns the lines of these promises in a slot's trace. With `mayLackDecisions`, it is enough that
@@ -29,7 +28,7 @@ export function silentTrimLines(
   const deciders = new Set<string>();
   const lines: number[] = [];
   for (const [position, { event, line }] of events.entries()) {
-    if (DECISION_KINDS.has(event.kind)) deciders.add(event.at);
+    if (LEARNING_KINDS.has(event.kind)) deciders.add(event.at);
     if (event.kind !== 'promise' || !isEmptyPromise(event) || keepsEarlierVote(event)) continue;
     const knows = (node: string): boolean =>
       deciders.has(node) || compactedBy(event)?.includes(node) === true;
@@ -79,7 +78,7 @@ export function isPlausibleTrim(
     if (index > position && showsVoteBelow(event, promise, spots)) return false;
     const isOrdered = spots.isTotalOrder || event.at === promise.at;
     const isUndecidedLeader = leaders.includes(event.at) && !informed.has(event.at);
-    if (DECISION_KINDS.has(event.kind)) {
+    if (LEARNING_KINDS.has(event.kind)) {
       if (index < position || !isOrdered) informed.add(event.at);
       else if (isUndecidedLeader) return false;
     } else if (event.kind === 'prepare') {

@@ -14,7 +14,7 @@ export const MAX_SLOTS_IN_PROGRESS = 256;
 /** In a round, a new slot is proposed, voted for and decided. One round may consist of resends. */
 const OPENING_ROUNDS = 3;
 
-const DECISION_KINDS = ['chosen', 'decided', 'applied', 'executed'];
+const ROUND_ENDING_KINDS = ['chosen', 'decided', 'applied', 'executed'];
 
 export interface OpeningRules {
   /** The kinds of event with which a slot first appears if nothing is missing, or none for any. */
@@ -68,7 +68,7 @@ export class Opening {
     if (hasVotes && this.lastSlotOfFirstRound < 0) this.lastSlotOfFirstRound = this.highestSlot - 1;
     // A leader that decides on its own vote must not push the boundary ahead of its fault.
     const isOwnDecision = event.at === this.proposer && round.voters.has(event.at);
-    if (!DECISION_KINDS.includes(event.kind) || !(hasVotes || isOwnDecision)) return;
+    if (!ROUND_ENDING_KINDS.includes(event.kind) || !(hasVotes || isOwnDecision)) return;
     if (!this.hasDecision) this.lastSlotOfFirstRound = this.highestSlot;
     this.hasDecision = true;
     if (!hasVotes) return;

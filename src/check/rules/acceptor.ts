@@ -89,9 +89,9 @@ export function onAccepted(checker: CheckerContext, event: AcceptedEvent, line: 
   if (leadership !== undefined) proposeByVote(checker, vote, leadership, { at, line });
   else if (hasPresumedProposal(checker, at, vote.ballot)) {
     checker.suspect?.('vote-has-proposal', line);
-    if (checker.symbols.isInOrder) checker.onUnknownLeader?.();
+    if (checker.symbols.isInOrder) checker.stream?.onUnknownLeader();
   }
-  if (checker.onUnknownLeader && mayTakeReport(checker, at, vote)) checker.onUnknownLeader();
+  if (checker.stream && mayTakeReport(checker, at, vote)) checker.stream.onUnknownLeader();
   checkVote(checker, vote, { line, at, got: () => `a vote for ${showVote(vote, names)}` });
 }
 
@@ -199,7 +199,7 @@ function checkHasPrepare(
   const { prepares } = checker.state;
   const leadership = prepares.includes(ballot) ? undefined : openedByPromise(checker, event);
   if (leadership === 'presumed' && checker.symbols.header.ballots.shared !== true)
-    checker.onPresumedLeader?.(ballot);
+    checker.stream?.onPresumedLeader(ballot);
   checkRule(checker, {
     rule: 'promise-has-prepare',
     guard: promiseHasPrepare,

@@ -2,6 +2,7 @@
 import type { Ballot, Vote } from '../../../model/types.js';
 import type { Trace } from '../../trace/trace.js';
 import type { BallotToken, TraceHeader } from '../../trace/wire/wire.js';
+import { outsideFactsOf } from './outside-facts.js';
 
 /** The nodes that use one ballot, at any time. */
 export interface BallotUsers {
@@ -19,20 +20,8 @@ export const leaderNamedBy = (token: BallotToken | undefined): string | undefine
 /** Stands for the leader of a ballot in which no node sends, if a leader's events may be missing. */
 export const ABSENT_LEADER = '(absent leader)';
 
-type LeadersInLog = (token: BallotToken) => readonly string[];
-
-/** A symbol survives copies of a header, but cannot come from a file. */
-const LEADERS_IN_LOG = Symbol('leaders in log');
-type MarkedHeader = TraceHeader & { readonly [LEADERS_IN_LOG]?: LeadersInLog };
-
-/** Tells the trace of one slot which nodes lead its ballots in the other slots. */
-export const withLeadersInLog = (header: TraceHeader, leadersOf: LeadersInLog): MarkedHeader => ({
-  ...header,
-  [LEADERS_IN_LOG]: leadersOf,
-});
-
-export const leadersInLog = (header: MarkedHeader, token?: BallotToken): readonly string[] =>
-  token === undefined ? [] : (header[LEADERS_IN_LOG]?.(token) ?? []);
+export const leadersInLog = (header: TraceHeader, token?: BallotToken): readonly string[] =>
+  token === undefined ? [] : (outsideFactsOf(header).leadersOf?.(token) ?? []);
 
 export function findBallotUsers(
   events: Trace['events'],

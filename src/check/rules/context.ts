@@ -42,6 +42,7 @@ export interface CheckerContext<T extends SymbolTable = SymbolTable> {
    * callers that only need to know whether a rule is violated.
    */
   readonly suspect?: (rule: RuleId, line: number) => void;
+  readonly stream?: StreamCallbacks;
   /**
    * A callback that receives each new finding and the events that would have prevented it. It runs
    * before the offending event changes the state.
@@ -51,16 +52,23 @@ export interface CheckerContext<T extends SymbolTable = SymbolTable> {
   readonly shortQuorums?: Map<Finding, ShortQuorum>;
   /** Called for a proposal whose value the promises of its own ballot do not justify. */
   readonly onUnreportedValue?: (proposal: Vote, line: number) => void;
-  /** Called for a stored entry that is valid only if its node reports the decision next. */
-  readonly onAwaitedDecision?: () => void;
   /** Called for a leader's own vote that counts as its proposal. */
   readonly onOwnProposal?: (proposal: Vote) => void;
-  /** Called for an event that is valid only if its node leads the ballot, which nothing shows yet. */
-  readonly onPresumedLeader?: (ballot: Ballot) => void;
-  /** Called if the event's violations may vanish once the trace shows who leads a ballot. */
-  readonly onUnknownLeader?: () => void;
   /** Called for a promise that is valid only as a report of a substitute for the node's vote. */
   readonly onSubstituteReport?: (proposal: Vote) => void;
+}
+
+/**
+ * The questions that a rule leaves open in the first pass over a Multi-Paxos trace, where it has no
+ * `Lookahead`. The stream settles them from later events, or has the slot checked again.
+ */
+interface StreamCallbacks {
+  /** Called for a stored entry that is valid only if its node reports the decision next. */
+  readonly onAwaitedDecision: () => void;
+  /** Called for an event that is valid only if its node leads the ballot, which nothing shows yet. */
+  readonly onPresumedLeader: (ballot: Ballot) => void;
+  /** Called if the event's violations may vanish once the trace shows who leads a ballot. */
+  readonly onUnknownLeader: () => void;
 }
 
 /** The details of a violation for the report. They are built only when a rule is violated. */

@@ -27,7 +27,7 @@ import {
   withoutGuessedCounterexample,
   withoutUnknownValues,
 } from './guessed-values.js';
-import { assumingSources } from '../rules/awaited-decisions.js';
+import { withOutsideFacts } from '../rules/outside-facts.js';
 import { withHiddenEvents } from './hidden-events.js';
 import { readDecision } from './reading.js';
 import { readWithRememberedProposals } from './remembered-proposals.js';
@@ -174,7 +174,7 @@ function checkWithAllKindsIncomplete(trace: Trace, options: CheckOptions): Analy
   const openTrace = inferOmittedFields({
     ...loggedTrace,
     events,
-    header: assumingSources({ ...loggedTrace.header, complete: [] }),
+    header: withOutsideFacts({ ...loggedTrace.header, complete: [] }, { assumesSources: true }),
   });
   return withHiddenEvents(readDecision(openTrace, options), options);
 }

@@ -5,12 +5,12 @@
  */
 import type { TraceEvent } from '../../trace/wire/wire.js';
 
-const DECISION_KINDS: ReadonlySet<string> = new Set(['decided', 'chosen', 'returned']);
+const KINDS_THAT_MUST_AGREE: ReadonlySet<string> = new Set(['decided', 'chosen', 'returned']);
 
 /** Returns only the decision events, with their `ballot` and `quorum` fields removed. */
 export function onlyDecisions<T extends { readonly event: TraceEvent }>(events: readonly T[]): T[] {
   return events
-    .filter(({ event }) => DECISION_KINDS.has(event.kind))
+    .filter(({ event }) => KINDS_THAT_MUST_AGREE.has(event.kind))
     .map((item) => ({ ...item, event: withoutBallotAndQuorum(item.event) }));
 }
 

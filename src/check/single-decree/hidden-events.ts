@@ -339,7 +339,12 @@ const RULE_BY_EVENT_KIND: Readonly<Record<string, string>> = {
   restart: 'restart-remembers',
   state: 'restart-remembers',
 };
-const DECISION_KINDS: ReadonlySet<string> = new Set(['decided', 'chosen', 'returned', 'applied']);
+const KINDS_NEEDING_VOTES: ReadonlySet<string> = new Set([
+  'decided',
+  'chosen',
+  'returned',
+  'applied',
+]);
 
 /**
  * Returns the rule to report for a contradicting event. A decision event violates the rule for
@@ -352,7 +357,7 @@ function identifyViolatedRule(
   offendingEvent: TracedEvent,
   maxSteps: number,
 ): string {
-  if (DECISION_KINDS.has(offendingEvent.event.kind)) return 'decision-has-quorum';
+  if (KINDS_NEEDING_VOTES.has(offendingEvent.event.kind)) return 'decision-has-quorum';
   const lines = [...contradictingEvents, offendingEvent];
   if (
     findExplanation(compiledTrace, lines, { left: maxSteps }, { ignoresPromises: true }).kind !==

@@ -5,7 +5,8 @@
 import type { JoinedParts } from '../../trace/parts.js';
 import type { Trace, TracedEvent } from '../../trace/trace.js';
 import type { BlindSpots } from '../evidence/blind-spots.js';
-import { ABSENT_LEADER, withLeadersInLog } from '../rules/ballot-leaders.js';
+import { ABSENT_LEADER } from '../rules/ballot-leaders.js';
+import { withOutsideFacts } from '../rules/outside-facts.js';
 import type { Analysis } from '../types/analysis.js';
 import type { CheckContext } from '../types/profile.js';
 import { hasIncomparableValues } from './comparable.js';
@@ -15,7 +16,7 @@ import { linearizeWithInferredFields, inferOmittedFields } from './infer-fields.
 
 const withAbsentLeader = <Run extends Pick<Trace, 'header'>>(run: Run, spots: BlindSpots): Run =>
   spots.mayLackLeader
-    ? { ...run, header: withLeadersInLog(run.header, () => [ABSENT_LEADER]) }
+    ? { ...run, header: withOutsideFacts(run.header, { leadersOf: () => [ABSENT_LEADER] }) }
     : run;
 
 export function analyzeInOrder(trace: Trace, { blindSpots, options }: CheckContext): Analysis {

@@ -14,7 +14,7 @@ export interface JudgedHello extends HelloAnswer {
 }
 
 const PROTOCOL_KINDS = ['prepare', 'promise', 'accept', 'accepted', 'nack', 'state', 'trim'];
-const DECISION_KINDS = ['decided', 'chosen'];
+const COMMIT_KINDS = ['decided', 'chosen'];
 
 /** Only votes say which entries a whole-log decision covers, or in what order a register's came. */
 export const isOutcomeKind = (
@@ -22,7 +22,7 @@ export const isOutcomeKind = (
   { adoptsWholeLog, hasMutableValue }: DriveProfile,
 ): boolean =>
   !PROTOCOL_KINDS.includes(kind) &&
-  !(DECISION_KINDS.includes(kind) && (adoptsWholeLog || hasMutableValue));
+  !(COMMIT_KINDS.includes(kind) && (adoptsWholeLog || hasMutableValue));
 
 export function judgingOutcomes(hello: HelloAnswer): JudgedHello {
   const kinds = (hello.complete ?? []).filter((kind) => isOutcomeKind(kind, driveProfileOf(hello)));
@@ -35,14 +35,7 @@ export function judgingOutcomes(hello: HelloAnswer): JudgedHello {
 export const showsProtocol = (events: readonly { readonly kind: string }[]): boolean =>
   events.some(({ kind }) => PROTOCOL_KINDS.includes(kind));
 
-const REPORTED_OUTCOMES = [
-  ...DECISION_KINDS,
-  'applied',
-  'executed',
-  'returned',
-  'snapshot',
-  'state',
-];
+const REPORTED_OUTCOMES = [...COMMIT_KINDS, 'applied', 'executed', 'returned', 'snapshot', 'state'];
 
 /** Returns true if events that `Outcomes` has filtered have anything in which harm could show. */
 export const showsOutcome = (events: readonly TraceEvent[]): boolean =>
@@ -68,7 +61,7 @@ export class Outcomes {
       return { kind, decided: event.decided };
     if (!isOutcomeKind(kind, this.profile)) return undefined;
     if (kind === 'restart') return { kind, ...(event.at !== undefined && { at: event.at }) };
-    if (!DECISION_KINDS.includes(kind) && kind !== 'applied') return event;
+    if (!COMMIT_KINDS.includes(kind) && kind !== 'applied') return event;
     const { ballot: _ballot, quorum: _quorum, ...outcome } = event;
     const { value = this.valueByBallot.get(keyOf(event, event.ballot)) } = event;
     if (value === undefined) return kind === 'applied' ? outcome : undefined;

@@ -15,7 +15,7 @@ import type {
   TraceEvent,
   TraceHeader,
 } from '../../../trace/wire/wire.js';
-import { withLeadersInLog } from '../../rules/ballot-leaders.js';
+import { withOutsideFacts } from '../../rules/outside-facts.js';
 import type { CompiledTrace } from '../../rules/compile.js';
 import { compileTrace } from '../../rules/compile.js';
 import { checkEvent } from '../../rules/check-event.js';
@@ -84,7 +84,7 @@ export function buildWitness(steps: CandidateRun): Witness {
     );
   const header: TraceHeader = {
     // The witness numbers its ballots anew, so the other slots say nothing about them.
-    ...withLeadersInLog(completeHeader, () => []),
+    ...withOutsideFacts(completeHeader, { leadersOf: () => [] }),
     complete: completeHeader.complete.filter((kind) => kind !== 'prepare' || !dependsOnOwners),
     ballots: { kind: 'integer' },
     order: 'total',

@@ -3,8 +3,10 @@
  * whether the node's own decision follows. If none does, the slot becomes suspect here.
  */
 import type { AcceptedEvent, TraceEvent, TraceHeader } from '../../../../trace/wire/wire.js';
-import type { Learning, NextStep } from '../../../rules/awaited-decisions.js';
-import { AwaitedDecisions, entryKeyOf, withLearnings } from '../../../rules/awaited-decisions.js';
+import type { NextStep } from '../../../rules/awaited-decisions.js';
+import type { Learning } from '../../../rules/outside-facts.js';
+import { withOutsideFacts } from '../../../rules/outside-facts.js';
+import { AwaitedDecisions, entryKeyOf } from '../../../rules/awaited-decisions.js';
 import type { CheckerContext } from '../../../rules/context.js';
 import { markException } from '../../../rules/context.js';
 import type { TransitionOutcome } from '../slots/state-cache.js';
@@ -63,6 +65,6 @@ export class AwaitedCopies {
   /** Adds to a slot's header what the slot's own events do not show. */
   markHeader(slot: number, header: TraceHeader): TraceHeader {
     const learnings = this.learningsBySlot.get(slot);
-    return learnings === undefined ? header : withLearnings(header, learnings);
+    return learnings === undefined ? header : withOutsideFacts(header, { learnings });
   }
 }

@@ -8,7 +8,8 @@ import type { Ballot } from '../../../../../model/types.js';
 import type { TracedEvent } from '../../../../trace/trace.js';
 import type { TraceEvent, TraceHeader } from '../../../../trace/wire/wire.js';
 import type { BlindSpots } from '../../../evidence/blind-spots.js';
-import { ABSENT_LEADER, withLeadersInLog } from '../../../rules/ballot-leaders.js';
+import { ABSENT_LEADER } from '../../../rules/ballot-leaders.js';
+import { withOutsideFacts } from '../../../rules/outside-facts.js';
 import type { SlotTransition } from '../slots/state-cache.js';
 import type { StreamingSymbols } from '../../../symbols/streaming-symbols.js';
 import type { CandidateViolations } from './candidate-violations.js';
@@ -70,6 +71,8 @@ export class PresumedLeaders {
   }
 
   markHeader(header: TraceHeader): TraceHeader {
-    return withLeadersInLog(header, (token) => this.leadersOf(this.symbols.ranks.rankOf(token)));
+    return withOutsideFacts(header, {
+      leadersOf: (token) => this.leadersOf(this.symbols.ranks.rankOf(token)),
+    });
   }
 }
