@@ -146,3 +146,68 @@ test('a snapshot does not explain two slots that are applied in reverse', () =>
       complete: [...MULTI.complete!, 'applied', 'snapshot', 'restart'],
     }),
   ).toBe(''));
+
+const [B1, B2, B3] = NODES.map((owner) => `ballot=[1,"${owner}"]`);
+const promises = (at: string, ...fields: (string | undefined)[]): string =>
+  fields.map((each) => `${at} promise ${each} votes=[]`).join(';');
+
+test.each([
+  ['owner-order', promises('n3', B3, B1, B2)],
+  ['owner-order', `${promises('n3', B2, B1)}; ${promises('n2', B3)}; n2 nack ${B1} of="prepare"`],
+  ['owner-order', promises('n3', `${B1} slot=1`, `${B2} slot=2`, `${B1} slot=2`)],
+  ['', `${promises('n3', B2, B1)}; ${promises('n2', B1, B2)}`],
+  ['', `${promises('n1', B1, B2)}; ${promises('n2', B2, B3)}; ${promises('n3', B3, B1)}`],
+  ['', promises('n3', 'ballot=[2,"n2"]', B1)],
+])('ties get "%s" in: %s', (ids, script) =>
+  expect(slipsIn(script, { ...MULTI, ballots: { kind: 'pair' } })).toBe(ids),
+);
+
+const WITH_PREPARES = { ...MULTI, complete: [...MULTI.complete!, 'prepare'] };
+const STORES =
+  'n1 propose value="x"; n3 prepare ballot=1; n1 promise ballot=2; n2 promise ballot=2';
+
+test.each([
+  ['stored-ballot', 'n1 prepare ballot=2 from=1'],
+  ['stored-ballot', 'n1 prepare ballot=2; n2 promise 2 votes=[]'],
+  ['', 'n1 prepare ballot=2; n2 promise 1 votes=[]'],
+  ['', ''],
+])('a ballot that a follower stores early gets "%s" after "%s"', (ids, script) =>
+  expect(slipsIn(`${STORES}; ${script}; ${vote('"x"')}`, WITH_PREPARES)).toBe(ids),
+);
+
+test.each([
+  ['', 'stored-ballot'],
+  ['votes=[]', undefined],
+])('apparent clock skew at a promise with "%s" gets %s', (fields, id) => {
+  const trace = buildTrace(
+    buildHeader({ nodes: colocated(NODES), since: 0, ...WITH_PREPARES }),
+    `${STORES} ${fields}; n1 prepare ballot=2; n2 promise 2 votes=[]; ${vote('"x"')}`,
+  );
+  const { verdict, slips } = withSlips(checkTrace(trace, 'strict'), trace, 'strict');
+  expect([verdict, slips?.[0]?.id]).toEqual(['inconclusive', id]);
+});
+
+test.each([
+  ['promise-before-vote', `${vote('"x"', 1, [])}; n2 promise 2 votes=[${report(1)}]`],
+  ['', `n2 promise 2 votes=[${report(1)}]; ${vote('"x"', 1, [])}`],
+  ['', `${vote('"x"', 1, [])}; n2 promise 3 votes=[]`],
+  ['', `${vote('"x"', 1, [])}; n2 promise 2 votes=[${report(1)}]; n2 crash; n2 restart`],
+])('a vote gets "%s" after: %s', (ids, script) => {
+  const start = `n3 prepare ballot=1; n1 prepare ballot=2; n3 prepare ballot=3; ${elect()}`;
+  const header = { ...MULTI, complete: [...WITH_PREPARES.complete, 'decided'] };
+  expect(slipsIn(`${start}; ${script}; n2 accepted ballot=2 slot=1 value="x"`, header)).toBe(ids);
+});
+
+test.each([
+  [`n2 promise 3 votes=[${report(3)}]`, true],
+  [`${DECIDE}; n1 decided slot=2 value="x"; n1 promise 3 votes=[${report(3)}]`, true],
+  [`n2 promise 3 votes=[${report(2)},${report(3)}]`, false],
+  [`${DECIDE}; n1 promise 3 slot=1 votes=[]`, false],
+])('the hint for "%s" names whole-log: %s', (script, isNamed) => {
+  const header = buildHeader({ nodes: colocated(NODES), ...MULTI });
+  const trace = buildTrace(header, `${THREE_VOTES}; ${script}`);
+  const result = checkTrace(trace, 'harness', { explorations: { left: 0 } });
+  expect(withSlips(result, trace, 'harness').slips![0]!.remedy.includes('"whole-log"')).toBe(
+    isNamed,
+  );
+});

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { logModule } from '../../../../conformance/subjects/log-node.js';
 import { createMemoryStore } from '../../adapter/module/model-acceptor.js';
 import type { NodeAction } from '../../../report/schedule/schedule.js';
-import type { NodeEvent, SentMessage } from '../../../trace/wire/wire.js';
+import type { BallotToken, NodeEvent, SentMessage } from '../../../trace/wire/wire.js';
 import type { Effects, LocalNode, NodeModule } from '../../adapter/module/node.js';
 import { driveClusterModule } from '../search/drive.js';
 
@@ -154,3 +154,74 @@ test.each([
   expect(findings[0]!.rule).toBe('promise-kept');
   expect(findings[0]!.slips?.[0]?.id).toBe(mayBeSlip ? 'report-before-sync' : undefined);
 });
+
+type Report = readonly [node: string, ...events: NodeEvent[]];
+
+/** Replays a run in which each request makes its node report the next events. */
+function replayReports(reports: readonly Report[], declarations: Partial<NodeModule> = {}) {
+  const module: NodeModule = {
+    complete: ['prepare', 'promise', 'accept', 'accepted', 'decided'],
+    ...declarations,
+    createNode: () => ({
+      propose: (value) => ({ events: reports[Number(value)]!.slice(1) as NodeEvent[] }),
+      deliver: () => undefined,
+    }),
+  };
+  const actions = reports.map(([node], index) => ({ ...PROMISE, node, value: String(index) }));
+  return driveClusterModule(module, 'node', {
+    replay: { format: 'paxcheck-schedule', version: 1, nodes: 3, seed: 1, actions },
+  });
+}
+
+const elect = (leader: string, ballot: BallotToken): Report[] => [
+  [leader, { kind: 'prepare', ballot }, { kind: 'promise', ballot, votes: [] }],
+  ['n3', { kind: 'promise', ballot, votes: [] }],
+];
+const vote = (ballot: BallotToken): NodeEvent => ({ kind: 'accepted', ballot, value: '0' });
+const propose = (ballot: BallotToken): Report => [
+  'n1',
+  { ...vote(ballot), kind: 'accept' },
+  vote(ballot),
+];
+const tie = (first: BallotToken, second: BallotToken): Report[] => [
+  ...elect('n2', first),
+  ...elect('n1', second),
+  propose(second),
+  ['n3', vote(second)],
+];
+const pack = (uuid: bigint): string => String(2n ** 128n + uuid);
+const PROPOSED = [...elect('n1', 1), propose(1)];
+const RECORD: NodeEvent = { kind: 'promise', ballot: 1, votes: [{ ballot: 1, value: '0' }] };
+const WRITE: NodeEvent = { kind: 'promise', ballot: 1 };
+
+test.each<[string, Partial<NodeModule>, Report[], Report[], Report[]]>([
+  [
+    'owner-order',
+    { ballots: { kind: 'pair' } },
+    tie([1, 'n2'], [1, 'n1']),
+    tie(pack(1n), pack(2n)),
+    tie(pack(2n), pack(1n)),
+  ],
+  [
+    'promise-before-vote',
+    {},
+    [...PROPOSED, ['n2', RECORD, vote(1)]],
+    [...PROPOSED, ['n2', vote(1), RECORD]],
+    [...elect('n1', 1), ['n2', vote(1), RECORD]],
+  ],
+  [
+    'stored-ballot',
+    {},
+    [['n1', WRITE], ['n3', WRITE], ...PROPOSED],
+    [['n1', WRITE], ...PROPOSED],
+    [...elect('n2', 1), ['n1', { ...WRITE, ballot: 2 }], propose(2)],
+  ],
+])(
+  'a replay is told of %s, whose remedy spares only a correct node',
+  async (id, declarations, misreported, corrected, faulty) => {
+    const { findings } = await replayReports(misreported, declarations);
+    expect(findings[0]!.slips).toMatchObject([{ id }]);
+    expect((await replayReports(corrected)).verdict).toBe('conforms');
+    expect((await replayReports(faulty)).findings).not.toEqual([]);
+  },
+);
