@@ -3,8 +3,13 @@
  * converted trace.
  */
 import { basename } from 'node:path';
+import { checkTrace } from '../check/pipeline.js';
+import { findSpecRefusal } from '../convert/spec-refusal.js';
 import { TRACE_CONFIG, formatTraceSpec } from '../convert/trace-spec.js';
 import type { Trace } from '../trace/trace.js';
+import { positionInTrace } from '../trace/trace.js';
+import { toPrintable } from '../trace/parse/show.js';
+import { withoutImpactSearch } from './check/runs/run.js';
 import { saveText } from './terminal/save-text.js';
 import { UsageError } from '../base/usage-error.js';
 
@@ -30,4 +35,19 @@ export function saveTraceSpec(file: string, trace: Trace, recordsFile: string | 
     ),
   );
   saveText(file.replace(/\.tla$/, '.cfg'), TRACE_CONFIG);
+}
+
+/** Returns a warning if the trace conforms, but the module will reject it. */
+export function specWarningFor(trace: Trace): string | undefined {
+  const refusal = findSpecRefusal(trace);
+  if (refusal === undefined) return undefined;
+  if (checkTrace(trace, 'log', withoutImpactSearch()).verdict !== 'conforms') return undefined;
+  const { event, line } = trace.events[refusal.index]!;
+  const position = positionInTrace(trace, line);
+  const place = toPrintable(`"${event.kind}" at ${event.at}, ${position.file}:${position.line}`);
+  return (
+    `paxcheck: The exported events conform, but TLC will deadlock at record ${refusal.index + 1} (${place}). ` +
+    `The module knows only textbook Paxos, and expects ${refusal.expected}.\n` +
+    '  hint: Use "paxcheck check" for this trace, or extend the module to your design.'
+  );
 }

@@ -29,7 +29,7 @@ import { loadAllRuns } from './check/runs/load-runs.js';
 import { Run, withoutImpactSearch } from './check/runs/run.js';
 import { LineRelocator } from './check/rotated.js';
 import { parseClusterOptions } from './convert-options.js';
-import { saveTraceSpec } from './convert-spec.js';
+import { saveTraceSpec, specWarningFor } from './convert-spec.js';
 import type { HelpPage } from './terminal/help.js';
 import { withHelp } from './terminal/help.js';
 import { openInputFiles } from './terminal/input-files.js';
@@ -130,7 +130,11 @@ export const convertCommand = () =>
       to === 'paxos-trace' && slot === undefined
         ? await linesWithSameVerdict(run, trace)
         : WRITERS[to](trace);
-    if (spec !== undefined) saveTraceSpec(spec, trace, output);
+    if (spec !== undefined) {
+      saveTraceSpec(spec, trace, output);
+      const warning = specWarningFor(trace);
+      if (warning !== undefined) printError(warning);
+    }
     if (output !== undefined) savePieces(output, pieces);
     else await printChunks(inChunks(pieces));
   });

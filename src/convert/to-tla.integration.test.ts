@@ -5,6 +5,7 @@ import { describe, expect, it } from 'vitest';
 import { traceIn } from '../testing/stored.nodejs.js';
 import { temporaryFolder } from '../testing/temporary-folder.js';
 import type { Trace } from '../trace/trace.js';
+import { findSpecRefusal } from './spec-refusal.js';
 import { formatTlaRecords } from './to-tla.js';
 import { TRACE_CONFIG, formatTraceSpec } from './trace-spec.js';
 
@@ -205,8 +206,10 @@ describe.skipIf(TLC_CLASSPATH === undefined)('validating traces with TLC', () =>
       'restart-remembers',
     ]) {
       const { file, line } = traces.find(({ id }: Json) => id === `rule-${rule}-broken`);
-      const output = runTlc(corpusTrace(file.replace('.ndjson', '')));
+      const trace = corpusTrace(file.replace('.ndjson', ''));
+      const output = runTlc(trace);
       expect(output).toContain('Deadlock reached');
+      expect(findSpecRefusal(trace)?.index).toBe(line - 2);
       expect([rule, Number([...output.matchAll(/\/\\ line = (\d+)/g)].at(-1)![1])]).toEqual([
         rule,
         line - 1,

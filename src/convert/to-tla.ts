@@ -28,9 +28,9 @@ export const tlaNodeNames = ({ header }: Trace): Map<string, string> =>
     'node',
   );
 
-const NOT_LOGGED = -1;
+export const NOT_LOGGED = -1;
 
-interface TlaRecord {
+export interface TlaRecord {
   readonly kind: string;
   readonly at: string;
   /**
@@ -74,7 +74,7 @@ function ballotFieldOf(event: TraceEvent, { rankOf }: CompiledTrace): number {
   return isNoBallot(promised) ? NO_BALLOT : rankOf(promised);
 }
 
-function recordOf(
+export function recordOf(
   loggedEvent: TraceEvent,
   compiledTrace: CompiledTrace,
   names: ReadonlyMap<string, string>,

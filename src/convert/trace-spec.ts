@@ -57,7 +57,7 @@ function formatQuorums(
  * header declares complete, except those logged by a node that has a `lost` event (a marker for
  * missing lines).
  */
-function completeKinds({ header, events }: Trace): string[] {
+export function completeKinds({ header, events }: Trace): string[] {
   const lossyKinds = new Set(
     events
       .filter(({ event }) => event.kind === 'lost')
@@ -114,6 +114,7 @@ EXTENDS Integers, Sequences, FiniteSets, Json, IOUtils
 
 `;
 
+/** spec-refusal.ts restates some of these conditions. */
 const MODULE_BODY = String.raw`
 ASSUME QuorumsIntersect == \A Q \in Quorum1, R \in Quorum2 : Q \cap R # {}
 

@@ -43,6 +43,23 @@ export function restsOnTrimmedSlot({ unsafeViolation }: RoleFindings): boolean {
   );
 }
 
+/** Returns true if the node shows a vote in its own ballot, for which it has returned no `accept`. */
+export function showsUnsentProposal({ config, scenario }: RoleViolation): boolean {
+  const { ballots, node } = config;
+  const outcomes = scenario.flatMap((step) => (step.kind === 'input' ? step.outcome : []));
+  const proposals = outcomes.flatMap(({ out }) => out).filter((sent) => sent.kind === 'accept');
+  const votes = (outcomes.at(-1)?.replies ?? []).flatMap((reply) =>
+    reply.kind === 'promise' ? reply.votes : reply.kind === 'accepted' ? [reply] : [],
+  );
+  return votes.some(({ ballot, slot = 1 }) => {
+    const rank = ballots.rankOf(ballot);
+    return (
+      ballots.ownerOf(rank) === node &&
+      !proposals.some((sent) => (sent.slot ?? 1) === slot && ballots.rankOf(sent.ballot) === rank)
+    );
+  });
+}
+
 function lacksOnePromise({ config, scenario, finding }: RoleViolation): boolean {
   const lastStep = scenario.at(-1);
   if (finding.rule !== 'accept-has-quorum' || lastStep?.kind !== 'input') return false;

@@ -12,7 +12,11 @@ import type { DriveProfileId } from '../../adapter/profiles.js';
 import { formatWireValue } from '../../adapter/module/token-text.js';
 import { acceptorId } from '../scenario/trace.js';
 import type { ScenarioConfig } from '../scenario/trace.js';
-import { restsOnTrimmedSlot, suggestAdapterChanges } from './adapter-advice.js';
+import {
+  restsOnTrimmedSlot,
+  showsUnsentProposal,
+  suggestAdapterChanges,
+} from './adapter-advice.js';
 import type { RoleFindings, RoleViolation } from '../explore.js';
 import { severityOf } from '../explore.js';
 import type { RoleCase, RoleReport } from './report.js';
@@ -505,6 +509,10 @@ const COLOCATED_ADVICE: typeof ADVICE_BY_RULE = {
   'promise-monotone': "Choose a ballot above the node's own promise.",
 };
 
+const STORES_FIRST_ADVICE =
+  "A leader's own vote is its proposal. If the node stores that vote and sends later, let the " +
+  'adapter return the "accept" when the node stores it. Otherwise, report only votes that were cast.';
+
 const DECLARE_NOOP_ADVICE =
   'If this value is the no-op that fills gaps in the replicated ' +
   'log, declare it as "noop" in the answer to hello.';
@@ -545,6 +553,9 @@ function suggestNextSteps(
     ...ADVICE_BY_PROFILE[profile.id],
     ...(isColocatedLeader(subject) && COLOCATED_ADVICE),
   };
+  for (const violation of [...findings.shortestViolations.values(), findings.unsafeViolation])
+    if (violation !== undefined && showsUnsentProposal(violation))
+      adviceByRule[violation.finding.rule] = STORES_FIRST_ADVICE;
   const advice = [...new Set(rules.flatMap((rule) => adviceByRule[rule] ?? []))];
   if (restsOnTrimmedSlot(findings)) advice.unshift(...FLOOR_ADVICE);
   if (decidesOnUncastVotes(findings)) advice.push(REPORTS_AS_VOTES_ADVICE);
