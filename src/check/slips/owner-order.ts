@@ -8,13 +8,13 @@ import { eventsOfKind } from './reading.js';
 type SlotsByOwner = Map<string, Set<Index | undefined>>;
 
 /**
- * Maps each owner to those that it beat in a tie: an acceptor moves on to the higher ballot, and
- * refuses the lower. Only their first tie counts, because old replies may be repeated.
+ * Maps each owner to those that it beat in a tie: an acceptor moves on to the higher ballot.
+ * Only their first tie counts, because old replies may be repeated.
  */
 function findBeatenOwners(run: Run, owners: readonly string[]): Map<string, Set<string>> {
   const beaten = new Map(owners.map((owner) => [owner, new Set<string>()]));
   const takenByNodeAndCounter = new Map<string, SlotsByOwner>();
-  for (const { at, kind, ballot, slot } of eventsOfKind(run, 'promise', 'accepted', 'nack')) {
+  for (const { at, ballot, slot } of eventsOfKind(run, 'promise', 'accepted')) {
     const [counter, owner] = ballot as [Index, string];
     const key = nodeAndBallot({ at, ballot: String(counter) });
     const taken = takenByNodeAndCounter.get(key) ?? (new Map() as SlotsByOwner);
@@ -22,10 +22,9 @@ function findBeatenOwners(run: Run, owners: readonly string[]): Map<string, Set<
     for (const [rival, slots] of taken) {
       const isTie =
         rival !== owner && (slot === undefined || slots.has(undefined) || slots.has(slot));
-      const [winner, loser] = kind === 'nack' ? [rival, owner] : [owner, rival];
-      if (isTie && !beaten.get(loser)?.has(winner)) beaten.get(winner)?.add(loser);
+      if (isTie && !beaten.get(rival)?.has(owner)) beaten.get(owner)?.add(rival);
     }
-    if (kind !== 'nack') taken.set(owner, (taken.get(owner) ?? new Set<undefined>()).add(slot));
+    taken.set(owner, (taken.get(owner) ?? new Set<undefined>()).add(slot));
   }
   return beaten;
 }

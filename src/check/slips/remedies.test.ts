@@ -246,3 +246,18 @@ test('nothing explains a ballot that two leaders have won', async () => {
     Array(2).fill(['ballot-owned', undefined]),
   );
 });
+
+test.each([
+  ['n2', 2, 'conforms'],
+  ['n3', 0, 'unsafe'],
+])(
+  'as whole logs, electing %s with version %i of 2 is judged: %s',
+  async (leader, version, verdict) => {
+    const script = `n1 promise 1 to=n1; n2 promise 1 to=n1; n1 accept 1 0; n1 accept 1 2
+    n1 accepted 1 2; n2 accepted 1 2; n1 decided 2
+    n2 promise 2 to=${leader} last=[1,2]; n3 promise 2 to=${leader} last=[0,0]; ${leader} accept 2 ${version}
+    ${steps([`${leader} accept`, 'n2 accepted', 'n3 accepted'], `2 ${version + 1}`)}`;
+    const results = await check({ script, header: WHOLE_LOG }, true, ['strict', KINDS]);
+    expect(results.map((result) => result.verdict)).toEqual([verdict, verdict]);
+  },
+);

@@ -153,7 +153,7 @@ const promises = (at: string, ...fields: (string | undefined)[]): string =>
 
 test.each([
   ['owner-order', promises('n3', B3, B1, B2)],
-  ['owner-order', `${promises('n3', B2, B1)}; ${promises('n2', B3)}; n2 nack ${B1} of="prepare"`],
+  ['owner-order', `${promises('n3', B2, B1)}; ${promises('n2', B1)}; n2 nack ${B3} of="prepare"`],
   ['owner-order', promises('n3', `${B1} slot=1`, `${B2} slot=2`, `${B1} slot=2`)],
   ['', `${promises('n3', B2, B1)}; ${promises('n2', B1, B2)}`],
   ['', `${promises('n1', B1, B2)}; ${promises('n2', B2, B3)}; ${promises('n3', B3, B1)}`],

@@ -225,3 +225,13 @@ test.each<[string, Partial<NodeModule>, Report[], Report[], Report[]]>([
     expect((await replayReports(faulty)).findings).not.toEqual([]);
   },
 );
+
+test('a replay is told to open its first fast ballot', async () => {
+  const votes = ['n1', 'n2', 'n3'].map((node): Report => [node, vote(1)]);
+  const { findings } = await replayReports(votes, { profiles: ['fast'] });
+  expect(findings[0]!.slips).toMatchObject([{ id: 'unopened-fast-ballot' }]);
+  const opening: Report = ['n1', { kind: 'accept', ballot: 1, any: true }];
+  expect((await replayReports([opening, ...votes], { profiles: ['fast'] })).verdict).toBe(
+    'conforms',
+  );
+});
