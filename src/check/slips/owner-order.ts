@@ -48,6 +48,6 @@ export function ownerOrder(run: FailedRun): Reading | undefined {
   return {
     header: { ...run.header, ballots: { ...ballots, owners } },
     condition: `your code breaks ties between equal counters by a UUID, hash or name, and not in the order ${declared.join(' < ')}`,
-    remedy: `${reorder}, or declare integer ballots and report numbers that sort as your ballots do, such as counter * 2^128 + tie-breaker as a decimal string`,
+    remedy: `declare integer ballots and report numbers that sort as your ballots do, such as counter * 2^128 + tie-breaker as a decimal string; or, if a node keeps its tie-breaker across restarts, ${reorder}`,
   };
 }
