@@ -120,6 +120,10 @@ export const EXCEPTIONS = {
     rule: 'adopts-most-up-to-date',
     text: 'a leader passed over a more recent replicated log only because it had no entries',
   },
+  'unstored-entry': {
+    rule: 'promise-reports-log',
+    text: 'a leader that lost entries in a crash had sent them, but neither stored them nor counted its own vote',
+  },
 } as const satisfies Readonly<Record<string, Exception>>;
 
 export type ExceptionId = keyof typeof EXCEPTIONS;

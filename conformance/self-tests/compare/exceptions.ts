@@ -464,6 +464,7 @@ const APPENDED = `${elected('n1', 1, 'n2')}; n1 accept 1 0; n1 accept 1 2`;
 const overtakes = (length: number, report: string): string =>
   `${APPENDED}; n1 accepted 1 2; ${elected('n2', 2, 'n3')}; n2 accept 2 ${length}; n3 accepted 2 ${length};
   n1 promise 3 to=n1 last=[1,2]; n3 promise 3 to=n1 last=${report}; n1 accept 3 2 last=[1,2]`;
+const REPORTS_ONE_ENTRY = 'n1 crash; n1 restart; n1 promise 2 to=n3 last=[1,1]';
 
 const WHOLE_LOGS: Exception[] = [
   {
@@ -486,6 +487,15 @@ const WHOLE_LOGS: Exception[] = [
     twins: {
       'prefers the longer log': overtakes(1, '[2,1]'),
       'hides its entries': overtakes(1, '[0,0]'),
+    },
+  },
+  {
+    name: 'unstored-entry',
+    ...WHOLE_LOG,
+    correct: `${APPENDED}; n1 accepted 1 1; n2 accepted 1 2; ${REPORTS_ONE_ENTRY}`,
+    twins: {
+      'loses an entry that it voted for': `${APPENDED}; n1 accepted 1 2; ${REPORTS_ONE_ENTRY}`,
+      'loses an entry that it counted': `${APPENDED}; n2 accepted 1 2; n1 chosen 1 2; ${REPORTS_ONE_ENTRY}`,
     },
   },
   {

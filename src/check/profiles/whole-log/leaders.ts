@@ -79,6 +79,7 @@ export function onAccept(checkerState: WholeLogCheckerState, event: AcceptEvent)
   if (upto > length) ballotState.log = { ...ballotState.log!, length: upto };
   // The leader has written the entries to its own log, but they count as its vote only once it logs
   // an `accepted` or `chosen` event.
+  node.sentEntries = { earlierLog: node.sentEntries?.earlierLog ?? node.log, mayBeLost: false };
   node.log = ballotState.log!;
   node.followedBallot = ballotState.ballot;
   if (checkerState.membership.lead(event.at, ballotState))

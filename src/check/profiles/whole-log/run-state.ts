@@ -39,6 +39,8 @@ export interface NodeState {
   decided: StatedLength;
   /** The kind of the event since which the node's exact length is not stated, if there is one. */
   lengthOmittedBy: 'accepted' | 'restart' | undefined;
+  /** Set while the node's log may end in entries that it has sent as a leader, but not stored. */
+  sentEntries: { readonly earlierLog: SharedLog; readonly mayBeLost: boolean } | undefined;
 }
 
 export class RunState {
@@ -92,6 +94,7 @@ export class RunState {
       lastVote: { ballot: NO_BALLOT, length: 0 },
       decided: { length: 0, line: 0 },
       lengthOmittedBy: undefined,
+      sentEntries: undefined,
     };
     this.nodes.set(id, nodeState);
     return nodeState;

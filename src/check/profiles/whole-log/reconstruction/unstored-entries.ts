@@ -1,0 +1,27 @@
+/**
+ * A leader may send entries before it stores them, and lose them in a crash. If its `restart` lists
+ * no log, the next event that states the log's length shows what it has recovered.
+ */
+import { compareEnds, isLogPrefixOf } from '../../../../../model/whole-log/whole-log.js';
+import type { SharedLog } from '../shared-log.js';
+import { endOfSharedLog, toComparableLogs } from '../shared-log.js';
+import type { WholeLogCheckerState } from '../state.js';
+
+/** Gives the node this log, if it lacks only entries that the node sent and never voted for. */
+export function recoverWithoutUnstored(
+  checkerState: WholeLogCheckerState,
+  nodeId: string,
+  log: SharedLog,
+): void {
+  const { stamp, isComplete } = checkerState.symbols;
+  const node = checkerState.node(nodeId);
+  if (node.sentEntries?.mayBeLost !== true || !isComplete('accepted')) return;
+  const isOlderThan = (other: SharedLog): boolean =>
+    compareEnds(endOfSharedLog(log, stamp), endOfSharedLog(other, stamp)) < 0;
+  const hasLoss = isOlderThan(node.log) && isLogPrefixOf(...toComparableLogs(log, node.log));
+  const keepsVotes = log.length >= node.votedPrefix.length && !isOlderThan(node.votedPrefix);
+  if (!hasLoss || !keepsVotes || isOlderThan(node.sentEntries.earlierLog)) return;
+  node.log = log;
+  node.lengthOmittedBy = undefined;
+  checkerState.exceptions.add('unstored-entry');
+}
