@@ -28,6 +28,7 @@ export type ValueLabeller = (ballot: BallotToken, isFirst: boolean) => string | 
 const BALLOT_VALUE_LABEL = "the ballot's value";
 const SECOND_VALUE_LABEL = 'another value in the same ballot';
 const UNPROPOSED_VALUE_LABEL = 'a value that no ballot proposed';
+export const UNIFORM_LABELS = [BALLOT_VALUE_LABEL, SECOND_VALUE_LABEL, UNPROPOSED_VALUE_LABEL];
 
 /**
  * Replaces the values of all ballots by the same label. Only a second value within one ballot gets

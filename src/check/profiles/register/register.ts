@@ -36,6 +36,7 @@ import {
   uniformLabel,
   toSingleDecreeHeader,
 } from './labels.js';
+import { withLoggedValues } from './logged-values.js';
 import { withOlderVotes } from './older-votes.js';
 import {
   resolveUnloggedDecision,
@@ -110,6 +111,7 @@ function analyzeClientOnlyTrace(trace: Trace, context: CheckContext): Analysis {
 }
 
 class RegisterRun {
+  private readonly events: readonly TraceEvent[];
   private readonly values: BallotValues;
   private readonly unattributedDecisions: ReturnType<typeof findUnattributedDecisions>;
   private readonly singleValueTraces: readonly Trace[];
@@ -124,6 +126,7 @@ class RegisterRun {
     const { header } = traces[0]!;
     const tracedEvents = eventsInNodeOrder(traces);
     const events = tracedEvents.map(({ event }) => event);
+    this.events = events;
     this.values = new BallotValues(header, events);
     this.unattributedDecisions = findUnattributedDecisions(
       tracedEvents,
@@ -161,8 +164,9 @@ class RegisterRun {
     const analysis =
       this.asUnobservableOverwrite(uniformAnalysis) ??
       this.addSafetyImpact({ ...uniformAnalysis, unresolved }, lost);
+    const worded = withLoggedValues(analysis, this.events, this.compiledTrace);
     return {
-      ...withRegisterCoverage(analysis, this.updates.chosenBallots.length),
+      ...withRegisterCoverage(worded, this.updates.chosenBallots.length),
       extent: this.extentOf(analysis),
     };
   }
