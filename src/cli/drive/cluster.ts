@@ -25,6 +25,7 @@ import {
   readSchedule,
   recordedScheduleOf,
   serializeSchedule,
+  unresolvedOf,
 } from '../../drive/drive.js';
 import { severityRankOf } from '../../../model/rules/rules.js';
 import type { SubjectFinding } from '../../report/formats/subject-report.js';
@@ -162,7 +163,7 @@ interface ClusterCommandOptions extends Omit<DriveClusterOptions, 'replay'> {
 
 /**
  * Runs the cluster suite, and writes the files requested by `--save` and `--save-trace`.
- * After each finding, `keep` receives a function that completes those files and returns the report
+ * From the start, `keep` receives a function that completes those files and returns the report
  * so far. Throws DriverError and UsageError.
  */
 export async function driveCluster(
@@ -242,6 +243,11 @@ export function reportFailedSchedule(
   printError(indent(lines).map(toPrintable).join('\n'));
 }
 
+const embed = (name: string, schedule: Schedule): EmbeddedTrace => ({
+  name,
+  bytes: Buffer.from(serializeSchedule(schedule)),
+});
+
 /** Prepares a cluster report for output in any format. */
 export function clusterOutput(
   report: ClusterReport,
@@ -267,13 +273,13 @@ export function clusterOutput(
       ],
     })),
   });
+  const unresolved = unresolvedOf(report)?.schedule;
+  if (unresolved !== undefined)
+    return { ...output, schedules: () => [embed('schedule.json', unresolved)] };
   const schedules = (): EmbeddedTrace[] =>
     findings
       .flatMap((finding, index) => filesOfRuns(finding, numberedFile('schedule.json', index)))
-      .map(([name, finding]) => ({
-        name,
-        bytes: Buffer.from(serializeSchedule(recordedScheduleOf(finding, report))),
-      }));
+      .map(([name, finding]) => embed(name, recordedScheduleOf(finding, report)));
   return findings.length === 0 ? output : { ...output, schedules };
 }
 

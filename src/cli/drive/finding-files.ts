@@ -6,6 +6,7 @@ import {
   numberedFile,
   recordedScheduleOf,
   serializeSchedule,
+  unresolvedOf,
 } from '../../drive/drive.js';
 import { discardResult, saveResult } from '../terminal/save-text.js';
 import { assertWritable, isStream } from '../terminal/target-file.js';
@@ -52,6 +53,9 @@ export class FindingFiles {
         entries.push([file, serializeSchedule(recordedScheduleOf(run, report))]);
       for (const [file, run] of runsFor(traceFile)) entries.push([file, run.trace]);
     }
+    const unresolved = unresolvedOf(report)?.schedule;
+    if (scheduleFile !== undefined && unresolved !== undefined)
+      entries.push([scheduleFile, serializeSchedule(unresolved)]);
     return entries;
   }
 }

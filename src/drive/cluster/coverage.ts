@@ -1,9 +1,11 @@
 /** Counts what the runs of a cluster search reached, and decides whether that can support a pass. */
+import type { Schedule } from '../../report/schedule/schedule.js';
 import { count, plural } from '../../base/base.js';
 import { stringifyExactJson } from '../../base/exact-json.js';
 import { canonicalJson } from '../../trace/wire/values.js';
 import type { DecisionFields } from '../adapter/profiles.js';
 import type { DrivenCluster } from './cluster.js';
+import { scheduleOfRun, stepsOf } from './report/steps.js';
 import type { OperationCounts } from './client-operations.js';
 import type { CommandCoverage } from './commands.js';
 import { RequestEntries } from './request-entries.js';
@@ -82,11 +84,13 @@ interface WholeLogCoverage {
 }
 
 /** One of the apparent violations. `line` is the number of its event. */
-interface UnresolvedExample extends Pick<
+export interface UnresolvedExample extends Pick<
   UnresolvedPrerequisite,
   'rule' | 'line' | 'at' | 'expected' | 'got'
 > {
   readonly simulatedRun?: number;
+  /** Absent in the reports of earlier releases. */
+  readonly schedule?: Schedule;
 }
 
 /** Prefers a run that `--run` repeats, and then an early event, in whatever order they are merged. */
@@ -393,9 +397,10 @@ const countOnce = (keys: readonly string[]): Counts =>
   Object.fromEntries(keys.map((key) => [key, 1]));
 
 export function wholeLogCoverageOf(
-  { profile, recorder }: DrivenCluster,
+  cluster: DrivenCluster,
   simulatedRun?: number,
 ): Pick<ClusterCoverage, 'wholeLog'> {
+  const { profile, recorder } = cluster;
   if (!profile.adoptsWholeLog) return {};
   const reports = (kind: string): boolean => recorder.events.some((event) => event.kind === kind);
   const absentKinds = ['accept', 'accepted'].filter((kind) => !reports(kind));
@@ -411,6 +416,10 @@ export function wholeLogCoverageOf(
       ? fields.map(({ eventKind, field }) => `"${field}" in ${eventKind} events`)
       : needs.map((kind) => `every ${kind} event`);
   });
+  const schedule = unresolved.length > 0 && {
+    ...scheduleOfRun(cluster),
+    ...stepsOf(cluster, cluster.performedActions),
+  };
   return {
     wholeLog: {
       comparedRuns: Number(absentKinds.length === 0 || ['applied', 'executed'].some(reports)),
@@ -423,6 +432,7 @@ export function wholeLogCoverageOf(
           at,
           expected,
           got,
+          ...(schedule && { schedule }),
           ...(simulatedRun !== undefined && { simulatedRun }),
         })),
       ),

@@ -107,7 +107,7 @@ test('an apparent violation is shown with its node and event', async () => {
     REQUEST,
   );
   expect(describeClusterReport(report).join('\n')).toMatch(
-    /Apparent violation: event \d .* at n1[^]*Reproduce/,
+    /Apparent violation: event \d .* at n1[^]*Schedule.*\n! 1\. [^]*Reproduce/,
   );
 });
 

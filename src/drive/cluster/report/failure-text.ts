@@ -11,10 +11,11 @@ import {
 import type { FailureMarks } from '../../../report/schedule/schedule-text.js';
 import { MARKS_LEGEND, describeSteps } from '../../../report/schedule/schedule-text.js';
 import { indent, truncateText } from '../../../report/text/lines.js';
-import type { NodeAction } from '../../../report/schedule/schedule.js';
+import type { NodeAction, Schedule } from '../../../report/schedule/schedule.js';
 import { cutOf, keepsWrites } from '../../../report/schedule/schedule.js';
 import { formatNodeAction, formatWholeAction } from '../../../report/schedule/action-text.js';
 import { escapeControls } from '../../../trace/parse/show.js';
+import type { UnresolvedExample } from '../coverage.js';
 import { ASSERTION, describeFailing } from '../node-failure.js';
 import { describeStall, livenessPropertyNamed } from '../liveness/properties.js';
 import { showsProtocol } from '../outcomes.js';
@@ -43,19 +44,51 @@ export const filesOfRuns = (finding: ClusterFinding, file: string): [string, Clu
         [file, finding],
       ];
 
-/** Returns the apparent violation that a report without findings shows instead. */
-const unresolvedOf = ({ findings, reached }: ClusterReport) =>
-  findings.length === 0 ? reached.wholeLog?.example : undefined;
+/** Returns the apparent violation or stall that a report without findings shows instead. */
+export const unresolvedOf = ({
+  findings,
+  reached,
+  suspectedStalls,
+}: ClusterReport): UnresolvedExample | ClusterReport['suspectedStalls'] =>
+  findings.length === 0 ? (reached.wholeLog?.example ?? suspectedStalls) : undefined;
 
-export function describeUnresolved(report: ClusterReport): string[] {
+export function describeUnresolved(report: ClusterReport, verbose: boolean): string[] {
   const example = unresolvedOf(report);
   if (example === undefined) return [];
-  const { line, rule, at = 'a node', expected, got } = example;
+  if (!('rule' in example))
+    return [
+      '',
+      'Suspected stall: the cluster was still busy when its liveness check was cut off. A replay finishes the check.',
+      ...describeUnresolvedRun(example.schedule, verbose),
+    ];
+  const { line, rule, at = 'a node', expected, got, schedule } = example;
   return [
     '',
     `Apparent violation: event ${line} [${rule}] at ${at}`,
     ...indent([formatDetail(['Expected', expected]), formatDetail(['Actual', got])]),
+    ...(schedule === undefined ? [] : describeUnresolvedRun(schedule, verbose, line)),
   ];
+}
+
+/** Marks the step of the event with the number `line`, or else the last step. */
+function describeUnresolvedRun(schedule: Schedule, verbose: boolean, line?: number): string[] {
+  const { actions, steps = [], settings, defaultSettings, clocks } = schedule;
+  const step =
+    line === undefined
+      ? actions.length - 1
+      : steps.findIndex(({ events = [] }) => events.some(({ number }) => number === line));
+  const events = new Set(line === undefined ? [] : [line]);
+  return [
+    '',
+    ...describeSettings(settings, defaultSettings),
+    ...describeClocks(clocks),
+    'Schedule (! is in doubt):',
+    ...describeSteps(
+      schedule,
+      { step, cited: unusualCrashesBefore(actions, step), events },
+      verbose,
+    ),
+  ].map(escapeControls);
 }
 
 const MAX_HARM_CHARS = 300;
@@ -98,7 +131,10 @@ export function reproduceCommands(
     simulatedRun === undefined || finding?.sortsOutput ? [] : ['--run', String(simulatedRun)];
   if (replay && scheduleFile !== undefined) runArguments.push('--replay', scheduleFile);
   const rerun: LabelledDetail[] = [...found, ['Reproduce', commandWith(...runArguments)]];
-  if (finding === undefined) return rerun;
+  if (finding === undefined) {
+    if (scheduleFile === undefined) return [...rerun, ['Save', SAVE_ADVICE]];
+    return [...found, ['Reproduce', commandWith('--replay', scheduleFile)]];
+  }
   if (scheduleFile === undefined)
     return [
       ...rerun,
@@ -202,6 +238,7 @@ function describeEarlyStop(
     'shrink-seconds': 'at its time limit; raise --shrink-seconds for a shorter schedule',
     'shrink-runs': 'at its run limit; raise --shrink-runs for a shorter schedule',
     'max-seconds': "at the suite's time limit; raise --max-seconds for a shorter schedule",
+    interrupt: 'because the test was interrupted',
     error: 'because a node failed in a shorter schedule',
   };
   return [

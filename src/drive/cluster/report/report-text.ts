@@ -48,7 +48,7 @@ export function describeClusterReport(
           : findings
               .slice(0, shownCount)
               .flatMap((finding) => describeFinding(finding, options.verbose === true))),
-        ...describeUnresolved(report),
+        ...describeUnresolved(report, options.verbose === true),
         ...describeNondeterminism(report),
       ],
       commands: [
@@ -91,8 +91,11 @@ function describeEachFailure(report: ClusterReport, options: DriveTextOptions): 
   ];
 }
 
+/** A failure in a probe precedes the runs that are counted. */
 const describeWork = ({ reached: { runs, simulatedRuns }, replay }: ClusterReport): string =>
-  replay === undefined ? ` (${plural(runs, 'run')}, ${count(simulatedRuns)} simulated)` : '';
+  replay === undefined && runs > 0
+    ? ` (${plural(runs, 'run')}, ${count(simulatedRuns)} simulated)`
+    : '';
 
 const TIME_FLAGS = ['--max-seconds', '--time-limit'];
 

@@ -2,7 +2,7 @@
  * The result of the cluster suite as stable JSON: format `paxcheck-drive`, version 1, role
  * `cluster` (spec/driver-protocol.md).
  */
-import { count } from '../../../base/base.js';
+import { count, plural } from '../../../base/base.js';
 import { joinWithAnd } from '../../../base/join-with-and.js';
 import { describeException, isExceptionId } from '../../../../model/rules/exceptions.js';
 import type { Verdict } from '../../../../model/rules/rules.js';
@@ -44,6 +44,7 @@ import { buildFinding, worstFirst } from './finding.js';
 import type { SearchCoverage, ReportedFailure } from '../search/failures.js';
 import { SEARCH_TIME_SHARE, missingRuns } from '../search/budget.js';
 import { findingFor } from '../search/failures.js';
+import type { SuspectedStalls } from '../search/stuck-suspects.js';
 import { listUntestedParts } from '../simulation/parts/parts.js';
 import { adviseWeakSearch, describeWeakSearch } from './weak-search.js';
 import { SYSTEMATIC_KILL_SHARE, reportsEachFailure } from '../options.js';
@@ -117,6 +118,7 @@ export interface ClusterReport extends CommonReport<'cluster'> {
     readonly steps: number;
   };
   readonly reached: ClusterCoverage;
+  readonly suspectedStalls?: SuspectedStalls;
   readonly replay?: ReplayFit;
   /** Present if the job performed only a share of the simulated runs. All shards must agree. */
   readonly shard?: {
@@ -147,8 +149,8 @@ interface ClusterSuiteResults {
   readonly requiredRuns?: number;
   /** True if the user has limited the actions of a simulated run. */
   readonly hasShortRuns?: boolean;
-  /** True if a liveness phase was cut off and never finished. */
-  readonly hasStuckSuspects?: boolean;
+  /** Present if a liveness phase was cut off and never finished. */
+  readonly suspectedStalls?: SuspectedStalls | undefined;
   readonly nondeterminism?: string | null;
   /** A simulated run that failed in a worker thread, but passed when the main thread repeated it. */
   readonly unrepeatedRunNumber?: number | null;
@@ -178,9 +180,15 @@ export function composeClusterReport(results: ClusterSuiteResults): ClusterRepor
   const lacksKinds = shortfall !== null && shortfall === unreportedKinds;
   const eventGaps = listEventGaps(reached);
   const omitsDecisions = replayed === undefined && lacksWholeLogDecisions(reached);
+  // What the runs have not reached yet says nothing about the nodes.
+  const isTooEarly = results.coverage.isUnderWay === true && findings.length === 0;
   const evidence: SuiteEvidence = {
     impacts: findings.flatMap(({ verdict }) => impactsBehind(verdict)),
-    gaps: [...listGaps(results), ...eventGaps.map(({ reason }) => reason)],
+    gaps: [
+      ...listGaps(results),
+      ...eventGaps.map(({ reason }) => reason),
+      ...(isTooEarly ? ['no violations so far'] : []),
+    ],
     // A safety violation shows that the nodes were really tested, even if no node decided a value.
     tested:
       (harness.statistics.hasDecided && !omitsDecisions) ||
@@ -200,7 +208,8 @@ export function composeClusterReport(results: ClusterSuiteResults): ClusterRepor
     harness.hosts.hello.implementation,
     evidence,
     (verdict) =>
-      ((onlyLacksRuns || !evidence.tested ? lackOfTime : null) ??
+      ((isTooEarly ? evidence.gaps[0] : null) ??
+        (onlyLacksRuns || !evidence.tested ? lackOfTime : null) ??
         (onlyLacksRuns ? shortfall! : summarize(results, verdict, evidence, findings))) +
       (outcomesOnly ? '; only decisions, applied entries and answers were judged' : '') +
       (verdict === 'conforms' ? describeJumps(reached.replicaJumps) : '') +
@@ -226,6 +235,7 @@ export function composeClusterReport(results: ClusterSuiteResults): ClusterRepor
     bounds: describeBounds(results, findings[0]?.nodes),
     reached,
     ...(replayed !== undefined && { replay: replayed.fit }),
+    ...(results.suspectedStalls && { suspectedStalls: results.suspectedStalls }),
     ...(isCutShort && { cutShort: true }),
     ...(onlyLacksRuns && { tooLittleEvidence: true }),
     ...(needsTime && lackOfTime !== null && { requiredRuns }),
@@ -273,7 +283,10 @@ export function composeClusterReport(results: ClusterSuiteResults): ClusterRepor
             ),
           ]
         : []),
-      ...(needsTime && !evidence.tested ? [] : suggestNextSteps(common, findings, results)),
+      ...(isTooEarly ? [UNFINISHED_ADVICE] : []),
+      ...(isTooEarly || (needsTime && !evidence.tested)
+        ? []
+        : suggestNextSteps(common, findings, results)),
       ...(verdict === 'inconclusive' ? suggestRaisingLimits(results) : []),
       ...(onlyLacksRuns && lackOfTime === null && !lacksKinds
         ? [
@@ -299,6 +312,9 @@ function coverageOfReplay(
     ...(hasAbandonedLoad && { hasAbandonedLoad }),
   };
 }
+
+const UNFINISHED_ADVICE =
+  'Let the test finish. To shorten a search, lower --random-runs and --max-schedules.';
 
 const DUPLICATES_ADVICE =
   'This schedule fails only if a message arrives twice. If your transport rules that out, declare ' +
@@ -343,7 +359,7 @@ function describeDoubtfulSkip({
 }
 
 function listGaps(results: ClusterSuiteResults): string[] {
-  const { harness, unrepeatedRunNumber = null } = results;
+  const { harness, suspectedStalls, unrepeatedRunNumber = null } = results;
   return [
     describeReplayMismatch(results),
     describeDoubtfulSkip(results),
@@ -355,8 +371,10 @@ function listGaps(results: ClusterSuiteResults): string[] {
           : 'passed when repeated, so the nodes are not deterministic'),
     harness.statistics.lostLineCount > 0 &&
       `the nodes report that ${harness.statistics.lostLineCount} of their events were lost`,
-    results.hasStuckSuspects === true &&
-      'time ran out before it was clear whether a busy cluster is stuck',
+    suspectedStalls !== undefined &&
+      (results.coverage.isUnderWay
+        ? `the cluster may be stuck in ${plural(suspectedStalls.runs, 'run')}, which is not yet confirmed`
+        : 'time ran out before it was clear whether a busy cluster is stuck'),
   ].filter((gap) => typeof gap === 'string');
 }
 

@@ -2,7 +2,7 @@
 import type { Finding } from '../../../check/rules/finding.js';
 import type { DrivenCluster } from '../cluster.js';
 import { kindOfAction } from '../../../report/schedule/actions.js';
-import type { NodeAction, RecordedStep } from '../../../report/schedule/schedule.js';
+import type { NodeAction, RecordedStep, Schedule } from '../../../report/schedule/schedule.js';
 import { actingNode } from '../../../report/schedule/schedule.js';
 
 export interface RunSteps {
@@ -11,6 +11,15 @@ export interface RunSteps {
   /** What happened in each action. */
   readonly steps: readonly RecordedStep[];
 }
+
+export const scheduleOfRun = (cluster: DrivenCluster): Schedule => ({
+  format: 'paxcheck-schedule',
+  version: 1,
+  ...cluster.savedSetup,
+  ...(cluster.hosts.hello.outcomesOnly && { outcomesOnly: true }),
+  ...(cluster.sortsOutput && { sortsOutput: true }),
+  actions: cluster.performedActions,
+});
 
 const toStep = (
   node: string,

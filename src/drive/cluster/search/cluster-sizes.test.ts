@@ -47,7 +47,7 @@ test('the default finds a bug at an even size, names --nodes, and replays it', a
   const early: ClusterReport[] = [];
   const { report } = await drive(nodeModule('half'), { onFindings: (found) => early.push(found) });
   expect(report).toMatchObject({ verdict: 'unsafe', bounds: { nodes: 4 } });
-  for (const { next } of [report, early[0]!])
+  for (const { next } of [report, early.find(({ findings }) => findings.length > 0)!])
     expect(namingNodes(next)).toEqual([expect.stringMatching(/4 nodes.* --nodes 3\.$/)]);
   const replay = recordedScheduleOf(report.findings[0]!, report);
   expect((await drive(nodeModule('half'), { nodes: 3, replay })).report.verdict).toBe('unsafe');

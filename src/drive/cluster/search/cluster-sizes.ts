@@ -38,7 +38,6 @@ const HALVES_ONLY_OPTIONS = {
   run: undefined,
   keepGoing: false,
   knownFailures: [],
-  onFindings: undefined,
   notify: undefined,
 };
 
@@ -163,6 +162,7 @@ export class ClusterSizes {
   /** Makes one run without faults. Throws NodeFailure. */
   private async probeLargeCluster(hosts: NodeHosts): Promise<void> {
     const nodes = LARGE_CLUSTER_NODES;
+    this.progress?.(`probing ${nodes} nodes without faults`);
     const options = { ...CLUSTER_DEFAULTS, ...this.options };
     const harness = new ClusterHarness(hosts, this.disks, options, { postponesConfirmation: true });
     try {
@@ -208,7 +208,12 @@ export class ClusterSizes {
     // The halves have not run yet. They only tell here whether the nodes support this size.
     if (this.isSizeFixed)
       await this.trySize(nodes, (hosts) =>
-        runClusterSuite(hosts, this.disks, { ...this.options, ...HALVES_ONLY_OPTIONS, nodes }),
+        runClusterSuite(hosts, this.disks, {
+          ...this.options,
+          ...HALVES_ONLY_OPTIONS,
+          nodes,
+          onFindings: undefined,
+        }),
       );
     const isSupported = !this.errorsBySize.has(nodes);
     const report = await this.trySize(nodes, (hosts) => this.runSuite(hosts, { nodes }));
@@ -231,16 +236,30 @@ export class ClusterSizes {
     const { onFindings } = this.options;
     const options = {
       ...this.options,
-      onFindings: changingReports(this.options, (report) => this.withEarlierFindings(report)),
+      onFindings: changingReports(this.options, (report) => this.withAllFindings(report)),
       ...overrides,
     };
     const bounds = { ...simulationBoundsFor(options), ...sizes };
     const report = await runClusterSuite(hosts, this.disks, options, this.progress, bounds);
     if (report.findings.length > 0) {
       this.earlierReport = this.withEarlierFindings(report);
-      onFindings?.(this.earlierReport, () => this.earlierReport!);
+      const soFar = this.withAllFindings(report);
+      onFindings?.(soFar, () => soFar);
     }
     return report;
+  }
+
+  /** An interrupted search also reports the failures that were to come last. */
+  private withAllFindings(current: ClusterReport): ClusterReport {
+    return [this.earlierReport, ...this.failures.map(({ report }) => report)]
+      .filter((other) => other !== undefined)
+      .reduce(
+        (report, other) => ({
+          ...withFindingsOf(other, report, false),
+          ...(report.findings.length === 0 && { summary: other.summary, next: other.next }),
+        }),
+        current,
+      );
   }
 
   private withEarlierFindings(report: ClusterReport): ClusterReport {

@@ -33,6 +33,7 @@ import { withFinalReplays } from './final-replay.js';
 import { replaySchedule } from './replay.js';
 import type { FindingsListener } from './search.js';
 import { changingReports } from './search.js';
+import { StepProgress } from './step-progress.js';
 import { ClusterSizes } from './cluster-sizes.js';
 
 export interface DriveClusterOptions
@@ -143,23 +144,33 @@ async function replayOrSearch(
     // A transcript must contain every run, in order.
     subject: options.transcript === undefined ? subject : undefined,
   };
+  const progress = new StepProgress(options.progress);
   const test = (): Promise<ClusterReport> =>
     replay === undefined
       ? new ClusterSizes(
-          (size, action) => withNodes(connect, size, outcomesOnly, action),
+          (size, action) =>
+            withNodes(connect, size, outcomesOnly, (hosts) => action(progress.watch(hosts))),
           disks,
           searchOptions,
-          options.progress,
+          progress.show,
         ).search()
-      : withNodes(connect, replay.nodes, outcomesOnly, (hosts) =>
+      : withNodes(connect, replay.nodes, outcomesOnly, (hosts) => {
+          progress.show('replaying the schedule');
           // A replay that is cut off would pass.
-          replaySchedule(hosts, disks, replay, { ...options, isLate: () => false }),
-        );
+          return replaySchedule(progress.watch(hosts), disks, replay, {
+            ...options,
+            isLate: () => false,
+          });
+        });
+  const keep = (found: ClusterReport): void => searchOptions.onFindings?.(found, () => found);
   const report = await withDisks(disks, async () => {
     try {
-      return await withFinalReplays(await test(), connectPrinting, disks);
+      const found = await test();
+      keep(found);
+      return await withFinalReplays(found, connectPrinting, disks);
     } catch (error) {
       if (!(error instanceof NodeFailure) || error.report === undefined) throw error;
+      keep(error.report);
       const recorded = await withFinalReplays(error.report, connectPrinting, disks);
       throw new NodeFailure(error, error.schedule, error.shrinking, withShard(recorded));
     }

@@ -2,6 +2,7 @@
  * Prepares a failure for the report: shrinks it, continues it to its harm, and checks that it can be
  * replayed. It has its verdict before, and only a run with the same verdict replaces it.
  */
+import type { ImpactSearchLimits } from '../../../check/diagnosis/impact-search.js';
 import type { LivenessCheck } from '../../../report/schedule/schedule.js';
 import { DriverError } from '../../adapter/error.js';
 import type { ClusterHarness, ClusterRun } from '../harness.js';
@@ -11,7 +12,7 @@ import type { ShrinkTarget } from '../shrink/shrink.js';
 import { trialsForHarm } from './continuations.js';
 import { findRerunDifference } from './determinism.js';
 import { identityOf } from './distinct-failures.js';
-import type { Failure, GroupOf, JudgedFailure, ReportedFailure } from './failures.js';
+import type { Failure, GroupOf, JudgedFailure, OnShorter, ReportedFailure } from './failures.js';
 import {
   classifyFailure,
   findingIdOf,
@@ -41,6 +42,24 @@ export function withShortRun<F extends JudgedFailure>(harmful: F, earlier: Judge
     : harmful;
 }
 
+/** Replaces a failure by the run that shrinking has reached, but loses neither its verdict nor its harm. */
+export function withShorterRun(
+  failure: JudgedFailure,
+  shorter: Failure,
+  limits: ImpactSearchLimits,
+): JudgedFailure {
+  const hasHarm = isUnsafe(failure) && findHarm(shorter.run) !== undefined;
+  const { result } = judgeFailure(
+    hasHarm ? { ...shorter, failureKind: 'consensus' } : shorter,
+    quickLimits(limits),
+  );
+  const judged = { ...shorter, result };
+  if (!isUnsafe(failure)) return judged;
+  if (!isUnsafe(judged)) return failure;
+  if (!hasHarm && findHarm(failure.run) !== undefined) return { ...failure, shortRun: judged };
+  return failure.shortRun === undefined ? judged : withShortRun(judged, failure.shortRun);
+}
+
 /** Receives a harmful run before it is shrunk, because the user may interrupt the shrinking. */
 type OnHarm = (failure: JudgedFailure) => void;
 
@@ -50,6 +69,7 @@ export class FailureShrinker {
     private readonly bounds: SimulationBounds,
     private readonly progress: (text: string) => void,
     private readonly groupOf: GroupOf,
+    private readonly onShorter: OnShorter,
   ) {}
 
   /** Only a violation of a safety rule has been judged. Throws DriverError. */
@@ -107,6 +127,7 @@ export class FailureShrinker {
         { ...failure, failureKind: 'safety' },
         withinGroup(violationTarget(failure.run, firstViolation.rule), failure, this.groupOf),
         budget,
+        this.onShorter,
       );
       const isCutOff = shrunk.run !== failure.run && keepIfUnsafe(shrunk);
       if (isCutOff || error !== undefined) return finish(shrunk);
@@ -115,7 +136,13 @@ export class FailureShrinker {
     // Model checking every trial run is slow, so it is the last resort.
     if (failure.failureKind === 'safety')
       target = { ...target, confirms: (run) => keepIfUnsafe({ ...failure, run }) };
-    const { shrunk } = await shrinkFailure(harness, { ...failure, shrinking }, target, budget);
+    const { shrunk } = await shrinkFailure(
+      harness,
+      { ...failure, shrinking },
+      target,
+      budget,
+      this.onShorter,
+    );
     if (shrunk.run !== best.run) keepIfUnsafe(shrunk);
     return finish(shrunk);
   }
@@ -159,7 +186,13 @@ export class FailureShrinker {
     const { originalActions, runs } = failure.shrinking!;
     const shrinking = { originalActions: Math.max(originalActions, run.actions.length), runs };
     const budget = new UserShrinkBudget(harness.options, progress, MAX_HARM_SHRINKING_STEPS);
-    const { shrunk } = await shrinkFailure(harness, { ...failure, run, shrinking }, target, budget);
+    const { shrunk } = await shrinkFailure(
+      harness,
+      { ...failure, run, shrinking },
+      target,
+      budget,
+      this.onShorter,
+    );
     return this.judgeHarmful(shrunk, failure);
   }
 
@@ -170,7 +203,7 @@ export class FailureShrinker {
   }
 
   /** Throws DriverError if a node hangs in a trial run, and that is the more severe finding. */
-  private async shrinkUnjudged(failure: Failure): Promise<Failure> {
+  private async shrinkUnjudged(failure: Failure, onShorter = this.onShorter): Promise<Failure> {
     const isMild = failure.failureKind !== 'error';
     const work = failure.run.stuckNode?.property.shrinking.maxSteps ?? Infinity;
     const budget = new UserShrinkBudget(this.harness.options, this.progress, work);
@@ -179,6 +212,7 @@ export class FailureShrinker {
       failure,
       withinGroup(targetFor(failure), failure, this.groupOf),
       budget,
+      onShorter,
     );
     if (error !== undefined && isMild) throw error;
     return shrunk;
@@ -209,13 +243,16 @@ export class FailureShrinker {
     const { quietSteps } = harness.options;
     const { run } = failure;
     if (run.stuckNode!.steps < quietSteps) return this.shrinkUnjudged(failure);
-    const shrunk = await this.shrinkUnjudged({
-      ...failure,
-      run: withLivenessSteps(
-        run,
-        Math.ceil(run.stuckNode!.property.shrinking.phaseShare * quietSteps),
-      ),
-    });
+    const shrunk = await this.shrinkUnjudged(
+      {
+        ...failure,
+        run: withLivenessSteps(
+          run,
+          Math.ceil(run.stuckNode!.property.shrinking.phaseShare * quietSteps),
+        ),
+      },
+      (shorter) => this.onShorter({ ...shorter, run: withLivenessSteps(shorter.run, quietSteps) }),
+    );
     const { actions } = withLivenessSteps(shrunk.run, quietSteps);
     if (actions.length < run.actions.length) {
       const confirmed = await harness.run(actions, 'consensus', true, shrunk.run.cluster.setup);

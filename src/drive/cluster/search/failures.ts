@@ -8,7 +8,7 @@ import type { DriverError } from '../../adapter/error.js';
 import type { ClusterHarness, ClusterRun } from '../harness.js';
 import { ASSERTION, signatureOf } from '../node-failure.js';
 import type { ShrinkBudget } from '../shrink/budget.js';
-import type { Shrinking, ShrinkTarget } from '../shrink/shrink.js';
+import type { Shrinking, ShrinkResult, ShrinkTarget } from '../shrink/shrink.js';
 import { shrinkSchedule } from '../shrink/shrink.js';
 import type { SystematicResult } from './systematic.js';
 
@@ -66,6 +66,8 @@ export interface SearchCoverage {
   readonly endedBy?: DriverError | undefined;
   /** True if the time limit ended the systematic search or the simulation early. */
   readonly wasCutShort?: boolean;
+  /** Set if the test has not ended. */
+  readonly isUnderWay?: true;
 }
 
 /** The edge-case values that were tested, and those that a node refused, with its reason. */
@@ -160,26 +162,34 @@ export const withinGroup = (
     target.hasSameFailure(run) && groupOf({ ...failure, run }) === groupOf(failure),
 });
 
+/** Receives each shorter run, to be reported if shrinking is interrupted. It is not yet judged. */
+export type OnShorter = (failure: Failure) => void;
+
 /** `error` is the timeout or flood that ended shrinking early. */
 export async function shrinkFailure(
   harness: ClusterHarness,
   failure: Failure,
   target: ShrinkTarget,
   budget: ShrinkBudget,
+  onShorter?: OnShorter,
 ): Promise<{ shrunk: Failure; error: DriverError | undefined }> {
   const { run: originalRun, shrinking: earlier } = failure;
-  const { run, runCount, stoppedBy, hasRecurred, error } = await shrinkSchedule(
-    harness,
-    originalRun,
-    target,
-    budget,
+  const failureOf = ({ run, runCount, stoppedBy, hasRecurred }: ShrinkResult): Failure => ({
+    ...failure,
+    run,
+    hasRecurred,
+    shrinking: {
+      originalActions: earlier?.originalActions ?? originalRun.actions.length,
+      runs: (earlier?.runs ?? 0) + runCount,
+      ...(stoppedBy && { stoppedBy }),
+    },
+  });
+  const result = await shrinkSchedule(harness, originalRun, target, budget, (soFar) =>
+    onShorter?.(failureOf({ ...soFar, stoppedBy: 'interrupt' })),
   );
-  const shrinking = {
-    originalActions: earlier?.originalActions ?? originalRun.actions.length,
-    runs: (earlier?.runs ?? 0) + runCount,
-    ...(stoppedBy && { stoppedBy }),
-  };
-  return { shrunk: { ...failure, run, shrinking, hasRecurred }, error };
+  const shrunk = failureOf(result);
+  onShorter?.(shrunk);
+  return { shrunk, error: result.error };
 }
 
 /** Returns the first finding for each violated safety or consensus rule. */

@@ -50,6 +50,7 @@ export async function searchForHarm(
     postponesConfirmation: true,
     sortsOutput,
   });
+  progress('probing the nodes before the search for harm');
   harness.traits = await learnTraits(harness, undefined, () => Promise.resolve());
   const runs = new SimulatedRuns(harness, bounds, split);
   const simulate = (runNumber: number): Promise<ClusterRun> =>

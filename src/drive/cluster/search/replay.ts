@@ -26,6 +26,7 @@ import { findAlikeChoices } from './alike-choices.js';
 import { listFailures } from './distinct-failures.js';
 import type { ReportedFailure } from './failures.js';
 import { judgeFailure } from './failures.js';
+import type { FindingsListener } from './search.js';
 import { reusedBallotRuns } from './reused-ballot.js';
 import type { ClusterReport, ReplayFit } from '../report/report.js';
 import { composeClusterReport } from '../report/report.js';
@@ -43,7 +44,7 @@ export async function replaySchedule(
   hosts: NodeHosts,
   disks: Disks,
   schedule: Schedule,
-  options: Partial<ClusterOptions> = {},
+  options: Partial<ClusterOptions> & FindingsListener = {},
 ): Promise<ClusterReport> {
   const harness = new ClusterHarness(
     hosts,
@@ -61,6 +62,13 @@ export async function replaySchedule(
       traits: { verbatim: schedule.verbatim },
     },
   );
+  const composeEarly = (): ClusterReport =>
+    composeClusterReport({
+      harness,
+      coverage: { systematicResult: null, handoverRuns: null, randomRuns: null, isUnderWay: true },
+      failures: [],
+    });
+  options.onFindings?.(composeEarly(), composeEarly);
   const changedClocks = findClockMismatch(schedule, hosts);
   // On arbitrary clocks, even a lease that has been fixed would fail.
   const refusal =

@@ -7,6 +7,7 @@
  * neighbours have the scripts. triage.ts examines the runs, failures.ts classifies failing ones,
  * ../shrink shrinks them and report.ts builds the report. drive.ts starts the nodes.
  */
+import { plural } from '../../../base/base.js';
 import { increment } from '../../../base/counts.js';
 import type { NodeAction } from '../../../report/schedule/schedule.js';
 import type { Disks } from '../../adapter/temp-folder.js';
@@ -53,8 +54,8 @@ import { FailureTriage } from './triage.js';
 
 export interface FindingsListener {
   /**
-   * Receives a report of all findings so far, whenever one is found or has been shrunk, so that an
-   * interrupted search loses none. `refresh` repeats it with the runs that have followed.
+   * Receives a report of all findings so far: at the start, and whenever one is found or has been
+   * shrunk. `refresh` repeats it with the work that has followed, for a search that is interrupted.
    */
   readonly onFindings?: ((report: ClusterReport, refresh: () => ClusterReport) => void) | undefined;
 }
@@ -129,6 +130,7 @@ class ClusterSuite {
   async run(firstRun?: readonly NodeAction[]): Promise<ClusterReport> {
     const { harness, triage } = this;
     let values: EdgeValueCoverage;
+    this.reportFindings();
     try {
       if (firstRun !== undefined) await triage.examine(await harness.run(firstRun, 'none'));
       await this.search();
@@ -156,6 +158,7 @@ class ClusterSuite {
 
   private async search(): Promise<void> {
     const { harness, split, triage } = this;
+    this.progress(`probing ${plural(harness.nodes.length, 'node')} without faults`);
     harness.traits = await learnTraits(harness, split.run, async (run) => {
       if (!this.isOver && split.run === undefined) await this.examineFailedProbe(run);
     });
@@ -187,15 +190,13 @@ class ClusterSuite {
   }
 
   private reportFindings(): void {
-    if (this.onFindings === undefined) return;
-    const failures = this.triage.failuresSoFar;
-    const compose = (): ClusterReport => this.composeReport({}, failures);
-    const report = compose();
-    if (report.findings.length > 0) this.onFindings(report, compose);
+    this.onFindings?.(this.composeReport({ isUnderWay: true }, this.triage.failuresSoFar), () =>
+      this.composeReport({ isUnderWay: true }, this.triage.failuresAtInterrupt()),
+    );
   }
 
   private composeReport(
-    ending: Pick<SearchCoverage, 'values' | 'endedBy'>,
+    ending: Pick<SearchCoverage, 'values' | 'endedBy' | 'isUnderWay'>,
     failures = this.triage.reportedFailures,
   ): ClusterReport {
     return composeClusterReport({
@@ -210,7 +211,7 @@ class ClusterSuite {
       },
       requiredRuns: this.simulatedRuns.requiredCount,
       hasShortRuns: this.bounds.actions !== undefined,
-      hasStuckSuspects: this.suspects.hasPending && !this.suspects.hasStuckRun,
+      suspectedStalls: this.suspects.unconfirmed,
       failures,
       nondeterminism: this.triage.nondeterminism,
       unrepeatedRunNumber: this.simulatedRuns.unrepeatedRunNumber,
@@ -230,6 +231,7 @@ class ClusterSuite {
   private async examineAll(runs: AsyncGenerator<ClusterRun>): Promise<number> {
     let runCount = 0;
     for (; !this.isOver && this.split.run === undefined; runCount++) {
+      this.progress('running scripted schedules');
       const run = await this.nextOf(runs);
       if (run === undefined) break;
       await this.triage.examine(run);
@@ -256,6 +258,7 @@ class ClusterSuite {
 
   private async runRounds(): Promise<void> {
     this.hasSimulated = true;
+    this.progress('starting the simulated runs');
     try {
       for (let hasMore = true; hasMore;) {
         const hasMoreRuns = await this.runSimulation();

@@ -1,15 +1,22 @@
 /** The runs whose liveness phase was cut off, kept until the search has time to finish it. */
 import type { ClusterHarness, ClusterRun } from '../harness.js';
-import type { NodeAction, RunSetup } from '../../../report/schedule/schedule.js';
+import type { RunSetup, Schedule } from '../../../report/schedule/schedule.js';
 import type { LivenessProperty } from '../liveness/property.js';
 import { addLimitsOfCheck } from '../statistics.js';
 
 interface Suspect {
   /** The last action is the liveness phase. */
-  readonly actions: readonly NodeAction[];
+  readonly schedule: Schedule;
   readonly rank: number;
   readonly setup: RunSetup;
   readonly simulatedRun: number | undefined;
+}
+
+/** The number of unconfirmed stalls, and the first of them. */
+export interface SuspectedStalls {
+  readonly runs: number;
+  readonly schedule: Schedule;
+  readonly simulatedRun?: number;
 }
 
 /** Bounds the memory of a very long search. */
@@ -27,6 +34,17 @@ export class StuckSuspects {
 
   get hasPending(): boolean {
     return this.pending.length > 0;
+  }
+
+  /** Undefined once a stall is confirmed, because that settles the question. */
+  get unconfirmed(): SuspectedStalls | undefined {
+    if (!this.hasPending || this.hasStuckRun) return undefined;
+    const { schedule, simulatedRun } = this.pending[0]!;
+    return {
+      runs: this.pending.length,
+      schedule,
+      ...(simulatedRun !== undefined && { simulatedRun }),
+    };
   }
 
   get hasStuckRun(): boolean {
@@ -49,7 +67,8 @@ export class StuckSuspects {
     const isSuspect = stuckNode.isUnconfirmed === true;
     const { rank } = stuckNode.property;
     if (this.covers(stuckNode.property)) return isSuspect;
-    if (isSuspect) this.pending.push({ actions, rank, setup: cluster.setup, simulatedRun });
+    const schedule = { ...this.harness.scheduleOf(cluster), actions };
+    if (isSuspect) this.pending.push({ schedule, rank, setup: cluster.setup, simulatedRun });
     else {
       this.worstRank = rank;
       this.pending = this.pending.filter((suspect) => suspect.rank > rank);
@@ -65,9 +84,9 @@ export class StuckSuspects {
     timeShare: number,
   ): Promise<{ run: ClusterRun; simulatedRun: number | undefined }> {
     const { harness, pending } = this;
-    const { actions, setup, simulatedRun } = pending[0]!;
+    const { schedule, setup, simulatedRun } = pending[0]!;
     this.progress(`checking whether a busy cluster is stuck, in up to ${pending.length} more runs`);
-    const run = await harness.run(actions, 'consensus', true, setup, timeShare);
+    const run = await harness.run(schedule.actions, 'consensus', true, setup, timeShare);
     if (!harness.options.isLate(timeShare)) {
       pending.shift();
       for (const check of run.checks ?? []) addLimitsOfCheck(harness.statistics, check);

@@ -13,7 +13,7 @@ import { reportsEachFailure, simulationBoundsFor } from '../options.js';
 import { hidesProgress } from '../event-advice.js';
 import { DeterminismCheck } from './determinism.js';
 import { identityOf, listFailures, originOf } from './distinct-failures.js';
-import { FailureShrinker, withShortRun } from './failure-shrinker.js';
+import { FailureShrinker, withShortRun, withShorterRun } from './failure-shrinker.js';
 import type { Failure, GroupOf, JudgedFailure, ReportedFailure } from './failures.js';
 import { findingFor, findingIdOf, isUnsafe, judgeFailure } from './failures.js';
 import type { HarmSearch } from './harm-search.js';
@@ -58,6 +58,8 @@ export class FailureTriage {
   /** The failures of nodes in runs that were made for another failure, or that followed one. */
   private readonly incidentalErrors = new Map<string, Failure>();
   private readonly provisionalReports = new WeakMap<Candidate, ReportedFailure>();
+  /** The group that was last stored or given to the shrinker, and the shortest run since then. */
+  private latest: { readonly group: string; shorter?: Failure } | undefined;
   private readonly groupOf: GroupOf;
   private readonly judge: ViolationJudge;
   private readonly shrinker: FailureShrinker;
@@ -73,7 +75,9 @@ export class FailureTriage {
   ) {
     this.groupOf = reportsEachFailure(harness.options) ? identityOf : groupByKind;
     this.judge = new ViolationJudge(harness, bounds, progress, this.groupOf);
-    this.shrinker = new FailureShrinker(harness, bounds, progress, this.groupOf);
+    this.shrinker = new FailureShrinker(harness, bounds, progress, this.groupOf, (shorter) => {
+      this.latest!.shorter = shorter;
+    });
     this.systematicDeterminism = new DeterminismCheck(harness);
     this.simulatedDeterminism = new DeterminismCheck(harness);
     harness.onNodeFailure = (run) => {
@@ -95,9 +99,26 @@ export class FailureTriage {
       .map((failure) => this.asReported(failure));
   }
 
-  /** What to report if the search is interrupted now. */
+  /** What to report if an error ends the search now. */
   get failuresSoFar(): ReportedFailure[] {
+    return this.withPendingViolations(new Map(this.worstByGroup));
+  }
+
+  /** Also judges the runs that are being examined or shrunk, which may take seconds. */
+  failuresAtInterrupt(): ReportedFailure[] {
     const failures = new Map(this.worstByGroup);
+    if (this.latest?.shorter !== undefined) {
+      const { group, shorter } = this.latest;
+      const failure = this.asReported(failures.get(group)!);
+      failures.set(group, withShorterRun(failure, shorter, this.harness.options));
+    }
+    const current = this.judge.judgeCurrent();
+    if (current !== undefined && this.addsToReport(current))
+      failures.set(this.groupOf(current), current);
+    return this.withPendingViolations(failures);
+  }
+
+  private withPendingViolations(failures: Map<string, Candidate>): ReportedFailure[] {
     for (const violation of this.judge.pendingViolations)
       if (!failures.has(this.groupOf(violation)))
         failures.set(this.groupOf(violation), { ...violation, isUnfinished: true });
@@ -225,6 +246,7 @@ export class FailureTriage {
   }
 
   private store(group: string, failure: Candidate): void {
+    this.latest = { group };
     this.worstByGroup.set(group, failure);
     this.onChange();
   }
@@ -294,6 +316,7 @@ export class FailureTriage {
   }
 
   private async prepare(group: string, failure: Candidate): Promise<ReportedFailure> {
+    this.latest = { group };
     const prepared = await this.shrinker.prepare(failure, (harmful) => this.store(group, harmful));
     this.store(group, prepared);
     return prepared;

@@ -36,6 +36,8 @@ export class ViolationJudge {
   private readonly signaturesByGroup = new Map<string, Set<string>>();
   private readonly samples: Sample[] = [];
   private spentSteps = 0;
+  /** The violation that `examine` is working on, in the shortest run so far. */
+  private current: Failure | undefined;
 
   constructor(
     private readonly harness: ClusterHarness,
@@ -49,17 +51,25 @@ export class ViolationJudge {
     return this.samples.map(({ simplified }) => simplified);
   }
 
+  /** Judges the violation whose examination is being interrupted, if there is one. */
+  judgeCurrent(): JudgedFailure | undefined {
+    const judged = this.current && judgeFailure(this.current, quickLimits(this.harness.options));
+    return judged === undefined || isUnsafe(judged) ? judged : { ...judged, isUnfinished: true };
+  }
+
   /** Takes a quick look at a run during the search. Returns an unsafe run, if it finds one. */
   async examine(failure: Failure): Promise<JudgedFailure | undefined> {
     const violations = firstFindingPerRule(failure.run).filter((violation) =>
       this.claimSample(failure, violation),
     );
     if (violations.length === 0) return undefined;
+    this.current = failure;
     const stepsBefore = this.harness.statistics.stepCount;
     const judged = judgeFailure(failure, quickLimits(this.limits));
     let unsafe = isUnsafe(judged) ? judged : undefined;
     for (const violation of violations) unsafe ??= await this.examineSimplified(failure, violation);
     this.spentSteps += this.harness.statistics.stepCount - stepsBefore;
+    this.current = undefined;
     return unsafe;
   }
 
@@ -147,11 +157,17 @@ export class ViolationJudge {
   private async simplify(failure: Failure, target: ShrinkTarget, steps: number): Promise<Failure> {
     const { harness, progress } = this;
     const lastStep = harness.statistics.stepCount + steps;
-    const { shrunk, error } = await shrinkFailure(harness, failure, target, {
-      isLate: harness.options.isLate,
-      claimRun: () => harness.statistics.stepCount < lastStep,
-      progress,
-    });
+    const { shrunk, error } = await shrinkFailure(
+      harness,
+      failure,
+      target,
+      {
+        isLate: harness.options.isLate,
+        claimRun: () => harness.statistics.stepCount < lastStep,
+        progress,
+      },
+      (shorter) => void (this.current = shorter),
+    );
     if (error !== undefined) throw error;
     return shrunk;
   }

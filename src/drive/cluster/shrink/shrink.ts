@@ -40,8 +40,8 @@ export interface Shrinking {
   readonly originalActions: number;
   /** The number of shorter schedules that were tried. */
   readonly runs: number;
-  /** The option whose limit ended shrinking early, or `error` if a node's failure did. */
-  readonly stoppedBy?: ShrinkLimit | 'error';
+  /** The option whose limit ended shrinking early, or else a node's failure or a signal. */
+  readonly stoppedBy?: ShrinkLimit | 'error' | 'interrupt';
 }
 
 export interface ShrinkResult {
@@ -61,8 +61,9 @@ export async function shrinkSchedule(
   run: ClusterRun,
   target: ShrinkTarget,
   budget: ShrinkBudget,
+  onShorter?: (result: ShrinkResult) => void,
 ): Promise<ShrinkResult> {
-  const shrinker = new Shrinker(harness, run, target, budget);
+  const shrinker = new Shrinker(harness, run, target, budget, onShorter);
   try {
     await shrinker.shrink();
     return shrinker.result;
@@ -127,6 +128,7 @@ class Shrinker {
     private run: ClusterRun,
     private readonly target: ShrinkTarget,
     private readonly budget: ShrinkBudget,
+    private readonly onShorter?: (result: ShrinkResult) => void,
   ) {
     this.steps = run.actions.map((action, id) => ({ id, action }));
   }
@@ -366,6 +368,7 @@ class Shrinker {
     [this.run, this.performedSteps, this.cost] = [run, adaptedRun.performedSteps, cost];
     // The original run may have needless losses, which only a trial can remove.
     this.steps = matching === 'content' ? this.performedSteps : this.planOf(this.performedSteps);
+    this.onShorter?.(this.result);
     return true;
   }
 }

@@ -1,0 +1,100 @@
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { nodeModule } from '../../../../conformance/subjects/node.js';
+import type { NodeModule } from '../../adapter/module/node.js';
+import { describeClusterReport } from '../report/report-text.js';
+import type { ClusterReport } from '../report/report.js';
+import type { DriveClusterOptions } from './drive.js';
+import { driveClusterModule } from './drive.js';
+
+/** Returns the report that a signal would give once the progress line matches `stage`. */
+async function interruptAt(stage: RegExp, module: NodeModule, options: DriveClusterOptions = {}) {
+  let refresh: () => ClusterReport;
+  let report: ClusterReport | undefined;
+  const search = driveClusterModule(module, 'node', {
+    schedules: 2,
+    runs: 3,
+    quietSteps: 30,
+    ...options,
+    onFindings: (_, given) => (refresh = given),
+    progress(text) {
+      if (!stage.test(text)) return;
+      report = refresh();
+      throw new Error('interrupted');
+    },
+  });
+  await expect(search).rejects.toThrow('interrupted');
+  return report!;
+}
+
+test.each([
+  [/probing 4/, 0],
+  [/^1 of/, 1],
+])('a search at %s has a report, which is no pass', async (stage, simulatedRuns) =>
+  expect(await interruptAt(stage, nodeModule('right'))).toMatchObject({
+    verdict: 'inconclusive',
+    summary: 'no violations so far',
+    reached: { simulatedRuns },
+  }),
+);
+
+test('a slow probe shows its steps', async () => {
+  let nowMs = 0;
+  const clock = vi.spyOn(performance, 'now').mockImplementation(() => (nowMs += 100));
+  onTestFinished(() => clock.mockRestore());
+  const lines: string[] = [];
+  await driveClusterModule(nodeModule('right'), 'node', {
+    nodes: 3,
+    runs: 0,
+    schedules: 0,
+    progress: (text) => lines.push(text),
+  });
+  expect(lines).toContainEqual(expect.stringMatching(/^probing .* \(\d+ steps\)$/));
+});
+
+test('a suspected stall has a schedule, whose replay confirms it', async () => {
+  const spin = () => ({ out: [{ to: 'n1', message: 'again' }] });
+  const busy: NodeModule = { createNode: () => ({ propose: spin, deliver: spin }) };
+  const report = await interruptAt(/busy cluster/, busy, { nodes: 3, runs: 0 });
+  expect(describeClusterReport(report).join('\n')).toMatch(
+    /may be stuck[^]*! \d+\. liveness check/,
+  );
+  const replay = report.suspectedStalls!.schedule;
+  expect((await driveClusterModule(busy, 'node', { replay })).findings).toMatchObject([
+    { rule: 'stuck' },
+  ]);
+});
+
+test.each(['minority', 'own-value'] as const)(
+  '%s keeps the schedule that shrinking has reached',
+  async (bug) => {
+    const { verdict, findings } = await interruptAt(/trial 4/, nodeModule(bug), {
+      nodes: 3,
+      schedules: 20,
+    });
+    const { actions, shrinking } = findings[0]!.shortRun ?? findings[0]!;
+    expect([verdict, shrinking?.stoppedBy]).toEqual(['unsafe', 'interrupt']);
+    expect(actions.length).toBeLessThan(shrinking!.originalActions);
+  },
+);
+
+test('a violation is kept while its impact is examined', async () => {
+  const { verdict, findings } = await interruptAt(/shrinking/, nodeModule('forgets-promise'), {
+    nodes: 3,
+    runs: 30,
+  });
+  expect(findings).toHaveLength(1);
+  expect(verdict).not.toBe('deviates');
+});
+
+test('a failure in the probe of four nodes is kept, and claims no number of runs', async () => {
+  const right = nodeModule('right');
+  const fail = (): never => {
+    throw new Error('four nodes');
+  };
+  const report = await interruptAt(/probing 3/, {
+    ...right,
+    createNode: (init) =>
+      init.nodes.length === 4 ? { propose: fail, deliver: fail } : right.createNode(init),
+  });
+  expect(describeClusterReport(report)[0]).toMatch(/4-node cluster .*four nodes$/);
+});
