@@ -12,5 +12,5 @@ it.each([
   );
   const { first } = checkTrace(trace, 'harness');
   expect(first?.got).toBe(got);
-  expect(JSON.stringify(first)).not.toContain('"the ballot');
+  expect(JSON.stringify(first)).not.toContain("ballot's value");
 });

@@ -39,9 +39,10 @@ export function withLoggedValues(
   const { findings, first, impact, unresolved } = analysis;
   if (findings.length + unresolved.length === 0) return analysis;
   const values = valuesByBallot(events, compiledTrace);
+  const [onlyBallot = ''] = values.size === 1 ? values.keys() : [];
   const restore = (text: string): string =>
     text.replace(LABEL_PATTERN, (_, before: string | undefined, label: string, after?: string) => {
-      const [own, ...others] = values.get(before ?? after ?? '') ?? [];
+      const [own, ...others] = values.get(before ?? after ?? onlyBallot) ?? [];
       const value = [own, others.length === 1 ? others[0] : undefined][
         UNIFORM_LABELS.indexOf(label)
       ];
