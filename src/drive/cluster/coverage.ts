@@ -5,7 +5,7 @@ import { stringifyExactJson } from '../../base/exact-json.js';
 import { canonicalJson } from '../../trace/wire/values.js';
 import type { DecisionFields } from '../adapter/profiles.js';
 import type { DrivenCluster } from './cluster.js';
-import { scheduleOfRun, stepsOf } from './report/steps.js';
+import { scheduleOfRun, stepsOf } from './steps.js';
 import type { OperationCounts } from './client-operations.js';
 import type { CommandCoverage } from './commands.js';
 import { RequestEntries } from './request-entries.js';

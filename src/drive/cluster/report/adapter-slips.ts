@@ -4,7 +4,7 @@ import type { CheckResult } from '../../../check/pipeline.js';
 import { withSlips } from '../../../check/slips/slips.js';
 import { keepsWrites } from '../../../report/schedule/schedule.js';
 import type { DrivenCluster } from '../cluster.js';
-import { stepsOf } from './steps.js';
+import { stepsOf } from '../steps.js';
 
 export function withAdapterSlips(result: CheckResult, cluster: DrivenCluster): CheckResult {
   const { header, events } = cluster.recorder;

@@ -31,8 +31,8 @@ import type { Shrinking } from '../shrink/shrink.js';
 import type { Laggard } from '../replica-positions.js';
 import { withAdapterSlips } from './adapter-slips.js';
 import { describeLag } from './lag.js';
-import type { RunSteps } from './steps.js';
-import { stepsOf } from './steps.js';
+import type { RunSteps } from '../steps.js';
+import { stepsOf } from '../steps.js';
 
 /** Whether the nodes' own decisions or answers show that a finding is unsafe. */
 type Harm =

@@ -16,7 +16,7 @@ import { CLUSTER_DEFAULTS } from '../options.js';
 import { withSortedOutput } from '../output-order.js';
 import type { ClusterFinding } from '../report/finding.js';
 import type { ClusterReport } from '../report/report.js';
-import { stepsOf } from '../report/steps.js';
+import { stepsOf } from '../steps.js';
 import type { RecordedStep, RunSetup } from '../../../report/schedule/schedule.js';
 import { actingNode, nodeIds, setupOf } from '../../../report/schedule/schedule.js';
 

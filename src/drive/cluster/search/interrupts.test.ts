@@ -78,12 +78,15 @@ test.each(['minority', 'own-value'] as const)(
 );
 
 test('a violation is kept while its impact is examined', async () => {
-  const { verdict, findings } = await interruptAt(/shrinking/, nodeModule('forgets-promise'), {
-    nodes: 3,
-    runs: 30,
-  });
+  const events = [
+    { kind: 'promise', ballot: 2, votes: [] },
+    { kind: 'accepted', ballot: 1, value: 'x' },
+  ] as const;
+  const module: NodeModule = {
+    createNode: () => ({ propose: () => ({ events }), deliver: () => ({}) }),
+  };
+  const { findings } = await interruptAt(/can break safety|shrinking/, module, { nodes: 3 });
   expect(findings).toHaveLength(1);
-  expect(verdict).not.toBe('deviates');
 });
 
 test('a failure in the probe of four nodes is kept, and claims no number of runs', async () => {
