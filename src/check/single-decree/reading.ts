@@ -13,6 +13,7 @@ import {
 } from '../types/result.js';
 import type { ClassifyingContext, Visibility } from '../diagnosis/classify.js';
 import { createClassifyingContext } from '../diagnosis/classify.js';
+import type { PromiseVote, TraceEvent } from '../../trace/wire/wire.js';
 import { findLatePrerequisites } from '../diagnosis/late-prerequisites.js';
 import { minimalCoreOf } from '../diagnosis/contradiction.js';
 import { checkUnrequestedValues } from '../diagnosis/unrequested-values.js';
@@ -63,13 +64,43 @@ function checkHeader({
     findings.push({ line: compiledTrace.trace.headerLine, ...violation });
 }
 
+/**
+ * A misreported vote can pass for a report of the chosen value, which counts as a decision. So once
+ * agreement is violated, a node is said to change its decision only if it has stated two.
+ */
+function withoutImpliedChanges({ trace, valueOf }: CompiledTrace, findings: Finding[]): Finding[] {
+  const disagreement = findings.find(({ rule }) => rule === 'agreement');
+  if (disagreement === undefined) return findings;
+  const firstValues = new Map<string, number>();
+  const changedNodes = new Set<string | undefined>();
+  for (const { event } of trace.events)
+    for (const value of statedDecisions(event).map((stated) => valueOf(stated.value))) {
+      if (!firstValues.has(event.at)) firstValues.set(event.at, value);
+      if (firstValues.get(event.at) !== value) changedNodes.add(event.at);
+    }
+  return findings.filter(
+    ({ rule, line, at }) =>
+      rule !== 'decision-stable' || line <= disagreement.line || changedNodes.has(at),
+  );
+}
+
+function statedDecisions(event: TraceEvent): readonly Pick<PromiseVote, 'value'>[] {
+  if (event.kind === 'chosen' || event.kind === 'decided' || event.kind === 'applied')
+    return [event];
+  if (event.kind === 'promise') return (event.votes ?? []).filter(({ chosen }) => chosen);
+  return event.kind === 'state' ? (event.decided ?? []) : [];
+}
+
 function analysisOf(
   checker: ClassifyingContext,
   worstImpact: ImpactSearch['worstViolation'],
   maxErrors: number,
 ): Analysis {
   const { symbols: compiledTrace, exercised, resolutions } = checker;
-  const findings = checker.findings.filter((finding) => !resolutions.has(finding));
+  const findings = withoutImpliedChanges(
+    compiledTrace,
+    checker.findings.filter((finding) => !resolutions.has(finding)),
+  );
   const firstOfRules = firstOfEachRule(findings.filter(isSafetyFinding));
   const consensusFinding = findings.find(({ severity }) => severity === 'consensus');
   const firstViolation =

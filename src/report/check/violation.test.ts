@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { checkNodeTraces } from '../../check/pipeline.js';
 import type { CheckResult } from '../../check/pipeline.js';
 import { check } from '../../check/testing/harness.js';
-import { buildHeader } from '../../testing/traces.js';
+import { buildHeader, buildTrace } from '../../testing/traces.js';
 import { ruleEntries } from '../../trace-generator/rule-entries.js';
 import type { Trace } from '../../trace/trace.js';
 import type { TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
@@ -115,4 +115,42 @@ it.each([
     'harness',
   );
   expect(verboseText(result)).toContain(`needs ${place} (prepare)`);
+});
+
+describe.each(['synod', 'multi'] as const)('a vote under the promised ballot in %s', (profile) => {
+  const complete = ['prepare', 'promise', 'accept', 'accepted', 'decided'];
+  const header = buildHeader({ profile, complete });
+  const FIRST = 'n1 prepare 1; n1,n2 promise 1; n1 accept 1 x; n1 accepted 1 x';
+  const SECOND = 'n2 prepare 2; n2,n3 promise 2; n2 accept 2 y; n2,n3 accepted 2 y';
+  const run = (report: string): CheckResult =>
+    check(
+      buildTrace(
+        header,
+        `${FIRST}; ${SECOND}; n3 prepare 3; ${report}; n1 promise 3 3:x
+        n3 accept 3 x; n3,n1 accepted 3 x; n3 decided x`,
+      ),
+    );
+
+  it.each([
+    ['n3 promise 3 3:y', false],
+    ['n3 promise 3 chosen:y', true],
+    ['n3 promise 3 3:y; n3 decided y', true],
+  ])('after "%s", the node has changed its decision: %s', (report, hasChanged) => {
+    const { verdict, findings } = run(report);
+    expect(verdict).toBe('unsafe');
+    expect(findings.some(({ rule }) => rule === 'decision-stable')).toBe(hasChanged);
+  });
+
+  it('is shown beside the real vote', () => {
+    const text = describeCheck(run('n3 promise 3 3:y')).join('\n');
+    expect(text).toMatch(/line 6 +n1 voted for "x" in ballot 1/);
+    expect(text).not.toContain('too late');
+  });
+
+  it('is late if its proposal came first', () => {
+    const script = `${FIRST}; n2 prepare 2; n2,n3 promise 2; n2 accept 2 y
+      n1 promise 2 2:y; n1 accepted 2 y`;
+    const result = check(buildTrace(header, script));
+    expect(describeCheck(result).join('\n')).toContain('too late');
+  });
 });

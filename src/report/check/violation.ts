@@ -4,6 +4,7 @@ import type { CheckResult } from '../../check/pipeline.js';
 import type { Finding } from '../../check/rules/finding.js';
 import { showText } from '../../trace/parse/show.js';
 import type { Trace } from '../../trace/trace.js';
+import { canonicalJson } from '../../trace/wire/values.js';
 import { narrateEvent, originalLogLine, slotSuffix } from '../text/event.js';
 import { explainFormula } from '../text/formula.js';
 import { contextEvents, eventAt, traceOfFinding } from './event-lookup.js';
@@ -53,12 +54,32 @@ function citeEvent(trace: Trace, line: number, finding: Finding, verbose: boolea
   };
 }
 
+/**
+ * If a promise reports a vote under a ballot that is proposed only later, the vote to cite is the
+ * acceptor's last one. The later vote is not late, but a result of the promise.
+ */
+function withRelabelledVote(trace: Trace, finding: Finding): Finding {
+  const { rule, line, because, later: [laterLine] = [] } = finding;
+  if (rule !== 'promise-reports-highest-vote' || laterLine === undefined) return finding;
+  const laterVote = eventAt(trace, laterLine);
+  if (laterVote?.kind !== 'accepted') return finding;
+  let voteLine: number | undefined;
+  for (const { event, line: earlierLine } of trace.events.filter((each) => each.line < line)) {
+    if (event.kind !== 'accept' && event.kind !== 'accepted') continue;
+    if (event.slot !== laterVote.slot) continue;
+    if (canonicalJson(event.ballot) === canonicalJson(laterVote.ballot)) return finding;
+    if (event.kind === 'accepted' && event.at === laterVote.at) voteLine = earlierLine;
+  }
+  if (voteLine === undefined) return finding;
+  return { ...finding, because: [...new Set([...because, voteLine])], later: [] };
+}
+
 function citeEvents(
   trace: Trace,
   finding: Finding,
   verbose: boolean,
 ): Pick<ViolationSummary, 'events' | 'omittedEventCount'> {
-  const { line, because, later = [] } = finding;
+  const { line, because, later = [] } = withRelabelledVote(trace, finding);
   const limits = finding.rule === 'linearizable' ? MAX_OPERATION_EVENTS : MAX_RELATED_EVENTS;
   const limit = verbose ? limits.verbose : limits.brief;
   const related = [...because.slice(0, limit), ...later.slice(0, limit)];
