@@ -29,7 +29,7 @@ function findBeatenOwners(run: Run, owners: readonly string[]): Map<string, Set<
   return beaten;
 }
 
-export function ownerOrder(run: FailedRun): Reading | undefined {
+export function ownerOrder(run: Run & Partial<FailedRun>): Reading | undefined {
   const { ballots, nodes } = run.header;
   if (ballots.kind !== 'pair') return undefined;
   const declared = ballots.owners ?? nodes.map(({ id }) => id);

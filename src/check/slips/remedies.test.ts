@@ -261,3 +261,32 @@ test.each([
     expect(results.map((result) => result.verdict)).toEqual([verdict, verdict]);
   },
 );
+
+describe('another order of owners', () => {
+  const header = { ...WITH_PREPARES, ballots: { kind: 'pair' } } as const;
+  const [LOW, HIGH] = ['[1,n2]', '[1,n1]'];
+  const hintsFor = async (script: string, nodes = NODES) =>
+    (
+      await check({ script, header: { ...header, nodes: colocated(nodes) } }, false, [
+        'strict',
+        KINDS,
+      ])
+    ).map(({ slips }) => slips?.map(({ id }) => id).join());
+
+  test('is named together with a slip that it masks', async () => {
+    const [inTotalOrder] = await hintsFor(`n2 prepare ${LOW}; n2 promise ${LOW}
+      n1 prepare ${HIGH}; n1,n3 promise ${HIGH}; n1 accept ${HIGH} x
+      n2 promise ${HIGH} votes=[{slot:1,ballot:${HIGH},value:x}]; n2 accepted ${HIGH} x`);
+    expect(inTotalOrder).toBe('owner-order,promise-before-vote');
+  });
+
+  test('is named although the declared order misleads the merge', async () => {
+    const script = `n5 prepare [1,n5]; n5 prepare [2,n5]; n5,n4,n3 promise [2,n5]; n2 promise [1,n5]
+      n5 accept [2,n5] x; n2 accepted [2,n5] x; n1 prepare [3,n1]
+      n1,n2,n5 promise [3,n1] votes=[{slot:1,ballot:[2,n5],value:x}]
+      n1 accept [3,n1] x; n4 accepted [3,n1] x; n1 prepare [4,n1]
+      ${steps(['n4 promise [4,n4]', 'n4 promise [4,n1]'], 'votes=[{slot:1,ballot:[3,n1],value:x}]')}`;
+    const hints = await hintsFor(script, [...NODES, 'n4', 'n5']);
+    expect(hints).toEqual(['owner-order', 'owner-order']);
+  });
+});

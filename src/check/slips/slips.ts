@@ -133,7 +133,10 @@ export function withSlips(
         ? earlier
         : [...earlier, { id, condition, remedy }];
       if (nextCause === 'valid') return slips;
-      if (nextCause === 'unknown' || !isProgress(cause, nextCause)) continue;
+      if (nextCause === 'unknown') continue;
+      // The wrong order of ballots can mask an earlier slip.
+      const isUnmasked = read === ownerOrder && nextCause.line < cause.line;
+      if (!isUnmasked && !isProgress(cause, nextCause)) continue;
       if (nextCause.line > bestPartial.validBefore && isSeparateViolation(nextCause))
         bestPartial = { slips, validBefore: nextCause.line };
       const allSlips = explain(corrected, nextCause, slips);
@@ -187,7 +190,9 @@ function fieldsForMerge(
   const kinds = events.map(({ event }) => event.kind);
   const logging = trust === 'strict' && { complete: withCompleteLogging(header, kinds).complete };
   // The loser of a shared ballot is taken for its leader, who may know enough to skip phase 1.
-  const ballots = result.first?.rule === 'ballot-owned' && asShared(header)?.ballots;
+  const shared = result.first?.rule === 'ballot-owned' ? asShared(header) : undefined;
+  // The merge also depends on the order of ballots.
+  const ballots = (shared ?? ownerOrder({ header, events })?.header)?.ballots;
   return logging || ballots ? { ...logging, ...(ballots && { ballots }) } : undefined;
 }
 
