@@ -10,6 +10,7 @@ import {
 } from '../../../../model/whole-log/whole-log.js';
 import type { LogEnd } from '../../../../model/whole-log/whole-log.js';
 import type { AcceptEvent } from '../../../trace/wire/wire.js';
+import { recoverStatedLog } from './reconstruction/unstored-entries.js';
 import type { NodeState } from './run-state.js';
 import type { WholeLogCheckerState } from './state.js';
 import type { ReceivedPromise, BallotState } from './ballot-states.js';
@@ -57,14 +58,22 @@ export function onAccept(checkerState: WholeLogCheckerState, event: AcceptEvent)
   const isOrderGuessed =
     symbols.header.linearized === true && ballotState.firstAcceptLine < checkerState.line;
   const minLength = isOrderGuessed ? ballotState.statedLength : length;
+  // A leader that goes on in a ballot whose entries it has lost writes others in their place.
+  const keptLength =
+    node.shortenedLog?.ballot === ballotState.ballot
+      ? Math.min(node.shortenedLog.length, upto)
+      : upto;
   if (
     !checkerState.checkRule(
       leaderOnlyAppends,
-      { newLength: upto, length: minLength },
+      { newLength: keptLength, length: minLength },
       event,
       () => ({
         expected: `a replicated log of length ${minLength} or more`,
-        got: `a log of length ${upto}`,
+        got:
+          keptLength < upto
+            ? `an accept in the same ballot after a crash cut the log to length ${keptLength}`
+            : `a log of length ${upto}`,
         entry: minLength,
         isDefinite: upto < ballotState.statedLength,
       }),
@@ -72,7 +81,7 @@ export function onAccept(checkerState: WholeLogCheckerState, event: AcceptEvent)
   )
     ballotState.secondLeaderLog ??= logs.createLeaderLog(
       ballotState.ballot,
-      logPrefix(ballotState.log!, upto),
+      logPrefix(ballotState.log!, keptLength),
       1,
     );
   ballotState.statedLength = Math.max(ballotState.statedLength, upto);
@@ -110,6 +119,7 @@ function checkFirstAccept(
     )
       checkerState.classifier.recordGuessedLeaderLog(event.at);
   }
+  recoverStatedLog(checkerState, event);
   const ownPromise: ReceivedPromise = {
     node: event.at,
     to: event.at,

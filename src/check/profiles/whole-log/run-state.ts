@@ -41,6 +41,8 @@ export interface NodeState {
   lengthOmittedBy: 'accepted' | 'restart' | undefined;
   /** Set while the node's log may end in entries that it has sent as a leader, but not stored. */
   sentEntries: { readonly earlierLog: SharedLog; readonly mayBeLost: boolean } | undefined;
+  /** The ballot in which the node last lost such entries, and the length that it kept. */
+  shortenedLog: { readonly ballot: Ballot; readonly length: number } | undefined;
 }
 
 export class RunState {
@@ -95,6 +97,7 @@ export class RunState {
       decided: { length: 0, line: 0 },
       lengthOmittedBy: undefined,
       sentEntries: undefined,
+      shortenedLog: undefined,
     };
     this.nodes.set(id, nodeState);
     return nodeState;

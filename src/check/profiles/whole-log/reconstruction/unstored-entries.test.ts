@@ -8,6 +8,7 @@ const SENT =
   'n1,n2 promise 1 to=n1 last=[0,0]; n1 accept 1 0; n1 accept 1 1; n2,n3 accepted 1 1; n1 accept 1 2';
 const CRASH = 'n1 crash; n1 restart';
 const REPORT = 'n1 promise 5 to=n3 last=[1,1]';
+const N1_LEADS = 'n2 promise 2 to=n1 last=[1,1]; n1 accept 2 1 last=[1,1]';
 const N2_LEADS = 'n2,n3 promise 2 to=n2 last=[1,1]; n2 accept 2 1';
 
 describe.each(['entry', 'history'] as const)('with the stamp %s, a leader', (stamp) => {
@@ -32,6 +33,14 @@ describe.each(['entry', 'history'] as const)('with the stamp %s, a leader', (sta
   it('may show the loss in a vote', () =>
     expect(check(`${CRASH}; ${N2_LEADS}; n1 accepted 2 1 last=1`).verdict).toBe('conforms'));
 
+  it('may show the loss in the first accept of its next ballot', () =>
+    expect(check(`${CRASH}; ${N1_LEADS}`).verdict).toBe('conforms'));
+
+  it.each(['n1 promise 1 to=n1 last=[1,1]', 'n1 accepted 1 1 last=1'])(
+    'may not go on in its ballot once "%s" shows the loss',
+    (loss) => expect(check(`${CRASH}; ${loss}; n1 accept 1 2`).verdict).not.toBe('conforms'),
+  );
+
   it('needs no exception if it loses nothing', () =>
     expect(exceptionsIn(check(`${CRASH}; n1 promise 5 to=n3 last=[1,2]`))).toEqual([]));
 
@@ -42,6 +51,7 @@ describe.each(['entry', 'history'] as const)('with the stamp %s, a leader', (sta
     ['without a crash', REPORT],
     ['that it sent after the crash', `${CRASH}; n1 accept 1 3; ${REPORT}`],
     ['that it voted for', `n1 accepted 1 2; ${CRASH}; ${REPORT}`],
+    ['that it voted for, and lead again', `n1 accepted 1 2; ${CRASH}; ${N1_LEADS}`],
     ['that it counted', `n2 accepted 1 2; n1 decided 2; ${CRASH}; ${REPORT}`],
     ['that it counted for a follower', `n2 accepted 1 2; n2 decided 2; ${CRASH}; ${REPORT}`],
     [

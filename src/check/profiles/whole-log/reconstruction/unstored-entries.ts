@@ -3,6 +3,7 @@
  * no log, the next event that states the log's length shows what it has recovered.
  */
 import { compareEnds, isLogPrefixOf } from '../../../../../model/whole-log/whole-log.js';
+import type { AcceptEvent, PromiseEvent } from '../../../../trace/wire/wire.js';
 import type { SharedLog } from '../shared-log.js';
 import { endOfSharedLog, toComparableLogs } from '../shared-log.js';
 import type { WholeLogCheckerState } from '../state.js';
@@ -22,6 +23,22 @@ export function recoverWithoutUnstored(
   const keepsVotes = log.length >= node.votedPrefix.length && !isOlderThan(node.votedPrefix);
   if (!hasLoss || !keepsVotes || isOlderThan(node.sentEntries.earlierLog)) return;
   node.log = log;
+  node.shortenedLog = { ballot: node.followedBallot, length: log.length };
   node.lengthOmittedBy = undefined;
   checkerState.exceptions.add('unstored-entry');
+}
+
+/** A promise or a ballot's first accept may state the log, which settles what the node has lost. */
+export function recoverStatedLog(
+  checkerState: WholeLogCheckerState,
+  { at, last }: PromiseEvent | AcceptEvent,
+): void {
+  const { stamp, endOf } = checkerState.symbols;
+  const node = checkerState.node(at);
+  if (last === undefined || node.sentEntries === undefined) return;
+  const end = endOf(last);
+  const log = checkerState.logEndingAt(end, node.log);
+  if (end.length === 0 || compareEnds(endOfSharedLog(log, stamp), end) === 0)
+    recoverWithoutUnstored(checkerState, at, log);
+  node.sentEntries = undefined;
 }
