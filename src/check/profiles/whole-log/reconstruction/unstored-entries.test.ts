@@ -41,6 +41,15 @@ describe.each(['entry', 'history'] as const)('with the stamp %s, a leader', (sta
     (loss) => expect(check(`${CRASH}; ${loss}; n1 accept 1 2`).verdict).not.toBe('conforms'),
   );
 
+  it.each([
+    ['[[1,1]]', 'n1 accept 1 2', 'leader-only-appends'],
+    ['[[1,1]]', N1_LEADS, 'conforms'],
+    ['[[1,2]]', 'n1 accept 1 3', 'conforms'],
+  ])('that restarts with the log %s and goes on with "%s": %s', (log, rest, outcome) => {
+    const { first, verdict } = check(`${CRASH} log=${log}; ${rest}`);
+    expect(first?.rule ?? verdict).toBe(outcome);
+  });
+
   it('needs no exception if it loses nothing', () =>
     expect(exceptionsIn(check(`${CRASH}; n1 promise 5 to=n3 last=[1,2]`))).toEqual([]));
 
