@@ -57,16 +57,32 @@ const SUBMISSIONS = [
     failedParts: ['cluster', 'leader'],
     rule: 'accept-has-quorum',
   },
+  {
+    name: 'a leader that never returns',
+    source: solutionWith('self.promises[sender] = votes', 'while True: pass'),
+    failedParts: ['cluster', 'leader'],
+    reports: [
+      /Step 3 did not return within 2 s:\n.*\n.*\n +3\. on_promise\(.*\n +paxos\.py:\d+: while/,
+      /! +\d+\. deliver .*"promise"/,
+    ],
+  },
+  {
+    name: 'a file that exits',
+    source: 'print("bye")\nraise SystemExit(0)',
+    failedParts: ALL_PARTS,
+    reports: [/1\. import paxos\.py\n +paxos\.py:2: .*\n.*\n +printed: bye/],
+  },
   { name: 'the solution', source: solution, failedParts: [] },
 ];
 
-function checkGrade(shell, { name, source, failedParts, rule }) {
+function checkGrade(shell, { name, source, failedParts, rule, reports = [] }) {
   writeFileSync(join(shell.folder, '../submission/paxos.py'), source);
   const output = shell.run(gradingCommand, failedParts.length > 0 ? 1 : 0);
   const failures = [...output.matchAll(/^FAILED \S+::test_(?:vectors\[)?([a-z]+)/gm)];
   const actualParts = new Set(failures.map(([, part]) => part));
   assert.deepEqual(actualParts, new Set(failedParts), `${name}:\n${output}`);
-  assert.doesNotMatch(output, /Undeclared ability|let the adapter|colocated/);
+  assert.doesNotMatch(output, /Undeclared ability|let the adapter|colocated|\d ended|leader-3\//);
+  for (const report of reports) assert.match(output, report);
   if (rule !== undefined) assert(output.includes(`[${rule}]`), `${name}:\n${output}`);
 }
 
@@ -78,7 +94,7 @@ assert.match(shell.run(setUp), /^Created paxos-assignment\b.*\n$/);
 assert.match(new UserShell(startFolder).run(setUp, 1), /paxos-assignment already exists/);
 assert(existsSync(join(shell.folder, 'paxos.py')), "A second set-up must keep the student's work.");
 
-runIfInstalled('the assignment', 'python3 -m pytest --version && timeout --version', () => {
+runIfInstalled('the assignment', 'python3 -m pytest --version', () => {
   for (const submission of SUBMISSIONS) checkGrade(shell, submission);
   writeFileSync(join(shell.folder, 'paxos.py'), solution);
   // Grading has just run the slow cluster test on the solution.

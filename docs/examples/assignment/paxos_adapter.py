@@ -7,7 +7,7 @@ from paxos_runner import Json, Start
 
 import paxos
 
-ABILITIES = {"restart", "retry", "wide-ballots", "any-strings"}
+ABILITIES = {"restart", "retry", "any-strings"}
 PROFILES = {"synod"}
 
 
@@ -40,8 +40,10 @@ class Adapter:
             self.start()
             return []
         messages = self.handle(step)
-        if not isinstance(messages, list):
-            raise TypeError(f"paxos.py must return a list, not {messages!r}: {step}")
+        if not isinstance(messages, list) or not all(
+            isinstance(message, dict) for message in messages
+        ):
+            raise TypeError(f"Return a list of dictionaries, not {messages!r}.")
         return messages
 
     def start(self) -> None:

@@ -88,8 +88,9 @@ class Leader:
         return [] if self.request is None else self.prepare()
 
     def prepare(self) -> list[Message]:
-        lag = max(0, self.highest_refusal - self.ballot)
-        self.ballot += (lag // self.ballot_step + 1) * self.ballot_step
+        self.ballot += self.ballot_step
+        while self.ballot <= self.highest_refusal:
+            self.ballot += self.ballot_step
         self.disk.write("ballot", self.ballot)
         self.disk.sync()
         self.is_preparing = True
