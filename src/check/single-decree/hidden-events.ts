@@ -20,6 +20,7 @@ import type { TracedEvent } from '../../trace/trace.js';
 import { isFastPaxos } from '../../trace/wire/profiles.js';
 import type { TraceEvent } from '../../trace/wire/wire.js';
 import { loggedEventOf } from '../../trace/logged-event.js';
+import { isNoBallot } from '../../check/rules/symbol-table.js';
 import type { CompiledTrace } from '../rules/compile.js';
 import { compileTrace } from '../rules/compile.js';
 import type { Consequence, ImpactSearchLimits } from '../diagnosis/impact-search.js';
@@ -387,9 +388,22 @@ function describeEvent(compiledTrace: CompiledTrace, event: TraceEvent): string 
     case 'returned':
     case 'applied':
       return `${event.kind}: ${names.value(valueOf(event.value))}`;
+    case 'state':
+    case 'restart': {
+      const parts = [];
+      if (event.promised !== undefined && !isNoBallot(event.promised))
+        parts.push(`promise ${names.ballot(rankOf(event.promised))}`);
+      if (event.votes !== undefined) {
+        const vote = highestVoteAmong(translateVotes(compiledTrace, event.votes));
+        parts.push(event.votes.length === 0 ? 'no vote' : `a vote for ${showVote(vote, names)}`);
+      }
+      if (parts.length > 0) return `a state with ${parts.join(' and ')}`;
+      break;
+    }
     default:
-      return `an event of kind ${loggedEventOf(event).kind}`;
+      break;
   }
+  return `an event of kind ${loggedEventOf(event).kind}`;
 }
 
 /** Returns true if the events pass the event-by-event safety rules but no run explains them. */

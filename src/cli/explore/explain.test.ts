@@ -63,8 +63,28 @@ test.each([
     sentence: string;
   };
   expect(normalize(name)).toBe(normalize(id));
-  expect(explain(id)).toContain(`${name}: ${sentence}`);
+  expect(explain(id, '--verbose')).toContain(`${name}: ${sentence}`);
   expect(explain()).toContain(`\n  ${id} `);
+});
+
+test.each(EVERY_RULE)('says what $id asks, why, and how to keep it', ({ id, sentence }) => {
+  const text = explain(id);
+  expect(text.split('\n')[0]).toBe(`${id}: ${sentence}`);
+  expect(text).toMatch(/\nWhy: +\w[^]*\nTo keep it: +\w/);
+  expect(text).not.toContain('obligation');
+});
+
+test('still explains the invariant that shares its name with a rule', () => {
+  expect(explain('Agreement')).toMatch(/^Agreement: /);
+  expect(JSON.parse(explain('promise-kept', '--json'))).toMatchObject({
+    name: 'PromiseKept',
+    kind: 'property',
+  });
+});
+
+test('lists proof obligations only with --verbose', () => {
+  expect(explain('SafeAt')).not.toContain('consecution');
+  expect(explain('SafeAt', '--verbose')).toContain('consecution');
 });
 
 test('rejects an unknown id', () => {
@@ -73,6 +93,6 @@ test('rejects an unknown id', () => {
 
 test('says what an exception allows, and what would expose a bug', () => {
   expect(explain('copied-vote')).toMatch(
-    /promise-kept.*a stored entry whose value is decided[^]*before any node decides/,
+    /promise-kept[^]*Allows: +a stored entry whose value is decided\nAssumes: [^]*Still fails: [^]*before\s+any\s+node\s+decides/,
   );
 });

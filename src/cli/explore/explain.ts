@@ -98,6 +98,7 @@ export const explainCommand = () =>
         'An id from a report, a property, a step of "Paxos Made Simple" (P1 to P2c), or a refinement level (Consensus, Voting, Synod)',
       )
       .option('--counterexamples, --run', 'Show the shortest counterexample without each rule')
+      .option('--verbose', "List an invariant's proof obligations")
       .option('--json', 'Print the result as one JSON object'),
     HELP,
   ).action((name, options) => {
@@ -119,8 +120,8 @@ export const explainCommand = () =>
       return;
     }
     const explanation = explainTopic(name);
+    const rule = listReportTopics().find(({ id }) => id.toLowerCase() === name.toLowerCase());
     if (explanation === undefined) {
-      const rule = listReportTopics().find(({ id }) => id.toLowerCase() === name.toLowerCase());
       if (rule === undefined)
         throw new UsageError(
           `There is no topic named ${name}.`,
@@ -133,14 +134,18 @@ export const explainCommand = () =>
       print(options.json ? JSON.stringify(ruleJson(rule)) : describeRule(rule).join('\n'));
       return;
     }
-    print(
-      options.json
-        ? JSON.stringify(topicExplanationJson(explanation))
-        : [
-            ...describeTopicExplanation(explanation),
-            ...(options.run
-              ? explanation.rules.flatMap((rule) => counterexampleLines(explanation, rule))
-              : []),
-          ].join('\n'),
-    );
+    if (options.json) {
+      print(JSON.stringify(topicExplanationJson(explanation)));
+      return;
+    }
+    // Some rules share their name with an invariant, which then appears only on request.
+    const sections = rule !== undefined && name !== explanation.name ? [describeRule(rule)] : [];
+    if (sections.length === 0 || options.verbose || options.run)
+      sections.push([
+        ...describeTopicExplanation(explanation, options.verbose),
+        ...(options.run
+          ? explanation.rules.flatMap((supporting) => counterexampleLines(explanation, supporting))
+          : []),
+      ]);
+    print(sections.map((lines) => lines.join('\n')).join('\n\n'));
   });

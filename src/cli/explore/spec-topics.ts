@@ -1,7 +1,7 @@
 /** The topics of `paxcheck explain` that the tables of the shipped specification define. */
 import { readFileSync } from 'node:fs';
 import { EXCEPTIONS, isExceptionId } from '../../../model/rules/exceptions.js';
-import type { FindingKind } from '../../../model/rules/finding-kinds.js';
+import type { ReportTopic } from '../../report/explore/explain-rule.js';
 import { packagePath } from '../terminal/shipped.js';
 
 /** Returns the cells of the table rows that begin with an id, without their links. */
@@ -13,7 +13,7 @@ function readRows(page: string): { id: string; cells: string[] }[] {
   }));
 }
 
-const exceptionTopics = (): FindingKind[] =>
+const exceptionTopics = (): ReportTopic[] =>
   readRows('spec/synod.md').flatMap(({ id, cells: [spared, exposure] }) =>
     isExceptionId(id)
       ? {
@@ -23,11 +23,17 @@ const exceptionTopics = (): FindingKind[] =>
             `A pass that names it assumes that ${EXCEPTIONS[id].text}. ` +
             `If your design has no such feature, look for a bug, which would be exposed by ${exposure!}. ` +
             'See spec/synod.md#exceptions-that-a-pass-names.',
+          paragraphs: {
+            Allows: spared!,
+            Assumes: EXCEPTIONS[id].text,
+            'Still fails': `a bug that looks the same, once it is exposed by ${exposure!}`,
+            Next: 'If your design has no such feature, look for that bug. See spec/synod.md#exceptions-that-a-pass-names.',
+          },
         }
       : [],
   );
 
-const codeTopics = (page: string, opening: string): FindingKind[] =>
+const codeTopics = (page: string, opening: string): ReportTopic[] =>
   readRows(page)
     .filter(({ id }) => /^[A-Z][A-Z\d_]+$/.test(id))
     .map(({ id, cells }) => ({
@@ -36,7 +42,7 @@ const codeTopics = (page: string, opening: string): FindingKind[] =>
       meaning: `This is no violation of a rule of Paxos. See ${page}.`,
     }));
 
-export const readSpecTopics = (): FindingKind[] => [
+export const readSpecTopics = (): ReportTopic[] => [
   ...exceptionTopics(),
   ...codeTopics('spec/trace-format.md', 'A problem with the input:'),
   ...codeTopics('spec/driver-protocol.md', 'The adapter'),

@@ -170,12 +170,10 @@ function ruleLines({ id, sentence, shortestMutant }: SupportingRule): string[] {
   return [`  ${id}: ${sentence}`, `    ${impact}`];
 }
 
-function supportLines({
-  obligations,
-  checkedProperties: properties,
-  name,
-  kind,
-}: TopicExplanation): string[] {
+function supportLines(
+  { obligations, checkedProperties: properties, name, kind }: TopicExplanation,
+  isVerbose: boolean,
+): string[] {
   const isInvariant = properties.some(
     (property) =>
       PROPERTIES.find((candidate) => candidate.name === property)?.kind !== 'possibility',
@@ -185,8 +183,8 @@ function supportLines({
       ? []
       : [
           `  paxcheck prove    ${plural(obligations.length, 'proof obligation')} ` +
-            'for any number of acceptors, ballots and values:',
-          ...truncateList(obligations).map((id) => `    ${id}`),
+            `for any number of acceptors, ballots and values${isVerbose ? ':' : ' (see --verbose)'}`,
+          ...(isVerbose ? obligations.map((id) => `    ${id}`) : []),
         ]),
     ...(kind === 'level' && name !== 'Consensus'
       ? ['  npm run tla       checks the same refinement with TLC on small clusters']
@@ -204,18 +202,11 @@ function supportLines({
   ];
 }
 
-const MAX_LISTED_OBLIGATIONS = 8;
-
-const truncateList = (ids: readonly string[]): string[] =>
-  ids.length <= MAX_LISTED_OBLIGATIONS
-    ? [...ids]
-    : [
-        ...ids.slice(0, MAX_LISTED_OBLIGATIONS),
-        `and ${ids.length - MAX_LISTED_OBLIGATIONS} more (--json lists all)`,
-      ];
-
 /** Formats an explanation as lines of text. */
-export function describeTopicExplanation(explanation: TopicExplanation): string[] {
+export function describeTopicExplanation(
+  explanation: TopicExplanation,
+  isVerbose = false,
+): string[] {
   return [
     `${explanation.name}: ${explanation.sentence}`,
     '',
@@ -234,7 +225,7 @@ export function describeTopicExplanation(explanation: TopicExplanation): string[
       : ['', 'Depends on these rules:', ...explanation.rules.flatMap(ruleLines)]),
     ...(explanation.obligations.length + explanation.checkedProperties.length === 0
       ? []
-      : ['', 'Verified by:', ...supportLines(explanation)]),
+      : ['', 'Verified by:', ...supportLines(explanation, isVerbose)]),
   ];
 }
 

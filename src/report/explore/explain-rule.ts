@@ -4,9 +4,25 @@ import type { FindingKind } from '../../../model/rules/finding-kinds.js';
 import { EVIDENCE_KINDS, FAILURE_KINDS } from '../../../model/rules/finding-kinds.js';
 import { RUNNER_FINDINGS } from '../text/runner-findings.js';
 import { REGISTER_INVARIANTS } from '../../../model/properties/register.js';
+import { isRuleId, RULE_GUIDES } from '../text/rule-guides.js';
+import { wrapLine } from '../text/terminal.js';
 
-export const RULE_TOPICS: readonly FindingKind[] = [
-  ...FAILURE_KINDS,
+export interface ReportTopic extends FindingKind {
+  /** Paragraphs by label, which the text shows in place of `meaning`. */
+  readonly paragraphs?: Readonly<Record<string, string>>;
+}
+
+const LABEL_WIDTH = 13;
+const TEXT_WIDTH = 67;
+
+function withGuide(kind: FindingKind): ReportTopic {
+  if (!isRuleId(kind.id)) return kind;
+  const { why, how } = RULE_GUIDES[kind.id];
+  return { ...kind, paragraphs: { Why: why, 'To keep it': how, Severity: kind.meaning } };
+}
+
+export const RULE_TOPICS: readonly ReportTopic[] = [
+  ...FAILURE_KINDS.map(withGuide),
   ...EVIDENCE_KINDS,
   ...RUNNER_FINDINGS,
   ...REGISTER_INVARIANTS.map(({ name, sentence }) => ({
@@ -21,12 +37,17 @@ const invariantsNeeding = (id: string): string[] =>
     .filter(([, rules]) => rules.includes(id))
     .map(([name]) => name);
 
-export function describeRule({ id, sentence, meaning }: FindingKind): string[] {
+const paragraphLines = ([label, text]: [string, string]): string[] =>
+  wrapLine(text, TEXT_WIDTH).map(
+    (line, index) => (index === 0 ? `${label}:` : '').padEnd(LABEL_WIDTH) + line.trimStart(),
+  );
+
+export function describeRule({ id, sentence, meaning, paragraphs }: ReportTopic): string[] {
   const invariants = invariantsNeeding(id);
   return [
     `${id}: ${sentence}`,
     '',
-    meaning,
+    ...(paragraphs === undefined ? [meaning] : Object.entries(paragraphs).flatMap(paragraphLines)),
     ...(invariants.length === 0
       ? []
       : [

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { listLines } from './layout.js';
+import { listLines, mutantLines } from './layout.js';
 
 it('wraps a list at 80 columns without splitting an item', () => {
   const items = ['receive prepare (19,244)', 'receive accept (21,345)', 'restart (4,386)'];
@@ -7,4 +7,11 @@ it('wraps a list at 80 columns without splitting an item', () => {
     '          acceptors: receive prepare (19,244), receive accept (21,345),',
     '            restart (4,386)',
   ]);
+});
+
+it.each([
+  ['legitimate', 'Variant:  title'],
+  ['acceptor', 'Bug:      title'],
+])('labels a mutant of role %s that breaks only an invariant', (role, line) => {
+  expect(mutantLines({ title: 'title', breaks: 'invariant', role })).toEqual([line]);
 });

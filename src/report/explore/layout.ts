@@ -49,8 +49,11 @@ export const modelName = (mutant: { readonly id: string } | undefined): string =
 
 /** Describes how a mutant differs from the reference model. */
 export const mutantLines = (
-  mutant: { readonly title: string; readonly breaks?: string } | undefined,
+  mutant: { readonly title: string; readonly breaks?: string; readonly role?: string } | undefined,
 ): string[] =>
   mutant === undefined
     ? []
-    : fieldLines(mutant.breaks === 'nothing' ? 'Variant' : 'Bug', mutant.title);
+    : fieldLines(
+        mutant.breaks === 'nothing' || mutant.role === 'legitimate' ? 'Variant' : 'Bug',
+        mutant.title,
+      );

@@ -1,5 +1,6 @@
 /** Suggests a fix for each violated rule or property. */
 import type { Verdict } from '../../../../model/rules/rules.js';
+import { RULE_GUIDES } from '../../../report/text/rule-guides.js';
 import { TOO_MANY_STATES } from '../suite/study.js';
 
 const VOTE_IN_PROMISED_BALLOT_ADVICE =
@@ -7,22 +8,15 @@ const VOTE_IN_PROMISED_BALLOT_ADVICE =
   'new value in a higher ballot. The acceptor must also keep voting after a restart.';
 
 const ADVICE_BY_RULE: Readonly<Record<string, string>> = {
-  'promise-kept':
-    'Refuse an accept whose ballot is below the highest promised ' +
-    'ballot. Record each promise before sending it.',
-  'promise-reports-highest-vote':
-    'Store the ballot and value of the highest-ballot vote together, and report that ' +
-    'vote in every promise. Announce every vote with an accepted message.',
-  'vote-has-proposal': 'Vote for the value in the accept message, never for a stored value.',
+  'promise-kept': RULE_GUIDES['promise-kept'].how,
+  'promise-reports-highest-vote': RULE_GUIDES['promise-reports-highest-vote'].how,
+  'vote-has-proposal': RULE_GUIDES['vote-has-proposal'].how,
   'one-vote-per-ballot': 'Never vote for two different values in one ballot.',
-  'restart-remembers':
-    'Write promises and votes to disk (fsync) before replying, and reload both on startup.',
+  'restart-remembers': RULE_GUIDES['restart-remembers'].how,
   'promise-monotone':
     'Refuse a prepare whose ballot is below the promised ballot. ' +
     'Violating promise-monotone alone is harmless.',
-  'vote-monotone':
-    "When voting, raise the promised ballot to the vote's ballot, so " +
-    'that a lower accept cannot overwrite the vote.',
+  'vote-monotone': RULE_GUIDES['vote-monotone'].how,
   'promise-has-prepare':
     'Send a promise only in reply to a prepare. Violating ' +
     'promise-has-prepare alone is harmless.',

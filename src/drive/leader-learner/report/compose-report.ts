@@ -4,6 +4,7 @@ import { registerLeader } from '../../../../model/register.js';
 import type { Verdict } from '../../../../model/rules/rules.js';
 import { plural } from '../../../base/base.js';
 import type { Finding } from '../../../check/rules/finding.js';
+import { RULE_GUIDES } from '../../../report/text/rule-guides.js';
 import { describeRun } from '../../../report/text/run.js';
 import type { CountedRuleResult } from '../../common-report.js';
 import { composeCommonReport, ruleResultOf } from '../../common-report.js';
@@ -454,16 +455,12 @@ function listUnchecked({
 
 const ADVICE_BY_RULE: Readonly<Record<string, string>> = {
   'ballot-owned': 'Use only ballots that this leader owns.',
-  'ballot-opened': 'Send prepare for a ballot before sending accept in it.',
-  'one-value-per-ballot':
-    'Propose only one value per ballot. Write the ballot to disk before sending ' +
-    'its prepare, so that a restarted leader never reuses it.',
+  'ballot-opened': RULE_GUIDES['ballot-opened'].how,
+  'one-value-per-ballot': RULE_GUIDES['one-value-per-ballot'].how,
   'accept-has-quorum':
     'Propose only after more than half of the acceptors have promised this exact ' +
     'ballot. Count each acceptor once, and do not count nacks.',
-  'accept-takes-highest-vote':
-    'Propose the value of the highest-ballot vote in the promises, even if the ' +
-    'client asked for another value. Compare ballots as numbers.',
+  'accept-takes-highest-vote': RULE_GUIDES['accept-takes-highest-vote'].how,
   'decision-has-quorum':
     'Decide only after more than half of the acceptors have voted for the ' +
     'same value in the same ballot. Count each acceptor once.',
