@@ -21,22 +21,43 @@ describe.skipIf(PAGE_PATH === undefined)('lessons in Chromium (npm run test:page
     for (const [lesson, run, answer, review, onward] of ANSWER_KEY) {
       const { title, runs } = LESSONS[lesson - 1]!;
       expect(await textOf(page, 'h1')).toBe(`${lesson} ${title}`);
-      for (let step = 0; step < runs[run - 1]!.questionStep; step++)
+      const { openingStep = 0, questionStep } = runs[run - 1]!;
+      for (let step = openingStep; step < questionStep; step++)
         await page.keyboard.press('ArrowRight');
       await button(page, answer).click();
       expect(await textOf(page, '.feedback')).toMatch(/^✓ Correct\. \w/);
       expect(await page.locator('.ask button:visible').allInnerTexts()).toEqual([review, onward]);
+      const isLast = lesson === LESSONS.length && run === runs.length;
+      expect((await textOf(page, '.feedback')).includes('last lesson')).toBe(isLast);
       await button(page, review).press('Enter');
       await page.locator('.told-answer').waitFor();
       await page.keyboard.press('End');
       expect(await textOf(page, ':focus')).toBe(`${onward} ▶`);
-      expect((await textOf(page, '.now-line')).includes('last lesson')).toBe(
-        lesson === LESSONS.length,
-      );
+      expect((await textOf(page, '.now-line')).includes('last lesson')).toBe(isLast);
       await page.keyboard.press('Enter');
     }
     expect(await page.getByLabel('Bug to add').inputValue()).toBe('P12');
     expect(errors).toEqual([]);
+  });
+
+  it('a link of the proof leads to the lesson that breaks it, and back', async () => {
+    const { page } = await openPage(browser, 'lesson=18&present');
+    await button(page, 'Order').click();
+    await button(page, '1 Yes').click();
+    expect(await page.locator('.invariant').count()).toBe(0);
+    await button(page, 'Back to the question').click();
+    await button(page, '2 No').click();
+    expect(await textOf(page, '.invariant strong')).toBe('PromiseKept');
+    await page.getByRole('link', { name: 'Lesson 6 breaks it.' }).click();
+    await page.waitForURL(/#lesson=6&present$/);
+    await page.goBack();
+    await page.getByRole('button', { name: 'Order', pressed: true }).waitFor();
+  });
+
+  it('stepping back from a question restores the introduction', async () => {
+    const { page } = await openPage(browser, 'lesson=12&at=4');
+    await page.keyboard.press('ArrowLeft');
+    await page.getByText(LESSONS[11]!.introduction).waitFor();
   });
 
   it('by keyboard, a wrong answer shows its broken rule and can be corrected', async () => {

@@ -185,13 +185,16 @@ describe.skipIf(PAGE_PATH === undefined)('runs in Chromium (npm run test:page)',
     'lesson %i, run %i: one key plays its %i steps, and the violation (%s at step %i) appears after the answer',
     async (lesson, runNumber, steps, firstViolation, position) => {
       const lessonRun = LESSONS[lesson - 1]!.runs[runNumber - 1]!;
+      const { openingStep = 0 } = lessonRun;
       await loadFresh(
-        runNumber === 1 ? `lesson=${lesson}` : writeLink(runOfLesson(lessonRun), 0, lesson),
+        runNumber === 1
+          ? `lesson=${lesson}`
+          : writeLink(runOfLesson(lessonRun), openingStep, lesson),
       );
       await showTimeline(page);
       const pressForward = (): Promise<void> => page.keyboard.press('PageDown');
-      for (let step = 1; step <= steps; step++) {
-        await pressForward();
+      for (let step = openingStep; step <= steps; step++) {
+        if (step > openingStep) await pressForward();
         await waitForStep(page, step, steps);
         expect([step, await page.locator('.asking').count()]).toEqual([
           step,
@@ -216,7 +219,7 @@ describe.skipIf(PAGE_PATH === undefined)('runs in Chromium (npm run test:page)',
       await pressForward();
       await page.locator('.told-answer').waitFor();
       expect(await page.locator('.invariant strong').innerText()).toBe(
-        LESSONS[lesson - 1]!.invariant,
+        lessonRun.proofLink?.invariant ?? LESSONS[lesson - 1]!.invariant,
       );
       expect((await readPage(page)).violatedInvariant === null).toBe(firstViolation === null);
       if (lessonRun.answerCell.step !== steps)

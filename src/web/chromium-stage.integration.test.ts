@@ -34,8 +34,10 @@ const LESSON_RUNS = LESSONS.flatMap(({ runs }, lesson) =>
   runs.map((lessonRun, runIndex) => ({
     name: `${lesson + 1}.${runIndex + 1}`,
     steps: runOfLesson(lessonRun).actions.length,
+    // A run that continues another has the same earlier steps, so they are checked only once.
+    start: Math.max(0, (lessonRun.openingStep ?? 0) - 1),
     answers: lessonRun.answerOptions.length,
-    link: writeLink(runOfLesson(lessonRun), 0, lesson + 1),
+    link: writeLink(runOfLesson(lessonRun), 0, lesson + 1).replace(/&at=0/, ''),
   })),
 );
 
@@ -113,7 +115,7 @@ const checkAllLessonLayouts = (
           );
         if (isShown('cluster')) checkInside('the cluster', boundingBox('.cluster'), viewportBox);
         // In a lower window, the cluster picture may scroll.
-        if (isShown('cluster') && innerHeight >= 720 && hashSuffix === '')
+        if (isShown('cluster') && innerHeight >= 720)
           for (const item of document.querySelectorAll('.node, .message'))
             checkInside(item.textContent, item.getBoundingClientRect(), boundingBox('.cluster')!);
         checkInside('the verdict', boundingBox('.verdict'), boundingBox('.scene')!, 4);
@@ -138,11 +140,11 @@ const checkAllLessonLayouts = (
           .join(', ');
       // A transparent page has the same layout, and Chromium saves the time of painting it.
       document.documentElement.style.opacity = '0';
-      for (const { name, steps, link } of runs) {
-        location.hash = link + hashSuffix;
+      for (const { name, start, steps, link } of runs) {
+        location.hash = `${link}&at=${start}${hashSuffix}`;
         for (
           let attempt = 0;
-          attempt < 100 && document.querySelector('.count')!.textContent !== `0/${steps}`;
+          attempt < 100 && document.querySelector('.count')!.textContent !== `${start}/${steps}`;
           attempt++
         )
           await nextTick();
@@ -151,8 +153,9 @@ const checkAllLessonLayouts = (
           if (button.textContent === viewName) button.click();
         await nextTick();
         const initialPositions = elementPositions();
-        if (checkLayout(name) !== `0/${steps}`) problems.push(`${name} does not open at its start`);
-        for (let step = 1; step <= steps; step++) {
+        if (checkLayout(name) !== `${start}/${steps}`)
+          problems.push(`${name} does not open at its start`);
+        for (let step = start + 1; step <= steps; step++) {
           await press('PageDown');
           checkLayout(name);
           if (elementPositions() !== initialPositions)
@@ -169,7 +172,7 @@ const checkAllLessonLayouts = (
             if (document.querySelector('.controls .main')!.textContent.startsWith('Back'))
               await press('PageDown');
             else {
-              location.hash = `${link.replace(/&at=0/, '')}&at=${step}${hashSuffix}`;
+              location.hash = `${link}&at=${step}${hashSuffix}`;
               for (
                 let attempt = 0;
                 attempt < 100 && document.querySelector('.answers') === null;
@@ -191,7 +194,7 @@ const checkAllLessonLayouts = (
         if (document.querySelector('.answered') === null)
           problems.push(`${name} does not end in an answer`);
         checkLayout(name);
-        for (let step = 1; step <= steps; step++) {
+        for (let step = start + 1; step <= steps; step++) {
           await press('PageUp');
           checkLayout(name);
         }
@@ -218,7 +221,10 @@ describe.skipIf(PAGE_PATH === undefined)('page layout in Chromium (npm run test:
       const { problems, checkedStates } = await checkAllLessonLayouts(page, flag, view);
       expect(problems).toEqual([]);
       expect(checkedStates).toBe(
-        LESSON_RUNS.reduce((sum, { steps, answers }) => sum + 2 * steps + 2 + answers, 0),
+        LESSON_RUNS.reduce(
+          (sum, { start, steps, answers }) => sum + 2 * (steps - start) + 2 + answers,
+          0,
+        ),
       );
       await page.goto(page.url().replace(/#.*/, `#lesson=9&at=10${flag}`));
       await saveScreenshot(page, `stage-${width}x${height}${flag.replace('&', '-')}`);

@@ -608,7 +608,7 @@ describe('lesson flow', () => {
       ['See what happens', 'Show answer', 'Next question', 'Next lesson'].map(
         (label) => labels.filter((candidate) => candidate === label).length,
       ),
-    ).toEqual([20, 20, 3, 16]);
+    ).toEqual([25, 25, 7, 17]);
     // After the last lesson, the page opens a challenge in which the user must exploit one mutant.
     expect([labels.at(-1), state.lesson, currentRun(state).config.mutants.length]).toEqual([
       'Try a challenge',
@@ -669,7 +669,7 @@ describe('lesson flow', () => {
       longLinkState.cursor,
       lessonFlowOf(longLinkState).lessonRun?.label,
     ]).toEqual([6, 1, 'Crash']);
-    expect(stateFromHash('#lesson=18')).toBeNull();
+    expect(stateFromHash('#lesson=19')).toBeNull();
     expect(stateFromHash('#lesson=77&cluster=3,2,2,2')!.lesson).toBeNull();
   });
 

@@ -100,7 +100,13 @@ worker-src blob:; connect-src 'none'; base-uri 'none'; form-action 'none'">
 const gzipSize = (text) => gzipSync(text, { level: 9 }).length;
 
 /** The modules that contain the lessons. */
-const LESSONS = ['lessons/basic.ts', 'lessons/deep.ts', 'lessons/registers.ts', 'lessons/logs.ts'];
+const LESSONS = [
+  'lessons/basic.ts',
+  'lessons/deep.ts',
+  'lessons/registers.ts',
+  'lessons/logs.ts',
+  'lessons/safety.ts',
+];
 /** The modules that import the trace checker and its reports, shared with `paxcheck check`. */
 const CHECKER = [
   'playback/trace-file.ts',

@@ -37,7 +37,7 @@ export function ClusterView({ scene }: { readonly scene: Scene }) {
   return (
     <div class="cluster">
       <div class="scroll" role="region" aria-label="Nodes and messages" tabIndex={0}>
-        <div class="cluster-picture" ref={picture}>
+        <div class={`cluster-picture${scene.groups.length > 2 ? ' crowded' : ''}`} ref={picture}>
           <svg class="routes" aria-hidden="true">
             <marker id="arrowhead" orient="auto" overflow="visible">
               <path d="M-2-2L2 0-2 2z" />

@@ -43,6 +43,12 @@ overflow: auto; border-top: 1px solid var(--line); font-size: .875rem; }
 @media (min-width: 48rem) {
   .view-cluster .cluster-picture { font-size: 1.0625rem; }
   .view-cluster .node-group { flex-basis: calc(var(--nodes) * 11rem); }
+  /* A class cannot scroll to clients or replicas, so these pictures are not enlarged. */
+  .present .crowded { font-size: .68rem; line-height: 1.2; gap: .15rem .5rem; padding: .2rem .4rem; }
+  .present .view-cluster .crowded { font-size: .8rem; }
+  .present .crowded .node-group { flex-basis: calc(var(--nodes) * 8em); }
+  .present .station { flex-basis: 4.5rem; gap: .3rem; }
+  .present .cluster .node { padding: .1rem .2rem; }
 }
 @media (max-width: 47.99rem) {
   .cluster-picture { font-size: .71rem; padding: .2rem; gap: .2rem; }
@@ -56,5 +62,10 @@ overflow: auto; border-top: 1px solid var(--line); font-size: .875rem; }
   .view-table .beside { flex: 1 1 0; }
   .scene .verdict-box .note { display: block; font-size: .8125rem; line-height: 1.25; min-height: 2.5em; }
   .scene .verdict-box:has(.cause) .note, .beside:has(.next-panel, .go-on) .verdict-box .note { display: none; }
+}
+@media (max-width: 47.99rem) and (max-height: 47.99rem) {
+  .answered + .scene .crowded { font-size: .64rem; line-height: 1.1; }
+  .answered + .scene .crowded h2 { display: none; }
+  .answered + .scene .crowded .station { gap: .15rem; }
 }
 `;

@@ -69,7 +69,8 @@ export const BASIC_LESSONS: readonly Lesson[] = [
       'A quorum is a set of acceptors whose replies let a leader proceed. In this cluster, ' +
       'any single acceptor is a quorum.',
     question:
-      "a1's vote has chosen x. Now p2 starts ballot 2 and asks only a2. Can y be chosen too?",
+      "One acceptor is a quorum here, so a1's vote has chosen x. Now p2 asks only a2. " +
+      'Can y be chosen too?',
     answer:
       'Yes. a2 never saw x, so p2 proposes y, and y is chosen too. Majority quorums prevent ' +
       'this: any two majorities share an acceptor, and that acceptor would report its vote ' +
@@ -114,8 +115,8 @@ export const BASIC_LESSONS: readonly Lesson[] = [
     invariant: 'OneValuePerBallot',
     introduction: 'p1 proposes x in ballot 1, but does not save that proposal to disk.',
     question:
-      'p1 has forgotten that it proposed x, and now wants y. All acceptors are correct. May ' +
-      'p1 propose y in ballot 1?',
+      'p1 proposed x in ballot 1, forgot it, and now wants y. All acceptors are ' +
+      'correct. May p1 propose y in ballot 1?',
     answer:
       'No. An acceptor that promised ballot 1 votes for every proposal in that ballot, so ' +
       'both x and y are chosen. A leader must either remember its proposal or never reuse a ' +
@@ -161,8 +162,8 @@ export const BASIC_LESSONS: readonly Lesson[] = [
     introduction:
       'p1 and p2 both try to lead. Every node follows the protocol, and no message is lost.',
     question:
-      'All three acceptors rejected x because they had already promised ballot 2. What ' +
-      'should p1 do?',
+      "All three acceptors rejected p1's proposal because they had promised p2's ballot " +
+      '2. What should p1 do?',
     answer:
       'p1 should wait. Leaders that retry at once can block each other forever (a ' +
       'livelock): step 21 repeats step 5 with higher ballots. x is chosen only because ' +
@@ -210,7 +211,8 @@ export const BASIC_LESSONS: readonly Lesson[] = [
     invariant: 'SafeAt',
     introduction: 'First p1 gets x chosen in ballot 1. Then p2, which prefers y, starts ballot 2.',
     question:
-      'The promises from a1 and a2 both report a vote for x. Which value should p2 propose?',
+      'p2 prefers y, but the promises from a1 and a2 both report a vote for x. Which ' +
+      'value should p2 propose?',
     answer:
       'p2 must propose x, because a reported value may already be chosen. This faulty ' +
       'leader ignores the reported votes and proposes y, so two different values are ' +
@@ -321,7 +323,9 @@ export const BASIC_LESSONS: readonly Lesson[] = [
         introduction:
           'a1 promises ballot 2, and p2 proposes y. Then a1 crashes before it has saved the ' +
           'promise to disk.',
-        question: 'a1 has restarted. Now a delayed prepare(1) reaches a1. What will a1 do?',
+        question:
+          'a1 crashed before it saved its promise of ballot 2. Now a delayed prepare(1) ' +
+          'arrives. What will a1 do?',
         answer:
           'a1 has forgotten ballot 2, so it promises ballot 1 and votes for x. Both x and y are ' +
           'then chosen. An acceptor must save each promise to disk before it replies.',

@@ -14,9 +14,9 @@ export const ADVANCED_LESSONS: readonly Lesson[] = [
     question:
       'The votes of a1 and a2 have chosen x. Now a1 is about to crash. What must be on its disk?',
     answer:
-      'An acceptor must save each vote, like each promise, before it replies. This faulty a1 ' +
-      'saves only its promise, so it reports no vote after the crash. p2 therefore proposes ' +
-      'y, and a second value is chosen.',
+      'An acceptor must save each vote before it replies. This faulty a1 saves only its ' +
+      'promise, so it reports no vote after the crash, and y is chosen too. In our ' +
+      "test, AtlasDB's acceptor also acknowledged a vote that it had not stored.",
     source: {
       section: '2.5',
       text: 'An acceptor records its response in stable storage before sending it.',
@@ -59,9 +59,10 @@ export const ADVANCED_LESSONS: readonly Lesson[] = [
       'a1 reports a vote for y in ballot 2. a3 reports a vote for x in ballot 1. Which ' +
       'value should p1 propose in ballot 3?',
     answer:
-      'p1 must propose y, the vote from the highest ballot. Ballot 2 could propose y only ' +
-      'because x could no longer be chosen in ballot 1. This faulty leader proposes x, so ' +
-      'two values are chosen.',
+      'p1 must propose y, the vote from the highest ballot; lesson 18 proves that this ' +
+      'is safe. This faulty leader proposes x, so two values are chosen. In our test, ' +
+      "Neo4j 3.4's Paxos also adopted an older vote, because it stored votes without " +
+      'their ballots.',
     source: {
       section: '2.2, P2c',
       text:
@@ -102,14 +103,13 @@ export const ADVANCED_LESSONS: readonly Lesson[] = [
     title: 'Is a vote also a promise?',
     invariant: 'PromiseReportsHighestVote',
     introduction:
-      'This acceptor code comes from a blog post. It checks every prepare and accept ' +
-      'against its promise, but it has a bug.',
+      'These acceptors check every request against their promise, but they have a ' + 'common bug.',
     question:
       'a2 promised ballot 1 and then voted for y in ballot 2. Now the delayed accept(1, x) ' +
       'arrives. What should a2 do?',
     answer:
       "a2 must reject it: voting in ballot 2 should have raised a2's promise to 2. This " +
-      "code raises the promise only on a prepare, so x overwrites a2's vote for y. Ballot 3 " +
+      'faulty a2 raises it only on a prepare, so x overwrites its vote for y. Ballot 3 ' +
       'then sees only x and chooses it. The bug needs three ballots to appear.',
     source: {
       section: '2.2, phase 1(b)',
@@ -159,8 +159,8 @@ export const ADVANCED_LESSONS: readonly Lesson[] = [
       'acceptors. Is x chosen?',
     answer:
       'No. A majority must vote in the same ballot (one row of the table). This faulty ' +
-      'learner adds up votes from different ballots and decides x. Ballot 4 can still ' +
-      'propose y, and the learner then decides y too.',
+      'learner adds up votes from different ballots, so it decides x and later y. In ' +
+      "our test, Weave Net's learner made the same mistake.",
     source: {
       section: '2.3',
       text:
@@ -204,7 +204,8 @@ export const ADVANCED_LESSONS: readonly Lesson[] = [
       'This cluster has four acceptors. A leader needs three promises (phase 1), but only ' +
       'two votes (phase 2).',
     question:
-      'The votes of a1 and a2 have chosen x. Can ballot 2 choose y with the votes of a3 and a4?',
+      'A leader needs three promises and two votes. a1 and a2 have chosen x. Can a3 and ' +
+      'a4 choose y?',
     answer:
       'No. Any three promises include one from a1 or a2, which reports x. Every phase 1 ' +
       'quorum must overlap every phase 2 quorum, but two phase 2 quorums do not need to ' +
@@ -268,7 +269,8 @@ export const ADVANCED_LESSONS: readonly Lesson[] = [
           'This cluster has three acceptors. A leader needs two promises (phase 1), but only ' +
           'one vote (phase 2).',
         question:
-          "The single vote of a2 has chosen x. Which two acceptors' promises would let p2 propose y?",
+          "A leader needs two promises and one vote, so a2's vote has chosen x. Whose " +
+          'promises would let p2 propose y?',
         answer:
           'The promises of a1 and a3. That phase 1 quorum excludes a2, the only acceptor that ' +
           'voted for x. p2 never finds out about x, so y is chosen too.',
@@ -281,7 +283,9 @@ export const ADVANCED_LESSONS: readonly Lesson[] = [
     invariant: 'FreshBallotDecides',
     introduction:
       'These acceptors vote only if ballot > promise. The correct condition is ballot >= promise.',
-    question: 'a1 and a2 have promised ballot 1. Now they receive accept(1, x). What will they do?',
+    question:
+      'These acceptors vote only if ballot > promise. a1 and a2 have promised 1. What ' +
+      'will they do with accept(1, x)?',
     answer:
       'They reject it, because 1 > 1 is false. The cluster is safe, since it never chooses ' +
       'two values, but here it cannot choose even one. A consensus protocol also needs ' +

@@ -47,6 +47,8 @@ export interface LessonRun {
    * `prepare1 prepare1~a1`).
    */
   readonly actions: string;
+  /** The step at which the run opens, if it continues the lesson's previous run. */
+  readonly openingStep?: number;
   /**
    * The number of steps after which the question is asked. Later steps stay hidden until the user
    * reaches them.
@@ -71,6 +73,8 @@ export interface LessonRun {
    * ballot numbers, so the cycle can repeat forever.
    */
   readonly cycle?: readonly [from: number, to: number];
+  /** Set if the answer is one link of a proof. Its invariant replaces the lesson's. */
+  readonly proofLink?: { readonly invariant: TaughtInvariant; readonly brokenInLesson: number };
 }
 
 /** The names of the model's invariants that lessons teach. */
@@ -103,7 +107,7 @@ export interface Lesson {
   readonly invariant: TaughtInvariant;
   /** The text that introduces the lesson's scenario without revealing the answer. */
   readonly introduction: string;
-  /** The question that the user considers before the answer is shown. */
+  /** The question. It replaces the introduction on the screen, so it must state its premises. */
   readonly question: string;
   readonly answer: string;
   /** The section of "Paxos Made Simple" (Lamport 2001) that states the rule, with a paraphrase. */

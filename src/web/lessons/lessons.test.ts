@@ -129,6 +129,35 @@ describe('guessing', () => {
   });
 });
 
+describe('the proof of lesson 18', () => {
+  const { runs } = LESSONS[17]!;
+
+  it.each(runs)('$label: leads to a lesson that violates its invariant', ({ proofLink }) => {
+    const execution = executeRun(runOfLesson(lessonRunAt(proofLink!.brokenInLesson, 1)));
+    const violated = propertyVerdicts(execution).filter(({ firstStep }) => firstStep !== null);
+    expect(violated.map(({ property }) => property.name)).toContain(proofLink!.invariant);
+  });
+
+  it('opens each question where the previous one ended', () => {
+    expect(runs.slice(1).map(({ openingStep }) => openingStep)).toEqual(
+      runs.slice(0, -1).map((run) => runOfLesson(run).actions.length),
+    );
+  });
+
+  it('needs the induction: ballot 4 hears nothing from the only ballot that chose', () => {
+    const lessonRun = lessonRunAt(18, 4);
+    const execution = executeRun(runOfLesson(lessonRun));
+    const cluster = clusterAt(execution, lessonRun.questionStep);
+    const { rows } = buildBallotTable(execution.protocol, [cluster]);
+    expect(rows.map(({ chosen }) => chosen)).toEqual([[], [1], [], []]);
+    const promises = cluster.acceptors.flatMap(({ history }) => history.promises);
+    expect(promises.filter(({ ballot }) => ballot === 4).map(({ vote }) => vote)).toEqual([
+      { ballot: 3, value: 1 },
+      { ballot: 1, value: 0 },
+    ]);
+  });
+});
+
 describe('lessons', () => {
   it("in lesson 16's correct answer, a2 reports the trimmed slot instead of its vote", () => {
     const lessonRun = lessonRunAt(16, 1);
@@ -155,8 +184,8 @@ describe('lessons', () => {
     expect([lessonRun.questionStep, lessonRun.questionStep + 1].map(ballotOfA2At)).toEqual([1, 2]);
   });
 
-  it('there are 17, and the outcome table covers each of their runs', () => {
-    expect(LESSONS).toHaveLength(17);
+  it('there are 18, and the outcome table covers each of their runs', () => {
+    expect(LESSONS).toHaveLength(18);
     expect(LESSON_OUTCOMES.map(([lesson, run]) => `${lesson}.${run}`)).toEqual(
       LESSONS.flatMap(({ runs }, lesson) => runs.map((_, run) => `${lesson + 1}.${run + 1}`)),
     );

@@ -80,7 +80,8 @@ export const LOG_LESSONS: readonly Lesson[] = [
         introduction:
           'This time p1 starts with slot 2. Command x2 gets two votes, and command x3 gets one.',
         question:
-          'a2 reports votes for x2 and x3, and a3 reports no vote. What should p2 propose in slot 2?',
+          'a2 reports votes for x2 in slot 2 and x3 in slot 3. a3 reports no vote. What ' +
+          'should p2 propose in slot 2?',
         answer:
           'p2 must propose x2, because a2 reported a vote for it. This faulty leader treats ' +
           'slot 2 as a gap and proposes a no-op. Both are chosen, so some replicas execute x2 ' +
@@ -149,8 +150,8 @@ export const LOG_LESSONS: readonly Lesson[] = [
       'Client c1 asks p1 to pay $10 (x2, in slot 2). It gets no reply and retries at p2, ' +
       'which uses slot 1 (x1).',
     question:
-      'x1 is chosen. Now a1 reports its vote for x2, which is the same payment. What should p1 ' +
-      'propose in slot 2?',
+      'x1, a retry of the payment x2, is chosen in slot 1. a1 reported a vote for x2 in ' +
+      'slot 2. What should p1 propose there?',
     answer:
       'p1 must propose x2, because a3 may have voted for it too. So one request is chosen in ' +
       'two slots. To pay only once, replicas record executed requests in a duplicate table and ' +

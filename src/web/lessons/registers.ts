@@ -17,8 +17,8 @@ export const REGISTER_LESSONS: readonly Lesson[] = [
       'A register holds a value that changes. For client c1, p1 updates the initial value v0 ' +
       'to v1. Only a1 votes for v1.',
     question:
-      'Client c2 asks p2 for the value. a1 reports v1, and a2 reports no vote. What should p2 ' +
-      'return?',
+      'c2 asks p2 to read a register that began as v0. a1 reports a vote for v1, and a2 ' +
+      'none. What should p2 return?',
     answer:
       'p2 must get v1 chosen before returning it. This faulty p2 returns v1 at once. p3 ' +
       'never sees v1 and computes v3 from v0, so an update that a client has read is lost. ' +

@@ -218,7 +218,7 @@ export const openAnswer = (
 export const openLesson = (
   lessonNumber: number,
   lessonRun: LessonRun = LESSONS[lessonNumber - 1]!.runs[0],
-  cursor = 0,
+  cursor = lessonRun.openingStep ?? 0,
 ): Extract<PageCommand, { kind: 'open' }> => ({
   kind: 'open',
   run: runOfLesson(lessonRun),

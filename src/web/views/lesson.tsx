@@ -30,12 +30,16 @@ const focusMainButton = (): void => document.querySelector<HTMLElement>('.contro
 
 export function LessonView({ state, lessonNumber, flow, dispatch }: LessonProps) {
   const { furthestStep, answerCell } = state;
-  const { title, invariant, runs } = LESSONS[lessonNumber - 1]!;
+  const { title, invariant: lessonInvariant, runs } = LESSONS[lessonNumber - 1]!;
   const { lessonRun, triedAnswer } = flow;
   const hasReachedQuestion = lessonRun !== null && furthestStep >= lessonRun.questionStep;
   // A user who steps back to the question sees it again, and may pick another answer.
   const judgedAnswer =
     lessonRun !== null && state.cursor > lessonRun.questionStep ? triedAnswer : null;
+  const proofLink = lessonRun?.proofLink;
+  const invariant = proofLink?.invariant ?? lessonInvariant;
+  const hasFoundLink = proofLink !== undefined && judgedAnswer?.isCorrect === true;
+  const isLastQuestion = lessonNumber === LESSONS.length && lessonRun === runs.at(-1);
   return (
     <section
       class={`ask${answerCell !== null ? ' answered' : hasReachedQuestion ? ' asked' : ''}`}
@@ -48,12 +52,15 @@ export function LessonView({ state, lessonNumber, flow, dispatch }: LessonProps)
         {judgedAnswer === null ? (
           <LessonText state={state} lessonNumber={lessonNumber} flow={flow} />
         ) : (
-          <Feedback answer={judgedAnswer} isLastLesson={lessonNumber === LESSONS.length} />
+          <Feedback answer={judgedAnswer} isLastQuestion={isLastQuestion} />
         )}
       </div>
-      {answerCell !== null && (
+      {(answerCell !== null || hasFoundLink) && (
         <p class="invariant">
-          Invariant <strong>{invariant}</strong>: {propertyNamed(invariant)!.sentence}
+          Invariant <strong>{invariant}</strong>: {propertyNamed(invariant)!.sentence}{' '}
+          {proofLink && (
+            <CounterexampleLink lessonNumber={proofLink.brokenInLesson} dispatch={dispatch} />
+          )}
         </p>
       )}
       <div class="runs">
@@ -108,19 +115,38 @@ export function LessonView({ state, lessonNumber, flow, dispatch }: LessonProps)
   );
 }
 
+/** Opens the lesson in which an invariant fails. The browser's Back button returns to the proof. */
+function CounterexampleLink({
+  lessonNumber,
+  dispatch,
+}: Pick<LessonProps, 'lessonNumber' | 'dispatch'>) {
+  const open = (event: MouseEvent): void => {
+    // Following the link itself would end presentation mode.
+    event.preventDefault();
+    history.pushState(null, '');
+    focusMainButton();
+    dispatch(openLesson(lessonNumber));
+  };
+  return (
+    <a href={`#lesson=${lessonNumber}`} onClick={open}>
+      Lesson {lessonNumber} breaks it.
+    </a>
+  );
+}
+
 const Feedback = ({
   answer: { isCorrect, explanation },
-  isLastLesson,
+  isLastQuestion,
 }: {
   readonly answer: AnswerOption;
-  readonly isLastLesson: boolean;
+  readonly isLastQuestion: boolean;
 }) => (
   <p class="feedback">
     <strong class={isCorrect ? 'good-text' : 'bad-text'}>
       {isCorrect ? '✓ Correct.' : '✗ Not quite.'}
     </strong>{' '}
     {explanation}
-    {isCorrect && isLastLesson && <strong> {LAST_LESSON_TEXT}</strong>}
+    {isCorrect && isLastQuestion && <strong> {LAST_LESSON_TEXT}</strong>}
   </p>
 );
 
@@ -129,7 +155,7 @@ function LessonText({
   lessonNumber,
   flow: { lessonRun, isRuleRestored },
 }: Pick<LessonProps, 'state' | 'lessonNumber' | 'flow'>) {
-  const { cursor, furthestStep, answerCell, notice } = state;
+  const { cursor, answerCell, notice } = state;
   const lesson = LESSONS[lessonNumber - 1]!;
   if (lessonRun === null)
     return <p>You have left the lesson's run. Pick the next step, or go back to the lesson.</p>;
@@ -146,7 +172,7 @@ function LessonText({
     lessonRun.question ?? lesson.question,
   ];
   const visibleIndex =
-    furthestStep >= lessonRun.questionStep ? texts.length - 1 : cursor === 0 ? 0 : texts.length - 2;
+    cursor >= lessonRun.questionStep ? texts.length - 1 : cursor === 0 ? 0 : texts.length - 2;
   // The introduction and the question are both rendered, but only one is visible, so that the
   // layout does not shift when the visible text changes.
   return (

@@ -28,5 +28,10 @@ export const ANSWER_KEY: readonly (readonly [
   [15, 1, 'A no-op', 'Show summary', 'Next question'],
   [15, 2, 'x2', 'See the faulty run', 'Next lesson'],
   [16, 1, 'Slot 1 is trimmed', 'See the faulty run', 'Next lesson'],
-  [17, 1, 'x2 again', 'Show summary', 'Try a challenge'],
+  [17, 1, 'x2 again', 'Show summary', 'Next lesson'],
+  [18, 1, 'Yes', 'Show summary', 'Next question'],
+  [18, 2, 'No', 'Show summary', 'Next question'],
+  [18, 3, 'Ballot 2 or 3', 'Show summary', 'Next question'],
+  [18, 4, 'It heard of ballot 2', 'Show summary', 'Next question'],
+  [18, 5, 'Only y', 'Show summary', 'Try a challenge'],
 ];

@@ -31,4 +31,9 @@ export const LESSON_OUTCOMES: readonly (readonly [
   [15, 2, 14, 'SafeAt', 12, 14],
   [16, 1, 13, 'PromiseReportsHighestVote', 9, 13],
   [17, 1, 17, null, 0, null],
+  [18, 1, 14, null, 0, null],
+  [18, 2, 15, null, 0, null],
+  [18, 3, 20, null, 0, null],
+  [18, 4, 21, null, 0, null],
+  [18, 5, 23, null, 0, null],
 ];
