@@ -108,7 +108,7 @@ export const SAFETY_LESSON: Lesson = {
         'can the highest reported vote be from?',
       answerOptions: [
         {
-          label: 'Ballot 2',
+          label: 'Only 2',
           isCorrect: false,
           actions: 'prepare4~a2 prepare4~a1',
           explanation:
