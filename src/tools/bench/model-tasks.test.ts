@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { exitCodeOf } from './exit.js';
 import { modelTask } from './model-tasks.js';
 import { stateright } from './peers/stateright.js';
-import { REDUCTION_WORKLOADS, reductionTask } from './reduction-tasks.js';
+import { REDUCTION_WORKLOADS, reductionTask, SET_WORKLOADS } from './reduction-tasks.js';
 import { describeTask } from './results-text.js';
 import { measureInRounds } from './rounds.js';
 import type { BenchTask } from './task.js';
@@ -32,8 +32,8 @@ const measure = (states: number, runs = RUNS) =>
 
 /** Measures a task whose programs are replaced by the given results, keyed by mode. */
 async function measureTask(task: BenchTask, runs: typeof RUNS) {
-  const contenders = task.contenders.map(({ who, mode }) => ({
-    who,
+  const contenders = task.contenders.map(({ mode, ...contender }) => ({
+    ...contender,
     mode,
     prepare: async () => ({
       command: mode,
@@ -129,5 +129,30 @@ describe('the report on a reduced search', () => {
   it('exits with 1 if it has more states', async () => {
     const { exitCode } = await measureTask(task, { '--reduce': { count: task.right.count + 1 } });
     expect(exitCode).toBe(1);
+  });
+});
+
+describe('the report on sets of states', () => {
+  const taskOf = (id: string) =>
+    reductionTask(
+      SET_WORKLOADS.find((workload) => workload.id === id)!,
+      [stateright],
+      BUILDS,
+    );
+
+  it("compares a counterexample's time with the proof's", async () => {
+    const { goals } = await measureTask(taskOf('reduce-paxos-5-acceptors'), {
+      '--reduce': { cpuSeconds: 5, peakBytes: MB },
+      '--reduce with a bug': { cpuSeconds: 10, peakBytes: MB },
+    });
+    expect(goals).toEqual([
+      'goal: --reduce with a bug in at most 1.5 of paxcheck, --reduce; missed with 2.00',
+    ]);
+  });
+
+  it("checks Stateright's count against its own model, if that is a smaller one", async () => {
+    const task = taskOf('reduce-multi-paxos-5-peers');
+    expect((await measureTask(task, { 'depth first': { count: 2_825_761 } })).exitCode).toBe(0);
+    expect((await measureTask(task, { 'depth first': task.right })).exitCode).toBe(1);
   });
 });

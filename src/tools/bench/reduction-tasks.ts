@@ -4,17 +4,26 @@
  */
 import type { ModelSize } from './peers/models/workloads.js';
 import type { ModuleRequest, PaxcheckBuild } from './peers/paxcheck.js';
-import { MODULE_MODES, PAXCHECK_NAME, paxcheckModuleContenders } from './peers/paxcheck.js';
+import {
+  MODULE_MODES,
+  PAXCHECK_NAME,
+  paxcheckFaultyModuleContender,
+  paxcheckModuleContenders,
+} from './peers/paxcheck.js';
 import type { Peer } from './peers/peers.js';
 import { FASTEST_PEER } from './peers/stateright.js';
 import type { BenchTask, CpuGoal } from './task.js';
 
 interface ReductionWorkload extends ModuleRequest {
   readonly id: string;
-  /** The number of states without the reduction. */
+  /** The number of states without the reduction, or with it if no such search ends. */
   readonly states: number;
   /** The same model in Stateright, whose time is then the reference. */
   readonly peerModel?: ModelSize;
+  /** Set if `peerModel` is another model, which serves only as a yardstick. */
+  readonly peerStates?: number;
+  /** A parameter that makes the model faulty. The goal then applies to finding the bug. */
+  readonly bug?: string;
   readonly skipsUnreduced?: boolean;
   readonly goal?: Omit<CpuGoal, 'mode'>;
 }
@@ -41,9 +50,11 @@ const paxos = (ballots: number) => ({
   peerModel: { model: 'paxos', bounds: [3, ballots, 1] } as const,
 });
 
-/** Models with separate roles, on which sets of states gain most. */
+const FOUR_BALLOTS = { ...paxos(4), states: 2_825_761 };
+
+/** Models on which sets of states gain most. */
 export const SET_WORKLOADS: readonly ReductionWorkload[] = [
-  { ...paxos(4), states: 2_825_761, goal: { maxRatio: 0.2 } },
+  { ...FOUR_BALLOTS, goal: { maxRatio: 0.2 } },
   {
     id: 'reduce-commit-9',
     file: 'src/tools/bench/peers/models/commit-module.ts',
@@ -66,6 +77,17 @@ export const SET_WORKLOADS: readonly ReductionWorkload[] = [
     file: PAXOS_FILE,
     params: ['acceptors=5', 'ballots=3', 'values=2'],
     states: 407_216_225,
+    bug: 'isCareless=true',
+    goal: { maxRatio: 1.5 },
+  },
+  {
+    id: 'reduce-multi-paxos-5-peers',
+    file: 'docs/examples/multi-paxos.ts',
+    params: ['servers=5', 'ballots=2'],
+    states: 52_214_131,
+    peerModel: FOUR_BALLOTS.peerModel,
+    peerStates: FOUR_BALLOTS.states,
+    goal: { maxRatio: 2, maxMegabytes: 600 },
   },
 ].map((workload) => ({ ...workload, skipsUnreduced: true }));
 
@@ -85,24 +107,33 @@ export function reductionTask(
   peers: readonly Peer[],
   builds: readonly PaxcheckBuild[],
 ): BenchTask {
-  const { id, file, params, states, peerModel, goal, skipsUnreduced = false } = workload;
+  const { id, file, params, states, peerModel, peerStates, bug, goal } = workload;
+  const { skipsUnreduced = false } = workload;
   const ownReference = skipsUnreduced ? MODULE_MODES.reduced : MODULE_MODES.unreduced;
+  const goalMode = bug === undefined ? MODULE_MODES.reduced : MODULE_MODES.faulty;
+  const note = peerStates === undefined ? '' : ' (Stateright checks a smaller model)';
   return {
     id,
-    title: [file, ...params].join(', '),
+    title: [file, ...params].join(', ') + note,
     unit: 'states',
     right: { count: states },
     cpuComparison: {
       reference: peerModel ? FASTEST_PEER : { who: PAXCHECK_NAME, mode: ownReference },
-      goals: goal ? [{ mode: MODULE_MODES.reduced, ...goal }] : [],
+      goals: goal ? [{ mode: goalMode, ...goal }] : [],
     },
     contenders: [
       ...builds
         .flatMap((build) => paxcheckModuleContenders(workload, build))
         .filter(({ mode }) => !skipsUnreduced || mode === MODULE_MODES.reduced),
+      ...builds.flatMap((build) =>
+        bug === undefined
+          ? []
+          : paxcheckFaultyModuleContender({ file, params: [...params, bug] }, build),
+      ),
       ...peers
         .flatMap((peer) => (peerModel && peer.modelContenders?.(peerModel)) ?? [])
-        .filter(({ mode }) => mode === FASTEST_PEER.mode),
+        .filter(({ mode }) => mode === FASTEST_PEER.mode)
+        .map((contender) => ({ ...contender, right: { count: peerStates ?? states } })),
     ],
   };
 }

@@ -45,6 +45,7 @@ export interface BenchHarness {
 
 interface Participant {
   readonly program: Program;
+  readonly expected: BenchAnswer;
   readonly result: ContenderResult;
 }
 
@@ -68,7 +69,8 @@ export async function measureInRounds(
     };
     results.push(result);
     const program = await tryPrepare(contender, result, harness);
-    if (program !== undefined) participants.push({ program, result });
+    const expected = contender.right ?? task.right;
+    if (program !== undefined) participants.push({ program, expected, result });
   }
   for (let round = 1; round <= options.runs; round++) {
     for (const participant of round % 2 === 1 ? participants : [...participants].reverse()) {
@@ -100,8 +102,8 @@ async function tryPrepare(
 }
 
 function recordRun(
-  { right: expected, unit }: BenchTask,
-  { program, result }: Participant,
+  { unit }: BenchTask,
+  { program, expected, result }: Participant,
   run: ProcessRun,
 ): void {
   const answer =

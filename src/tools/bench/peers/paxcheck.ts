@@ -124,21 +124,28 @@ export interface ModuleRequest {
   readonly params: readonly string[];
 }
 
-export const MODULE_MODES = { reduced: '--reduce', unreduced: 'unreduced' } as const;
+export const MODULE_MODES = {
+  reduced: '--reduce',
+  unreduced: 'unreduced',
+  faulty: '--reduce with a bug',
+} as const;
+
+function moduleArgs({ file, params }: ModuleRequest, main: string): string[] {
+  const args = [main, 'explore', '--module', join(REPO_ROOT, file), '--threads', '1', '--json'];
+  return [...args, ...params.flatMap((param) => ['--param', param])];
+}
 
 /** Returns benchmark entries for `explore --module` on one thread, with and without `--reduce`. */
 export function paxcheckModuleContenders(
-  { file, params }: ModuleRequest,
+  request: ModuleRequest,
   { name, main }: PaxcheckBuild,
 ): Contender[] {
-  const args = [main, 'explore', '--module', join(REPO_ROOT, file), '--threads', '1', '--json'];
-  const paramArgs = params.flatMap((param) => ['--param', param]);
   return [true, false].map((isReduced) => ({
     who: name,
     mode: isReduced ? MODULE_MODES.reduced : MODULE_MODES.unreduced,
     prepare: async () => ({
       command: process.execPath,
-      args: [...args, ...paramArgs, ...(isReduced ? ['--reduce'] : [])],
+      args: [...moduleArgs(request, main), ...(isReduced ? ['--reduce'] : [])],
       parseOutput(output) {
         const answer = readStateCount(output);
         return answer && { count: answer.count, isReduced };
@@ -148,6 +155,24 @@ export function paxcheckModuleContenders(
 }
 
 export const UNSAFE_EXIT_CODE = 1;
+
+/** Its answer is the number of states that it visited before it had a counterexample. */
+export const paxcheckFaultyModuleContender = (
+  request: ModuleRequest,
+  { name, main }: PaxcheckBuild,
+): Contender => ({
+  who: name,
+  mode: MODULE_MODES.faulty,
+  prepare: async () => ({
+    command: process.execPath,
+    args: [...moduleArgs(request, main), '--reduce'],
+    exitCode: UNSAFE_EXIT_CODE,
+    parseOutput(output) {
+      const json = parseExploration(output);
+      return json?.verdict === 'unsafe' ? { count: json.distinct, isReduced: true } : undefined;
+    },
+  }),
+});
 
 export const paxcheckA1Contender = ({ name, main }: PaxcheckBuild): Contender => ({
   who: name,

@@ -41,6 +41,8 @@ export interface Contender {
    * within a task.
    */
   readonly mode: string;
+  /** The expected answer, if the program checks another model than the task's. */
+  readonly right?: BenchAnswer;
   /**
    * Generates and compiles the program in the given empty folder. This step is not timed. Throws
    * ToolError if a build tool fails.
