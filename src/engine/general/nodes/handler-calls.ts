@@ -29,6 +29,7 @@ interface Handler {
   readonly subject: string;
   readonly takesInbox: boolean;
   hasReadInbox: boolean;
+  hasBroadcast: boolean;
   run(local: unknown): Effect[];
   /** The id of the effects for a local state and the id of the argument, or `NOT_READ`. */
   readonly results: PairMap;
@@ -79,6 +80,7 @@ export class HandlerCalls implements CallLog {
         subject,
         takesInbox,
         hasReadInbox: false,
+        hasBroadcast: false,
         run,
         results: new PairMap(),
       });
@@ -193,6 +195,14 @@ export class HandlerCalls implements CallLog {
     return this.steps[node]!.get(name)!.hasReadInbox;
   }
 
+  hasBroadcastInStep(node: number): boolean {
+    return [...this.steps[node]!.values()].some(({ hasBroadcast }) => hasBroadcast);
+  }
+
+  hasBroadcastInReceive(node: number): boolean {
+    return this.receivers[node]!.hasBroadcast;
+  }
+
   get callCount(): number {
     return this.calls.length / CALL_WIDTH;
   }
@@ -265,9 +275,14 @@ export class HandlerCalls implements CallLog {
     if (hasReadInbox) handler.hasReadInbox = true;
     else handler.results.add(local, argument, id);
     this.calls.push(handler.id, local, argument, id);
-    return this.effects.lists[id]!;
+    const effects = this.effects.lists[id]!;
+    handler.hasBroadcast ||= effects.some(isBroadcast);
+    return effects;
   }
 }
+
+const isBroadcast = ({ sends }: NumberedEffect): boolean =>
+  sends.some(({ receiver }) => receiver !== sends[0]!.receiver);
 
 /** The order comparison takes an exception for a different result. */
 function refuseNewRead(): never {

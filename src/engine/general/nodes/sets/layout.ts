@@ -5,6 +5,7 @@
  */
 import type { Cluster } from '../../../../../model/nodes/cluster.js';
 import { ABSENT, PairMap } from '../../tables.js';
+import type { HandlerCalls } from '../handler-calls.js';
 import type { InboxIds } from '../inboxes.js';
 import { EMPTY } from './diagrams.js';
 import type { Diagram } from './diagrams.js';
@@ -89,16 +90,22 @@ export class PassOutdated extends Error {}
 
 /**
  * Nodes that only answer come last, because they are nearly independent once the states of the
- * nodes that ask are fixed. For the same reason, a small group comes before a large one.
+ * nodes that ask are fixed. For the same reason, a small group comes before a large one. Peers share
+ * their handlers, so only the calls so far show which of them ask: those that have broadcast.
  */
-function orderOf({ nodes }: Cluster): number[] {
+export function orderOf({ nodes }: Cluster, calls: HandlerCalls): number[] {
   const ranks = nodes.map(({ group, steps = {}, receive }) => {
     if (Object.keys(steps).length > 0) return nodes.filter((node) => node.group === group).length;
     return receive === undefined ? 0 : nodes.length + 1;
   });
+  const peerRanks = nodes.map((_, node) => {
+    if (calls.hasBroadcastInStep(node)) return 0;
+    return calls.hasBroadcastInReceive(node) ? 1 : 2;
+  });
   const onlyAnswers = (node: number): boolean => ranks[node]! > nodes.length;
   return [...nodes.keys()].sort(
-    (a, b) => ranks[a]! - ranks[b]! || (onlyAnswers(a) ? a - b : b - a),
+    (a, b) =>
+      ranks[a]! - ranks[b]! || peerRanks[a]! - peerRanks[b]! || (onlyAnswers(a) ? a - b : b - a),
   );
 }
 
@@ -115,13 +122,13 @@ export class Layout {
     private readonly cluster: Cluster,
     private readonly inboxes: InboxIds,
     private readonly links: Set<string>,
+    order: readonly number[],
   ) {
     const { levels } = this;
     const addLevel = (kind: Level['kind'], node: number): Level =>
       (levels[levels.length] = new Level(levels.length, kind, node, inboxes));
     this.channels = cluster.nodes.map(() => new Map<number, Level>());
     addLevel('crashes', ABSENT);
-    const order = orderOf(cluster);
     for (const [position, node] of order.entries()) {
       this.nodeLevels[node] = addLevel('node', node);
       for (const receiver of order.slice(0, position))

@@ -14,7 +14,7 @@ import { DeadMessages } from '../reduction/dead-messages.js';
 import type { Views } from '../views.js';
 import { Diagrams } from './diagrams.js';
 import type { Diagram } from './diagrams.js';
-import { Layout, PassOutdated, TooManyRepeats } from './layout.js';
+import { Layout, orderOf, PassOutdated, TooManyRepeats } from './layout.js';
 import { ModelUsage } from './model-usage.js';
 import type { Pass } from './pass.js';
 import { Saturation } from './saturation.js';
@@ -102,7 +102,7 @@ export class SetSearch {
 
   private newPass(deadMessages: DeadMessages): Pass {
     const { cluster, views: memo, meter, options } = this;
-    const layout = new Layout(cluster, memo.inboxes, this.links);
+    const layout = new Layout(cluster, memo.inboxes, this.links, orderOf(cluster, memo.calls));
     const usage = new ModelUsage(
       cluster,
       memo,
