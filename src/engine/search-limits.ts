@@ -52,6 +52,8 @@ export interface Progress {
    * strategies report it.
    */
   readonly done?: number;
+  /** An invariant that sets of states have found violated, while its counterexample is sought. */
+  readonly violated?: string;
 }
 
 /** Runs a generator to completion and returns its result. */

@@ -6,7 +6,10 @@ import { literalOf } from '../../../model/nodes/text.js';
 import type { NodeAction, NodeNetwork } from '../../../model/nodes/types.js';
 import type { Protocol } from '../../../model/protocol.js';
 import { exploreProtocol } from '../../../src/engine/general/protocol.js';
-import type { ProtocolOptions } from '../../../src/engine/general/protocol.js';
+import type {
+  ProtocolOptions,
+  ProtocolSearchResult,
+} from '../../../src/engine/general/protocol.js';
 import { coverageWarnings } from '../../../src/report/explore/action-coverage.js';
 import { moduleModel } from '../../../src/report/explore/general/module-report.js';
 
@@ -62,7 +65,11 @@ const shortestViolationOf = ({ properties }: Result): number =>
     ),
   );
 
-function expectRealRuns(model: Model, { properties }: Result, label: string): void {
+export function expectRealRuns<S, A>(
+  model: Protocol<S, A>,
+  { properties }: ProtocolSearchResult<S, A>,
+  label: string,
+): void {
   for (const { run } of properties) {
     let state = model.initial;
     for (const step of run?.transitions ?? []) {

@@ -14,6 +14,7 @@ import {
   diceFor,
   randomModel,
 } from '../../../src/engine/testing/random-node-model.js';
+import { expectRealRuns } from './compare-searches.js';
 
 type Model = Protocol<ClusterState, NodeAction<unknown>>;
 
@@ -22,6 +23,8 @@ export const NETWORKS: readonly NodeNetwork[] = ['persistent', ...CONSUMING_NETW
 export const ORDINARY = { reduce: true, symmetry: 'none', setsAfter: Infinity } as const;
 /** The state limit keeps the ordinary search from covering up for the sets. */
 export const ONLY_SETS = { reduce: true, setsAfter: 0, maxStates: 1, maxBytes: 2 ** 28 } as const;
+/** The ordinary search ends as soon as a guided one has a run. */
+export const GUIDED = { reduce: true, setsAfter: 0, statesForShortest: 0 } as const;
 
 /** Three unlike nodes that all talk to each other, so that messages pass the levels both ways. */
 function triangleModel(seed: number, network: NodeNetwork) {
@@ -134,8 +137,19 @@ function compareOn(model: Model, maxStates: number, label: string): string[] {
     if (expected.properties[0]!.run === undefined)
       expect.soft(factsOf(actual), `${label}, ${property.name}`).toEqual(factsOf(expected));
     situations.push(expected.verdict);
+    if (expected.verdict === 'unsafe' && actual.verdict === 'inconclusive')
+      situations.push(expectGuidedRun(single, `${label}, ${property.name}, guided`));
   }
   return ['compared', ...situations];
+}
+
+/** The model's only property must be an invariant whose violation the sets reach. */
+function expectGuidedRun(model: Model, label: string): string {
+  const result = exploreProtocol(model, GUIDED);
+  const properties = [{ holds: false, run: { shorterMayExist: true } }];
+  expect.soft(result, label).toMatchObject({ verdict: 'unsafe', complete: false, properties });
+  expectRealRuns(model, result, label);
+  return result.symmetry === 'none' ? 'guided' : 'guided, symmetric';
 }
 
 export const verdictOfSets = <S, A>({ verdict, reduction }: ProtocolSearchResult<S, A>): string =>

@@ -14,6 +14,7 @@ import { commitNodes, paxosNodes } from '../../../src/tools/bench/peers/node-mod
 import {
   compareSets,
   factsOf,
+  GUIDED,
   NETWORKS,
   ONLY_SETS,
   ORDINARY,
@@ -31,6 +32,7 @@ function itGives<S, A>(verdict: string, title: string, protocol: Protocol<S, A>)
     const ordinary = exploreProtocol(protocol, { ...ORDINARY, watchesFields: true });
     expect(ordinary.verdict).toBe(verdict);
     if (verdict !== 'unsafe') expect(factsOf(result)).toEqual(factsOf(ordinary));
+    else expect(exploreProtocol(protocol, GUIDED)).toMatchObject({ verdict, distinct: 1 });
   });
 }
 

@@ -146,17 +146,17 @@ describe('the advice to add --reduce', () => {
 describe('a search on sets of states', () => {
   /** Twelve counters from 0 to 3 have 4^12 states. The first three can add up to 9. */
   const COUNTERS = `import { nodeProtocol } from 'paxcheck/model';
-export default ({ max = 9, throws = false }) => nodeProtocol({
+export default ({ max = 9, throws = false, wraps = false }) => nodeProtocol({
   nodes: Object.fromEntries([...'abcdefghijkl'].map((name) =>
-    [name, { names: [name], initial: 0, steps: { count: (n) => n < 3 ? { state: n + 1 } : [] } }])),
+    [name, { names: [name], initial: 0, steps: { count: (n) => n < 3 ? { state: n + 1 } : wraps ? { state: 0 } : [] } }])),
   properties: [{ name: 'Small', kind: 'state', holds: ({ nodes }) => nodes.a.a + nodes.b.b + nodes.c.c <= max || (throws && missing) }],
 });`;
   const file = join(folder, 'counters.mjs');
   writeFileSync(file, COUNTERS);
   const run = async (...flags: string[]) => {
     const args = ['explore', '--module', file, '--reduce', '--max-states', '30000', ...flags];
-    const { status, stdout } = await resultOf(startPaxcheck(args));
-    return { status, text: stdout.replaceAll(/\s+/g, ' ') };
+    const { status, stdout, stderr } = await resultOf(startPaxcheck(args));
+    return { status, stderr, text: stdout.replaceAll(/\s+/g, ' ') };
   };
 
   it('counts all states, and says which statistics do not', async () => {
@@ -171,8 +171,15 @@ export default ({ max = 9, throws = false }) => nodeProtocol({
     expect(status).toBe(2);
   });
 
-  it('says that a violation lies beyond the limit', async () => {
-    const { status, text } = await run('--param', 'max=8');
+  it('announces a violation once, and shows a run that it does not call shortest', async () => {
+    const { status, stderr, text } = await run('--param', 'max=8');
+    expect(stderr.match(/Found a state that violates Small/g)).toHaveLength(1);
+    expect(text).toContain('a shorter one may exist without --reduce), 9 steps');
+    expect(status).toBe(1);
+  });
+
+  it('says that a violation lies beyond the limit, if every local state can lead to it', async () => {
+    const { status, text } = await run('--param', 'max=8', '--param', 'wraps=true');
     expect(text).toContain('a reachable state violates Small');
     expect(status).toBe(2);
   });

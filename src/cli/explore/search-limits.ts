@@ -98,7 +98,15 @@ export async function withSearchLimits<T>(
   const progressLine = createProgressLine(json);
   const interruptWatcher = watchForInterrupt();
   let pendingHint = json ? undefined : hint;
+  let announced: string | undefined;
   const showProgress = (progress: Progress): void => {
+    if (!json && progress.violated !== undefined && progress.violated !== announced) {
+      announced = progress.violated;
+      progressLine.clear();
+      printError(
+        `paxcheck: Found a state that violates ${announced}. Searching for a run that confirms it.`,
+      );
+    }
     if (pendingHint !== undefined && elapsedMs() >= pendingHint.afterSeconds * 1000) {
       progressLine.clear();
       printError(`paxcheck: Still searching. ${pendingHint.text}`);

@@ -25,6 +25,8 @@ export interface GeneralSearchOptions extends SearchLimits, ShareOptions, FieldO
   readonly comparesOrders?: boolean;
   /** For tests: after this many states, a reduced search goes on with sets, whatever they cost. */
   readonly setsAfter?: number;
+  /** For tests: the further states that may be spent on replacing a guided run by a shortest one. */
+  readonly statesForShortest?: number;
 }
 
 export type SearchOutcome<S, A> = Omit<
@@ -126,6 +128,11 @@ export class GeneralSearch<S, A> {
     return this.share.findings.hasViolation;
   }
 
+  /** The further states that all runs of this length take, if the levels keep their width. */
+  estimateStatesUntil(length: number): number {
+    return this.queueLength * Math.max(1, length - this.level);
+  }
+
   /** Applies the limits to other work, which shares the heap and the memo, and shows its progress. */
   pollDuringPause(beside: Progress): void {
     this.beside = beside;
@@ -145,7 +152,7 @@ export class GeneralSearch<S, A> {
     return this.total('remaining') + this.total('waiting');
   }
 
-  private get bytes(): number {
+  get bytes(): number {
     return this.share.visited.bytes + this.total('bytes');
   }
 

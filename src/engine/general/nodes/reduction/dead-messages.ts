@@ -59,7 +59,7 @@ export class DeadMessages {
   constructor(
     private readonly cluster: Cluster,
     private readonly memo: Memo,
-    private readonly keepsInbox: boolean[],
+    readonly keepsInbox: boolean[],
     private readonly renamings: Renamings | undefined,
   ) {
     this.vertices = cluster.nodes.map(() => []);
@@ -93,15 +93,29 @@ export class DeadMessages {
   }
 
   noteMove(node: number, local: number, nextLocal: number): void {
-    if (this.keepsInbox[node]!) return;
     const source = this.vertexOf(node, local);
     const target = this.vertexOf(node, nextLocal);
     if (source === target || source.successors.has(target)) return;
     source.successors.add(target);
     target.predecessors.push(source);
+    if (this.keepsInbox[node]!) return;
     for (const [envelope, fate] of source.fates)
       if (isDead(fate) && this.decidedFateOf(target, envelope) === LIVE)
         this.revive([source, envelope]);
+  }
+
+  /** Returns the local states from which the graph reaches this one, each with all its successors. */
+  graphLeadingTo(node: number, target: number): Map<number, number[]> {
+    const vertices = new Set([this.vertexOf(node, target)]);
+    const graph = new Map<number, number[]>();
+    for (const { local, predecessors, successors } of vertices) {
+      for (const predecessor of predecessors) vertices.add(predecessor);
+      graph.set(
+        local,
+        [...successors].map((successor) => successor.local),
+      );
+    }
+    return graph;
   }
 
   /** Throws rather than let the model see an inbox that no run produces. */

@@ -9,6 +9,7 @@ import type { MessageReduction } from '../../types.js';
 import { NodeFrontier } from '../node-frontier.js';
 import type { ClusterProperty } from '../properties.js';
 import { withProof, withViolation } from '../sets/outcome.js';
+import { Pursuit } from '../sets/pursuit.js';
 import { Turns } from '../sets/turns.js';
 import { markDetour } from './unreduced-run.js';
 
@@ -36,6 +37,11 @@ export function* searchInPasses<S, A>(
     ...options,
     helpers: undefined,
     heapBytesAtStart: options.heap?.usedBytes(),
+    progress(progress) {
+      const { result } = turns;
+      const isViolated = result?.kind === 'violation';
+      options.progress?.(isViolated ? { ...progress, violated: result.violated } : progress);
+    },
     onFailure(stepIndices) {
       if (!frontier.isRefuted) options.onFailure?.(frontier.protocolStepsOf(stepIndices));
     },
@@ -43,21 +49,25 @@ export function* searchInPasses<S, A>(
   const newTurns = (): Turns =>
     new Turns(cluster, protocol.properties as readonly ClusterProperty[], frontier, options);
   let turns = newTurns();
+  const newPursuit = (): Pursuit<S, A> => new Pursuit<S, A>(protocol, options, searchInPasses);
+  let pursuit = newPursuit();
   for (let passes = 1; ; passes++) {
-    const outcome = yield* runPass(protocol, frontier, turns, passOptions);
+    const outcome = yield* runPass(protocol, frontier, turns, pursuit, passOptions);
     if (deadMessages.hasMisledModel) {
       frontier = newFrontier();
       deadMessages = frontier.dropDeadMessages(keepsInbox);
       turns = newTurns();
+      pursuit = newPursuit();
     } else if (outcome === undefined) {
       frontier.startNextPass();
     } else {
       const { result } = turns;
       const hasMissedViolation =
-        result?.kind === 'violation' && outcome.complete && outcome.verdict !== 'unsafe';
+        result?.kind === 'violation' && outcome.properties[result.index]!.holds === true;
       if (hasMissedViolation && frontier.mergesRenamings) return undefined;
       const proof = result?.kind === 'proof' ? result : undefined;
-      const isCutShort = outcome.verdict === 'inconclusive';
+      const pursued = pursuit.withRun(outcome);
+      const isCutShort = pursued.verdict === 'inconclusive';
       const isWhole = proof?.keepsInbox ?? keepsInbox;
       const reduction: MessageReduction = {
         applied: true,
@@ -66,8 +76,8 @@ export function* searchInPasses<S, A>(
         ...(proof && { sets: { ordinaryStates: outcome.distinct } }),
         ...(result?.kind === 'exception' && isCutShort && { thrownBeyondLimit: result.message }),
       };
-      const properties = outcome.properties.map((property) => markDetour(cluster, property));
-      const ordinary = { ...outcome, properties, reduction };
+      const properties = pursued.properties.map((property) => markDetour(cluster, property));
+      const ordinary = { ...pursued, properties, reduction };
       if (result?.kind === 'violation' && isCutShort)
         return yield* withViolation(ordinary, cluster.network, frontier.views, result);
       return proof === undefined ? ordinary : withProof(ordinary, frontier, proof);
@@ -80,12 +90,16 @@ function* runPass<S, A>(
   protocol: Protocol<S, A>,
   frontier: Frontier,
   turns: Turns,
+  pursuit: Pursuit<S, A>,
   options: GeneralSearchOptions,
 ): Generator<undefined, SearchOutcome<S, A> | undefined> {
   try {
     const search = new GeneralSearch(protocol, frontier, options);
-    const limit = yield* turns.explore(search);
-    if (turns.result?.kind === 'proof') return yield* search.conclude();
+    yield* turns.explore(search);
+    const { result } = turns;
+    const hasRun = result?.kind === 'violation' && (yield* pursuit.explore(search, result));
+    if (hasRun || result?.kind === 'proof') return yield* search.conclude();
+    const limit = yield* search.explore();
     // Each pass may visit `maxStates`, but all share the time and the memory.
     if (frontier.isRefuted === true && (limit === null || limit === 'states')) return undefined;
     return yield* search.conclude();

@@ -254,6 +254,28 @@ export class Diagrams {
     }
   }
 
+  /** Returns the vector with the least sum of costs, which must be finite. */
+  cheapestVectorOf(root: Diagram, costOf: (level: number, value: number) => number): Int32Array {
+    const { words } = this;
+    const choices = new Map([[UNIT, { cost: 0, edge: ABSENT }]]);
+    const choose = (set: Diagram): { cost: number; edge: number } => {
+      let best = choices.get(set);
+      if (best !== undefined) return best;
+      best = { cost: Infinity, edge: ABSENT };
+      for (let edge = set + EDGES; edge < words[set + END]!; edge += 2) {
+        let cost = costOf(words[set + LEVEL]!, words[edge]!);
+        if (cost < best.cost) cost += choose(words[edge + 1]!).cost;
+        if (cost < best.cost) best = { cost, edge };
+      }
+      choices.set(set, best);
+      return best;
+    };
+    const vector: number[] = [];
+    for (let { edge } = choose(root); edge !== ABSENT; { edge } = choose(words[edge + 1]!))
+      vector.push(words[edge]!);
+    return Int32Array.from(vector);
+  }
+
   /** Is exact up to `Number.MAX_SAFE_INTEGER`. */
   sizeOf(set: Diagram, sizes = new Map<Diagram, number>()): number {
     let size = set <= UNIT ? set : sizes.get(set);

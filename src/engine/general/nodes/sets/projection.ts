@@ -49,6 +49,17 @@ export class Projection {
     return diagrams.vectorsOf(vectors, new Int32Array(layout.levels.length));
   }
 
+  /** Of the states that are reduced to the vector, returns one whose nodes have made few moves. */
+  earliestStateBehind(vector: Int32Array, states: Diagram): Int32Array {
+    const { diagrams, layout } = this.pass;
+    return diagrams.cheapestVectorOf(states, (level, cell) => {
+      const representativeOf = this.representatives.at[level];
+      if (representativeOf && representativeOf(cell) !== vector[level]) return Infinity;
+      const { cells, depths } = layout.levels[level]!;
+      return depths[cells[cell]!.local]!;
+    });
+  }
+
   /** Returns the id of each input's value. */
   idsIn(row: Int32Array): number[] {
     const { layout } = this.pass;

@@ -7,6 +7,8 @@ import type { CallLog, RecordedCall } from '../orders/recorded-call.js';
 import { MAX_KEPT_EVALUATIONS } from '../properties.js';
 import type { ClusterProperty } from '../properties.js';
 import type { Diagram } from './diagrams.js';
+import { guideTo } from './guide.js';
+import type { Guide } from './guide.js';
 import { CRASH_LEVEL } from './layout.js';
 import type { Pass } from './pass.js';
 import { Projection } from './projection.js';
@@ -39,8 +41,8 @@ function violatingCall(
 }
 
 export class SetProperty implements CallLog {
-  /** True once a violation or a witness has been found. */
-  isFound = false;
+  /** The projection's vector that is a violation or a witness. */
+  private found: Int32Array | undefined;
   private projection: Projection;
   private evaluations: Evaluation[] = [];
   private evaluationCount = 0;
@@ -57,14 +59,20 @@ export class SetProperty implements CallLog {
     this.subject = `Property ${property.name}`;
   }
 
+  get isFound(): boolean {
+    return this.found !== undefined;
+  }
+
   /** Yields after each slice of work. */
   *search(states: Diagram): Generator<undefined, void> {
     if (this.isFound) return;
     for (const row of this.projection.takeNewVectors(states)) {
       const answer = this.evaluateAt(row);
       if (answer === undefined) return yield* this.searchAfresh(states);
-      this.isFound = answer === (this.property.kind === 'possibility');
-      if (this.isFound) return;
+      if (answer === (this.property.kind === 'possibility')) {
+        this.found = row;
+        return;
+      }
       if (this.pass.meter.shouldYield()) yield;
     }
   }
@@ -108,6 +116,11 @@ export class SetProperty implements CallLog {
     return violatingCall(this.callAt(last), this.property, this.scope, crashes);
   }
 
+  /** Returns a guide to the violation, given the states in which it was found. */
+  guideWithin(states: Diagram): Guide {
+    return guideTo(this.pass, this.projection.earliestStateBehind(this.found!, states));
+  }
+
   /** True if the property has read outside the scope with which the states were searched. */
   get hasLeftScope(): boolean {
     return this.scope.version !== this.projection.scopeVersion;
@@ -117,7 +130,7 @@ export class SetProperty implements CallLog {
     this.projection = new Projection(this.pass, this.scope);
     this.evaluations = [];
     this.evaluationCount = 0;
-    this.isFound = false;
+    this.found = undefined;
     yield* this.search(states);
   }
 

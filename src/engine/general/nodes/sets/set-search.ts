@@ -14,6 +14,7 @@ import { DeadMessages } from '../reduction/dead-messages.js';
 import type { Views } from '../views.js';
 import { Diagrams } from './diagrams.js';
 import type { Diagram } from './diagrams.js';
+import type { Guide } from './guide.js';
 import { Layout, orderOf, PassOutdated, TooManyRepeats } from './layout.js';
 import { ModelUsage } from './model-usage.js';
 import type { Pass } from './pass.js';
@@ -49,7 +50,10 @@ export interface Proof {
 export interface Violation {
   readonly kind: 'violation';
   readonly violated: string;
+  /** The invariant's position among the properties. */
+  readonly index: number;
   readonly call: RecordedCall;
+  readonly guide: Guide;
 }
 
 /** Undefined if the sets cannot decide. */
@@ -211,7 +215,13 @@ function* findViolation(
   for (const check of checks) {
     if (check.property.kind === 'state') yield* check.search(states);
     if (isViolated(check))
-      return { kind: 'violation', violated: check.property.name, call: check.violation() };
+      return {
+        kind: 'violation',
+        violated: check.property.name,
+        index: check.index,
+        call: check.violation(),
+        guide: check.guideWithin(states),
+      };
   }
   return undefined;
 }

@@ -1,6 +1,5 @@
 /** Lets the ordinary reduced search and the search on sets take turns, until one of them ends. */
 import type { Cluster } from '../../../../../model/nodes/cluster.js';
-import type { StopReason } from '../../../search-limits.js';
 import { isFatal, ModelError } from '../../model-error.js';
 import type { GeneralSearch, GeneralSearchOptions } from '../../search.js';
 import type { NodeFrontier } from '../node-frontier.js';
@@ -47,8 +46,8 @@ export class Turns {
     this.sets = { search, slices: search.run() };
   }
 
-  /** Does what `ordinary.explore` does, but ends early if the `result` is a proof. */
-  *explore<S, A>(ordinary: GeneralSearch<S, A>): Generator<undefined, StopReason | null> {
+  /** Returns once either search has ended. */
+  *explore<S, A>(ordinary: GeneralSearch<S, A>): Generator<undefined, void> {
     const earlierVisits = this.visitCount;
     let pauseAt = this.options.setsAfter ?? MIN_STATES;
     for (; this.sets !== undefined; pauseAt = ordinary.distinct + STATES_PER_TURN) {
@@ -57,9 +56,7 @@ export class Turns {
       if (ordinary.hasViolation) this.sets = undefined;
       if (!ordinary.canContinue()) break;
       yield* this.takeTurn(ordinary);
-      if (this.result?.kind === 'proof') return null;
     }
-    return yield* ordinary.explore();
   }
 
   private *takeTurn<S, A>(ordinary: GeneralSearch<S, A>): Generator<undefined, void> {
