@@ -2,7 +2,9 @@
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { nodeProtocol } from '../../../model/nodes/node-protocol.js';
 import { GuidedFrontier } from '../../../src/engine/general/nodes/sets/guided-frontier.js';
+import { Pursuit } from '../../../src/engine/general/nodes/sets/pursuit.js';
 import { exploreProtocol } from '../../../src/engine/general/protocol.js';
+import { runToCompletion } from '../../../src/engine/search-limits.js';
 import { GUIDED } from './compare-sets.js';
 
 afterEach(() => void vi.restoreAllMocks());
@@ -84,6 +86,47 @@ describe('a guided search', () => {
     const { run } = exploreProtocol(digits(), { ...GUIDED, statesForShortest: 500 }).properties[0]!;
     expect(run!.transitions).toHaveLength(9);
     expect(run).not.toHaveProperty('shorterMayExist');
+  });
+
+  it('does not wait longer for a shortest run because a pass is repeated', () => {
+    // The message seems dead until the digit is 3.
+    const send = { to: 'a', message: 'jump' };
+    const model = nodeProtocol<{ digits: number }, string>({
+      nodes: {
+        digits: {
+          names: ['a'],
+          initial: 0,
+          steps: { up: (digit) => (digit < 3 ? { state: digit + 1, send } : []) },
+          receive: (digit) => (digit === 3 ? { state: 9 } : []),
+        },
+      },
+      properties: [{ name: 'Low', kind: 'state', holds: ({ nodes }) => nodes.digits.a !== 9 }],
+    });
+    expect(exploreProtocol(model, { ...GUIDED, statesForShortest: 4 })).toMatchObject({
+      properties: [{ run: { shorterMayExist: true } }],
+      reduction: { passes: 2 },
+    });
+  });
+
+  it('is repeated with more states once the ordinary search has caught up', () => {
+    const model = digits();
+    const bounds: (number | undefined)[] = [];
+    const pursuit = new Pursuit(model, {}, function* (protocol, _, { maxStates }) {
+      bounds.push(maxStates);
+      yield;
+      return { ...exploreProtocol(protocol, { maxStates: 1 }), orders: undefined };
+    });
+    // A real search would take seconds to get this far.
+    const ordinary = {
+      distinct: 0,
+      canContinue: (): boolean => ordinary.distinct < 2_000_000,
+      *explore(pauseAt: number) {
+        ordinary.distinct = pauseAt;
+        yield;
+      },
+    };
+    runToCompletion(pursuit.explore(ordinary as never, { index: 0 } as never));
+    expect(bounds).toEqual([1_000_000, 4_000_000]);
   });
 
   it.each([

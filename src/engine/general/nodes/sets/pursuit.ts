@@ -48,6 +48,8 @@ export class Pursuit<S, A> {
     }
     if (this.options.exhaust === true) return false;
     const { length } = this.found.run.transitions;
+    // A repeated pass has yet to visit its initial state.
+    yield* ordinary.explore(0);
     while (ordinary.canContinue()) {
       if (ordinary.estimateStatesUntil(length) > this.statesForShortest) return true;
       const { distinct } = ordinary;
