@@ -79,7 +79,7 @@ export function algorithmAt(run: Run, cursor: number, hidesFaults: boolean): Alg
       row?.fault === undefined
         ? mutants.map(
             (mutant) =>
-              `${mutant.breaks === 'nothing' ? 'Safe variant' : 'Bug'} in this run: ${mutant.title}.`,
+              `${mutant.breaks === 'nothing' || mutant.role === 'legitimate' ? 'Safe variant' : 'Bug'} in this run: ${mutant.title}.`,
           )
         : [`Wrong in this step: ${row.fault.text}.`],
     parts: Object.entries(parts).map(([name, { text, rules, invariants }]) => ({
