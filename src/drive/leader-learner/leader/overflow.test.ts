@@ -31,7 +31,7 @@ const leaderChecking = (moment: 'before' | 'after'): NodeModule => ({
         if (message.kind === 'nack') seen = Math.max(seen, Number(message.promised ?? 0));
         if (message.kind !== 'promise' || message.ballot !== ballot || hasQuorum())
           return undefined;
-        promises.set(from, message.votes ?? []);
+        promises.set(from, message.votes);
         if (!hasQuorum()) return undefined;
         const [vote] = [...promises.values()]
           .flat()
