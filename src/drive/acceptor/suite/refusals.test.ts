@@ -20,10 +20,12 @@ interface Habits {
   readonly loads?: (vote: Vote) => boolean;
   /** If true, a restart asserts that it has lost no vote. */
   readonly asserts?: boolean;
+  /** The promise that a refusal names. Without it, the acceptor refuses in silence. */
+  readonly names?: (promised: number) => number;
   readonly trim?: () => undefined;
 }
 
-function acceptorThat({ takes, loads = () => true, asserts, trim }: Habits): AcceptorModule {
+function acceptorThat({ takes, loads = () => true, asserts, names, trim }: Habits): AcceptorModule {
   let disk = { dir: '', promised: 0, votes: [] as Vote[] };
   return {
     capabilities: { crash: true, trim: trim !== undefined },
@@ -37,7 +39,15 @@ function acceptorThat({ takes, loads = () => true, asserts, trim }: Habits): Acc
         deliver: ({ kind, ...fields }) => {
           const vote = fields as Vote;
           if (kind === 'accept') assert(takes?.(vote) ?? true, 'not supported');
-          if (vote.ballot < disk.promised) return undefined;
+          if (vote.ballot < disk.promised)
+            return (
+              names && {
+                kind: 'nack',
+                of: kind,
+                ballot: vote.ballot,
+                promised: names(disk.promised),
+              }
+            );
           disk.promised = vote.ballot;
           if (kind === 'prepare')
             return { kind: 'promise', ballot: vote.ballot, votes: disk.votes };
@@ -70,6 +80,16 @@ test.each<[string, (vote: Vote) => boolean]>([
     verdict: 'conforms',
     notChecked: expect.arrayContaining([expect.stringContaining('not supported')]),
   });
+});
+
+test('a refusal may outgrow a JSON number only for the highest ballots', async () => {
+  const overflowingFrom = (limit: number) =>
+    drive({ names: (promised) => (promised < limit ? promised : 2 ** 53) });
+  expect(await overflowingFrom(2 ** 52)).toMatchObject({
+    verdict: 'conforms',
+    notChecked: expect.arrayContaining([expect.stringContaining('promised must be')]),
+  });
+  await expect(overflowingFrom(2 ** 31)).rejects.toThrow('promised must be');
 });
 
 test('refusing one value does not skip the others of its set', async () => {
