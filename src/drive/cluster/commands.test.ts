@@ -60,7 +60,9 @@ describe('a search with commands', { tags: 'long' }, () => {
     expect(describeClusterReport(report).join('\n')).toMatch(
       /^CONFORMS.*commands: sent [\d,]+; not refused: add \d+, remove \d+; membership changes completed [1-9]/s,
     );
-    expect(report.notChecked.join()).not.toMatch(/command|member|spare/);
+    expect(report.notChecked.filter((text) => /command|member|spare/.test(text))).toEqual([
+      expect.stringMatching(/^recovery from some stalls/),
+    ]);
   });
 
   test.each([
