@@ -322,7 +322,7 @@ describe('the report points out slips in a node model', () => {
   it('qualifies the headline of a pass only if there is a warning', async () => {
     expect((await explore(withSlip('unsent'))).stdout).toMatch(/^CONFORMS.*holds, but part/);
     expect((await explore(withSlip('none'))).stdout).toMatch(
-      /^CONFORMS.*holds\n[^]*Note: +Only properties can use message done to observers/,
+      /^CONFORMS.*holds\n[^]*Note: +No handler of observers uses done; only properties see it/,
     );
   });
 

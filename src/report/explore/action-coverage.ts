@@ -137,7 +137,7 @@ export function actionCoverageLines<R>(report: ExploreReport<R>, verbose: boolea
       ),
     ),
     ...(canJudgeCoverage(report) ? observedRows(report) : []).flatMap(({ name = '', group = '' }) =>
-      fieldLines('Note', `Only properties can use message ${name} to ${group}.`),
+      fieldLines('Note', `No handler of ${group} uses ${name}; only properties see it.`),
     ),
     ...coverageWarnings(report).flatMap((warning) => fieldLines('Warning', warning)),
   ];

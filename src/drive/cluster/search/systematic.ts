@@ -9,6 +9,7 @@
  * pruned search with the unpruned one.
  */
 import { createHash } from 'node:crypto';
+import { plural } from '../../../base/base.js';
 import type { RandomNumbers } from '../../../base/random.js';
 import { randomBelow, randomSequence } from '../../../base/random.js';
 import type { DrivenCluster } from '../cluster.js';
@@ -135,7 +136,7 @@ export class DelayBoundedSearch {
         this.lowestSkippedLevel = Math.min(this.lowestSkippedLevel, branch.deviationCount);
         continue;
       }
-      progress(`${++this.runCount} schedules with delay bound ${this.currentDelayBound}`);
+      progress(plural(++this.runCount, 'systematic schedule'));
       const crashesBefore = this.harness.statistics.crashCount;
       const run = await runBranch(this.harness, branch, this.visitedStates, (newBranch) =>
         (newBranch.isPromising

@@ -44,7 +44,7 @@ export const CRASHES_KEEPING_WRITES: Part = {
       !hasOccurred &&
       !isHostTooOldFor('unsynced', hello) &&
       (caps.unsynced === true
-        ? 'crashes that keep unsynced writes (none was made; one needs a step that leaves a write unsynced)'
+        ? 'crashes that keep unsynced writes (no step left one, or too few runs)'
         : 'crashes that keep unsynced writes, other than to real files (the adapter does not declare caps.unsynced)'),
   ],
 };

@@ -37,7 +37,7 @@ test.each<[string, NodeModule, RegExp]>([
   [
     'crashesKeepingWrites',
     batches({ hasGroupCommit: true }),
-    /keep unsynced writes \(none was made/,
+    /keep unsynced writes \(no step left one/,
   ],
   ['crashesWithinSteps', polling(), /within a step.*caps.syncs/],
   ['oldRetries', polling(), /retries of old requests/],
