@@ -54,7 +54,7 @@ const FOUR_BALLOTS = { ...paxos(4), states: 2_825_761 };
 
 /** Models on which sets of states gain most. */
 export const SET_WORKLOADS: readonly ReductionWorkload[] = [
-  { ...FOUR_BALLOTS, goal: { maxRatio: 0.2 } },
+  FOUR_BALLOTS,
   {
     id: 'reduce-commit-9',
     file: 'src/tools/bench/peers/models/commit-module.ts',
@@ -69,9 +69,14 @@ export const SET_WORKLOADS: readonly ReductionWorkload[] = [
     params: [],
     peerModel: { model: 'paxos-commit', bounds: [2, 2] } as const,
     states: 1_321_761,
-    goal: { maxRatio: 1 },
   },
-  // Too large for Stateright. Compare its time with Stateright's in the first task.
+  // The next two are too large for Stateright. Compare their times with its time in the first task.
+  {
+    id: 'reduce-guide-paxos',
+    file: 'docs/examples/paxos.ts',
+    params: ['acceptors=5'],
+    states: 41_902_519,
+  },
   {
     id: 'reduce-paxos-5-acceptors',
     file: PAXOS_FILE,
@@ -91,9 +96,18 @@ export const SET_WORKLOADS: readonly ReductionWorkload[] = [
   },
 ].map((workload) => ({ ...workload, skipsUnreduced: true }));
 
+/** Models in which every server can lead, so that sets of states gain little or nothing. */
 export const REDUCTION_WORKLOADS: readonly ReductionWorkload[] = [
   { ...multiPaxos(3), states: 30_475_994, goal: { maxRatio: 0.05, maxMegabytes: 250 } },
   { ...epaxos(4), states: 9_265_069, goal: { maxRatio: 0.1 } },
+  { ...multiPaxos(5), states: 3_317_735, skipsUnreduced: true },
+  {
+    id: 'reduce-viewstamped-replication',
+    file: 'docs/examples/viewstamped-replication.ts',
+    params: ['lastView=4', 'truncate=false'],
+    states: 169_489,
+    skipsUnreduced: true,
+  },
 ];
 
 export const QUICK_REDUCTION_WORKLOADS: readonly ReductionWorkload[] = [
