@@ -5,11 +5,11 @@ import { expect, test } from 'vitest';
 
 /** Each host's version and digest in the last release. */
 const RELEASED: [file: string, version: number, digest: string][] = [
-  ['go/paxoscluster/host.go', 6, 'c36c6c4236af'],
-  ['java/paxos-cluster/src/main/java/paxoscluster/Host.java', 6, 'ba1b6ff666dd'],
-  ['javascript/paxos-cluster/host.mjs', 6, '92c71d361229'],
-  ['python/paxos-cluster/paxos_host.py', 6, '01982b56d071'],
-  ['rust/examples/paxos_node/host.rs', 6, 'ceb82197c174'],
+  ['go/paxoscluster/host.go', 7, '43ba6437ae90'],
+  ['java/paxos-cluster/src/main/java/paxoscluster/Host.java', 7, '5b19b2a8674a'],
+  ['javascript/paxos-cluster/host.mjs', 7, 'f7f7299223fb'],
+  ['python/paxos-cluster/paxos_host.py', 7, '7ec393a63cb4'],
+  ['rust/examples/paxos_node/host.rs', 7, 'b4577c6a671b'],
 ];
 
 test.each(RELEASED)('%s is as released, or has a version above %i', (file, released, digest) => {
