@@ -4,7 +4,7 @@ import { Command } from '@commander-js/extra-typings';
 import { selectTests } from './select.js';
 
 const command = new Command('npm run test:changed --')
-  .description('Run the tests that the changed files are named after or mention.')
+  .description('Run the tests that the changed files are named after, mention or lie beside.')
   .argument('[commit]', 'the commit to compare the working tree with', 'HEAD')
   .option('--list', 'only list the test files')
   .parse();
@@ -23,9 +23,10 @@ const changedSources = [...listFiles('diff', '--name-only', commit, '--'), ...ne
 );
 
 const selected = new Set<string>();
+const untestedSources: string[] = [];
 for (const file of changedSources) {
   const ownTests = selectTests(file, readFileSync(file, 'utf8'), tests);
-  if (ownTests.length === 0) process.stderr.write(`Found no test for ${file}.\n`);
+  if (ownTests.length === 0) untestedSources.push(file);
   for (const test of ownTests) selected.add(test);
 }
 for (const test of selected) process.stdout.write(`${test}\n`);
@@ -36,3 +37,11 @@ if (selected.size === 0) {
   const args = ['node_modules/vitest/vitest.mjs', 'run', ...selected];
   process.exitCode = spawnSync(process.execPath, args, { stdio: 'inherit' }).status ?? 1;
 }
+
+// This comes last, where Vitest's output cannot bury it.
+if (untestedSources.length > 0)
+  process.stderr.write(
+    '\nWARNING: found no test for these changed sources:\n' +
+      untestedSources.map((file) => `  ${file}\n`).join('') +
+      'Add a test beside each, name its test file in a comment, or run .ci/run.\n',
+  );
