@@ -29,20 +29,27 @@ import { assumingChoice, neededSubstitute, olderSubstitutes } from '../rules/sub
 import { translateVotes } from '../rules/symbol-table.js';
 import { compactedBy, forgetsVote, isForgettable } from '../rules/forgotten-votes.js';
 
-export type RuleFilter = (rule: string) => boolean;
-export const everyRule: RuleFilter = () => true;
-/** Selects the rules whose violation can affect safety. */
-export const isSafetyRule: RuleFilter = (rule) => isSafetySeverity(ruleNamed(rule).severity);
+/**
+ * Which rules an event must satisfy before it is appended. With `all`, it also waits for events that
+ * would excuse it, such as the decisions that let an acceptor forget a vote. A blocked merge falls
+ * back on `safety`: only the rules whose violation can affect safety.
+ */
+export type RuleScope = 'all' | 'safety';
+
+const IS_IN_SCOPE: Readonly<Record<RuleScope, (rule: string) => boolean>> = {
+  all: () => true,
+  safety: (rule) => isSafetySeverity(ruleNamed(rule).severity),
+};
 
 /**
  * Returns true if all the messages that the event depends on have been sent. It considers only the
- * selected rules, and only the message kinds that are logged completely. With `isWrite`, a promise or
+ * rules in scope, and only the message kinds that are logged completely. With `isWrite`, a promise or
  * `accepted` may be a write to storage that answers no message, even if nothing shows that.
  */
 export function isEventEnabled(
   checker: CheckerContext,
   event: TraceEvent,
-  isRuleRelevant: RuleFilter,
+  scope: RuleScope,
   isWrite = false,
 ): boolean {
   const { symbols, state } = checker;
@@ -55,13 +62,13 @@ export function isEventEnabled(
         );
       // The leaders' decisions may still come. Otherwise the promise itself is the violation.
       if (
-        isRuleRelevant === everyRule &&
+        scope === 'all' &&
         forgetsVote(checker, event) &&
         !isForgettable(checker, compactedBy(event), event)
       )
         return false;
       const hasPrepare =
-        !isRuleRelevant('promise-has-prepare') ||
+        !IS_IN_SCOPE[scope]('promise-has-prepare') ||
         !isComplete(checker, 'prepare') ||
         allows(promiseHasPrepare, {
           ballot: symbols.rankOf(event.ballot),
@@ -90,13 +97,13 @@ export function isEventEnabled(
           translateVotes(symbols, votes).filter((vote) =>
             mayBeUnloggedVote(checker, acceptor, vote),
           ),
-          isRuleRelevant,
+          scope,
           isWrite,
         )
       );
     }
     case 'accept':
-      return isProposalJustified(checker, translateVote(checker, event), event, isRuleRelevant);
+      return isProposalJustified(checker, translateVote(checker, event), event, IS_IN_SCOPE[scope]);
     case 'accepted': {
       const vote = translateVote(checker, event);
       if (isWrite && sourceIfStored(checker, event.at, vote) !== undefined) return true;
@@ -105,9 +112,8 @@ export function isEventEnabled(
       const isOwn =
         vote.ballot >= record.state.promised &&
         isLeader(proposesByVote(checker, event.at, vote), isWrite);
-      if (isRuleRelevant === everyRule && !isOwn && awaitsSource(checker, event.at, vote))
-        return false;
-      return isVoteEnabled(checker, event.at, vote, isRuleRelevant, isWrite);
+      if (scope === 'all' && !isOwn && awaitsSource(checker, event.at, vote)) return false;
+      return isVoteEnabled(checker, event.at, vote, scope, isWrite);
     }
     case 'restart':
     case 'state': {
@@ -118,19 +124,14 @@ export function isEventEnabled(
         ...(event.kind === 'state' ? (event.decided ?? []) : []),
       ];
       return (
-        areVotesEnabled(
-          checker,
-          event.at,
-          translateVotes(symbols, votes),
-          isRuleRelevant,
-          isWrite,
-        ) && decisions.every(({ value }) => isDecisionEnabled(checker, { value }))
+        areVotesEnabled(checker, event.at, translateVotes(symbols, votes), scope, isWrite) &&
+        decisions.every(({ value }) => isDecisionEnabled(checker, { value }))
       );
     }
     case 'nack': {
       const ballot = symbols.rankOf(event.ballot);
       return (
-        !isRuleRelevant('needless-refusal') ||
+        !IS_IN_SCOPE[scope]('needless-refusal') ||
         !isComplete(checker, event.of) ||
         (event.of === 'prepare'
           ? state.prepares.includes(ballot)
@@ -171,20 +172,20 @@ export const areVotesEnabled = (
   checker: CheckerContext,
   nodeId: string,
   votes: readonly Vote[],
-  isRuleRelevant: RuleFilter,
+  scope: RuleScope,
   isWrite: boolean,
 ): boolean =>
   votes.every(
     (vote) =>
       checker.state.hasStored(checker.symbols.acceptors.indexOf(nodeId), vote) ||
-      isVoteEnabled(checker, nodeId, vote, isRuleRelevant, isWrite),
+      isVoteEnabled(checker, nodeId, vote, scope, isWrite),
   );
 
 function isVoteEnabled(
   checker: CheckerContext,
   nodeId: string,
   vote: Vote,
-  isRuleRelevant: RuleFilter,
+  scope: RuleScope,
   isWrite: boolean,
 ): boolean {
   const { symbols, state } = checker;
@@ -193,10 +194,10 @@ function isVoteEnabled(
   if (valuesProposedIn(checker, vote.ballot).includes(vote.value))
     return !hasPresumedProposal(checker, nodeId, vote.ballot);
   if (isLeader(proposesByVote(checker, nodeId, vote), isWrite))
-    return isProposalJustified(checker, vote, { at: nodeId }, isRuleRelevant);
+    return isProposalJustified(checker, vote, { at: nodeId }, IS_IN_SCOPE[scope]);
   return isComplete(checker, 'accept')
     ? allows(voteHasProposal, { accepts: state.accepts, vote, any: symbols.fast?.anyValue })
-    : isProposalJustified(checker, vote, undefined, isRuleRelevant);
+    : isProposalJustified(checker, vote, undefined, IS_IN_SCOPE[scope]);
 }
 
 function isDecisionEnabled(checker: CheckerContext, event: DecisionEvent): boolean {

@@ -18,8 +18,8 @@ import type { CheckerContext } from '../rules/context.js';
 import { createCheckerContext, createExerciseCounts } from '../rules/context.js';
 import { compileTrace } from '../rules/compile.js';
 import { checkEvent, checkDecreeEvent } from '../rules/check-event.js';
-import type { RuleFilter } from './enabled.js';
-import { areVotesEnabled, everyRule, isEventEnabled, isSafetyRule } from './enabled.js';
+import type { RuleScope } from './enabled.js';
+import { areVotesEnabled, isEventEnabled } from './enabled.js';
 import { findCrashLostVotes } from './crash-lost-votes.js';
 import type { Visibility } from '../diagnosis/classify.js';
 import { FindingClassifier } from '../diagnosis/classify.js';
@@ -99,12 +99,12 @@ export function linearize(parts: PartsToMerge, visibility?: Visibility): MergedT
   const order: PartEvent[] = [];
   const proposals: TraceEvent[] = [];
   const waitChainByLine = new Map<number, WaitChain>();
-  const isEnabled = (cursor: NodeCursor, isRuleRelevant: RuleFilter, isWrite = false): boolean => {
+  const isEnabled = (cursor: NodeCursor, scope: RuleScope, isWrite = false): boolean => {
     const event = eventOf(cursor);
     return (
       isCauseMerged(event, cursors, parts) &&
-      isEventEnabled(checker, event, isRuleRelevant, isWrite) &&
-      areVotesEnabled(checker, event.at, crashLostVotes.get(event) ?? [], isRuleRelevant, isWrite)
+      isEventEnabled(checker, event, scope, isWrite) &&
+      areVotesEnabled(checker, event.at, crashLostVotes.get(event) ?? [], scope, isWrite)
     );
   };
   const rankOf = ({ ballot }: TraceEvent & { readonly ballot?: BallotToken }): number =>
@@ -126,18 +126,18 @@ export function linearize(parts: PartsToMerge, visibility?: Visibility): MergedT
   const chooseWhenBlocked = (blockedCursors: NodeCursor[]): NodeCursor => {
     const writer = findWriter(
       sortBy(blockedCursors, rankOf),
-      (cursor) => isEnabled(cursor, everyRule, true),
+      (cursor) => isEnabled(cursor, 'all', true),
       () => checker.state.chosenOrDecided.length > 0,
     );
     if (writer !== undefined) return writer;
-    const isSafe = (cursor: NodeCursor): boolean => isEnabled(cursor, isSafetyRule);
+    const isSafe = (cursor: NodeCursor): boolean => isEnabled(cursor, 'safety');
     const suspects = withProposersFirst(sortBy(blockedCursors, rankOf), proposals);
     const cursor = chooseForcedCursor(checker, suspects, classifier, isSafe);
     if (waitChainByLine.size < MAX_WAIT_CHAINS)
       waitChainByLine.set(order.length + 1, buildWaitChain(cursors, cursor));
     return cursor;
   };
-  const isReady = (cursor: NodeCursor): boolean => isEnabled(cursor, everyRule);
+  const isReady = (cursor: NodeCursor): boolean => isEnabled(cursor, 'all');
   for (const partEvent of mergeNodes(cursors, { prioritize, isReady, chooseWhenBlocked })) {
     order.push(partEvent);
     loggedCauses.record(partEvent.event);
