@@ -107,6 +107,20 @@ export type WholeLogRules = Pick<WholeBounds, 'stamp' | 'without'> & {
  */
 export const ballotOfLeader = (leader: Ballot): Ballot => Math.floor(leader);
 
+/**
+ * Returns the leader id for one of the logs that were written in a ballot. The first leader has the
+ * index 0, and its few rivals get fractions below 1/2.
+ */
+export const rivalLeaderId = (ballot: Ballot, rivalIndex: number): Ballot =>
+  ballot + rivalIndex / 16;
+
+/**
+ * Returns the leader id for a node that may yet be elected in a ballot, with a fraction from 1/2 up.
+ * It must not equal a rival's id, or a search would take the candidate for that elected leader.
+ */
+export const candidateLeaderId = (ballot: Ballot, candidateIndex: number): Ballot =>
+  ballot + (candidateIndex + 1) / (candidateIndex + 2);
+
 export function logEndOf(log: WholeLog, stamp: Stamp): LogEnd {
   const { ballot, length } = endOf(log, stamp);
   return { ballot: ballotOfLeader(ballot), length };

@@ -4,6 +4,7 @@
  * its length, and comparing two logs takes time logarithmic in the number of segments.
  * shared-log.test.ts compares this with the model's plain logs.
  */
+import { rivalLeaderId } from '../../../../model/whole-log/cluster.js';
 import type { LogEnd, Stamp, WholeLog } from '../../../../model/whole-log/whole-log.js';
 import type { Ballot } from '../../../../model/types.js';
 import { NO_BALLOT } from '../../../../model/types.js';
@@ -72,12 +73,6 @@ export function lastCommonSegment(a: LogSegment, b: LogSegment): LogSegment {
 }
 
 /**
- * Returns the segment's ballot for comparing logs. The log of a second leader in the same ballot
- * gets a slightly higher, fractional ballot, so that the two logs differ.
- */
-const comparisonBallot = ({ ballot, rivalIndex }: LogSegment): Ballot => ballot + rivalIndex / 16;
-
-/**
  * Converts two replicated logs to the model's representation, keeping only the runs of entries at
  * which they diverge. Earlier entries are equal, and later ones do not affect a comparison.
  */
@@ -91,7 +86,10 @@ export function toComparableLogs(a: SharedLog, b: SharedLog): readonly [WholeLog
     return {
       runs: segments
         .filter(({ depth }) => depth > 0)
-        .map((segment) => ({ ballot: comparisonBallot(segment), start: segment.start })),
+        .map(({ ballot, rivalIndex, start }) => ({
+          ballot: rivalLeaderId(ballot, rivalIndex),
+          start,
+        })),
       length,
     };
   };

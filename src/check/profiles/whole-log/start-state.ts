@@ -7,7 +7,12 @@
 import type { AcceptorSet, Quorums } from '../../../../model/quorum.js';
 import { includesQuorum, setOf } from '../../../../model/quorum.js';
 import type { BallotLog as ModelLeader, WholeState } from '../../../../model/whole-log/cluster.js';
-import { ballotOfLeader, longestQuorumPrefix } from '../../../../model/whole-log/cluster.js';
+import {
+  ballotOfLeader,
+  candidateLeaderId,
+  longestQuorumPrefix,
+  rivalLeaderId,
+} from '../../../../model/whole-log/cluster.js';
 import type { WholeLog } from '../../../../model/whole-log/whole-log.js';
 import type { Ballot, Names } from '../../../../model/types.js';
 import { NO_BALLOT } from '../../../../model/types.js';
@@ -211,16 +216,14 @@ export function buildStartState(
   const segmentsByRun = new Map<string, LogSegment>();
   const toNumberedLog = (log: SharedLog): WholeLog =>
     toModelLog(log, (segment) => {
-      const ballot = numberOf(segment.ballot) + segment.rivalIndex / 16;
+      const ballot = rivalLeaderId(numberOf(segment.ballot), segment.rivalIndex);
       segmentsByRun.set(runKey({ ballot, start: segment.start }), segment);
       return ballot;
     });
   const configurations = new ConfigurationsInUse(checkerState, activeBallots);
-  // Candidate leaders of the same ballot get distinct ids by adding different fractions to the
-  // ballot number, as in model/whole-log/cluster.ts.
   const numberedCandidates = candidates.map((candidate, index) => ({
     ...candidate,
-    leader: numberOf(candidate.ballotState.ballot) + (index + 3) / 64,
+    leader: candidateLeaderId(numberOf(candidate.ballotState.ballot), index),
   }));
   const acceptors = nodes.map(({ promisedBallot, log, followedBallot }, index) => ({
     promised: numberOf(promisedBallot),
@@ -247,7 +250,7 @@ export function buildStartState(
         ? []
         : [
             {
-              ballot: numberOf(ballotState.ballot) + rivalIndex / 16,
+              ballot: rivalLeaderId(numberOf(ballotState.ballot), rivalIndex),
               log: toNumberedLog(log),
               ...(!configurations.isStable && {
                 quorums: configurations.leadershipOf(ballotState).quorums,
