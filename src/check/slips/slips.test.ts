@@ -162,6 +162,15 @@ test.each([
   expect(slipsIn(script, { ...MULTI, ballots: { kind: 'pair' } })).toBe(ids),
 );
 
+test('a later tie is no part of the explanation of an earlier violation', () => {
+  const script = `n1 propose x; n1 propose y; n1,n2 promise ${B1} votes=[]
+    n1 accept ${B1} slot=1 value="x"; n2 accepted ${B1} slot=1 value="x"; ${DECIDE}
+    n3 decided slot=9 value="y"; ${promises('n3', B3, B2)}`;
+  expect(slipsIn(script, { ...MULTI, ballots: { kind: 'pair' } })).toBe(
+    'unreported-own-vote in part',
+  );
+});
+
 const WITH_PREPARES = { ...MULTI, complete: [...MULTI.complete!, 'prepare'] };
 const STORES =
   'n1 propose value="x"; n3 prepare ballot=1; n1 promise ballot=2; n2 promise ballot=2';

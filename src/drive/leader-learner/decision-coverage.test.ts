@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import type { NodeModule } from '../drive.js';
 import { driveRoleModule } from '../drive.js';
 
-function learnerThatIsSilent(situation: string | undefined): NodeModule {
+function learnerThatIsSilent(situation: string | undefined, repeatsDecisions = false): NodeModule {
   const usedDisks = new Set<unknown>();
   let firstBallot: unknown;
   return {
@@ -13,18 +13,23 @@ function learnerThatIsSilent(situation: string | undefined): NodeModule {
       const isRestarted = usedDisks.has(dir);
       usedDisks.add(dir);
       const votersByProposal = new Map<string, Set<unknown>>();
+      const decisionsBySlot = new Map<unknown, unknown>();
       return {
         deliver(message, from) {
           if (message.kind !== 'accepted') return [];
           const { slot = 1, ballot, value } = message;
           firstBallot ??= ballot;
+          if (repeatsDecisions && decisionsBySlot.has(slot))
+            return [{ kind: 'decided', slot, value: decisionsBySlot.get(slot) }];
           if (situation === 'after a restart' && isRestarted) return [];
           if (situation === 'in a later ballot' && ballot !== firstBallot) return [];
           if (situation === `in slot ${slot}`) return [];
           const key = JSON.stringify([slot, ballot]);
           const voters = (votersByProposal.get(key) ?? new Set()).add(from);
           votersByProposal.set(key, voters);
-          return voters.size * 2 > nodes.length ? [{ kind: 'decided', slot, value }] : [];
+          if (voters.size * 2 <= nodes.length) return [];
+          decisionsBySlot.set(slot, value);
+          return [{ kind: 'decided', slot, value }];
         },
       };
     },
@@ -43,3 +48,10 @@ it.each([[[]], [['after a restart']], [['in a later ballot']], [['in slot 2']]])
     );
   },
 );
+
+it('does not count a repeated decision as one in a later ballot', async () => {
+  const learner = learnerThatIsSilent('in a later ballot', true);
+  const report = await driveRoleModule('learner', learner, 'l', { length: 3 });
+  expect(report.verdict).toBe('conforms');
+  expect(report.notChecked).toContain('decisions in a later ballot (the learner made none)');
+});

@@ -1,7 +1,9 @@
 import assert from 'node:assert';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { DriverError } from '../../adapter/error.js';
 import type { NodeModule } from '../../adapter/module/module.js';
 import { driveRoleModule } from '../drive.js';
+import { CasePlayer } from './player.js';
 
 /** A leader that asserts a limit on its ballots, either before it sends one or only afterwards. */
 const leaderChecking = (moment: 'before' | 'after'): NodeModule => ({
@@ -54,4 +56,22 @@ test('a leader may overflow before it sends a high ballot', { tags: 'long' }, as
 
 test('an error after it has sent one is a failure', async () => {
   await expect(drive('after')).rejects.toMatchObject({ hint: expect.stringContaining('2^31') });
+});
+
+test('a timeout after it has sent one only leaves high ballots untested', async () => {
+  // The leader's error stands in for a timeout, so that the test needs no clock.
+  const play = Reflect.get(CasePlayer.prototype, 'play');
+  const spy = vi.spyOn(CasePlayer.prototype, 'play').mockImplementation(function (
+    this: CasePlayer,
+  ) {
+    return play.call(this).catch(() => {
+      throw new DriverError('ADAPTER_TIMEOUT', 'no answer');
+    });
+  });
+  onTestFinished(() => spy.mockRestore());
+
+  expect(await drive('after')).toMatchObject({
+    verdict: 'conforms',
+    notChecked: expect.arrayContaining([expect.stringMatching(/^competing ballots.*timed out/)]),
+  });
 });
