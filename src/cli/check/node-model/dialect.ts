@@ -101,33 +101,43 @@ export class ModelDialect implements TraceDialect {
     return this.isEvent(record, members) ? this.toEventLine(record, members) : undefined;
   }
 
+  /**
+   * Returns true if a record that `read` refused is still meant as an event. It may be an invalid
+   * one, which must be reported instead of skipped.
+   */
   private isEvent(record: LogRecord, members: Members): boolean {
     const namesNode = members.some((member) => this.namesNode(member));
+    // Not from a logger: {"node":"a1","restrat":true}
     if (!isLogged(record))
       return namesNode || members.some((member) => isKind(member) || isMessage(member));
     const { example } = this;
     const isOutsideEvents = this.isOutsideEvents(record);
     const isRemark = (member: RawMember): boolean =>
       isOutsideEvents && member.name === 'state' && !isStructured(member);
+    // A step, state or restart: {"level":"info","node":"a1","restart":true}
     if (members.some((member) => this.isLocalEvent(member) && !isRemark(member))) return true;
     const payload = members.find(
       (member) => isStructured(member) && isNear(member.name, ['message', 'msg']),
     )?.rawValue;
     const isCut = payload !== undefined && /\{["']/.test(payload) && !isJson(payload);
+    // A message that is cut off or misnamed: {"level":"info","to":"a1","mesage":{"ballot":1}}
     if (isCut || (payload !== undefined && namesNode && isJson(payload))) return true;
+    // No field that makes an event: {"level":"info","node":"a1","msg":"listening"}
     if (!members.some(isKind)) return false;
     const label = example && labelOf(example);
+    // The label of the example, here "trace": {"level":"info","msg":"trace","to":"a1"}
     if (label !== undefined && label === labelOf(record)) return true;
-    // An ordinary record says what it is about.
     const hasNoText =
       (labelOf(record) === undefined || members.every(({ name }) => FIELDS.has(name))) &&
       members.every((member) => FIELDS.has(member.name) || isLoggerField(member));
+    // No text, whereas an ordinary record says what it is about: {"level":"info","to":"a1"}
     if (hasNoText && (record.isWholeLine || (namesNode && record.json !== undefined))) return true;
     // A text in `message` is the logger's if events are nested in its records, or have a label too.
     const isLoggerText =
       example !== undefined &&
       (isOutsideEvents ||
         example.members.filter(mayBeLabel).length > record.members.filter(mayBeLabel).length);
+    // A text that is sent to or from a node: INFO node=p1 to=a1 message=ping
     return (
       !isLoggerText &&
       members.some(isMessage) &&

@@ -1,4 +1,7 @@
-/** Feeds a `FieldWatch` from a memoised search, whose tables hold each local state and message once. */
+/**
+ * Shows a `FieldWatch` the states of a memoised search, so that it can find reads of missing fields.
+ * It takes them from the search's tables, which hold each local state and message only once.
+ */
 import type { Cluster } from '../../../../model/nodes/cluster.js';
 import type { ClusterState } from '../../../../model/nodes/exchanges.js';
 import type { Inbox } from '../../../../model/nodes/network.js';
@@ -32,8 +35,11 @@ export class ViewFields {
     this.watch.watchProperty(index, before, { action: this.views.actions.get(move)!, next });
   }
 
-  /** A recovery has no crashes, so the dropped fields are those of the `main` search. */
-  use(main: ViewFields): FieldUse {
+  /**
+   * Returns the fields that this search has seen in states, and those that the model has read.
+   * A search for recovery makes no crashes, so it learns from `main` which fields a restart drops.
+   */
+  collectFieldUse(main: ViewFields): FieldUse {
     this.noteNewValues();
     if (this.cluster.maxCrashes > 0) {
       main.noteRestartsIn(this.watch);
@@ -69,6 +75,7 @@ export class ViewFields {
     }
   }
 
+  /** Watches the handlers in each local state that lacks a field which a restart drops. */
   private watchHandlers(): void {
     const { views, watch } = this;
     const { items, length } = views.table;
@@ -104,7 +111,10 @@ export class ViewFields {
     return this.views.inboxes.valueOf(this.views.table.items[view + INBOX]!);
   }
 
-  /** A message may be dead just because its handler misses a field. */
+  /**
+   * Returns the messages that the search has discarded as having no effect on the view's node.
+   * One may have had no effect only because its handler read a missing field.
+   */
   private droppedFrom(view: number): Inbox {
     const { table, inboxes, deadMessages } = this.views;
     const ids = deadMessages?.droppedIn(table.items[view + OWNER]!, table.items[view + LOCAL]!);
