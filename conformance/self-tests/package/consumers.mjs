@@ -1,5 +1,5 @@
 // Compiles the programs in conformance/self-tests/package/consumer and the docstring examples against the packed package.
-// Covers the oldest supported TypeScript and newer versions, and both module resolution modes, with
+// Covers the oldest supported TypeScript and newer versions, and each module resolution mode, with
 // library type checks on. Run `npm run build` first.
 import { execFileSync, spawnSync } from 'node:child_process';
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -12,6 +12,8 @@ const TYPESCRIPT_VERSIONS = ['5.2', '5.9', '6.0'];
 const MODULE_SETTINGS = [
   { moduleResolution: 'node16', module: 'node16' },
   { moduleResolution: 'bundler', module: 'esnext' },
+  // What `"module": "commonjs"` implies in TypeScript 5. The examples need top-level await.
+  { moduleResolution: 'node10', module: 'esnext' },
 ];
 
 const root = fileURLToPath(new URL('../../..', import.meta.url));
@@ -61,6 +63,7 @@ try {
         JSON.stringify({
           compilerOptions: {
             ...moduleSettings,
+            ignoreDeprecations: `${version.split('.')[0]}.0`,
             target: 'es2022',
             strict: true,
             noEmit: true,

@@ -4,6 +4,7 @@ import { execFileSync } from 'node:child_process';
 import {
   chmodSync,
   cpSync,
+  mkdirSync,
   readdirSync,
   readFileSync,
   rmSync,
@@ -34,6 +35,20 @@ function copyAdapters() {
     recursive: true,
     filter: shouldCopy,
   });
+}
+
+/**
+ * Writes the schemas that users import. They lack the non-standard keyword `discriminator`, which
+ * ajv refuses by default. It gives our own validators precise errors, but changes no result.
+ */
+function writeStandardSchemas() {
+  mkdirSync('dist/standard-schemas');
+  for (const name of readdirSync('spec/schema').filter((file) => file.endsWith('.json'))) {
+    const schema = JSON.parse(readFileSync(`spec/schema/${name}`, 'utf8'), (key, value) =>
+      key === 'discriminator' ? undefined : value,
+    );
+    writeFileSync(`dist/standard-schemas/${name}`, JSON.stringify(schema));
+  }
 }
 
 /**
@@ -91,6 +106,7 @@ removeUnreachableTypes();
 keepReleasedTypes();
 await bundle('dist');
 copyAdapters();
+writeStandardSchemas();
 chmodSync('dist/src/cli/main.js', 0o755);
 // The page comes last, because prepare.mjs takes it as the sign of a finished build.
 tryCommands();
