@@ -10,15 +10,20 @@ const GENERATED_FOLDER = /^conformance\/.*\/(?:node_modules|build|target)$/;
 /** Names that stand for a user's own file in an example. */
 const EXAMPLE_NAMES = [
   '../submission/paxos.py',
+  'acceptor.test.mjs',
+  'check-acceptor.ts',
   'lib.rs',
   'my-model.ts',
   'my-test.ts',
   'paxos.mjs',
   'peer.mjs',
+  'property.test.mjs',
   'raft.mjs',
   'test_failover.py',
   'tests/paxos_vectors/paxos_example.py',
+  'validate.cjs',
   'variant.ts',
+  'wrapper.mjs',
   'x.ts',
 ];
 
@@ -51,7 +56,7 @@ const files = [
 
 function isMissing(name) {
   const isPatternOrUrl = /\*|:\/\//.test(name);
-  if (isPatternOrUrl || EXAMPLE_NAMES.includes(name)) return false;
+  if (isPatternOrUrl || EXAMPLE_NAMES.includes(name.replace(/^\.\//, ''))) return false;
   const ending = `/${name.replace(/^.*:|^(?:\.\.?\/)+|^node_modules\/paxcheck\//, '')}`;
   return !files.some((file) => `/${file}`.endsWith(ending));
 }

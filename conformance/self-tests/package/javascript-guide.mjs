@@ -1,0 +1,114 @@
+// Runs each recipe of docs/guides/javascript.md against the packed package. It must pass as printed,
+// and fail with the right report once a fault is planted.
+//
+// A block that starts with a file name in a comment is that file, a `diff` block edits the wrapper,
+// and a `bash` block is the recipe's command.
+import assert from 'node:assert/strict';
+import { copyFileSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { readPage } from './tutorial-page.mjs';
+import { applyDiff, newFolder, UserShell } from './user-shell.mjs';
+
+const IGNORED_PROMISE = {
+  file: 'acceptor.js',
+  diff: '-    if (ballot < this.state.promised) return { ok: false };\n',
+  report: /UNSAFE[^]*promise-kept/,
+};
+const UNSAVED_VOTE = {
+  file: 'acceptor.js',
+  diff: '-    this.storage?.save(this.state);\n     return { ok: true };\n',
+  report: /UNSAFE[^]*restart/,
+};
+const NO_PROMISES = {
+  file: 'acceptor.js',
+  diff: '   prepare(ballot) {\n+    return { ok: false };\n',
+  report: /too many pre-condition failures/,
+};
+const MISSING_FIELD = {
+  file: 'run.ndjson',
+  diff: '-,"source":{"implementation":"my-log"}}\n+}\n',
+  report: /^line 1 is invalid/,
+};
+
+/** `type` is that of the project's package.json. */
+const RECIPES = [
+  { heading: 'Wrap your class', type: 'module', faults: [IGNORED_PROMISE] },
+  { heading: 'Test restarts', type: 'commonjs', faults: [UNSAVED_VOTE] },
+  { heading: 'Vitest', type: 'module', faults: [IGNORED_PROMISE] },
+  { heading: 'Jest', type: 'commonjs', faults: [IGNORED_PROMISE] },
+  { heading: 'ts-node', type: 'commonjs', faults: [IGNORED_PROMISE] },
+  { heading: 'fast-check', type: 'module', faults: [IGNORED_PROMISE, NO_PROMISES] },
+  { heading: 'ajv', type: 'commonjs', faults: [MISSING_FIELD] },
+];
+
+const guide = readPage('docs/guides/javascript.md');
+const sections = new Map(
+  guide
+    .split(/^## /m)
+    .slice(1)
+    .map((section) => [section.split('\n')[0], section]),
+);
+
+/** @type {(section: string, language: string) => string[]} */
+const blocksOf = (section, language) =>
+  [...section.matchAll(/^```(\w+)\n([^]*?)^```$/gm)]
+    .filter((match) => match[1] === language)
+    .map((match) => match[2]);
+
+/**
+ * Installs the archive and the recipes' tools, and returns their node_modules. The tools that
+ * paxcheck itself uses get its locked versions, which npm has already downloaded.
+ * @type {(archive: string) => string}
+ */
+function install(archive) {
+  const { packages } = JSON.parse(readPage('package-lock.json'));
+  const tools = ['@types/node', 'ajv', 'fast-check', 'ts-node', 'typescript', 'vite', 'vitest'].map(
+    (name) => `${name}@${packages[`node_modules/${name}`].version}`,
+  );
+  const shell = new UserShell(newFolder());
+  shell.run(`npm init --yes\nnpm install --save-dev "${archive}" jest@30 ${tools.join(' ')}`);
+  return join(shell.folder, 'node_modules');
+}
+
+/** @type {(type: string, modules: string) => string} */
+function createProject(type, modules) {
+  const folder = newFolder();
+  symlinkSync(modules, join(folder, 'node_modules'));
+  writeFileSync(join(folder, 'package.json'), JSON.stringify({ type }));
+  copyFileSync(join(modules, 'paxcheck/docs/examples/run.ndjson'), join(folder, 'run.ndjson'));
+  for (const [, text, name] of guide.matchAll(/^```\w+\n(\/\/ (\S+)\n[^]*?)^```$/gm))
+    writeFileSync(join(folder, name), text);
+  if (type === 'commonjs') {
+    const file = join(folder, 'acceptor.js');
+    const declaration = readFileSync(file, 'utf8').replace('export class', 'class');
+    writeFileSync(file, `${declaration}module.exports = { Acceptor };\n`);
+  }
+  return folder;
+}
+
+/** @type {(recipe: (typeof RECIPES)[number], modules: string) => void} */
+function testRecipe({ heading, type, faults }, modules) {
+  const section = sections.get(heading);
+  const shell = new UserShell(createProject(type, modules));
+  for (const diff of blocksOf(section, 'diff')) applyDiff(join(shell.folder, 'wrapper.mjs'), diff);
+  const command = blocksOf(section, 'bash').join('');
+  shell.run(command);
+  for (const { file, diff, report } of faults) {
+    const path = join(shell.folder, file);
+    const original = readFileSync(path);
+    applyDiff(path, diff);
+    assert.match(shell.run(command, 1), report);
+    writeFileSync(path, original);
+  }
+  console.log(`passed: ${heading}`);
+}
+
+const [archive] = process.argv.slice(2);
+assert(archive, 'Usage: node conformance/self-tests/package/javascript-guide.mjs PACKED.tgz');
+assert.deepEqual(
+  RECIPES.map(({ heading }) => heading),
+  [...sections.keys()],
+  'Each section of the guide needs an entry in RECIPES.',
+);
+const modules = install(resolve(archive));
+for (const recipe of RECIPES) testRecipe(recipe, modules);
