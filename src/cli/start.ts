@@ -10,6 +10,7 @@ import { reportFailure } from './terminal/failure.js';
 import { goToUserFolder } from '../inputs/paths.js';
 import { ignoreBrokenPipes } from './terminal/print.js';
 import { reportFailedSaves } from './terminal/save-text.js';
+import { printStrictNote } from './terminal/strict-note.js';
 
 /** Parses the arguments, runs the named command and sets the exit code. */
 export async function start(commandName: string | undefined): Promise<void> {
@@ -29,4 +30,5 @@ export async function start(commandName: string | undefined): Promise<void> {
         : reportFailure(error);
   }
   reportFailedSaves();
+  printStrictNote();
 }

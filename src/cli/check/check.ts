@@ -37,8 +37,10 @@ import {
   exitCodeForTally,
   formatTally,
 } from './tally.js';
+import type { Tally } from './tally.js';
 import { assertNotAnInput } from '../terminal/target-file.js';
 import { UsageError } from '../../base/usage-error.js';
+import { chooseExitCode } from '../terminal/strict-note.js';
 
 const HELP: HelpPage = {
   commonOptions: ['--map', '--module', '--strict', '--verbose', '--format', '--follow'],
@@ -177,7 +179,7 @@ async function checkFiles(
     if (format === 'text') print(run.summary);
     else if (format === 'json') print(toPrintableJson(run.summaryJson));
     else if (shard !== null) printError(run.summary);
-    process.exitCode = exitCodeForTally(run.tally, strict);
+    setExitCode(run.tally, strict);
     // Save the `--linearize` output last, so that the findings are reported even if saving fails.
     if (run.tally.badFiles + run.tally.internalErrors === 0) orderOutput?.save();
     else if (orderOutput !== undefined)
@@ -246,5 +248,13 @@ async function checkLive(
     else addToTally(tally, toTallyEntry(printed));
   }
   if (options.format === 'text') print(formatTally(tally));
-  process.exitCode = exitCodeForTally(tally, options.strict);
+  setExitCode(tally, options.strict);
+}
+
+function setExitCode(tally: Tally, strict: boolean): void {
+  process.exitCode = chooseExitCode(
+    (isStrict) => exitCodeForTally(tally, isStrict),
+    strict,
+    'assumes that every non-client event was logged',
+  );
 }

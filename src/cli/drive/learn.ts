@@ -47,6 +47,7 @@ import { pythonName } from '../../base/shell.js';
 import { UsageError } from '../../base/usage-error.js';
 import { createAcceptorTarget } from './subject-module.js';
 import { printError } from '../terminal/print.js';
+import { chooseExitCode } from '../terminal/strict-note.js';
 
 const HELP: HelpPage = {
   commonOptions: ['--module', '--load', '--out', '--dot', '--acceptors', '--faulty', '--verbose'],
@@ -155,7 +156,10 @@ async function runLearn(
     };
     const output = acceptorOutput(report, textOptions);
     printDriveOutput(output, outputOptions);
-    process.exitCode = exitCodeOf(outcomeOfSubject(output.subject), outputOptions.strict);
+    process.exitCode = chooseExitCode(
+      (isStrict) => exitCodeOf(outcomeOfSubject(output.subject), isStrict),
+      outputOptions.strict,
+    );
   } catch (error) {
     process.exitCode = reportLearnFailure(
       error,

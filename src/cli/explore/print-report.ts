@@ -17,6 +17,7 @@ import { paintVerdict } from '../terminal/terminal.js';
 import { saveResult } from '../terminal/save-text.js';
 import type { ExploreOptions } from './explore-options.js';
 import { formatExploreCommand } from './repeat-command.js';
+import { chooseExitCode } from '../terminal/strict-note.js';
 
 /** Serializes the counterexample as a trace, or returns undefined if there is no violation. */
 function counterexampleTrace<R extends AnyRun>(report: ExploreReport<R>): string | undefined {
@@ -89,7 +90,10 @@ export async function printReport<R extends AnyRun>(
   );
   const { verdict } = report.result;
   const isUntested = verdict !== 'inconclusive' && !hasInvariant(report);
-  process.exitCode = exitCodeOf({ verdict, isUntested }, options.strict);
+  process.exitCode = chooseExitCode(
+    (isStrict) => exitCodeOf({ verdict, isUntested }, isStrict),
+    options.strict === true,
+  );
   if (options.open === true) {
     const { showRunInBrowser } = await import('../terminal/browser.js');
     if (report.model.isUserModel === true)

@@ -22,6 +22,7 @@ import { withHelp } from '../terminal/help.js';
 import { toPrintableJson } from '../../report/text/terminal.js';
 import { VERSION } from '../terminal/version.js';
 import { print, printError } from '../terminal/print.js';
+import { chooseExitCode } from '../terminal/strict-note.js';
 
 const HELP: HelpPage = {
   examples: [
@@ -77,16 +78,20 @@ export const mergeCommand = () =>
         );
       const merged = mergeDriveJobs(driveJobs, merger.fileProblems);
       printMergedDrive(merged, isJson);
-      process.exitCode = exitCodeForMergedDrive(merged, merger.strict);
+      process.exitCode = chooseExitCode(
+        (isStrict) => exitCodeForMergedDrive(merged, isStrict),
+        merger.strict,
+      );
       return;
     }
     printWarnings(merger);
     print(isJson ? toPrintableJson(mergedJson(merger)) : formatTally(merger.tally));
     const isComplete = merger.incompletenessReasons.length === 0;
-    process.exitCode = exitCodeForTally(merger.tally, merger.strict, {
-      isComplete,
-      mayBeEmpty: false,
-    });
+    process.exitCode = chooseExitCode(
+      (isStrict) => exitCodeForTally(merger.tally, isStrict, { isComplete, mayBeEmpty: false }),
+      merger.strict,
+      'requires that every check ran with --strict',
+    );
   });
 
 /** Adds a file's results to `merger` or `driveJobs`. Returns the number of lines from `check`. */
