@@ -1,9 +1,9 @@
 /** Connects to the implementation that the command line names: a `--module` file or a command. */
 import { basename, resolve } from 'node:path';
-import type { DriveOptions, DriveTarget } from '../../drive/drive.js';
+import type { AcceptorTarget, DriveOptions } from '../../drive/drive.js';
 import {
   createCommandTarget,
-  createModuleTarget,
+  createAcceptorModuleTarget,
   loadModule,
   runAllCleanups,
 } from '../../drive/drive.js';
@@ -31,8 +31,8 @@ export async function createAcceptorTarget(
   command: readonly string[],
   module: string | undefined,
   options: DriveOptions,
-): Promise<DriveTarget> {
+): Promise<AcceptorTarget> {
   if (module === undefined) return createCommandTarget(command, options);
   const { path, name } = await prepareSubjectModule(module);
-  return createModuleTarget(await loadModule(path), name, options);
+  return createAcceptorModuleTarget(await loadModule(path), name, options);
 }

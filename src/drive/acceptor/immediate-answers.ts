@@ -16,6 +16,7 @@ class ExpandingSubject implements AcceptorSubject {
   readonly implementation: AcceptorSubject['implementation'];
   readonly roles: readonly string[];
   readonly caps: DriveCaps;
+  readonly terms: AcceptorSubject['terms'];
   readonly profile: AcceptorSubject['profile'];
   readonly maxBallot: bigint;
   readonly valueKind: ValueKind;
@@ -33,6 +34,7 @@ class ExpandingSubject implements AcceptorSubject {
     ({
       implementation: this.implementation,
       roles: this.roles,
+      terms: this.terms,
       profile: this.profile,
       maxBallot: this.maxBallot,
       valueKind: this.valueKind,

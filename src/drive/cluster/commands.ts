@@ -70,7 +70,7 @@ export function listUntestedCommands(
   const { commands = [], spares = 0, complete = [] } = hello;
   if (commands.length === 0)
     return driveProfileOf(hello).hasSlots
-      ? ['changes of members by an operator (the adapter declares no commands)']
+      ? ['changes of members by an operator (there are no "commands" in the answer to hello)']
       : [];
   const { sent = 0, taken = {}, changes = 0 } = reached.commands ?? {};
   if (sent === 0) return ['commands (none was sent; only simulated runs have them)'];

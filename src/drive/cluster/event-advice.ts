@@ -7,6 +7,7 @@ import type { ClusterHarness } from './harness.js';
 import type { JudgedHello } from './outcomes.js';
 import { isOutcomeKind } from './outcomes.js';
 import { wantsReads } from './request-ids.js';
+import { Terms } from '../terms.js';
 
 /** A reason why a search without findings cannot pass. */
 interface EventGap {
@@ -51,7 +52,7 @@ export function listEventGaps(reached: ClusterCoverage): EventGap[] {
     },
     reads?.answered === 0 &&
       reads.sent > MAX_WITHOUT_ANSWER && {
-        reason: `the adapter declares caps.reads, but answered none of ${count(reads.sent)} reads`,
+        reason: `the nodes declare reads, but answered none of ${count(reads.sent)} reads`,
         remedy: 'Report the answer to a read as {"kind":"read","op":...,"upto":...}.',
       },
     ...listUnansweredKinds(reached),
@@ -63,7 +64,7 @@ export function listUncheckedReads(
   { reads, hasReplyWithSlot }: ClusterCoverage,
 ): string[] {
   if (!driveProfileOf(hello).hasSlots) return [];
-  if (!wantsReads(hello)) return ['reads (the adapter does not declare caps.reads)'];
+  if (!wantsReads(hello)) return [`reads (${new Terms(hello).enable('reads')})`];
   if ((reads?.answered ?? 0) === 0) return ['reads (none was answered)'];
   return hello.complete?.includes('returned') === true && hasReplyWithSlot === true
     ? []
@@ -91,26 +92,26 @@ export const hidesProgress = ({ hosts: { hello }, statistics, reached }: Cluster
 export function adviseDecisionEvents(hello: JudgedHello): string {
   const { adoptsWholeLog, hasSlots, hasMutableValue } = driveProfileOf(hello);
   if (hello.outcomesOnly && hasMutableValue)
-    return 'Make the adapter report each answer to a client as {"kind":"returned","op":...,"value":...}.';
+    return 'Make the nodes report each answer to a client as {"kind":"returned","op":...,"value":...}.';
   if (hello.outcomesOnly && adoptsWholeLog)
-    return 'Make the adapter report each entry as {"kind":"applied","slot":...,"value":...}.';
+    return 'Make the nodes report each entry as {"kind":"applied","slot":...,"value":...}.';
   if (adoptsWholeLog)
-    return 'Make the adapter report the promise, accept, accepted and decided events of spec/whole-logs.md.';
+    return 'Make the nodes report the promise, accept, accepted and decided events of spec/whole-logs.md.';
   return (
-    'Make the adapter report events. At a minimum, report ' +
+    'Make the nodes report events. At a minimum, report ' +
     `{"kind":"decided",${hasSlots ? '"slot":...,' : ''}"value":...} when a node learns a decision.`
   );
 }
 
-export const adviseDamagedCommand = ({ verbatim }: HelloAnswer): string =>
+export const adviseDamagedCommand = (hello: JudgedHello): string =>
   'Check how a command is forwarded, batched and stored. If the node makes one up by design, ' +
   'first report that command alone as {"kind":"propose","value":...}, and list no client\'s ' +
   'request for it. ' +
-  (verbatim === undefined
+  (hello.verbatim === undefined
     ? "paxcheck expects each entry to contain its clients' commands because those of a run " +
       'without faults did.'
-    : "The adapter declares that each entry contains its clients' commands.") +
-  ' If some need not, declare "verbatim": false in the answer to hello, or export it from a module.';
+    : `The ${new Terms(hello).noun} declares that each entry contains its clients' commands.`) +
+  ` If some need not, ${new Terms(hello).declare('verbatim', 'false')}.`;
 
 /** The advice for nodes that do not declare their proposals and votes complete. */
 export function adviseProtocolEvents(

@@ -39,12 +39,6 @@ export function listUntestedByHost(hello: HelloAnswer): string[] {
   ).map((addition) => `${addition.tests} (needs version ${addition.version} of the host)`);
 }
 
-/** A host answers `hello` itself, from the options that its user passes to `serve`. */
-export const inTermsOfHost = (hello: HelloAnswer, advice: string): string =>
-  hello.hostVersion === undefined
-    ? advice
-    : advice.replaceAll('the answer to hello', 'the options of serve');
-
 export function adviseHostUpdate(hello: HelloAnswer): string[] {
   const version = hostVersionOf(hello) ?? Infinity;
   return listUntestedByHost(hello).length > 0

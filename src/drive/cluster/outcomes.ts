@@ -7,9 +7,10 @@ import { canonicalJson } from '../../trace/wire/values.js';
 import type { HelloAnswer, NodeEvent, TraceEvent } from '../../trace/wire/wire.js';
 import type { DriveProfile } from '../adapter/profiles.js';
 import { driveProfileOf } from '../adapter/profiles.js';
+import type { SubjectHello } from '../terms.js';
 
 /** What an adapter declares, as far as the test relies on it. */
-export interface JudgedHello extends HelloAnswer {
+export interface JudgedHello extends SubjectHello {
   readonly outcomesOnly?: true;
 }
 

@@ -54,6 +54,6 @@ export function describeUnreportedKinds(requiredKinds: RequiredKinds = {}): stri
   if (kinds.length === 0) return null;
   return (
     `no ${kinds.join(' or ')} event was reported: report these events, or remove ` +
-    `${kinds.length === 1 ? 'the kind' : 'the kinds'} from the adapter's "complete"`
+    `${kinds.length === 1 ? 'the kind' : 'the kinds'} from "complete"`
   );
 }

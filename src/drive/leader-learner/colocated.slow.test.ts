@@ -59,7 +59,7 @@ describe('a colocated node', () => {
       );
       expect(report).toMatchObject({ verdict: 'conforms', tested: true, others: [] });
       expect(report.rules.find(({ id }) => id === 'promise-kept')?.result).toBe('kept');
-      expect(report.assumptions.join()).toContain('caps.colocated');
+      expect(report.assumptions.join()).toContain('capabilities.colocated');
     },
   );
 
@@ -101,7 +101,7 @@ describe('a colocated node', () => {
   it('is told to declare caps.colocated', async () => {
     const report = await drive(colocatedNode({}, { colocated: false }));
     expect(report).toMatchObject({ verdict: 'unsafe', symptom: { rule: 'accept-has-quorum' } });
-    expect(describeRoleReport(report).join('\n')).toContain('declare caps.colocated');
+    expect(describeRoleReport(report).join('\n')).toContain('colocated: true');
   });
 
   it.each(['fast', 'register'] as const)('is refused with the profile %s', async (profile) => {
@@ -185,7 +185,7 @@ describe('other correct leader designs', () => {
     const module = create({ reliesOnRpc: true }, { matchedReplies: false });
     const undeclared = await driveRoleModule('leader', module, 'node', { length: 1 });
     expect(undeclared.verdict).toBe('unsafe');
-    expect(undeclared.next.join()).toContain('declare caps.matchedReplies');
+    expect(undeclared.next.join()).toContain('matchedReplies: true');
   });
 
   it.runIf(IS_EXHAUSTIVE)('passes a leader that proposes a no-op when it is elected', async () => {

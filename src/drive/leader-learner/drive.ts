@@ -30,17 +30,18 @@ export async function driveRoleModule(
   name: string,
   options: RoleDriveOptions = {},
 ): Promise<RoleReport> {
-  return driveRole(role, createModuleTarget(module, name, options), options);
+  return driveRole(role, createModuleTarget(module, name, options), options, module);
 }
 
 function driveRole(
   role: RoleName,
   target: DriveTarget,
   options: RoleDriveOptions,
+  module?: NodeModule,
 ): Promise<RoleReport> {
   const { seed, maxStates } = { ...SEARCH_DEFAULTS, ...options };
   return withTarget(target, async () => {
-    const subject = await openRoleSubject(target.connection, target.disks, role, seed);
+    const subject = await openRoleSubject(target.connection, target.disks, role, seed, module);
     return runRoleSuite(subject, { ...options, seed, maxStates });
   });
 }

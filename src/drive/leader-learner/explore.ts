@@ -120,6 +120,8 @@ export class RoleFindings {
   skippedImpactSearches = 0;
   /** The searches that could not determine a violation's safety impact, by their reason. */
   readonly unknownImpacts = new Map<string, UnknownImpact>();
+  /** The first violation whose search was skipped or did not finish. */
+  violationOfUnknownImpact: RoleViolation | undefined;
   /** True once any output of the implementation has included a slot number. */
   hasNamedSlots = false;
   /** The violations of safety rules, in order. A suite removes those that it has followed up. */
@@ -271,6 +273,7 @@ export class RoleFindings {
       return false;
     if (++this.impactSearchCount > this.maxImpactSearches) {
       this.skippedImpactSearches++;
+      this.violationOfUnknownImpact ??= violation;
       return false;
     }
     violation.impact = findScenarioImpact(
@@ -282,6 +285,7 @@ export class RoleFindings {
     if (violation.impact.verdict === 'inconclusive') {
       const impact = unknownImpactOf(violation.impact);
       this.unknownImpacts.set(impact.reason, impact);
+      this.violationOfUnknownImpact ??= violation;
     }
     if (violation.impact.verdict !== 'unsafe') return false;
     this.unsafeViolation = violation;

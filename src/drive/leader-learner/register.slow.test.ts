@@ -93,13 +93,13 @@ describe('register leaders', () => {
         verdict: 'unsafe',
         symptom: { rule: 'accept-takes-highest-vote' },
       });
-      expect(report.next.join()).toContain('"profiles": ["register"]');
+      expect(report.next.join()).toContain('export profiles = ["register"]');
     },
   );
 
   test('an undeclared register is unsafe, with advice to declare the profile', async () => {
     const report = await driveRegisterLeader('plain', 1);
     expect(report).toMatchObject({ verdict: 'unsafe', changes: true });
-    expect(report.next.join()).toContain('"profiles": ["register"]');
+    expect(report.next.join()).toContain('export profiles = ["register"]');
   });
 });

@@ -2,7 +2,7 @@
  * Defines the client requests for testing leaders of a CASPaxos-style register. Also detects
  * leaders that behave like a register although their adapter does not declare one.
  */
-import { DECLARE_REGISTER_ADVICE } from '../undeclared-register.js';
+import { adviseDeclaringRegister } from '../undeclared-register.js';
 import type { ClientRequest } from '../../trace/client-request.js';
 import { driveProfileNamed } from '../adapter/profiles.js';
 import { ScenarioRunner } from './scenario/runner.js';
@@ -121,6 +121,6 @@ export async function withRegisterAdvice(
   return {
     ...report,
     ...(change === 'knowing' && { changes: true }),
-    next: [...report.next, DECLARE_REGISTER_ADVICE],
+    next: [...report.next, adviseDeclaringRegister(subject.terms)],
   };
 }

@@ -104,7 +104,7 @@ describe('Multi-Paxos leaders and learners', () => {
     expect(report.others.concat(report.symptom ?? []).map(({ rule }) => rule)).toContain(
       'validity',
     );
-    expect(report.next.join()).toContain('"noop"');
+    expect(report.next.join()).toContain('export noop =');
   });
 
   /** Removes the slot numbers, as in an adapter that was written before the protocol had them. */
@@ -150,6 +150,8 @@ describe('Multi-Paxos leaders and learners', () => {
           deliver: () => [],
         }),
       }),
-    ).rejects.toMatchObject({ hint: expect.stringContaining('"profiles": ["multi"]') as string });
+    ).rejects.toMatchObject({
+      hint: expect.stringContaining('export profiles = ["multi"]') as string,
+    });
   });
 });

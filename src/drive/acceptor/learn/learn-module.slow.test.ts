@@ -174,7 +174,7 @@ describe('paxcheck learn: verdicts', () => {
       verdict: 'conforms',
       differences: [],
       summary: expect.stringMatching(
-        /^no violations, and no counterexample with 3 acceptors, 3 ballots and 2 values/,
+        /^the acceptor has no violations, and is safe with 3 acceptors, 3 ballots and 2 values/,
       ),
     });
     expect(dot).toMatch(

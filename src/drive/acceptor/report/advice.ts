@@ -24,7 +24,7 @@ const ADVICE_BY_RULE: Readonly<Record<string, string>> = {
     'Report a value as decided only if it is known to be ' +
     "chosen. The acceptor's own vote is not enough.",
   TypeOK:
-    'Check how the adapter converts ballots and values: an ' +
+    'Check how ballots and values are converted: an ' +
     'answer contains one that paxcheck never sent.',
   FreshBallotDecides: VOTE_IN_PROMISED_BALLOT_ADVICE,
   CanChoose: VOTE_IN_PROMISED_BALLOT_ADVICE,
@@ -42,7 +42,7 @@ function adviceForInconclusive(failure: string | undefined): string {
       'call counters or clocks affect the answers, because they add states.'
     );
   return (
-    'Make the adapter deterministic: fix random seeds and ' +
+    'Make the acceptor deterministic: fix random seeds and ' +
     'clocks, and reset all in-memory state on init.'
   );
 }
@@ -57,7 +57,7 @@ export function adviceFor(
 ): string[] {
   if (!wasTested)
     return [
-      'Make the adapter answer prepare with promise or ' +
+      'Make the acceptor answer prepare with promise or ' +
         'nack, and accept with accepted or nack.',
     ];
   const advice = [

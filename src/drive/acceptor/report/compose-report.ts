@@ -33,6 +33,7 @@ import type { LongLogFailure, LongLogResults } from '../suite/long-logs.js';
 import { summarizeLongLogFailure } from '../suite/long-logs.js';
 import { UNEQUAL_WORDS } from '../alternative-namings.js';
 import { isSameJson } from '../../../base/objects.js';
+import type { Terms } from '../../terms.js';
 
 /** Returns true if the findings need no ballot or value that an adapter could declare unsupported. */
 function hasOrdinaryNaming({ naming, subject: { tokens } }: SuiteFindings): boolean {
@@ -43,10 +44,11 @@ function hasOrdinaryNaming({ naming, subject: { tokens } }: SuiteFindings): bool
   );
 }
 
-const DECLARE_LIMITS_ADVICE =
+const adviseDeclaringLimits = (terms: Terms): string =>
   'The result depends on the specific ballots or values. If the implementation ' +
-  'does not need to support them, declare its limits in the answer to hello: ' +
-  '"ballots": {"kind": ..., "max": ...}, "values": {"kind": ...}.';
+  'does not need to support them, state its limits: ' +
+  `${terms.declare('ballots', '{"kind": ..., "max": ...}')}, or ` +
+  `${terms.declare('values', '{"kind": ...}')}.`;
 
 /**
  * The rules that test inputs can exercise. promise-has-prepare is omitted because only an
@@ -125,7 +127,7 @@ export function composeAcceptorReport(
       ),
       ...(hasOrdinaryNaming(findings) && findings.renaming?.lowestUnsupportedBallots === undefined
         ? []
-        : [DECLARE_LIMITS_ADVICE]),
+        : [adviseDeclaringLimits(subject.terms)]),
     ],
   };
 }

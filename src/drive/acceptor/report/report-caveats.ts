@@ -32,7 +32,7 @@ export function listAssumptions({
       : [];
   const skippedInputNotes = [...study.review.skipCounts].map(
     ([reason, sequenceCount]) =>
-      `The adapter skipped the last input of ${plural(sequenceCount, 'sequence')}: ${reason}`,
+      `The ${subject.terms.noun} skipped the last input of ${plural(sequenceCount, 'sequence')}: ${reason}`,
   );
   return [
     subject.profile.hasFastBallots
@@ -85,7 +85,10 @@ export function listUncheckedAspects({
   options,
   cluster,
 }: SuiteFindings): string[] {
+  const { terms } = subject;
+  const higherBallots = `{"kind": "${subject.tokens.kind}", "max": "..."}`;
   return [
+    ...terms.listUntestedRoles('acceptor'),
     ...(cluster?.exploration.reduced
       ? [
           'whether a new ballot can always decide, beyond the first ' +
@@ -98,7 +101,7 @@ export function listUncheckedAspects({
           subject.caps.restart === true
             ? 'restarts with two slots (these need caps.crash; ' +
               'restarts with one slot were tested)'
-            : 'restarts (the adapter declares neither caps.crash nor caps.restart)',
+            : terms.untestedRestarts,
         ]
       : []),
     ...(study.restarts === 'kill'
@@ -108,16 +111,15 @@ export function listUncheckedAspects({
     ...(renaming?.unsupportedTokens ?? []),
     ...(renaming === null
       ? []
-      : [`ballots above ${subject.maxBallot} (set "ballots.max" in the answer to hello)`]),
+      : [`ballots above ${subject.maxBallot} (${terms.declare('ballots', higherBallots)})`]),
     ...(renaming === null ? ['large ballots and unusual values'] : []),
     ...(subject.tokens.kind === 'integer'
-      ? ['ballots with equal counters (the adapter uses integer ballots)']
+      ? [`ballots with equal counters (the ${terms.noun} uses integer ballots)`]
       : []),
     ...(subject.valueKind === 'json'
       ? []
       : [
-          `values other than ${subject.valueKind}s (set ` +
-            '"values.kind" to "json" in the answer to hello)',
+          `values other than ${subject.valueKind}s (${terms.declare('values', '{"kind": "json"}')})`,
         ]),
     FIXED_LIMITS.races,
     FIXED_LIMITS.time,
@@ -127,7 +129,7 @@ export function listUncheckedAspects({
     ...(subject.caps.persist === true ||
     delayedReplyStudy?.alphabet.options.includesPersist === true
       ? []
-      : ['a crash between a reply and its disk write (declare caps.persist)']),
+      : [`a crash between a reply and its disk write (${terms.enable('persist')})`]),
     subject.profile.hasSlots
       ? 'leaders, learners, reconfiguration, and more than two slots (except in random tests)'
       : 'leaders, learners, multiple slots, reconfiguration',

@@ -20,6 +20,11 @@ export const acceptorVerdict = (findings: SuiteFindings): Verdict =>
 const hasDeviation = ({ cases, cluster }: SuiteFindings): boolean =>
   cases.length > 0 || cluster?.exploration.properties.some(({ holds }) => holds === false) === true;
 
+const neverChooses = ({ cluster }: SuiteFindings): boolean =>
+  cluster?.exploration.properties.some(
+    ({ name, holds }) => name === 'CanChoose' && holds === false,
+  ) === true;
+
 function listImpacts(findings: SuiteFindings): Impact[] {
   const { cluster, replay, risingBallotCase, renaming } = findings;
   if (cluster !== null && findSafetyViolation(cluster) !== null)
@@ -87,6 +92,11 @@ export function summarizeVerdict(findings: SuiteFindings, verdict: Verdict): str
           `${renaming!.lowestUnsupportedBallots!}, so a cluster would stop deciding at those ` +
           'ballots'
         );
+      if (neverChooses(findings))
+        return (
+          'a cluster of these acceptors can never choose a value' +
+          `${options.slots === undefined ? '' : ' in every slot'} (${boundsText})`
+        );
       if (cluster?.exploration.complete !== true)
         return cases.length > 0
           ? 'the acceptor violates a rule, but satisfies every safety rule'
@@ -99,11 +109,11 @@ export function summarizeVerdict(findings: SuiteFindings, verdict: Verdict): str
     case 'conforms':
       if (cluster?.exploration.complete === false)
         return (
-          'no violations in sequences of any length, which implies agreement; ' +
+          'the acceptor has no violations in sequences of any length, which implies agreement; ' +
           `model checking with ${boundsText} stopped at --max-states`
         );
       return (
-        `no violations, and no counterexample with ${boundsText}` +
+        `the acceptor has no violations, and is safe with ${boundsText}` +
         (renaming?.lowestUnsupportedBallots === undefined
           ? ''
           : `; the acceptor does not support all of ${renaming.lowestUnsupportedBallots}`)

@@ -182,11 +182,13 @@ const CAPABILITY_DESCRIPTIONS = {
   install: 'snapshots from other nodes',
 } as const;
 
-const describeMissingCapabilities = ({ caps }: AcceptorSubject): string[] =>
+const describeMissingCapabilities = ({ caps, terms }: AcceptorSubject): string[] =>
   Object.entries(CAPABILITY_DESCRIPTIONS).flatMap(([name, description]) =>
     caps[name as keyof typeof CAPABILITY_DESCRIPTIONS] === true
       ? []
-      : [`${description} (to test this, declare caps.${name})`],
+      : [
+          `${description} (to test this, ${terms.enable(name as keyof typeof CAPABILITY_DESCRIPTIONS)})`,
+        ],
   );
 
 async function analyzeViolation(

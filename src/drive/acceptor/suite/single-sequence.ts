@@ -31,6 +31,7 @@ import { toReportLine } from '../../../report/text/terminal.js';
 import type { Impact } from '../../verdict.js';
 import { verdictRowFor } from '../../verdict.js';
 import { ruleSentence } from '../report/report-text.js';
+import type { Capability } from '../../terms.js';
 
 /** The outcome of one input. */
 export interface CaseStep {
@@ -82,7 +83,7 @@ function convertNaming(kind: BallotKind, { ballots, values }: TokenNaming): Toke
 export const missingCapabilities = (
   { caps, profile }: AcceptorSubject,
   { inputs, slots = 1 }: NamedInputs,
-): string[] => [
+): Capability[] => [
   ...(slots > 1 && !profile.hasSlots ? ['slots'] : []),
   ...inputs
     .flatMap((input) =>
@@ -94,9 +95,11 @@ export const missingCapabilities = (
     )
     .filter((name) => caps[name] !== true),
   ...(inputs.some(({ kind }) => kind === 'restart') && caps.crash !== true && caps.restart !== true
-    ? ['restart']
+    ? ['restart' as const]
     : []),
-  ...(inputs.some(({ kind }) => kind === 'persist') && caps.persist !== true ? ['persist'] : []),
+  ...(inputs.some(({ kind }) => kind === 'persist') && caps.persist !== true
+    ? ['persist' as const]
+    : []),
 ];
 
 /** Sends the inputs to a fresh acceptor and checks every answer. Throws DriverError. */
@@ -108,10 +111,10 @@ export async function runInputs(
   if (convertedNaming === null)
     throw new DriverError(
       'ADAPTER_ERROR',
-      'The adapter uses integer ballots, but --inputs contains ballot pairs',
+      `The ${subject.terms.noun} uses integer ballots, but --inputs contains ballot pairs`,
       {},
-      'Write integer ballots, as in prepare(2), or declare ' +
-        '"ballots": {"kind": "pair"} in the answer to hello.',
+      'Write integer ballots, as in prepare(2), or ' +
+        `${subject.terms.declare('ballots', '{"kind": "pair"}')}.`,
     );
   if (slots > 1) subject.setSlotCount(slots);
   subject.setNaming(withHigherBallot(subject, convertedNaming));
@@ -160,7 +163,7 @@ function findImpossibility(
   return inputs.some(
     (input) => 'ballot' in input && counterOf(tokens.ballot(input.ballot)) > maxBallot,
   )
-    ? `the adapter supports only the ballots up to ${maxBallot} (ballots.max)`
+    ? `the acceptor supports only the ballots up to ${maxBallot} (ballots.max)`
     : undefined;
 }
 
@@ -287,7 +290,7 @@ async function findFollowUpViolation(
 function summarizeCase({ steps, breaksSafety, verdict, next, impossibility }: CaseReport): string {
   if (impossibility !== undefined)
     return `the violation may not be the acceptor's fault: ${impossibility}`;
-  if (verdict === 'inconclusive') return 'nothing was tested: the adapter skipped every input';
+  if (verdict === 'inconclusive') return 'nothing was tested: the acceptor skipped every input';
   const rules = [...new Set(violatedRules(next ? [...steps, next] : steps))];
   if (rules.length === 0) return 'no violations in this sequence';
   return (

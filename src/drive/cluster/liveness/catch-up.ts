@@ -24,9 +24,9 @@ export const CATCH_UP: LivenessProperty = {
   advice: () =>
     'Check how a replica gets the entries or the snapshot that it has missed, also if those ' +
     'are lost. If replicas need not catch up by design, declare "caps": {"catchUp": false}.',
-  untested: ({ excusesReplicas }) =>
+  untested: ({ excusesReplicas, terms }) =>
     excusesReplicas !== undefined &&
     (excusesReplicas === 'declared'
-      ? 'whether replicas catch up (the adapter declares caps.catchUp false)'
-      : 'whether replicas catch up (followers were not seen to learn decisions unasked; declare caps.catchUp to require it)'),
+      ? `whether replicas catch up (${terms.capability('catchUp')} is false)`
+      : `whether replicas catch up (followers were not seen to learn decisions unasked; ${terms.enable('catchUp')} to require it)`),
 };

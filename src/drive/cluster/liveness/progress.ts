@@ -13,6 +13,6 @@ export const PROGRESS: LivenessProperty = {
   advice: (isIdleFromStart) =>
     isIdleFromStart &&
     'A new cluster fell idle without any fault. If your nodes work outside this test, check ' +
-      'that init resets all in-memory state: one adapter process serves many runs.',
+      'that init resets all in-memory state: one process serves many runs.',
   untested: ({ hasChecks }) => !hasChecks && 'liveness',
 };

@@ -53,12 +53,12 @@ describe.each(['ops', 'own values', 'whole-log'] as const)('with %s', (design) =
   test('the advice for a wrong guess works, also in a replay', async () => {
     const module = sequencer(design, wrap, encode);
     const report = await drive(module, { shrinkRuns: 0 });
-    expect(report.next.join()).toContain('declare "verbatim": false');
+    expect(report.next.join()).toContain('export verbatim = false');
     const replay = recordedScheduleOf(report.findings[0]!, report);
     expect((await drive({ ...module, verbatim: false }, { replay })).findings).toEqual([]);
     const { findings, caveats } = await drive({ ...module, verbatim: false });
     expect(findings).toEqual([]);
-    expect(caveats?.join()).toContain('as the adapter declares');
+    expect(caveats?.join()).toContain('as the module declares');
   });
 
   test('a declaration finds the damage that the probe takes for an encoding', async () => {
@@ -67,7 +67,7 @@ describe.each(['ops', 'own values', 'whole-log'] as const)('with %s', (design) =
     const verbatim = design === 'ops' || ['command'];
     const report = await drive({ ...module, verbatim }, { shrinkRuns: 0 });
     expect(report.findings[0]?.rule).toBe('validity');
-    expect(report.next.join()).toContain('The adapter declares that each entry');
+    expect(report.next.join()).toContain('The module declares that each entry');
   });
 
   test.each([

@@ -3,7 +3,7 @@ import { createThreeNodeHarness } from '../../../../conformance/subjects/nodes/t
 import type { NodeAction } from '../../../report/schedule/schedule.js';
 import type { HelloAnswer, NodeEvent } from '../../../trace/wire/wire.js';
 import type { NodeModule } from '../../adapter/module/node.js';
-import { inTermsOfHost } from '../host-version.js';
+import { Terms } from '../../terms.js';
 import { describeFailing } from '../node-failure.js';
 import { driveClusterModule } from '../search/drive.js';
 import { FailureTriage } from '../search/triage.js';
@@ -143,8 +143,9 @@ test('only an assertion is called one', () => {
 test.each([
   [{ hostVersion: 6 }, 'serve'],
   [{}, 'hello'],
+  [{ exportedRoles: ['cluster'] }, 'exports'],
 ])('advice for %j names %s', (hello, place) =>
-  expect(inTermsOfHost(hello as HelloAnswer, 'Declare it in the answer to hello.')).toContain(
+  expect(new Terms(hello as HelloAnswer).reword('Declare it in the answer to hello.')).toContain(
     place,
   ),
 );

@@ -3,6 +3,7 @@ import { count } from '../../../base/base.js';
 import { joinWithAnd } from '../../../base/join-with-and.js';
 import type { ClusterHarness } from '../harness.js';
 import { declaredVerbatimOf } from '../trace-recorder.js';
+import { Terms } from '../../terms.js';
 
 interface Caveat {
   readonly headline: string;
@@ -15,6 +16,7 @@ export function listCaveats({
   statistics: { encodedEntryCount },
 }: ClusterHarness): Caveat[] {
   const { hidesValues, witnesses, variesWithSettings } = traits;
+  const terms = new Terms(hosts.hello);
   const caveats: Caveat[] = [];
   if (hidesValues)
     caveats.push({
@@ -25,8 +27,8 @@ export function listCaveats({
     });
   if (declaredVerbatimOf(hosts.hello) === false)
     caveats.push({
-      headline: "values were not compared with the clients', as the adapter declares",
-      advice: 'To find damaged commands, report decoded values, and declare "verbatim": true.',
+      headline: `values were not compared with the clients', as the ${terms.noun} declares`,
+      advice: `To find damaged commands, report decoded values, and ${terms.declare('verbatim', 'true')}.`,
     });
   if (encodedEntryCount > 0)
     caveats.push({

@@ -14,7 +14,7 @@ import type { Trace } from '../../../trace/trace.js';
 import type { TraceEvent, TraceHeader } from '../../../trace/wire/wire.js';
 import { decideVerdict } from '../../verdict.js';
 import type { ClusterHarness } from '../harness.js';
-import { inTermsOfHost } from '../host-version.js';
+import { Terms } from '../../terms.js';
 import { isOutcomeKind } from '../outcomes.js';
 import {
   ASSERTION,
@@ -225,7 +225,7 @@ function findingOfRun(
       ),
     }),
   };
-  const reword = (text: string): string => inTermsOfHost(hosts.hello, text);
+  const { reword } = new Terms(hosts.hello);
   return {
     ...commonFields,
     rule,

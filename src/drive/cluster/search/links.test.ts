@@ -94,5 +94,5 @@ test('says that caps.matchedReplies does not apply to a cluster', async () => {
     'subject',
     { schedules: 1, runs: 1 },
   );
-  expect(assumptions.join()).toContain('caps.matchedReplies applies only to --role leader');
+  expect(assumptions.join()).toContain('capabilities.matchedReplies applies only to --role leader');
 });

@@ -89,7 +89,7 @@ describe('registers that do not declare their profile', () => {
   test('a correct undeclared register is unsafe, with advice to declare the profile', async () => {
     const report = await driveNodes(undeclaredRegister('right'));
     expect(report).toMatchObject({ verdict: 'unsafe', tested: true, changes: true });
-    expect(report.next.join()).toContain('"profiles": ["register"]');
+    expect(report.next.join()).toContain('export profiles = ["register"]');
   });
 
   test('a shard with too few runs does not tell merge that more runs would pass', async () => {
@@ -109,7 +109,7 @@ describe('registers that do not declare their profile', () => {
     expect(report).toMatchObject({
       verdict: 'unsafe',
       changes: true,
-      next: [expect.stringContaining('"profiles": ["register"]'), expect.anything()],
+      next: [expect.stringContaining('export profiles = ["register"]'), expect.anything()],
     });
   });
 

@@ -30,6 +30,7 @@ import type { RoleName } from '../scenario/subject.js';
 import { isColocatedLeader } from '../scenario/subject.js';
 import { formatOutcomes, formatRoleInput, formatScenario } from '../scenario/format.js';
 import { FIXED_LIMITS } from '../../../report/text/fixed-limits.js';
+import type { Terms } from '../../terms.js';
 
 /** For each role, the rules that its answers could violate. */
 const RULES_BY_ROLE: Readonly<Record<RoleName, readonly string[]>> = {
@@ -113,7 +114,11 @@ export function composeRoleReport(session: RoleSession): RoleReport {
       seed,
     },
     assumptions: listAssumptions(session),
-    notChecked: [...listHiddenByKnownFailures(session, evidence), ...listUnchecked(session)],
+    notChecked: [
+      ...subject.terms.listUntestedRoles(subject.role),
+      ...listHiddenByKnownFailures(session, evidence),
+      ...listUnchecked(session),
+    ],
     next: [
       ...suggestNextSteps(
         common.verdict,
@@ -121,7 +126,9 @@ export function composeRoleReport(session: RoleSession): RoleReport {
         session,
         violations.map(({ finding }) => finding.rule),
       ),
-      ...(common.verdict === 'inconclusive' ? describeLimitsReached(session).slice(1) : []),
+      ...(common.verdict === 'inconclusive'
+        ? describeLimitsReached(session).map((limit) => `The test is incomplete: ${limit}.`)
+        : []),
     ],
   };
 }
@@ -216,7 +223,17 @@ function summarize(
       `${session.profile.hasMutableValue ? 'loses an update' : 'chooses or decides two values'} as a ` +
       'result'
     );
-  return gaps[0] ?? 'no violations in the tested scenarios';
+  const violation = session.findings.violationOfUnknownImpact;
+  if (
+    violation !== undefined &&
+    !isNondeterministic(session) &&
+    !decidesOnUncastVotes(session.findings)
+  )
+    return (
+      `the ${role} violates ${violation.finding.rule} with ` +
+      `${plural(violation.config.acceptors, 'acceptor')}; its impact is unknown`
+    );
+  return gaps[0] ?? `the ${role} has no violations in the tested scenarios`;
 }
 
 function buildRoleCase(
@@ -358,14 +375,14 @@ function listAssumptions({ subject, runners, findings }: RoleSession): string[] 
     `The ${subject.role} is deterministic. Answers to repeated inputs were compared.`,
     ...(isColocatedLeader(subject)
       ? [
-          'The node is also an acceptor (caps.colocated). Its own promise or vote is inferred ' +
-            'when one of its messages relies on it.',
+          `The node is also an acceptor (${subject.terms.capability('colocated')}). ` +
+            'Its own promise or vote is inferred when one of its messages relies on it.',
         ]
       : []),
     ...(subject.role === 'leader' && subject.caps.matchedReplies === true
       ? [
-          'Each reply is matched to its call (caps.matchedReplies), so none arrives twice, ' +
-            'in a later ballot or after a restart.',
+          `Each reply is matched to its call (${subject.terms.capability('matchedReplies')}), ` +
+            'so none arrives twice, in a later ballot or after a restart.',
         ]
       : []),
     ...(findings.unsafeViolation?.config.allowsRepeatedPromises === true
@@ -381,7 +398,7 @@ function listAssumptions({ subject, runners, findings }: RoleSession): string[] 
       : []),
     ...[...skipCounts].map(
       ([reason, skipCount]) =>
-        `The adapter skipped the last input of ${plural(skipCount, 'sequence')}: ${reason}`,
+        `The ${subject.terms.noun} skipped the last input of ${plural(skipCount, 'sequence')}: ${reason}`,
     ),
   ];
 }
@@ -416,9 +433,7 @@ function listUnchecked({
           'bits'
         : 'ballots over 31 bits';
   return [
-    ...(subject.restartMode === 'none'
-      ? ['restarts (the adapter declares neither caps.crash nor caps.restart)']
-      : []),
+    ...(subject.restartMode === 'none' ? [subject.terms.untestedRestarts] : []),
     ...situationResults
       .filter(({ reached }) => !reached)
       .map(
@@ -507,15 +522,15 @@ const COLOCATED_ADVICE: typeof ADVICE_BY_RULE = {
 };
 
 const STORES_FIRST_ADVICE =
-  "A leader's own vote is its proposal. If the node stores that vote and sends later, let the " +
-  'adapter return the "accept" when the node stores it. Otherwise, report only votes that were cast.';
+  "A leader's own vote is its proposal. If the node stores that vote and sends later, " +
+  'return the "accept" when the node stores it. Otherwise, report only votes that were cast.';
 
-const DECLARE_NOOP_ADVICE =
+const adviseDeclaringNoop = (terms: Terms): string =>
   'If this value is the no-op that fills gaps in the replicated ' +
-  'log, declare it as "noop" in the answer to hello.';
+  `log, ${terms.declare('noop', '<that value>')}.`;
 
 const FLOOR_ADVICE = [
-  'If your acceptors never trim their logs, this run cannot happen. Let the adapter answer ' +
+  'If your acceptors never trim their logs, this run cannot happen. Answer ' +
     '"skip" to each promise that has a "floor", and test again.',
   'Otherwise, do not count a promise for slots below its "floor". Those slots are already ' +
     'decided. Propose there only if a majority of promises covers the slot, or a ' +
@@ -535,15 +550,15 @@ function suggestNextSteps(
   const { role, noop } = subject;
   if (runners.some(({ nondeterminism }) => nondeterminism !== undefined))
     return [
-      'Make the adapter deterministic: take randomness from the seed in ' +
+      `Make the ${role} deterministic: take randomness from the seed in ` +
         'init, and start each node with the same clock time.',
     ];
   if (!wasTested)
     return [
       role === 'leader'
-        ? 'Make the adapter answer propose with a prepare, and a ' +
+        ? 'Make the leader answer propose with a prepare, and a ' +
           'majority of promises with an accept.'
-        : 'Make the adapter answer a majority of votes with "decided".',
+        : 'Make the learner answer a majority of votes with "decided".',
     ];
   const adviceByRule = {
     ...ADVICE_BY_RULE,
@@ -557,12 +572,10 @@ function suggestNextSteps(
   if (restsOnTrimmedSlot(findings)) advice.unshift(...FLOOR_ADVICE);
   if (decidesOnUncastVotes(findings)) advice.push(REPORTS_AS_VOTES_ADVICE);
   if (profile.hasSlots && noop === undefined && rules.includes('validity'))
-    advice.push(DECLARE_NOOP_ADVICE);
+    advice.push(adviseDeclaringNoop(subject.terms));
   if (role === 'leader') advice.push(...suggestAdapterChanges(subject, findings));
   if (advice.length > 0) return advice;
-  return [
-    verdict === 'inconclusive'
-      ? 'Address the limit named in the first line of this report.'
-      : 'To test all roles together, check traces of a whole cluster with "paxcheck check".',
-  ];
+  return verdict === 'inconclusive'
+    ? []
+    : ['To test all roles together, check traces of a whole cluster with "paxcheck check".'];
 }

@@ -20,6 +20,8 @@ import type { ClientRequest } from '../../../trace/client-request.js';
 import type { Disks } from '../../adapter/temp-folder.js';
 import { BallotNumbering, COLOCATED_LEADER_IDS, LEADER_IDS } from './ballots.js';
 import { fastQuorumRule } from '../../adapter/fast-quorums.js';
+import type { Factories, SubjectHello } from '../../terms.js';
+import { Terms, withExportedRoles } from '../../terms.js';
 
 export type RoleName = 'leader' | 'learner';
 
@@ -64,6 +66,7 @@ export interface RoleSubject {
   readonly role: RoleName;
   readonly implementation: HelloAnswer['implementation'];
   readonly caps: DriveCaps;
+  readonly terms: Terms;
   readonly ballots: BallotNumbering;
   /** The kind of values that the adapter declares it supports. */
   readonly valueKind: ValueKind;
@@ -99,8 +102,9 @@ export async function openRoleSubject(
   disks: Disks,
   role: RoleName,
   seed: number,
+  module?: Factories,
 ): Promise<RoleSubject> {
-  const hello = await connection.start();
+  const hello = withExportedRoles(await connection.start(), module);
   const { hasFastBallots, hasMutableValue, id } = singleRoleProfileOf(hello);
   requireRole(hello.roles, role);
   if (isColocatedLeader({ role, caps: hello.caps ?? {} }) && (hasFastBallots || hasMutableValue))
@@ -147,6 +151,7 @@ const NO_OUTPUT: RoleOutcome = { out: [] };
 class ConnectedRole implements RoleSubject {
   readonly implementation: HelloAnswer['implementation'];
   readonly caps: DriveCaps;
+  readonly terms: Terms;
   readonly ballots: BallotNumbering;
   readonly valueKind: ValueKind;
   readonly declaresProfile: boolean;
@@ -171,10 +176,11 @@ class ConnectedRole implements RoleSubject {
     private readonly disks: Disks,
     readonly role: RoleName,
     private readonly seed: number,
-    hello: HelloAnswer,
+    hello: SubjectHello,
   ) {
     this.implementation = hello.implementation;
     this.caps = hello.caps ?? {};
+    this.terms = new Terms(hello);
     this.profile = singleRoleProfileOf(hello);
     this.declaresProfile = hello.profiles !== undefined;
     this.noop = hello.noop;
@@ -277,9 +283,9 @@ class ConnectedRole implements RoleSubject {
     if (!this.profile.hasSlots && out.some(hasSlotNumber))
       throw new DriverError(
         'ADAPTER_INVALID_ANSWER',
-        'The adapter named a slot without declaring Multi-Paxos',
+        `The ${this.terms.noun} named a slot without declaring Multi-Paxos`,
         {},
-        'Add "profiles": ["multi"] to the answer to hello, or omit "slot".',
+        `Omit "slot", or ${this.terms.declare('profiles', '["multi"]')}.`,
       );
     for (const message of out) if (message.kind === 'accept') this.checkProposal(message);
     if (out.length === 0) return NO_OUTPUT;
@@ -296,7 +302,12 @@ class ConnectedRole implements RoleSubject {
 
   private checkProposal({ value, any }: Extract<DriveAnnouncement, { kind: 'accept' }>): void {
     const invalidAcceptError = (problem: string, hint: string): DriverError =>
-      new DriverError('ADAPTER_INVALID_ANSWER', `The adapter sent an accept ${problem}`, {}, hint);
+      new DriverError(
+        'ADAPTER_INVALID_ANSWER',
+        `The ${this.terms.noun} sent an accept ${problem}`,
+        {},
+        hint,
+      );
     if ((value === undefined) === (any === undefined))
       throw invalidAcceptError(
         any === undefined ? 'without a value' : 'with both "any" and a value',
@@ -305,7 +316,7 @@ class ConnectedRole implements RoleSubject {
     if (any === true && !this.profile.hasFastBallots)
       throw invalidAcceptError(
         'with "any" without declaring Fast Paxos',
-        'Add "profiles": ["fast"] to the answer to hello, or propose a value.',
+        `Propose a value, or ${this.terms.declare('profiles', '["fast"]')}.`,
       );
   }
 
@@ -350,10 +361,10 @@ class ConnectedRole implements RoleSubject {
     if ('ok' in answer) return;
     throw new DriverError(
       'ADAPTER_ERROR',
-      `The adapter does not support the ${body.command} command: ` +
+      `The ${this.terms.noun} does not support the ${body.command} command: ` +
         ('skip' in answer ? answer.skip.reason : 'unsupported'),
       { command: body.command },
-      'In the answer to hello, declare only the capabilities that the adapter implements.',
+      'Implement it, or remove the capability that needs it.',
     );
   }
 }

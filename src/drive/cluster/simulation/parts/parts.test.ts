@@ -33,7 +33,7 @@ test('a run counts under the script that it played', async () => {
 });
 
 test.each<[string, NodeModule, RegExp]>([
-  ['crashesKeepingWrites', polling(), /keep unsynced writes.*does not declare caps.unsynced/],
+  ['crashesKeepingWrites', polling(), /keep unsynced writes.*declare caps.unsynced/],
   [
     'crashesKeepingWrites',
     batches({ hasGroupCommit: true }),
@@ -54,7 +54,7 @@ test.each<[string, NodeModule, RegExp]>([
 
 test('a search of a log without commands says that it made no change of members', async () => {
   const { hosts } = await createHarnessOf(3, polling());
-  expect(listUntestedParts(hosts, NO_COVERAGE, true).join()).toMatch(/declares no commands/);
+  expect(listUntestedParts(hosts, NO_COVERAGE, true).join()).toMatch(/no "commands"/);
   expect(listUntestedParts(hosts, NO_COVERAGE, false).join()).not.toMatch(/commands/);
 });
 

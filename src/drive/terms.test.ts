@@ -1,0 +1,76 @@
+import { describe, expect, test } from 'vitest';
+import type { AcceptorModule, AnyReport, ClusterModule, NodeModule } from './drive.js';
+import { describeAnyReport, driveClusterModule, driveModule, driveRoleModule } from './drive.js';
+import { Terms } from './terms.js';
+
+/** An acceptor without a disk. It votes only in ballots at least `margin` above its promise. */
+const acceptorWith = (margin: number): AcceptorModule => ({
+  createAcceptor() {
+    let promised = 0;
+    let votes: { ballot: number; value: unknown }[] = [];
+    return {
+      deliver(message) {
+        const ballot = message.ballot as number;
+        if (ballot < promised + (message.kind === 'prepare' ? 1 : margin)) return undefined;
+        promised = ballot;
+        if (message.kind === 'prepare') return { kind: 'promise', ballot, votes };
+        votes = [{ ballot, value: message.value }];
+        return { kind: 'accepted', ballot, value: message.value };
+      },
+    };
+  },
+});
+
+const silentNode = () => ({ propose: () => undefined, deliver: () => undefined });
+const threeRoles: AcceptorModule & NodeModule & ClusterModule = {
+  ...acceptorWith(0),
+  createLearner: silentNode,
+  createNode: silentNode,
+};
+const BOUNDS = { ballots: 2, length: 2 };
+
+describe('the report on a module', { tags: 'long' }, () => {
+  test.each<[string, string[], () => Promise<AnyReport>]>([
+    ['acceptor', ['learner', 'cluster'], () => driveModule(threeRoles, 'm', BOUNDS)],
+    [
+      'learner',
+      ['acceptor', 'cluster'],
+      () => driveRoleModule('learner', threeRoles, 'm', { length: 1 }),
+    ],
+    [
+      'cluster',
+      ['acceptor', 'learner'],
+      () => driveClusterModule(threeRoles, 'm', { runs: 1, schedules: 1 }),
+    ],
+  ])('for its %s speaks of exports, and lists %j as untested', async (_, otherRoles, drive) => {
+    const report = await drive();
+    const text = describeAnyReport(report, { verbose: true, invocation: null }).join('\n');
+    expect(text).not.toMatch(/hello|adapter|caps\./);
+    expect(text).toContain('export capabilities with crash: true');
+    expect(report.notChecked.join().match(/(?<=--role )\w+/g)).toEqual(otherRoles);
+  });
+
+  test('names the role that passed, and its advice on restarts finds the bug', async () => {
+    const { verdict, summary } = await driveModule(acceptorWith(0), 'm', BOUNDS);
+    expect([verdict, summary]).toEqual(['conforms', expect.stringMatching(/^the acceptor /)]);
+    const advised = { ...acceptorWith(0), capabilities: { crash: true } };
+    expect((await driveModule(advised, 'm', BOUNDS)).verdict).toBe('unsafe');
+  });
+
+  test('says that no value can be chosen if the acceptor refuses the promised ballot', async () => {
+    const { verdict, summary } = await driveModule(acceptorWith(1), 'm', BOUNDS);
+    expect([verdict, summary]).toEqual(['deviates', expect.stringContaining('can never choose')]);
+  });
+});
+
+test('an adapter is told what to declare, and which of its roles were not tested', () => {
+  const terms = new Terms({
+    id: 1,
+    version: 1,
+    implementation: { name: 'a' },
+    roles: ['leader', 'node'],
+  });
+  expect(terms.declare('noop', '0')).toBe('declare "noop": 0 in the answer to hello');
+  expect(terms.untestedRestarts).toContain('caps.restart');
+  expect(terms.listUntestedRoles('leader')).toEqual([expect.stringContaining('--role cluster')]);
+});

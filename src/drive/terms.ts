@@ -1,0 +1,94 @@
+/**
+ * The words in which a report speaks of what the user wrote. An adapter declares things in its
+ * answer to `hello`, a cluster host takes them as options of `serve`, and a module exports them.
+ */
+import type { DriveCaps, HelloAnswer } from '../trace/wire/wire.js';
+
+/** Each value of `--role`, with a module's export and the library function that tests it. */
+const ROLES = [
+  { role: 'acceptor', factory: 'createAcceptor', libraryFunction: 'driveAcceptor' },
+  { role: 'leader', factory: 'createLeader', libraryFunction: 'driveLeader' },
+  { role: 'learner', factory: 'createLearner', libraryFunction: 'driveLearner' },
+  { role: 'cluster', factory: 'createNode', libraryFunction: 'driveCluster' },
+] as const;
+
+export type Factories = Partial<Record<(typeof ROLES)[number]['factory'], unknown>>;
+
+export interface SubjectHello extends HelloAnswer {
+  /** Present for a module. Its `roles` are either the single roles or the node, never both. */
+  readonly exportedRoles?: readonly string[];
+}
+
+export function withExportedRoles(hello: HelloAnswer, module: Factories | undefined): SubjectHello {
+  if (module === undefined) return hello;
+  const exported = ROLES.filter(({ factory }) => typeof module[factory] === 'function');
+  return { ...hello, exportedRoles: exported.map(({ role }) => role) };
+}
+
+export type Capability = keyof DriveCaps;
+
+/** What a module must do besides exporting a capability. */
+const MODULE_DUTIES: Partial<Record<Capability, string>> = {
+  crash: 'keep state in init.dir',
+  persist: 'add the method persist',
+  decided: 'add the method decided',
+  trim: 'add the method trim',
+  install: 'add the method install',
+  syncs: 'add the method crashBeforeSync',
+  unsynced: 'add the method keepWrites',
+};
+
+export class Terms {
+  readonly noun: 'adapter' | 'module';
+
+  constructor(private readonly hello: SubjectHello) {
+    this.noun = hello.exportedRoles === undefined ? 'adapter' : 'module';
+  }
+
+  private get placeOfDeclarations(): string {
+    if (this.noun === 'module') return "the module's exports";
+    return this.hello.hostVersion === undefined ? 'the answer to hello' : 'the options of serve';
+  }
+
+  /** Adapts advice from code that does not know the subject, such as the trace checker's. */
+  readonly reword = (advice: string): string =>
+    advice.replaceAll('the answer to hello', this.placeOfDeclarations);
+
+  capability(name: Capability): string {
+    return `${this.noun === 'module' ? 'capabilities' : 'caps'}.${name}`;
+  }
+
+  /** Tells the user to give a declaration this value. */
+  declare(name: keyof HelloAnswer, json: string): string {
+    return this.noun === 'module'
+      ? `export ${name} = ${json}`
+      : `declare "${name}": ${json} in ${this.placeOfDeclarations}`;
+  }
+
+  /** Tells the user to add a capability. */
+  enable(name: Capability): string {
+    if (this.noun === 'adapter') return `declare caps.${name}`;
+    const duty = MODULE_DUTIES[name];
+    return `export capabilities with ${name}: true${duty === undefined ? '' : `, and ${duty}`}`;
+  }
+
+  /** The line under `Untested` for a subject that cannot restart. A module cannot be killed. */
+  get untestedRestarts(): string {
+    return `restarts (${this.enable('crash')}${this.noun === 'module' ? '' : ' or caps.restart'})`;
+  }
+
+  /** Lists the subject's other roles, each with the way to test it. */
+  listUntestedRoles(testedRole: string): string[] {
+    const { roles, exportedRoles = [] } = this.hello;
+    const offered = [
+      ...roles.map((role) => (role === 'node' ? 'cluster' : role)),
+      ...exportedRoles,
+    ];
+    return ROLES.filter(({ role }) => role !== testedRole && offered.includes(role)).map(
+      ({ role, factory, libraryFunction }) =>
+        this.noun === 'module'
+          ? `the export ${factory} (run drive with --role ${role}, or call ${libraryFunction})`
+          : `the adapter's ${role} (run drive with --role ${role})`,
+    );
+  }
+}
