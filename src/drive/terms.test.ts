@@ -57,6 +57,24 @@ describe('the report on a module', { tags: 'long' }, () => {
     expect((await driveModule(advised, 'm', BOUNDS)).verdict).toBe('unsafe');
   });
 
+  test('leads with a violation whose impact is unknown, and then names the limit', async () => {
+    const hastyLearner: NodeModule = {
+      createLearner: () => ({
+        deliver: (message) =>
+          message.kind === 'accepted' ? { kind: 'decided', value: message.value } : undefined,
+      }),
+    };
+    const driveWith = (maxStates: number) =>
+      driveRoleModule('learner', hastyLearner, 'm', { length: 1, maxStates });
+    const { verdict, summary, next } = await driveWith(1);
+    expect(verdict).toBe('inconclusive');
+    expect(summary).toMatch(
+      /violates decision-has-quorum with \d acceptors; its impact is unknown/,
+    );
+    expect(next.join()).toContain('raise --max-states');
+    expect((await driveWith(100_000)).verdict).toBe('unsafe');
+  });
+
   test('says that no value can be chosen if the acceptor refuses the promised ballot', async () => {
     const { verdict, summary } = await driveModule(acceptorWith(1), 'm', BOUNDS);
     expect([verdict, summary]).toEqual(['deviates', expect.stringContaining('can never choose')]);

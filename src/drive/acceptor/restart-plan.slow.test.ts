@@ -19,10 +19,11 @@ async function openKillOnlySubject(
     createNameOnlyDisks(),
     options,
   );
-  const { implementation, roles, profile, maxBallot, valueKind } = innerSubject;
+  const { implementation, roles, terms, profile, maxBallot, valueKind } = innerSubject;
   return {
     implementation,
     roles,
+    terms,
     profile,
     maxBallot,
     valueKind,

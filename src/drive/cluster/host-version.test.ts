@@ -40,7 +40,7 @@ test.each([
 
 test.each([
   [2, 'needs version 3 of the host'],
-  [3, 'does not declare caps.syncs'],
+  [3, 'syncs: true'],
 ])('a host of version %i gets one reason for untested crashes', async (hostVersion, reason) => {
   // A module has no host, and so cannot declare its version.
   const { id: _, ...fields } = FIRST_JAVA_HOST;

@@ -329,7 +329,7 @@ describe.skipIf(!RUN_ALL_SLOW_TESTS)(
       expect(report.rules.find(({ id }) => id === 'decision-has-quorum')?.result).toBe(
         'not tested',
       );
-      expect(report.notChecked.join()).toContain('restarts (declare caps.crash');
+      expect(report.notChecked.join()).toContain('restarts (export capabilities');
     });
   },
 );

@@ -83,8 +83,8 @@ function convertNaming(kind: BallotKind, { ballots, values }: TokenNaming): Toke
 export const missingCapabilities = (
   { caps, profile }: AcceptorSubject,
   { inputs, slots = 1 }: NamedInputs,
-): Capability[] => [
-  ...(slots > 1 && !profile.hasSlots ? ['slots'] : []),
+): (Capability | 'slots')[] => [
+  ...(slots > 1 && !profile.hasSlots ? ['slots' as const] : []),
   ...inputs
     .flatMap((input) =>
       input.kind === 'decided'

@@ -118,6 +118,6 @@ test(
     expect((await drive(clearsFirst(), { replay })).verdict).toBe('unsafe');
     const refused = await drive(nodeModule('right'), { replay });
     expect(refused.verdict).toBe('inconclusive');
-    expect(describeClusterReport(refused).join(' ')).toContain('caps.unsynced');
+    expect(describeClusterReport(refused).join(' ')).toContain('the capability "unsynced"');
   },
 );
