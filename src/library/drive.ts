@@ -13,6 +13,7 @@ import type {
   ClusterReport,
   DriveClusterOptions,
   DriveOptions,
+  FactoryName,
   Learned,
   NodeModule,
   RoleDriveOptions,
@@ -20,7 +21,11 @@ import type {
   AnyReport,
 } from '../drive/drive.js';
 import {
+  addressToModule,
   CLUSTER_DEFAULTS,
+  DriverError,
+  exportsFactory,
+  readModule,
   driveClusterModule,
   driveModule,
   driveRoleModule,
@@ -43,7 +48,6 @@ import {
   limitValidator,
   objectWithFields,
   objectValidator,
-  optional,
 } from './arguments.js';
 
 /** The exports of a module whose leader is tested. */
@@ -52,6 +56,29 @@ export type LeaderModule = Omit<NodeModule, 'createLeader'> &
 /** The exports of a module whose learner is tested. */
 export type LearnerModule = Omit<NodeModule, 'createLearner'> &
   Required<Pick<NodeModule, 'createLearner'>>;
+
+/** Lets each handler that may return undefined also return null. */
+type WithNullReplies<Instance> = {
+  [Name in keyof Instance]: NonNullable<Instance[Name]> extends (
+    ...inputs: infer Inputs
+  ) => infer Result
+    ? undefined extends Result
+      ? (...inputs: Inputs) => Result | null | Promise<Awaited<Result> | null>
+      : Instance[Name]
+    : Instance[Name];
+};
+
+type WithLenientFactories<Module> = {
+  [Name in keyof Module]: NonNullable<Module[Name]> extends (init: infer Init) => infer Instance
+    ? (
+        init: Init,
+      ) => WithNullReplies<Awaited<Instance>> | Promise<WithNullReplies<Awaited<Instance>>>
+    : Module[Name];
+};
+
+/** A module as its author may write it. The module types stay narrower, for code that calls them. */
+type Exports<Module> =
+  WithLenientFactories<Module> | { readonly default: WithLenientFactories<Module> };
 
 /** A `URL` object. These types must compile without the types of Node or the DOM. */
 interface FileUrl {
@@ -127,26 +154,40 @@ const nodeOptions = strictOptions({
   ...commonOptions,
 });
 
-const moduleValidator = (factoryName: string): Validator =>
-  objectWithFields({
-    [factoryName]: functionValidator,
-    capabilities: optional(objectValidator),
-  });
+const moduleValidator =
+  (factoryName: FactoryName): Validator =>
+  (module) =>
+    exportsFactory(module, factoryName)
+      ? null
+      : objectWithFields({ [factoryName]: functionValidator })(module);
 
-/** Validates the arguments and separates the name from the other options. */
-function validateAndSplitName<T extends NameOption>(
+/** Validates the arguments, reads the module's exports as `--module` does, and runs `suite`. */
+async function runOnModule<Options extends NameOption, Report>(
   functionName: string,
-  factoryName: string,
+  factoryName: FactoryName,
   module: object,
-  options: T,
+  options: Options,
   validator: Validator,
-): [name: string, options: Omit<T, 'name'>] {
+  suite: (
+    module: AcceptorModule & ClusterModule,
+    name: string,
+    options: Omit<Options, 'name'>,
+  ) => Promise<Report>,
+): Promise<Report> {
   validateArguments(functionName, {
     module: [module, moduleValidator(factoryName)],
     options: [options, validator],
   });
   const { name = 'module', ...driveOptions } = omitUndefined(options);
-  return [name, driveOptions];
+  try {
+    return await suite(
+      readModule(module, factoryName) as AcceptorModule & ClusterModule,
+      name,
+      driveOptions,
+    );
+  } catch (error) {
+    throw error instanceof DriverError ? addressToModule(error) : error;
+  }
 }
 
 /**
@@ -177,17 +218,17 @@ function validateAndSplitName<T extends NameOption>(
  * ```
  */
 export async function driveAcceptor(
-  module: AcceptorModule,
+  module: Exports<AcceptorModule>,
   options: AcceptorOptions = {},
 ): Promise<AcceptorReport> {
-  const [name, driveOptions] = validateAndSplitName(
+  return runOnModule(
     'driveAcceptor',
     'createAcceptor',
     module,
     options,
     acceptorOptions,
+    driveModule,
   );
-  return driveModule(module, name, driveOptions);
 }
 
 /**
@@ -215,17 +256,17 @@ export async function driveAcceptor(
  * ```
  */
 export async function learnAcceptor(
-  module: AcceptorModule,
+  module: Exports<AcceptorModule>,
   options: AcceptorOptions = {},
 ): Promise<Learned> {
-  const [name, driveOptions] = validateAndSplitName(
+  return runOnModule(
     'learnAcceptor',
     'createAcceptor',
     module,
     options,
     acceptorOptions,
+    learnModule,
   );
-  return learnModule(module, name, driveOptions);
 }
 
 /**
@@ -256,17 +297,12 @@ export async function learnAcceptor(
  * ```
  */
 export async function driveLeader(
-  module: LeaderModule,
+  module: Exports<LeaderModule>,
   options: RoleOptions = {},
 ): Promise<RoleReport> {
-  const [name, driveOptions] = validateAndSplitName(
-    'driveLeader',
-    'createLeader',
-    module,
-    options,
-    roleOptions,
+  return runOnModule('driveLeader', 'createLeader', module, options, roleOptions, (...subject) =>
+    driveRoleModule('leader', ...subject),
   );
-  return driveRoleModule('leader', module, name, driveOptions);
 }
 
 /**
@@ -284,17 +320,12 @@ export async function driveLeader(
  * ```
  */
 export async function driveLearner(
-  module: LearnerModule,
+  module: Exports<LearnerModule>,
   options: RoleOptions = {},
 ): Promise<RoleReport> {
-  const [name, driveOptions] = validateAndSplitName(
-    'driveLearner',
-    'createLearner',
-    module,
-    options,
-    roleOptions,
+  return runOnModule('driveLearner', 'createLearner', module, options, roleOptions, (...subject) =>
+    driveRoleModule('learner', ...subject),
   );
-  return driveRoleModule('learner', module, name, driveOptions);
 }
 
 /**
@@ -313,21 +344,22 @@ export async function driveLearner(
  * ```
  */
 export async function driveCluster(
-  module: ClusterModule | FileUrl,
+  module: Exports<ClusterModule> | FileUrl,
   options: NodeOptions = {},
 ): Promise<ClusterReport> {
   const file = module instanceof URL ? { path: fileURLToPath(module) } : undefined;
-  const loadedModule =
-    file === undefined ? (module as ClusterModule) : await loadNodeModule(file.path);
-  const [name, driveOptions] = validateAndSplitName(
+  const loadedModule = file === undefined ? module : await loadNodeModule(file.path);
+  return runOnModule(
     'driveCluster',
     'createNode',
     loadedModule,
     options,
     nodeOptions,
+    (nodeModule, name, driveOptions) => {
+      const reportedName = file === undefined ? name : (options.name ?? basename(file.path));
+      return driveClusterModule(nodeModule, reportedName, driveOptions, file);
+    },
   );
-  const reportedName = file === undefined ? name : (options.name ?? basename(file.path));
-  return driveClusterModule(loadedModule, reportedName, driveOptions, file);
 }
 
 /**

@@ -14,6 +14,7 @@ import { showText } from '../../trace/parse/show.js';
 import { NODE_MODEL_HINT } from '../../web/playback/model-file.js';
 import { withDefaultOptimization } from '../loader/optimization.js';
 import { printError, redirectModuleOutput } from '../terminal/print.js';
+import { listExportHolders, readExport } from '../../base/module-exports.js';
 import { hasFields } from '../../base/objects.js';
 import { UsageError } from '../../base/usage-error.js';
 import type { ExploreOptions } from './explore-options.js';
@@ -73,8 +74,16 @@ async function importModule(file: string): Promise<Fields> {
 
 /** Returns the model file's `convertEvent` export. Node evaluates a file only once. */
 export async function loadConvertEvent(file: string): Promise<unknown> {
-  const moduleExports = await importModule(file);
-  return moduleExports.convertEvent ?? (moduleExports.default as Fields | undefined)?.convertEvent;
+  return readExport(
+    listExportHolders(await importModule(file)),
+    ['convertEvent'],
+    () =>
+      new ModelError(
+        'MODULE_SHAPE',
+        'The module exports two different convertEvent functions.',
+        'Keep either the named export or the field of the default export.',
+      ),
+  );
 }
 
 const modelNamesIn = (moduleExports: Fields): string[] =>

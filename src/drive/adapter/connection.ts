@@ -66,7 +66,7 @@ export type TranscriptRecorder = (line: TranscriptLine) => void;
  * replies, client proposals or timers, and only a colocated node is told the sender of a request.
  * Callers that test complete nodes pass the role explicitly instead.
  */
-function inferAnsweringRole(command: DriveCommand): AnsweringRole {
+export function inferAnsweringRole(command: DriveCommand): AnsweringRole {
   if (command.command === 'propose' || command.command === 'fire') return 'leader or learner';
   if (command.command !== 'deliver') return 'acceptor';
   const { kind } = command.message as { kind?: string };

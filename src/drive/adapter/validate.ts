@@ -126,12 +126,19 @@ function describeShape({ keyword, instancePath, parentSchema }: ErrorObject): st
   return ` (its shape is {${fields.join(', ')}})`;
 }
 
-const describeSchemaError = (error: ErrorObject): string => {
+/** Names the part of an answer to which these keys lead. */
+type PlaceNamer = (path: readonly string[]) => string;
+
+const nameByPointer: PlaceNamer = (path) =>
+  path.length === 0 ? 'the answer' : `/${path.join('/')}`;
+
+const describeSchemaError = (error: ErrorObject, namePlace = nameByPointer): string => {
   const { instancePath, message, params } = error;
+  const place = namePlace(instancePath.split('/').slice(1));
   const { tag, tagValue } = params as { readonly tag?: string; readonly tagValue?: unknown };
   if (tagValue !== undefined)
     return (
-      `${instancePath || 'the answer'} has the unknown ${tag} ${JSON.stringify(tagValue)}` +
+      `${place} has the unknown ${tag} ${JSON.stringify(tagValue)}` +
       (ADVICE_BY_KIND.get(tagValue) ?? '')
     );
   const detail =
@@ -139,7 +146,7 @@ const describeSchemaError = (error: ErrorObject): string => {
     (params as Record<string, unknown>).allowedValues ??
     (params as Record<string, unknown>).allowedValue;
   return (
-    `${instancePath || 'the answer'} ` +
+    `${place} ` +
     `${message ?? 'is wrong'}${detail === undefined ? '' : `: ${JSON.stringify(detail)}`}` +
     describeShape(error)
   );
@@ -150,6 +157,7 @@ export function findAnswerProblem(
   command: CommandName,
   answer: object,
   role: AnsweringRole = 'acceptor',
+  namePlace?: PlaceNamer,
 ): string | null {
   const isPresent = (name: string): boolean => name in answer;
   const field = ANSWER_FIELDS[command].find(isPresent) ?? REFUSAL_FIELDS.find(isPresent);
@@ -158,7 +166,15 @@ export function findAnswerProblem(
     return `an answer to ${command} needs one of the fields ${allowedFields.join(', ')}`;
   }
   const validate = getValidator(DEFINITIONS_BY_ROLE[role][field]!);
-  return validate(answer) ? null : (validate.errors ?? []).map(describeSchemaError).join('; ');
+  return validate(answer)
+    ? null
+    : (validate.errors ?? []).map((error) => describeSchemaError(error, namePlace)).join('; ');
+}
+
+export function listCapabilityNames(): string[] {
+  schemas ??= loadSchemas();
+  const { properties } = schemas.getSchema('drive.schema.json#/$defs/caps')!.schema as ObjectSchema;
+  return Object.keys(properties!);
 }
 
 /** Describes why the value is not a valid machine file, or returns null if it is valid. */
@@ -167,7 +183,7 @@ export function findMachineFileProblem(value: unknown): string | null {
   const validate = schemas.getSchema('machine.schema.json')!;
   return validate(value) === true
     ? null
-    : (validate.errors ?? []).map(describeSchemaError).join('; ');
+    : (validate.errors ?? []).map((error) => describeSchemaError(error)).join('; ');
 }
 
 /** Returns true if the value matches the schema of a command. */

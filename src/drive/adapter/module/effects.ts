@@ -20,7 +20,7 @@ export function copyUsualEffects(
   effects: unknown,
   nodes: Pick<ReadonlySet<string>, 'has'>,
 ): NodeOutAnswer | undefined {
-  if (effects === undefined) return { id, out: NONE };
+  if (effects === undefined || effects === null) return { id, out: NONE };
   if (!isPlainEnvelope(effects)) return undefined;
   const answer: NodeOutAnswer = { id, out: NONE };
   for (const name in effects) {

@@ -6,25 +6,28 @@ import type {
   DriveAnswer,
   DriveCommand,
   HelloAnswer,
+  InitCommand,
   ProposeCommand,
 } from '../../../trace/wire/wire.js';
 import type { CommandBody, Connection, TranscriptRecorder } from '../connection.js';
-import { validateAnswer } from '../connection.js';
+import { inferAnsweringRole, validateAnswer } from '../connection.js';
 import { DriverError } from '../error.js';
 import { copyJson } from '../json.js';
 import type { AnsweringRole } from '../validate.js';
+import { EXCEPTION_HINT, explainInvalidAnswer } from './error-text.js';
 
 /** Copies a message through JSON, as a pipe would, so that both sides may mutate their copy. */
 const copyThroughJson = <T extends object>(message: T): T => copyJson(message) as T;
 
 /**
  * Builds the answer to command `id` from `body`. An exception in the module becomes an error
- * answer.
+ * answer. A DriverError passes through, because a mistake in the wrapping is no failed assertion.
  */
 export async function buildAnswer(id: number, body: () => Promise<object>): Promise<DriveAnswer> {
   try {
     return { id, ...copyThroughJson(await body()) } as DriveAnswer;
   } catch (error) {
+    if (error instanceof DriverError) throw error;
     return {
       id,
       error: { message: error instanceof Error ? (error.stack ?? error.message) : String(error) },
@@ -59,6 +62,7 @@ export abstract class Responder<Module = unknown> {
 
 export class InProcessConnection<R extends Responder = Responder> implements Connection {
   protected id = 0;
+  private startedRole: InitCommand['role'] | undefined;
 
   /** `role` selects the answer schema if it cannot be inferred from the command. */
   constructor(
@@ -85,16 +89,18 @@ export class InProcessConnection<R extends Responder = Responder> implements Con
     respond: (command: DriveCommand) => Promise<unknown>,
   ): Promise<DriveAnswer> {
     this.record?.({ command });
-    const fail = (code: DriverError['code'], message: string): DriverError =>
-      new DriverError(code, `${this.responder.name} ${message}`, {
-        command: JSON.stringify(command),
-      });
-    const answer = validateAnswer(
-      command,
-      await respond(copyThroughJson(command)),
-      fail,
-      this.role,
-    );
+    if (command.command === 'init') this.startedRole = command.role;
+    const response = (await respond(copyThroughJson(command))) as Record<string, unknown>;
+    const schemaRole = this.role ?? inferAnsweringRole(command);
+    const fail = (code: DriverError['code'], problem: string): DriverError => {
+      const { message, hint } =
+        code === 'ADAPTER_INVALID_ANSWER' && this.startedRole !== undefined
+          ? explainInvalidAnswer(command, response, this.startedRole, schemaRole)
+          : { message: problem, hint: code === 'ADAPTER_ERROR' ? EXCEPTION_HINT : undefined };
+      const context = { command: JSON.stringify(command) };
+      return new DriverError(code, `${this.responder.name} ${message}`, context, hint);
+    };
+    const answer = validateAnswer(command, response, fail, schemaRole);
     this.record?.({ answer });
     return answer;
   }

@@ -15,3 +15,15 @@ test.each([
   writeFileSync(file, `export function ${name}() {}`);
   await expect(load(file)).rejects.toHaveProperty('hint', expect.stringContaining(hint));
 });
+
+test.each([
+  ['class.mjs', 'export class Log {} export class Acceptor {}', 'new Acceptor()'],
+  ['typo.mjs', 'export function createAccepter() {}', 'Rename the export createAccepter'],
+  ['model.mjs', 'export default { initial: 0, next() {} }', 'explore --module'],
+  ['trace.ndjson', '{"kind":"header"}', 'init --vectors'],
+  ['acceptor.py', 'def deliver(): pass', 'init --template acceptor'],
+])('says what to do with %s', async (name, text, hint) => {
+  const file = join(folder, name);
+  writeFileSync(file, text);
+  await expect(loadModule(file)).rejects.toHaveProperty('hint', expect.stringContaining(hint));
+});
