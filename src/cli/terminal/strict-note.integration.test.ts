@@ -57,7 +57,7 @@ test('so do drive, check and merge, beside their JSON', () => {
     new URL('../../../traces/rejected/rule-promise-monotone-broken-multi.ndjson', import.meta.url),
     'utf8',
   );
-  expectNote(['check', '--follow', '-'], trace);
+  expectNote(['check', '-'], trace);
   expectNote(['merge', '-'], expectNote(['check', '--json', '-'], trace));
 });
 

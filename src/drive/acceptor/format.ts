@@ -52,7 +52,7 @@ export function formatAcceptorStep(
   names: Names = PLAIN_NAMES,
 ): string {
   if (answer.skipped !== undefined)
-    return `${formatAcceptorInput(input, names)} -> a1: skipped by the adapter (${answer.skipped})`;
+    return `${formatAcceptorInput(input, names)} -> a1: skipped (${answer.skipped})`;
   if (input.kind === 'decided' && input.upto !== undefined)
     return `${formatAcceptorInput(input, names)} -> a1: ${formatAcceptorReplies(answer.replies, names)}`;
   const replies = answer.reportedDecisions?.replies ?? answer.replies;

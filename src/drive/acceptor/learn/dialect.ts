@@ -57,7 +57,7 @@ const prepareInput = (ballot: number): Input => ({ kind: 'prepare', ballot });
 const acceptInput = (ballot: number, value: number): Input => ({ kind: 'accept', ballot, value });
 
 const describeRefusal = ({ replies, wasSkipped }: ProbeResponse): string => {
-  if (wasSkipped) return 'skipped by the adapter';
+  if (wasSkipped) return 'skipped by the acceptor';
   const [message] = replies;
   if (message === undefined) return 'no reply';
   return message.kind === 'nack' ? 'nack' : `${message.kind} with another ballot`;

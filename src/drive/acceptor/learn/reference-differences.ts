@@ -153,7 +153,7 @@ function formatDifference(
     answers =
       transition.answer.skipped === undefined
         ? formatAcceptorReplies(transition.answer.replies, alphabet.names)
-        : `skipped by the adapter (${transition.answer.skipped})`;
+        : `skipped (${transition.answer.skipped})`;
     referenceAnswer = formatAcceptorReplies(step.replies, alphabet.names);
   }
   return {

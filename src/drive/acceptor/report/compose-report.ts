@@ -46,7 +46,7 @@ function hasOrdinaryNaming({ naming, subject: { tokens } }: SuiteFindings): bool
 
 const adviseDeclaringLimits = (terms: Terms): string =>
   'The result depends on the specific ballots or values. If the implementation ' +
-  'does not need to support them, state its limits: ' +
+  'does not need to support them, declare its limits: ' +
   `${terms.declare('ballots', '{"kind": ..., "max": ...}')}, or ` +
   `${terms.declare('values', '{"kind": ...}')}.`;
 

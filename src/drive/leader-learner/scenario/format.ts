@@ -71,7 +71,7 @@ const formatRecipients = (to: readonly string[] | undefined): string =>
 
 const formatOutcome = ({ out, replies = [], skipped }: RoleOutcome): string =>
   skipped !== undefined
-    ? `skipped by the adapter (${skipped})`
+    ? `skipped (${skipped})`
     : [...replies.map((reply) => `answers ${formatMessage(reply)}`), ...out.map(formatOutput)].join(
         '; ',
       ) || 'no answer';
