@@ -17,7 +17,7 @@ import type { Run } from '../../engine/paxos/counterexample/run.js';
 import type { SearchReport } from '../../report/explore/explore-report.js';
 import { quorumsFor, maxUsableThreads } from '../terminal/options.js';
 import { UsageError } from '../../base/usage-error.js';
-import { PROTOCOL_NAMES, protocolRowOf } from './protocols.js';
+import { PROTOCOL_NAMES, defaultBounds, protocolRowOf } from './protocols.js';
 import type { SearchLimitOptions } from './search-limits.js';
 import { withSearchLimits } from './search-limits.js';
 import { printError } from '../terminal/print.js';
@@ -119,6 +119,22 @@ export const modelConfigFor = ({
 const isSmallModel = ({ acceptors, ballots, slots = 1, values }: ModelConfig): boolean =>
   (acceptors * ballots) ** 2 * (values + 1) ** slots <= 800;
 
+/**
+ * Returns true for the search of plain `explore`, and for smaller ones. They can afford to evaluate
+ * the invariants as model/ defines them, so that a reader who edits one sees the effect.
+ */
+function isWithinDefaultSearch(config: ModelConfig): boolean {
+  const bounds = defaultBounds(undefined, undefined);
+  return (
+    config.protocol === undefined &&
+    config.mutant === undefined &&
+    config.symmetry === 'full' &&
+    config.acceptors <= bounds.acceptors &&
+    config.ballots <= bounds.ballots &&
+    config.values <= bounds.values
+  );
+}
+
 interface SearchOptions extends SearchLimitOptions {
   threads?: number | undefined;
   checkpoint?: string | undefined;
@@ -135,8 +151,11 @@ export function runExploration(
   options: SearchOptions,
 ): Promise<Pick<SearchReport<Run>, 'result' | 'seconds'>> {
   const threads = options.threads ?? (isSmallModel(modelConfig) ? 1 : maxUsableThreads());
+  // A stored checkpoint resumes only with the configuration that it records.
+  const usesDefinitions = isWithinDefaultSearch(modelConfig) && options.checkpoint === undefined;
+  const config = usesDefinitions ? { ...modelConfig, usesDefinitions } : modelConfig;
   return withSearchLimits(options, (limits) =>
-    exploreConfig(modelConfig, {
+    exploreConfig(config, {
       ...limits,
       threads,
       // With a time limit, force breadth-first search by disabling the model checker's `sweep`

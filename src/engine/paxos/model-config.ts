@@ -19,6 +19,7 @@ import { register } from '../../../model/register.js';
 import type { Synod } from '../../../model/synod.js';
 import { synod } from '../../../model/synod.js';
 import type { ExploreOptions } from './engine.js';
+import type { FlaggedProtocol } from './invariants/invariants.js';
 import type { Symmetry } from './space/symmetry.js';
 
 /**
@@ -46,6 +47,8 @@ export interface ModelConfig {
   readonly symmetry?: Symmetry;
   readonly exhaust?: boolean;
   readonly reduce?: boolean;
+  /** See `FlaggedProtocol`. */
+  readonly usesDefinitions?: boolean;
 }
 
 /** Returns the mutants of a protocol family. */
@@ -68,8 +71,12 @@ export function buildProtocol({
   window: windowSlots = 1,
   values,
   quorums,
+  usesDefinitions,
 }: ModelConfig): Synod {
-  const overrides = quorums === undefined ? {} : { quorums };
+  const overrides: Partial<FlaggedProtocol> = {
+    ...(quorums !== undefined && { quorums }),
+    ...(usesDefinitions !== undefined && { usesDefinitions }),
+  };
   switch (protocol) {
     case 'register':
       return mutant === undefined

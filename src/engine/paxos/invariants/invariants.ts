@@ -50,10 +50,15 @@ export const isInCombinedCheck = (space: StateSpace, property: Property): boolea
   !modelProfileOf(space.protocol).hasFastBallots &&
   canCheckByMasks(space, property);
 
-/** A protocol that says whether its leader or acceptors come from a user (see custom-cluster.ts). */
+/** A protocol that restricts the use of this file's checks. */
 export interface FlaggedProtocol extends Synod {
+  /** Whether its leader or acceptors come from a user (see custom-cluster.ts). */
   readonly hasCustomRoles?: boolean;
+  /** Whether every property is evaluated as model/ defines it, instead of on bit masks. */
+  readonly usesDefinitions?: boolean;
 }
+
+const allowsMasks = ({ usesDefinitions }: FlaggedProtocol): boolean => usesDefinitions !== true;
 
 /** Returns whether the protocol has the slots and quorums that its profile's checks expect. */
 const matchesProfile = (protocol: Synod): boolean =>
@@ -74,6 +79,7 @@ const mayCoupleSlots = ({ slots, hasCustomRoles }: FlaggedProtocol): boolean =>
  * own property objects.
  */
 const canCheckByMasks = ({ protocol, tables, leader }: StateSpace, property: Property): boolean =>
+  allowsMasks(protocol) &&
   propertiesOf(protocol).includes(property) &&
   matchesProfile(protocol) &&
   !(property === FreshBallotDecides && mayCoupleSlots(protocol)) &&
