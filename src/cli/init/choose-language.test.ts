@@ -91,3 +91,21 @@ it.each([
   log.mockRestore();
   expect(printed.includes('because the folder has a package.json')).toBe(saysWhy);
 });
+
+it.each([
+  ['paxos.ts', 'typescript'],
+  ['paxos.js', 'javascript'],
+  ['paxos.py', 'python'],
+])('does not take its own files for a second language beside %s', async (file, language) => {
+  const dir = projectWith([file], ONLY_PAXCHECK);
+  await initProject({ dir, what: 'cluster', language: 'java' });
+  expect(await initVectors({ dir })).toMatchObject({ language });
+  for (const what of ['cluster', 'logs', 'acceptor'] as const)
+    expect(await initProject({ dir, what })).toMatchObject({ language });
+});
+
+it('keeps the language of its own files in a project without other code', async () => {
+  const dir = projectWith([], ONLY_PAXCHECK);
+  await initProject({ dir, what: 'logs', language: 'python' });
+  expect(await initProject({ dir, what: 'cluster' })).toMatchObject({ language: 'python' });
+});

@@ -7,7 +7,7 @@ import { UsageError } from '../../base/usage-error.js';
 import { detectLanguages, languagesOfSources } from './detect-languages.js';
 import { LANGUAGES, languagesFor } from './languages.js';
 import type { TemplateKind } from './languages.js';
-import { listProjectFiles } from './project.js';
+import { listUserFiles } from './user-files.js';
 import { print } from '../terminal/print.js';
 
 const WITHOUT_TEMPLATE: Readonly<Record<TemplateKind, string>> = {
@@ -75,7 +75,7 @@ function requireBuildFolder(folder: string, language: string): void {
   const { hasBuildFile, requiredBuildFile, createBuildFile } = LANGUAGES[language]!;
   const needsBuildFile = requiredBuildFile !== undefined || createBuildFile !== undefined;
   if (!needsBuildFile || hasBuildFile(folder)) return;
-  const buildFolder = [...new Set(listProjectFiles(folder).map(dirname))].find(hasBuildFile);
+  const buildFolder = [...new Set(listUserFiles(folder).map(dirname))].find(hasBuildFile);
   if (buildFolder !== undefined)
     throw new UsageError(
       `The ${language} code in ${resolve(folder)} is built in a subfolder.`,

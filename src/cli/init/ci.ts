@@ -9,6 +9,7 @@ import { packageManagerOf } from './package-manager.js';
 import { goModuleOf, hasAnyFile, posixPathBetween, readProjectFile } from './project.js';
 import type { CiService } from './project.js';
 import type { Starter } from './starter.js';
+import { withCiLoader } from './typescript-loader.js';
 import { NODE_IMAGE } from './vector-starters.js';
 import type { VectorStarter } from './vector-starters.js';
 
@@ -99,6 +100,7 @@ function jobCommands(
   const { allTests, run } = starter;
   const { exec } = packageManagerOf(folder);
   const paxcheck = exec === 'npx' ? 'npx --no paxcheck' : `${exec} paxcheck`;
+  const node = exec === 'yarn run' ? 'yarn node' : 'node';
   return [
     // pip runs first, because setuptools mistakes node_modules for a Python package.
     ...(language === 'python' ? [pipInstallCommand(folder)] : []),
@@ -106,7 +108,9 @@ function jobCommands(
     install,
     ...(exec === 'npx' ? [] : [`export PAXCHECK='${paxcheck}'`]),
     ...(allTests === undefined ? run : traceCheckCommands(allTests, checkOptions)),
-  ].map((line) => line.replace(/^paxcheck /, `${paxcheck} `));
+  ]
+    .flatMap((line) => withCiLoader(line, node))
+    .map((line) => line.replace(/^paxcheck /, `${paxcheck} `));
 }
 
 /** The cache would call pnpm or Yarn before Corepack provides it. */

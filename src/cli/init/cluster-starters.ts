@@ -1,6 +1,13 @@
 /** The cluster test of each language: what it depends on, and how to run it. */
 import { packagePath } from '../terminal/shipped.js';
-import { hasAnyFile, listProjectFiles, posixPathBetween } from './project.js';
+import { packageManagerOf } from './package-manager.js';
+import {
+  dependenciesOf,
+  hasAnyFile,
+  listProjectFiles,
+  posixPathBetween,
+  readPackageJson,
+} from './project.js';
 import { installPytest, installSerdeJson } from './starter.js';
 import type { Starter } from './starter.js';
 
@@ -53,8 +60,17 @@ export const javascriptCluster = (): Starter => ({
   run: ['node --test paxos-cluster/cluster-test.mjs'],
 });
 
-export const typescriptCluster = (): Starter => ({
+/** Returns the command that compiles the project, without which a test would run stale code. */
+function buildTypeScript(folder: string): string[] {
+  const { name, exec } = packageManagerOf(folder);
+  if (readPackageJson(folder).scripts?.build !== undefined) return [`${name} run build`];
+  const hasCompiler = dependenciesOf(folder).has('typescript');
+  return hasCompiler && hasAnyFile(folder, ['tsconfig.json']) ? [`${exec} tsc`] : [];
+}
+
+export const typescriptCluster = (folder: string): Starter => ({
   ...javascriptCluster(),
+  run: [...buildTypeScript(folder), ...javascriptCluster().run],
   setup: [
     'The files are JavaScript with JSDoc types, so they need no build.\nImport your compiled code in paxos-cluster/node.mjs, and build it before the test.',
   ],

@@ -2,6 +2,7 @@
 import { extname } from 'node:path';
 import { LANGUAGES } from './languages.js';
 import { dependenciesOf, hasTestScript, listProjectFiles } from './project.js';
+import { listUserFiles } from './user-files.js';
 
 const SOURCE_EXTENSIONS: Readonly<Record<string, readonly string[]>> = {
   python: ['.py'],
@@ -47,8 +48,8 @@ const isScripting = (language: string): boolean => SCRIPTING_LANGUAGES.includes(
 /** A language with a smaller share of the source files is taken for helper code. */
 const MIN_SHARE_OF_SOURCES = 0.2;
 
-export function languagesOfSources(folder: string): string[] {
-  const extensions = listProjectFiles(folder).map((file) => extname(file));
+function languagesOfFiles(files: readonly string[]): string[] {
+  const extensions = files.map((file) => extname(file));
   const counts = Object.entries(SOURCE_EXTENSIONS).map(([language, own]) => ({
     language,
     count: extensions.filter((extension) => own.includes(extension)).length,
@@ -57,6 +58,14 @@ export function languagesOfSources(folder: string): string[] {
   return counts
     .filter(({ count }) => count > 0 && count / total >= MIN_SHARE_OF_SOURCES)
     .map(({ language }) => language);
+}
+
+/** The files of an earlier `init` count only if there is no other code, and they share a language. */
+export function languagesOfSources(folder: string): string[] {
+  const ofUser = languagesOfFiles(listUserFiles(folder));
+  if (ofUser.length > 0) return ofUser;
+  const ofTemplates = languagesOfFiles(listProjectFiles(folder));
+  return ofTemplates.length === 1 ? ofTemplates : [];
 }
 
 /** `npm install` creates a package.json in any folder, so JavaScript yields to another language. */
@@ -72,8 +81,10 @@ const installsOnlyPaxcheck = (folder: string): boolean =>
 export function detectLanguages(folder: string): string[] {
   const built = languagesOfBuildFiles(folder);
   if (!built.every(isScripting)) return built;
-  const written = languagesOfSources(folder);
-  if (built.length === 0 || (built.join() === 'javascript' && installsOnlyPaxcheck(folder)))
+  if (built.length === 0 || (built.join() === 'javascript' && installsOnlyPaxcheck(folder))) {
+    const written = languagesOfSources(folder);
     return written.length > 0 ? written : built;
-  return [...built, ...written.filter((language) => !isScripting(language))];
+  }
+  const ofUser = languagesOfFiles(listUserFiles(folder));
+  return [...built, ...ofUser.filter((language) => !isScripting(language))];
 }

@@ -7,14 +7,12 @@
  */
 import { existsSync } from 'node:fs';
 import { join, normalize, relative } from 'node:path';
-import { pathToFileURL } from 'node:url';
 import { Command, Option } from '@commander-js/extra-typings';
-import { protectSeparators, quoteArgument } from '../../base/shell.js';
+import { protectSeparators } from '../../base/shell.js';
 import type { HelpPage } from '../terminal/help.js';
 import { withHelp } from '../terminal/help.js';
 import { collectRepeated } from '../terminal/options.js';
 import { print } from '../terminal/print.js';
-import { packagePath } from '../terminal/shipped.js';
 import { UsageError } from '../../base/usage-error.js';
 import { adviceWithoutTemplate, chooseLanguage } from './choose-language.js';
 import { ciInstallFor } from './ci-install.js';
@@ -27,6 +25,7 @@ import { CI_SERVICES, repositoryOf, detectCiService } from './project.js';
 import type { CiService } from './project.js';
 import { requirementsOf } from './requirements.js';
 import type { Starter } from './starter.js';
+import { withLocalLoader } from './typescript-loader.js';
 import { initVectors, printVectorsResult } from './vectors.js';
 import { filesOf, printFiles, requireProjectFolder, writeNewFiles } from './write-files.js';
 import type { WrittenFiles } from './write-files.js';
@@ -59,7 +58,7 @@ const HELP: HelpPage = {
       'and a test. Its CI job, .github/workflows/paxos-cluster.yml on GitHub, runs only that test.',
     'If an existing host, runner or logger differs from the shipped one, init says so. To replace ' +
       'it, delete that file and run init again.',
-    '--ci github writes .github/workflows/paxcheck.yml, and --ci gitlab prints a job. With the "logs" ' +
+    '--ci github adds a file to .github/workflows, and --ci gitlab prints a job. With the "logs" ' +
       "template, the job runs all of the project's tests and checks their traces. The job fails if " +
       'no test other than the sample wrote a trace.',
     'The generated code reads two environment variables. PAXCHECK is the command that runs paxcheck ' +
@@ -151,8 +150,8 @@ interface InitResult extends WrittenFiles {
   readonly archive?: string;
 }
 
-/** The cluster job has its own name, so that it can stand beside the job that checks traces. */
-const jobName = (kind: StarterKind): string => (kind === 'cluster' ? 'paxos-cluster' : 'paxcheck');
+/** Each template's job has its own name, because an existing workflow is never replaced. */
+const jobName = (kind: StarterKind): string => (kind === 'logs' ? 'paxcheck' : `paxos-${kind}`);
 const workflowPath = (kind: StarterKind): string => `.github/workflows/${jobName(kind)}.yml`;
 
 /**
@@ -229,24 +228,9 @@ function listRunCommands(
     ...(kind !== 'acceptor' && !isInstalled ? [setPaxcheckVariable(command, platform)] : []),
     ...run
       .map((line) => localCommand(line, platform))
-      .map((line) => addTypeScriptLoader(line.replace(/^paxcheck(?= )/, () => command)))
+      .map((line) => withLocalLoader(line.replace(/^paxcheck(?= )/, () => command)))
       .map((line) => protectSeparators(line, platform)),
   ];
-}
-
-/** Adds the TypeScript loader to a `node` command if this version of Node cannot run TypeScript. */
-function addTypeScriptLoader(line: string): string {
-  const runsTypeScript = Boolean((process.features as { typescript?: unknown }).typescript);
-  // A checkout has the loader in src/, but an installed package has it only in dist/.
-  const loaderPaths = ['src', 'dist/src'].map((folder) =>
-    packagePath(`${folder}/cli/loader/register.mjs`),
-  );
-  const loaderPath = loaderPaths.find((path) => existsSync(path)) ?? loaderPaths[0]!;
-  // --import would take the drive of a Windows path for a URL scheme.
-  const loaderUrl = pathToFileURL(loaderPath).href;
-  return runsTypeScript
-    ? line
-    : line.replace(/ node (?=\S+\.mts$)/, () => ` node --import ${quoteArgument(loaderUrl)} `);
 }
 
 const NEXT_STEP: Readonly<Record<StarterKind, string>> = {

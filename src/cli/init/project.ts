@@ -65,7 +65,7 @@ interface PackageJson {
   readonly dependencies?: Readonly<Record<string, string>>;
   readonly devDependencies?: Readonly<Record<string, string>>;
   readonly packageManager?: unknown;
-  readonly scripts?: { readonly test?: string };
+  readonly scripts?: { readonly test?: string; readonly build?: string };
 }
 
 export function readPackageJson(folder: string): PackageJson {

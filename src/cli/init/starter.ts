@@ -1,5 +1,6 @@
 /** A starter is a set of template files. These helpers fit one to the project's test tools. */
 import { join } from 'node:path';
+import { packageManagerOf } from './package-manager.js';
 import { hasAnyFile, mentions, testFolder } from './project.js';
 
 export interface Starter {
@@ -36,6 +37,9 @@ export const installPytest = (folder: string): string[] =>
 
 export const installSerdeJson = (folder: string): string[] =>
   mentions(folder, ['Cargo.toml'], 'serde_json') ? [] : ['cargo add --dev serde_json'];
+
+/** Vitest 5 needs Node 22. */
+export const addVitest = (folder: string): string => `${packageManagerOf(folder).add} vitest@4`;
 
 /** Returns the path of `file` in the project's test folder. */
 export const inTestFolder = (folder: string, testFilePattern: RegExp, file: string): string =>

@@ -6,6 +6,7 @@ import {
   PYTHON_TEST_PATTERN,
   SCRIPT_TEST_PATTERN,
   adaptForJest,
+  addVitest,
   inTestFolder,
   installPytest,
   installSerdeJson,
@@ -174,7 +175,7 @@ export function javaVectors(folder: string): VectorStarter {
 
 export function typescriptVectors(folder: string): VectorStarter {
   const packages = dependenciesOf(folder);
-  const { add, exec } = packageManagerOf(folder);
+  const { exec } = packageManagerOf(folder);
   const hasVitest = packages.has('vitest');
   const hasJest = !hasVitest && packages.has('jest');
   const usesJest = hasJest && packages.has('typescript');
@@ -192,7 +193,7 @@ export function typescriptVectors(folder: string): VectorStarter {
     ...(usesJest && { adaptText: adaptForJest }),
     adapter: `${target}/adapter.ts`,
     modelAdapter: 'typescript/model-adapter.ts',
-    install: hasVitest || usesJest ? [] : [`${add} vitest`],
+    install: hasVitest || usesJest ? [] : [addVitest(folder)],
     setup:
       hasJest && !usesJest
         ? [`Add ${target} to Jest's testPathIgnorePatterns, because Vitest runs this test.`]

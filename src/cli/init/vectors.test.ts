@@ -55,7 +55,7 @@ describe('paxcheck init --vectors', () => {
     [
       { ...packageJson(), 'test/a.test.js': '' },
       'vector-tests/vectors.spec.ts',
-      ['npm install --save-dev vitest', 'npx vitest run vector-tests'],
+      ['npm install --save-dev vitest@4', 'npx vitest run vector-tests'],
     ],
   ])('adds a test to a project with %j', async (files, test, commands) => {
     const dir = createProject(files);

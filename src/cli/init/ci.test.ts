@@ -1,0 +1,46 @@
+import { readFileSync, readdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, it } from 'vitest';
+import { initProject } from './init.js';
+import { STARTER_KINDS } from './languages.js';
+import type { StarterKind } from './languages.js';
+import { createProject } from './testing/projects.js';
+
+it('gives each template of one project its own workflow', async () => {
+  const dir = createProject({});
+  for (const what of STARTER_KINDS) await initProject({ dir, what, language: 'go', ci: 'github' });
+  expect(readdirSync(join(dir, '.github/workflows'))).toHaveLength(STARTER_KINDS.length);
+});
+
+describe('the job of a TypeScript project', () => {
+  async function init(what: StarterKind, scripts: object = {}) {
+    const dir = createProject({
+      'package.json': JSON.stringify({ scripts, devDependencies: { typescript: '5' } }),
+      'tsconfig.json': '{}',
+      'test/own.test.ts': '',
+    });
+    return { dir, ...(await initProject({ dir, what, ci: 'gitlab' })) };
+  }
+
+  it('loads the acceptor as the printed command does', async () => {
+    const { gitlab, next } = await init('acceptor');
+    for (const text of [gitlab, next.at(-1)])
+      expect(text).toMatch(/node --import \S+register\.mjs\S? paxcheck\/acceptor\.mts/);
+  });
+
+  it.each([
+    [{ build: 'tsup' }, /npm run build\n.*node --test/],
+    [{}, /npx tsc\n.*node --test/],
+  ])('compiles the nodes before the cluster test, with the scripts %j', async (scripts, job) => {
+    expect((await init('cluster', scripts)).gitlab).toMatch(job);
+  });
+
+  it("runs the sample itself, out of the reach of the project's other test runner", async () => {
+    const { dir, gitlab } = await init('logs', { test: 'mocha' });
+    expect(gitlab).toMatch(/vitest run paxos-trace\.spec\.ts.*\n.*npm test/);
+    expect(readdirSync(join(dir, 'test'))).toEqual(['own.test.ts', 'paxos-trace.ts']);
+    expect(readFileSync(join(dir, 'paxos-trace.spec.ts'), 'utf8')).toContain(
+      "'./test/paxos-trace.js'",
+    );
+  });
+});
