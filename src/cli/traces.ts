@@ -17,6 +17,7 @@ import { hiddenEntries, ruleEntries } from '../trace-generator/rule-entries.js';
 import { counterexampleEntries } from '../trace-generator/counterexample-entries.js';
 import { walkEntries } from '../trace-generator/walk-entries.js';
 import { wholeLogEntries } from '../trace-generator/whole-log/entries.js';
+import { declaringRunStart } from '../trace/wire/versions.js';
 import { writeTrace } from '../trace/write.js';
 import { plural } from '../base/base.js';
 import type { HelpPage } from './terminal/help.js';
@@ -54,7 +55,7 @@ const corpusFolderName = ({ firstViolation, expectedVerdict }: CorpusEntry): str
   firstViolation === undefined && expectedVerdict === 'conforms' ? 'accepted' : 'rejected';
 
 function formatEntry({ lines: [header, ...events] }: CorpusEntry): string {
-  return writeTrace(header, events);
+  return writeTrace(declaringRunStart(header), events);
 }
 
 /** Returns the contents of the corpus files by relative path, including the manifest. */

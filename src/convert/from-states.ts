@@ -344,7 +344,7 @@ export function traceOfStates(input: StatesFile, options: ImportOptions): Trace 
   }));
   const header = {
     format: 'paxos-trace',
-    version: '1.0',
+    version: '1.6',
     profile: 'synod',
     nodes: [
       ...acceptors.map((id) => ({ id, roles: ['acceptor'] })),
@@ -355,6 +355,8 @@ export function traceOfStates(input: StatesFile, options: ImportOptions): Trace 
     order: 'total',
     complete: ['prepare', 'promise', 'accept', 'accepted'],
     durable: 'before-send',
+    // `msgs` only grows, so even a late first state holds every message of the run.
+    since: 0,
     source: { implementation: statesFile.implementation },
     events: events.length,
   };

@@ -109,7 +109,7 @@ export function traceOfMembershipRun(
   ];
   const header = {
     format: 'paxos-trace',
-    version: '1.5',
+    version: '1.6',
     id,
     profile: 'whole-log',
     stamp: stampFor(activation),
@@ -119,6 +119,8 @@ export function traceOfMembershipRun(
     ballots: { kind: 'integer' },
     order: 'total',
     complete: ['promise', 'accept', 'accepted', 'restart', 'configure'],
+    durable: 'before-send',
+    since: 0,
     source: { implementation: 'paxcheck explore' },
     events: events.length,
   };

@@ -53,7 +53,7 @@ export function traceOfRegisterRun(
   return [
     {
       ...header,
-      version: '1.1',
+      version: header.since === undefined ? '1.1' : header.version,
       nodes: [...header.nodes, ...[...clients].map((id) => ({ id, roles: ['client' as const] }))],
       complete: [...header.complete, 'propose'],
       initial: valueOfBallot(NO_BALLOT),

@@ -9,6 +9,7 @@ import { fastAnyValue, isAnyProposal, messageHistoryOf } from '../../model/synod
 import type { Ballot, Reply, Slots, Value, Vote } from '../../model/types.js';
 import { PLAIN_NAMES } from '../../model/types.js';
 import { range } from '../../model/util/lists.js';
+import { declaringRunStart } from './wire/versions.js';
 import type { QuorumRule, ReportedVote, TraceEvent, TraceHeader } from './wire/wire.js';
 
 export interface RunLike {
@@ -230,6 +231,10 @@ function newRegisterDecidedEvents(
   }));
 }
 
+/** A run may continue from a later state, and its trace then lacks the earlier events. */
+const isBeforeAnyRequest = ({ prepares, accepts }: Cluster): boolean =>
+  prepares.length === 0 && accepts.length === 0;
+
 /**
  * Converts a run of the model to a trace header and events. The trace is complete: no event of any
  * kind that the model supports is omitted.
@@ -245,7 +250,8 @@ export function traceOfRun(
     clusterBefore = transition.next;
     return [...eventsOf(transition, voteEncoderFor(protocol)), ...decidedEvents];
   });
-  return [headerFor(protocol, events.length, options), ...events];
+  const header = headerFor(protocol, events.length, options);
+  return [isBeforeAnyRequest(run.start) ? declaringRunStart(header) : header, ...events];
 }
 
 /**

@@ -34,6 +34,7 @@ const headerOf = ({ nodes, replies }: Service, events: number): object => ({
   ],
   durable: 'before-send',
   noop: 'noop',
+  since: 0,
   source: { implementation: 'paxcheck explore --protocol commands' },
   events,
 });

@@ -107,7 +107,7 @@ export function traceOfWholeLogRun(
   return [
     {
       format: 'paxos-trace',
-      version: '1.2',
+      version: '1.6',
       id,
       profile: 'whole-log',
       stamp,
@@ -116,6 +116,8 @@ export function traceOfWholeLogRun(
       ballots: { kind: 'integer' },
       order: 'total',
       complete: ['promise', 'accept', 'accepted', 'restart', 'snapshot'],
+      durable: 'before-send',
+      since: 0,
       source: { implementation: 'paxcheck explore' },
       events: events.length,
     },

@@ -85,5 +85,5 @@ export function traceOfWholeServiceRun(
     { start: start.cluster, transitions: clusterRuns.flatMap((run) => run.transitions) },
     options,
   );
-  return [{ ...header, version: '1.5', events: events.length }, ...events];
+  return [{ ...header, events: events.length }, ...events];
 }

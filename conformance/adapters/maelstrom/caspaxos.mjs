@@ -93,7 +93,7 @@ function traceHeader() {
   if (options.trace !== true) return;
   const header = {
     format: 'paxos-trace',
-    version: '1.1',
+    version: '1.6',
     profile: 'register',
     nodes: nodeIds.map((id) => ({ id, roles: ['acceptor', 'leader'] })),
     quorums: { kind: 'majority' },
@@ -101,6 +101,7 @@ function traceHeader() {
     order: 'per-node',
     complete: ['prepare', 'promise', 'accept', 'accepted', 'chosen'],
     durable: 'none',
+    since: 0,
     source: { implementation: 'caspaxos.mjs' },
   };
   process.stderr.write(`${JSON.stringify(header)}\n`);

@@ -7,6 +7,7 @@ import { traceIn } from '../../testing/stored.nodejs.js';
 import { temporaryFolder } from '../../testing/temporary-folder.js';
 import { exploreCommand } from './explore.js';
 import { allMutants, mutantsOfProtocol } from './mutant-catalogue.js';
+import { expectWholeRunTrace } from '../../testing/trace-schema.js';
 
 const folder = temporaryFolder();
 const traceFile = join(folder, 'counterexample.ndjson');
@@ -71,6 +72,7 @@ it.each(allMutants().filter(isUnsafe))(
       );
       return;
     }
+    expectWholeRunTrace(readFileSync(traceFile, 'utf8'));
     const { verdict, first } = checkSavedTrace();
     expect(verdict).toBe('unsafe');
     // The trace generator derives the first rule of each single-decree mutant, and check.slow.test.ts tests it.

@@ -4,6 +4,7 @@ import { beforeAll, describe, expect, test } from 'vitest';
 import type { CliResult } from '../../testing/cli.js';
 import { runPaxcheck } from '../../testing/cli.js';
 import { temporaryFolder } from '../../testing/temporary-folder.js';
+import { expectWholeRunTrace } from '../../testing/trace-schema.js';
 
 const BALLOT = '1700000000000000001';
 const PAYLOAD = `[${BALLOT},1.0,-0,1e400]`;
@@ -62,6 +63,7 @@ describe('a failure of nodes with 64-bit numbers', () => {
   });
 
   test('keeps its verdict in check and merge', () => {
+    expectWholeRunTrace(read('trace'));
     expect(read('trace')).toContain(`"ballot":"${BALLOT}"`);
     expect(runPaxcheck(['check', 'trace'], { cwd }).stdout).toContain('UNSAFE');
     expect(runPaxcheck(['merge', 'report'], { cwd }).stdout).toContain('UNSAFE');

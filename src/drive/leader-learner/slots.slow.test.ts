@@ -6,6 +6,7 @@ import { createChecker } from '../../check/checker.js';
 import type { DriveAnnouncement } from '../../trace/wire/wire.js';
 import type { NodeModule, RoleReport } from '../drive.js';
 import { driveRoleModule } from '../drive.js';
+import { expectWholeRunTrace } from '../../testing/trace-schema.js';
 
 const unsafeVariants = (['leader', 'learner'] as const).flatMap((role) =>
   LOG_SUBJECTS[role]
@@ -90,6 +91,7 @@ describe('Multi-Paxos leaders and learners', () => {
   test("the trace checker finds the same violation and slot in a reported case's trace", async () => {
     const { symptom } = await driveLeader(LOG_SUBJECTS.leader[0]!.module());
     const [header, ...events] = symptom!.trace;
+    expectWholeRunTrace(symptom!.trace.map((line) => JSON.stringify(line)).join('\n'));
     const checker = createChecker(header);
     for (const event of events) checker.add(event);
     const { verdict, findings } = checker.result();

@@ -1,7 +1,7 @@
 // Generated from spec/schema by `npm run types`: change the schemas, not this file.
 import traceSchema from '../../../spec/schema/trace.schema.json' with { type: 'json' };
 import { codePointLength } from './code-points.js';
-export const isHeader = validate352;
+export const isHeader = validate354;
 const schema20 = traceSchema.$defs.header;
 const func1 = Object.prototype.hasOwnProperty;
 const pattern3 = new RegExp("^x-", "u");
@@ -1170,21 +1170,21 @@ return errors === 0;
 }
 
 
-function validate352(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
+function validate354(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
 let vErrors = null;
 let errors = 0;
 if(errors === 0){
 if(data && typeof data == "object" && !Array.isArray(data)){
 let missing0;
 if(((((((((((data.format === undefined) && (missing0 = "format")) || ((data.version === undefined) && (missing0 = "version"))) || ((data.profile === undefined) && (missing0 = "profile"))) || ((data.nodes === undefined) && (missing0 = "nodes"))) || ((data.quorums === undefined) && (missing0 = "quorums"))) || ((data.ballots === undefined) && (missing0 = "ballots"))) || ((data.order === undefined) && (missing0 = "order"))) || ((data.complete === undefined) && (missing0 = "complete"))) || ((data.durable === undefined) && (missing0 = "durable"))) || ((data.source === undefined) && (missing0 = "source"))){
-validate352.errors = [{instancePath,schemaPath:"#/required",keyword:"required",params:{missingProperty: missing0},schema:schema20.required,parentSchema:schema20,data}];
+validate354.errors = [{instancePath,schemaPath:"#/required",keyword:"required",params:{missingProperty: missing0},schema:schema20.required,parentSchema:schema20,data}];
 return false;
 }
 else {
 const _errs1 = errors;
 for(const key0 in data){
 if(!((func1.call(schema20.properties, key0)) || (pattern3.test(key0)))){
-validate352.errors = [{instancePath,schemaPath:"#/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key0},schema:false,parentSchema:schema20,data}];
+validate354.errors = [{instancePath,schemaPath:"#/additionalProperties",keyword:"additionalProperties",params:{additionalProperty: key0},schema:false,parentSchema:schema20,data}];
 return false;
 break;
 }
@@ -1194,7 +1194,7 @@ if(data.format !== undefined){
 let data0 = data.format;
 const _errs2 = errors;
 if("paxos-trace" !== data0){
-validate352.errors = [{instancePath:instancePath+"/format",schemaPath:"#/properties/format/const",keyword:"const",params:{allowedValue: "paxos-trace"},schema:"paxos-trace",parentSchema:schema20.properties.format,data:data0}];
+validate354.errors = [{instancePath:instancePath+"/format",schemaPath:"#/properties/format/const",keyword:"const",params:{allowedValue: "paxos-trace"},schema:"paxos-trace",parentSchema:schema20.properties.format,data:data0}];
 return false;
 }
 var valid0 = _errs2 === errors;
@@ -1209,12 +1209,12 @@ const _errs3 = errors;
 if(errors === _errs3){
 if(typeof data1 === "string"){
 if(!pattern4.test(data1)){
-validate352.errors = [{instancePath:instancePath+"/version",schemaPath:"#/properties/version/pattern",keyword:"pattern",params:{pattern: "^[0-9]+\\.[0-9]+$"},schema:"^[0-9]+\\.[0-9]+$",parentSchema:schema20.properties.version,data:data1}];
+validate354.errors = [{instancePath:instancePath+"/version",schemaPath:"#/properties/version/pattern",keyword:"pattern",params:{pattern: "^[0-9]+\\.[0-9]+$"},schema:"^[0-9]+\\.[0-9]+$",parentSchema:schema20.properties.version,data:data1}];
 return false;
 }
 }
 else {
-validate352.errors = [{instancePath:instancePath+"/version",schemaPath:"#/properties/version/type",keyword:"type",params:{type: "string"},schema:schema20.properties.version.type,parentSchema:schema20.properties.version,data:data1}];
+validate354.errors = [{instancePath:instancePath+"/version",schemaPath:"#/properties/version/type",keyword:"type",params:{type: "string"},schema:schema20.properties.version.type,parentSchema:schema20.properties.version,data:data1}];
 return false;
 }
 }
@@ -1228,7 +1228,7 @@ if(data.id !== undefined){
 let data2 = data.id;
 const _errs5 = errors;
 if(typeof data2 !== "string"){
-validate352.errors = [{instancePath:instancePath+"/id",schemaPath:"#/properties/id/type",keyword:"type",params:{type: "string"},schema:schema20.properties.id.type,parentSchema:schema20.properties.id,data:data2}];
+validate354.errors = [{instancePath:instancePath+"/id",schemaPath:"#/properties/id/type",keyword:"type",params:{type: "string"},schema:schema20.properties.id.type,parentSchema:schema20.properties.id,data:data2}];
 return false;
 }
 var valid0 = _errs5 === errors;
@@ -1241,7 +1241,7 @@ if(data.title !== undefined){
 let data3 = data.title;
 const _errs7 = errors;
 if(typeof data3 !== "string"){
-validate352.errors = [{instancePath:instancePath+"/title",schemaPath:"#/properties/title/type",keyword:"type",params:{type: "string"},schema:schema20.properties.title.type,parentSchema:schema20.properties.title,data:data3}];
+validate354.errors = [{instancePath:instancePath+"/title",schemaPath:"#/properties/title/type",keyword:"type",params:{type: "string"},schema:schema20.properties.title.type,parentSchema:schema20.properties.title,data:data3}];
 return false;
 }
 var valid0 = _errs7 === errors;
@@ -1254,7 +1254,7 @@ if(data.note !== undefined){
 let data4 = data.note;
 const _errs9 = errors;
 if(typeof data4 !== "string"){
-validate352.errors = [{instancePath:instancePath+"/note",schemaPath:"#/properties/note/type",keyword:"type",params:{type: "string"},schema:schema20.properties.note.type,parentSchema:schema20.properties.note,data:data4}];
+validate354.errors = [{instancePath:instancePath+"/note",schemaPath:"#/properties/note/type",keyword:"type",params:{type: "string"},schema:schema20.properties.note.type,parentSchema:schema20.properties.note,data:data4}];
 return false;
 }
 var valid0 = _errs9 === errors;
@@ -1267,7 +1267,7 @@ if(data.profile !== undefined){
 let data5 = data.profile;
 const _errs11 = errors;
 if(!(((((data5 === "synod") || (data5 === "multi")) || (data5 === "fast")) || (data5 === "register")) || (data5 === "whole-log"))){
-validate352.errors = [{instancePath:instancePath+"/profile",schemaPath:"#/properties/profile/enum",keyword:"enum",params:{allowedValues: schema20.properties.profile.enum},schema:schema20.properties.profile.enum,parentSchema:schema20.properties.profile,data:data5}];
+validate354.errors = [{instancePath:instancePath+"/profile",schemaPath:"#/properties/profile/enum",keyword:"enum",params:{allowedValues: schema20.properties.profile.enum},schema:schema20.properties.profile.enum,parentSchema:schema20.properties.profile,data:data5}];
 return false;
 }
 var valid0 = _errs11 === errors;
@@ -1296,7 +1296,7 @@ break;
 }
 }
 else {
-validate352.errors = [{instancePath:instancePath+"/nodes",schemaPath:"#/properties/nodes/type",keyword:"type",params:{type: "array"},schema:schema20.properties.nodes.type,parentSchema:schema20.properties.nodes,data:data6}];
+validate354.errors = [{instancePath:instancePath+"/nodes",schemaPath:"#/properties/nodes/type",keyword:"type",params:{type: "array"},schema:schema20.properties.nodes.type,parentSchema:schema20.properties.nodes,data:data6}];
 return false;
 }
 }
@@ -1346,7 +1346,7 @@ if(data.order !== undefined){
 let data11 = data.order;
 const _errs18 = errors;
 if(!((data11 === "total") || (data11 === "per-node"))){
-validate352.errors = [{instancePath:instancePath+"/order",schemaPath:"#/properties/order/enum",keyword:"enum",params:{allowedValues: schema20.properties.order.enum},schema:schema20.properties.order.enum,parentSchema:schema20.properties.order,data:data11}];
+validate354.errors = [{instancePath:instancePath+"/order",schemaPath:"#/properties/order/enum",keyword:"enum",params:{allowedValues: schema20.properties.order.enum},schema:schema20.properties.order.enum,parentSchema:schema20.properties.order,data:data11}];
 return false;
 }
 var valid0 = _errs18 === errors;
@@ -1359,7 +1359,7 @@ if(data.linearized !== undefined){
 let data12 = data.linearized;
 const _errs19 = errors;
 if(typeof data12 !== "boolean"){
-validate352.errors = [{instancePath:instancePath+"/linearized",schemaPath:"#/properties/linearized/type",keyword:"type",params:{type: "boolean"},schema:schema20.properties.linearized.type,parentSchema:schema20.properties.linearized,data:data12}];
+validate354.errors = [{instancePath:instancePath+"/linearized",schemaPath:"#/properties/linearized/type",keyword:"type",params:{type: "boolean"},schema:schema20.properties.linearized.type,parentSchema:schema20.properties.linearized,data:data12}];
 return false;
 }
 var valid0 = _errs19 === errors;
@@ -1379,7 +1379,7 @@ for(let i1=0; i1<len1; i1++){
 let data14 = data13[i1];
 const _errs23 = errors;
 if(typeof data14 !== "string"){
-validate352.errors = [{instancePath:instancePath+"/complete/" + i1,schemaPath:"#/properties/complete/items/type",keyword:"type",params:{type: "string"},schema:schema20.properties.complete.items.type,parentSchema:schema20.properties.complete.items,data:data14}];
+validate354.errors = [{instancePath:instancePath+"/complete/" + i1,schemaPath:"#/properties/complete/items/type",keyword:"type",params:{type: "string"},schema:schema20.properties.complete.items.type,parentSchema:schema20.properties.complete.items,data:data14}];
 return false;
 }
 var valid2 = _errs23 === errors;
@@ -1389,7 +1389,7 @@ break;
 }
 }
 else {
-validate352.errors = [{instancePath:instancePath+"/complete",schemaPath:"#/properties/complete/type",keyword:"type",params:{type: "array"},schema:schema20.properties.complete.type,parentSchema:schema20.properties.complete,data:data13}];
+validate354.errors = [{instancePath:instancePath+"/complete",schemaPath:"#/properties/complete/type",keyword:"type",params:{type: "array"},schema:schema20.properties.complete.type,parentSchema:schema20.properties.complete,data:data13}];
 return false;
 }
 }
@@ -1403,7 +1403,7 @@ if(data.durable !== undefined){
 let data15 = data.durable;
 const _errs25 = errors;
 if(!((data15 === "before-send") || (data15 === "none"))){
-validate352.errors = [{instancePath:instancePath+"/durable",schemaPath:"#/properties/durable/enum",keyword:"enum",params:{allowedValues: schema20.properties.durable.enum},schema:schema20.properties.durable.enum,parentSchema:schema20.properties.durable,data:data15}];
+validate354.errors = [{instancePath:instancePath+"/durable",schemaPath:"#/properties/durable/enum",keyword:"enum",params:{allowedValues: schema20.properties.durable.enum},schema:schema20.properties.durable.enum,parentSchema:schema20.properties.durable,data:data15}];
 return false;
 }
 var valid0 = _errs25 === errors;
@@ -1452,7 +1452,7 @@ if(data.finishes !== undefined){
 let data19 = data.finishes;
 const _errs29 = errors;
 if(!(((data19 === true) || (data19 === false)) || (data19 === "quorum"))){
-validate352.errors = [{instancePath:instancePath+"/finishes",schemaPath:"#/properties/finishes/enum",keyword:"enum",params:{allowedValues: schema20.properties.finishes.enum},schema:schema20.properties.finishes.enum,parentSchema:schema20.properties.finishes,data:data19}];
+validate354.errors = [{instancePath:instancePath+"/finishes",schemaPath:"#/properties/finishes/enum",keyword:"enum",params:{allowedValues: schema20.properties.finishes.enum},schema:schema20.properties.finishes.enum,parentSchema:schema20.properties.finishes,data:data19}];
 return false;
 }
 var valid0 = _errs29 === errors;
@@ -1582,7 +1582,7 @@ else {
 vErrors.push(err6);
 }
 errors++;
-validate352.errors = vErrors;
+validate354.errors = vErrors;
 return false;
 }
 else {
@@ -1606,7 +1606,7 @@ if(data.stamp !== undefined){
 let data22 = data.stamp;
 const _errs41 = errors;
 if(!((data22 === "entry") || (data22 === "history"))){
-validate352.errors = [{instancePath:instancePath+"/stamp",schemaPath:"#/properties/stamp/enum",keyword:"enum",params:{allowedValues: schema20.properties.stamp.enum},schema:schema20.properties.stamp.enum,parentSchema:schema20.properties.stamp,data:data22}];
+validate354.errors = [{instancePath:instancePath+"/stamp",schemaPath:"#/properties/stamp/enum",keyword:"enum",params:{allowedValues: schema20.properties.stamp.enum},schema:schema20.properties.stamp.enum,parentSchema:schema20.properties.stamp,data:data22}];
 return false;
 }
 var valid0 = _errs41 === errors;
@@ -1619,7 +1619,7 @@ if(data.activation !== undefined){
 let data23 = data.activation;
 const _errs42 = errors;
 if(!(((data23 === "append") || (data23 === "commit")) || (data23 === "stop-sign"))){
-validate352.errors = [{instancePath:instancePath+"/activation",schemaPath:"#/properties/activation/enum",keyword:"enum",params:{allowedValues: schema20.properties.activation.enum},schema:schema20.properties.activation.enum,parentSchema:schema20.properties.activation,data:data23}];
+validate354.errors = [{instancePath:instancePath+"/activation",schemaPath:"#/properties/activation/enum",keyword:"enum",params:{allowedValues: schema20.properties.activation.enum},schema:schema20.properties.activation.enum,parentSchema:schema20.properties.activation,data:data23}];
 return false;
 }
 var valid0 = _errs42 === errors;
@@ -1656,18 +1656,18 @@ if(data.events !== undefined){
 let data26 = data.events;
 const _errs45 = errors;
 if(!(((typeof data26 == "number") && (!(data26 % 1) && !isNaN(data26))) && (isFinite(data26)))){
-validate352.errors = [{instancePath:instancePath+"/events",schemaPath:"#/properties/events/type",keyword:"type",params:{type: "integer"},schema:schema20.properties.events.type,parentSchema:schema20.properties.events,data:data26}];
+validate354.errors = [{instancePath:instancePath+"/events",schemaPath:"#/properties/events/type",keyword:"type",params:{type: "integer"},schema:schema20.properties.events.type,parentSchema:schema20.properties.events,data:data26}];
 return false;
 }
 if(errors === _errs45){
 if((typeof data26 == "number") && (isFinite(data26))){
 if(data26 > 2147483647 || isNaN(data26)){
-validate352.errors = [{instancePath:instancePath+"/events",schemaPath:"#/properties/events/maximum",keyword:"maximum",params:{comparison: "<=", limit: 2147483647},schema:2147483647,parentSchema:schema20.properties.events,data:data26}];
+validate354.errors = [{instancePath:instancePath+"/events",schemaPath:"#/properties/events/maximum",keyword:"maximum",params:{comparison: "<=", limit: 2147483647},schema:2147483647,parentSchema:schema20.properties.events,data:data26}];
 return false;
 }
 else {
 if(data26 < 0 || isNaN(data26)){
-validate352.errors = [{instancePath:instancePath+"/events",schemaPath:"#/properties/events/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},schema:0,parentSchema:schema20.properties.events,data:data26}];
+validate354.errors = [{instancePath:instancePath+"/events",schemaPath:"#/properties/events/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},schema:0,parentSchema:schema20.properties.events,data:data26}];
 return false;
 }
 }
@@ -1705,15 +1705,15 @@ var valid0 = true;
 }
 }
 else {
-validate352.errors = [{instancePath,schemaPath:"#/type",keyword:"type",params:{type: "object"},schema:schema20.type,parentSchema:schema20,data}];
+validate354.errors = [{instancePath,schemaPath:"#/type",keyword:"type",params:{type: "object"},schema:schema20.type,parentSchema:schema20,data}];
 return false;
 }
 }
-validate352.errors = vErrors;
+validate354.errors = vErrors;
 return errors === 0;
 }
 
-export const isEvent = validate362;
+export const isEvent = validate364;
 const schema40 = traceSchema.$defs.event;
 const schema41 = traceSchema.$defs.prepareEvent;
 const schema42 = traceSchema.$defs.ballot;
@@ -6068,14 +6068,14 @@ return errors === 0;
 }
 
 
-function validate362(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
+function validate364(data, {instancePath="", parentData, parentDataProperty, rootData=data}={}){
 let vErrors = null;
 let errors = 0;
 if(errors === 0){
 if(data && typeof data == "object" && !Array.isArray(data)){
 let missing0;
 if((data.kind === undefined) && (missing0 = "kind")){
-validate362.errors = [{instancePath,schemaPath:"#/required",keyword:"required",params:{missingProperty: missing0},schema:schema40.required,parentSchema:schema40,data}];
+validate364.errors = [{instancePath,schemaPath:"#/required",keyword:"required",params:{missingProperty: missing0},schema:schema40.required,parentSchema:schema40,data}];
 return false;
 }
 else {
@@ -6214,21 +6214,21 @@ errors = vErrors.length;
 }
 }
 else {
-validate362.errors = [{instancePath,schemaPath:"#/discriminator",keyword:"discriminator",params:{error: "mapping", tag: "kind", tagValue: tag0},schema:schema40.discriminator,parentSchema:schema40,data}];
+validate364.errors = [{instancePath,schemaPath:"#/discriminator",keyword:"discriminator",params:{error: "mapping", tag: "kind", tagValue: tag0},schema:schema40.discriminator,parentSchema:schema40,data}];
 return false;
 }
 }
 else {
-validate362.errors = [{instancePath,schemaPath:"#/discriminator",keyword:"discriminator",params:{error: "tag", tag: "kind", tagValue: tag0},schema:schema40.discriminator,parentSchema:schema40,data}];
+validate364.errors = [{instancePath,schemaPath:"#/discriminator",keyword:"discriminator",params:{error: "tag", tag: "kind", tagValue: tag0},schema:schema40.discriminator,parentSchema:schema40,data}];
 return false;
 }
 }
 }
 else {
-validate362.errors = [{instancePath,schemaPath:"#/type",keyword:"type",params:{type: "object"},schema:schema40.type,parentSchema:schema40,data}];
+validate364.errors = [{instancePath,schemaPath:"#/type",keyword:"type",params:{type: "object"},schema:schema40.type,parentSchema:schema40,data}];
 return false;
 }
 }
-validate362.errors = vErrors;
+validate364.errors = vErrors;
 return errors === 0;
 }

@@ -85,12 +85,9 @@ const withVersionAtLeast = (header: TraceHeader, version: string): TraceHeader =
 export const withNeededVersion = (header: TraceHeader, events: readonly EventLike[]): TraceHeader =>
   withVersionAtLeast(header, versionNeededBy(header, events) ?? header.version);
 
-/**
- * Returns the header of a trace that begins with its run, and says so with `since`. A single-decree
- * trace is taken to begin there anyway, and stays readable by earlier versions.
- */
+/** Returns the header of a trace that begins with its run, and says so with `since`. */
 export function declaringRunStart(header: TraceHeader): TraceHeader {
-  const { isSingleDecree, hasSlots } = traceProfileOf(header);
-  if (isSingleDecree || header.since !== undefined) return header;
+  const { hasSlots } = traceProfileOf(header);
+  if (header.since !== undefined) return header;
   return withVersionAtLeast({ ...header, since: 0 }, hasSlots ? '1.1' : '1.6');
 }

@@ -31,6 +31,7 @@ import { projectSlot } from '../../convert/one-slot.js';
 import { traceIn } from '../../testing/stored.nodejs.js';
 import { playbackOfTrace } from './trace-playback.js';
 import { loadLogs } from './trace-file.js';
+import { expectWholeRunTrace } from '../../testing/trace-schema.js';
 
 /**
  * The sampling interval for corpus traces: every 16th trace is tested, or every trace if
@@ -584,7 +585,9 @@ describe('export', () => {
       for (const { runs } of LESSONS) {
         for (const lessonRun of runs) {
           const run = runOfLesson(lessonRun);
-          const result = await loadText(serializeRunAsTrace(run, 'a lesson'));
+          const text = serializeRunAsTrace(run, 'a lesson');
+          expectWholeRunTrace(text);
+          const result = await loadText(text);
           if (result.kind === 'error') throw new Error(result.message);
           const execution = executeRun(run);
           const finalCluster = clusterAt(execution, execution.steps.length);

@@ -29,7 +29,7 @@ pub struct Trace {
 pub fn header(nodes: &[NodeId], full: bool) -> String {
     let activation = if full { r#","activation":"stop-sign""# } else { "" };
     let nodes = nodes.iter().map(|node| format!(r#"{{"id":"n{node}","roles":["acceptor","leader","learner"]}}"#)).collect::<Vec<_>>().join(",");
-    format!(r#"{{"format":"paxos-trace","version":"1.6","profile":"whole-log","stamp":"history"{activation},"nodes":[{nodes}],"quorums":{{"kind":"majority"}},"ballots":{{"kind":"pair"}},"order":"total","since":0,"complete":["promise","accept","accepted","restart","snapshot","configure"],"source":{{"implementation":"omnipaxos","version":"0.2.4"}}}}"#)
+    format!(r#"{{"format":"paxos-trace","version":"1.6","profile":"whole-log","stamp":"history"{activation},"nodes":[{nodes}],"quorums":{{"kind":"majority"}},"ballots":{{"kind":"pair"}},"order":"total","since":0,"complete":["promise","accept","accepted","restart","snapshot","configure"],"durable":"before-send","source":{{"implementation":"omnipaxos","version":"0.2.4"}}}}"#)
 }
 
 /// 0: none, where a log ends.

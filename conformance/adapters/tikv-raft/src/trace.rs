@@ -19,7 +19,7 @@ pub struct Trace {
 pub fn header(nodes: &[u64], full: bool) -> String {
     let service = if full { r#","activation":"commit","noop":"noop""# } else { "" };
     let nodes = nodes.iter().map(|node| format!(r#"{{"id":"n{node}","roles":["acceptor","leader","learner"]}}"#)).collect::<Vec<_>>().join(",");
-    format!(r#"{{"format":"paxos-trace","version":"1.6","profile":"whole-log","stamp":"entry"{service},"nodes":[{nodes}],"quorums":{{"kind":"majority"}},"ballots":{{"kind":"integer"}},"order":"total","since":0,"complete":["promise","accept","accepted","restart","snapshot","configure"],"source":{{"implementation":"raft (tikv)","version":"0.7.0"}}}}"#)
+    format!(r#"{{"format":"paxos-trace","version":"1.6","profile":"whole-log","stamp":"entry"{service},"nodes":[{nodes}],"quorums":{{"kind":"majority"}},"ballots":{{"kind":"integer"}},"order":"total","since":0,"complete":["promise","accept","accepted","restart","snapshot","configure"],"durable":"before-send","source":{{"implementation":"raft (tikv)","version":"0.7.0"}}}}"#)
 }
 
 impl Trace {

@@ -71,8 +71,10 @@ export function toCaseTrace(
   { rule }: Pick<Finding, 'rule'>,
   implementation = config.node,
 ): Trace {
-  if (!config.values.profile.hasMutableValue || hasTrait(rule, 'fixed-value'))
-    return toCheckedTrace(config, scenario, implementation).trace;
+  if (!config.values.profile.hasMutableValue || hasTrait(rule, 'fixed-value')) {
+    const { trace } = toCheckedTrace(config, scenario, implementation);
+    return { ...trace, header: declaringRunStart(trace.header) };
+  }
   const { trace } = scenarioToTrace(
     config,
     scenario,
