@@ -180,11 +180,26 @@ function trackReads(params: Fields, unreadNames: Set<string>): Fields {
   return copy;
 }
 
+/** A model may pick from an exported list of properties, but one that takes none has dropped it. */
+function refuseUnusedProperties(moduleExports: Fields, protocol: Protocol<unknown, unknown>): void {
+  for (const { properties } of listExportHolders(moduleExports)) {
+    if (!Array.isArray(properties)) continue;
+    const names = properties.filter(hasFields).map(({ name }) => name);
+    if (names.length > 0 && !protocol.properties.some(({ name }) => names.includes(name)))
+      throw new ModelError(
+        'MODULE_SHAPE',
+        'The module exports "properties", but the model has none of them, so they would not be checked.',
+        'Add them to the field "properties" of the model, or remove the export.',
+      );
+  }
+}
+
 export async function loadProtocol(
   file: string,
   params: Fields,
 ): Promise<Protocol<unknown, unknown>> {
-  const exported = selectExport(await importModule(file));
+  const moduleExports = await importModule(file);
+  const exported = selectExport(moduleExports);
   const protocol = asProtocol(
     await (typeof exported === 'function'
       ? (exported as (params: Fields) => unknown)(params)
@@ -195,6 +210,7 @@ export async function loadProtocol(
       `--param does not apply to ${showText(file)}, which exports a model instead of a function.`,
       'Remove --param, or export a function that takes the parameters and returns the model.',
     );
+  refuseUnusedProperties(moduleExports, protocol);
   return protocol;
 }
 
