@@ -149,7 +149,7 @@ describe('paxcheck drive', () => {
   test('exits with 4 if the module does not exist', () => {
     expect(runDrive('--module', join(tempFolder, 'missing.ts'))).toMatchObject({
       status: 4,
-      stderr: expect.stringContaining('createAcceptor'),
+      stderr: expect.stringContaining('there is no such file'),
     });
   });
 
