@@ -5,6 +5,10 @@ import { runPaxcheck } from '../../testing/cli.js';
 import { temporaryFolder } from '../../testing/temporary-folder.js';
 
 const NOTE = /exit code is 0.*--strict/g;
+const DEVIATING_TRACE = new URL(
+  '../../../traces/rejected/rule-promise-monotone-broken-multi.ndjson',
+  import.meta.url,
+);
 
 const FILES = {
   // It answers a prepare below its promise, which is harmless.
@@ -53,10 +57,7 @@ test.each([
 test('so do drive, check and merge, beside their JSON', () => {
   const report: unknown = JSON.parse(expectNote(['drive', ...ACCEPTOR, ...BOUNDS, '--json']));
   expect(report).toMatchObject({ verdict: 'deviates' });
-  const trace = readFileSync(
-    new URL('../../../traces/rejected/rule-promise-monotone-broken-multi.ndjson', import.meta.url),
-    'utf8',
-  );
+  const trace = readFileSync(DEVIATING_TRACE, 'utf8');
   expectNote(['check', '-'], trace);
   expectNote(['merge', '-'], expectNote(['check', '--json', '-'], trace));
 });
@@ -64,4 +65,11 @@ test('so do drive, check and merge, beside their JSON', () => {
 test('a pass has no such note', () => {
   const { status, stderr } = run(['drive', ...ACCEPTOR, '--inputs', 'prepare(1)']);
   expect([status, stderr]).toEqual([0, '']);
+});
+
+test('an inconclusive test has none, although --strict would change its exit code', () => {
+  const trace = readFileSync(DEVIATING_TRACE, 'utf8');
+  const [verdictWithoutSummary] = run(['check', '--json', '-'], trace).stdout.split('\n');
+  const { status, stderr } = run(['merge', '-'], `${verdictWithoutSummary}\n`);
+  expect([status, stderr.match(NOTE)]).toEqual([2, null]);
 });

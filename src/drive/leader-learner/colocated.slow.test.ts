@@ -180,7 +180,7 @@ describe('other correct leader designs', () => {
     const report = await driveSample(create({ reliesOnRpc: true }));
     expect(report.verdict).toBe('conforms');
     expect(describeRoleReport(report).join('\n')).toMatch(
-      /Each reply is matched .*caps\.matchedReplies/,
+      /Each reply is matched .*capabilities\.matchedReplies/,
     );
     const module = create({ reliesOnRpc: true }, { matchedReplies: false });
     const undeclared = await driveRoleModule('leader', module, 'node', { length: 1 });

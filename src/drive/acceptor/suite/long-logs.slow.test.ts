@@ -83,7 +83,7 @@ describe('long replicated logs', () => {
       await testLongLogs({ ...module, capabilities: { ...module.capabilities, gaps: false } }),
     ).toMatchObject({
       failure: undefined,
-      notChecked: [expect.stringContaining('gaps: true')],
+      notChecked: [expect.stringContaining('declare caps.gaps')],
     });
   });
 
