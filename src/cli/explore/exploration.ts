@@ -7,6 +7,7 @@ import {
   propertiesOf,
   propertyNamed,
 } from '../../../model/properties/invariants.js';
+import { boundsOfMutant } from '../../../model/mutants/bounds.js';
 import type { Mutant } from '../../../model/mutants/mutant.js';
 import type { Property } from '../../../model/properties/properties.js';
 import type { ModelConfig, ProtocolFamily } from '../../engine/paxos/model-config.js';
@@ -17,7 +18,12 @@ import type { Run } from '../../engine/paxos/counterexample/run.js';
 import type { SearchReport } from '../../report/explore/explore-report.js';
 import { quorumsFor, maxUsableThreads } from '../terminal/options.js';
 import { UsageError } from '../../base/usage-error.js';
-import { PROTOCOL_NAMES, defaultBounds, protocolRowOf } from './protocols.js';
+import {
+  GENERAL_PROTOCOL_NAMES,
+  PROTOCOL_NAMES,
+  defaultBounds,
+  protocolRowOf,
+} from './protocols.js';
 import type { SearchLimitOptions } from './search-limits.js';
 import { withSearchLimits } from './search-limits.js';
 import { printError } from '../terminal/print.js';
@@ -30,9 +36,9 @@ export function requireMutant(id: string, protocol?: ProtocolFamily): Mutant {
   const caseInsensitiveMatch = protocolMutants.find(
     (candidate) => candidate.id.toLowerCase() === id.toLowerCase(),
   );
-  const owningProtocol = PROTOCOL_NAMES.find(
-    (name) => protocolRowOf(name).findMutant(id) !== undefined,
-  );
+  const owningProtocol =
+    PROTOCOL_NAMES.find((name) => protocolRowOf(name).findMutant(id) !== undefined) ??
+    GENERAL_PROTOCOL_NAMES.find((name) => boundsOfMutant(name, id) !== undefined);
   const listCommand = `paxcheck mutants${protocol === undefined ? '' : ` --protocol ${protocol}`}`;
   throw new UsageError(
     `${protocolRowOf(protocol).errorMessagePhrase} has no mutant ${id}.`,

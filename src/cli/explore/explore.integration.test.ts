@@ -11,6 +11,8 @@ function explore(args: readonly string[], interruptAfterMs?: number) {
 
 describe('paxcheck explore rejects conflicting options with exit code 64', () => {
   it.each([
+    [['-p', 'multi', '-m', 'chosen-has-votes'], 'belongs to --protocol whole-log'],
+    [['-p', 'synod', '-m', 'chosen-has-votes'], 'belongs to --protocol whole-log'],
     [['--resume'], '--resume needs --checkpoint'],
     [['--checkpoint-seconds', '1'], '--checkpoint-seconds needs --checkpoint'],
     [['--depth', '5'], '--depth needs --random'],
