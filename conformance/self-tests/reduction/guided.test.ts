@@ -88,6 +88,15 @@ describe('a guided search', () => {
     expect(run).not.toHaveProperty('shorterMayExist');
   });
 
+  it.each([
+    [10, true],
+    [150, false],
+  ])('at most doubles a search of %i states for a shortest run', (setsAfter, isGuided) => {
+    // 220 states lie within the 9 steps of the run.
+    const { run } = exploreProtocol(digits(), { reduce: true, setsAfter }).properties[0]!;
+    expect('shorterMayExist' in run!).toBe(isGuided);
+  });
+
   it('does not wait longer for a shortest run because a pass is repeated', () => {
     // The message seems dead until the digit is 3.
     const send = { to: 'a', message: 'jump' };

@@ -357,7 +357,7 @@ it('sets report a dropped field that a step reads only with two messages in its 
 });
 
 describe('the ordinary search', () => {
-  const eager = { reduce: true, setsAfter: 0 };
+  const eager = { reduce: true, setsAfter: 0, statesForShortest: 300_000 };
 
   it('gives the counterexample to a violation that sets found', () => {
     const model = commitNodes(3, true);
