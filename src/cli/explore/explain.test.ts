@@ -96,3 +96,8 @@ test('says what an exception allows, and what would expose a bug', () => {
     /promise-kept[^]*Allows: +a stored entry whose value is decided\nAssumes: [^]*Still fails: [^]*before\s+any\s+node\s+decides/,
   );
 });
+
+test.each(['A1', 'a1', 'M14'])('points from the mutant %s to explore', (id) => {
+  const hint: unknown = expect.stringContaining(`explore --mutant ${id.toUpperCase()}`);
+  expect(() => explain(id)).toThrow(expect.objectContaining({ hint }) as Error);
+});

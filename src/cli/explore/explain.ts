@@ -21,6 +21,7 @@ import type { HelpPage } from '../terminal/help.js';
 import { withHelp } from '../terminal/help.js';
 import { UsageError } from '../../base/usage-error.js';
 import { print } from '../terminal/print.js';
+import { allMutants } from './mutant-catalogue.js';
 import { readSpecTopics } from './spec-topics.js';
 
 const HELP: HelpPage = {
@@ -89,6 +90,20 @@ function counterexampleLines(
   ];
 }
 
+function unknownTopicError(name: string): UsageError {
+  const mutant = allMutants().find(({ id }) => id.toLowerCase() === name.toLowerCase());
+  if (mutant !== undefined)
+    return new UsageError(
+      `${mutant.id} is not a topic, but a mutant: ${mutant.title}.`,
+      `Run "paxcheck explore --mutant ${mutant.id}" to see its effect.`,
+    );
+  const topicNames = listTopics().map((topic) => topic.name);
+  return new UsageError(
+    `There is no topic named ${name}.`,
+    didYouMean(name, topicNames, '"paxcheck explain" lists the topics.'),
+  );
+}
+
 export const explainCommand = () =>
   withHelp(
     new Command('explain')
@@ -122,15 +137,7 @@ export const explainCommand = () =>
     const explanation = explainTopic(name);
     const rule = listReportTopics().find(({ id }) => id.toLowerCase() === name.toLowerCase());
     if (explanation === undefined) {
-      if (rule === undefined)
-        throw new UsageError(
-          `There is no topic named ${name}.`,
-          didYouMean(
-            name,
-            listTopics().map((topic) => topic.name),
-            '"paxcheck explain" lists the topics.',
-          ),
-        );
+      if (rule === undefined) throw unknownTopicError(name);
       print(options.json ? JSON.stringify(ruleJson(rule)) : describeRule(rule).join('\n'));
       return;
     }
