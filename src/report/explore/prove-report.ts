@@ -32,8 +32,15 @@ const QUORUM_RULE_DESCRIPTIONS: Readonly<Record<QuorumRule, string>> = {
 const mutantOf = (system: System): Mutant | undefined =>
   MUTANT_CATALOGUES[modelProfileOf(system).hasDerivedValues ? 'register' : 'synod'].find(system.id);
 
-const describeSubject = ({ system }: Proof): string =>
-  `${proofWordingOf(system).subjectPrefix}${modelName(mutantOf(system))}`;
+function describeSubject({ system }: Proof): string {
+  const mutant = mutantOf(system);
+  const name = mutant === undefined ? 'the formulas of Paxos' : modelName(mutant);
+  return proofWordingOf(system).subjectPrefix + name;
+}
+
+const SEPARATE_FORMULAS =
+  'The formulas match model/. They are written separately, so if you have changed the model, ' +
+  'use paxcheck explore.';
 
 const failedObligations = ({ results }: Proof): ObligationResult[] =>
   results.filter(({ outcome }) => outcome === 'fails');
@@ -72,6 +79,7 @@ export function describeProof(
   return [
     ...headlineLines(verdict, `${describeSubject(proof)}: ${describeVerdict(proof)}`, paint),
     ...fieldLines('Assumed', QUORUM_RULE_DESCRIPTIONS[rule]),
+    ...fieldLines('', SEPARATE_FORMULAS),
     ...mutantLines(mutantOf(system)),
     ...(system.partialModelNote === undefined
       ? []
