@@ -23,16 +23,31 @@ export class SetupStopped extends Error {
   }
 }
 
+/** How far one task of a longer computation has come. */
+export interface TaskProgress {
+  /** What is being done, such as `tabulating acceptor states`. */
+  readonly task: string;
+  readonly doneCount: number;
+  readonly totalCount?: number;
+}
+
+export type TaskListener = (progress: TaskProgress) => void;
+
+/** A task reports its progress once for this many items. */
+export const ITEMS_PER_REPORT = 64;
+
 export interface SetupLimits {
   /**
    * Runs work that precedes the search and does not poll `interrupted`, such as tabulation. Throws
    * SetupStopped if it abandons that work.
    */
-  readonly runSetup?: <T>(setup: () => T) => T;
+  readonly runSetup?: <T>(setup: (onProgress?: TaskListener) => T) => T;
 }
 
-export const setUpWithin = <T>({ runSetup }: SetupLimits, setup: () => T): T =>
-  runSetup === undefined ? setup() : runSetup(setup);
+export const setUpWithin = <T>(
+  { runSetup }: SetupLimits,
+  setup: (onProgress?: TaskListener) => T,
+): T => (runSetup === undefined ? setup() : runSetup(setup));
 
 export interface Progress {
   readonly states: number;

@@ -13,7 +13,7 @@ import { searchProtocol } from '../../engine/general/protocol.js';
 import type { ExploreReport } from '../../report/explore/explore-report.js';
 import { describeGeneralGraph } from '../../report/explore/general/general-graph.js';
 import type { GeneralModel } from '../../report/explore/general/general-model.js';
-import { LONG_SEARCH_SECONDS, REDUCTION_HINT } from '../../report/explore/reduction-text.js';
+import { REDUCTION_HINT, SAMPLING_HINT } from '../../report/explore/reduction-text.js';
 import { toPrintable } from '../../trace/parse/show.js';
 import { UsageError } from '../../base/usage-error.js';
 import type { ExploreOptions } from './explore-options.js';
@@ -87,9 +87,9 @@ async function runModel<S, A>(
   const isReduced = isReducible && searchOptions.reduce;
   if (isReduced && (options.threads ?? 1) > 1)
     printError('paxcheck: --reduce uses one thread, so --threads has no effect.');
-  const hint = couldReduce
-    ? { text: REDUCTION_HINT, afterSeconds: LONG_SEARCH_SECONDS }
-    : undefined;
+  // Random runs cannot check a recoverable property.
+  const couldSample = protocol.properties.every(({ kind }) => kind !== 'recoverable');
+  const hint = couldReduce ? REDUCTION_HINT : couldSample ? SAMPLING_HINT : undefined;
   const search = await withSearchLimits({ ...options, hint }, (limits) =>
     withHelpers(isReduced ? { ...options, threads: 1 } : options, searchOptions, (helpers) =>
       runInterruptibly(

@@ -1,14 +1,23 @@
 /** `paxcheck live`: checks the model's liveness with unbounded ballots. */
+import { setImmediate } from 'node:timers/promises';
 import { Command, Option } from '@commander-js/extra-typings';
 import type { AcceptorMachine, AcceptorState } from '../../../model/acceptor.js';
 import type { Duel } from '../../../model/liveness/dueling-leaders.js';
 import { RETRY_POLICIES } from '../../../model/liveness/dueling-leaders.js';
 import { buildProtocol } from '../../engine/paxos/model-config.js';
 import { whyUnsupportedForLiveness } from '../../engine/paxos/liveness/duel-rules.js';
-import { checkLiveness } from '../../engine/paxos/liveness/liveness.js';
-import { describeLiveness, isLive, liveJson } from '../../report/explore/live-report.js';
+import type { PartialLiveness } from '../../engine/paxos/liveness/liveness.js';
+import { searchLiveness } from '../../engine/paxos/liveness/liveness.js';
+import type { LiveReport } from '../../report/explore/live-report.js';
+import {
+  describeLiveness,
+  liveJson,
+  liveVerdictOf,
+  SMALLER_DUEL_HINT,
+} from '../../report/explore/live-report.js';
 import { exitCodeOf } from '../../base/exit-code.js';
 import { requireMutant, modelConfigFor } from './exploration.js';
+import { formatTask, withSearchLimits } from './search-limits.js';
 import { integerParser } from '../terminal/options.js';
 import type { HelpPage } from '../terminal/help.js';
 import { withHelp } from '../terminal/help.js';
@@ -28,8 +37,30 @@ const HELP: HelpPage = {
       'the new ballot only exceeds its previous ballot. With never, the leader gives up.',
     'This command does not check safety; use paxcheck explore for that.',
   ],
-  exitCodes: '0 live, 1 stuck, 2 state limit reached, 64 usage error',
+  exitCodes: '0 live, 1 stuck, 2 interrupted or state limit reached, 64 usage error',
 };
+
+const VERDICT_STYLE = { live: 'green', stuck: 'red', inconclusive: 'yellow' } as const;
+
+type LiveOutcome = Omit<LiveReport, 'mutant'>;
+
+async function checkUntilInterrupted(duel: Duel, json: true | undefined): Promise<LiveOutcome> {
+  let liveness: PartialLiveness = { duel };
+  const search = searchLiveness(duel, (results) => (liveness = results));
+  const { result } = await withSearchLimits<LiveOutcome>(
+    { json, hint: SMALLER_DUEL_HINT },
+    async ({ interrupted }, progressLine) => {
+      for (;;) {
+        const { done, value } = search.next();
+        if (done) return { liveness: value };
+        if (interrupted() !== null) return { liveness, stoppedAt: formatTask(value) };
+        progressLine.update(() => formatTask(value));
+        await setImmediate();
+      }
+    },
+  );
+  return result;
+}
 
 export const liveCommand = () =>
   withHelp(
@@ -50,7 +81,7 @@ export const liveCommand = () =>
       )
       .option('--json', 'Print the result as one JSON object'),
     HELP,
-  ).action(({ acceptors, leaders, quorums, mutant: id, retry, json }) => {
+  ).action(async ({ acceptors, leaders, quorums, mutant: id, retry, json }) => {
     const mutant = id === undefined ? undefined : requireMutant(id);
     const values = 2;
     const protocol = buildProtocol(
@@ -79,15 +110,18 @@ export const liveCommand = () =>
       leader: protocol.leader,
       retry: RETRY_POLICIES[retry],
     };
-    const report = { liveness: checkLiveness(duel), mutant };
+    const report = { ...(await checkUntilInterrupted(duel, json)), mutant };
     print(
       json
         ? JSON.stringify(liveJson(report))
         : describeLiveness(
             report,
-            (verdict) => paint(['bold', verdict === 'live' ? 'green' : 'red'], verdict),
+            (verdict) => paint(['bold', VERDICT_STYLE[verdict]], verdict),
             textWidth(),
           ).join('\n'),
     );
-    process.exitCode = exitCodeOf({ hasFailed: !isLive(report.liveness) });
+    const verdict = liveVerdictOf(report);
+    process.exitCode = exitCodeOf(
+      verdict === 'inconclusive' ? { verdict } : { hasFailed: verdict === 'stuck' },
+    );
   });

@@ -5,10 +5,12 @@ import type { Verdict } from '../../../model/rules/rules.js';
 import type { Run } from '../../engine/paxos/counterexample/run.js';
 import type { ModelConfig } from '../../engine/paxos/model-config.js';
 import { buildProtocol } from '../../engine/paxos/model-config.js';
-import { buildStateSpace } from '../../engine/paxos/space/space.js';
+import { IRREDUCIBLE_PROPERTIES } from '../../engine/paxos/space/reduce.js';
+import { allowsStepReduction, buildStateSpace } from '../../engine/paxos/space/space.js';
 import { searchStateGraph } from '../../engine/paxos/state-graph.js';
 import { walkSynod } from '../../engine/paxos/walk/random-walk.js';
 import type { ExploreReport } from '../../report/explore/explore-report.js';
+import { PAXOS_REDUCTION_HINT, SAMPLING_HINT } from '../../report/explore/reduction-text.js';
 import { synodModel } from '../../report/explore/synod-model.js';
 import { synodWalkReport } from '../../report/explore/synod-walk.js';
 import { modelConfigFor, requireMutant, runExploration, selectProperties } from './exploration.js';
@@ -47,6 +49,13 @@ function resolveModel(options: PaxosOptions): { recipe: ModelConfig; mutant: Mut
   return { recipe, mutant };
 }
 
+/** A graph has every state, and a checkpoint belongs to the unreduced search. */
+const canAddReduce = ({ reduce, graph, checkpoint, invariant }: PaxosOptions): boolean =>
+  reduce !== true &&
+  graph === undefined &&
+  checkpoint === undefined &&
+  !invariant.some((name) => IRREDUCIBLE_PROPERTIES.has(name));
+
 async function runModel(options: PaxosOptions): Promise<ExploreReport<Run>> {
   const { recipe, mutant } = resolveModel(options);
   const protocol = buildProtocol(recipe);
@@ -64,10 +73,17 @@ async function runModel(options: PaxosOptions): Promise<ExploreReport<Run>> {
       ...walks,
     });
   }
-  const search = await runExploration(recipe, options);
+  const isReducible = canAddReduce(options) && allowsStepReduction(protocol);
+  const search = await runExploration(recipe, {
+    ...options,
+    hint: isReducible ? PAXOS_REDUCTION_HINT : SAMPLING_HINT,
+    setupHint: SAMPLING_HINT,
+  });
+  // A search without states was stopped during its preparation, which --reduce only lengthens.
+  const couldReduce = isReducible && search.result.distinct > 0;
   const hintFor = (verdict: Verdict): string | undefined =>
     largerBoundsHint(recipe.protocol, mutant?.id, recipe, verdict);
-  return { model: { ...synodModel(protocol, mutant), hintFor }, ...search };
+  return { model: { ...synodModel(protocol, mutant), hintFor }, couldReduce, ...search };
 }
 
 /** Runs the exhaustive search or the random walks, prints the report and sets the exit code. */

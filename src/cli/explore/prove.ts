@@ -27,6 +27,7 @@ import type { Outcome } from '../../base/exit-code.js';
 import { exitCodeOf } from '../../base/exit-code.js';
 import { requireMutant } from './exploration.js';
 import { toEngineProtocol } from './protocols.js';
+import { FIRST_PROGRESS_MS } from './search-limits.js';
 import { parsePositive } from '../terminal/options.js';
 import { createProgressLine } from '../terminal/progress.js';
 import { saveText } from '../terminal/save-text.js';
@@ -168,7 +169,7 @@ async function proveOne(
   timeoutMs: number,
   { json, verbose }: { readonly json?: true; readonly verbose?: true },
 ): Promise<number> {
-  const progressLine = createProgressLine(json);
+  const progressLine = createProgressLine(json, FIRST_PROGRESS_MS);
   const proof = await prove(system, quorumRule, solver, {
     timeoutMs,
     onResult: ({ obligation }, completedCount, obligationCount) =>

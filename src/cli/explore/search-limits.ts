@@ -2,13 +2,20 @@
 import { setImmediate } from 'node:timers/promises';
 import { runInNewContext } from 'node:vm';
 import { count } from '../../base/base.js';
-import type { Progress, SearchLimits, SetupLimits } from '../../engine/search-limits.js';
+import type {
+  Progress,
+  SearchLimits,
+  SetupLimits,
+  TaskProgress,
+} from '../../engine/search-limits.js';
 import { SetupStopped } from '../../engine/search-limits.js';
 import { defaultMemoryBytes } from '../../engine/general/heap.nodejs.js';
 import type { WalkOptions } from '../../engine/general/random/walk-loop.js';
+import { LONG_SEARCH_SECONDS } from '../../report/explore/reduction-text.js';
 import type { ProgressLine } from '../terminal/progress.js';
 import { createProgressLine } from '../terminal/progress.js';
-import { printError } from '../terminal/print.js';
+import { REPEATED_SIGNAL_MS } from '../terminal/interrupt.js';
+import { printError, sleepSync } from '../terminal/print.js';
 
 export interface SearchLimitOptions {
   memory?: number | undefined;
@@ -16,8 +23,16 @@ export interface SearchLimitOptions {
   maxSeconds?: number | undefined;
   json?: true | undefined;
   /** Advice to show once, while a long search is still running. */
-  hint?: { text: string; afterSeconds: number } | undefined;
+  hint?: string | undefined;
+  /** The same for a long preparation, which no reduction shortens. */
+  setupHint?: string | undefined;
 }
+
+/** When the first progress line appears, if standard error is not a terminal. */
+export const FIRST_PROGRESS_MS = 5000;
+
+export const formatTask = ({ task, doneCount, totalCount }: TaskProgress): string =>
+  `${task}: ${count(doneCount)}${totalCount === undefined ? '' : ` of ${count(totalCount)}`}`;
 
 function formatProgress(
   { states, length, queue, done, bytes: usedBytes }: Progress,
@@ -46,6 +61,7 @@ function watchForInterrupt(): { wasInterrupted: () => boolean; dispose: () => vo
   const dispose = (): void => void process.off('SIGINT', onSignal).off('SIGTERM', onSignal);
   const onSignal = (): void => {
     wasInterrupted = true;
+    sleepSync(REPEATED_SIGNAL_MS);
     dispose();
   };
   process.on('SIGINT', onSignal).on('SIGTERM', onSignal);
@@ -80,14 +96,17 @@ function runSetup<T>(setup: () => T, timeLeftMs: number): T {
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
     if (code === 'ERR_SCRIPT_EXECUTION_TIMEOUT') throw new SetupStopped('time');
-    if (code === 'ERR_SCRIPT_EXECUTION_INTERRUPTED') throw new SetupStopped('interrupt');
+    if (code === 'ERR_SCRIPT_EXECUTION_INTERRUPTED') {
+      sleepSync(REPEATED_SIGNAL_MS);
+      throw new SetupStopped('interrupt');
+    }
     throw error;
   }
 }
 
 /** Runs and times `search`, which must return to the event loop regularly for Ctrl-C to work. */
 export async function withSearchLimits<T>(
-  { memory, maxStates, maxSeconds = Infinity, json, hint }: SearchLimitOptions,
+  { memory, maxStates, maxSeconds = Infinity, json, hint, setupHint }: SearchLimitOptions,
   search: (
     limits: SearchLimits & Required<Pick<SearchLimits, 'interrupted'> & SetupLimits>,
     progressLine: ProgressLine,
@@ -95,9 +114,18 @@ export async function withSearchLimits<T>(
 ): Promise<{ readonly result: T; readonly seconds: number }> {
   const startMs = performance.now();
   const elapsedMs = (): number => performance.now() - startMs;
-  const progressLine = createProgressLine(json);
+  const progressLine = createProgressLine(json, FIRST_PROGRESS_MS);
   const interruptWatcher = watchForInterrupt();
-  let pendingHint = json ? undefined : hint;
+  let shownAdvice: string | undefined;
+  const showStatus = (text: () => string, advice: string | undefined): void => {
+    const isNewAdvice = advice !== undefined && advice !== shownAdvice;
+    if (!json && isNewAdvice && elapsedMs() >= LONG_SEARCH_SECONDS * 1000) {
+      shownAdvice = advice;
+      progressLine.clear();
+      printError(`paxcheck: Still searching. ${advice}`);
+    }
+    progressLine.update(text);
+  };
   let announced: string | undefined;
   const showProgress = (progress: Progress): void => {
     if (!json && progress.violated !== undefined && progress.violated !== announced) {
@@ -107,13 +135,10 @@ export async function withSearchLimits<T>(
         `paxcheck: Found a state that violates ${announced}. Searching for a run that confirms it.`,
       );
     }
-    if (pendingHint !== undefined && elapsedMs() >= pendingHint.afterSeconds * 1000) {
-      progressLine.clear();
-      printError(`paxcheck: Still searching. ${pendingHint.text}`);
-      pendingHint = undefined;
-    }
-    progressLine.update(() => formatProgress(progress, elapsedMs()));
+    showStatus(() => formatProgress(progress, elapsedMs()), hint);
   };
+  const showSetup = (progress: TaskProgress): void =>
+    showStatus(() => `preparing the search, ${formatTask(progress)}`, setupHint);
   try {
     const result = await search(
       {
@@ -125,10 +150,10 @@ export async function withSearchLimits<T>(
             : elapsedMs() > maxSeconds * 1000
               ? 'time'
               : null,
-        runSetup: (setup) => runSetup(setup, maxSeconds * 1000 - elapsedMs()),
+        runSetup: (setup) => runSetup(() => setup(showSetup), maxSeconds * 1000 - elapsedMs()),
         progress: showProgress,
       },
-      progressLine,
+      { ...progressLine, update: (text) => showStatus(text, hint) },
     );
     return { result, seconds: Math.round(elapsedMs()) / 1000 };
   } finally {

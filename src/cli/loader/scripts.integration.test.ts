@@ -38,13 +38,16 @@ describe('the compiled-code cache', () => {
   });
 
   it('is not used for a different source of the same length', () => {
-    expect(explore()).toContain('safe within');
+    expect(explore()).toContain('reference model');
     // The bundler decides which of the command's scripts holds the text.
     for (const name of readdirSync(join(root, 'scripts'))) {
       const script = join(root, 'scripts', name);
-      writeFileSync(script, readFileSync(script, 'utf8').replaceAll('safe within', 'SAFE WITHIN'));
+      writeFileSync(
+        script,
+        readFileSync(script, 'utf8').replaceAll('reference model', 'REFERENCE MODEL'),
+      );
     }
-    expect(explore()).toContain('SAFE WITHIN');
+    expect(explore()).toContain('REFERENCE MODEL');
   });
 
   it('is not used if it is corrupt', () => {

@@ -8,7 +8,7 @@ import { startSignalThread } from './signal-thread.js';
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 
 /** `timeout` and `npx` deliver one signal twice, which must not count as a second Ctrl-C. */
-const REPEATED_SIGNAL_MS = 100;
+export const REPEATED_SIGNAL_MS = 100;
 const RAISE = { attempts: 50, intervalMs: 20 };
 
 /** Both actions must be synchronous. */

@@ -34,7 +34,13 @@ import type {
   SearchOptions,
   SearchResult,
 } from './bfs/search.js';
-import type { StopReason, Progress, SearchLimits, SetupLimits } from '../search-limits.js';
+import type {
+  StopReason,
+  Progress,
+  SearchLimits,
+  SetupLimits,
+  TaskListener,
+} from '../search-limits.js';
 import { Search, noActions, sumArrays, isOutOfMemory } from './bfs/search.js';
 import { runToCompletion, setUpWithin } from '../search-limits.js';
 import { planSweepLayout } from './sweep/sweep-layout.js';
@@ -337,7 +343,11 @@ export interface ExplorationPlan {
   readonly requestedProperties: readonly Property[];
 }
 
-export function planExploration(protocol: Synod, options: ExploreOptions): ExplorationPlan {
+export function planExploration(
+  protocol: Synod,
+  options: ExploreOptions,
+  onProgress?: TaskListener,
+): ExplorationPlan {
   const builtInProperties = propertiesOf(protocol);
   const requestedProperties = adaptToProtocol(protocol, options.properties ?? builtInProperties);
   const checkedProperties = propertiesToCheck(protocol, requestedProperties).map((property) =>
@@ -349,6 +359,7 @@ export function planExploration(protocol: Synod, options: ExploreOptions): Explo
     checkedProperties.filter(isStepInvariant),
     options.start,
     options.reduce,
+    onProgress,
   );
   const isSkippedByReduction = (property: Property): boolean =>
     isReduced(space) &&

@@ -41,7 +41,9 @@ export async function exploreConfig(
   try {
     if (options.checkpoint !== undefined || (isExpectedToBeSlow(config) && canSweep(options)))
       workers.start(options.threads - 1);
-    const plan = setUpWithin(options, () => planExploration(protocol, exploreOptions));
+    const plan = setUpWithin(options, (onProgress) =>
+      planExploration(protocol, exploreOptions, onProgress),
+    );
     return {
       ...buildExploration(plan, await exploreWithWorkers(workers, config, plan, options)),
       threads: workers.threads,

@@ -51,6 +51,7 @@ function describeSymmetry({ distinct, merged, symmetry }: SearchFacts): string {
 const LIMIT_ADVICE: Partial<Record<StopReason, string>> = {
   states: 'Raise --max-states',
   time: 'Raise --max-seconds',
+  interrupt: 'Allow more time',
   memory:
     "Raise --max-memory and, if needed, Node's heap limit (--max-old-space-size=MB in the variable NODE_OPTIONS)",
 };

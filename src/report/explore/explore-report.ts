@@ -28,8 +28,8 @@ export interface ModelDescription<R> {
   readonly setupLines: readonly string[];
   /** The JSON fields that identify the model. */
   readonly identityJson: object;
-  /** The headline of a complete search without a violation. */
-  readonly safeText: string;
+  /** The headline of a complete search without a violation. It may name the properties that hold. */
+  readonly safeText: string | ((holdingNames: readonly string[]) => string);
   /** Returns the headline, and the meaning of the violated invariant if it is known. */
   readonly describeViolation: (invariant: string) => {
     headline: string;
@@ -115,7 +115,7 @@ interface ReportBase<R> {
 export interface SearchReport<R> extends ReportBase<R> {
   readonly random?: undefined;
   readonly result: Outcome<R> & SearchFacts;
-  /** True if `--reduce` was not given, but would apply to this search of a user's model. */
+  /** True if `--reduce` was not given, but would apply to this search. */
   readonly couldReduce?: boolean;
   /** The groups that are not declared symmetric, but are so in the first states. */
   readonly couldBeSymmetric?: readonly string[];
@@ -198,7 +198,9 @@ export function describeOutcome<R extends AnyRun>(report: ExploreReport<R>): str
       `no reachable state satisfies ${failedNames.join(' or ')}`
     );
   if (!isSearch) return 'random runs found no violation';
-  return hasInvariant(report) ? model.safeText : 'no invariant was checked';
+  if (!hasInvariant(report)) return 'no invariant was checked';
+  if (typeof model.safeText === 'string') return model.safeText;
+  return model.safeText(result.properties.flatMap(({ name, holds }) => (holds ? [name] : [])));
 }
 
 function describeGoals(goals: readonly PropertyOutcome<unknown>[]): string {

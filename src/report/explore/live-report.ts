@@ -4,18 +4,32 @@ import type { Mutant } from '../../../model/mutants/mutant.js';
 import { formatAcceptors, membersOf } from '../../../model/quorum.js';
 import { PLAIN_NAMES } from '../../../model/types.js';
 import type { DuelEdge } from '../../engine/paxos/liveness/duel-graph.js';
-import type { LivenessResult } from '../../engine/paxos/liveness/liveness.js';
+import type { PartialLiveness } from '../../engine/paxos/liveness/liveness.js';
 import { count, plural } from '../../base/base.js';
 import { fieldLines, headlineLines, modelName, mutantLines } from './layout.js';
 
 export interface LiveReport {
-  readonly liveness: LivenessResult;
+  readonly liveness: PartialLiveness;
   /** The mutant, or undefined for the reference protocol. */
   readonly mutant: Mutant | undefined;
+  /** How far the check had come, if it was interrupted. */
+  readonly stoppedAt?: string;
 }
 
-export const isLive = ({ undecidableRun, stuck }: LivenessResult): boolean =>
-  undecidableRun === null && stuck === null;
+const HEADLINES = {
+  live: 'a single leader with a quorum always decides',
+  stuck: 'the cluster can fail to decide',
+  inconclusive: 'the search was interrupted',
+} as const;
+
+type LiveVerdict = keyof typeof HEADLINES;
+
+export function liveVerdictOf({ liveness, stoppedAt }: LiveReport): LiveVerdict {
+  if (liveness.undecidableRun || liveness.stuck) return 'stuck';
+  return stoppedAt === undefined ? 'live' : 'inconclusive';
+}
+
+export const SMALLER_DUEL_HINT = 'For a quicker check, use fewer --acceptors or --leaders.';
 
 const leaderName = (leader: number): string => `p${leader + 1}`;
 /** Describes one step of the liveness model in one line. */
@@ -51,7 +65,8 @@ const numberSteps = (steps: readonly DuelEdge[], firstNumber = 1): string[] =>
   );
 
 /** Reports whether a decision remains reachable from every state. */
-function decidabilityLines({ undecidableRun }: LivenessResult, width: number): string[] {
+function decidabilityLines({ undecidableRun }: PartialLiveness, width: number): string[] {
+  if (undecidableRun === undefined) return [];
   if (undecidableRun === null)
     return fieldLines(
       'Holds',
@@ -75,7 +90,8 @@ const describeStart = (steps: readonly DuelEdge[]): string =>
  * Reports whether a leader that has no competitors always reaches a decision, provided that a
  * quorum of acceptors responds in each phase.
  */
-function soleLeaderLines({ stuck, situations }: LivenessResult, width: number): string[] {
+function soleLeaderLines({ stuck, situations = 0 }: PartialLiveness, width: number): string[] {
+  if (stuck === undefined) return [];
   if (stuck === null)
     return fieldLines(
       'Holds',
@@ -100,9 +116,10 @@ function soleLeaderLines({ stuck, situations }: LivenessResult, width: number): 
  * the initial state and from later states.
  */
 function neededAcceptorLines(
-  { duel, minAcceptorsFromStart, fewestAcceptorsRun }: LivenessResult,
+  { duel, minAcceptorsFromStart, fewestAcceptorsRun }: PartialLiveness,
   width: number,
 ): string[] {
+  if (minAcceptorsFromStart === undefined || fewestAcceptorsRun === undefined) return [];
   const fromStart = Number.isFinite(minAcceptorsFromStart)
     ? `From the initial state, a decision needs responses from ${minAcceptorsFromStart} of ${duel.quorums.acceptors} acceptors.`
     : 'No value is decided, even if all acceptors respond.';
@@ -123,7 +140,8 @@ function neededAcceptorLines(
 }
 
 /** Reports a cycle in which leaders open ever higher ballots without deciding, if there is one. */
-function livelockLines({ livelock }: LivenessResult, width: number): string[] {
+function livelockLines({ livelock }: PartialLiveness, width: number): string[] {
+  if (livelock === undefined) return [];
   if (livelock === null)
     return fieldLines('Livelock', 'None. In every run, the leaders decide or give up.', width);
   const { stem, cycle } = livelock.lasso;
@@ -143,24 +161,20 @@ function livelockLines({ livelock }: LivenessResult, width: number): string[] {
 
 /** Returns the text report of a liveness check, wrapped to `width` columns. */
 export function describeLiveness(
-  { liveness, mutant }: LiveReport,
-  paint: (verdict: 'live' | 'stuck') => string,
+  report: LiveReport,
+  paint: (verdict: LiveVerdict) => string,
   width: number,
 ): string[] {
+  const { liveness, mutant, stoppedAt } = report;
+  const verdict = liveVerdictOf(report);
   const { duel, states, undecidableRun } = liveness;
   const propertySections = [decidabilityLines(liveness, width), soleLeaderLines(liveness, width)];
   const failuresFirst =
-    undecidableRun === null && !isLive(liveness)
+    undecidableRun === null && verdict === 'stuck'
       ? [...propertySections].reverse()
       : propertySections;
   return [
-    ...(isLive(liveness)
-      ? headlineLines(
-          'live',
-          `${modelName(mutant)}: a single leader with a quorum always decides`,
-          paint,
-        )
-      : headlineLines('stuck', `${modelName(mutant)}: the cluster can fail to decide`, paint)),
+    ...headlineLines(verdict, `${modelName(mutant)}: ${HEADLINES[verdict]}`, paint),
     ...fieldLines(
       'Bounds',
       `${plural(duel.quorums.acceptors, 'acceptor')}, ${plural(duel.leaders, 'leader')}, ` +
@@ -171,18 +185,31 @@ export function describeLiveness(
     ...failuresFirst.flat(),
     ...neededAcceptorLines(liveness, width),
     ...livelockLines(liveness, width),
-    ...fieldLines(
-      'Checked',
-      `${count(states)} states after symmetry reduction. Safety was not checked; use paxcheck explore.`,
-      width,
-    ),
+    ...(states === undefined
+      ? []
+      : fieldLines(
+          'Checked',
+          `${count(states)} states after symmetry reduction. Safety was not checked; use paxcheck explore.`,
+          width,
+        )),
+    ...(stoppedAt === undefined
+      ? []
+      : [
+          ...fieldLines('Stopped', `While ${stoppedAt}.`, width),
+          ...fieldLines('Next', SMALLER_DUEL_HINT, width),
+        ]),
   ];
 }
+
+/** Returns null if the search for a counterexample did not finish. */
+const holdsWithout = (counterexample: object | null | undefined): boolean | null =>
+  counterexample === undefined ? null : counterexample === null;
 
 const stepsJson = (steps: readonly DuelEdge[]): object[] => steps.map(({ action }) => action);
 
 /** Returns the liveness result in the versioned `paxcheck-live` JSON format. */
-export function liveJson({ liveness, mutant }: LiveReport): object {
+export function liveJson(report: LiveReport): object {
+  const { liveness, mutant, stoppedAt } = report;
   const {
     duel,
     states,
@@ -202,18 +229,19 @@ export function liveJson({ liveness, mutant }: LiveReport): object {
   return {
     format: 'paxcheck-live',
     version: 1,
-    verdict: isLive(liveness) ? 'live' : 'stuck',
+    verdict: liveVerdictOf(report),
+    ...(stoppedAt !== undefined && { limit: 'interrupt' }),
     ...(mutant !== undefined && { mutant: mutant.id }),
     bounds: { acceptors: duel.quorums.acceptors, quorums: duel.quorums.name, ...leaderSettings },
     states,
     steps,
     situations,
     possible: {
-      holds: undecidableRun === null,
+      holds: holdsWithout(undecidableRun),
       ...(undecidableRun && { after: stepsJson(undecidableRun.steps) }),
     },
     alone: {
-      holds: stuck === null,
+      holds: holdsWithout(stuck),
       ...(stuck && {
         leader: stuck.leader,
         alive: membersOf(stuck.liveAcceptors),
@@ -221,15 +249,18 @@ export function liveJson({ liveness, mutant }: LiveReport): object {
         after: stepsJson(stuck.steps),
       }),
     },
-    needed: {
-      first: Number.isFinite(minAcceptorsFromStart) ? minAcceptorsFromStart : null,
-      ...(fewestAcceptorsRun && {
-        fewest: membersOf(fewestAcceptorsRun.liveAcceptors).length,
-        alive: membersOf(fewestAcceptorsRun.liveAcceptors),
-        leader: fewestAcceptorsRun.leader,
-        after: stepsJson(fewestAcceptorsRun.steps),
-      }),
-    },
+    needed:
+      minAcceptorsFromStart === undefined
+        ? undefined
+        : {
+            first: Number.isFinite(minAcceptorsFromStart) ? minAcceptorsFromStart : null,
+            ...(fewestAcceptorsRun && {
+              fewest: membersOf(fewestAcceptorsRun.liveAcceptors).length,
+              alive: membersOf(fewestAcceptorsRun.liveAcceptors),
+              leader: fewestAcceptorsRun.leader,
+              after: stepsJson(fewestAcceptorsRun.steps),
+            }),
+          },
     endless: livelock && {
       leaders: livelock.leaders,
       stem: stepsJson(livelock.lasso.stem),

@@ -1,4 +1,4 @@
-/** What the reports say about making the search of a user's model smaller. */
+/** What the reports say about making a search smaller. */
 import { showText } from '../../trace/parse/show.js';
 import { count } from '../../base/base.js';
 import type { MessageReduction, WidestPart } from '../../engine/general/types.js';
@@ -9,6 +9,11 @@ export const LONG_SEARCH_SECONDS = 10;
 
 export const REDUCTION_HINT =
   'Add --reduce, which checks the same properties, often on far fewer states.';
+
+export const PAXOS_REDUCTION_HINT =
+  'Add --reduce, which checks every property but FreshBallotDecides on far fewer states.';
+
+export const SAMPLING_HINT = 'Use smaller bounds, or sample runs with --random 10000.';
 
 const describePart = ({ kind, name, values }: WidestPart): string =>
   `the ${kind} ${name} (at least ${count(values)})`;
@@ -23,7 +28,7 @@ export function sizeAdviceOf<R>(report: SearchReport<R>): string[] {
     return [`Give ${goal.name} a lower "spare", and check that "within" bounds every counter.`];
   const advice: string[] = [];
   if (couldReduce && (limit !== null || report.seconds >= LONG_SEARCH_SECONDS))
-    advice.push(REDUCTION_HINT);
+    advice.push(report.model.isUserModel === true ? REDUCTION_HINT : PAXOS_REDUCTION_HINT);
   for (const group of couldBeSymmetric)
     advice.push(
       `Set "symmetric: true" on the group ${group}, whose nodes were interchangeable in the first states.`,

@@ -1,11 +1,12 @@
 /** Describes a `Synod`, the model of the Paxos-specific model checker, for the reports. */
 import type { Mutant } from '../../../model/mutants/mutant.js';
 import { modelProfileOf } from '../../../model/profiles.js';
-import { propertyNamed } from '../../../model/properties/invariants.js';
+import { propertyNamed, safetyPropertyNames } from '../../../model/properties/invariants.js';
 import type { Action, Synod } from '../../../model/synod.js';
 import type { Names } from '../../../model/types.js';
 import { PLAIN_NAMES } from '../../../model/types.js';
 import { plural } from '../../base/base.js';
+import { joinWithAnd } from '../../base/join-with-and.js';
 import type { Run } from '../../engine/paxos/counterexample/run.js';
 import { traceOfExploredRun } from '../../trace/from-explored.js';
 import { wordingOf } from '../text/profiles.js';
@@ -86,6 +87,14 @@ function traceIdOf(protocol: Synod, mutant: Mutant | undefined, invariant: strin
   return `${mutant?.id ?? 'reference'}-${invariant}-${machines.length}x${ballots}${suffix}`;
 }
 
+/** Names the protocol's safety properties, which are checked even if `--invariant` omits them. */
+function describePass(protocol: Synod, holdingNames: readonly string[]): string {
+  const names = [...safetyPropertyNames(protocol)].sort();
+  const others = holdingNames.filter((name) => !names.includes(name));
+  names.push(...(others.length > 1 ? [`${others.length} other properties`] : others));
+  return `${joinWithAnd(names)} ${names.length === 1 ? 'holds' : 'hold'} within these bounds`;
+}
+
 export function synodModel(protocol: Synod, mutant?: Mutant): ModelDescription<Run> {
   const wording = wordingOf(protocol);
   const boundsText = formatBounds(protocol);
@@ -100,7 +109,7 @@ export function synodModel(protocol: Synod, mutant?: Mutant): ModelDescription<R
       ...mutantLines(mutant),
     ],
     identityJson: synodIdentityJson(protocol, mutant?.id),
-    safeText: 'safe within these bounds',
+    safeText: (holdingNames) => describePass(protocol, holdingNames),
     describeViolation: (invariant) => ({
       headline: wording.describeFailure(invariant),
       sentence: propertyNamed(invariant)?.sentence,

@@ -15,9 +15,11 @@ import type { AcceptorSet } from '../../../../model/quorum.js';
 import { setsOfSize } from '../../../../model/quorum.js';
 import { SoloLeaderAnalysis } from './solo-leader.js';
 import type { DuelEdge, DuelGraph } from './duel-graph.js';
-import { buildDuelGraph, findUndecidableState, shortestPathTo } from './duel-graph.js';
+import { findUndecidableState, searchDuelGraph, shortestPathTo } from './duel-graph.js';
 import type { Lasso } from './lasso.js';
 import { findLasso } from './lasso.js';
+import type { TaskProgress } from '../../search-limits.js';
+import { ITEMS_PER_REPORT, runToCompletion } from '../../search-limits.js';
 
 /** A run and the state in which it ends. */
 export interface DuelRun {
@@ -73,27 +75,44 @@ export interface Livelock {
   readonly lasso: Lasso;
 }
 
-/** Runs all liveness checks. The rules of `duel` must only compare ballots. */
-export function checkLiveness(duel: Duel): LivenessResult {
-  const graph = buildDuelGraph(
+/** The results of a check that may have been stopped. Those that are still open are absent. */
+export type PartialLiveness = Pick<LivenessResult, 'duel'> & Partial<LivenessResult>;
+
+/**
+ * Runs all liveness checks. The rules of `duel` must only compare ballots. `onResults` receives
+ * what is known so far, for a caller that may stop early.
+ */
+export function* searchLiveness(
+  duel: Duel,
+  onResults?: (results: PartialLiveness) => void,
+): Generator<TaskProgress, LivenessResult> {
+  const graph = yield* searchDuelGraph(
     duel,
     { ...allAlive(duel, duel.leaders), retriesOnlyWhenRefused: false, allowsCrashes: true },
     true,
   );
   const undecidableState = findUndecidableState(graph);
-  const soloAnalysis = new SoloLeaderAnalysis(duel);
-  return {
+  const reachability = {
     duel,
     states: graph.states.length,
     steps: graph.edges.length,
     undecidableRun: undecidableState === undefined ? null : runToState(graph, undecidableState),
-    stuck: findStuckLeader(duel, graph, soloAnalysis),
+  };
+  onResults?.(reachability);
+  const soloAnalysis = new SoloLeaderAnalysis(duel);
+  const stuck = yield* findStuckLeader(duel, graph, soloAnalysis);
+  onResults?.({ ...reachability, stuck, situations: soloAnalysis.size });
+  return {
+    ...reachability,
+    stuck,
     minAcceptorsFromStart: findMinAcceptorsFromStart(duel, graph, soloAnalysis),
-    fewestAcceptorsRun: findSmallestDecidingSet(duel, graph, soloAnalysis),
-    livelock: findLivelock(duel),
+    fewestAcceptorsRun: yield* findSmallestDecidingSet(duel, graph, soloAnalysis),
+    livelock: yield* findLivelock(duel),
     situations: soloAnalysis.size,
   };
 }
+
+export const checkLiveness = (duel: Duel): LivenessResult => runToCompletion(searchLiveness(duel));
 
 /** Returns an environment with all acceptors alive and this many active leaders. */
 const allAlive = ({ quorums }: Duel, leaders: number) => ({
@@ -102,12 +121,13 @@ const allAlive = ({ quorums }: Duel, leaders: number) => ({
 });
 
 /** Finds a livelock with as few leaders as possible. */
-function findLivelock(duel: Duel): Livelock | null {
+function* findLivelock(duel: Duel): Generator<TaskProgress, Livelock | null> {
   for (let leaders = 1; leaders <= duel.leaders; leaders++) {
-    const graph = buildDuelGraph(
+    const graph = yield* searchDuelGraph(
       duel,
       { ...allAlive(duel, leaders), retriesOnlyWhenRefused: true, allowsCrashes: false },
       false,
+      'searching states for a livelock',
     );
     const lasso = findLasso(graph);
     if (lasso !== null) return { leaders, graph, lasso };
@@ -120,13 +140,19 @@ const runToState = (graph: DuelGraph, state: number): DuelRun => ({
   state: graph.states[state]!,
 });
 
-function findStuckLeader(
+function* findStuckLeader(
   duel: Duel,
   graph: DuelGraph,
   soloAnalysis: SoloLeaderAnalysis,
-): LivenessResult['stuck'] {
+): Generator<TaskProgress, LivenessResult['stuck']> {
   const acceptorSets = liveSets(duel);
   for (const [index, state] of graph.states.entries()) {
+    if (index % ITEMS_PER_REPORT === 0)
+      yield {
+        task: 'running a single leader from each state',
+        doneCount: index,
+        totalCount: graph.states.length,
+      };
     for (let leader = 0; leader < duel.leaders; leader++) {
       for (const liveAcceptors of acceptorSets) {
         const outcome = soloAnalysis.outcome(state, leader, liveAcceptors);
@@ -157,14 +183,20 @@ const findMinAcceptorsFromStart = (
  * Finds the smallest set of live acceptors that can decide from some state, preferring shorter
  * runs.
  */
-function findSmallestDecidingSet(
+function* findSmallestDecidingSet(
   duel: Duel,
   graph: DuelGraph,
   soloAnalysis: SoloLeaderAnalysis,
-): SoloLeaderRun | null {
+): Generator<TaskProgress, SoloLeaderRun | null> {
   for (let size = 1; size <= duel.quorums.acceptors; size++) {
     const acceptorSets = setsOfSize(duel.quorums.acceptors, size);
     for (const [index, state] of graph.states.entries()) {
+      if (index % ITEMS_PER_REPORT === 0)
+        yield {
+          task: 'trying fewer acceptors from each state',
+          doneCount: index,
+          totalCount: graph.states.length,
+        };
       if (state.decided) continue;
       for (let leader = 0; leader < duel.leaders; leader++) {
         const liveAcceptors = acceptorSets.find(

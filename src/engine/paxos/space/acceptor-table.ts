@@ -17,6 +17,8 @@ import { memoizeByKey } from '../../../base/memoize.js';
 import { PairMap, RowInterner } from './rows.js';
 import type { InputAlphabet } from './inputs.js';
 import { lowestBit, slotMask } from './inputs.js';
+import type { TaskListener } from '../../search-limits.js';
+import { ITEMS_PER_REPORT } from '../../search-limits.js';
 
 /**
  * The transition table of one acceptor implementation, with one row per local state. Arrays over
@@ -89,6 +91,7 @@ function findReachableRows(
   protocol: Synod,
   inputs: InputAlphabet,
   startCluster: Cluster,
+  onProgress?: TaskListener,
 ): void {
   const startRows = new Set(
     startCluster.acceptors
@@ -102,6 +105,7 @@ function findReachableRows(
       [...startRows],
       environments.slice(firstIndex, firstIndex + ENVIRONMENTS_PER_PASS),
       inputs.actions.length,
+      onProgress,
     );
 }
 
@@ -110,6 +114,7 @@ function findRowsInEnvironments(
   startRows: readonly number[],
   environments: readonly number[],
   inputCount: number,
+  onProgress?: TaskListener,
 ): void {
   /**
    * For each acceptor input, the bit mask of the environments (possible sets of inputs) that
@@ -131,6 +136,8 @@ function findRowsInEnvironments(
   const queue = [...startRows];
   for (const start of startRows) reachedMasks[start] = pendingMasks[start] = -1;
   for (const row of queue) {
+    if (row % ITEMS_PER_REPORT === 0)
+      onProgress?.({ task: 'finding acceptor states', doneCount: rows.acceptorStates.length });
     const pendingMask = pendingMasks[row]!;
     pendingMasks[row] = 0;
     // Inputs are tried in descending order, which determines how acceptor states are numbered.
@@ -159,9 +166,10 @@ export function tabulateMachine(
   inputs: InputAlphabet,
   stepInvariants: readonly StepInvariant[],
   startCluster: Cluster,
+  onProgress?: TaskListener,
 ): MachineTable {
   const rows = new RowInterner(machine, protocol, inputs);
-  findReachableRows(rows, machine, protocol, inputs, startCluster);
+  findReachableRows(rows, machine, protocol, inputs, startCluster, onProgress);
   const rowCount = rows.acceptorStates.length;
   const inputCount = inputs.actions.length;
   const isTypeOk = createTypeOkCheck(protocol);
@@ -184,6 +192,8 @@ export function tabulateMachine(
   const violationsOf = createStepViolationLookup(rows, stepInvariants);
   const voteMasksOf = createVoteMasks(inputs);
   for (let row = 0; row < rowCount; row++) {
+    if (row % ITEMS_PER_REPORT === 0)
+      onProgress?.({ task: 'tabulating acceptor states', doneCount: row, totalCount: rowCount });
     fillRow(table, row, inputs, rows, violationsOf);
     ({ votes: table.votes[row], settled: table.settled[row] } = voteMasksOf(
       rows.acceptorStates[row]!.history,

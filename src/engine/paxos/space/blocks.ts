@@ -9,6 +9,8 @@ import type { Canonicalizer } from './symmetry.js';
 import type { InputAlphabet } from './inputs.js';
 import { deliverableInputs, lowestBit, hasOneValuePerBallot } from './inputs.js';
 import type { MachineTable } from './acceptor-table.js';
+import type { TaskListener } from '../../search-limits.js';
+import { ITEMS_PER_REPORT } from '../../search-limits.js';
 
 /**
  * The acceptors' transition tables, split into blocks. A block lists the local states that an
@@ -62,7 +64,7 @@ export interface Blocks {
  * Acceptor states are not grouped by proposals if there are more than MAX_PROPOSAL_BITS possible
  * proposals, or if grouping would take more than MAX_ENTRIES entries.
  */
-const MAX_PROPOSAL_BITS = 16;
+export const MAX_PROPOSAL_BITS = 16;
 const MAX_ENTRIES = 1 << 19;
 
 /** The local states that one acceptor implementation can reach under one set of proposals. */
@@ -108,6 +110,7 @@ export interface BlockSources {
    * proposals.
    */
   readonly reduction?: Reduction;
+  readonly onProgress?: TaskListener | undefined;
 }
 
 export function buildBlocks(sources: BlockSources): Blocks {
@@ -146,6 +149,7 @@ function buildBlocksByProposals(sources: BlockSources): Blocks | null {
       !canonicalizer.isCanonical(proposals)
     )
       continue;
+    sources.onProgress?.({ task: 'grouping acceptor states', doneCount: entryCount });
     const block = blockCount++;
     blockByProposals[proposals] = block;
     for (const [machineId, table] of machines.entries()) {
@@ -204,7 +208,7 @@ function reachableRows(
 }
 
 function assembleBlocks(
-  { tables, inputs, reduction }: BlockSources,
+  { tables, inputs, reduction, onProgress }: BlockSources,
   proposalMask: number,
   blockByProposals: Int32Array,
   machineBlocks: readonly MachineBlock[],
@@ -249,6 +253,12 @@ function assembleBlocks(
       representativesByBlock[machineId * count + block] = representatives;
     rows.forEach((row, rowOffset) => {
       const entry = base + rowOffset;
+      if (entry % ITEMS_PER_REPORT === 0)
+        onProgress?.({
+          task: 'indexing acceptor states',
+          doneCount: entry,
+          totalCount: entryCount,
+        });
       blocks.originalStateIndices[entry] = row;
       blocks.stateChangingInputs[entry] =
         table.stateChangingInputs[row]! &

@@ -6,7 +6,14 @@ import type { StepInvariant } from '../../../../model/properties/properties.js';
 import type { Action, Cluster, Synod } from '../../../../model/synod.js';
 import { initialCluster } from '../../../../model/synod.js';
 import type { Blocks } from './blocks.js';
-import { blockOf, buildBlocks, firstEntry, rowOffsetInBlock, maxBlockSizes } from './blocks.js';
+import {
+  blockOf,
+  buildBlocks,
+  MAX_PROPOSAL_BITS,
+  firstEntry,
+  rowOffsetInBlock,
+  maxBlockSizes,
+} from './blocks.js';
 import { LeaderTable } from './leader-table.js';
 import type { InputAlphabet } from './inputs.js';
 import { buildInputAlphabet, hasSingleValueBallots } from './inputs.js';
@@ -25,6 +32,7 @@ import {
 import { withVerifiedQuorums } from './quorum-symmetry.js';
 import type { MachineTable } from './acceptor-table.js';
 import { addsOneMessage, tabulateMachine } from './acceptor-table.js';
+import type { TaskListener } from '../../search-limits.js';
 
 export interface StateSpace {
   readonly protocol: Synod;
@@ -60,6 +68,19 @@ export interface TabulatedState {
   readonly rows: Int32Array;
 }
 
+const hasFixedQuorums = ({ quorums }: Synod): boolean =>
+  quorums.fast === undefined && quorums.inForce === undefined;
+
+/** Returns whether a reduced search can skip steps, as far as is known before tabulation. */
+export const allowsStepReduction = (
+  protocol: Synod,
+  inputs: InputAlphabet = buildInputAlphabet(protocol),
+): boolean =>
+  hasFixedQuorums(protocol) &&
+  hasReferenceLearner(protocol) &&
+  inputs.learnInputMask === 0 &&
+  inputs.proposals.length <= MAX_PROPOSAL_BITS;
+
 /**
  * Builds the state space. Computes one transition table for each distinct acceptor implementation,
  * starting from `startCluster`. Throws LimitError if the bounds are too large.
@@ -70,6 +91,7 @@ export function buildStateSpace(
   stepInvariants: readonly StepInvariant[],
   startCluster: Cluster = initialCluster(declaredProtocol),
   shouldReduce = false,
+  onProgress?: TaskListener,
 ): StateSpace {
   const protocol = withVerifiedQuorums(declaredProtocol);
   const inputs = buildInputAlphabet(protocol);
@@ -79,7 +101,7 @@ export function buildStateSpace(
   for (const machine of tableByMachine.keys())
     tableByMachine.set(
       machine,
-      tabulateMachine(machine, protocol, inputs, stepInvariants, startCluster),
+      tabulateMachine(machine, protocol, inputs, stepInvariants, startCluster, onProgress),
     );
   const tables = protocol.machines.map((machine) => tableByMachine.get(machine)!);
   const start = encodeCluster({ inputs, tables }, startCluster);
@@ -93,13 +115,11 @@ export function buildStateSpace(
   const startRows = Array.from(start.rows, (row, acceptor) =>
     canonicalizer.permutedStatesOf(acceptor, row),
   );
-  const isReducible =
-    shouldReduce && protocol.quorums.fast === undefined && protocol.quorums.inForce === undefined;
+  const isReducible = shouldReduce && hasFixedQuorums(protocol);
   const sendsPreparesFirst = isReducible && canSendPreparesFirst(protocol);
   const reduction =
     isReducible &&
-    inputs.learnInputMask === 0 &&
-    hasReferenceLearner(protocol) &&
+    allowsStepReduction(protocol, inputs) &&
     !tables.some(({ hasOutOfBoundsVotes }) => hasOutOfBoundsVotes)
       ? createReduction(protocol, inputs, sendsPreparesFirst)
       : null;
@@ -109,6 +129,7 @@ export function buildStateSpace(
     canonicalizer,
     startRows,
     oneValuePerBallot: hasSingleValueBallots(protocol, startCluster.accepts),
+    onProgress,
     ...(reduction && { reduction }),
   });
   const appliedReductions = shouldReduce
