@@ -89,7 +89,8 @@ async function runModel<S, A>(
     printError('paxcheck: --reduce uses one thread, so --threads has no effect.');
   // Random runs cannot check a recoverable property.
   const couldSample = protocol.properties.every(({ kind }) => kind !== 'recoverable');
-  const hint = couldReduce ? REDUCTION_HINT : couldSample ? SAMPLING_HINT : undefined;
+  const hint = (): string | undefined =>
+    couldReduce ? REDUCTION_HINT : couldSample ? SAMPLING_HINT : undefined;
   const search = await withSearchLimits({ ...options, hint }, (limits) =>
     withHelpers(isReduced ? { ...options, threads: 1 } : options, searchOptions, (helpers) =>
       runInterruptibly(

@@ -48,7 +48,7 @@ async function checkUntilInterrupted(duel: Duel, json: true | undefined): Promis
   let liveness: PartialLiveness = { duel };
   const search = searchLiveness(duel, (results) => (liveness = results));
   const { result } = await withSearchLimits<LiveOutcome>(
-    { json, hint: SMALLER_DUEL_HINT },
+    { json, hint: () => SMALLER_DUEL_HINT },
     async ({ interrupted }, progressLine) => {
       for (;;) {
         const { done, value } = search.next();

@@ -9,6 +9,7 @@ import { IRREDUCIBLE_PROPERTIES } from '../../engine/paxos/space/reduce.js';
 import { allowsStepReduction, buildStateSpace } from '../../engine/paxos/space/space.js';
 import { searchStateGraph } from '../../engine/paxos/state-graph.js';
 import { walkSynod } from '../../engine/paxos/walk/random-walk.js';
+import type { Progress } from '../../engine/search-limits.js';
 import type { ExploreReport } from '../../report/explore/explore-report.js';
 import { PAXOS_REDUCTION_HINT, SAMPLING_HINT } from '../../report/explore/reduction-text.js';
 import { synodModel } from '../../report/explore/synod-model.js';
@@ -49,6 +50,9 @@ function resolveModel(options: PaxosOptions): { recipe: ModelConfig; mutant: Mut
   return { recipe, mutant };
 }
 
+/** By this size, the engine has tried its faster strategies. */
+const LARGE_SEARCH_STATES = 50_000;
+
 /** A graph has every state, and a checkpoint belongs to the unreduced search. */
 const canAddReduce = ({ reduce, graph, checkpoint, invariant }: PaxosOptions): boolean =>
   reduce !== true &&
@@ -73,14 +77,16 @@ async function runModel(options: PaxosOptions): Promise<ExploreReport<Run>> {
       ...walks,
     });
   }
-  const isReducible = canAddReduce(options) && allowsStepReduction(protocol);
-  const search = await runExploration(recipe, {
-    ...options,
-    hint: isReducible ? PAXOS_REDUCTION_HINT : SAMPLING_HINT,
-    setupHint: SAMPLING_HINT,
-  });
+  let isWorthReducing = canAddReduce(options) && allowsStepReduction(protocol);
+  const hint = (progress?: Progress): string => {
+    // Counting and the sweep, which alone estimate `done`, usually outrun a reduced search.
+    if (progress?.done !== undefined) isWorthReducing = false;
+    const isLarge = progress !== undefined && progress.states >= LARGE_SEARCH_STATES;
+    return isWorthReducing && isLarge ? PAXOS_REDUCTION_HINT : SAMPLING_HINT;
+  };
+  const search = await runExploration(recipe, { ...options, hint });
   // A search without states was stopped during its preparation, which --reduce only lengthens.
-  const couldReduce = isReducible && search.result.distinct > 0;
+  const couldReduce = isWorthReducing && search.result.limit !== null && search.result.distinct > 0;
   const hintFor = (verdict: Verdict): string | undefined =>
     largerBoundsHint(recipe.protocol, mutant?.id, recipe, verdict);
   return { model: { ...synodModel(protocol, mutant), hintFor }, couldReduce, ...search };

@@ -22,10 +22,8 @@ export interface SearchLimitOptions {
   maxStates?: number | undefined;
   maxSeconds?: number | undefined;
   json?: true | undefined;
-  /** Advice to show once, while a long search is still running. */
-  hint?: string | undefined;
-  /** The same for a long preparation, which no reduction shortens. */
-  setupHint?: string | undefined;
+  /** Returns advice to show once during a long search. Its preparation has no `progress`. */
+  hint?: (progress?: Progress) => string | undefined;
 }
 
 /** When the first progress line appears, if standard error is not a terminal. */
@@ -106,7 +104,7 @@ function runSetup<T>(setup: () => T, timeLeftMs: number): T {
 
 /** Runs and times `search`, which must return to the event loop regularly for Ctrl-C to work. */
 export async function withSearchLimits<T>(
-  { memory, maxStates, maxSeconds = Infinity, json, hint, setupHint }: SearchLimitOptions,
+  { memory, maxStates, maxSeconds = Infinity, json, hint }: SearchLimitOptions,
   search: (
     limits: SearchLimits & Required<Pick<SearchLimits, 'interrupted'> & SetupLimits>,
     progressLine: ProgressLine,
@@ -135,10 +133,10 @@ export async function withSearchLimits<T>(
         `paxcheck: Found a state that violates ${announced}. Searching for a run that confirms it.`,
       );
     }
-    showStatus(() => formatProgress(progress, elapsedMs()), hint);
+    showStatus(() => formatProgress(progress, elapsedMs()), hint?.(progress));
   };
   const showSetup = (progress: TaskProgress): void =>
-    showStatus(() => `preparing the search, ${formatTask(progress)}`, setupHint);
+    showStatus(() => `preparing the search, ${formatTask(progress)}`, hint?.());
   try {
     const result = await search(
       {
@@ -153,7 +151,7 @@ export async function withSearchLimits<T>(
         runSetup: (setup) => runSetup(() => setup(showSetup), maxSeconds * 1000 - elapsedMs()),
         progress: showProgress,
       },
-      { ...progressLine, update: (text) => showStatus(text, hint) },
+      { ...progressLine, update: (text) => showStatus(text, hint?.()) },
     );
     return { result, seconds: Math.round(elapsedMs()) / 1000 };
   } finally {

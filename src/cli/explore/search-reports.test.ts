@@ -65,10 +65,19 @@ describe('live', () => {
 
 describe('explore', () => {
   it('shows its preparation, and gives advice at Ctrl-C', async () => {
-    const { report, progress, status } = await run('explore', 'queued');
+    const { report, progress, status } = await run(
+      'explore -t 1 -b 4 --max-states 500000',
+      '--reduce',
+    );
     expect(progress).toMatch(/--random[^]*finding[^]*tabulating[^]*indexing[^]*--reduce/);
     expect(report).toMatch(/^INCONCLUSIVE.*Add --reduce.*--random/);
     expect(status).toBe(2);
+  });
+
+  it('does not advise --reduce instead of a faster strategy', async () => {
+    const { report, progress } = await run('explore -t 1 -a 5 -b 4', '% done');
+    expect(report).toMatch(/^INCONCLUSIVE.*--random/);
+    expect(report + progress).not.toContain('--reduce');
   });
 
   it('finishes within the same limit with the advised --reduce', async () => {
