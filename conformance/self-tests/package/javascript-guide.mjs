@@ -4,7 +4,7 @@
 // A block that starts with a file name in a comment is that file, a `diff` block edits the wrapper,
 // and a `bash` block is the recipe's command.
 import assert from 'node:assert/strict';
-import { copyFileSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { copyFileSync, readFileSync, renameSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { readPage } from './tutorial-page.mjs';
 import { applyDiff, newFolder, UserShell } from './user-shell.mjs';
@@ -33,6 +33,12 @@ const MISSING_FIELD = {
 /** `type` is that of the project's package.json. */
 const RECIPES = [
   { heading: 'Wrap your class', type: 'module', faults: [IGNORED_PROMISE] },
+  {
+    heading: 'Wrap a TypeScript class',
+    type: 'commonjs',
+    isTypeScript: true,
+    faults: [{ ...IGNORED_PROMISE, file: 'acceptor.ts' }],
+  },
   { heading: 'Test restarts', type: 'commonjs', faults: [UNSAVED_VOTE] },
   { heading: 'Vitest', type: 'module', faults: [IGNORED_PROMISE] },
   { heading: 'Jest', type: 'commonjs', faults: [IGNORED_PROMISE] },
@@ -70,15 +76,23 @@ function install(archive) {
   return join(shell.folder, 'node_modules');
 }
 
-/** @type {(type: string, modules: string) => string} */
-function createProject(type, modules) {
+/** @type {(recipe: (typeof RECIPES)[number], modules: string) => string} */
+function createProject({ type, isTypeScript }, modules) {
   const folder = newFolder();
   symlinkSync(modules, join(folder, 'node_modules'));
   writeFileSync(join(folder, 'package.json'), JSON.stringify({ type }));
   copyFileSync(join(modules, 'paxcheck/docs/examples/run.ndjson'), join(folder, 'run.ndjson'));
   for (const [, text, name] of guide.matchAll(/^```\w+\n(\/\/ (\S+)\n[^]*?)^```$/gm))
     writeFileSync(join(folder, name), text);
-  if (type === 'commonjs') {
+  if (isTypeScript) {
+    renameSync(join(folder, 'wrapper.mjs'), join(folder, 'wrapper.ts'));
+    renameSync(join(folder, 'acceptor.js'), join(folder, 'acceptor.ts'));
+    // Node cannot run a parameter property by itself, so paxcheck must compile the class.
+    applyDiff(
+      join(folder, 'acceptor.ts'),
+      '-constructor(storage) {\n+constructor(private storage?: any) {\n',
+    );
+  } else if (type === 'commonjs') {
     const file = join(folder, 'acceptor.js');
     const declaration = readFileSync(file, 'utf8').replace('export class', 'class');
     writeFileSync(file, `${declaration}module.exports = { Acceptor };\n`);
@@ -87,9 +101,10 @@ function createProject(type, modules) {
 }
 
 /** @type {(recipe: (typeof RECIPES)[number], modules: string) => void} */
-function testRecipe({ heading, type, faults }, modules) {
+function testRecipe(recipe, modules) {
+  const { heading, faults } = recipe;
   const section = sections.get(heading);
-  const shell = new UserShell(createProject(type, modules));
+  const shell = new UserShell(createProject(recipe, modules));
   for (const diff of blocksOf(section, 'diff')) applyDiff(join(shell.folder, 'wrapper.mjs'), diff);
   const command = blocksOf(section, 'bash').join('');
   shell.run(command);

@@ -24,6 +24,7 @@ const EXAMPLE_NAMES = [
   'validate.cjs',
   'variant.ts',
   'wrapper.mjs',
+  'wrapper.ts',
   'x.ts',
 ];
 
