@@ -50,8 +50,11 @@ describe('live', () => {
     expect(status).toBe(2);
   });
 
-  it('keeps a violation that it found before Ctrl-C', async () => {
-    const { report, status } = await run('live -a 2 --retry never', 'single leader');
+  it.each([
+    ['-a 1 -l 1 --mutant A23', 'finding states'],
+    ['-a 2 --retry never', 'single leader'],
+  ])('keeps a violation that it found before Ctrl-C (%s)', async (flags, task) => {
+    const { report, status } = await run(`live ${flags}`, task);
     expect(report).toMatch(/^STUCK.*Violated:.*Stopped:/);
     expect(status).toBe(1);
   });
