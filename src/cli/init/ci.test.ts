@@ -28,6 +28,10 @@ describe('the job of a TypeScript project', () => {
       expect(text).toMatch(/node --import \S+register\.mjs\S? paxcheck\/acceptor\.mts/);
   });
 
+  it('installs a missing Vitest before paxcheck', async () => {
+    expect((await init('logs')).gitlab).toMatch(/--save-dev vitest@4\n.*--no-save/);
+  });
+
   it.each([
     [{ build: 'tsup' }, /npm run build\n.*node --test/],
     [{}, /npx tsc\n.*node --test/],

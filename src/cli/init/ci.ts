@@ -8,6 +8,7 @@ import { quoteForSh } from '../../base/shell.js';
 import { packageManagerOf } from './package-manager.js';
 import { goModuleOf, hasAnyFile, posixPathBetween, readProjectFile } from './project.js';
 import type { CiService } from './project.js';
+import { addVitest } from './starter.js';
 import type { Starter } from './starter.js';
 import { withCiLoader } from './typescript-loader.js';
 import { NODE_IMAGE } from './vector-starters.js';
@@ -93,6 +94,12 @@ const traceCheckCommands = (allTests: readonly string[], checkOptions: string): 
 const enablePackageManager = (folder: string): string[] =>
   packageManagerOf(folder).name === 'npm' ? [] : ['corepack enable'];
 
+/** This must precede the installation of paxcheck, which npm would otherwise remove as unsaved. */
+const addMissingVitest = (folder: string, { install = [] }: Starter): string[] =>
+  install.includes(addVitest(folder))
+    ? [`grep -q '"vitest":' package.json || ${addVitest(folder)}`]
+    : [];
+
 function jobCommands(
   { language, folder, starter, install }: CiJob,
   checkOptions: string,
@@ -105,6 +112,7 @@ function jobCommands(
     // pip runs first, because setuptools mistakes node_modules for a Python package.
     ...(language === 'python' ? [pipInstallCommand(folder)] : []),
     ...enablePackageManager(folder),
+    ...addMissingVitest(folder, starter),
     install,
     ...(exec === 'npx' ? [] : [`export PAXCHECK='${paxcheck}'`]),
     ...(allTests === undefined ? run : traceCheckCommands(allTests, checkOptions)),
@@ -189,7 +197,11 @@ const isNodeProject = ({ starter }: VectorJob): boolean => starter.image === NOD
 const vectorCommands = (job: VectorJob): string[] => [
   ...(job.language === 'python' ? [pipInstallCommand(job.folder)] : []),
   ...(isNodeProject(job)
-    ? [...enablePackageManager(job.folder), packageManagerOf(job.folder).install]
+    ? [
+        ...enablePackageManager(job.folder),
+        ...addMissingVitest(job.folder, job.starter),
+        packageManagerOf(job.folder).install,
+      ]
     : []),
   ...job.starter.run,
 ];

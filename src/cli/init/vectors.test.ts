@@ -211,6 +211,7 @@ describe('the CI job for the vectors', () => {
     expect(github).toContain('actions/setup-node');
     expect(parse(gitlab)['paxos-vectors'].script).toEqual([
       'cd ./service',
+      expect.stringContaining('|| npm install --save-dev vitest@4'),
       'npm install',
       testCommand,
     ]);
