@@ -5,14 +5,16 @@
 import type { DriveCaps, HelloAnswer } from '../trace/wire/wire.js';
 
 /** Each value of `--role`, with a module's export and the library function that tests it. */
-const ROLES = [
+export const ROLES = [
   { role: 'acceptor', factory: 'createAcceptor', libraryFunction: 'driveAcceptor' },
   { role: 'leader', factory: 'createLeader', libraryFunction: 'driveLeader' },
   { role: 'learner', factory: 'createLearner', libraryFunction: 'driveLearner' },
   { role: 'cluster', factory: 'createNode', libraryFunction: 'driveCluster' },
 ] as const;
 
-export type Factories = Partial<Record<(typeof ROLES)[number]['factory'], unknown>>;
+export type FactoryName = (typeof ROLES)[number]['factory'];
+
+export type Factories = Partial<Record<FactoryName, unknown>>;
 
 export interface SubjectHello extends HelloAnswer {
   /** Present for a module. Its `roles` are either the single roles or the node, never both. */
@@ -38,6 +40,13 @@ const MODULE_DUTIES: Partial<Record<Capability, string>> = {
   unsynced: 'add the method keepWrites',
 };
 
+/** Rewords text that was written for the author of an adapter. */
+export const rewordForModule = (text: string): string =>
+  text
+    .replaceAll('the answer to hello', "the module's exports")
+    .replace(/\b([Tt]he) adapter\b/g, '$1 module')
+    .replace(/\b(declares?\s+)caps\./gi, '$1capabilities.');
+
 export class Terms {
   readonly noun: 'adapter' | 'module';
 
@@ -45,14 +54,15 @@ export class Terms {
     this.noun = hello.exportedRoles === undefined ? 'adapter' : 'module';
   }
 
-  private get placeOfDeclarations(): string {
-    if (this.noun === 'module') return "the module's exports";
+  private get placeInAdapter(): string {
     return this.hello.hostVersion === undefined ? 'the answer to hello' : 'the options of serve';
   }
 
   /** Adapts advice from code that does not know the subject, such as the trace checker's. */
   readonly reword = (advice: string): string =>
-    advice.replaceAll('the answer to hello', this.placeOfDeclarations);
+    this.noun === 'module'
+      ? rewordForModule(advice)
+      : advice.replaceAll('the answer to hello', this.placeInAdapter);
 
   capability(name: Capability): string {
     return `${this.noun === 'module' ? 'capabilities' : 'caps'}.${name}`;
@@ -62,7 +72,7 @@ export class Terms {
   declare(name: keyof HelloAnswer, json: string): string {
     return this.noun === 'module'
       ? `export ${name} = ${json}`
-      : `declare "${name}": ${json} in ${this.placeOfDeclarations}`;
+      : `declare "${name}": ${json} in ${this.placeInAdapter}`;
   }
 
   /** Tells the user to add a capability. */

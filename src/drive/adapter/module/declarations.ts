@@ -24,6 +24,9 @@ const CLUSTER_NAMES: readonly string[] = HELLO_FIELDS.filter(
   (name) => !COMMON_NAMES.includes(name),
 );
 
+/** Declarations whose values could just as well be a module's own data, like a list of words. */
+const FREE_FORM_NAMES = ['noop', 'values', 'commands', 'spares', 'implementation'];
+
 const CAPABILITIES_HINT = 'Export an object, such as capabilities = { crash: true }.';
 
 /** Returns the export with one of these names. Throws DriverError if there are two. */
@@ -117,10 +120,10 @@ function findProblem(name: string, value: unknown): string | null {
 
 /**
  * Returns true if the value looks like that declaration. A similar name is not enough, because a
- * module may export its own `quorum = 2`. Any value is a valid no-op, so none looks like one.
+ * module may export its own `quorum = 2` or `COMMANDS = ['get']`.
  */
 function wouldDeclare(name: string, value: unknown): boolean {
-  if (name === 'noop' || value === undefined) return false;
+  if (FREE_FORM_NAMES.includes(name) || value === undefined) return false;
   if (hasFields(value) && Object.keys(value).length === 0) return false;
   return findProblem(name, name === 'profiles' ? [value].flat() : value) === null;
 }

@@ -3,6 +3,7 @@ import { inspect } from 'node:util';
 import { isObject } from '../../../base/objects.js';
 import { truncateText } from '../../../report/text/lines.js';
 import type { DriveCommand, InitCommand } from '../../../trace/wire/wire.js';
+import { rewordForModule } from '../../terms.js';
 import { DriverError } from '../error.js';
 import type { AnsweringRole } from '../validate.js';
 import { findAnswerProblem } from '../validate.js';
@@ -31,13 +32,9 @@ export const moduleError = (problem: string, hint: string): DriverError =>
 
 /** Rewords an error of a suite, which does not know whether it drives an adapter or a module. */
 export function addressToModule(error: DriverError): DriverError {
-  const reword = (text: string): string =>
-    text
-      .replaceAll('the answer to hello', "the module's exports")
-      .replace(/\b([Tt]he) adapter\b/g, '$1 module');
   // An exception's text is the user's own.
-  if (error.reported === undefined) error.message = reword(error.message);
-  error.hint = reword(error.hint);
+  if (error.reported === undefined) error.message = rewordForModule(error.message);
+  error.hint = rewordForModule(error.hint);
   return error;
 }
 

@@ -4,13 +4,12 @@ import { isClass, listExportHolders } from '../../../base/module-exports.js';
 import { isObject } from '../../../base/objects.js';
 import { findClosestWord } from '../../../trace/parse/spelling.js';
 import type { DriveCaps } from '../../../trace/wire/wire.js';
+import type { FactoryName } from '../../terms.js';
+import { ROLES } from '../../terms.js';
 import { readDeclarations, readSingleExport, refuseLooseCapability } from './declarations.js';
 import { moduleError, showValue } from './error-text.js';
 
-export type FactoryName = 'createAcceptor' | 'createLeader' | 'createLearner' | 'createNode';
-
 interface FactoryContract {
-  readonly role: string;
   /** The parameters of each required method. */
   readonly methods: Readonly<Record<string, string>>;
   /** The capability that makes each further method necessary. */
@@ -19,7 +18,6 @@ interface FactoryContract {
 
 const CONTRACTS: Readonly<Record<FactoryName, FactoryContract>> = {
   createAcceptor: {
-    role: 'acceptor',
     methods: { deliver: 'message' },
     optionalMethods: {
       state: 'state',
@@ -32,15 +30,12 @@ const CONTRACTS: Readonly<Record<FactoryName, FactoryContract>> = {
     },
   },
   createLeader: {
-    role: 'leader',
     methods: { propose: 'value', deliver: 'message, from' },
     optionalMethods: { fire: 'timers' },
   },
-  createLearner: { role: 'learner', methods: { deliver: 'message, from' } },
-  createNode: { role: 'cluster', methods: { propose: 'value', deliver: 'message, from' } },
+  createLearner: { methods: { deliver: 'message, from' } },
+  createNode: { methods: { propose: 'value', deliver: 'message, from' } },
 };
-
-const FACTORY_NAMES = Object.keys(CONTRACTS) as FactoryName[];
 
 export const exportsFactory = (moduleExports: unknown, name: FactoryName): boolean =>
   listExportHolders(moduleExports).some((holder) => typeof holder[name] === 'function');
@@ -62,7 +57,9 @@ export function readModule(moduleExports: unknown, tested: FactoryName): object 
   };
   return {
     ...declarations,
-    ...Object.fromEntries(FACTORY_NAMES.map((name) => [name, readSingleExport(holders, name)])),
+    ...Object.fromEntries(
+      ROLES.map(({ factory }) => [factory, readSingleExport(holders, factory)]),
+    ),
     [tested]: async (init: unknown): Promise<unknown> => {
       const instance = await create(init);
       checkInstance(tested, instance, capabilities);
@@ -113,8 +110,8 @@ const adviseOnCommonJs = (factory: FactoryName): string =>
 
 /** Says how to get from what the module does export to a test. */
 export function adviseOnMissingFactory(moduleExports: unknown, factory: FactoryName): string {
-  const otherRoles = FACTORY_NAMES.filter((name) => exportsFactory(moduleExports, name)).map(
-    (name) => `It exports ${name}; test that with "paxcheck drive --role ${CONTRACTS[name].role}".`,
+  const otherRoles = ROLES.filter((other) => exportsFactory(moduleExports, other.factory)).map(
+    (other) => `It exports ${other.factory}; test that with "paxcheck drive --role ${other.role}".`,
   );
   if (otherRoles.length > 0) return otherRoles.join(' ');
   const entries = listExportHolders(moduleExports).flatMap((holder) => Object.entries(holder));
