@@ -25,7 +25,7 @@ const CLUSTER_NAMES: readonly string[] = HELLO_FIELDS.filter(
 );
 
 /** Declarations whose values could just as well be a module's own data, like a list of words. */
-const FREE_FORM_NAMES = ['noop', 'values', 'commands', 'spares', 'implementation'];
+const FREE_FORM_NAMES = ['noop', 'commands', 'spares', 'implementation'];
 
 const CAPABILITIES_HINT = 'Export an object, such as capabilities = { crash: true }.';
 

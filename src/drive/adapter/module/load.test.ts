@@ -20,6 +20,7 @@ test.each([
   ['class.mjs', 'export class Log {} export class Acceptor {}', 'new Acceptor()'],
   ['typo.mjs', 'export function createAccepter() {}', 'Rename the export createAccepter'],
   ['model.mjs', 'export default { initial: 0, next() {} }', 'explore --module'],
+  ['wrapper.cts', 'import missing from "./missing"; missing();', 'Rename it to .ts'],
   ['trace.ndjson', '{"kind":"header"}', 'init --vectors'],
   ['acceptor.py', 'def deliver(): pass', 'init --template acceptor'],
 ])('says what to do with %s', async (name, text, hint) => {

@@ -231,7 +231,9 @@ function findingOfRun(
     rule,
     ...(cause !== rule && { cause }),
     ...(verbatim && result.findings.some(isDamagedCommand) && { verbatim }),
-    ...(adapterResult.slips && { slips: adapterResult.slips }),
+    ...(adapterResult.slips && {
+      slips: adapterResult.slips.map((slip) => ({ ...slip, remedy: reword(slip.remedy) })),
+    }),
     severity,
     verdict: isUnfinished
       ? decideVerdict({ impacts: ['unknown'], gaps: [], tested: true })
