@@ -1,4 +1,5 @@
 /** Lists the assumptions behind an acceptor's verdict, and the aspects that were not tested. */
+import { highestTestedCounter } from '../alternative-namings.js';
 import { count, plural } from '../../../base/base.js';
 import type { SuiteFindings, SuiteOptions } from '../suite/findings.js';
 import type { AcceptorStudy } from '../suite/study.js';
@@ -111,7 +112,9 @@ export function listUncheckedAspects({
     ...(renaming?.unsupportedTokens ?? []),
     ...(renaming === null
       ? []
-      : [`ballots above ${subject.maxBallot} (${terms.declare('ballots', higherBallots)})`]),
+      : [
+          `ballots above ${highestTestedCounter(subject.maxBallot)} (${terms.declare('ballots', higherBallots)})`,
+        ]),
     ...(renaming === null ? ['large ballots and unusual values'] : []),
     ...(subject.tokens.kind === 'integer'
       ? [`ballots with equal counters (the ${terms.noun} uses integer ballots)`]
