@@ -3,5 +3,5 @@ import { isKnownVersion } from './validate.js';
 
 test('every released version of the format is known, and no later one', () => {
   const versions = Array.from({ length: 12 }, (_, minor) => `1.${minor}`);
-  expect(versions.filter((version) => !isKnownVersion(version))).toEqual(['1.10', '1.11']);
+  expect(versions.filter((version) => !isKnownVersion(version))).toEqual(['1.11']);
 });

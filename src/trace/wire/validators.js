@@ -1399,12 +1399,30 @@ else {
 var valid0 = true;
 }
 if(valid0){
-if(data.durable !== undefined){
-let data15 = data.durable;
+if(data.exceptions !== undefined){
+let data15 = data.exceptions;
 const _errs25 = errors;
-if(!((data15 === "before-send") || (data15 === "none"))){
-validate354.errors = [{instancePath:instancePath+"/durable",schemaPath:"#/properties/durable/enum",keyword:"enum",params:{allowedValues: schema20.properties.durable.enum},schema:schema20.properties.durable.enum,parentSchema:schema20.properties.durable,data:data15}];
+if(errors === _errs25){
+if(Array.isArray(data15)){
+var valid3 = true;
+const len2 = data15.length;
+for(let i2=0; i2<len2; i2++){
+let data16 = data15[i2];
+const _errs27 = errors;
+if(typeof data16 !== "string"){
+validate354.errors = [{instancePath:instancePath+"/exceptions/" + i2,schemaPath:"#/properties/exceptions/items/type",keyword:"type",params:{type: "string"},schema:schema20.properties.exceptions.items.type,parentSchema:schema20.properties.exceptions.items,data:data16}];
 return false;
+}
+var valid3 = _errs27 === errors;
+if(!valid3){
+break;
+}
+}
+}
+else {
+validate354.errors = [{instancePath:instancePath+"/exceptions",schemaPath:"#/properties/exceptions/type",keyword:"type",params:{type: "array"},schema:schema20.properties.exceptions.type,parentSchema:schema20.properties.exceptions,data:data15}];
+return false;
+}
 }
 var valid0 = _errs25 === errors;
 }
@@ -1412,47 +1430,11 @@ else {
 var valid0 = true;
 }
 if(valid0){
-if(data.source !== undefined){
-const _errs26 = errors;
-if(!(validate94(data.source, {instancePath:instancePath+"/source",parentData:data,parentDataProperty:"source",rootData}))){
-vErrors = vErrors === null ? validate94.errors : vErrors.concat(validate94.errors);
-errors = vErrors.length;
-}
-var valid0 = _errs26 === errors;
-}
-else {
-var valid0 = true;
-}
-if(valid0){
-if(data.noop !== undefined){
-const _errs27 = errors;
-if(!(validate96(data.noop, {instancePath:instancePath+"/noop",parentData:data,parentDataProperty:"noop",rootData}))){
-vErrors = vErrors === null ? validate96.errors : vErrors.concat(validate96.errors);
-errors = vErrors.length;
-}
-var valid0 = _errs27 === errors;
-}
-else {
-var valid0 = true;
-}
-if(valid0){
-if(data.since !== undefined){
-const _errs28 = errors;
-if(!(validate98(data.since, {instancePath:instancePath+"/since",parentData:data,parentDataProperty:"since",rootData}))){
-vErrors = vErrors === null ? validate98.errors : vErrors.concat(validate98.errors);
-errors = vErrors.length;
-}
-var valid0 = _errs28 === errors;
-}
-else {
-var valid0 = true;
-}
-if(valid0){
-if(data.finishes !== undefined){
-let data19 = data.finishes;
+if(data.durable !== undefined){
+let data17 = data.durable;
 const _errs29 = errors;
-if(!(((data19 === true) || (data19 === false)) || (data19 === "quorum"))){
-validate354.errors = [{instancePath:instancePath+"/finishes",schemaPath:"#/properties/finishes/enum",keyword:"enum",params:{allowedValues: schema20.properties.finishes.enum},schema:schema20.properties.finishes.enum,parentSchema:schema20.properties.finishes,data:data19}];
+if(!((data17 === "before-send") || (data17 === "none"))){
+validate354.errors = [{instancePath:instancePath+"/durable",schemaPath:"#/properties/durable/enum",keyword:"enum",params:{allowedValues: schema20.properties.durable.enum},schema:schema20.properties.durable.enum,parentSchema:schema20.properties.durable,data:data17}];
 return false;
 }
 var valid0 = _errs29 === errors;
@@ -1461,14 +1443,63 @@ else {
 var valid0 = true;
 }
 if(valid0){
-if(data.verbatim !== undefined){
-let data20 = data.verbatim;
+if(data.source !== undefined){
 const _errs30 = errors;
+if(!(validate94(data.source, {instancePath:instancePath+"/source",parentData:data,parentDataProperty:"source",rootData}))){
+vErrors = vErrors === null ? validate94.errors : vErrors.concat(validate94.errors);
+errors = vErrors.length;
+}
+var valid0 = _errs30 === errors;
+}
+else {
+var valid0 = true;
+}
+if(valid0){
+if(data.noop !== undefined){
 const _errs31 = errors;
-let valid3 = false;
+if(!(validate96(data.noop, {instancePath:instancePath+"/noop",parentData:data,parentDataProperty:"noop",rootData}))){
+vErrors = vErrors === null ? validate96.errors : vErrors.concat(validate96.errors);
+errors = vErrors.length;
+}
+var valid0 = _errs31 === errors;
+}
+else {
+var valid0 = true;
+}
+if(valid0){
+if(data.since !== undefined){
 const _errs32 = errors;
-if(true !== data20){
-const err0 = {instancePath:instancePath+"/verbatim",schemaPath:"#/properties/verbatim/anyOf/0/const",keyword:"const",params:{allowedValue: true},schema:true,parentSchema:schema20.properties.verbatim.anyOf[0],data:data20};
+if(!(validate98(data.since, {instancePath:instancePath+"/since",parentData:data,parentDataProperty:"since",rootData}))){
+vErrors = vErrors === null ? validate98.errors : vErrors.concat(validate98.errors);
+errors = vErrors.length;
+}
+var valid0 = _errs32 === errors;
+}
+else {
+var valid0 = true;
+}
+if(valid0){
+if(data.finishes !== undefined){
+let data21 = data.finishes;
+const _errs33 = errors;
+if(!(((data21 === true) || (data21 === false)) || (data21 === "quorum"))){
+validate354.errors = [{instancePath:instancePath+"/finishes",schemaPath:"#/properties/finishes/enum",keyword:"enum",params:{allowedValues: schema20.properties.finishes.enum},schema:schema20.properties.finishes.enum,parentSchema:schema20.properties.finishes,data:data21}];
+return false;
+}
+var valid0 = _errs33 === errors;
+}
+else {
+var valid0 = true;
+}
+if(valid0){
+if(data.verbatim !== undefined){
+let data22 = data.verbatim;
+const _errs34 = errors;
+const _errs35 = errors;
+let valid4 = false;
+const _errs36 = errors;
+if(true !== data22){
+const err0 = {instancePath:instancePath+"/verbatim",schemaPath:"#/properties/verbatim/anyOf/0/const",keyword:"const",params:{allowedValue: true},schema:true,parentSchema:schema20.properties.verbatim.anyOf[0],data:data22};
 if(vErrors === null){
 vErrors = [err0];
 }
@@ -1477,22 +1508,22 @@ vErrors.push(err0);
 }
 errors++;
 }
-var _valid0 = _errs32 === errors;
-valid3 = valid3 || _valid0;
-if(!valid3){
-const _errs33 = errors;
-if(errors === _errs33){
-if(Array.isArray(data20)){
-var valid4 = true;
-const len2 = data20.length;
-for(let i2=0; i2<len2; i2++){
-let data21 = data20[i2];
-const _errs35 = errors;
-const _errs36 = errors;
-let valid5 = false;
+var _valid0 = _errs36 === errors;
+valid4 = valid4 || _valid0;
+if(!valid4){
 const _errs37 = errors;
-if(typeof data21 !== "string"){
-const err1 = {instancePath:instancePath+"/verbatim/" + i2,schemaPath:"#/properties/verbatim/anyOf/1/items/anyOf/0/type",keyword:"type",params:{type: "string"},schema:schema20.properties.verbatim.anyOf[1].items.anyOf[0].type,parentSchema:schema20.properties.verbatim.anyOf[1].items.anyOf[0],data:data21};
+if(errors === _errs37){
+if(Array.isArray(data22)){
+var valid5 = true;
+const len3 = data22.length;
+for(let i3=0; i3<len3; i3++){
+let data23 = data22[i3];
+const _errs39 = errors;
+const _errs40 = errors;
+let valid6 = false;
+const _errs41 = errors;
+if(typeof data23 !== "string"){
+const err1 = {instancePath:instancePath+"/verbatim/" + i3,schemaPath:"#/properties/verbatim/anyOf/1/items/anyOf/0/type",keyword:"type",params:{type: "string"},schema:schema20.properties.verbatim.anyOf[1].items.anyOf[0].type,parentSchema:schema20.properties.verbatim.anyOf[1].items.anyOf[0],data:data23};
 if(vErrors === null){
 vErrors = [err1];
 }
@@ -1501,12 +1532,12 @@ vErrors.push(err1);
 }
 errors++;
 }
-var _valid1 = _errs37 === errors;
-valid5 = valid5 || _valid1;
-if(!valid5){
-const _errs39 = errors;
-if(!(((typeof data21 == "number") && (!(data21 % 1) && !isNaN(data21))) && (isFinite(data21)))){
-const err2 = {instancePath:instancePath+"/verbatim/" + i2,schemaPath:"#/properties/verbatim/anyOf/1/items/anyOf/1/type",keyword:"type",params:{type: "integer"},schema:schema20.properties.verbatim.anyOf[1].items.anyOf[1].type,parentSchema:schema20.properties.verbatim.anyOf[1].items.anyOf[1],data:data21};
+var _valid1 = _errs41 === errors;
+valid6 = valid6 || _valid1;
+if(!valid6){
+const _errs43 = errors;
+if(!(((typeof data23 == "number") && (!(data23 % 1) && !isNaN(data23))) && (isFinite(data23)))){
+const err2 = {instancePath:instancePath+"/verbatim/" + i3,schemaPath:"#/properties/verbatim/anyOf/1/items/anyOf/1/type",keyword:"type",params:{type: "integer"},schema:schema20.properties.verbatim.anyOf[1].items.anyOf[1].type,parentSchema:schema20.properties.verbatim.anyOf[1].items.anyOf[1],data:data23};
 if(vErrors === null){
 vErrors = [err2];
 }
@@ -1515,10 +1546,10 @@ vErrors.push(err2);
 }
 errors++;
 }
-if(errors === _errs39){
-if((typeof data21 == "number") && (isFinite(data21))){
-if(data21 < 0 || isNaN(data21)){
-const err3 = {instancePath:instancePath+"/verbatim/" + i2,schemaPath:"#/properties/verbatim/anyOf/1/items/anyOf/1/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},schema:0,parentSchema:schema20.properties.verbatim.anyOf[1].items.anyOf[1],data:data21};
+if(errors === _errs43){
+if((typeof data23 == "number") && (isFinite(data23))){
+if(data23 < 0 || isNaN(data23)){
+const err3 = {instancePath:instancePath+"/verbatim/" + i3,schemaPath:"#/properties/verbatim/anyOf/1/items/anyOf/1/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},schema:0,parentSchema:schema20.properties.verbatim.anyOf[1].items.anyOf[1],data:data23};
 if(vErrors === null){
 vErrors = [err3];
 }
@@ -1529,11 +1560,11 @@ errors++;
 }
 }
 }
-var _valid1 = _errs39 === errors;
-valid5 = valid5 || _valid1;
+var _valid1 = _errs43 === errors;
+valid6 = valid6 || _valid1;
 }
-if(!valid5){
-const err4 = {instancePath:instancePath+"/verbatim/" + i2,schemaPath:"#/properties/verbatim/anyOf/1/items/anyOf",keyword:"anyOf",params:{},schema:schema20.properties.verbatim.anyOf[1].items.anyOf,parentSchema:schema20.properties.verbatim.anyOf[1].items,data:data21};
+if(!valid6){
+const err4 = {instancePath:instancePath+"/verbatim/" + i3,schemaPath:"#/properties/verbatim/anyOf/1/items/anyOf",keyword:"anyOf",params:{},schema:schema20.properties.verbatim.anyOf[1].items.anyOf,parentSchema:schema20.properties.verbatim.anyOf[1].items,data:data23};
 if(vErrors === null){
 vErrors = [err4];
 }
@@ -1543,24 +1574,24 @@ vErrors.push(err4);
 errors++;
 }
 else {
-errors = _errs36;
+errors = _errs40;
 if(vErrors !== null){
-if(_errs36){
-vErrors.length = _errs36;
+if(_errs40){
+vErrors.length = _errs40;
 }
 else {
 vErrors = null;
 }
 }
 }
-var valid4 = _errs35 === errors;
-if(!valid4){
+var valid5 = _errs39 === errors;
+if(!valid5){
 break;
 }
 }
 }
 else {
-const err5 = {instancePath:instancePath+"/verbatim",schemaPath:"#/properties/verbatim/anyOf/1/type",keyword:"type",params:{type: "array"},schema:schema20.properties.verbatim.anyOf[1].type,parentSchema:schema20.properties.verbatim.anyOf[1],data:data20};
+const err5 = {instancePath:instancePath+"/verbatim",schemaPath:"#/properties/verbatim/anyOf/1/type",keyword:"type",params:{type: "array"},schema:schema20.properties.verbatim.anyOf[1].type,parentSchema:schema20.properties.verbatim.anyOf[1],data:data22};
 if(vErrors === null){
 vErrors = [err5];
 }
@@ -1570,11 +1601,11 @@ vErrors.push(err5);
 errors++;
 }
 }
-var _valid0 = _errs33 === errors;
-valid3 = valid3 || _valid0;
+var _valid0 = _errs37 === errors;
+valid4 = valid4 || _valid0;
 }
-if(!valid3){
-const err6 = {instancePath:instancePath+"/verbatim",schemaPath:"#/properties/verbatim/anyOf",keyword:"anyOf",params:{},schema:schema20.properties.verbatim.anyOf,parentSchema:schema20.properties.verbatim,data:data20};
+if(!valid4){
+const err6 = {instancePath:instancePath+"/verbatim",schemaPath:"#/properties/verbatim/anyOf",keyword:"anyOf",params:{},schema:schema20.properties.verbatim.anyOf,parentSchema:schema20.properties.verbatim,data:data22};
 if(vErrors === null){
 vErrors = [err6];
 }
@@ -1586,97 +1617,98 @@ validate354.errors = vErrors;
 return false;
 }
 else {
-errors = _errs31;
+errors = _errs35;
 if(vErrors !== null){
-if(_errs31){
-vErrors.length = _errs31;
+if(_errs35){
+vErrors.length = _errs35;
 }
 else {
 vErrors = null;
 }
 }
 }
-var valid0 = _errs30 === errors;
+var valid0 = _errs34 === errors;
 }
 else {
 var valid0 = true;
 }
 if(valid0){
 if(data.stamp !== undefined){
-let data22 = data.stamp;
-const _errs41 = errors;
-if(!((data22 === "entry") || (data22 === "history"))){
-validate354.errors = [{instancePath:instancePath+"/stamp",schemaPath:"#/properties/stamp/enum",keyword:"enum",params:{allowedValues: schema20.properties.stamp.enum},schema:schema20.properties.stamp.enum,parentSchema:schema20.properties.stamp,data:data22}];
+let data24 = data.stamp;
+const _errs45 = errors;
+if(!((data24 === "entry") || (data24 === "history"))){
+validate354.errors = [{instancePath:instancePath+"/stamp",schemaPath:"#/properties/stamp/enum",keyword:"enum",params:{allowedValues: schema20.properties.stamp.enum},schema:schema20.properties.stamp.enum,parentSchema:schema20.properties.stamp,data:data24}];
 return false;
 }
-var valid0 = _errs41 === errors;
+var valid0 = _errs45 === errors;
 }
 else {
 var valid0 = true;
 }
 if(valid0){
 if(data.activation !== undefined){
-let data23 = data.activation;
-const _errs42 = errors;
-if(!(((data23 === "append") || (data23 === "commit")) || (data23 === "stop-sign"))){
-validate354.errors = [{instancePath:instancePath+"/activation",schemaPath:"#/properties/activation/enum",keyword:"enum",params:{allowedValues: schema20.properties.activation.enum},schema:schema20.properties.activation.enum,parentSchema:schema20.properties.activation,data:data23}];
+let data25 = data.activation;
+const _errs46 = errors;
+if(!(((data25 === "append") || (data25 === "commit")) || (data25 === "stop-sign"))){
+validate354.errors = [{instancePath:instancePath+"/activation",schemaPath:"#/properties/activation/enum",keyword:"enum",params:{allowedValues: schema20.properties.activation.enum},schema:schema20.properties.activation.enum,parentSchema:schema20.properties.activation,data:data25}];
 return false;
 }
-var valid0 = _errs42 === errors;
+var valid0 = _errs46 === errors;
 }
 else {
 var valid0 = true;
 }
 if(valid0){
 if(data.configuration !== undefined){
-const _errs43 = errors;
+const _errs47 = errors;
 if(!(validate101(data.configuration, {instancePath:instancePath+"/configuration",parentData:data,parentDataProperty:"configuration",rootData}))){
 vErrors = vErrors === null ? validate101.errors : vErrors.concat(validate101.errors);
 errors = vErrors.length;
 }
-var valid0 = _errs43 === errors;
+var valid0 = _errs47 === errors;
 }
 else {
 var valid0 = true;
 }
 if(valid0){
 if(data.initial !== undefined){
-const _errs44 = errors;
+const _errs48 = errors;
 if(!(validate96(data.initial, {instancePath:instancePath+"/initial",parentData:data,parentDataProperty:"initial",rootData}))){
 vErrors = vErrors === null ? validate96.errors : vErrors.concat(validate96.errors);
 errors = vErrors.length;
 }
-var valid0 = _errs44 === errors;
+var valid0 = _errs48 === errors;
 }
 else {
 var valid0 = true;
 }
 if(valid0){
 if(data.events !== undefined){
-let data26 = data.events;
-const _errs45 = errors;
-if(!(((typeof data26 == "number") && (!(data26 % 1) && !isNaN(data26))) && (isFinite(data26)))){
-validate354.errors = [{instancePath:instancePath+"/events",schemaPath:"#/properties/events/type",keyword:"type",params:{type: "integer"},schema:schema20.properties.events.type,parentSchema:schema20.properties.events,data:data26}];
+let data28 = data.events;
+const _errs49 = errors;
+if(!(((typeof data28 == "number") && (!(data28 % 1) && !isNaN(data28))) && (isFinite(data28)))){
+validate354.errors = [{instancePath:instancePath+"/events",schemaPath:"#/properties/events/type",keyword:"type",params:{type: "integer"},schema:schema20.properties.events.type,parentSchema:schema20.properties.events,data:data28}];
 return false;
 }
-if(errors === _errs45){
-if((typeof data26 == "number") && (isFinite(data26))){
-if(data26 > 2147483647 || isNaN(data26)){
-validate354.errors = [{instancePath:instancePath+"/events",schemaPath:"#/properties/events/maximum",keyword:"maximum",params:{comparison: "<=", limit: 2147483647},schema:2147483647,parentSchema:schema20.properties.events,data:data26}];
+if(errors === _errs49){
+if((typeof data28 == "number") && (isFinite(data28))){
+if(data28 > 2147483647 || isNaN(data28)){
+validate354.errors = [{instancePath:instancePath+"/events",schemaPath:"#/properties/events/maximum",keyword:"maximum",params:{comparison: "<=", limit: 2147483647},schema:2147483647,parentSchema:schema20.properties.events,data:data28}];
 return false;
 }
 else {
-if(data26 < 0 || isNaN(data26)){
-validate354.errors = [{instancePath:instancePath+"/events",schemaPath:"#/properties/events/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},schema:0,parentSchema:schema20.properties.events,data:data26}];
+if(data28 < 0 || isNaN(data28)){
+validate354.errors = [{instancePath:instancePath+"/events",schemaPath:"#/properties/events/minimum",keyword:"minimum",params:{comparison: ">=", limit: 0},schema:0,parentSchema:schema20.properties.events,data:data28}];
 return false;
 }
 }
 }
 }
-var valid0 = _errs45 === errors;
+var valid0 = _errs49 === errors;
 }
 else {
 var valid0 = true;
+}
 }
 }
 }

@@ -20,6 +20,9 @@ const VERBATIM_VERSION = '1.8';
 /** The version that added shared ballots. */
 const SHARED_BALLOTS_VERSION = '1.9';
 
+/** The version that added the header's `exceptions`. */
+const EXCEPTIONS_VERSION = '1.10';
+
 /** Returns true for the event kinds that describe one command of a slot. */
 export const isCommandKind = (kind: string): boolean => kind === 'executed' || kind === 'skipped';
 
@@ -31,7 +34,7 @@ interface EventLike {
 }
 
 type HeaderLike = Partial<
-  Pick<TraceHeader, 'stamp' | 'activation' | 'complete' | 'verbatim' | 'ballots'>
+  Pick<TraceHeader, 'stamp' | 'activation' | 'complete' | 'verbatim' | 'ballots' | 'exceptions'>
 > & {
   readonly configuration?: object;
 };
@@ -66,6 +69,7 @@ export function versionNeededBy(
   events: readonly EventLike[],
 ): string | undefined {
   const { activation, complete = [] } = header;
+  if (header.exceptions !== undefined) return EXCEPTIONS_VERSION;
   if (header.ballots?.shared !== undefined) return SHARED_BALLOTS_VERSION;
   if (header.verbatim !== undefined) return VERBATIM_VERSION;
   if (header.configuration !== undefined) return START_CONFIGURATION_VERSION;
@@ -76,7 +80,7 @@ export function versionNeededBy(
   return undefined;
 }
 
-const minorVersionOf = (version: string): number => Number(version.split('.')[1]);
+export const minorVersionOf = (version: string): number => Number(version.split('.')[1]);
 
 const withVersionAtLeast = (header: TraceHeader, version: string): TraceHeader =>
   minorVersionOf(version) > minorVersionOf(header.version) ? { ...header, version } : header;
