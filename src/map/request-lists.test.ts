@@ -22,6 +22,12 @@ const mapOf = (event: string, header = '{ profile: multi }'): string =>
   `header: ${header}\nballots: numbers\nlines: [{ match: '%{word:at} %{rest:text}', events: [${event}] }]`;
 const decided = (ops: string): string => `{ kind: decided, slot: 1, value: x, ops: ${ops} }`;
 
+it("passes a map's exceptions on to its traces", async () => {
+  const map = mapOf(decided('[]'), '{ profile: multi, exceptions: [] }');
+  const [trace] = await tracesOf(map, ['n1 x']);
+  expect(trace!.header).toMatchObject({ version: '1.10', exceptions: [] });
+});
+
 describe('commands in a map', () => {
   it.each([
     ["['{text}']", 'a', ['a']],

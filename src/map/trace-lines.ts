@@ -378,6 +378,7 @@ function headerOf(source: MapFile, facts: TraceFacts, ballotNames: ReadonlySet<s
   const {
     profile,
     complete = [],
+    exceptions,
     durable = 'before-send',
     noop,
     finishes,
@@ -398,6 +399,7 @@ function headerOf(source: MapFile, facts: TraceFacts, ballotNames: ReadonlySet<s
         : { kind: 'list', order: sortBallotNames(ballotNames, ballots) },
     order,
     complete,
+    ...(exceptions !== undefined && { exceptions }),
     durable,
     source: { implementation: name },
     ...(noop !== undefined && { noop }),

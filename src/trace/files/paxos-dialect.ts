@@ -160,11 +160,16 @@ function parseNodeIds(rawJson = ''): ReadonlySet<string> {
 function headerMembers(members: readonly RawMember[]): RawMember[] {
   const isCodeLocation = ({ name, rawValue }: RawMember): boolean =>
     name === 'source' && !/"implementation"/i.test(rawValue);
-  return keepTraceMembers(members, (name) => HEADER_FIELDS.includes(name), [
-    'linearized',
-    'events',
-    'noop',
-  ]).filter((member) => !isCodeLocation(member));
+  // A logger may have a field `exception` too, so only a list counts as a misspelling.
+  const misspelledList = members.find(
+    ({ name, rawValue }) =>
+      /^\[\s*["\]]/.test(rawValue) && findClosestWord(name, ['exceptions']) !== undefined,
+  );
+  const isHeaderField = (name: string): boolean =>
+    HEADER_FIELDS.includes(name) || name === misspelledList?.name;
+  return keepTraceMembers(members, isHeaderField, ['linearized', 'events', 'noop']).filter(
+    (member) => !isCodeLocation(member),
+  );
 }
 
 function eventMembers(members: readonly RawMember[], version: string, kind = ''): RawMember[] {

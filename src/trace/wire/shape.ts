@@ -6,7 +6,6 @@ import type { ErrorDetails, SourcePosition, TraceError } from '../parse/errors.j
 import { traceError } from '../parse/errors.js';
 import type { SchemaDefinition } from './fields.js';
 import { fieldsOf, kindsOf } from './fields.js';
-import { incompleteHeaderHint } from './header-hint.js';
 import { didYouMean } from '../parse/spelling.js';
 import type { JsonObject } from '../parse/parse.js';
 import type { FieldPath } from '../parse/show.js';
@@ -52,10 +51,7 @@ function toTraceError(
     return traceError('MISSING_FIELD', locationOf(missingProperty), {
       expected: 'a value',
       got: 'no such field',
-      hint:
-        path.length === 0 && 'format' in (data as JsonObject)
-          ? incompleteHeaderHint(data as JsonObject)
-          : MISSING_HINT,
+      hint: MISSING_HINT,
     });
   }
   if (keyword === 'additionalProperties') {

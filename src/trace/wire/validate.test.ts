@@ -67,6 +67,7 @@ describe('incomplete headers', () => {
   test.each([
     { format: 'paxos-trace' },
     { format: 'paxos-trace', nodes: ['a1', 'a2', 'a3'] },
+    { format: 'paxos-trace', nodes: [{ id: 'a1' }], exceptions: [] },
     {
       format: 'paxos-trace',
       version: '1.0',
@@ -85,7 +86,21 @@ describe('incomplete headers', () => {
     ).toMatchObject({
       ...partialHeader,
       nodes: expect.anything(),
+      complete: ['prepare', 'promise', 'accept', 'accepted', 'decided'],
     });
+    expect(missingFieldsText).toContain('Remove any kind that you do not log');
+  });
+
+  test.each([
+    [{ profile: 'fast' }, 'fastQuorums'],
+    [{ profile: 'whole-log' }, 'stamp'],
+    [{ nodes: 3 }, 'nodes'],
+    [{ quorum: 2 }, 'quorum'],
+  ])('offers no header that would keep the mistake in %j', (fields, field) => {
+    const header = { format: 'paxos-trace', ...fields };
+    const { hint } = catchTraceError(() => validateHeader(header, position));
+    expect(hint).not.toContain('is valid');
+    expect(hint).toContain(`first correct field "${field}"`);
   });
 });
 

@@ -21,7 +21,7 @@ const VERBATIM_VERSION = '1.8';
 const SHARED_BALLOTS_VERSION = '1.9';
 
 /** The version that added the header's `exceptions`. */
-const EXCEPTIONS_VERSION = '1.10';
+export const EXCEPTIONS_VERSION = '1.10';
 
 /** Returns true for the event kinds that describe one command of a slot. */
 export const isCommandKind = (kind: string): boolean => kind === 'executed' || kind === 'skipped';
