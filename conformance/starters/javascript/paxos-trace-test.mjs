@@ -2,12 +2,16 @@
 import { test } from 'node:test';
 import { check, paxosTrace, traceFolder } from './paxos-trace.mjs';
 
+const MAJORITY = 2;
+
 /** Stands in for a node of yours. What matters are its calls of `log`: put the same ones into your code. */
 class Node {
   promised = 0;
   votes = new Map();
+  electors = []; // whose promises it counted as leader
 
-  constructor(log) {
+  constructor(id, log) {
+    this.id = id;
     this.log = log;
   }
 
@@ -20,10 +24,11 @@ class Node {
   }
 
   accept(ballot, slot, value) {
-    if (ballot < this.promised) return;
+    if (ballot < this.promised) return false;
     this.promised = ballot;
     this.votes.set(slot, { slot, ballot, value });
     this.log({ kind: 'accepted', slot, ballot, value });
+    return true;
   }
 
   apply(slot, value) {
@@ -35,20 +40,23 @@ class Node {
 function lead(leader, ballot, first, quorum) {
   leader.log({ kind: 'prepare', ballot, from: first });
   const votes = quorum.flatMap((node) => node.prepare(ballot, first)).sort((one, other) => one.ballot - other.ballot);
+  leader.electors = quorum.map(({ id }) => id);
   const values = new Map(votes.map(({ slot, value }) => [slot, value]));
   const last = Math.max(first - 1, ...values.keys());
   return Array.from({ length: last - first + 1 }, (_, index) => [first + index, values.get(first + index) ?? 'no-op']);
 }
 
 function propose(leader, ballot, slot, value, reached) {
-  leader.log({ kind: 'accept', slot, ballot, value });
-  for (const node of reached) node.accept(ballot, slot, value);
+  leader.log({ kind: 'accept', slot, ballot, value, quorum: leader.electors });
+  const voters = reached.filter((node) => node.accept(ballot, slot, value)).map(({ id }) => id);
+  if (voters.length >= MAJORITY)
+    leader.log({ kind: 'decided', slot, ballot, value, quorum: voters });
 }
 
 test('a new leader keeps what was chosen', () => {
   const folder = traceFolder('init-sample'); // CI ignores this name: use another one for your own nodes
   const ids = ['n1', 'n2', 'n3'];
-  const nodes = ids.map((id) => new Node(paxosTrace(folder, id, ids)));
+  const nodes = ids.map((id) => new Node(id, paxosTrace(folder, id, ids)));
   const [n1, n2, n3] = nodes;
 
   lead(n1, 1, 1, [n1, n2]);

@@ -25,6 +25,7 @@ export function paxosTrace(folder, node, nodes) {
       complete: ['prepare', 'promise', 'accept', 'accepted', 'applied', 'snapshot'], // without the kinds that you do not log
       durable: 'before-send',
       noop: 'no-op',
+      // exceptions: [], // enable for textbook Paxos, with version 1.10
       source: { implementation: 'my-paxos' },
     });
   }

@@ -29,6 +29,7 @@ class PaxosTrace:
                 "complete": ["prepare", "promise", "accept", "accepted", "applied", "snapshot"],  # without the kinds that you do not log
                 "durable": "before-send",
                 "noop": "no-op",
+                # "exceptions": [],  # enable for textbook Paxos, with version 1.10
                 "source": {"implementation": "my-paxos"},
             })
 

@@ -5,12 +5,16 @@ from pathlib import Path
 sys.path.insert(0, str(Path(__file__).parent))  # whatever the import mode of pytest is
 from paxos_trace import PaxosTrace, check, trace_folder  # noqa: E402
 
+MAJORITY = 2
+
 
 class Node:
     """Stands in for a node of yours. What matters are its calls of `log`: put the same ones into your code."""
 
-    def __init__(self, log):
+    def __init__(self, name, log):
+        self.name = name
         self.log, self.promised, self.votes = log, 0, {}
+        self.electors = []  # whose promises it counted as leader
 
     def prepare(self, ballot, first):
         if ballot <= self.promised:
@@ -22,9 +26,10 @@ class Node:
 
     def accept(self, ballot, slot, value):
         if ballot < self.promised:
-            return
+            return False
         self.promised, self.votes[slot] = ballot, {"slot": slot, "ballot": ballot, "value": value}
         self.log({"kind": "accepted", "slot": slot, "ballot": ballot, "value": value})
+        return True
 
     def apply(self, slot, value):
         self.log({"kind": "applied", "slot": slot, "value": value})
@@ -34,20 +39,22 @@ def lead(leader, ballot, first, quorum):
     """Phase 1 for all slots from `first` on. Returns what is to be proposed: the highest votes, and no-ops between them."""
     leader.log({"kind": "prepare", "ballot": ballot, "from": first})
     votes = [vote for node in quorum for vote in node.prepare(ballot, first)]
+    leader.electors = [node.name for node in quorum]
     values = {vote["slot"]: vote["value"] for vote in sorted(votes, key=lambda vote: vote["ballot"])}
     return {slot: values.get(slot, "no-op") for slot in range(first, max(values, default=0) + 1)}
 
 
 def propose(leader, ballot, slot, value, reached):
-    leader.log({"kind": "accept", "slot": slot, "ballot": ballot, "value": value})
-    for node in reached:
-        node.accept(ballot, slot, value)
+    leader.log({"kind": "accept", "slot": slot, "ballot": ballot, "value": value, "quorum": leader.electors})
+    voters = [node.name for node in reached if node.accept(ballot, slot, value)]
+    if len(voters) >= MAJORITY:
+        leader.log({"kind": "decided", "slot": slot, "ballot": ballot, "value": value, "quorum": voters})
 
 
 def test_a_new_leader_keeps_what_was_chosen():
     folder = trace_folder("init-sample")  # CI ignores this name: use another one for your own nodes
     ids = ["n1", "n2", "n3"]
-    n1, n2, n3 = nodes = [Node(PaxosTrace(folder, each, ids)) for each in ids]
+    n1, n2, n3 = nodes = [Node(each, PaxosTrace(folder, each, ids)) for each in ids]
 
     lead(n1, 1, 1, [n1, n2])
     propose(n1, 1, 1, "x", [n1, n2])

@@ -6,15 +6,20 @@ import { test } from 'vitest';
 import { check, paxosTrace, traceFolder } from './paxos-trace.js';
 import type { Log } from './paxos-trace.js';
 
+const MAJORITY = 2;
+
 type Vote = { slot: number; ballot: number; value: string };
 
 /** A stand-in for your node. Copy its calls to `log` into your code. */
 class Node {
+  readonly id: string;
   readonly log: Log;
+  electors: string[] = []; // whose promises it counted as leader
   private promised = 0;
   private readonly votes = new Map<number, Vote>();
 
-  constructor(log: Log) {
+  constructor(id: string, log: Log) {
+    this.id = id;
     this.log = log;
   }
 
@@ -26,11 +31,12 @@ class Node {
     return votes;
   }
 
-  accept(ballot: number, slot: number, value: string): void {
-    if (ballot < this.promised) return;
+  accept(ballot: number, slot: number, value: string): boolean {
+    if (ballot < this.promised) return false;
     this.promised = ballot;
     this.votes.set(slot, { slot, ballot, value });
     this.log({ kind: 'accepted', slot, ballot, value });
+    return true;
   }
 
   apply(slot: number, value: string): void {
@@ -52,6 +58,7 @@ function lead(
   const votes = quorum
     .flatMap((node) => node.prepare(ballot, first))
     .sort((a, b) => a.ballot - b.ballot);
+  leader.electors = quorum.map(({ id }) => id);
   const values = new Map(votes.map(({ slot, value }) => [slot, value]));
   const lastSlot = Math.max(first - 1, ...values.keys());
   return Array.from({ length: lastSlot - first + 1 }, (_, index) => [
@@ -67,14 +74,16 @@ function propose(
   value: string,
   recipients: Node[],
 ): void {
-  leader.log({ kind: 'accept', slot, ballot, value });
-  for (const node of recipients) node.accept(ballot, slot, value);
+  leader.log({ kind: 'accept', slot, ballot, value, quorum: leader.electors });
+  const voters = recipients.filter((node) => node.accept(ballot, slot, value)).map(({ id }) => id);
+  if (voters.length >= MAJORITY)
+    leader.log({ kind: 'decided', slot, ballot, value, quorum: voters });
 }
 
 test('a new leader preserves the chosen values', () => {
   const folder = traceFolder('init-sample'); // CI ignores this name: use another one for your own nodes
   const ids = ['n1', 'n2', 'n3'];
-  const nodes = ids.map((id) => new Node(paxosTrace(folder, id, ids)));
+  const nodes = ids.map((id) => new Node(id, paxosTrace(folder, id, ids)));
   const [n1, n2, n3] = nodes as [Node, Node, Node];
 
   lead(n1, 1, 1, [n1, n2]);

@@ -31,6 +31,7 @@ export function paxosTrace(folder: string, node: string, nodes: readonly string[
       complete: ['prepare', 'promise', 'accept', 'accepted', 'applied', 'snapshot'], // remove event kinds that you do not log
       durable: 'before-send',
       noop: 'no-op',
+      // exceptions: [], // enable for textbook Paxos, with version 1.10
       source: { implementation: 'my-paxos' },
     });
   }

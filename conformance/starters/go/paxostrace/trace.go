@@ -52,6 +52,7 @@ func Open(folder, node string, nodes []string) *Log {
 		"durable":  "before-send",
 		"noop":     "no-op",
 		"source":   Fields{"implementation": "my-paxos"},
+		// "exceptions": []string{}, // enable for textbook Paxos, with version 1.10
 	})
 	return log
 }

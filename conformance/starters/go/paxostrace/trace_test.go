@@ -2,6 +2,8 @@ package paxostrace
 
 import "testing"
 
+const majority = 2
+
 type vote struct {
 	Slot   int    `json:"slot"`
 	Ballot int    `json:"ballot"`
@@ -11,8 +13,10 @@ type vote struct {
 // node stands in for a node of yours. What matters are its calls of Event: put the same ones into your code.
 type node struct {
 	*Log
+	id       string
 	promised int
 	votes    map[int]vote
+	electors []string // whose promises it counted as leader
 }
 
 func (n *node) prepare(ballot, first int) []vote {
@@ -30,19 +34,22 @@ func (n *node) prepare(ballot, first int) []vote {
 	return votes
 }
 
-func (n *node) accept(ballot, slot int, value string) {
+func (n *node) accept(ballot, slot int, value string) bool {
 	if ballot < n.promised {
-		return
+		return false
 	}
 	n.promised, n.votes[slot] = ballot, vote{slot, ballot, value}
 	n.Event("accepted", Fields{"slot": slot, "ballot": ballot, "value": value})
+	return true
 }
 
 // lead is phase 1 for all slots from first on. It returns what is to be proposed in them: the highest votes, and no-ops between them.
 func lead(leader *node, ballot, first int, quorum ...*node) []string {
 	leader.Event("prepare", Fields{"ballot": ballot, "from": first})
 	values, highest := []string{}, map[int]int{}
+	leader.electors = nil
 	for _, n := range quorum {
+		leader.electors = append(leader.electors, n.id)
 		for _, vote := range n.prepare(ballot, first) {
 			for len(values) <= vote.Slot-first {
 				values = append(values, "no-op")
@@ -56,9 +63,15 @@ func lead(leader *node, ballot, first int, quorum ...*node) []string {
 }
 
 func propose(leader *node, ballot, slot int, value string, reached ...*node) {
-	leader.Event("accept", Fields{"slot": slot, "ballot": ballot, "value": value})
+	leader.Event("accept", Fields{"slot": slot, "ballot": ballot, "value": value, "quorum": leader.electors})
+	voters := []string{}
 	for _, n := range reached {
-		n.accept(ballot, slot, value)
+		if n.accept(ballot, slot, value) {
+			voters = append(voters, n.id)
+		}
+	}
+	if len(voters) >= majority {
+		leader.Event("decided", Fields{"slot": slot, "ballot": ballot, "value": value, "quorum": voters})
 	}
 }
 
@@ -67,7 +80,7 @@ func TestNewLeaderKeepsWhatWasChosen(t *testing.T) {
 	folder := Folder("init-sample") // CI ignores this name: use another one for your own nodes
 	ids, nodes := []string{"n1", "n2", "n3"}, []*node{}
 	for _, id := range ids {
-		nodes = append(nodes, &node{Log: Open(folder, id, ids), votes: map[int]vote{}})
+		nodes = append(nodes, &node{Log: Open(folder, id, ids), id: id, votes: map[int]vote{}})
 	}
 	n1, n2, n3 := nodes[0], nodes[1], nodes[2]
 

@@ -16,6 +16,7 @@ const HEADER: &str = concat!(
     r#""since":0,"#, // logging begins with the run; if a node ran before, give the first new slot
     r#""ballots":{"kind":"integer"},"order":"per-node","durable":"before-send","noop":"no-op","#, // or "pair": [counter, node]
     r#""complete":["prepare","promise","accept","accepted","applied","snapshot"],"#, // without the kinds that you do not log
+    // r#""exceptions":[],"#, // enable for textbook Paxos, with version 1.10
     r#""source":{"implementation":"my-paxos"}"#,
 );
 

@@ -14,16 +14,18 @@ type Vote struct {
 
 // Node is an acceptor that can also lead.
 type Node struct {
+	id       string
 	log      *paxostrace.Log
 	promised int
 	votes    map[int]Vote
 	ballot   int
+	electors []string // The acceptors that promised ballot.
 	nextSlot int
 }
 
 // NewNode returns a node that writes its events to log.
-func NewNode(log *paxostrace.Log) *Node {
-	return &Node{log: log, votes: map[int]Vote{}}
+func NewNode(id string, log *paxostrace.Log) *Node {
+	return &Node{id: id, log: log, votes: map[int]Vote{}}
 }
 
 func (n *Node) onPrepare(ballot int) (votes []Vote, promised bool) {
@@ -52,11 +54,11 @@ func (n *Node) onAccept(vote Vote) bool {
 // It reports whether a quorum promised the ballot.
 func (n *Node) Lead(ballot int, peers ...*Node) bool {
 	n.log.Event("prepare", paxostrace.Fields{"ballot": ballot})
-	adopted, promises := map[int]Vote{}, 0
+	adopted, electors := map[int]Vote{}, []string{}
 	for _, peer := range peers {
 		votes, promised := peer.onPrepare(ballot)
 		if promised {
-			promises++
+			electors = append(electors, peer.id)
 		}
 		for _, vote := range votes {
 			if best, found := adopted[vote.Slot]; !found || vote.Ballot > best.Ballot {
@@ -64,10 +66,10 @@ func (n *Node) Lead(ballot int, peers ...*Node) bool {
 			}
 		}
 	}
-	if promises < quorum {
+	if len(electors) < quorum {
 		return false
 	}
-	n.ballot, n.nextSlot = ballot, 1
+	n.ballot, n.electors, n.nextSlot = ballot, electors, 1
 	for len(adopted) > 0 {
 		vote, found := adopted[n.nextSlot]
 		if !found {
@@ -81,15 +83,15 @@ func (n *Node) Lead(ballot int, peers ...*Node) bool {
 
 // Propose runs phase 2 in the next slot with the reachable peers.
 func (n *Node) Propose(value string, peers ...*Node) {
-	slot, votes := n.nextSlot, 0
+	slot, voters := n.nextSlot, []string{}
 	n.nextSlot++
-	n.log.Event("accept", paxostrace.Fields{"slot": slot, "ballot": n.ballot, "value": value})
+	n.log.Event("accept", paxostrace.Fields{"slot": slot, "ballot": n.ballot, "value": value, "quorum": n.electors})
 	for _, peer := range peers {
 		if peer.onAccept(Vote{slot, n.ballot, value}) {
-			votes++
+			voters = append(voters, peer.id)
 		}
 	}
-	if votes >= quorum {
-		n.log.Event("decided", paxostrace.Fields{"slot": slot, "value": value})
+	if len(voters) >= quorum {
+		n.log.Event("decided", paxostrace.Fields{"slot": slot, "ballot": n.ballot, "value": value, "quorum": voters})
 	}
 }

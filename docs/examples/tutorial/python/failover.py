@@ -5,7 +5,7 @@ from paxos_trace import PaxosTrace, check, trace_folder
 def test_failover() -> None:
     folder = trace_folder("failover")
     ids = ["n1", "n2", "n3"]
-    n1, n2, n3 = (Node(PaxosTrace(folder, node, ids)) for node in ids)
+    n1, n2, n3 = (Node(node, PaxosTrace(folder, node, ids)) for node in ids)
 
     n1.lead(1, [n1, n2])
     n1.propose("x=1", [n1])  # One vote: not chosen.

@@ -17,11 +17,13 @@ class Vote(TypedDict):
 class Node:
     """An acceptor that can also lead. `peers` are the nodes that a message reaches."""
 
-    def __init__(self, log: Callable[[dict[str, object]], None]) -> None:
+    def __init__(self, name: str, log: Callable[[dict[str, object]], None]) -> None:
+        self.name = name
         self.log = log
         self.promised = 0
         self.votes: dict[int, Vote] = {}
         self.ballot = 0
+        self.electors: list[str] = []  # The acceptors that promised self.ballot.
         self.next_slot = 1
         self.decided: dict[int, str] = {}
 
@@ -43,17 +45,18 @@ class Node:
 
     def lead(self, ballot: int, peers: list[Node]) -> None:
         """Runs phase 1, then proposes the reported values again."""
-        replies = [peer.on_prepare(ballot) for peer in peers]
-        promises = [votes for votes in replies if votes is not None]
+        replies = [(peer.name, peer.on_prepare(ballot)) for peer in peers]
+        promises = {name: votes for name, votes in replies if votes is not None}
         if len(promises) < QUORUM:
             raise RuntimeError(f"No quorum promised ballot {ballot}")
         adopted: dict[int, Vote] = {}
-        for votes in promises:
+        for votes in promises.values():
             for vote in votes:
                 best = adopted.get(vote["slot"])
                 if best is None or vote["ballot"] > best["ballot"]:
                     adopted[vote["slot"]] = vote
         self.ballot, self.next_slot = ballot, 1
+        self.electors = list(promises)
         for slot in range(1, max(adopted, default=0) + 1):
             self.propose(adopted[slot]["value"] if slot in adopted else "no-op", peers)
 
@@ -62,5 +65,6 @@ class Node:
         slot = self.next_slot
         self.next_slot += 1
         proposal = Vote(slot=slot, ballot=self.ballot, value=value)
-        if sum(peer.on_accept(proposal) for peer in peers) >= QUORUM:
+        voters = [peer.name for peer in peers if peer.on_accept(proposal)]
+        if len(voters) >= QUORUM:
             self.decided[slot] = value

@@ -38,6 +38,7 @@ public final class PaxosTrace {
         "complete", List.of("prepare", "promise", "accept", "accepted", "applied", "snapshot"), // without the kinds that you do not log
         "durable", "before-send",
         "noop", "no-op",
+        // "exceptions", List.of(), // enable for textbook Paxos, with version 1.10
         "source", fields("implementation", "my-paxos")));
   }
 

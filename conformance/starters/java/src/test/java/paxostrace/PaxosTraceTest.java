@@ -11,15 +11,20 @@ import org.junit.jupiter.api.Test;
 
 /** Three nodes log a change of leader, and paxcheck judges the logs. Put your own nodes in the place of Node and lead. */
 class PaxosTraceTest {
+  static final int MAJORITY = 2;
+
   record Vote(int slot, int ballot, String value) {}
 
   /** Stands in for a node of yours. What matters are its calls of log: put the same ones into your code. */
   static final class Node {
+    final String id;
     final PaxosTrace trace;
+    List<String> electors = List.of(); // whose promises it counted as leader
     private final Map<Integer, Vote> votes = new TreeMap<>();
     private int promised;
 
-    Node(PaxosTrace trace) {
+    Node(String id, PaxosTrace trace) {
+      this.id = id;
       this.trace = trace;
     }
 
@@ -33,11 +38,12 @@ class PaxosTraceTest {
       return reported;
     }
 
-    void accept(int ballot, int slot, String value) {
-      if (ballot < promised) return;
+    boolean accept(int ballot, int slot, String value) {
+      if (ballot < promised) return false;
       promised = ballot;
       votes.put(slot, new Vote(slot, ballot, value));
       trace.log("accepted", "slot", slot, "ballot", ballot, "value", value);
+      return true;
     }
   }
 
@@ -46,6 +52,7 @@ class PaxosTraceTest {
     leader.trace.log("prepare", "ballot", ballot, "from", first);
     List<Vote> votes = new ArrayList<>();
     for (Node node : quorum) votes.addAll(node.prepare(ballot, first));
+    leader.electors = List.of(quorum).stream().map(node -> node.id).toList();
     votes.sort(Comparator.comparing(Vote::ballot));
     Map<Integer, String> values = new TreeMap<>();
     for (Vote vote : votes) values.put(vote.slot(), vote.value());
@@ -55,15 +62,17 @@ class PaxosTraceTest {
   }
 
   static void propose(Node leader, int ballot, int slot, String value, Node... reached) {
-    leader.trace.log("accept", "slot", slot, "ballot", ballot, "value", value);
-    for (Node node : reached) node.accept(ballot, slot, value);
+    leader.trace.log("accept", "slot", slot, "ballot", ballot, "value", value, "quorum", leader.electors);
+    List<String> voters = new ArrayList<>();
+    for (Node node : reached) if (node.accept(ballot, slot, value)) voters.add(node.id);
+    if (voters.size() >= MAJORITY) leader.trace.log("decided", "slot", slot, "ballot", ballot, "value", value, "quorum", voters);
   }
 
   @Test
   void aNewLeaderKeepsWhatWasChosen() throws IOException, InterruptedException {
     Path folder = PaxosTrace.folder("init-sample"); // CI ignores this name: use another one for your own nodes
     List<String> ids = List.of("n1", "n2", "n3");
-    List<Node> nodes = ids.stream().map(id -> new Node(new PaxosTrace(folder, id, ids))).toList();
+    List<Node> nodes = ids.stream().map(id -> new Node(id, new PaxosTrace(folder, id, ids))).toList();
     Node n1 = nodes.get(0);
     Node n2 = nodes.get(1);
     Node n3 = nodes.get(2);
