@@ -3,6 +3,7 @@ import type { ValidateFunction } from 'ajv/dist/2020.js';
 import { Ajv2020 } from 'ajv/dist/2020.js';
 import type { Document } from 'yaml';
 import { LineCounter, parseDocument } from 'yaml';
+import { isExceptionId } from '../../model/rules/exceptions.js';
 import schema from '../../spec/schema/map.schema.json' with { type: 'json' };
 import type { TraceError } from '../trace/parse/errors.js';
 import { traceError } from '../trace/parse/errors.js';
@@ -13,6 +14,7 @@ import { EPOCH_FIELDS, SLOT_KINDS } from '../trace/wire/slots.js';
 import { isMultiPaxos, isRegister, isWholeLog } from '../trace/wire/profiles.js';
 import { KINDS_WITH_LOG_LENGTH } from '../trace/wire/whole-log-fields.js';
 import type { MapFile, MapLine } from '../trace/wire/wire.js';
+import { suggestException } from '../trace/wire/validate.js';
 import { isCommandKind } from '../trace/wire/versions.js';
 import { builtInMapNames, builtInMapText } from './map-folder.js';
 import { OPERATORS } from './syntax/operators.js';
@@ -159,6 +161,7 @@ class MapCompiler {
         'none',
         'spec/whole-logs.md explains "stamp".',
       );
+    this.validateExceptions(source);
     const compile = (path: Path, text: string | undefined): RegExp | undefined =>
       text === undefined ? undefined : this.compileRegExp(path, text, patterns);
     compile(['header', 'quorums', 'of'], acceptorPatternOf(source));
@@ -222,6 +225,17 @@ class MapCompiler {
       },
       definitions,
     };
+  }
+
+  private validateExceptions({ header: { exceptions = [] } }: MapFile): void {
+    for (const [index, id] of exceptions.entries())
+      if (!isExceptionId(id))
+        throw this.createError(
+          ['header', 'exceptions', index],
+          'the id of an exception',
+          showJson(id),
+          suggestException(id),
+        );
   }
 
   private validateGenerations({ generations, sort, header }: MapFile): void {

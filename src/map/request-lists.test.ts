@@ -28,6 +28,14 @@ it("passes a map's exceptions on to its traces", async () => {
   expect(trace!.header).toMatchObject({ version: '1.10', exceptions: [] });
 });
 
+it('locates an unknown exception in the map', async () => {
+  const map = mapOf(decided('[]'), '{ profile: multi, exceptions: [trimed-vote] }');
+  await expect(tracesOf(map, ['n1 x'])).rejects.toMatchObject({
+    location: { file: 'mine.yaml', line: 3 },
+    hint: 'did you mean "trimmed-vote"?',
+  });
+});
+
 describe('commands in a map', () => {
   it.each([
     ["['{text}']", 'a', ['a']],

@@ -12,7 +12,7 @@ const LOGGER_FIELDS = { level: 'info', msg: 'paxos' };
 
 async function read(fields: object): Promise<Trace> {
   const line = `${JSON.stringify({ ...buildHeader({}), version: '1.10', ...fields })}\n`;
-  const { input } = extractEmbeddedTrace(Readable.from([Buffer.from(line)]));
+  const input = extractEmbeddedTrace(Readable.from([Buffer.from(line)]), 'n1.log', () => undefined);
   const traces: Trace[] = [];
   for await (const trace of readTraces(input, 'n1.log')) traces.push(trace);
   return traces[0]!;
