@@ -76,7 +76,7 @@ describe('reading traces', () => {
 
   test('warns about unknown kinds and a later minor version, with a line number and a suggestion', async () => {
     const trace = await traceOf(
-      headerWith({ version: '1.10', events: 4, complete: ['acepted'] }) +
+      headerWith({ version: '1.99', events: 4, complete: ['acepted'] }) +
         `{"kind":"acepted"}\n${CRASH}{"kind":"acepted"}\n{"kind":"reticulate"}\n`,
     );
     expect(trace.events.map(({ line }) => line)).toEqual([3]);
@@ -127,7 +127,7 @@ describe('invalid files', () => {
       'BAD_VALUE',
       'the same in a later version',
       2,
-      `${headerWith({ version: '1.10' })}{"at":"a1","kind":"ACCEPTED "}\n`,
+      `${headerWith({ version: '1.99' })}{"at":"a1","kind":"ACCEPTED "}\n`,
     ],
     [
       'BAD_VALUE',
