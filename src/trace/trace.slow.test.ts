@@ -81,7 +81,7 @@ describe('reading traces', () => {
     );
     expect(trace.events.map(({ line }) => line)).toEqual([3]);
     expect(trace.warnings).toMatchObject([
-      { line: 1, code: 'NEWER_VERSION', message: expect.stringMatching(/"1\.10".*up to "1\.9"/) },
+      { line: 1, code: 'NEWER_VERSION', message: expect.stringMatching(/"1\.99".*up to "1\.10"/) },
       {
         line: 1,
         code: 'UNKNOWN_KIND',
