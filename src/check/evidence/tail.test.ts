@@ -86,7 +86,7 @@ describe.each(['multi', 'whole-log'] as const)(
     ])('conform up to the tail if %s', { tags: 'long' }, async (_, ends, upto, slots) => {
       const result = await check({ ends });
       expect(result.verdict).toBe('conforms');
-      expect(tailOf(result)).toEqual({ kind: 'excused-end', upto: String(upto), slots });
+      expect(tailOf(result)).toMatchObject({ kind: 'excused-end', upto: String(upto), slots });
       expect(describeCheck(result)[0]).toContain(
         `checked up to ${isMulti ? 'slot' : 'log position'} ${upto}`,
       );
@@ -119,7 +119,7 @@ describe.each(['multi', 'whole-log'] as const)(
         }));
         const result = await checkNodeLogs(logs, 'log');
         expect(result.verdict).toBe('conforms');
-        expect(tailOf(result)).toEqual({ kind: 'excused-end', upto: '890', slots: 10 });
+        expect(tailOf(result)).toMatchObject({ kind: 'excused-end', upto: '890', slots: 10 });
       },
     );
 

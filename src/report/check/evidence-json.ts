@@ -31,6 +31,12 @@ export const evidenceJson = (evidence: Evidence, result: CheckResult): object =>
   blindSpots: evidence.blindSpots.map((blindSpot) => blindSpotJson(blindSpot, result)),
   assumptions: evidence.assumptions.map((assumption) => ({
     ...assumption,
+    ...(assumption.kind === 'excused-end' && {
+      findings: assumption.findings.map((finding) => ({
+        ...finding,
+        ...inputPlace(traceOfFinding(result, finding), finding.line),
+      })),
+    }),
     ...describeAssumption(assumption, result),
   })),
   gaps: evidence.gaps.map((gap) => gapJson(gap, result)),

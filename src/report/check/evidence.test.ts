@@ -78,7 +78,12 @@ const ASSUMPTIONS = Object.values({
   'omitted-fields': { kind: 'omitted-fields', events: 4, hasUnknownValues: true },
   'inferred-members': { kind: 'inferred-members', nodes: ['n2', 'n3'] },
   'excused-start': { kind: 'excused-start', since: '42', lacksPhase1: true },
-  'excused-end': { kind: 'excused-end', upto: '97', slots: 3 },
+  'excused-end': {
+    kind: 'excused-end',
+    upto: '97',
+    slots: 3,
+    findings: [{ rule: 'promise-kept', line: 2 }],
+  },
   since: { kind: 'since', since: '42', slots: 2 },
   reordered: { kind: 'reordered', nodes: ['n3'] },
   exception: { kind: 'exception', id: 'copied-vote' },
@@ -295,7 +300,8 @@ describe('the text report', () => {
     });
     expect(describeVerdict(result)).toBe(
       'cannot check vote-has-proposal at line 7 (and 2 more like it), because the accept ' +
-        'events that it needs may be missing: the input has no events from n1',
+        'events that it needs may be missing: the input has no events from n1. ' +
+        'Expected: a proposal in ballot 1. Actual: a vote',
     );
     expect(describeCheck(result).slice(1)).toEqual([
       `Gap:      ${describeVerdict(result)}`,

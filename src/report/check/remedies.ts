@@ -75,6 +75,12 @@ export function passStrict(result: CheckResult): Remedy {
     : 'if the log files hold every event of the whole run, pass --strict';
 }
 
+/** A member without events may have been idle, as it often is in a trace written by hand. */
+export const declareIdle = (result: CheckResult, nodes: string): Remedy =>
+  isMapped(result) || mayStartLate(result) || result.evidence?.trust !== 'log'
+    ? undefined
+    : `if ${nodes} did nothing and the trace holds every event of the whole run, pass --strict`;
+
 export const declareEnd = (result: CheckResult): Remedy =>
   isMapped(result)
     ? undefined
