@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { checkAll } from '../../library/check.js';
-import { describeCheck } from '../../report/check/check-report.js';
+import { checkJson, describeCheck } from '../../report/check/check-report.js';
 import { buildHeader, colocated } from '../../testing/traces.js';
 import type { Trace } from '../../trace/trace.js';
 import type { TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
@@ -90,6 +90,25 @@ describe.each(['multi', 'whole-log'] as const)(
       expect(describeCheck(result)[0]).toContain(
         `checked up to ${isMulti ? 'slot' : 'log position'} ${upto}`,
       );
+    });
+
+    test('name the rule and line of the excused finding', async () => {
+      const run = { ends: [12, 11, 11] };
+      const { line } = tracesOf(run)[0]!.events.at(-1)!;
+      const result = await check(run);
+      expect(result.verdict).toBe('conforms');
+      expect(describeCheck(result).join(' ').replace(/\s+/g, ' ')).toMatch(
+        new RegExp(
+          `otherwise the run violates ${isMulti ? 'decision-has-quorum in slot 12' : 'chosen-has-votes'} at a:${line}\\b`,
+        ),
+      );
+      expect(checkJson(result)).toMatchObject({
+        evidence: {
+          assumptions: expect.arrayContaining([
+            expect.objectContaining({ findings: [expect.objectContaining({ file: 'a', line })] }),
+          ]),
+        },
+      });
     });
 
     const withoutLastCommits = (events: TraceEvent[]): TraceEvent[] =>

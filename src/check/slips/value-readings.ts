@@ -36,7 +36,7 @@ function holdsRequest(value: unknown, requests: ReadonlySet<string>): boolean {
   return Object.values(value ?? {}).some((part) => holdsRequest(part, requests));
 }
 
-const isEmpty = (value: unknown): boolean =>
+export const isEmpty = (value: unknown): boolean =>
   !value || (typeof value === 'object' && Object.values(value).every(isEmpty));
 
 function withProposals(run: FailedRun, entries: ReturnType<typeof entriesOf>): TracedEvent[] {

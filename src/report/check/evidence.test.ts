@@ -305,7 +305,8 @@ describe('the text report', () => {
     );
     expect(describeCheck(result).slice(1)).toEqual([
       `Gap:      ${describeVerdict(result)}`,
-      '  To fix: supply the log file of n1',
+      '  To fix: supply the log file of n1; or if n1 did nothing and the trace holds every event ' +
+        'of the whole run, pass --strict',
       'Read:     run.ndjson',
       'Checked:  7 of 20 rules exercised (9 events)',
     ]);

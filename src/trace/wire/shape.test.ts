@@ -103,3 +103,14 @@ describe('schema errors', () => {
     );
   });
 });
+
+it.each([
+  ['propose', 'ballot', '"kind": "accept"'],
+  ['propose', 'colour', 'remove the field'],
+  ['crash', 'ballot', 'remove the field'],
+])('advises on a %s event with a %s: %s', (kind, field, hint) => {
+  const event = { at: 'p1', kind, [field]: 1, value: 'x' };
+  expect(() => validateEventShape(event, { file: 'run', line: 2 })).toThrow(
+    expect.objectContaining({ hint: expect.stringContaining(hint) }),
+  );
+});

@@ -36,6 +36,13 @@ function validateShape<Line>(
   throw toTraceError(isValid.errors!.at(-1)!, position);
 }
 
+const isLeadersProposal = (data: JsonObject): boolean =>
+  data.kind === 'propose' && 'ballot' in data;
+
+const ACCEPT_HINT =
+  `for a leader's proposal in a ballot (phase 2a), write "kind": "accept"; ` +
+  `"propose" is a client's request, and has no ballot`;
+
 function toTraceError(
   { keyword, instancePath, params, parentSchema, data }: SchemaViolation,
   position: SourcePosition,
@@ -60,11 +67,13 @@ function toTraceError(
     return traceError('UNKNOWN_FIELD', locationOf(additionalProperty), {
       expected: `one of the fields ${fields.join(', ')}`,
       got: showJson(additionalProperty),
-      hint: didYouMean(
-        additionalProperty,
-        fields,
-        'remove the field, or prefix its name with "x-" so that paxcheck ignores it',
-      ),
+      hint: isLeadersProposal(data as JsonObject)
+        ? ACCEPT_HINT
+        : didYouMean(
+            additionalProperty,
+            fields,
+            'remove the field, or prefix its name with "x-" so that paxcheck ignores it',
+          ),
     });
   }
   if (keyword === 'discriminator') {
