@@ -16,7 +16,7 @@ import { FORGOTTEN_EVENT } from './slot-contents.js';
 /** `placeOf` converts the monitor's line numbers to those of `analysis.trace`. */
 export function withClientRules(
   analysis: Analysis,
-  { violations, exercised, passedOver }: ClientReport,
+  { violations, exercised, exceptionUses = [], passedOver }: ClientReport,
   { blindSpots, options }: CheckContext,
   placeOf = (line: number): number => line,
 ): Analysis {
@@ -44,6 +44,10 @@ export function withClientRules(
     ...analysis,
     unresolved,
     exercised: { ...analysis.exercised, ...exercised },
+    exceptionUses: [
+      ...(analysis.exceptionUses ?? []),
+      ...exceptionUses.map((use) => ({ ...use, line: placeOf(use.line) })),
+    ],
     passedOver: [
       ...(analysis.passedOver ?? []),
       ...passedOver.map((group) => ({ ...group, line: placeOf(group.line) })),

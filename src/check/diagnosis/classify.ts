@@ -22,6 +22,7 @@ import { silentTrimLines } from './silent-trims.js';
 import { hasInferredReport } from '../rules/compile.js';
 import { compactedBy } from '../rules/forgotten-votes.js';
 import type { ShortQuorum } from '../rules/short-quorum.js';
+import { ExceptionUses } from '../rules/exception-uses.js';
 
 /** Describes which parts of one consensus instance the input may not show. */
 export interface Visibility {
@@ -336,6 +337,7 @@ export function createClassifyingContext(
   };
   return {
     ...createCheckerContext(compiledTrace),
+    exceptionUses: new ExceptionUses(compiledTrace.header),
     resolutions,
     shortQuorums: new Map(),
     ...((mayBeUnresolved(compiledTrace, visibility) ||

@@ -61,6 +61,7 @@ function checkNodeIsUp(checker: CheckerContext, event: TraceEvent, line: number)
 
 /** Checks the event and applies it to the checker's state. */
 export function checkEvent(checker: CheckerContext, event: TraceEvent, line: number): void {
+  checker.exceptionUses?.beginEvent(event, line);
   checkNodeEvent(checker, event, line);
   checkDecreeEvent(checker, event, line);
 }

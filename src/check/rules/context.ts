@@ -15,6 +15,7 @@ import { CheckState } from './state.js';
 import type { SymbolTable } from './symbol-table.js';
 import type { Prerequisite } from './prerequisites.js';
 import type { ShortQuorum } from './short-quorum.js';
+import type { ExceptionSite, ExceptionUses } from './exception-uses.js';
 
 /**
  * How often each rule was exercised, by rule id. Every rule has an entry. So has each exception that
@@ -37,6 +38,7 @@ export interface CheckerContext<T extends SymbolTable = SymbolTable> {
   readonly state: CheckState;
   readonly findings: Finding[];
   readonly exercised: ExerciseCounts;
+  readonly exceptionUses?: ExceptionUses;
   /**
    * If this callback is set, it is called for every violation and no finding is built. It serves
    * callers that only need to know whether a rule is violated.
@@ -65,6 +67,8 @@ export interface CheckerContext<T extends SymbolTable = SymbolTable> {
 interface StreamCallbacks {
   /** Called for a stored entry that is valid only if its node reports the decision next. */
   readonly onAwaitedDecision: () => void;
+  /** Called for a stored entry that would be a vote if its proposal were logged. */
+  readonly onUnproposedEntry: () => void;
   /** Called for an event that is valid only if its node leads the ballot, which nothing shows yet. */
   readonly onPresumedLeader: (ballot: Ballot) => void;
   /** Called if the event's violations may vanish once the trace shows who leads a ballot. */
@@ -101,11 +105,15 @@ export const createCheckerContext = <T extends SymbolTable>(symbols: T): Checker
 export const markExercised = ({ exercised }: CheckerContext, ruleId: RuleId): void =>
   void (exercised[ruleId]! += 1);
 
-/** Records that an event is valid only by an exception, so that a pass can say so. */
-export const markException = (
-  { exercised }: Pick<CheckerContext, 'exercised'>,
+/** Records that an event, by default the current one, is valid only by an exception. */
+export function markException(
+  { exercised, exceptionUses }: Pick<CheckerContext, 'exercised' | 'exceptionUses'>,
   id: ExceptionId,
-): void => void (exercised[id] = 1);
+  site?: Partial<ExceptionSite>,
+): void {
+  exercised[id] = 1;
+  exceptionUses?.add(id, site);
+}
 
 /** One application of a rule to the event on `line`. */
 interface RuleCheck<C> {

@@ -31,6 +31,8 @@ export interface Finding {
    * probable cause of the `unsafe` verdict.
    */
   readonly unresolved?: true;
+  /** The exception that would allow the event, if the header's `exceptions` listed it. */
+  readonly exception?: string;
   /** @deprecated Never set: no later event can make a vote valid. */
   readonly isProvisional?: true;
 }

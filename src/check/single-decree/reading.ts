@@ -146,6 +146,7 @@ function analysisOf(
     },
     tested: isTraceTested,
     exercised,
+    exceptionUses: checker.exceptionUses?.list(),
     notTested: untestedRules,
     rulesLackingEvents: rulesLackingEvents(compiledTrace.header, kinds, untestedRules),
 

@@ -12,6 +12,7 @@ import type { Consequence } from '../diagnosis/impact-search.js';
 import type { MergedTrace } from '../ordering/linearize.js';
 import type { ClockSkew, Explanation, SlotCounts, WholeLogImpact } from './result.js';
 import type { QuorumUse } from '../rules/short-quorum.js';
+import type { ExceptionUse } from '../rules/exception-uses.js';
 
 /** An apparent violation that may be explained by an event missing from the trace. */
 export interface UnresolvedFinding {
@@ -39,6 +40,8 @@ export interface Analysis {
   readonly wholeLogImpact?: Impact<WholeLogImpact>;
   readonly tested: boolean;
   readonly exercised: Readonly<Record<string, number>>;
+  /** The events behind the exceptions in `exercised` that the header does not list. */
+  readonly exceptionUses?: readonly ExceptionUse[] | undefined;
   readonly notTested: readonly string[];
   /** The rules that could be tested in full if the listed event kinds were logged completely. */
   readonly rulesLackingEvents: readonly {

@@ -18,7 +18,7 @@ const blindSpotJson = (blindSpot: BlindSpot, result: CheckResult): object => ({
 
 const gapJson = (gap: EvidenceGap, result: CheckResult): object => ({
   ...gap,
-  ...(gap.kind === 'unresolved' && {
+  ...((gap.kind === 'unresolved' || gap.kind === 'unlisted-exception') && {
     ...inputPlace(traceOfFinding(result, gap), gap.line),
     blindSpots: gap.blindSpots.map((blindSpot) => blindSpotJson(blindSpot, result)),
   }),

@@ -112,6 +112,8 @@ function gapProblem(gap: EvidenceGap, result: CheckResult): Problem {
     const detail = `${text}\nExpected: ${gap.expected}\nActual:   ${gap.got}`;
     return { ...problem, line: gap.line, text: detail, trace: traceOfFinding(result, gap) };
   }
+  if (gap.kind === 'unlisted-exception')
+    return { ...problem, line: gap.line, trace: traceOfFinding(result, gap) };
   if (gap.kind === 'no-valid-order') {
     const [line = problem.line] = unexplained.keys();
     return { ...problem, id: 'no-order', line };

@@ -64,6 +64,21 @@ export function headerPlace(result: CheckResult): string {
   return (result.evidence?.files.length ?? 1) > 1 ? 'each header' : 'the header';
 }
 
+export const fixOrList = (exception: string, result: CheckResult): string =>
+  `correct the node or, if this is your design, add "${exception}" to "exceptions" in ${headerPlace(result)}`;
+
+/** `drive` writes its own headers, and the system behind a built-in map is not the user's design. */
+export function forbidExceptions(result: CheckResult): Remedy {
+  const { verdict, trace, evidence } = result;
+  const isPass = verdict === 'conforms' || verdict === 'deviates';
+  if (!isPass || trace.header.exceptions !== undefined || evidence?.trust === 'harness')
+    return undefined;
+  return changeLogging(
+    result,
+    `if this is not your design, forbid it with "exceptions": [] in ${headerPlace(result)}`,
+  );
+}
+
 /** `--strict` blames a node for every missing event, so it suits only input that may have them all. */
 export function passStrict(result: CheckResult): Remedy {
   const lacksEvents =

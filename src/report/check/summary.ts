@@ -53,6 +53,9 @@ const describeUntested = ({ trace }: CheckResult): string =>
 export function describeSeverity(result: CheckResult): string {
   if (result.usedQuorums?.kind === 'unsafe-sizes')
     return 'quorums of the sizes in use need not intersect';
+  const exception = result.findings.find((finding) => finding.exception !== undefined)?.exception;
+  if (exception !== undefined)
+    return `the header does not list the exception ${result.first?.exception ?? exception}`;
   if (result.verdict === 'deviates') return 'no safety impact found';
   return unknownImpactReason(result) !== undefined || (result.evidence?.gaps.length ?? 0) === 0
     ? 'safety impact unknown'

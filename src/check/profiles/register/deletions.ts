@@ -18,6 +18,7 @@ import { hasCounterexample } from '../../types/analysis.js';
 import { eventsInNodeOrder, inCausalOrder } from './causal-order.js';
 import type { Objection } from './deletion-replay.js';
 import { DeletionReplay, isTombstoneIn, showsNoVote } from './deletion-replay.js';
+import type { ExceptionUse } from '../../rules/exception-uses.js';
 
 const FORGOTTEN_VOTE_RULES = ['restart-remembers', 'promise-reports-highest-vote'];
 /** The rules whose violation lets an acceptor return to a value below its tombstone. */
@@ -108,7 +109,11 @@ class Deletions {
     if (this.restoredEvents.size === 0) return analysis;
     const exercised = { ...analysis.exercised };
     markException({ exercised }, 'deleted-key');
-    return { ...analysis, exercised };
+    const deletions = new Set([...this.restoredEvents.keys()].map(loggedEventOf));
+    const uses = analysis.trace.events
+      .filter(({ event }) => deletions.has(loggedEventOf(event)))
+      .map((site): ExceptionUse => ({ ...site, at: site.event.at, id: 'deleted-key' }));
+    return { ...analysis, exercised, exceptionUses: [...(analysis.exceptionUses ?? []), ...uses] };
   }
 
   /** Finds a violation that can bring back the value of `ballot` after its tombstone was deleted. */

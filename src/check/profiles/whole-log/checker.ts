@@ -85,6 +85,9 @@ export class WholeLogChecker {
    */
   feed(event: TraceEvent, line: number): boolean {
     const { checkerState } = this;
+    const { exceptionUses } = checkerState.exceptions;
+    const earlierUseCount = exceptionUses.count;
+    exceptionUses.beginEvent(event, line);
     this.eventCount++;
     if (event.kind === 'nack') this.passedOver.add('no-rule', { event, line });
     const mayConfirm =
@@ -109,6 +112,7 @@ export class WholeLogChecker {
       return (
         this.assessRepeat(event, line) ||
         mayConfirm ||
+        exceptionUses.count > earlierUseCount ||
         mayViolateService ||
         lowersDecidedIndex ||
         revealsHeader
@@ -172,7 +176,8 @@ export class WholeLogChecker {
       (exerciseCount) => exerciseCount > 0,
     );
     const notTested = Object.keys(ruleCoverage).filter((id) => ruleCoverage[id] === 0);
-    for (const id of this.checkerState.exceptions) ruleCoverage[id] = 1;
+    const { exceptions } = this.checkerState;
+    Object.assign(ruleCoverage, exceptions.exercised);
     const worstImpact = [...headerImpacts, ...this.impacts]
       .filter(({ finding }) => findings.includes(finding))
       .reduce<FindingImpact | undefined>(
@@ -214,6 +219,7 @@ export class WholeLogChecker {
       impact: undefined,
       tested: isAnyRuleExercised,
       exercised: ruleCoverage,
+      exceptionUses: exceptions.exceptionUses.list(),
       notTested,
       unresolved: unresolved.map((entry) => ({
         ...entry,

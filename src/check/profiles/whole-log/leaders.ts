@@ -21,6 +21,7 @@ import { statedAdoptionOf } from './stated/adoption.js';
 import { reportedLogOf } from './reconstruction/logs.js';
 import { updateChosenLog } from './learners.js';
 import { checkCurrentConfiguration, checkStopSign } from './membership/rules.js';
+import { markException } from '../../rules/context.js';
 
 export function onAccept(checkerState: WholeLogCheckerState, event: AcceptEvent): void {
   const { ballots, logs, symbols } = checkerState;
@@ -132,7 +133,7 @@ function checkFirstAccept(
   const adoptedLogEnd = adoptedLogEndOf(checkerState, event, ballotState, reports);
   const description = `the first accept of ${checkerState.formatBallot(ballot)}`;
   if (needsNoPromises(checkerState, ballotState)) {
-    if (symbols.isComplete('promise')) checkerState.exceptions.add('appointed-leader');
+    if (symbols.isComplete('promise')) markException(checkerState.exceptions, 'appointed-leader');
     if (blindSpots.latestSlot < 0) checkerState.initialBallot = ballot;
     for (const id of checkerState.symbols.acceptors)
       checkerState.node(id).promisedBallot = Math.max(
@@ -192,7 +193,7 @@ function checkElection(
   const isNewer = (promise: ReceivedPromise): boolean =>
     isAhead(promise) && !(promise.isStated && promise.last.length === 0);
   if (usablePromises.some((promise) => isAhead(promise) && !isNewer(promise)))
-    checkerState.exceptions.add('empty-report');
+    markException(checkerState.exceptions, 'empty-report');
   const election = {
     quorums: checkerState.membership.quorumsAt(event.at).phase1,
     adoptedLogEnd,

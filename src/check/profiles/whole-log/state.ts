@@ -5,7 +5,6 @@
  */
 import type { Guard } from '../../../../model/guard.js';
 import { allows, blockedBy } from '../../../../model/guard.js';
-import type { ExceptionId } from '../../../../model/rules/exceptions.js';
 import type { RuleId } from '../../../../model/rules/rules.js';
 import { ruleNamed } from '../../../../model/rules/rules.js';
 import { WHOLE_LOG_RULES } from '../../../../model/rules/whole-log-rules.js';
@@ -17,6 +16,8 @@ import type { ViolationDetails, WholeLogFinding } from './finding.js';
 import { RunState } from './run-state.js';
 import { Denials } from './stated/denials.js';
 import { kindNeededBy } from './stated/needed-kind.js';
+import { ExceptionUses } from '../../rules/exception-uses.js';
+import type { ExerciseCounts } from '../../rules/context.js';
 
 /**
  * The maximum number of findings that are stored. The first agreement violation, the first
@@ -31,7 +32,10 @@ export class WholeLogCheckerState extends RunState {
   readonly ruleCoverage: Record<string, number> = Object.fromEntries(
     [...WHOLE_LOG_RULES.map(({ id }) => id), 'restart-remembers', 'agreement'].map((id) => [id, 0]),
   );
-  readonly exceptions = new Set<ExceptionId>();
+  readonly exceptions = {
+    exercised: {} as ExerciseCounts,
+    exceptionUses: new ExceptionUses(this.blindSpots.header),
+  };
   /**
    * The findings that follow from logged fields alone, so that no missing event can explain them.
    */

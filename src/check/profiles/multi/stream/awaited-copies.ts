@@ -29,7 +29,7 @@ export class AwaitedCopies {
   }
 
   add(slot: number, event: AcceptedEvent, line: number, outcome: TransitionOutcome): void {
-    const { nextState } = outcome.transition;
+    const { nextState, lacksProposal } = outcome.transition;
     const suspicion = { suspectedRules: ['promise-kept'], isCertain: false, nextState };
     let nextStep: NextStep | undefined;
     const judge = (): void => {
@@ -38,7 +38,8 @@ export class AwaitedCopies {
         nextStep === 'interruption'
           ? this.isDecided(slot)
           : nextStep === 'decision' || nextStep === 'snapshot';
-      if (isLearned) markException(this.checker, 'copied-vote');
+      if (isLearned)
+        markException(this.checker, 'copied-vote', { event, line, slot, lacksProposal });
       else this.candidates.add(slot, { event, line }, suspicion, outcome.slotBallots.active);
     };
     const settle = (next: NextStep): void => {

@@ -7,6 +7,7 @@ import type { AcceptEvent, PromiseEvent } from '../../../../trace/wire/wire.js';
 import type { SharedLog } from '../shared-log.js';
 import { endOfSharedLog, toComparableLogs } from '../shared-log.js';
 import type { WholeLogCheckerState } from '../state.js';
+import { markException } from '../../../rules/context.js';
 
 /** Gives the node this log, if it lacks only entries that the node sent and never voted for. */
 export function recoverWithoutUnstored(
@@ -25,7 +26,7 @@ export function recoverWithoutUnstored(
   node.log = log;
   node.shortenedLog = { ballot: node.followedBallot, length: log.length };
   node.lengthOmittedBy = undefined;
-  checkerState.exceptions.add('unstored-entry');
+  markException(checkerState.exceptions, 'unstored-entry');
 }
 
 /** A promise or a ballot's first accept may state the log, which settles what the node has lost. */
