@@ -8,10 +8,11 @@ import type { Trace } from '../trace/trace.js';
 import { positionInTrace } from '../trace/trace.js';
 import type { TraceHeader } from '../trace/wire/wire.js';
 import { createChecker } from './checker.js';
-import { checkTrace } from './pipeline.js';
+import { checkNodeLogs, checkTrace, toNodeLogs } from './pipeline.js';
 import { exceptionsIn } from './precheck/precheck.js';
 import { shrink } from './shrink.js';
 import { outcomesOf } from './testing/outcomes.js';
+import { walkEntries } from '../trace-generator/walk-entries.js';
 
 type Fields = Partial<TraceHeader>;
 
@@ -41,7 +42,7 @@ const RUNS: Record<Exclude<ExceptionId, 'shared-ballot'>, [run: string, fields?:
     `${PROPOSED}; n2 crash; n2 restart; n3 prepare 3; n1 promise 3 2:x; n3 promise 3; n3 accept 3 x; n2 accepted 3 x; n2 accepted 2 x`,
   ],
   'late-promise': [`${PROPOSED}; n3 prepare 3; n2 promise 3; n2 promise 2`],
-  'passed-on-proposal': [`${PROPOSED}; n2 prepare 3; n3 promise 3 2:x`],
+  'passed-on-proposal': [`${PROPOSED}; n3 prepare 3; n3 promise 3 2:x`],
   'kept-chosen-vote': [
     `${KNOWN_TO_ALL}; n1 prepare 3; n1,n2 promise 3 2:x; n1 accept 3 x; n2 accepted 3 x; n1 prepare 4; n2 promise 4 2:x`,
   ],
@@ -53,16 +54,16 @@ const RUNS: Record<Exclude<ExceptionId, 'shared-ballot'>, [run: string, fields?:
     `${PROPOSED}; n3 prepare 4; n2,n3 promise 4; n3 accept 4 y; n3 prepare 6; n1 promise 6 2:x; n2 promise 6; n3 accept 6 y`,
   ],
   'known-collision': [
-    'n1 prepare 1; n1,n2,n3 promise 1; n1 accept 1 any=true; n1,n2 accepted 1 x; n3 accepted 1 y; n1 prepare 3; n1,n2 promise 3 1:x; n1 accept 3 y',
-    { profile: 'fast' },
+    'n1 propose x; n1 propose y; n1 prepare 1; n1,n2,n3 promise 1; n1 accept 1 any=true; n1,n2 accepted 1 x; n3 accepted 1 y; n1 prepare 3; n1,n2 promise 3 1:x; n1 accept 3 y',
+    { profile: 'fast', fastQuorums: { kind: 'flexible', phase1: 3, phase2: 3 } },
   ],
   'trimmed-vote': [`${KNOWN_TO_ALL}; n3 prepare 3; n2 promise 3`],
   'omitted-noop': [
-    `${NOOP}; n1 accept 2 y@3; n1,n2 accepted 2 y@3; n1 decided y@3; n1 applied 1 x; n1 applied value=y slot=3`,
-    { noop: null, complete: [...KINDS, 'applied'] },
+    `${NOOP}; n1 accept 2 y@3; n1,n2 accepted 2 y@3; n1 decided y@3; n1 applied 1 x; n1 applied 3 y`,
+    { noop: null, complete: [...KINDS, 'applied', 'snapshot'] },
   ],
   'missed-noop': [`${NOOP}; ${TWO_READS}`, { noop: null }],
-  'library-entry': ['n1 applied 1 x; n1 applied value=y slot=3', { complete: ['applied'] }],
+  'library-entry': ['n1 applied 1 x; n1 applied 3 y', { complete: ['applied', 'snapshot'] }],
   'silent-duplicate': [
     `${RETRY}; n1 propose value=y op=b; n1 decided y@3 ops=[b]; n1 executed 3 b`,
     { complete: ['propose', 'executed', 'snapshot'] },
@@ -154,7 +155,7 @@ describe.each(['copied-vote', 'repeated-prepare', 'reported-choice'] as const)(
 it.each<[ExceptionId, string, Fields]>([
   [
     'reported-choice',
-    `${DECIDED}; n3 prepare 3; n1 promise 3 votes=[{slot:1,ballot:3,value:x,chosen:true}]`,
+    `${DECIDED}; n3 prepare 3; n1 promise 3 votes=[{slot:1,ballot:3,value:x,chosen:true}]; n3 promise 3; n3 accept 3 x`,
     {},
   ],
   ['trimmed-vote', `${KNOWN_TO_ALL}; n2 trim 1; n3 prepare 3; n2 promise 3`, {}],
@@ -196,4 +197,28 @@ it('tells a pass how to forbid its exception, unless the header has a list', () 
     describeCheck(checkTrace(traceOf(RUNS['copied-vote'][0], fields), 'log')).join();
   expect(reportOf({})).toContain('forbid it with "exceptions": []');
   expect(reportOf({ exceptions: ['copied-vote'] })).not.toContain('forbid');
+});
+
+it('excuses a missing proposal only below the boundary of a late trace', () => {
+  const run =
+    'n2 decided x@4; n2 accepted 2 x@4; n1 accept 2 y@5; n1,n2,n3 accepted 2 y@5; n2 decided y@5';
+  const verdictOf = (steps: string): string =>
+    checkTrace(traceOf(steps, { since: 5, exceptions: [] }), 'log').verdict;
+  expect(verdictOf(run)).toBe('conforms');
+  expect(verdictOf(`${run}; n2 accepted 3 y@5`)).toBe('inconclusive');
+});
+
+it('passes runs of the reference models with an empty list, in both orders', async () => {
+  for (const {
+    lines: [header, ...events],
+  } of walkEntries()) {
+    const indexed = events.map((event, index) => ({
+      ...event,
+      i: events.slice(0, index).filter(({ at }) => at === event.at).length,
+    }));
+    const total = buildTrace({ ...header, exceptions: [] }, events);
+    const perNode = buildTrace({ ...header, exceptions: [], order: 'per-node' }, indexed);
+    expect(checkTrace(total, 'harness').verdict).toBe('conforms');
+    expect((await checkNodeLogs(toNodeLogs([perNode]), 'harness')).verdict).toBe('conforms');
+  }
 });

@@ -100,6 +100,7 @@ function withUse(
   const trace = use === undefined ? analysis.trace : withEvent(analysis.trace, use);
   const result = { ...analysis, trace, gaps: [...analysis.gaps, gap] };
   if (!isDefinite) return result;
+  blindSpots.testRunStartAssumption(use.at, (ifCut) => doubtsAbout(use, ifCut).length > 0);
   // The event did no harm in this run, even if its rule's other violations do.
   return withFinding(result, {
     ...facts,
