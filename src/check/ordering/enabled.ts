@@ -23,7 +23,7 @@ import { mayOmitSlot } from './trimmed-slots.js';
 import type { DecisionEvent } from '../rules/learner.js';
 import { translateDecision, isBareReply, isEmptyResult } from '../rules/learner.js';
 import { mayBeUnloggedVote } from '../rules/hidden-votes.js';
-import { isProposalJustified } from '../rules/leader.js';
+import { isProposalJustified, needsException } from '../rules/leader.js';
 import { chosenReportsIn } from '../rules/reports.js';
 import { assumingChoice, neededSubstitute, olderSubstitutes } from '../rules/substitute-reports.js';
 import { translateVotes } from '../rules/symbol-table.js';
@@ -154,6 +154,18 @@ export function isEventEnabled(
     default:
       return true;
   }
+}
+
+/**
+ * Returns true if the event makes a proposal that further promises could spare an exception. A merge
+ * takes it last, so that a textbook run does not need an exception merely because of the order.
+ */
+export function awaitsPromises(checker: CheckerContext, event: TraceEvent): boolean {
+  if (event.kind !== 'accept' && event.kind !== 'accepted') return false;
+  if (!isComplete(checker, 'promise')) return false;
+  const vote = translateVote(checker, event);
+  if (event.kind === 'accept') return needsException(checker, vote, event);
+  return valuesProposedIn(checker, vote.ballot).length === 0 && needsException(checker, vote);
 }
 
 const isLeader = (leadership: Leadership | undefined, isWrite: boolean): boolean =>

@@ -19,7 +19,7 @@ import { createCheckerContext, createExerciseCounts } from '../rules/context.js'
 import { compileTrace } from '../rules/compile.js';
 import { checkEvent, checkDecreeEvent } from '../rules/check-event.js';
 import type { RuleScope } from './enabled.js';
-import { areVotesEnabled, isEventEnabled } from './enabled.js';
+import { areVotesEnabled, awaitsPromises, isEventEnabled } from './enabled.js';
 import { findCrashLostVotes } from './crash-lost-votes.js';
 import type { Visibility } from '../diagnosis/classify.js';
 import { FindingClassifier } from '../diagnosis/classify.js';
@@ -64,6 +64,9 @@ export type WaitChain = readonly {
  * a chain scans all the log files.
  */
 const MAX_WAIT_CHAINS = 50;
+
+/** A priority that precedes only those events whose logged causes are still to come. */
+const AFTER_ALL_BALLOTS = Number.MAX_VALUE;
 
 /** Divides the events into numbered phases, which must not decrease within a node. */
 export type PhaseOf = (event: TraceEvent) => number;
@@ -112,7 +115,8 @@ export function linearize(parts: PartsToMerge, visibility?: Visibility): MergedT
   const loggedCauses = new LoggedCauses(compiledTrace);
   const priorityOf = (event: TraceEvent): number => {
     const awaitedBallot = loggedCauses.awaitedBallotOf(event);
-    if (awaitedBallot === undefined) return rankOf(event);
+    if (awaitedBallot === undefined)
+      return awaitsPromises(checker, event) ? AFTER_ALL_BALLOTS : rankOf(event);
     // If promises may be unlogged, no higher ballot may overtake the event.
     return compiledTrace.isComplete('promise') ? Infinity : awaitedBallot + 0.5;
   };
