@@ -117,7 +117,7 @@ describe.each(Object.entries(EXCUSES))(
     const trims = assumption.kind === 'unlogged-trim' ? [TRIMMED_VOTE] : [];
 
     test.each(orders)('fits a whole run, in %s order', async (order) => {
-      const showsDeposal = whole === SECOND_BALLOT && order === 'total';
+      const showsDeposal = whole === SECOND_BALLOT;
       const deposals = showsDeposal ? [{ kind: 'exception', id: 'lowest-ballot' }] : [];
       expect(await check(whole, { order, since: 0 })).toMatchObject({
         verdict: 'conforms',
