@@ -114,7 +114,13 @@ export function adviseOnMissingFactory(moduleExports: unknown, factory: FactoryN
     (other) => `It exports ${other.factory}; test that with "paxcheck drive --role ${other.role}".`,
   );
   if (otherRoles.length > 0) return otherRoles.join(' ');
-  const entries = listExportHolders(moduleExports).flatMap((holder) => Object.entries(holder));
+  const holders = listExportHolders(moduleExports);
+  if (holders.some((holder) => holder.name === factory))
+    return (
+      `${factory} is the default export. Export it by name: export function ${factory}. ` +
+      adviseOnCommonJs(factory)
+    );
+  const entries = holders.flatMap((holder) => Object.entries(holder));
   const names = entries.map(([name]) => name).filter((name) => name !== factory);
   const similarName = findClosestWord(factory, names);
   if (similarName !== undefined) return `Rename the export ${similarName} to ${factory}.`;

@@ -19,6 +19,8 @@ test.each([
 test.each([
   ['class.mjs', 'export class Log {} export class Acceptor {}', 'new Acceptor()'],
   ['typo.mjs', 'export function createAccepter() {}', 'Rename the export createAccepter'],
+  ['default.mjs', 'export default function createAcceptor() {}', 'Export it by name'],
+  ['whole.cjs', 'module.exports = function createAcceptor() {};', 'is the default export'],
   ['model.mjs', 'export default { initial: 0, next() {} }', 'explore --module'],
   ['wrapper.cts', 'import missing from "./missing"; missing();', 'Rename it to .ts'],
   ['trace.ndjson', '{"kind":"header"}', 'init --vectors'],
