@@ -39,7 +39,7 @@ export const EXCEPTIONS = {
     rule: 'ballot-owned',
     text: 'a restarted leader that used its ballot again remembered what it had proposed in it',
     expected: 'a new ballot after a restart',
-    got: 'a ballot in which the leader proposed before its restart',
+    got: 'a ballot that the leader used before its restart',
     isRefutable: true,
   },
   'repeated-prepare': {

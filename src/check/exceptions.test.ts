@@ -31,6 +31,17 @@ it('names a resumed ballot if its leader had a proposal to remember', async () =
   expect(await exceptionsOf(run)).toEqual(['conforms repeated-prepare resumed-ballot']);
 });
 
+it('names a resumed ballot if its leader proposes without preparing again', async () => {
+  const run = [...ELECTION, 'n1 crash', 'n1 restart', ...CHOICE];
+  expect(await exceptionsOf(run)).toEqual(['conforms resumed-ballot']);
+});
+
+it('names a resumed ballot if its leader goes on in a new slot', () => {
+  const run = [...ELECTION, ...CHOICE, 'n1 crash', 'n1 restart', 'n1 accept 2 y@2'].join('; ');
+  const result = checkTrace(buildTrace(buildHeader({ profile: 'multi' }), run), 'harness');
+  expect([result.verdict, ...exceptionsIn(result)]).toEqual(['conforms', 'resumed-ballot']);
+});
+
 it.each([
   [
     'n1 promise 40 10:x; n2 promise 40 20:y; n3 promise 40 30:z; n3 state 40 30:z',
