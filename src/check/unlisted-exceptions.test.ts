@@ -208,6 +208,28 @@ it('excuses a missing proposal only below the boundary of a late trace', () => {
   expect(verdictOf(`${run}; n2 accepted 3 y@5`)).toBe('inconclusive');
 });
 
+const choiceIn = (slot: number, ballot: number): string =>
+  `n1 accept ${ballot} x@${slot}; n1,n2,n3 accepted ${ballot} x@${slot}; n1 decided x@${slot}`;
+
+it('neither blames nor passes a skipped phase 1 that an unknown start may hold', () => {
+  const election = 'n1 prepare 4 from=2; n1,n2 promise 4 from=2';
+  const run = [choiceIn(1, 2), election, choiceIn(2, 4), choiceIn(3, 4)].join('; ');
+  const { evidence } = checkTrace(traceOf(run, { exceptions: [] }), 'log');
+  expect(evidence!.gaps).toMatchObject([{ id: 'lowest-ballot', isDefinite: false }]);
+});
+
+it.each<[string, number, string, Fields]>([
+  ['an inferred boundary', 4, '', {}],
+  ['"since": 1', 0, `${ELECTED}; `, { since: 1 }],
+])('excuses a missing proposal below %s', (_, slot, election, fields) => {
+  const copy = `n2 decided x@${slot}; n2 accepted 3 x@${slot}`;
+  const later = [1, 2, 3].map((distance) => choiceIn(slot + distance, 2));
+  const first = `n1 accept 2 x@${slot}; n1,n3 accepted 2 x@${slot}`;
+  const run = election + [first, copy, ...later].join('; ');
+  const result = checkTrace(traceOf(run, { exceptions: [], ...fields }), 'log');
+  expect([result.verdict, ...exceptionsIn(result)]).toEqual(['conforms', 'copied-vote']);
+});
+
 it('passes runs of the reference models with an empty list, in both orders', async () => {
   for (const {
     lines: [header, ...events],

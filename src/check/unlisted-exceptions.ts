@@ -43,8 +43,14 @@ const missingKindOf = ({ id, lacksProposal }: ExceptionUse): string | undefined 
   lacksProposal === true ? 'accept' : mimickedBy(id);
 
 /** Returns true if the events that would spare the exception may precede a late trace. */
-const isEarly = (use: ExceptionUse, blindSpots: BlindSpots): boolean =>
-  missingKindOf(use) !== undefined && (use.slot ?? Infinity) <= blindSpots.latestSlot;
+function isEarly(use: ExceptionUse, blindSpots: BlindSpots): boolean {
+  const { slot = Infinity } = use;
+  if (missingKindOf(use) === undefined || slot > blindSpots.latestSlot) return false;
+  if (blindSpots.since !== undefined) return true;
+  return doubtsAbout(use, blindSpots).some(
+    (spot) => spot.kind === 'open-start' && blindSpots.startOf(spot.node).kind === 'cut',
+  );
+}
 
 /** Returns the blind spots that may hold events with which the exception is not needed. */
 function doubtsAbout(use: ExceptionUse, blindSpots: BlindSpots): BlindSpot[] {
