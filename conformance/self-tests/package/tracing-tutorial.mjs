@@ -13,9 +13,22 @@ assert(
   'Usage: node conformance/self-tests/package/tracing-tutorial.mjs PACKED.tgz [--write]',
 );
 const page = 'docs/tracing-tutorial.md';
-const [, installSection, pythonSection, goSection] = readPage(page).split(
+const [, projectSection, pythonSection, goSection] = readPage(page).split(
   /^## (?=1\.|2\.|The same in Go)/m,
 );
+
+/** The tutorial links to these commands. */
+const [installBlock] = /^```bash\nnpm pack [^]*?^```\n/m.exec(readPage('README.md'));
+
+const block = (kind, ...lines) => ['```' + kind, ...lines, '```\n'].join('\n');
+const goComparison = (sign) =>
+  `\t\t\tif best, found := adopted[vote.Slot]; !found || vote.Ballot ${sign} best.Ballot {`;
+/** The steps that the Go section gives in words. */
+const goBugSteps =
+  block('diff', `-${goComparison('>')}`, `+${goComparison('<')}`) +
+  block('bash', 'go test ./...   # fails', 'git add .', 'git commit -m "Plant a bug"') +
+  block('diff', `-${goComparison('<')}`, `+${goComparison('>')}`) +
+  block('bash', 'go test -v ./...', 'git commit -am "Fix the bug"');
 
 const PLANTED_RULE = 'accept-takes-highest-vote';
 const EXIT_BAD_INPUT = 3;
@@ -65,7 +78,7 @@ function followTutorial({ language, section, program, test, removeCheckCall }) {
     }
   };
 
-  followPage({ page, text: installSection + section, shell, program, runLine });
+  followPage({ page, text: projectSection + installBlock + section, shell, program, runLine });
   assert.equal(commitCount, 2, 'The tutorial must commit the bug and then the fix.');
   return shell;
 }
@@ -82,7 +95,7 @@ runIfInstalled('the tutorial in Python', 'pytest --version && python3 -m pytest 
 runIfInstalled('the tutorial in Go', 'go version', () =>
   followTutorial({
     language: 'go',
-    section: goSection,
+    section: goSection + goBugSteps,
     program: 'multipaxos.go',
     test: 'failover_test.go',
     removeCheckCall: "sed -i.bak '/paxostrace.Check(/d' failover_test.go",

@@ -2,7 +2,8 @@
 //
 // Each line of a `bash` block is a command, which must exit with 0, or with 1 if it ends in
 // "# fails". A `diff` block edits the program. A `text` block is the output of the preceding
-// command; with --write on the command line, it is updated instead of compared.
+// command; with --write on the command line, it is updated instead of compared. If it has a line
+// of "...", it shows only the marked steps of a schedule.
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -12,7 +13,13 @@ const urlOf = (page) => new URL(`../../../${page}`, import.meta.url);
 
 export const readPage = (page) => readFileSync(urlOf(page), 'utf8');
 
-function compareReport(page, shown, actual) {
+const OMISSION = '  ...\n';
+const UNMARKED_STEPS = /(?:^ {2}\d+\. .*\n(?: {7}.*\n)*)+/gm;
+
+function compareReport(page, shown, output) {
+  const actual = shown.includes(`\n${OMISSION}`)
+    ? output.replace(UNMARKED_STEPS, OMISSION)
+    : output;
   if (process.argv.includes('--write'))
     writeFileSync(
       urlOf(page),
