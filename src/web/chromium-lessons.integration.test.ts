@@ -52,6 +52,8 @@ describe.skipIf(PAGE_PATH === undefined)('lessons in Chromium (npm run test:page
     await page.waitForURL(/#lesson=6&present$/);
     await page.goBack();
     await page.getByRole('button', { name: 'Order', pressed: true }).waitFor();
+    await button(page, '2 No').click();
+    expect(await textOf(page, '.invariant strong')).toBe('PromiseKept');
   });
 
   it('stepping back from a question restores the introduction', async () => {

@@ -1,5 +1,6 @@
 /** The lesson panel, which shows the introduction, the question and the answer in turn. */
 import { propertyNamed } from '../../../model/properties/invariants.js';
+import { hasUrlFlag } from '../browser.js';
 import type { LessonRun, AnswerOption } from '../lessons/lesson.js';
 import { mutantsAfterFix } from '../lessons/lesson.js';
 import { LESSONS } from '../lessons/lessons.js';
@@ -7,6 +8,7 @@ import type { LessonFlow } from './flow.js';
 import {
   LAST_LESSON_TEXT,
   actionsAfterAnswer,
+  hashOfState,
   isFaultyConfig,
   openLesson,
   openAnswer,
@@ -59,7 +61,11 @@ export function LessonView({ state, lessonNumber, flow, dispatch }: LessonProps)
         <p class="invariant">
           Invariant <strong>{invariant}</strong>: {propertyNamed(invariant)!.sentence}{' '}
           {proofLink && (
-            <CounterexampleLink lessonNumber={proofLink.brokenInLesson} dispatch={dispatch} />
+            <CounterexampleLink
+              lessonNumber={proofLink.brokenInLesson}
+              questionHash={hashOfState({ ...state, cursor: lessonRun!.questionStep }, flow)!}
+              dispatch={dispatch}
+            />
           )}
         </p>
       )}
@@ -115,14 +121,17 @@ export function LessonView({ state, lessonNumber, flow, dispatch }: LessonProps)
   );
 }
 
-/** Opens the lesson in which an invariant fails. The browser's Back button returns to the proof. */
+/** Opens the lesson in which an invariant fails. The browser's Back button returns to the question. */
 function CounterexampleLink({
   lessonNumber,
+  questionHash,
   dispatch,
-}: Pick<LessonProps, 'lessonNumber' | 'dispatch'>) {
+}: Pick<LessonProps, 'lessonNumber' | 'dispatch'> & { readonly questionHash: string }) {
   const open = (event: MouseEvent): void => {
     // Following the link itself would end presentation mode.
     event.preventDefault();
+    // A link does not hold the answer, so a later step would show neither it nor the options.
+    history.replaceState(null, '', `#${questionHash}${hasUrlFlag('present') ? '&present' : ''}`);
     history.pushState(null, '');
     focusMainButton();
     dispatch(openLesson(lessonNumber));
