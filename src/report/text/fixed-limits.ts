@@ -9,7 +9,6 @@ export const FIXED_LIMITS = {
     'liveness on a slow or lossy network, or if a quorum needs a node that is recovering',
   races: 'races between concurrent messages',
   time: 'time-dependent behaviour, such as a promise that expires',
-  leaderLiveness: 'liveness: whether the leader eventually gets a value chosen',
   anonymousMessages: 'messages without a sender',
   announcedDecisions: 'decisions announced by other nodes',
 };

@@ -1,6 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import type { NodeDesign } from '../../../../conformance/subjects/colocated/node.js';
 import { colocatedNode } from '../../../../conformance/subjects/colocated/node.js';
+import { modelLeader } from '../../../../conformance/subjects/model-leader.js';
+import { collapseFixedLimits } from '../../../report/text/fixed-limits.js';
 import type { DriveRoleOutput } from '../../../trace/wire/wire.js';
 import type { NodeModule } from '../../adapter/module/module.js';
 import { driveRoleModule } from '../drive.js';
@@ -76,5 +78,39 @@ it.each([
       const violation = { config: { ballots, node: 'a3' }, scenario } as unknown as RoleViolation;
       expect(showsUnsentProposal(violation)).toBe(isUnsent);
     }
+  },
+);
+
+/** Its acceptors refuse with an ordinary promise for their current ballot, and list no vote. */
+function countingRefusals(namesAnsweredBallot: boolean): NodeModule {
+  const module = modelLeader();
+  return {
+    ...module,
+    async createLeader(init) {
+      const leader = await module.createLeader!(init);
+      return {
+        propose: (value) => leader.propose(value),
+        fire: (timer) => leader.fire!(timer),
+        deliver(message, from) {
+          const isRefusal = message.kind === 'nack' && message.promised !== message.ballot;
+          if (!isRefusal || namesAnsweredBallot) return leader.deliver(message, from);
+          const ballot = message.promised as number;
+          return leader.deliver({ kind: 'promise', ballot, votes: [] }, from);
+        },
+      };
+    },
+  };
+}
+
+it(
+  'calls it a real bug if a leader counts a refusal that its acceptors send',
+  { tags: 'long' },
+  async () => {
+    const faulty = await driveRoleModule('leader', countingRefusals(false), 'leader', {});
+    expect(faulty.symptom?.rule).toBe('accept-has-quorum');
+    expect(faulty.next.join()).toContain('the bug is real: make each reply name');
+    const repaired = await driveRoleModule('leader', countingRefusals(true), 'leader', {});
+    expect(repaired.verdict).toBe('conforms');
+    expect(collapseFixedLimits(repaired.notChecked).join()).toContain('left to the cluster test');
   },
 );

@@ -444,7 +444,7 @@ function listUnchecked({
       ? [
           `more than ${maxFaults} disruptions in one search (competing ballots, new ` +
             'requests, timeouts, restarts, late or duplicate messages)',
-          FIXED_LIMITS.leaderLiveness,
+          'liveness, such as progress with an acceptor down, which is left to the cluster test',
           uncheckedBallots,
           subject.valueKind === 'word' || profile.hasMutableValue
             ? 'values other than short words'
@@ -577,5 +577,5 @@ function suggestNextSteps(
   if (advice.length > 0) return advice;
   return verdict === 'inconclusive'
     ? []
-    : ['To test all roles together, check traces of a whole cluster with "paxcheck check".'];
+    : ['To test all roles together, run a cluster test: "paxcheck init --template cluster".'];
 }
