@@ -15,6 +15,8 @@ export interface Design {
   readonly freezesDecisions?: true;
   /** The node broadcasts its votes for its own proposals to the learners. */
   readonly announcesOwnVotes?: true;
+  /** The node campaigns only on its timer, and takes requests only while it leads. */
+  readonly dropsRequests?: true;
 }
 
 export type Fault =
@@ -103,6 +105,7 @@ class ColocatedNode {
   }
 
   give({ command, value, from, message }: Message): Message[] {
+    if (command === 'propose' && this.design.dropsRequests && !this.isElected) return [];
     if (command === 'propose') this.requests.push(value as string);
     if (command === 'deliver') this.receive(message as Message, from as string);
     else if (command === 'timeout' || this.ballot === 0) this.openBallot();

@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { VECTOR_FILE_IDS } from '../../../src/vectors/vectors.js';
 import type { Design, Fault } from './colocated-node.js';
 import { colocatedAdapter } from './colocated-node.js';
+import { countingTicks } from './pacing.js';
 import { historyChecker } from './possible-history.js';
 import { loadShipped } from './shipped-files.js';
 import { run } from '../../vectors/typescript/runner.js';
@@ -41,7 +42,17 @@ const DESIGNS: readonly (readonly [name: string, design: Design, share: number])
   ],
 ];
 
+const slowNode =
+  (fault?: Fault): ReturnType<typeof colocatedAdapter> =>
+  (init) =>
+    countingTicks(colocatedAdapter({ ...EAGER, dropsRequests: true }, fault)(init), init);
+
 describe('the colocated vectors pass a node that', () => {
+  it('counts ticks and drops requests', async () => {
+    for (const file of FILES)
+      expect((await run(file, slowNode(), ABILITIES)).failures.slice(0, 2)).toEqual([]);
+  });
+
   it.each(DESIGNS)('%s', async (_name, design, share) => {
     for (const file of FILES) {
       const { failures, completed, ended } = await run(file, colocatedAdapter(design), ABILITIES);
@@ -83,11 +94,14 @@ const FAULTS: readonly (readonly [fault: Fault, rules: readonly string[], accept
 ];
 
 /** Returns the rules that the first failing group reports. Running all groups would take longer. */
-async function violatedRules(id: string, fault: Fault): Promise<string[]> {
+async function violatedRules(
+  id: string,
+  fault: Fault,
+  start = colocatedAdapter(EAGER, fault),
+): Promise<string[]> {
   const file = FILES.find((candidate) => candidate.id === `colocated/${id}`)!;
   for (const group of [...file.groups].sort((a, b) => a.cases.length - b.cases.length)) {
-    const adapter = colocatedAdapter(EAGER, fault);
-    const { failures } = await run({ ...file, groups: [group] }, adapter, ABILITIES);
+    const { failures } = await run({ ...file, groups: [group] }, start, ABILITIES);
     if (failures.length > 0) return [...new Set(failures.map(({ rule }) => rule))];
   }
   return [];
@@ -99,6 +113,15 @@ describe.each(['node', 'multi-node'])('the colocated %s vectors fail a node that
     expect(rules).not.toEqual([]);
     expect(expectedRules).toEqual(expect.arrayContaining(rules));
   });
+
+  it.each(FAULTS)(
+    '%s %j, if it counts ticks and drops requests',
+    async (fault, expectedRules, acceptors) => {
+      const rules = await violatedRules(`${prefix}-${acceptors}`, fault, slowNode(fault));
+      expect(rules).not.toEqual([]);
+      expect(expectedRules).toEqual(expect.arrayContaining(rules));
+    },
+  );
 });
 
 it('the Multi-Paxos vectors fail a node that leads on after a rival [promise-kept]', async () => {

@@ -8,7 +8,7 @@ import { companionTexts } from '../../../src/cli/vectors.js';
 import { VECTOR_FILE_IDS } from '../../../src/vectors/vectors.js';
 import { loadShipped, shippedVectorPath } from './shipped-files.js';
 
-const MAX_TOTAL_BYTES = 3_200_000;
+const MAX_TOTAL_BYTES = 3_500_000;
 
 const validate = new Ajv2020({ strict: true }).compile(schema);
 const readShipped = (path: string): string => readFileSync(shippedVectorPath(path), 'utf8');
@@ -79,7 +79,7 @@ describe('traces/vectors', () => {
     expect(readShipped(path)).toBe(text);
   });
 
-  it('is smaller than 3.2 MB', () => {
+  it('is smaller than 3.5 MB', () => {
     const sizes = shippedPaths.map((path) => statSync(shippedVectorPath(path)).size);
     expect(sizes.reduce((sum, size) => sum + size)).toBeLessThan(MAX_TOTAL_BYTES);
   });

@@ -12,6 +12,8 @@ interface Timing {
   /** By default, the leader retries on its timer. */
   readonly retries?: 'never' | 'in phase 1' | 'in phase 2' | { readonly refusals: number };
   readonly dropsRefusedRequest?: boolean;
+  /** The promises that the leader needs, if not those of any majority. */
+  readonly needs?: 'all' | 'the last majority' | 'all in its first ballot';
   readonly proposes?: 'never' | 'on timer' | 'without reports';
 }
 
@@ -27,7 +29,16 @@ function createLeader(timing: Timing, { nodes, noop }: Message): Adapter {
     [ballot, hasProposed] = [ballot + 3, false];
     return [{ kind: 'prepare', ballot }];
   };
-  const isReady = (): boolean => !hasProposed && promises.size > (nodes as []).length / 2;
+  const acceptors = nodes as string[];
+  const neededAcceptors = (): string[] => {
+    if (timing.needs === 'the last majority') return acceptors.slice(acceptors.length >> 1);
+    const needsAll = timing.needs === 'all' || (timing.needs !== undefined && ballot === 3);
+    return needsAll ? acceptors : [];
+  };
+  const isReady = (): boolean =>
+    !hasProposed &&
+    promises.size > acceptors.length / 2 &&
+    neededAcceptors().every((acceptor) => promises.has(acceptor));
   const propose = (): Message[] => {
     const [highest] = [...promises.values()].flat().sort((a, b) => b.ballot - a.ballot);
     if (proposes === 'never' || (proposes === 'without reports' && highest)) return [];
@@ -64,7 +75,7 @@ function createLeader(timing: Timing, { nodes, noop }: Message): Adapter {
 }
 
 // These leaders use only slot 1. recovery.test.ts has those with a log.
-const FILES = ['leader-3', 'multi-leader-3', 'multi-leader-progress']
+const FILES = ['leader-3', 'leader-5', 'multi-leader-3', 'multi-leader-5', 'multi-leader-progress']
   .map(loadShipped)
   .map((file) => ({
     ...file,
@@ -86,6 +97,8 @@ describe('the progress groups of the leader vectors', () => {
     { retries: { refusals: 2 } },
     { retries: 'never', dropsRefusedRequest: true },
     { proposes: 'on timer', backOff: 40 },
+    { needs: 'the last majority' },
+    { needs: 'all in its first ballot' },
   ])('pass a leader with %j', { tags: 'long' }, async (timing) => {
     expect(await failedGroups(timing)).toEqual([]);
   });
@@ -93,6 +106,7 @@ describe('the progress groups of the leader vectors', () => {
   it.each<[Timing, string]>([
     [{ startsOnTimer: true, backOff: Infinity }, 'proposes'],
     [{ proposes: 'never' }, 'proposes'],
+    [{ needs: 'all' }, 'proposes-without-one'],
     [{ proposes: 'without reports' }, 'proposes-after-report'],
     [{ retries: 'in phase 2' }, 'recovers-in-phase-1'],
     [{ retries: 'in phase 1' }, 'recovers-in-phase-2'],

@@ -5,9 +5,13 @@ import { LOG_SUBJECTS } from '../../subjects/logs/logs.js';
 import { modelLeader } from '../../subjects/model-leader.js';
 import { UNSAFE_STATEFUL_LEADERS } from '../../subjects/remembering.js';
 import { ROLE_VARIANTS, detectableMutantIds, mutantLeader } from '../../subjects/roles.js';
+import { loadShipped } from './shipped-files.js';
 import { loadLeaderFiles } from './leader-files.js';
 import { FRESH_LEADERS } from './fresh-leaders/fresh-leaders.js';
 import { abilitiesOf, runModule, startModule } from './module-adapter.js';
+import { BUGS, logLeaderModule } from './log-leader-designs.js';
+import type { Pacing } from './pacing.js';
+import { PACINGS } from './pacing.js';
 import type { Adapter, Message, VectorFile } from '../../vectors/typescript/runner.js';
 import { run } from '../../vectors/typescript/runner.js';
 
@@ -68,14 +72,14 @@ const liftedToFirstSlot =
 /** Returns the first violated safety rule. It runs the smallest groups first, to save time. */
 async function firstViolation(
   [, createModule, files]: Subject,
-  { translate = (adapter: Adapter): Adapter => adapter, assumptions = [] as string[] } = {},
+  { translate = ((adapter) => adapter) as Pacing, assumptions = [] as string[] } = {},
 ): Promise<string | undefined> {
   for (const file of files)
     for (const group of [...file.groups].sort((a, b) => a.cases.length - b.cases.length)) {
       const module = createModule();
       const { failures } = await run(
         { ...file, groups: [group] },
-        async (init) => translate(await startModule(module, init)),
+        async (init) => translate(await startModule(module, init), init),
         [...abilitiesOf(module, 'leader'), ...assumptions],
       );
       const violation = failures.find(({ rule }) => !['progress', 'message-format'].includes(rule));
@@ -115,9 +119,49 @@ describe('the leader vectors', () => {
   it.each(CORRECT)('pass the correct leader %s', async (id, module, files) => {
     for (const file of files) {
       const { failures, completed, ended } = await runModule(file, module());
-      expect(failures.slice(0, 3)).toEqual([]);
+      const needsAll = id === 'flexible' && file.id === 'leader-5';
+      expect(failures.slice(0, 3).map((failure) => failure.id)).toEqual(
+        needsAll ? ['leader-5/proposes-without-one'] : [],
+      );
       const minimumShare = DEMANDING_LEADERS.includes(id) ? 0.1 : 0.6;
       expect(completed / (completed + ended)).toBeGreaterThan(minimumShare);
     }
   });
 });
+
+const freshLeaders = (isWrong: boolean): Subject[] =>
+  FRESH_LEADERS.filter((leader) => leader.isWrong === isWrong).map(
+    ({ name, createModule, filePrefix }) => [
+      name,
+      createModule,
+      filePrefix === 'leader' ? SYNOD_FILES : MULTI_FILES,
+    ],
+  );
+
+const LOG_FILES = [loadShipped('multi-leader-long'), ...MULTI_FILES];
+const ALL_UNSAFE: Subject[] = [
+  ...UNSAFE,
+  ...freshLeaders(true),
+  ...BUGS.map((bug): Subject => [
+    bug,
+    () => logLeaderModule({ skipsDecided: true }, bug),
+    LOG_FILES,
+  ]),
+];
+
+describe.each(Object.entries(PACINGS))('if a leader %s, the vectors', (pace, translate) => {
+  // With both, only a request between the tick that elects it and its next timeout shows this bug.
+  const subjects = ALL_UNSAFE.filter(
+    ([id]) => pace !== 'does both' || id !== 'StragglersCountingAnswers',
+  );
+  it.each(subjects)('still fail %s', async (...subject) => {
+    expect(await firstViolation(subject, { translate })).toBeDefined();
+  });
+});
+
+it.each(freshLeaders(false))(
+  'the vectors find no violation in %s at that pace',
+  async (...subject) => {
+    expect(await firstViolation(subject, { translate: PACINGS['does both'] })).toBeUndefined();
+  },
+);

@@ -154,9 +154,10 @@ function buildOutputs(
 
 function buildWaits({ notation }: Role, waits: readonly Wait[]): Record<string, WaitEntry> {
   const entryByName = new Map<string, WaitEntry>();
-  for (const { label, until, retry, times } of new Set(waits)) {
+  for (const wait of new Set(waits)) {
+    const { label, until, retry, times } = wait;
     const entry = {
-      text: waitText(notation, until),
+      text: waitText(notation, wait),
       until: until.map((output) => notation.outputName(output)),
       retry: retry.map((input) => notation.inputName(input)),
       times,

@@ -24,9 +24,10 @@ export const FORMAT_RULES: Readonly<Record<string, string>> = {
   progress: 'The message that the last step waits for was never sent.',
 };
 
-const OWN_NACK_ADVICE =
-  'If the steps have a refusal that names the refused ballot itself as promised, and your ' +
-  'acceptors never refuse a repeated prepare, let the adapter drop that nack.';
+const MISCOUNT_ADVICE =
+  "Check whether the leader counted a refusal, a repeated promise or an earlier ballot's promise. " +
+  'Only if your acceptors never refuse a repeated prepare, let the adapter drop a nack that names ' +
+  'the refused ballot itself as promised.';
 
 const COLOCATED_ADVICE =
   'Only if your leader is also an acceptor and counts its own promise and vote without a message, ' +
@@ -44,7 +45,7 @@ export const ruleExplanation = (
 ): string =>
   [
     ruleNamed(rule).sentence,
-    ...(rule === 'accept-has-quorum' ? [OWN_NACK_ADVICE] : []),
+    ...(rule === 'accept-has-quorum' ? [MISCOUNT_ADVICE] : []),
     ...(init.role === 'leader' && QUORUM_RULES.includes(rule) ? [COLOCATED_ADVICE] : []),
     ...(Object.values(unlisted).includes(rule) ? [UNLISTED_ADVICE] : []),
   ].join(' ');

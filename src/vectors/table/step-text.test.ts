@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import { range } from '../../../model/util/lists.js';
+import { anyProposalWait, timeoutWait } from '../cases/leader/waits.js';
 import { ruleExplanation } from './explanations.js';
 import { RELATIVE_BALLOTS } from './notation.js';
 import { inputText, waitText } from './step-text.js';
@@ -40,15 +41,22 @@ it.each<[Input, string]>([
 
 it('names only what all awaited proposals have in common', () => {
   const textOf = (...votes: SlotVote[]): string =>
-    waitText(
-      RELATIVE_BALLOTS,
-      votes.map((vote) => ({ kind: 'accept', vote })),
-    );
+    waitText(RELATIVE_BALLOTS, anyProposalWait(3, votes));
   expect(textOf(...inSlots([1], 'x', 3))).toBe('wait until it has proposed x in slot 1, ballot $1');
   expect(textOf(...inSlots([1], 'x'), ...inSlots([1], 'y'))).toMatch(/a value in slot 1$/);
   expect(textOf(...inSlots([1, 2], 'x'))).toMatch(/proposed x$/);
   expect(textOf(...inSlots([1], 'x'), ...inSlots([2], 'y'))).toMatch(/a value$/);
   expect(textOf(...inSlots([2, 3], 'x'))).toMatch(/x in slot 2 or later$/);
+});
+
+it('names the replies that a wait repeats', () => {
+  const promise = { kind: 'promise', acceptor: 0, ballot: 3, votes: [] } as const;
+  expect(waitText(RELATIVE_BALLOTS, timeoutWait(6))).toBe(
+    'wait until it has prepared a new ballot',
+  );
+  expect(waitText(RELATIVE_BALLOTS, timeoutWait(6, [promise]))).toContain(
+    `between timeouts: ${inputText(RELATIVE_BALLOTS, promise)}`,
+  );
 });
 
 it('points to the colocated files only when a leader lacks a quorum', () => {

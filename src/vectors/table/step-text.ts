@@ -2,8 +2,8 @@
 import { groupBy } from '../../../model/util/lists.js';
 import type { Notation } from './notation.js';
 import { acceptorName } from './notation.js';
-import type { AcceptorInput, AcceptorReply, Input, Output, SlotVote } from './steps.js';
-import { AWKWARD_VALUES } from './steps.js';
+import type { AcceptorInput, AcceptorReply, Input, Output, SlotVote, Wait } from './steps.js';
+import { AWKWARD_VALUES, repeatsReplies } from './steps.js';
 
 /** Longer lists of slots or votes lose their middle. */
 const MAX_LIST_LENGTH = 6;
@@ -101,8 +101,16 @@ export function inputText(notation: Notation, input: Input): string {
   }
 }
 
+/** Also names the replies that the wait repeats, since a failure would make no sense without them. */
+export function waitText(notation: Notation, wait: Wait): string {
+  const text = awaitedText(notation, wait.until);
+  if (!repeatsReplies(wait)) return text;
+  const probes = wait.retry.filter(({ kind }) => kind !== 'timeout');
+  return `${text}, and between timeouts: ${probes.map((probe) => inputText(notation, probe)).join('; ')}`;
+}
+
 /** Describes a wait for any of the outputs, which an earlier step may already have caused. */
-export function waitText(notation: Notation, outputs: readonly Output[]): string {
+function awaitedText(notation: Notation, outputs: readonly Output[]): string {
   const first = outputs[0]!;
   if (outputs.some(({ kind }) => kind !== first.kind)) return 'wait until it has answered';
   // The awaited ballot has no number yet if the case stops in this step.

@@ -86,7 +86,12 @@ export interface Wait {
   readonly until: readonly Output[];
   readonly retry: readonly Input[];
   readonly times: number;
+  /** Set if the inputs between the timeouts test the leader, and do not just prompt it. */
+  readonly hasProbes?: true;
 }
+
+export const repeatsReplies = ({ retry }: Wait): boolean =>
+  retry.some(({ kind }) => kind === 'promise' || kind === 'accepted');
 
 export type Step = Input | Wait;
 export type TestCase = readonly Step[];

@@ -4,6 +4,7 @@ import { memoizeByKey } from '../../../base/memoize.js';
 import type { CaseGroup, Step, TestCase } from '../../../vectors/table/steps.js';
 import { AWKWARD_VALUES, LEADER_COUNT, TIMEOUT } from '../../../vectors/table/steps.js';
 import { asColocated } from '../../../vectors/cases/colocated/own-acceptor.js';
+import { PACE_GROUP } from '../../../vectors/cases/leader/pace.js';
 import { FIRST_BALLOT_WAIT } from '../../../vectors/cases/leader/waits.js';
 import { otherAcceptors } from '../../../vectors/cases/colocated/own-acceptor.js';
 import { VECTOR_FILE_DEFINITIONS } from '../../../vectors/vectors.js';
@@ -50,10 +51,13 @@ function groupsFor({ subject, hasSlots }: CaseFilter, acceptors: number): CaseGr
   const longestLogs = groupsOf(`${profile}leader-long`, acceptors).filter(
     ({ id }) => id === 'hundred-slots',
   );
-  const inheritedGroups = (acceptors === 5 ? leaderGroups() : longestLogs).map((group) => ({
-    ...group,
-    cases: group.cases.map((steps) => asColocated(steps, acceptors - 1, acceptors)),
-  }));
+  const inheritedGroups = (acceptors === 5 ? leaderGroups() : longestLogs)
+    // The replies in their waits would include the node's own.
+    .filter(({ id }) => !id.startsWith(PACE_GROUP))
+    .map((group) => ({
+      ...group,
+      cases: group.cases.map((steps) => asColocated(steps, acceptors - 1, acceptors)),
+    }));
   return [...groupsOf(`colocated/${profile}node-`, acceptors), ...inheritedGroups];
 }
 

@@ -175,8 +175,10 @@ export class CasePlayer {
     const stateBefore = this.state;
     const inputs = range(1, wait.times).flatMap(() => wait.retry);
     if (!patience.isFutile(stateBefore, wait)) {
-      const withoutRequests = inputs.filter(({ kind }) => kind !== 'propose');
-      if (await this.giveUntil(wait, withoutRequests, Infinity)) return true;
+      const firstInputs = inputs.filter(
+        ({ kind }) => wait.hasProbes === true || kind !== 'propose',
+      );
+      if (await this.giveUntil(wait, firstInputs, Infinity)) return true;
       patience.recordFailure(stateBefore, wait);
       this.state = stateBefore;
     }
@@ -192,7 +194,8 @@ export class CasePlayer {
     const ballotCount = ownBallotsOf(this.state).length;
     let timeouts = 0;
     for (const input of inputs) {
-      timeouts = input.kind === 'timeout' ? timeouts + 1 : 0;
+      if (input.kind === 'timeout') timeouts++;
+      else if (wait.hasProbes !== true) timeouts = 0;
       if (timeouts > maxTimeouts) continue;
       await this.give(input);
       if (this.isStopped || this.hasSent(wait)) {

@@ -86,5 +86,6 @@ export class Patience {
   }
 }
 
-const waitKey = (state: LeaderState, { until }: Wait): string =>
-  `${until[0]?.kind} ${positionOf(state)}`;
+/** A leader that ignores a hundred timeouts may still back off and retry once it is refused. */
+const waitKey = (state: LeaderState, { until, retry }: Wait): string =>
+  `${until[0]?.kind} ${retry.some(({ kind }) => kind === 'nack')} ${positionOf(state)}`;

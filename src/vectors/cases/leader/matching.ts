@@ -1,8 +1,9 @@
 /** Separates the cases that cannot occur if blocking RPC matches each reply to its call. */
 import type { AcceptorReply, CaseGroup, TestCase } from '../../table/steps.js';
+import { repeatsReplies } from '../../table/steps.js';
 import { awaitedBallot } from './renamings.js';
 
-const ballotOf = (reply: AcceptorReply): number =>
+export const ballotOf = (reply: AcceptorReply): number =>
   reply.kind === 'accepted' ? reply.vote.ballot : reply.ballot;
 
 /** Names the call that the reply answers. */
@@ -22,6 +23,7 @@ function hasUnmatchedReply(testCase: TestCase): boolean {
   let openBallot = 0;
   for (const step of testCase) {
     openBallot = step.kind === 'restart' ? 0 : awaitedBallot(step) || openBallot;
+    if (step.kind === 'wait' && repeatsReplies(step)) return true;
     if (!('acceptor' in step)) continue;
     if (ballotOf(step) !== openBallot || answeredCalls.has(callOf(step))) return true;
     answeredCalls.add(callOf(step));

@@ -1,0 +1,65 @@
+/** Tests three textbook bugs in slow leaders. The slow tests pace every faulty leader of ours. */
+import { describe, expect, it } from 'vitest';
+import type { NodeModule } from '../../../src/drive/adapter/module/module.js';
+import { driveRoleModule } from '../../../src/drive/drive.js';
+import { modelLeader } from '../../subjects/model-leader.js';
+import type { Adapter, Message } from '../../vectors/typescript/runner.js';
+import { run } from '../../vectors/typescript/runner.js';
+import type { Fault } from './colocated-node.js';
+import { colocatedAdapter } from './colocated-node.js';
+import { startModule } from './module-adapter.js';
+import { PACINGS, countingTicks, pacedModule } from './pacing.js';
+import { loadShipped } from './shipped-files.js';
+
+async function rulesOf(id: string, start: (init: Message) => Adapter | Promise<Adapter>) {
+  const file = loadShipped(id);
+  const groups = file.groups.filter((group) => /^(pace|timed-out)/.test(group.id));
+  const { failures, completed } = await run({ ...file, groups }, start, ['restart', 'retry']);
+  expect(completed).toBeGreaterThan(0);
+  return failures.map(({ rule }) => rule);
+}
+
+const slowLeader = (module: NodeModule) => async (init: Message) =>
+  PACINGS['does both'](await startModule(module, init), init);
+
+function slowNode(fault?: Fault) {
+  const start = colocatedAdapter(
+    { promisesAt: 'prepare', votesAt: 'proposal', onRival: 'step down', dropsRequests: true },
+    fault,
+  );
+  return (init: Message) => countingTicks(start(init), init);
+}
+
+describe('a leader that counts ticks and drops requests', () => {
+  it('fails the vectors only if it does not store its ballot [one-value-per-ballot]', async () => {
+    expect(await rulesOf('leader-3', slowLeader(modelLeader()))).toEqual([]);
+    expect(await rulesOf('leader-3', slowLeader(modelLeader({ forgetsBallot: true })))).toContain(
+      'one-value-per-ballot',
+    );
+  });
+
+  it.each([
+    [true, 'unsafe'],
+    [false, 'conforms'],
+  ])(
+    'gets its verdict from drive (forgets: %s)',
+    { tags: 'long' },
+    async (forgetsBallot, verdict) => {
+      const module = pacedModule(modelLeader({ forgetsBallot }), PACINGS['does both']);
+      expect((await driveRoleModule('leader', module, 'leader', {})).verdict).toBe(verdict);
+    },
+  );
+});
+
+describe.each(['colocated/node-5', 'colocated/multi-node-5'])('such a node in %s', (id) => {
+  it('passes if it is correct', async () => {
+    expect(await rulesOf(id, slowNode())).toEqual([]);
+  });
+
+  it.each<Fault>(['keeps the promises of its previous ballot', 'counts a repeated promise twice'])(
+    'fails if it %s [accept-has-quorum]',
+    async (fault) => {
+      expect(await rulesOf(id, slowNode(fault))).toContain('accept-has-quorum');
+    },
+  );
+});
