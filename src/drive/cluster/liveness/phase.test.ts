@@ -235,3 +235,37 @@ describe('a cluster is stuck', () => {
     expect(await stuckAfter(nodeModule('right'), actions)).toBeNull();
   });
 });
+
+/** Nodes that campaign when a request arrives, and append one entry as they win. */
+function electingOnDemand(design: 'leads on' | 'always campaigns' | 'only a no-op'): NodeModule {
+  let [ballot, length, leader] = [0, 0, ''];
+  return {
+    profiles: ['whole-log'],
+    complete: ['accept'],
+    createNode: ({ node }) => ({
+      ...IDLE,
+      propose() {
+        const isLeading = node === leader && design !== 'always campaigns';
+        if (isLeading && design === 'only a no-op') return { timers: [{ id: 'idle', after: 10 }] };
+        if (!isLeading) [ballot, leader] = [ballot + 1, node];
+        const events = [
+          { kind: 'accept', ballot, upto: ++length },
+          { kind: 'decided', upto: length },
+        ] as const;
+        return { events, timers: [{ id: 'idle', after: 10 }] };
+      },
+      fire: () => undefined,
+    }),
+  };
+}
+
+describe('a whole log that elects on demand', () => {
+  test('completes the second request to its leader', async () =>
+    expect(await stuckAfter(electingOnDemand('leads on'))).toBeNull());
+
+  test.each(['always campaigns', 'only a no-op'] as const)(
+    'is asked for applied events if every entry may be a no-op: %s',
+    async (design) =>
+      expect((await stuckAfter(electingOnDemand(design)))?.reason).toContain('"applied"'),
+  );
+});

@@ -185,7 +185,8 @@ function findingOfRun(
       output: failureOutputOf(error),
     };
   }
-  if (failureKind === 'stuck') {
+  const primaryFinding = primaryFindingOf(failure);
+  if (primaryFinding === undefined) {
     const { node, steps, reason, laggard, property } = run.stuckNode!;
     const { operation } = property;
     return {
@@ -205,14 +206,6 @@ function findingOfRun(
       ...(laggard && describeLag(laggard, performedActions.slice(-steps))),
     };
   }
-  const triggeringFinding = findingFor(failure);
-  const primaryFinding =
-    result.findings.find(
-      (finding) =>
-        finding.rule === triggeringFinding?.rule && finding.line === triggeringFinding.line,
-    ) ??
-    result.first ??
-    result.findings[0]!;
   const { rule, severity, line, at, expected, got, because } = primaryFinding;
   const first = result.findings.find((finding) => finding.rule === cause);
   const { verbatim } = recorder.header;
@@ -261,6 +254,17 @@ function findingOfRun(
       reword,
     ),
   };
+}
+
+/** Returns the finding that names a failure other than an error. Only a stall has none. */
+function primaryFindingOf(failure: ReportedFailure): Finding | undefined {
+  if (failure.failureKind === 'stuck') return undefined;
+  const { findings, first } = failure.result;
+  const triggering = findingFor(failure);
+  const same = findings.find(
+    ({ rule, line }) => rule === triggering?.rule && line === triggering.line,
+  );
+  return same ?? first ?? findings[0] ?? triggering;
 }
 
 function harmOf({ run, harmlessTrials = 0, searchedRuns }: ReportedFailure, cause: Finding): Harm {

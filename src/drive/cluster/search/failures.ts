@@ -234,10 +234,32 @@ export function judgeFailure(failure: Failure, limits: ImpactSearchLimits): Judg
   const { cluster, actions } = failure.run;
   // The liveness phase of a stuck run is known to violate no safety rule. It can have thousands of
   // ballots, so checking it again would overrun the deadline.
-  let lastStep = failure.failureKind === 'stuck' ? actions.length : undefined;
-  // A later failure of the same run has a report of its own.
-  if (failure.rule !== undefined) lastStep = cluster.recorder.stepOf(findingFor(failure)!);
+  const lastStep =
+    failure.failureKind === 'stuck'
+      ? actions.length
+      : failure.rule === undefined
+        ? undefined
+        : stepThatShows(findingFor(failure)!, failure.run);
   return { ...failure, result: cluster.recorder.analyze(limits, maxSearches, lastStep) };
+}
+
+/**
+ * Returns the first step by which the events show the deviation, because a later failure of the run
+ * has a report of its own. That can be after its own step: a node may seem to promise its own next
+ * ballot, until another node promises it too.
+ */
+function stepThatShows(deviation: Finding, { cluster }: ClusterRun): number {
+  const { recorder, performedActions } = cluster;
+  const shows = (step: number): boolean =>
+    recorder
+      .analyze({}, 0, step)
+      .findings.some(({ rule, line }) => rule === deviation.rule && line === deviation.line);
+  let [low, high] = [recorder.stepOf(deviation), performedActions.length];
+  // The first guess is nearly always right.
+  for (let step = low; low < high; step = Math.floor((low + high) / 2))
+    if (shows(step)) high = step;
+    else low = step + 1;
+  return high;
 }
 
 /** Finding a counterexample takes far fewer states than showing that there is none. */

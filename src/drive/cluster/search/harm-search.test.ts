@@ -1,11 +1,14 @@
 import { expect, test } from 'vitest';
+import { nodeModule } from '../../../../conformance/subjects/node.js';
 import { createThreeNodeHarness } from '../../../../conformance/subjects/nodes/test-cluster.js';
 import type { NodeEvent } from '../../../trace/wire/wire.js';
-import type { NodeModule } from '../../adapter/module/node.js';
+import type { Effects, NodeModule } from '../../adapter/module/node.js';
 import type { ClusterOptions } from '../options.js';
 import { composeClusterReport } from '../report/report.js';
 import { describeClusterReport } from '../report/report-text.js';
-import { searchForHarm } from './harm-search.js';
+import { driveClusterModule } from './drive.js';
+import { judgeFailure } from './failures.js';
+import { isUnconfirmed, searchForHarm } from './harm-search.js';
 import { FailureTriage } from './triage.js';
 
 const promise = (ballot: number): NodeEvent => ({ kind: 'promise', ballot, votes: [] });
@@ -130,4 +133,50 @@ test.each([
   );
   const bounds = { runs: 3, sizes: [3], actions: 200 };
   expect(await searchForHarm(harness, bounds, {}, () => undefined)).toEqual({ harmlessRuns });
+});
+
+/** Its leader counts a vote in any earlier ballot as one in its latest. */
+function countingOldVotes(): NodeModule {
+  const right = nodeModule('right');
+  return {
+    ...right,
+    capabilities: { crash: true },
+    async createNode(init) {
+      const node = await right.createNode(init);
+      let latestBallot: unknown = 0;
+      const noting = (effects: unknown) => {
+        const { events = [] } = effects as Effects;
+        latestBallot = events.find(({ kind }) => kind === 'prepare')?.ballot ?? latestBallot;
+        return effects as Effects;
+      };
+      return {
+        start: () => node.start!(),
+        propose: (value) => noting(node.propose(value)),
+        fire: (timer) => noting(node.fire!(timer)),
+        deliver(message, from) {
+          const isVote = (message as { kind: string }).kind === 'accepted';
+          const ballot = isVote && { ballot: latestBallot };
+          return noting(node.deliver({ ...(message as object), ...ballot }, from));
+        },
+      };
+    },
+  };
+}
+
+test.each([true, false])(
+  'a leader that counts old votes is unsafe (outcomes only: %s)',
+  { tags: 'long' },
+  async (outcomesOnly) => {
+    const options = { outcomesOnly, nodes: 3, schedules: 20, runs: 600, shrinkRuns: 0 };
+    const { verdict, findings } = await driveClusterModule(countingOldVotes(), 'node', options);
+    expect([verdict, findings[0]!.harm?.observed]).toEqual(['unsafe', true]);
+  },
+);
+
+test('harm is also sought after a violation that seems harmless', async () => {
+  const harness = await createThreeNodeHarness(scripted, { shrinkRuns: 0 });
+  const run = await harness.run([request('x'), request('breaks-promise')], 'none');
+  const failure = judgeFailure({ failureKind: 'safety', run }, {});
+  const result = { ...failure.result, verdict: 'deviates' as const };
+  expect(isUnconfirmed({ ...failure, result, rerunDifference: null })).toBe(true);
 });

@@ -1,10 +1,13 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { nodeModule } from '../../../../conformance/subjects/node.js';
+import { createThreeNodeHarness } from '../../../../conformance/subjects/nodes/test-cluster.js';
 import type { NodeModule } from '../../adapter/module/node.js';
 import { describeClusterReport } from '../report/report-text.js';
 import type { ClusterReport } from '../report/report.js';
 import type { DriveClusterOptions } from './drive.js';
 import { driveClusterModule } from './drive.js';
+import { withShorterRun } from './failure-shrinker.js';
+import { judgeFailure } from './failures.js';
 
 /** Returns the report that a signal would give once the progress line matches `stage`. */
 async function interruptAt(stage: RegExp, module: NodeModule, options: DriveClusterOptions = {}) {
@@ -100,4 +103,28 @@ test('a failure in the probe of four nodes is kept, and claims no number of runs
       init.nodes.length === 4 ? { propose: fail, deliver: fail } : right.createNode(init),
   });
   expect(describeClusterReport(report)[0]).toMatch(/4-node cluster .*four nodes$/);
+});
+
+test('a failure is named before it is shrunk', async () => {
+  const notices: string[] = [];
+  const options = { nodes: 3, schedules: 20, notify: (text: string) => notices.push(text) };
+  await interruptAt(/trial 1\b/, nodeModule('invents'), options);
+  expect(notices.at(-1)).toMatch(/^n\d violates validity: expected .* Now shortening the run/);
+});
+
+test('an unsafe failure keeps a shorter run that is not yet known to be unsafe', async () => {
+  const vote = { kind: 'accepted', ballot: 1, value: 'x' } as const;
+  const events = [{ kind: 'promise', ballot: 2, votes: [] }, vote] as const;
+  const harness = await createThreeNodeHarness({
+    createNode: () => ({ propose: () => ({ events }), deliver: () => ({}) }),
+  });
+  const request = { do: 'propose', node: 'n1', value: 'x' } as const;
+  const failureOf = async (...actions: (typeof request)[]) =>
+    ({ failureKind: 'safety', run: await harness.run(actions, 'none') }) as const;
+  const judged = judgeFailure(await failureOf(request, request), { maxStates: 1 });
+  const unsafe = { ...judged, result: { ...judged.result, verdict: 'unsafe' as const } };
+  const kept = withShorterRun(unsafe, await failureOf(request), { maxStates: 1 });
+  expect(kept.result.verdict).toBe('unsafe');
+  expect(kept.shortRun?.result.verdict).not.toBe('unsafe');
+  expect(kept.shortRun?.run.actions).toEqual([request]);
 });
