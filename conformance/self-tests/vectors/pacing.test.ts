@@ -8,12 +8,24 @@ import { run } from '../../vectors/typescript/runner.js';
 import type { Fault } from './colocated-node.js';
 import { colocatedAdapter } from './colocated-node.js';
 import { startModule } from './module-adapter.js';
-import { PACINGS, countingTicks, pacedModule } from './pacing.js';
+import type { Pacing } from './pacing.js';
+import {
+  PACINGS,
+  countingTicks,
+  droppingRequests,
+  pacedModule,
+  proposingOnTimer,
+  restartingTimer,
+} from './pacing.js';
 import { loadShipped } from './shipped-files.js';
 
-async function rulesOf(id: string, start: (init: Message) => Adapter | Promise<Adapter>) {
+async function rulesOf(
+  id: string,
+  start: (init: Message) => Adapter | Promise<Adapter>,
+  groupIds = /^(pace|timed-out)/,
+) {
   const file = loadShipped(id);
-  const groups = file.groups.filter((group) => /^(pace|timed-out)/.test(group.id));
+  const groups = file.groups.filter((group) => groupIds.test(group.id));
   const { failures, completed } = await run({ ...file, groups }, start, ['restart', 'retry']);
   expect(completed).toBeGreaterThan(0);
   return failures.map(({ rule }) => rule);
@@ -22,13 +34,14 @@ async function rulesOf(id: string, start: (init: Message) => Adapter | Promise<A
 const slowLeader = (module: NodeModule) => async (init: Message) =>
   PACINGS['does both'](await startModule(module, init), init);
 
-function slowNode(fault?: Fault) {
-  const start = colocatedAdapter(
+const droppingNode = (fault?: Fault) =>
+  colocatedAdapter(
     { promisesAt: 'prepare', votesAt: 'proposal', onRival: 'step down', dropsRequests: true },
     fault,
   );
-  return (init: Message) => countingTicks(start(init), init);
-}
+
+const slowNode = (fault?: Fault) => (init: Message) =>
+  countingTicks(droppingNode(fault)(init), init);
 
 describe('a leader that counts ticks and drops requests', () => {
   it('fails the vectors only if it does not store its ballot [one-value-per-ballot]', async () => {
@@ -51,6 +64,24 @@ describe('a leader that counts ticks and drops requests', () => {
   );
 });
 
+describe('a leader whose timer restarts at every message', () => {
+  const pace: Pacing = (adapter, init) => restartingTimer(droppingRequests(adapter, init), init);
+
+  it.each([
+    [true, ['one-value-per-ballot']],
+    [false, []],
+  ])('fails the vectors only if it forgets its ballot (%s)', async (forgetsBallot, rules) => {
+    const module = modelLeader({ forgetsBallot });
+    const start = async (init: Message) => pace(await startModule(module, init), init);
+    expect([...new Set(await rulesOf('leader-3', start))]).toEqual(rules);
+  });
+
+  it('is unsafe in drive if it forgets its ballot', { tags: 'long' }, async () => {
+    const module = pacedModule(modelLeader({ forgetsBallot: true }), pace);
+    expect((await driveRoleModule('leader', module, 'leader', {})).verdict).toBe('unsafe');
+  });
+});
+
 describe.each(['colocated/node-5', 'colocated/multi-node-5'])('such a node in %s', (id) => {
   it('passes if it is correct', async () => {
     expect(await rulesOf(id, slowNode())).toEqual([]);
@@ -60,6 +91,14 @@ describe.each(['colocated/node-5', 'colocated/multi-node-5'])('such a node in %s
     'fails if it %s [accept-has-quorum]',
     async (fault) => {
       expect(await rulesOf(id, slowNode(fault))).toContain('accept-has-quorum');
+    },
+  );
+
+  it.each<Fault>(['keeps the promises of its previous ballot', 'counts a repeated promise twice'])(
+    'fails if it %s, and proposes only on its timer [accept-has-quorum]',
+    async (fault) => {
+      const start = (init: Message) => proposingOnTimer(droppingNode(fault)(init), init);
+      expect(await rulesOf(id, start, /^pace-minority/)).toContain('accept-has-quorum');
     },
   );
 });

@@ -19,6 +19,27 @@ export const countingTicks: Pacing = (adapter) => {
   };
 };
 
+/** The timer starts again whenever the leader receives a message. */
+export const restartingTimer: Pacing = (adapter) => {
+  let ticks = 0;
+  return (input) => {
+    if (input.command === 'timeout' && ++ticks < TICKS_PER_TIMEOUT) return [];
+    if (input.command !== 'propose') ticks = 0;
+    return adapter(input);
+  };
+};
+
+/** The leader's proposals wait for its next timeout, which then does nothing else. */
+export const proposingOnTimer: Pacing = (adapter) => {
+  const proposals: Message[] = [];
+  return async (input) => {
+    if (input.command === 'timeout' && proposals.length > 0) return proposals.splice(0);
+    const outputs = await adapter(input);
+    proposals.push(...outputs.filter(({ kind }) => kind === 'accept'));
+    return outputs.filter(({ kind }) => kind !== 'accept');
+  };
+};
+
 const renamed = <T>(json: T, names: ReadonlyMap<unknown, unknown>): T =>
   JSON.parse(JSON.stringify(json), (key, value: unknown) =>
     key === 'value' && names.has(value) ? names.get(value) : value,

@@ -106,7 +106,8 @@ export function waitText(notation: Notation, wait: Wait): string {
   const text = awaitedText(notation, wait.until);
   if (!repeatsReplies(wait)) return text;
   const probes = wait.retry.filter(({ kind }) => kind !== 'timeout');
-  return `${text}, and between timeouts: ${probes.map((probe) => inputText(notation, probe)).join('; ')}`;
+  const texts = new Set(probes.map((probe) => inputText(notation, probe)));
+  return `${text}, and between timeouts: ${[...texts].join('; ')}`;
 }
 
 /** Describes a wait for any of the outputs, which an earlier step may already have caused. */

@@ -86,6 +86,9 @@ export class Patience {
   }
 }
 
-/** A leader that ignores a hundred timeouts may still back off and retry once it is refused. */
-const waitKey = (state: LeaderState, { until, retry }: Wait): string =>
-  `${until[0]?.kind} ${retry.some(({ kind }) => kind === 'nack')} ${positionOf(state)}`;
+/** A leader that has sat out one wait may still act in a longer one, or once it is refused. */
+function waitKey(state: LeaderState, { until, retry, times }: Wait): string {
+  const timeoutCount = times * retry.filter(({ kind }) => kind === 'timeout').length;
+  const hasRefusal = retry.some(({ kind }) => kind === 'nack');
+  return `${until[0]?.kind} ${timeoutCount} ${hasRefusal} ${positionOf(state)}`;
+}

@@ -2,18 +2,30 @@
  * Rewrites a sample of the safety cases for leaders with the pace of production code. The other
  * cases suit a leader that acts on every timeout, and that keeps a request until it is elected.
  */
-import type { CaseGroup, ClusterShape, Input, Step, TestCase } from '../../table/steps.js';
-import { LEADER_COUNT } from '../../table/steps.js';
+import type { CaseGroup, ClusterShape, Input, Step, TestCase, Wait } from '../../table/steps.js';
+import { LEADER_COUNT, TIMEOUT } from '../../table/steps.js';
 import { slotVote } from './cluster.js';
-import { ballotOf } from './matching.js';
+import { ballotOf, splitByMatching } from './matching.js';
 import { awaitedBallot } from './renamings.js';
 import type { Run } from './run.js';
-import { withBallotAfter, withNextBallot, withPromise, withProposal, withVote } from './run.js';
+import {
+  SECOND_REQUEST,
+  initialRun,
+  withAllPromises,
+  withBallotAfter,
+  withNextBallot,
+  withPromise,
+  withProposal,
+  withRestart,
+  withSteps,
+  withVote,
+} from './run.js';
 import { Sampler } from './sampler.js';
-import { FIRST_REQUEST, timeoutWait, withTimeoutsOnly } from './waits.js';
+import { FIRST_REQUEST, doublingWait, prompts, timeoutWait, withTimeoutsOnly } from './waits.js';
 
 export const PACE_GROUP = 'pace';
 export const TIMED_OUT_GROUP = 'timed-out';
+export const MINORITY_GROUP = `${PACE_GROUP}-minority`;
 
 /** The most cases for leaders that count ticks, and for those that also drop requests. */
 export type PaceCounts = readonly [slow: number, dropping: number];
@@ -38,10 +50,17 @@ function withLateRequests(steps: TestCase): TestCase {
   });
 }
 
+/** A leader that stays elected sits out most waits of the sample, so they last half as long. */
+const halved = (wait: Wait): Wait => ({ ...wait, label: `${wait.label}/2`, times: wait.times / 2 });
+
+/** A request may end the term of a leader that proposes on its timer. */
+const withTimedProposals = (steps: TestCase): TestCase =>
+  steps.map((step) => (awaitsProposal(step) ? halved(withTimeoutsOnly(step) as Wait) : step));
+
 /** The usual wait for a ballot soon adds refusals, so a slow leader would never retry on its timer. */
 const withTimedRetries = (steps: TestCase): TestCase =>
   steps.map((step) =>
-    awaitedBallot(step) > LEADER_COUNT ? timeoutWait(awaitedBallot(step)) : step,
+    awaitedBallot(step) > LEADER_COUNT ? halved(timeoutWait(awaitedBallot(step))) : step,
   );
 
 /** A Multi-Paxos leader that still leads fills a slot with each request, so it gets fewer. */
@@ -63,7 +82,7 @@ function withRepeatedEnding(steps: TestCase, { slots }: ClusterShape): TestCase 
   const fillsSlots = slots !== undefined && !hasRestart && kinds.includes('propose', start);
   const nextBallot = Math.max(...steps.map(awaitedBallot)) + LEADER_COUNT;
   const wait = timeoutWait(nextBallot, probes, fillsSlots ? TICKS_PER_REQUEST : 1);
-  return [...steps.slice(0, start), wait];
+  return [...steps.slice(0, start), halved(wait)];
 }
 
 /**
@@ -90,6 +109,40 @@ export function timedOutCases(start: Run): TestCase[] {
     ),
     votedBy(othersFirst, retried(votedBy(minority, opened))).steps,
   ];
+}
+
+/**
+ * Returns the cases in which a leader has too few promises, but reaches a quorum if it counts repeats
+ * or those of its previous ballot. It may show that only on its timer, with or without a new request.
+ */
+export function minorityCases(start: Run, mayRetry: boolean): TestCase[] {
+  const { acceptors, majority } = start.cluster;
+  const minority = acceptors.slice(0, majority - 1);
+  const short = minority.reduce(withPromise, withNextBallot(start));
+  const retried = withBallotAfter(short, timeoutWait(short.ballot + LEADER_COUNT));
+  return [
+    minority.reduce(withPromise, short),
+    ...(mayRetry ? [withPromise(retried, acceptors[majority - 1]!)] : []),
+  ].flatMap(({ steps }) => [
+    [...steps, TIMEOUT],
+    [...steps, ...prompts(FIRST_REQUEST, 1)],
+  ]);
+}
+
+/**
+ * Finds a reused ballot in a leader whose timer restarts at every message. The sample's waits cannot,
+ * because they repeat the old promises before every tick.
+ */
+export function slowRestartGroups(shape: ClusterShape): CaseGroup[] {
+  const elected = withAllPromises(withNextBallot(initialRun(shape)));
+  const proposal = slotVote(elected.cluster.slots[0], elected.ballot, FIRST_REQUEST);
+  const request: Input = { kind: 'propose', value: SECOND_REQUEST };
+  const wait = doublingWait(elected.ballot + LEADER_COUNT, [...elected.promises, request]);
+  return splitByMatching({
+    id: `${PACE_GROUP}-restart`,
+    about: 'After a restart, the old promises arrive again at growing intervals.',
+    cases: [withSteps(withRestart(withProposal(elected, proposal)), request, wait).steps],
+  });
 }
 
 /** Names each step but the requests by its kind. A reply also shows what it adds to its quorum. */
@@ -132,7 +185,7 @@ export function paceGroup(
   const { acceptors, ownBallots = Infinity } = shape;
   const sampler = new Sampler(acceptors);
   const originals = groups
-    .filter(({ isProgress }) => !isProgress)
+    .filter(({ id, isProgress }) => !isProgress && !id.startsWith(PACE_GROUP))
     .flatMap(({ id, cases }) =>
       cases.map((steps): Candidate => ({ group: id, outline: outlineOf(steps), steps })),
     );
@@ -150,10 +203,6 @@ export function paceGroup(
   return {
     id: PACE_GROUP,
     about: 'The leader may need many timeouts to act, and may take requests only while it leads.',
-    cases: [
-      // A request may end the term of a leader that proposes on its timer.
-      ...sample(slowCount, (steps) => steps.map(withTimeoutsOnly)),
-      ...sample(droppingCount, withLateRequests),
-    ],
+    cases: [...sample(slowCount, withTimedProposals), ...sample(droppingCount, withLateRequests)],
   };
 }
