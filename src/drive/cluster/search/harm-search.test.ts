@@ -145,7 +145,7 @@ function countingOldVotes(): NodeModule {
       const node = await right.createNode(init);
       let latestBallot: unknown = 0;
       const noting = (effects: unknown) => {
-        const { events = [] } = effects as Effects;
+        const { events = [] } = effects as { events?: NodeEvent[] };
         latestBallot = events.find(({ kind }) => kind === 'prepare')?.ballot ?? latestBallot;
         return effects as Effects;
       };
