@@ -623,7 +623,7 @@ export const ISOLATED_SCENARIOS: Scenarios = {
     deepEqual(
       [hello.hostVersion, hello.caps],
       [
-        7,
+        8,
         {
           cluster: false,
           crash: true,

@@ -25,12 +25,18 @@ test('an old host is told what each later version tests', () => {
   ]);
 });
 
+test('an old JavaScript host is told that it misses some calls of console.assert', () => {
+  const hello = { ...FIRST_JAVA_HOST, hostVersion: 7, implementation: { name: 'node' } };
+  expect(listUntestedByHost(hello)).toEqual([expect.stringMatching(/console.assert.*version 8/)]);
+});
+
 test.each([
   [
     'a Go host that only lacks clock drift',
     { hostVersion: 5, implementation: { name: 'node', language: 'Go' } },
   ],
-  ['the shipped host', { hostVersion: 7 }],
+  ['a Java host that lacks only a change to another', { hostVersion: 7 }],
+  ['the shipped host', { hostVersion: 8, implementation: { name: 'node' } }],
   ['a newer host', { hostVersion: 99 }],
   ['an adapter without a host', { caps: { crash: true } }],
 ])('%s gets no advice', (_, fields) => {

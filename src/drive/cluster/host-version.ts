@@ -2,7 +2,7 @@
 import type { HelloAnswer } from '../../trace/wire/wire.js';
 
 const FIRST_HOST_WITH = { syncs: 3, unsynced: 5 };
-const SHIPPED_VERSION = 7;
+const SHIPPED_VERSION = 8;
 
 /**
  * What each version of the hosts made testable, in every language unless it names one. Version 6
@@ -15,6 +15,7 @@ const ADDITIONS: readonly { version: number; language?: string; except?: string;
     { version: 4, tests: "stalls that a jump of one node's clock ends" },
     { version: FIRST_HOST_WITH.unsynced, tests: 'crashes that keep unsynced writes' },
     { version: 7, except: 'Go', tests: 'some assertions in background tasks' },
+    { version: 8, language: 'JavaScript', tests: 'console.assert under another name' },
   ];
 
 /** The first hosts sent no version, but named these capabilities. Modules also name `restart`. */
@@ -32,7 +33,8 @@ export const isHostTooOldFor = (
 
 export function listUntestedByHost(hello: HelloAnswer): string[] {
   const version = hostVersionOf(hello) ?? Infinity;
-  const own = hello.implementation.language;
+  // Only the JavaScript host names no language.
+  const own = hello.implementation.language ?? 'JavaScript';
   return ADDITIONS.filter(
     ({ version: since, language = own, except = '' }) =>
       since > version && language === own && except !== own,

@@ -17,9 +17,15 @@ async function nodeThatRuns(code: string): Promise<ProbeNode> {
     join(folder, 'main.mjs'),
     `import { serve } from ${JSON.stringify(HOST)};
     import assert from 'node:assert';
+    import nodeConsole, { Console, assert as importedAssert } from 'node:console';
+    import * as consoleModule from 'node:console';
+    import { createRequire } from 'node:module';
     import { createServer } from 'node:net';
     import * as timers from 'node:timers/promises';
     import { promisify } from 'node:util';
+    const { assert: requiredAssert } = createRequire(import.meta.url)('console');
+    const { assert: copiedAssert } = console;
+    const logger = new Console(process.stderr);
     serve({ name: 'test' }, (host) => {
       const note = (value = performance.now()) => host.send('n3', value);
       return { async onRequest() { ${code} } };
@@ -85,7 +91,15 @@ test.each([
 });
 
 test.each([
-  'console.assert(holds, "planted");',
+  ...[
+    'console.assert',
+    'nodeConsole.assert',
+    'consoleModule.assert',
+    'importedAssert',
+    'requiredAssert',
+    'copiedAssert',
+    'logger.assert',
+  ].map((name) => `${name}(holds, 'planted');`),
   'await Promise.allSettled([check()]);',
   'await Promise.any([1, check()]);',
   'await Promise.race(new Set([1, check()]).values());',
@@ -101,6 +115,20 @@ test.each([
   await expect(request()).rejects.toThrow(/an error: .*planted/);
 });
 
+test.each([
+  ['await Promise.all([check()]).catch(() => {});', true],
+  ['await Promise.all([Promise.all([check()])]);', false],
+])('a failed assertion says that catching it does not help: %s', async (code, isAdvised) => {
+  const node = await nodeThatRuns(`const check = async () => assert(false, 'planted'); ${code}`);
+  const error = await node.run().then(
+    () => undefined,
+    (failure: unknown) => failure,
+  );
+  expect(String(error)).toContain('planted');
+  // An unindented line would replace the assertion's message in the report.
+  expect(/\n +This counts.*new Error/.test(String(error))).toBe(isAdvised);
+});
+
 test('a host that a global keeps across a restart cannot send', async () => {
   const node = await nodeThatRuns('(globalThis.firstNote ??= note)();');
   await node.run();
@@ -112,6 +140,7 @@ test('a host that a global keeps across a restart cannot send', async () => {
 
 test.each([
   'await Promise.allSettled(calls);',
+  "await Promise.allSettled([...calls, Promise.reject(new Error('on purpose'))]);",
   'await Promise.any(calls).catch(() => {});',
   'await Promise.race(calls).catch(() => {});',
   'calls[1].catch(() => {}); for (const call of calls) await call.catch(() => {});',

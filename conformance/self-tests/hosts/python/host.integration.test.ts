@@ -110,7 +110,7 @@ describe.runIf(spawnSync('bash', ['-c', python.requires]).status === 0)('the Pyt
   );
 
   test.each([
-    ['asyncio.create_task(fail(AssertionError))', /an error: AssertionError/],
+    ['asyncio.create_task(fail(AssertionError))', /an error: AssertionError(?!.*This counts)/s],
     ['asyncio.create_task(fail(RuntimeError))', /an error: RuntimeError/],
     ['self.task = asyncio.create_task(fail(KeyError))', /an error: KeyError/],
     [
@@ -123,7 +123,7 @@ describe.runIf(spawnSync('bash', ['-c', python.requires]).status === 0)('the Pyt
     ],
     [
       'await asyncio.gather(fail(AssertionError), return_exceptions=True)',
-      /an error: AssertionError/,
+      /an error: AssertionError.*\n +This counts.*of your own/s,
     ],
     [
       'asyncio.create_task(fail(AssertionError)).add_done_callback(lambda task: task.exception())',

@@ -23,7 +23,7 @@ use std::panic::{self, AssertUnwindSafe};
 use std::path::PathBuf;
 
 /// Tells paxcheck which release of this file you have copied.
-const HOST_VERSION: u32 = 7;
+const HOST_VERSION: u32 = 8;
 
 /// A panic in a handler fails the test.
 pub trait Node {

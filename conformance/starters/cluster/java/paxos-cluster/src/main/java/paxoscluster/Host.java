@@ -64,7 +64,7 @@ import java.util.stream.Stream;
  * </ul>
  */
 public final class Host {
-  private static final int HOST_VERSION = 7;
+  private static final int HOST_VERSION = 8;
 
   /** A node's handlers. Each may wait, and an exception fails the test. */
   public interface Node {
