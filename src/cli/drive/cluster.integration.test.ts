@@ -70,8 +70,11 @@ test('a known failure does not excuse a search that ran out of time', () => {
   );
   // The scripted partition is run even if no time is left.
   const limits = ['--nodes', '2', '--max-seconds', '0.000001'];
-  const { status, stdout } = drive([...limits, '--known-failures', 'known.json'], { LIES: '0' });
+  const { status, stdout, stderr } = drive([...limits, '--known-failures', 'known.json'], {
+    LIES: '0',
+  });
   expect([status, stdout]).toEqual([2, expect.stringMatching(/^UNSAFE.*^Continue:/ms)]);
+  expect(stderr).toContain('do not excuse missing evidence: time ran out');
 });
 
 test.each([

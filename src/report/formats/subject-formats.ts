@@ -6,6 +6,7 @@ import type { Html } from '../html/html.js';
 import { html, EMPTY_HTML, preformatted } from '../html/html.js';
 import type { SubjectFailure, SubjectFinding, SubjectReport } from './subject-report.js';
 import {
+  describeUnexcusedGap,
   findingLevels,
   formatSubjectFinding,
   outcomeOfSubject,
@@ -56,6 +57,7 @@ export function junitFormat(isStrict: boolean): SubjectFormat {
     report(report) {
       const { verdict, summary, findings, rules, textLines } = report;
       const levelOf = findingLevels(report, isStrict);
+      const gap = describeUnexcusedGap(report);
       const caseFor = (id: string): SubjectCase => {
         const ownFindings = findings.filter((finding) => finding.id === id);
         const text = ownFindings.map(formatSubjectFinding).join('\n');
@@ -70,7 +72,9 @@ export function junitFormat(isStrict: boolean): SubjectFormat {
       return formatSubjectJunit(report, [
         {
           name: 'verdict',
-          problem: problemOfVerdict(verdict, summary, outcomeOfSubject(report), isStrict),
+          problem:
+            problemOfVerdict(verdict, summary, outcomeOfSubject(report), isStrict) ??
+            (gap === undefined ? undefined : { kind: 'skipped', message: gap }),
           text: textLines.join('\n'),
         },
         ...[...ids].map(caseFor),
@@ -106,6 +110,8 @@ function listSubjectProblems(report: SubjectReport, isStrict: boolean): SubjectP
   }));
   if (isFailure(outcomeOfSubject(report), isStrict) && problems.every(({ level }) => level > 0))
     return [{ id: verdict, level: 0, text: summary }, ...problems];
+  const gap = describeUnexcusedGap(report);
+  if (gap !== undefined) return [{ id: 'inconclusive', level: 1, text: gap }, ...problems];
   return problems.length === 0 && verdict !== 'conforms'
     ? [{ id: verdict, level: 1, text: summary }]
     : problems;

@@ -26,6 +26,7 @@ export function asShardReport(
   options: Partial<ClusterOptions>,
 ): ClusterReport {
   const { seed, runs } = CLUSTER_DEFAULTS;
+  const { knownFailures = [] } = options;
   const effectiveOptions = { seed, runs, ...options };
   return {
     ...report,
@@ -41,6 +42,7 @@ export function asShardReport(
         ),
         ...(report.outcomesOnly && { outcomesOnly: 1 }),
       },
+      ...(knownFailures.length > 0 && { knownFailures }),
     },
   };
 }

@@ -253,6 +253,28 @@ describe("Fast Paxos's suite with one more node", () => {
     },
   );
 
+  test.each([false, true])('keeps its gap behind a known unsafe failure: %s', async (isLossy) => {
+    const disagreeing: NodeModule = {
+      profiles: ['fast'],
+      createNode: ({ nodes }) => ({
+        start: () => ({
+          events: isLossy && nodes.length === 4 ? [{ kind: 'lost', count: 1 }] : [],
+        }),
+        propose: (value) => ({ events: [{ kind: 'decided', value }] }),
+        deliver: () => undefined,
+      }),
+    };
+    const { verdict, gaps = [] } = await driveClusterModule(disagreeing, 'nodes', {
+      schedules: 1,
+      runs: 0,
+      shrinkRuns: 0,
+      quietSteps: 0,
+      threads: 1,
+      knownFailures: ['agreement', 'decision-stable'],
+    });
+    expect([verdict, /with 4 nodes.*were lost/.test(gaps.join())]).toEqual(['unsafe', isLossy]);
+  });
+
   test('does not blame too little evidence for a finding of unknown impact', async () => {
     const thin = await drive(logWith(), { runs: 0, schedules: 1 });
     const extra = await drive(logWith('restart'), { keepGoing: true, runs: 5 });

@@ -1,0 +1,134 @@
+import { describe, expect, test } from 'vitest';
+import { createThreeNodeHarness } from '../../../conformance/subjects/nodes/test-cluster.js';
+import { exitCodeOf } from '../../base/exit-code.js';
+import type { NodeModule } from '../../drive/adapter/module/node.js';
+import { withFindingsOf } from '../../drive/cluster/report/combine.js';
+import type { ClusterSuiteResults } from '../../drive/cluster/report/suite-results.js';
+import { composeClusterReport } from '../../drive/cluster/report/report.js';
+import { FailureTriage } from '../../drive/cluster/search/triage.js';
+import type { ClusterCoverage, ClusterReport } from '../../drive/drive.js';
+import { githubFormat, junitFormat, sarifFormat } from '../../report/formats/subject-formats.js';
+import { outcomeOfSubject } from '../../report/formats/subject-report.js';
+import { clusterOutput } from './cluster.js';
+import { applyKnownFailures } from './known-failures.js';
+
+const LIAR: NodeModule = {
+  createNode: () => ({
+    propose: () => ({ events: [{ kind: 'decided', value: 'lie' }] }),
+    deliver: () => undefined,
+  }),
+};
+
+interface Facts {
+  readonly statistics?: Partial<ClusterSuiteResults['harness']['statistics']>;
+  readonly reached?: Partial<ClusterCoverage>;
+  readonly results?: Partial<ClusterSuiteResults>;
+  readonly knownFailures?: string[];
+}
+
+const COVERAGE = { systematicResult: null, handoverRuns: null, randomRuns: 1 };
+
+/** Reports a search that violates validity, and that is complete except for these facts. */
+async function reportWith(facts: Facts): Promise<ClusterReport> {
+  const { knownFailures = ['validity'] } = facts;
+  const harness = await createThreeNodeHarness(LIAR, { shrinkRuns: 0, knownFailures });
+  const triage = new FailureTriage(harness, () => undefined);
+  await triage.examine(await harness.run([{ do: 'propose', node: 'n1', value: 'x' }], 'consensus'));
+  const failures = triage.reportedFailures;
+  const reached = { ...harness.reached, evidenceRuns: 1, ...facts.reached };
+  Object.defineProperty(harness, 'reached', { value: reached });
+  Object.assign(harness.statistics, { hasDecided: true }, facts.statistics);
+  return composeClusterReport({ harness, coverage: COVERAGE, failures, ...facts.results });
+}
+
+const subjectOf = (report: ClusterReport) =>
+  applyKnownFailures(clusterOutput(report).subject, new Map([['validity', 'issue 7']]));
+const exitCodeFor = (report: ClusterReport) =>
+  exitCodeOf(outcomeOfSubject(subjectOf(report)), true);
+const textOf = (report: ClusterReport) => clusterOutput(report).text().join('\n');
+
+const LOST: Facts = { statistics: { lostLineCount: 2 } };
+const LATE: Facts = {
+  results: { coverage: { ...COVERAGE, wasCutShort: true }, requiredRuns: 600 },
+};
+
+describe('a known unsafe failure of a cluster', () => {
+  test('passes if the test is otherwise complete', async () => {
+    const report = await reportWith({});
+    expect([report.verdict, exitCodeFor(report)]).toEqual(['unsafe', 0]);
+    expect(textOf(report)).not.toContain('Missing evidence');
+  });
+
+  test.each<[string, Facts, RegExp]>([
+    ['lost events', LOST, /2 of their events were lost.*report every event/],
+    [
+      'unanswered reads',
+      { reached: { reads: { sent: 201, answered: 0 } } },
+      /none of 201 reads.*Report the answer/,
+    ],
+    [
+      'an operation that never completes',
+      { reached: { operations: 1, operationsByKind: { taken: { read: 201 }, completed: {} } } },
+      /201 reads, but completed none.*Check that a read/,
+    ],
+    ['a run that did not repeat', { results: { unrepeatedRunNumber: 4 } }, /run 4.*--threads 1/],
+    [
+      'an unconfirmed stall',
+      { results: { suspectedStalls: { runs: 1 } as ClusterSuiteResults['suspectedStalls'] } },
+      /busy cluster is stuck.*--max-seconds/,
+    ],
+    [
+      'a stall that only a long timer ended',
+      { statistics: { doubtfulSkip: { node: 'n1', afterMs: 1e6 } as never } },
+      /clocks jumped.*shorten that timer/,
+    ],
+    ['a lack of time', LATE, /time ran out.*--max-seconds/],
+    ['a lack of decisions', { statistics: { hasDecided: false } }, /a decision.*"decided"/],
+    ['too few requests', { reached: { evidenceRuns: 0 } }, /too little.*--random-runs/],
+    [
+      'a complete kind that never occurs',
+      { reached: { requiredKinds: { accepted: false } } },
+      /no accepted event.*report these/,
+    ],
+  ])('does not hide %s, nor the remedy', async (_, facts, line) => {
+    const report = await reportWith(facts);
+    expect([report.verdict, exitCodeFor(report)]).toEqual(['unsafe', 2]);
+    expect(textOf(report).split('Missing evidence:\n')[1]?.split('\n')[0]).toMatch(line);
+  });
+
+  test('shows a gap in each CI format', async () => {
+    const subjects = [subjectOf(await reportWith(LOST)), subjectOf(await reportWith({}))];
+    for (const format of [junitFormat(true), githubFormat(true), sarifFormat('1', 'node.mjs')])
+      expect(subjects.map((subject) => format.report(subject).includes('do not excuse'))).toEqual([
+        true,
+        false,
+      ]);
+  });
+
+  test.each([
+    ['a gap', LOST, 2],
+    ['a lack of time', { ...LATE, requiredRuns: 600 }, 2],
+    ['nothing', {}, 0],
+    ['no need for evidence of its own', { reached: { evidenceRuns: 0 } }, 0],
+  ])('in a second suite keeps %s', async (_, facts: Facts & { requiredRuns?: number }, code) => {
+    const { requiredRuns } = facts;
+    const extra = { ...(await reportWith(facts)), ...(requiredRuns && { requiredRuns }) };
+    expect(exitCodeFor(withFindingsOf(extra, await reportWith({}), true))).toBe(code);
+  });
+
+  test('in a second suite keeps the gap of the first, with its remedy', async () => {
+    const first = await reportWith({ ...LOST, results: { failures: [] } });
+    const report = withFindingsOf(await reportWith({}), first, false);
+    expect([first.verdict, report.verdict, exitCodeFor(report)]).toEqual([
+      'inconclusive',
+      'unsafe',
+      2,
+    ]);
+    expect(textOf(report)).toContain('report every event');
+  });
+});
+
+test('a search that a new violation ends is not blamed for what it did not reach', async () => {
+  const report = await reportWith({ knownFailures: ['stuck'], reached: { evidenceRuns: 0 } });
+  expect(report.shortfall).toBeUndefined();
+});
