@@ -44,6 +44,7 @@ describe('paxcheck drive --maelstrom', () => {
       implementation: { name: 'node.cjs' },
       files: { folder: 'a/b' },
     });
+    expect(report.caveats.join()).not.toContain('known');
     expect(readFileSync(join(folder, report.files.report), 'utf8')).toContain('<svg');
     expect(existsSync(join(folder, report.files.history))).toBe(true);
   });
@@ -56,7 +57,7 @@ describe('paxcheck drive --maelstrom', () => {
     );
     expect(driveNode(INVENTS_VALUES, '--known-failures', 'known.json')).toMatchObject({
       status: 0,
-      stdout: expect.stringMatching(/^UNSAFE/),
+      stdout: expect.stringMatching(/^UNSAFE.*^Caveat: +The test ends at its first/ms),
     });
   });
 

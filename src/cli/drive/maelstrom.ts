@@ -197,7 +197,12 @@ export async function driveMaelstromNodes(
   // If a node fails, the report of an earlier run must not remain beside this run's files.
   if (isFile(reportFile)) rmSync(reportFile);
   const finish = (result: MaelstromResult, signal?: NodeJS.Signals): DriveOutput => {
-    const found = composeMaelstromReport(result, basename(adapterFile(command)), reportFile);
+    const found = composeMaelstromReport(
+      result,
+      basename(adapterFile(command)),
+      reportFile,
+      textOptions.hasKnownFailures,
+    );
     const report = signal === undefined ? found : asInterrupted(found, signal);
     const subject = maelstromSubjectReport(report, textOptions);
     saveResult(report.files.report, `${htmlFormat(VERSION).report(subject)}\n`);

@@ -4,8 +4,13 @@ import { LINEARIZABILITY_RULE } from '../../../../model/rules/rules.js';
 import { count, plural } from '../../../base/base.js';
 import { formatCommand } from '../../../base/shell.js';
 import type { DriveTextOptions, LabelledDetail } from '../../../report/text/drive-layout.js';
-import { formatDetail, formatHeadline, labelledLines } from '../../../report/text/drive-layout.js';
-import { indent, titledList } from '../../../report/text/lines.js';
+import {
+  formatDetail,
+  formatHeadline,
+  labelledLines,
+  missingEvidenceSection,
+} from '../../../report/text/drive-layout.js';
+import { indent } from '../../../report/text/lines.js';
 import { escapeWorkflowCommands } from '../../../report/text/terminal.js';
 import { toPrintable } from '../../../trace/parse/show.js';
 import type { MaelstromViolation } from '../types.js';
@@ -119,7 +124,7 @@ export function describeMaelstromReport(
   const body = [
     ...violationLines(report, verbose),
     ...traceViolationLines(report),
-    ...titledList('Missing evidence:', gaps),
+    ...missingEvidenceSection(gaps),
     '',
     ...describeCounts(report),
     ...labelledLines('Ignored', irregularReplyLines(report)),

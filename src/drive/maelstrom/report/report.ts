@@ -44,18 +44,26 @@ function summarize(result: MaelstromResult, verdict: Verdict): string {
   );
 }
 
+const KNOWN_FAILURE_CAVEAT =
+  'The test ends at its first unsafe violation, even a known one, and then looks for no missing ' +
+  'evidence. Other bugs can hide behind it: fix it, or leave the fault that it needs out of --faults.';
+
 /** `reportFile` is the path at which the caller saves the HTML report. */
 export function composeMaelstromReport(
   result: MaelstromResult,
   name: string,
   reportFile: string,
+  hasKnownFailures = false,
 ): MaelstromReport {
   const { subject: role, files, ...details } = result;
+  const common = composeCommonReport(role, { name }, maelstromEvidence(result), (verdict) =>
+    summarize(result, verdict),
+  );
   return {
-    ...composeCommonReport(role, { name }, maelstromEvidence(result), (verdict) =>
-      summarize(result, verdict),
-    ),
+    ...common,
     ...details,
+    ...(hasKnownFailures &&
+      common.verdict === 'unsafe' && { caveats: [KNOWN_FAILURE_CAVEAT, ...details.caveats] }),
     files: { ...files, report: reportFile },
   };
 }
