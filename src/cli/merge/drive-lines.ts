@@ -38,6 +38,11 @@ const objectWith =
   (value) =>
     hasFields(value) && Object.entries(tests).every(([name, test]) => test(value[name]));
 
+const optional =
+  (test: Test): Test =>
+  (value) =>
+    value === undefined || test(value);
+
 const isCoverage: Test = (value) =>
   hasFields(value) &&
   (value.requiredKinds === undefined || isFlags(value.requiredKinds)) &&
@@ -51,7 +56,10 @@ const isCoverage: Test = (value) =>
 
 /** The fields that merging reads, each with its test and its description for errors. */
 const FIELDS: Readonly<Record<string, readonly [Test, string]>> = {
-  shard: [objectWith({ name: isShard, options: isCounts }), 'a shard and its options'],
+  shard: [
+    objectWith({ name: isShard, options: isCounts, knownFailures: optional(listOf(isString)) }),
+    'a shard and its options',
+  ],
   implementation: [objectWith({ name: isString }), 'an object with a name'],
   verdict: [isVerdict, 'a verdict'],
   tested: [isBoolean, 'true or false'],
@@ -60,7 +68,9 @@ const FIELDS: Readonly<Record<string, readonly [Test, string]>> = {
   rules: [listOf(objectWith({ id: isString, exercised: isCount })), 'a list of rules'],
   reached: [isCoverage, 'the counters of the search'],
   assumptions: [listOf(isString), 'a list of strings'],
-  caveats: [(value) => listOf(isString)(value ?? []), 'a list of strings'],
+  caveats: [optional(listOf(isString)), 'a list of strings'],
+  gaps: [optional(listOf(isString)), 'a list of strings'],
+  shortfall: [optional(isString), 'a string'],
   notChecked: [listOf(isString), 'a list of strings'],
 };
 

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { NO_COVERAGE } from '../../drive/drive.js';
 import { parseDriveLine } from './drive-lines.js';
 import { mergeDriveJobs } from './drive-merger.js';
-import { exitCodeForMergedDrive } from './drive-output.js';
+import { describeMergedDrive, exitCodeForMergedDrive } from './drive-output.js';
 
 const job = (name: string, fields: object = {}, options: object = { seed: 1 }) =>
   parseDriveLine(
@@ -106,6 +106,71 @@ describe('merging the shards of a cluster search', () => {
 
   it('does not pass a deviation if time ran out below the minimum of runs', () => {
     expect(merge(job('1/1', { verdict: 'deviates', cutShort: true })).verdict).toBe('inconclusive');
+  });
+
+  it('names and counts the rules as one job does', () => {
+    const shard = (name: string, exercised: number, withoutSlots?: true) =>
+      job(name, {
+        withoutSlots,
+        rules: [
+          { id: 'promise-kept', exercised },
+          { id: 'restart-remembers', exercised: 0 },
+          { id: 'applied-in-order', exercised: 0 },
+        ],
+      });
+    const textWith = (withoutSlots?: true) =>
+      describeMergedDrive(merge(shard('1/2', 0, withoutSlots), shard('2/2', 1, withoutSlots))).join(
+        '\n',
+      );
+    expect(textWith(true)).toMatch(/1 of 2 rules.*never exercised: restart-remembers$/s);
+    expect(textWith()).toMatch(/1 of 3 rules.*exercised: restart-remembers, applied-in-order$/s);
+  });
+
+  it.each([
+    [0, 'inconclusive'],
+    [1, 'conforms'],
+  ])('with %i of the reads in each shard answered, gives %s', (answered, verdict) => {
+    const reached = { ...NO_COVERAGE, evidenceRuns: 6, reads: { sent: 150, answered } };
+    const merged = merge(job('1/2', { reached }), job('2/2', { reached }));
+    expect(merged.verdict).toBe(verdict);
+    expect(/none of 300 reads.*Report/.test(merged.gaps?.[0] ?? '')).toBe(answered === 0);
+  });
+
+  it('shows the gaps and untested areas behind a known unsafe failure', () => {
+    const textWith = (knownFailures?: string[]) => {
+      const shard = { name: '1/1', options: {}, knownFailures };
+      const fields = { ...UNSAFE, shard, gaps: ['events were lost'], notChecked: ['reads'] };
+      return describeMergedDrive(merge(job('1/1', fields))).join('\n');
+    };
+    expect(textWith(['agreement'])).toMatch(/1\/1.json: events were lost.*Untested: +reads/s);
+    expect(textWith()).not.toContain('Untested');
+  });
+
+  it.each([
+    ['assertion', 0, 2],
+    ['assertion', 1, 0],
+    ['stuck', 0, 2],
+    ['promise-monotone', 0, 0],
+  ])(
+    'with %s in one shard and %i runs of evidence in the other, exits with %i',
+    (rule, evidenceRuns, exitCode) => {
+      const merged = merge(
+        job('1/2', {
+          shard: { name: '1/2', options: { seed: 1 }, knownFailures: ['assertion', 'stuck'] },
+          verdict: 'deviates',
+          findings: [{ rule, verdict: 'deviates' }],
+          reached: NO_COVERAGE,
+          shortfall: 'too little happened. Raise --actions.',
+        }),
+        job('2/2', { reached: { ...NO_COVERAGE, evidenceRuns } }),
+      );
+      expect(exitCodeForMergedDrive(merged, false)).toBe(exitCode);
+      expect(describeMergedDrive(merged).join().includes('--actions')).toBe(exitCode === 2);
+    },
+  );
+
+  it.each(['gaps', 'shortfall'])('rejects a report whose %s is a number', (field) => {
+    expect(() => job('1/1', { [field]: 1 })).toThrow(field);
   });
 
   it.each(['shard', 'verdict', 'reached'])('rejects a report without %s', (field) => {
