@@ -102,6 +102,7 @@ test('a long harmful run leaves the short schedule in the report', async () => {
   const invocation = { boundArguments: [], adapterArguments: [], scheduleFile: 'a.json' };
   const text = describeClusterReport(report, { invocation }).join('\n');
   expect(report.findings).toMatchObject([CONFIRMED]);
+  expect(report.summary).toMatch(/promise-kept, and the cluster then violates agreement$/);
   expect(text).toMatch(/Confirmed: .* step 64 of a longer run/);
   expect(text).not.toMatch(/ 4\. propose|Not confirmed/);
   expect(text).toMatch(/--replay a-short.json\n.*--replay a.json/);

@@ -721,7 +721,7 @@ describe('cluster suite: configuration, adapter errors and reports', () => {
     async () => {
       const text = describeClusterReport(await driveNodes(nodeModule('own-value'))).join('\n');
       expect(text).toMatch(
-        /^UNSAFE {2}buggy node own-value \(TypeScript\): a node in a 3-node cluster violates accept-takes-highest-vote, so the cluster can violate agreement \(\d+ runs, 0 simulated\)\n/,
+        /^UNSAFE {2}buggy node own-value \(TypeScript\): a node in a 3-node cluster violates accept-takes-highest-vote, and the cluster then violates agreement \(\d+ runs, 0 simulated\)\n/,
       );
       expect(text).toMatch(/\n {2}1\. propose "[xyz]" at n\d\n/);
       expect(text).toMatch(/\n {7}event \d+: n\d promise \d+, no vote\n/);
