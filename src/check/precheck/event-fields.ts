@@ -37,10 +37,12 @@ const event = (required = 0, optional = 0): FieldSets => ({
 });
 
 export const LOG_VOTE: FieldSets = { required: SLOT | BALLOT | VALUE, optional: 0 };
+/** A vote in a promise for one slot need not repeat that slot. */
+export const SLOT_VOTE: FieldSets = { required: BALLOT | VALUE, optional: SLOT };
 export const LOG_EVENTS: ReadonlyMap<string, FieldSets> = new Map([
   ['propose', event(VALUE, OP)],
-  ['prepare', event(BALLOT, FROM)],
-  ['promise', event(BALLOT | VOTES, FROM | FLOOR)],
+  ['prepare', event(BALLOT, FROM | SLOT)],
+  ['promise', event(BALLOT | VOTES, FROM | FLOOR | SLOT)],
   ['accept', event(BALLOT | SLOT | VALUE, QUORUM | OPS)],
   ['accepted', event(BALLOT | SLOT | VALUE, OPS)],
   ['nack', event(BALLOT | OF, SLOT | PROMISED)],
@@ -142,5 +144,6 @@ export function hasOnlyFields(
   if (typeof data !== 'object' || data === null) return false;
   let present = 0;
   for (const name in data) present |= bitOf(name, (data as Record<string, unknown>)[name]);
-  return (present & ~optional) === required;
+  const hasSlotAndRange = (present & SLOT) !== 0 && (present & (FROM | FLOOR)) !== 0;
+  return (present & ~optional) === required && !hasSlotAndRange;
 }

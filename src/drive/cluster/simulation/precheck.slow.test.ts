@@ -1,4 +1,5 @@
 import { afterEach, expect, test, vi } from 'vitest';
+import { instances } from '../../../../conformance/subjects/designs/instances.js';
 import { logModule } from '../../../../conformance/subjects/log-node.js';
 import { raftModule } from '../../../../conformance/subjects/nodes/raft.js';
 import { createHarnessOf } from '../../../../conformance/subjects/nodes/test-cluster.js';
@@ -16,21 +17,46 @@ afterEach(() => vi.restoreAllMocks());
 async function ruleCountsOf(module: NodeModule, usesPrecheck: boolean) {
   const harness = await createHarnessOf(3, module, {}, { usesPrecheck });
   const bounds = simulationBoundsFor({ actions: 400 }, [3]);
-  for (let runNumber = 0; runNumber < RUNS; runNumber++)
-    await simulateRun(harness, bounds, runNumber);
+  for (let runNumber = 0; runNumber < RUNS; runNumber++) {
+    const { cluster } = await simulateRun(harness, bounds, runNumber);
+    expect(cluster.recorder.refusedLine).toBeUndefined();
+  }
   return harness.statistics.exercisedCounts;
 }
 
 test.each([
   ['Multi-Paxos', () => logModule()],
+  ['per-slot', () => instances()],
   ['Raft', () => raftModule('right')],
   ['register', () => registerModule()],
 ])('simulated %s runs have the same rule counts without the precheck', async (_, createModule) => {
   const summary = vi.spyOn(Precheck.prototype, 'summary');
   const counts = await ruleCountsOf(createModule(), true);
-  expect(summary).toHaveBeenCalledTimes(RUNS);
+  // A crash within a step can give a run a second reading (cut-steps.ts).
+  expect(summary.mock.calls.length).toBeGreaterThanOrEqual(RUNS);
   expect(counts.get('agreement')).toBeGreaterThan(0);
   expect(counts).toEqual(await ruleCountsOf(createModule(), false));
+});
+
+test('faulty per-slot runs have the same findings without the precheck', async () => {
+  const findingsOf = async (usesPrecheck: boolean) => {
+    const harness = await createHarnessOf(
+      3,
+      instances({ bug: 'first-vote' }),
+      {},
+      { usesPrecheck },
+    );
+    const bounds = simulationBoundsFor({ actions: 400 }, [3]);
+    const findings = [];
+    for (let runNumber = 0; runNumber < RUNS; runNumber++) {
+      const { cluster } = await simulateRun(harness, bounds, runNumber);
+      findings.push(cluster.recorder.summary().findings.map(({ rule, line }) => ({ rule, line })));
+    }
+    return findings;
+  };
+  const findings = await findingsOf(true);
+  expect(findings.flat()).not.toEqual([]);
+  expect(findings).toEqual(await findingsOf(false));
 });
 
 test('a sampled run exposes a faulty precheck, which later runs then do without', async () => {

@@ -1,0 +1,90 @@
+import { describe, expect, test } from 'vitest';
+import { eventsOf } from '../../trace-generator/notation.js';
+import type { Fields } from './testing/differential.js';
+import {
+  SETUPS,
+  checkFully,
+  headerOf,
+  precheckFactoryFor,
+  testAgainstChecker,
+} from './testing/differential.js';
+
+describe('the precheck of a log with a phase 1 for each slot', () => {
+  const setup = { ...SETUPS['a log']!, isPerSlot: true } as const;
+  const header = headerOf(setup);
+  const createPrecheck = precheckFactoryFor(header)!;
+  const eventsAfterRequests = (steps: string) =>
+    eventsOf('multi', `n1 propose value=x; n1 propose value=y; ${steps}`);
+
+  const ELECTED = 'n1 prepare 2 slot=1; n1,n2 promise 2 slot=1';
+  const CHOSEN = `${ELECTED}; n1 accept 2 x; n1,n2 accepted 2 x`;
+  const DECIDED = `${CHOSEN}; n1,n2,n3 decided x`;
+
+  testAgainstChecker(setup, 1);
+
+  test.each([
+    [
+      'a lower ballot in another slot',
+      `${CHOSEN}; n2 prepare 1 slot=2; n1,n2 promise 1 slot=2; n2 accept 1 y@2; n1 accepted 1 y@2`,
+    ],
+    [
+      'a promise that omits the votes of later slots',
+      `${CHOSEN}; n2 prepare 3 slot=0; n1 promise 3 slot=0`,
+    ],
+    [
+      'a ballot that a restarted leader uses in a new slot',
+      `${CHOSEN}; n1 crash; n1 restart; n1 prepare 2 slot=2`,
+    ],
+    [
+      'a reported vote without its slot',
+      `${CHOSEN}; n2 prepare 3 slot=1; n1 promise 3 slot=1 votes=[{ballot:2,value:x}]`,
+    ],
+    ['a restart with votes', `${CHOSEN}; n2 crash; n2 restart 2:x`],
+  ])('accepts %s, with the rule counts of the checker', (_, steps) => {
+    const events = eventsAfterRequests(steps);
+    const precheck = createPrecheck();
+    expect(events.find((event) => !precheck.accepts(event))).toBeUndefined();
+    expect(precheck.summary()).toEqual(checkFully(header, events as unknown as Fields[]));
+  });
+
+  test.each([
+    ['a promise for an unprepared slot', `${ELECTED}; n2 promise 2 slot=2`],
+    ['the promises of another slot', `${ELECTED}; n1 prepare 2 slot=2; n1 accept 2 x@2`],
+    [
+      'a vote below the promise',
+      `${ELECTED}; n1 accept 2 x; n2 prepare 3 slot=1; n2 promise 3 slot=1; n2 accepted 2 x`,
+    ],
+    ['a refusal because of another slot', `${ELECTED}; n2 nack 1 prepare slot=2`],
+    ['a ballot reused after a restart', `${CHOSEN}; n1 crash; n1 restart; n1 prepare 2 slot=1`],
+    [
+      'a promise that opens the ballot of another leader',
+      `${ELECTED}; n2 prepare 3 slot=1; n3 promise 3 slot=2`,
+    ],
+    ['an omitted vote', `${CHOSEN}; n2 prepare 3 slot=1; n1 promise 3 slot=1`],
+    ['a report of another slot', `${CHOSEN}; n2 prepare 3 slot=2; n1 promise 3 slot=2 2:x`],
+    [
+      'a promise for a trimmed slot',
+      `${DECIDED}; n1,n2,n3 trim 1; n2 prepare 3 slot=1; n3 promise 3 slot=1`,
+    ],
+    ['a slot with a first slot', 'n1 prepare 2 slot=1 from=1'],
+    ['a slot with a floor', 'n1 prepare 2 slot=1; n1 promise 2 slot=1 floor=0'],
+    ['a prepare for all slots after one for a slot', `${ELECTED}; n1 prepare 3`],
+    ['a promise for all slots after a prepare for one', 'n1 prepare 2 slot=0; n2 promise 2'],
+    ['a prepare for a slot after one for all', 'n1 prepare 2; n1 prepare 3 slot=1'],
+    ['a restart with one promise for all slots', `${ELECTED}; n2 crash; n2 restart 1`],
+  ])('leaves %s to the checker', (_, steps) => {
+    const events = eventsAfterRequests(steps);
+    const precheck = createPrecheck();
+    expect(events.findIndex((event) => !precheck.accepts(event))).toBe(events.length - 1);
+  });
+
+  test('counts a prepare that follows the proposal of its ballot [ballot-owned]', () => {
+    const undeclared = headerOf(SETUPS['a log with undeclared prepares']!);
+    const events = eventsAfterRequests(
+      'n1,n2 promise 2 slot=1; n1 accept 2 x; n1 prepare 2 slot=1',
+    );
+    const precheck = precheckFactoryFor(undeclared)!();
+    expect(events.find((event) => !precheck.accepts(event))).toBeUndefined();
+    expect(precheck.summary()).toEqual(checkFully(undeclared, events as unknown as Fields[]));
+  });
+});
