@@ -6,13 +6,15 @@ import type { NodeModule } from '../../../src/drive/adapter/module/node.js';
 import { currentHostInfo, describeHost } from '../../../src/tools/bench/machine.js';
 import { resolveUserPath } from '../../../src/tools/bench/peers/files.js';
 import { log, print } from '../../../src/tools/bench/script.js';
+import { instances } from '../../subjects/designs/instances.js';
 import { logModule } from '../../subjects/log-node.js';
 import { raftModule } from '../../subjects/nodes/raft.js';
 import { registerModule } from '../../subjects/registers/node.js';
-import { compareWithBaseline } from './modules.js';
+import { compareWithBaseline, compareWithOutcomes } from './modules.js';
 import { compareProcesses } from './processes.js';
 
 const USAGE = `usage: npm run bench:cluster -- [--rounds 3] [--runs 100] [--beside CHECKOUT]
+       npm run bench:cluster -- [--rounds 3] [--timed] --per-slot
        npm run bench:cluster -- [--rounds 3] [--timed] [NAME=VALUE ...] MODULE ...
        npm run bench:cluster -- --detect [--timed] [--seeds 20] [--max-steps 1000000] [NAME=VALUE ...] MODULE ...`;
 
@@ -48,6 +50,7 @@ const { values: options, positionals } = parseArgs({
   options: {
     detect: { type: 'boolean', default: false },
     timed: { type: 'boolean', default: false },
+    'per-slot': { type: 'boolean', default: false },
     seeds: { type: 'string', default: '20' },
     'max-steps': { type: 'string', default: '1000000' },
     rounds: { type: 'string', default: '3' },
@@ -61,9 +64,10 @@ const counts = {
   roundCount: Number(options.rounds),
   runCount: Number(options.runs),
 };
-const usesDefaults = positionals.length === 0;
+const namesModules = positionals.length > 0;
+const usesDefaults = !namesModules && !options['per-slot'];
 if (
-  (options.detect && usesDefaults) ||
+  (options.detect && (!namesModules || options['per-slot'])) ||
   !Object.values(counts).every((value) => Number.isInteger(value) && value > 0)
 ) {
   log(USAGE);
@@ -78,4 +82,8 @@ print(
 );
 for await (const [name, module] of usesDefaults ? defaultModules() : modulesNamedBy(positionals))
   print(`  ${name}: ${await compareWithBaseline(module, { ...options, ...counts })}`);
+if (usesDefaults || options['per-slot']) {
+  const modules = [instances(), instances({ reportsOnlyOutcomes: true })] as const;
+  print(`  Paxos per slot: ${await compareWithOutcomes(...modules, { ...options, ...counts })}`);
+}
 if (usesDefaults) await compareProcesses(counts.runCount, options.beside);

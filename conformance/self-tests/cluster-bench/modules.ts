@@ -1,4 +1,4 @@
-/** Compares the cluster simulator with the baseline simulator on the same node module. */
+/** Times the cluster simulator on node modules, against the baseline simulator or against itself. */
 import { count } from '../../../src/base/base.js';
 import { ClusterHarness } from '../../../src/drive/cluster/harness.js';
 import { openHosts } from '../../../src/drive/cluster/hosts.js';
@@ -80,6 +80,28 @@ async function compareSpeed(
     baselineRates.push(await stepsPerSecond(baseline, round));
   }
   return [median(ownRates.slice(WARM_UP_ROUNDS)), median(baselineRates.slice(WARM_UP_ROUNDS))];
+}
+
+/** Returns what it costs a node to report all its events instead of only its outcomes, as text. */
+export async function compareWithOutcomes(
+  module: NodeModule,
+  outcomesModule: NodeModule,
+  { timed, roundCount }: ComparisonOptions,
+): Promise<string> {
+  const [disks, outcomesDisks] = [createDisksFor(module), createDisksFor(outcomesModule)];
+  const [eventsRate, outcomesRate] = await withDisks(disks, () =>
+    withDisks(outcomesDisks, async () =>
+      compareSpeed(
+        await ownSimulation(module, disks, timed),
+        await ownSimulation(outcomesModule, outcomesDisks, timed),
+        roundCount,
+      ),
+    ),
+  );
+  return (
+    `five events ${count(Math.round(eventsRate))}, outcomes ${count(Math.round(outcomesRate))}, ` +
+    `ratio of CPU times ${(outcomesRate / eventsRate).toFixed(2)}`
+  );
 }
 
 /** Returns both simulators' figures and their ratio, as text. */
