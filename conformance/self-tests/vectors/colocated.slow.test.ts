@@ -119,7 +119,9 @@ describe.each(['node', 'multi-node'])('the colocated %s vectors fail a node that
     async (fault, expectedRules, acceptors) => {
       const rules = await violatedRules(`${prefix}-${acceptors}`, fault, slowNode(fault));
       expect(rules).not.toEqual([]);
-      expect(expectedRules).toEqual(expect.arrayContaining(rules));
+      // This fault shrinks both quorums, and a slow node may show the second one first.
+      const alsoAllowed = fault.startsWith('takes half') ? ['decision-has-quorum'] : [];
+      expect([...expectedRules, ...alsoAllowed]).toEqual(expect.arrayContaining(rules));
     },
   );
 });
