@@ -1,6 +1,12 @@
 import { expect, test } from 'vitest';
 import { createThreeNodeHarness } from '../../../../conformance/subjects/nodes/test-cluster.js';
+import type {
+  NodeVote,
+  SingleDecreeDisk,
+} from '../../../../conformance/subjects/nodes/single-decree.js';
 import { nodeModule } from '../../../../conformance/subjects/node.js';
+import { registerModule } from '../../../../conformance/subjects/registers/node.js';
+import type { ClientDeed } from '../../../trace/wire/wire.js';
 import type { NodeModule } from '../../adapter/module/node.js';
 import { restartRuns } from './handovers.js';
 import { reusedBallotRuns } from './reused-ballot.js';
@@ -12,8 +18,10 @@ import { reusedBallotRuns } from './reused-ballot.js';
 async function runHandovers(
   module: NodeModule,
   schedules: number,
+  unsupported?: ClientDeed,
 ): Promise<{ runs: number; violatesConsensus: boolean; violatesRule: boolean }> {
   const harness = await createThreeNodeHarness(module, { schedules });
+  if (unsupported !== undefined) harness.hosts.operationTypes.delete(unsupported);
   let [runs, violatesRule] = [0, false];
   for await (const {
     cluster: { recorder },
@@ -74,4 +82,44 @@ test('sends client requests even to nodes that set a timer at start-up', async (
       12,
     ),
   ).toMatchObject({ violatesRule: true });
+});
+
+/** A register that changes its stored state as it restarts. */
+function forgetfulRegister(forget: (disk: SingleDecreeDisk<NodeVote>) => void): NodeModule {
+  const module = registerModule();
+  return {
+    ...module,
+    async createNode(init) {
+      const node = await module.createNode(init);
+      forget((node.state!() as { disk: SingleDecreeDisk<NodeVote> }).disk);
+      return node;
+    },
+  };
+}
+
+test.each([undefined, 'compare-and-set'] as const)(
+  'a register gets all handovers, which show a lost vote (unsupported: %s)',
+  async (unsupported) => {
+    expect(await runHandovers(registerModule(), 60, unsupported)).toEqual({
+      runs: 12,
+      violatesConsensus: false,
+      violatesRule: false,
+    });
+    const module = forgetfulRegister((disk) => (disk.vote = null));
+    expect((await runHandovers(module, 12, unsupported)).violatesConsensus).toBe(true);
+  },
+);
+
+test('the handovers show that a register loses its promise in a restart', async () => {
+  const module = forgetfulRegister((disk) => (disk.promised = disk.vote?.ballot ?? 0));
+  expect((await runHandovers(module, 12)).violatesConsensus).toBe(true);
+});
+
+test.each([
+  ['stores', false],
+  ['forgets', true],
+])('the leader of a register that %s its ballot is restarted in phase 2', async (_, forgets) => {
+  const module = forgetfulRegister((disk) => forgets && (disk.opened = 0));
+  const runs = reusedBallotRuns(await createThreeNodeHarness(module, { schedules: 1 }));
+  expect((await runs.next()).done).toBe(!forgets);
 });
