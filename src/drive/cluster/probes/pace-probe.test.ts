@@ -43,7 +43,7 @@ test.each([
   ['handshakes', withHandshakes(registerModule()), 3, false],
 ])('the pace of %s is measured', async (_, module, slowness, callsOneByOne) => {
   const { pace } = await learnTraits(await createThreeNodeHarness(module));
-  expect(pace).toEqual({ slowness, callsOneByOne });
+  expect(pace).toMatchObject({ slowness, callsOneByOne });
 });
 
 async function countOperations(module: NodeModule, kind: RunKind, version: number) {

@@ -90,7 +90,7 @@ export class SimulatedRuns {
         return null;
       }
     }
-    const runNumber = this.split.run ?? runNumberAt(this.shard, position);
+    const runNumber = this.split.run ?? runNumberAt(harness, this.shard, position);
     let run = await simulate(runNumber);
     if (isUsable && result.failingSchedule !== null && classifyFailure(run) === null) {
       // Nodes that vary the order of their recipients repeat a schedule, but not a run number.

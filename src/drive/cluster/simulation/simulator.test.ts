@@ -113,7 +113,7 @@ it(
     const countEvenRuns = async (further: { evenSize?: number }): Promise<number> => {
       const bounds = { ...simulationBoundsFor({ actions: 1 }, [3, 5]), ...further };
       let count = 0;
-      for (const runNumber of range(0, 160).map(runNumberOf)) {
+      for (const runNumber of range(0, 160).map((index) => runNumberOf(index))) {
         const { cluster } = await simulateRun(harness, bounds, runNumber);
         if (cluster.nodes.length === 4) count++;
       }

@@ -3,10 +3,10 @@ import type { ClientDeed } from '../../../trace/wire/wire.js';
 import type { Shard } from '../../../base/shard.js';
 import type { RunSetup, Schedule } from '../../../report/schedule/schedule.js';
 import type { DriverOptions } from '../../adapter/driver.js';
-import type { NodeTraits } from '../harness.js';
+import type { ClusterHarness, NodeTraits } from '../harness.js';
 import type { ClusterOptions, SimulationBounds } from '../options.js';
 import type { JudgedHello } from '../outcomes.js';
-import { runNumberOf } from '../simulation/mix.js';
+import { hasStableLeader, runNumberOf } from '../simulation/mix.js';
 import type { RunStatistics } from '../statistics.js';
 
 export interface ModuleFile {
@@ -52,8 +52,11 @@ export interface WorkerResult {
 }
 
 /** Shards take the runs in turn, so each shard gets some of the first runs, which kill processes. */
-export const runNumberAt = ({ number, shardCount }: Shard, position: number): number =>
-  runNumberOf(position * shardCount + number - 1);
+export const runNumberAt = (
+  harness: ClusterHarness,
+  { number, shardCount }: Shard,
+  position: number,
+): number => runNumberOf(position * shardCount + number - 1, hasStableLeader(harness));
 
 export const runCountOf = ({ number, shardCount }: Shard, runs: number): number =>
   Math.floor((runs + shardCount - number) / shardCount);

@@ -8,6 +8,7 @@ import { NO_COVERAGE } from '../../coverage.js';
 import { ClusterHarness } from '../../harness.js';
 import { delegateTo } from '../../hosts.js';
 import { SYSTEMATIC_KILL_SHARE } from '../../options.js';
+import { runNumberOf } from '../mix.js';
 import { POLICIES } from '../policies/policies.js';
 import type { RunId, RunKind } from '../run-id.js';
 import { numberRun, parseRunNumber, streamOf } from '../run-id.js';
@@ -89,7 +90,17 @@ test('released runs keep their share of the kills', async () => {
     expect(await countKills({ version: 2, kind: 'aimed', index })).toBe(0);
 });
 
-test('the shares of the kills add up to --max-kills', () =>
-  expect(
-    Object.values(POLICIES).reduce((sum, { killShare }) => sum + killShare, SYSTEMATIC_KILL_SHARE),
-  ).toBeCloseTo(1));
+test.each([true, false])(
+  'the shares of the kills add up to --max-kills (stable leader: %s)',
+  (isLeaderStable) => {
+    const kinds = new Set(
+      Array.from(
+        { length: 100 },
+        (_, index) => parseRunNumber(runNumberOf(index, isLeaderStable)).kind,
+      ),
+    );
+    expect(
+      [...kinds].reduce((sum, kind) => sum + POLICIES[kind].killShare, SYSTEMATIC_KILL_SHARE),
+    ).toBeCloseTo(1);
+  },
+);

@@ -1,0 +1,45 @@
+import { expect, test } from 'vitest';
+import { batches } from '../../../../conformance/subjects/designs/batches.js';
+import { instances } from '../../../../conformance/subjects/designs/instances.js';
+import { logModule } from '../../../../conformance/subjects/log-node.js';
+import { nodeModule } from '../../../../conformance/subjects/node.js';
+import { raftModule } from '../../../../conformance/subjects/nodes/raft.js';
+import { createThreeNodeHarness } from '../../../../conformance/subjects/nodes/test-cluster.js';
+import { registerModule } from '../../../../conformance/subjects/registers/node.js';
+import { learnTraits } from '../probes/probes.js';
+import { runNumberAt } from '../threads/task.js';
+import { runNumberOf } from './mix.js';
+import { numberRun, parseRunNumber } from './run-id.js';
+
+const INDEXES = Array.from({ length: 68 }, (_, index) => index);
+
+test.each([
+  ['single-decree Paxos', 'ballots', () => nodeModule('right')],
+  ['a register', 'ballots', () => registerModule()],
+  ['a log with a prepare for each slot', 'ballots', () => instances()],
+  ['Multi-Paxos', 'deposed', () => logModule()],
+  ['a leader with a lease', 'deposed', () => batches({ hasLease: true })],
+  ['Raft', 'deposed', () => raftModule('right', { profile: 'whole-log' })],
+])('a search of %s has %s runs', async (_, expected, create) => {
+  const harness = await createThreeNodeHarness(create());
+  harness.traits = await learnTraits(harness);
+  const kinds = INDEXES.map(
+    (index) => parseRunNumber(runNumberAt(harness, { number: 1, shardCount: 1 }, index)).kind,
+  );
+  expect(kinds.filter((kind) => kind === 'ballots' || kind === 'deposed')).toEqual(
+    Array(8).fill(expected),
+  );
+});
+
+test('all other runs are the same with and without a stable leader', () => {
+  for (const index of INDEXES) {
+    const id = parseRunNumber(runNumberOf(index));
+    const kind = id.kind === 'deposed' ? 'ballots' : id.kind;
+    expect(runNumberOf(index, false)).toBe(numberRun({ ...id, kind }));
+  }
+});
+
+test('a released number in the range of the ballots still selects an aimed run', () => {
+  expect(parseRunNumber(805_000_000_007)).toMatchObject({ kind: 'aimed', index: 1_000_000_007 });
+  expect(parseRunNumber(1_005_000_000_007)).toMatchObject({ kind: 'ballots', index: 7 });
+});
