@@ -143,6 +143,32 @@ describe('histories of one register', () => {
     },
   );
 
+  test.each([
+    ['[:precondition-failed expected 1]', 'unsafe history.edn:2'],
+    ['[:temporarily-unavailable no leader]', 'unsafe history.edn:2'],
+    ['[:timeout no answer]', 'conforms'],
+    [':precondition-failed', 'conforms'],
+  ])('judges a first read of 0 beside the error %s: %s', async (error, result) => {
+    const failure = `1 :invoke :cas [7 8]\n1 :fail :cas [7 8] ${error}\n`;
+    const history = (value: string): string =>
+      sequential(`read nil -> ${value}`) + failure + OBSERVED_WRITE;
+    expect(await checkHistory(history('0'))).toEqual([result]);
+    expect(await checkHistory(history('nil'))).toEqual(['conforms']);
+  });
+
+  test.each<[string[], HistoryOptions, unknown[]]>([
+    [['read nil -> 0'], {}, [0]],
+    [['read nil'], {}, [null]],
+    [[], {}, []],
+    [['read nil -> 0'], { initialValue: { value: 0 } }, []],
+  ])('after %j with %j, assumes the initial values %j', async (operations, options, values) => {
+    const [trace] = await readRegisters(sequential(...operations) + OBSERVED_WRITE, options);
+    expect(check(trace!)).toMatchObject({
+      verdict: 'conforms',
+      evidence: { assumptions: values.map((value) => ({ kind: 'initial-value', value })) },
+    });
+  });
+
   it('tests nothing if no operation succeeds', async () => {
     const [trace] = await readRegisters(
       '0 :invoke :write 1\n0 :info :write 1\n1 :invoke :read nil\n1 :fail :read nil :key-does-not-exist\n',

@@ -138,12 +138,13 @@ const describeFiles = (files: readonly string[]): string =>
 function noEventsError(
   files: readonly string[],
   { name, requestedName, source }: LogMap,
-  { recordCount, unreadableCountByReason }: StoredLogs,
+  { recordCount, unreadableCountByReason, firstUnreadablePlace }: StoredLogs,
 ): TraceError {
   const advice = [
     ...[...unreadableCountByReason].map(
       ([reason, count]) => `${plural(count, 'unreadable record')}: ${reason}.`,
     ),
+    firstUnreadablePlace && `The first is ${firstUnreadablePlace}.`,
     (source.requires ?? source.about)?.trim(),
     'To see which lines match, run: paxcheck map try ' +
       `${showArgument(requestedName)} ${showArgument(files[0]!)}`,

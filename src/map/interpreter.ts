@@ -80,6 +80,8 @@ export interface RecordResult {
    * been a protocol event.
    */
   readonly unreadableReason?: string;
+  /** The file and line of such a record, and the item if a list is at fault. */
+  readonly unreadablePlace?: string;
   /**
    * The name of the capture group whose value an event template needed but no log line had
    * supplied. Set only if that is why the record is unreadable.
@@ -286,7 +288,7 @@ export class MapInterpreter {
     rule: LineRule,
     record: LogRecord,
     captures: CaptureLayers,
-    { lists, unreadableList }: RuleMatch,
+    { lists, unreadableItem }: RuleMatch,
   ): RecordResult {
     if (rule.refuse !== undefined)
       throw traceError(
@@ -304,11 +306,13 @@ export class MapInterpreter {
     if (rule.events === undefined && rule.members === undefined) return { ...EMPTY_RESULT, rules };
     const at = rule.events?.[0]?.at;
     const node = typeof at === 'string' ? at : '{at}';
-    if (unreadableList !== undefined) {
+    if (unreadableItem !== undefined) {
       const reason =
-        `An item of {${unreadableList}} does not match its pattern in the map's "lists". ` +
+        `An item of {${unreadableItem.list}} does not match its pattern in the map's "lists". ` +
         'Widen the pattern, or remove such items with "strip".';
-      return { ...this.unreadableResult(record, captures, reason, node), rules };
+      const result = this.unreadableResult(record, captures, reason, node);
+      const unreadablePlace = `${result.unreadablePlace!}, item ${showJson(unreadableItem.text)}`;
+      return { ...result, rules, unreadablePlace };
     }
     try {
       const trace = rule.events && fillTemplate(this.map.source.trace ?? '', captures);
@@ -346,7 +350,7 @@ export class MapInterpreter {
       ...this.sourceFieldsOf(record, captures),
     };
     const events = at === '' ? [] : [gap];
-    return { rules: [], events, trace, unreadableReason: reason };
+    return { rules: [], events, trace, unreadableReason: reason, unreadablePlace: gap.loc };
   }
 
   private sourceFieldsOf(

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { check } from '../check/testing/harness.js';
 import { provenanceOf } from '../trace/provenance.js';
 import type { Trace } from '../trace/trace.js';
 import { readTraces } from '../trace/trace.js';
@@ -67,6 +68,19 @@ describe('unreadable records', () => {
     expect(provenanceOf(trace!.header)!.unreadable).toEqual([
       { reason: expect.stringContaining('{at}'), count: 2 },
     ]);
+    expect(provenanceOf(trace!.header)!.firstUnreadable).toBe('log0:2');
+  });
+
+  it.each([
+    ['slot=1 of 1, slot=2 of 1', undefined],
+    ['slot=1 of 1, slot=2 of none', 'log0:2, item "slot=2 of none"'],
+  ])('are found in the list %s at %s', async (items, first) => {
+    const map =
+      `${TEXT_MAP.replace('multi', 'multi, order: total')}  - { match: 'has %{rest:all}', lists: { all: 'slot=%{int:slot} of %{int:of}' }, ` +
+      `events: [{ each: all, kind: accepted, ballot: 1, slot: '{slot}' }] }`;
+    const [trace] = await tracesOf(map, `a: vote 1\na: has ${items}\na: has ${items}\n`);
+    const gap = check(trace!).evidence!.gaps.find(({ kind }) => kind === 'unreadable-records');
+    expect(gap).toEqual(first && expect.objectContaining({ first, count: 2 }));
   });
 
   it('count against their own key, or against every key if it is unknown', async () => {

@@ -62,12 +62,14 @@ export class MappingPass {
   readonly missingCaptureCounts = new Map<string, number>();
   /** The number of unreadable records for each reason, across all traces. */
   readonly unreadableCountByReason = new Map<string, number>();
+  firstUnreadablePlace: string | undefined;
 
   /**
    * The number of unreadable log records that cannot be assigned to a particular trace, grouped by
    * the reason.
    */
   private readonly unreadableCountsWithoutTrace = new Map<string, number>();
+  private firstPlaceWithoutTrace: string | undefined;
   /**
    * For each node, a `lost` event (a marker for missing lines) for the node's first unreadable log
    * record that cannot be assigned to a trace.
@@ -95,17 +97,24 @@ export class MappingPass {
     if (rotationPredecessor !== 'previous-file') this.membershipTracker?.endLogFile();
   }
 
-  addResult(
-    record: LogRecord,
-    { trace: key, events, missingCaptureName, unreadableReason, members }: RecordResult,
-  ): void {
+  addResult(record: LogRecord, result: RecordResult): void {
+    const {
+      trace: key,
+      events,
+      missingCaptureName,
+      unreadableReason,
+      unreadablePlace,
+      members,
+    } = result;
+    this.firstUnreadablePlace ??= unreadablePlace;
+    if (key === undefined) this.firstPlaceWithoutTrace ??= unreadablePlace;
     if (members !== undefined) this.membershipTracker?.add(members);
     if (missingCaptureName !== undefined) increment(this.missingCaptureCounts, missingCaptureName);
     if (unreadableReason !== undefined) {
       increment(this.unreadableCountByReason, unreadableReason);
       if (key === undefined) increment(this.unreadableCountsWithoutTrace, unreadableReason);
     }
-    if (key !== undefined) this.addEntry(key, events, unreadableReason);
+    if (key !== undefined) this.addEntry(key, result);
     else
       for (const gap of events)
         if (!this.lostEventsWithoutTrace.has(gap.at)) this.lostEventsWithoutTrace.set(gap.at, gap);
@@ -120,17 +129,26 @@ export class MappingPass {
    */
   finish(): void {
     if (this.events === 0 && this.lostEventsWithoutTrace.size > 0)
-      this.addEntry('', [...this.lostEventsWithoutTrace.values()]);
+      this.addEntry('', { events: [...this.lostEventsWithoutTrace.values()] });
   }
 
-  private addEntry(key: string, events: readonly MappedEvent[], unreadableReason?: string): void {
+  private addEntry(
+    key: string,
+    { events, unreadableReason, unreadablePlace }: Omit<TraceEntry, 'fileIndex' | 'dropCount'>,
+  ): void {
     this.events += events.length;
     for (const { kind, at, slot } of events) {
       this.loggedKinds.add(kind);
       if (slot !== undefined) this.membershipTracker?.observeEvent(kind, at, Number(slot));
     }
     const dropCount = this.logFiles.at(-1)!.dropLines.length;
-    this.sink(key, { fileIndex: this.logFiles.length - 1, dropCount, events, unreadableReason });
+    this.sink(key, {
+      fileIndex: this.logFiles.length - 1,
+      dropCount,
+      events,
+      unreadableReason,
+      unreadablePlace,
+    });
   }
 
   /** Throws a TraceError if the trace's files cannot be ordered. */
@@ -140,6 +158,7 @@ export class MappingPass {
     const membership = this.membershipTracker?.membership();
     const counts = new Map(this.unreadableCountsWithoutTrace);
     for (const [reason, count] of unreadableCountByReason) increment(counts, reason, count);
+    const firstUnreadable = collector.firstUnreadablePlace ?? this.firstPlaceWithoutTrace;
     const fileOrder = orderFiles(source, this.logFiles, collector);
     const hasLostOrder = source.header.order === 'total' && fileOrder.order !== 'total';
     return {
@@ -168,6 +187,7 @@ export class MappingPass {
         unreadable: [...counts.keys()]
           .sort()
           .map((reason) => ({ reason, count: counts.get(reason)! })),
+        ...(firstUnreadable !== undefined && { firstUnreadable }),
       },
     };
   }

@@ -12,8 +12,8 @@ export interface RuleMatch {
   readonly ruleIndex: number;
   readonly matchCaptures: Captures;
   readonly lists: ListCaptures;
-  /** The name of a list with text that begins like an item, but does not match its pattern. */
-  readonly unreadableList?: string | undefined;
+  /** The first text in a list that begins like an item, but does not match its pattern. */
+  readonly unreadableItem?: { readonly list: string; readonly text: string } | undefined;
 }
 
 /** A log record with the result of matching it. It is plain JSON, so that it can wait on disk. */
@@ -90,8 +90,8 @@ function matchRecord(record: LogRecord, map: LogMap): MatchedRecord | undefined 
     if (rule.strip !== undefined) stripCaptures(rule.strip, matchCaptures);
     const lists =
       rule.lists === undefined ? NO_LISTS : matchLists(rule.lists, { ...fields, ...matchCaptures });
-    const unreadableList = rule.lists && findUnreadableList(rule, { ...fields, ...matchCaptures });
-    matches.push({ ruleIndex, matchCaptures, lists, unreadableList });
+    const unreadableItem = rule.lists && findUnreadableItem(rule, { ...fields, ...matchCaptures });
+    matches.push({ ruleIndex, matchCaptures, lists, unreadableItem });
     if ((rule.when ?? rule.known) === undefined && rule.continue !== true) break;
   }
   const isDamaged =
@@ -140,14 +140,17 @@ const matchLists = (patterns: NonNullable<LineRule['lists']>, captures: Captures
     ]),
   );
 
-const findUnreadableList = (
+function findUnreadableItem(
   { lists, itemStarts = {} }: LineRule,
   captures: Captures,
-): string | undefined =>
-  Object.keys(itemStarts).find((name) => {
-    const ignoredText = (captures[name] ?? '').replace(lists![name]!, '\n');
-    return ignoredText.split('\n').some((text) => text.search(itemStarts[name]!) >= 0);
-  });
+): RuleMatch['unreadableItem'] {
+  for (const [list, itemStart] of Object.entries(itemStarts))
+    for (const ignored of (captures[list] ?? '').replace(lists![list]!, '\n').split('\n')) {
+      const start = ignored.search(itemStart);
+      if (start >= 0) return { list, text: ignored.slice(start) };
+    }
+  return undefined;
+}
 
 /** Returns the named groups of a match, omitting those that did not participate. */
 export function groupsOf(match: RegExpExecArray | null | undefined): Record<string, string> {

@@ -31,6 +31,7 @@ export interface StoredLogs {
   readonly events: number;
   /** The number of log records that might be events but cannot be read, grouped by the reason. */
   readonly unreadableCountByReason: ReadonlyMap<string, number>;
+  readonly firstUnreadablePlace: string | undefined;
 }
 
 /**
@@ -70,12 +71,13 @@ async function storeAsGiven(
     survey,
   });
   pass.finish();
-  const { events, unreadableCountByReason } = pass;
+  const { events, unreadableCountByReason, firstUnreadablePlace } = pass;
   return {
     parts: onlyTrace ? partsOfTrace(onlyTrace) : partsOfTraces(entriesByTrace, createTrace),
     recordCount,
     events,
     unreadableCountByReason,
+    firstUnreadablePlace,
   };
 }
 

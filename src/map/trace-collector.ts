@@ -22,6 +22,7 @@ export interface TraceEntry {
   readonly dropCount: number;
   readonly events: readonly MappedEvent[];
   readonly unreadableReason?: string | undefined;
+  readonly unreadablePlace?: string | undefined;
 }
 
 export class TraceCollector {
@@ -40,6 +41,7 @@ export class TraceCollector {
   /** True if an event has a value for the map's `sort`. */
   hasSortKeys = false;
   readonly unreadableCountByReason = new Map<string, number>();
+  firstUnreadablePlace: string | undefined;
   /**
    * The nodes seen so far in the current series of rotated files. Each node maps to whether it has
    * logged an event since the last gap.
@@ -54,7 +56,8 @@ export class TraceCollector {
     private readonly sink: (fileIndex: number, events: readonly MappedEvent[]) => void,
   ) {}
 
-  add({ fileIndex, dropCount, events, unreadableReason }: TraceEntry): void {
+  add({ fileIndex, dropCount, events, unreadableReason, unreadablePlace }: TraceEntry): void {
+    this.firstUnreadablePlace ??= unreadablePlace;
     if (unreadableReason !== undefined) increment(this.unreadableCountByReason, unreadableReason);
     if (events.length === 0) return;
     this.advanceTo(fileIndex);

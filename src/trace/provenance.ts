@@ -40,6 +40,8 @@ export interface MapProvenance {
    * reason.
    */
   readonly unreadable: readonly { readonly reason: string; readonly count: number }[];
+  /** The place of the trace's first such record, or else of the first whose trace is unknown. */
+  readonly firstUnreadable?: string;
   /** The event kinds that the map's rules can put into a trace, except its `partial` ones. */
   readonly mappedKinds?: readonly string[];
   /**
@@ -61,6 +63,8 @@ export const provenanceOf = (header: TraceHeader): MapProvenance | undefined =>
 export interface HistoryProvenance extends Pick<MapProvenance, 'unreadable'> {
   /** Set if no client saw a write in any register, so that a store that keeps nothing would pass. */
   readonly lacksObservedWrite?: true;
+  /** The initial value, if it was inferred and a client found it. */
+  readonly assumedInitial?: 0 | null;
 }
 
 export const historyProvenanceOf = (header: TraceHeader): HistoryProvenance | undefined =>

@@ -70,6 +70,7 @@ const BLIND_SPOTS = Object.values({
   'inferred-events': { kind: 'inferred-events', eventKinds: ['prepare'] },
 } satisfies Examples<BlindSpot>);
 const ASSUMPTIONS = Object.values({
+  'initial-value': { kind: 'initial-value', value: 0 },
   'equal-sizes': { kind: 'equal-sizes' },
   'unlogged-snapshot': { kind: 'unlogged-snapshot', node: 'n2', slot: 4 },
   'unlogged-trim': { kind: 'unlogged-trim', node: 'n2', slot: 4 },
