@@ -105,7 +105,9 @@ describe('checking a log that is still being written', () => {
       appendLogLines(2, 'begin for 6 300 bytes', 'commit 6');
       appendLogLines(1, 'accepting value for 6 pn 202');
       await runningCheck.waitForOutput('"verdict":"unsafe"');
-      const { code, stdout } = await runningCheck.end('SIGINT');
+      const { code, stdout } = await runningCheck.end(
+        mapArguments.length > 0 ? 'SIGTERM' : 'SIGINT',
+      );
       expect([code, JSON.parse(stdout.trim().split('\n').at(-1)!)]).toEqual([
         1,
         expect.objectContaining({ verdict: 'unsafe' }),

@@ -1,9 +1,10 @@
-import { renameSync, writeFileSync } from 'node:fs';
+import { appendFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, expect, it, vi } from 'vitest';
 import { readMap } from '../../map/map-file.js';
 import { temporaryFolder } from '../../testing/temporary-folder.js';
 import { buildHeader } from '../../testing/traces.js';
+import { followFile } from '../../trace/files/live-file.js';
 import { followLogs } from './follow-logs.js';
 import { followTraceFile } from './follow.js';
 
@@ -75,6 +76,8 @@ const logWith = (value: string): string => `n1 decided x\nn2 decided ${value}\n`
 
 it.each([
   ['truncated', logWith('x'), ['unsafe', 'conforms']],
+  ['overwritten', logWith('x').repeat(2), ['unsafe', 'conforms']],
+  ['overwritten', 'n1 decided xxx\nn2 decided xxx\n', ['unsafe', 'conforms']],
   ['replaced', logWith('x').repeat(2), ['unsafe', 'conforms']],
   ['replaced', logWith('other'), ['unsafe']],
 ])('keeps a violation once if its log file is %s: %j', async (change, text, verdicts) => {
@@ -87,6 +90,36 @@ it.each([
   });
   const results = await followLogs([file], mapWith([]), OPTIONS, stop.signal);
   expect(results).toMatchObject(verdicts.map((verdict) => ({ verdict })));
+});
+
+it.each([
+  ['grows', `${AGREEMENT}${event('decided', 'x')}\n`, /read whole/],
+  ['is overwritten', AGREEMENT.replaceAll('"x"', '"longer"'), /was overwritten/],
+])('notices whether a trace %s', async (_, text, outcome) => {
+  const file = fileWith(AGREEMENT);
+  const stop = new AbortController();
+  const chunks = followFile(file, stop.signal, () => {
+    writeFileSync(file, text);
+    stop.abort();
+    return Promise.resolve();
+  });
+  const read = async (): Promise<string> => {
+    let contents = '';
+    for await (const chunk of chunks) contents += Buffer.from(chunk).toString();
+    return contents === text ? 'read whole' : contents;
+  };
+  expect(await read().catch(({ got }: { got: string }) => got)).toMatch(outcome);
+});
+
+it('warns of no lost line if a log file only grows', async () => {
+  const file = fileWith(logWith('other'));
+  const stop = new AbortController();
+  vi.mocked(console.log).mockImplementationOnce(() => {
+    appendFileSync(file, 'n3 decided x\n');
+    stop.abort();
+  });
+  expect(await followLogs([file], mapWith([]), OPTIONS, stop.signal)).toHaveLength(1);
+  expect(console.error).not.toHaveBeenCalled();
 });
 
 it('returns a mapped trace that --strict refuses', async () => {

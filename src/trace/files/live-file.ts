@@ -6,11 +6,13 @@ import { traceError } from '../parse/errors.js';
 import { showText } from '../parse/show.js';
 
 const CHUNK_BYTES = 256 * 1024;
+/** Each read repeats this many bytes, which show whether the file was overwritten meanwhile. */
+const OVERLAP_BYTES = 64 * 1024;
 
 /**
  * Yields the file's contents and all bytes appended before the signal aborts. Calls `onIdle`
  * whenever it reaches the end, then waits `pollIntervalMs`. Throws TraceError FILE_NOT_READABLE,
- * including when the file is truncated, replaced or removed.
+ * including when the file is truncated, overwritten, replaced or removed.
  */
 export async function* followFile(
   file: string,
@@ -21,22 +23,26 @@ export async function* followFile(
   const handle = await openFile(file);
   try {
     let finalSize: number | undefined;
+    let overlap = Buffer.alloc(0);
     for (let offset = 0; offset < (finalSize ?? Infinity);) {
       if (stopSignal.aborted) finalSize ??= (await handle.stat()).size;
-      const buffer = new Uint8Array(CHUNK_BYTES);
-      const { bytesRead } = await handle.read(buffer, 0, CHUNK_BYTES, offset);
-      if (bytesRead > 0) {
-        offset += bytesRead;
-        yield buffer.subarray(0, bytesRead);
+      const buffer = Buffer.alloc(overlap.length + CHUNK_BYTES);
+      const { bytesRead } = await handle.read(buffer, 0, buffer.length, offset - overlap.length);
+      const bytes = buffer.subarray(0, bytesRead);
+      if (!overlap.equals(bytes.subarray(0, overlap.length)))
+        throw unreadableError(
+          file,
+          bytesRead < overlap.length ? 'a file that became shorter' : 'a file that was overwritten',
+          '--follow needs an append-only file. If the file was rewritten, run the command again',
+        );
+      const newBytes = bytes.subarray(overlap.length);
+      if (newBytes.length > 0) {
+        offset += newBytes.length;
+        overlap = Buffer.from(bytes.subarray(-OVERLAP_BYTES));
+        yield newBytes;
         continue;
       }
       if (finalSize !== undefined) return;
-      if ((await handle.stat()).size < offset)
-        throw unreadableError(
-          file,
-          'a file that became shorter',
-          '--follow needs an append-only file. If the file was rewritten, run the command again',
-        );
       if (!(await isSameFile(file, handle)))
         throw unreadableError(
           file,
