@@ -5,7 +5,7 @@ import type { JsonObject } from '../trace/parse/parse.js';
 import type { Trace } from '../trace/trace.js';
 import { showJson } from '../trace/parse/show.js';
 import { validateEvent, validateHeader } from '../trace/wire/validate.js';
-import type { ImportOptions } from './from-states.js';
+import type { ImportedTrace, ImportOptions } from './from-states.js';
 import { traceOfStates } from './from-states.js';
 
 export const isItf = (document: unknown): document is JsonObject =>
@@ -96,11 +96,23 @@ function recoverExportedTrace(
   };
 }
 
+/** Quint states the outcome of a run. Apalache shows it only in the file's name. */
+function isViolation({ '#meta': meta }: JsonObject, file: string): boolean {
+  const status = isObject(meta) ? meta.status : undefined;
+  return status === undefined
+    ? /(?:violation|counterexample)[^/\\]*$/i.test(file)
+    : status === 'violation';
+}
+
 /**
  * Converts an ITF document to a trace. Throws TraceSchemaError UNKNOWN_FORMAT if it is not ITF, and
  * MISSING_FIELD, BAD_VALUE or LIMIT if it is not a Paxos run.
  */
-export function fromItf(document: unknown, file: string, options: ImportOptions = {}): Trace {
+export function fromItf(
+  document: unknown,
+  file: string,
+  options: ImportOptions = {},
+): ImportedTrace {
   const states = statesIn(document, file);
   const exportedTrace = recoverExportedTrace(document as JsonObject, states, file);
   if (exportedTrace !== undefined) return exportedTrace;
@@ -110,7 +122,13 @@ export function fromItf(document: unknown, file: string, options: ImportOptions 
     ),
   );
   return traceOfStates(
-    { file, implementation: 'a run in ITF', states: unqualifiedStates, jsonPathOfState },
+    {
+      file,
+      implementation: 'a run in ITF',
+      states: unqualifiedStates,
+      jsonPathOfState,
+      isViolation: isViolation(document as JsonObject, file),
+    },
     options,
   );
 }

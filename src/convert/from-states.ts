@@ -40,7 +40,19 @@ export interface StatesFile {
   readonly states: readonly Readonly<Record<string, unknown>>[];
   /** Returns the JSON path of the state at `index`, for use in error messages. */
   readonly jsonPathOfState: (index: number) => string;
+  /** True if the tool that wrote the file calls the run a violation. */
+  readonly isViolation: boolean;
+  readonly hasLaterRuns?: boolean;
 }
+
+/** What an import has assumed or left out, and so may keep the trace from showing a violation. */
+export interface ImportNotes extends Pick<StatesFile, 'isViolation' | 'hasLaterRuns'> {
+  readonly ignoredVariables: readonly string[];
+  readonly assumesMajorities: boolean;
+}
+
+/** A trace that paxcheck has exported itself comes back whole, and has no notes. */
+export type ImportedTrace = Trace & { readonly notes?: ImportNotes };
 
 /** The maximum number of states in an imported run. */
 const MAX_STATES = 1_000_000;
@@ -320,11 +332,24 @@ function quorumsOf(statesFile: StatesFile, givenQuorums: QuorumRule | undefined)
   return { kind: 'sets', phase1: sets, phase2: sets };
 }
 
+function notesOn(input: StatesFile, options: ImportOptions): ImportNotes {
+  const firstState = input.states[0]!;
+  const { msgs, Acceptor, Quorum } = withUsualVariables(firstState);
+  return {
+    isViolation: input.isViolation,
+    hasLaterRuns: input.hasLaterRuns ?? false,
+    ignoredVariables: Object.keys(firstState).filter(
+      (name) => name !== '#meta' && ![msgs, Acceptor, Quorum].includes(firstState[name]),
+    ),
+    assumesMajorities: options.quorums === undefined && Quorum === undefined,
+  };
+}
+
 /**
  * Converts the states of an imported TLA+ run to a trace. Throws a TraceSchemaError if a state is
  * malformed or the resulting trace is invalid.
  */
-export function traceOfStates(input: StatesFile, options: ImportOptions): Trace {
+export function traceOfStates(input: StatesFile, options: ImportOptions): ImportedTrace {
   const statesFile = { ...input, states: input.states.map(withUsualVariables) };
   const { file, states } = statesFile;
   if (states.length === 0)
@@ -376,6 +401,7 @@ export function traceOfStates(input: StatesFile, options: ImportOptions): Trace 
     header: context.header,
     headerLine: 1,
     warnings: [],
+    notes: notesOn(input, options),
     events: events.map(({ event }, index) => ({
       event: validateEvent({ ...event }, context, { file, line: index + 2 }),
       line: index + 2,

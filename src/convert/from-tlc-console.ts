@@ -4,8 +4,7 @@
  */
 import { traceError } from '../trace/parse/errors.js';
 import { showText } from '../trace/parse/show.js';
-import type { Trace } from '../trace/trace.js';
-import type { ImportOptions } from './from-states.js';
+import type { ImportedTrace, ImportOptions } from './from-states.js';
 import { traceOfStates } from './from-states.js';
 
 /**
@@ -129,7 +128,11 @@ export class TlaValueParser {
  * Converts TLC's console output to a trace. Throws TraceSchemaError BAD_VALUE for a truncated or
  * malformed state, and the errors of from-states.ts.
  */
-export function fromTlcConsole(text: string, file: string, options: ImportOptions = {}): Trace {
+export function fromTlcConsole(
+  text: string,
+  file: string,
+  options: ImportOptions = {},
+): ImportedTrace {
   const headings = [...text.replaceAll('\r\n', '\n').matchAll(STATE_HEADING)].filter(
     ({ 2: action }) => !LOOP_HEADING.test(action!),
   );
@@ -169,6 +172,8 @@ export function fromTlcConsole(text: string, file: string, options: ImportOption
       implementation: 'a run of TLC',
       states,
       jsonPathOfState: (index) => `state ${index + 1}`,
+      isViolation: true,
+      hasLaterRuns: secondStart >= 0,
     },
     options,
   );

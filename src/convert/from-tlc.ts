@@ -3,9 +3,8 @@ import { isObject } from '../base/objects.js';
 import type { TraceError } from '../trace/parse/errors.js';
 import { traceError } from '../trace/parse/errors.js';
 import type { JsonObject } from '../trace/parse/parse.js';
-import type { Trace } from '../trace/trace.js';
 import { showJson } from '../trace/parse/show.js';
-import type { ImportOptions } from './from-states.js';
+import type { ImportedTrace, ImportOptions } from './from-states.js';
 import { traceOfStates } from './from-states.js';
 
 const unknownFormatError = (
@@ -30,7 +29,11 @@ const unknownFormatError = (
  * Converts TLC's JSON output to a trace. TLC writes each state as a pair: the 1-based state number
  * and the variables. A plain array of states, as JsonSerialize writes it, is accepted too.
  */
-export function fromTlc(document: unknown, file: string, options: ImportOptions = {}): Trace {
+export function fromTlc(
+  document: unknown,
+  file: string,
+  options: ImportOptions = {},
+): ImportedTrace {
   const counterexample =
     isObject(document) && isObject(document.counterexample) ? document.counterexample : document;
   const states = isObject(counterexample) ? counterexample.state : counterexample;
@@ -54,6 +57,7 @@ export function fromTlc(document: unknown, file: string, options: ImportOptions 
       implementation: 'a run of TLC',
       states: numberedStates.map(([, state]) => state),
       jsonPathOfState: (index) => `state ${numberedStates[index]?.[0] ?? 1}`,
+      isViolation: isObject(counterexample),
     },
     options,
   );

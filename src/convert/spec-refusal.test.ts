@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { buildHeader, buildTrace } from '../testing/traces.js';
 import { findSpecRefusal } from './spec-refusal.js';
+import { formatTraceSpec } from './trace-spec.js';
 
 const ALL_KINDS = ['prepare', 'promise', 'accept', 'accepted'];
 const VOTED = 'n1 accept 1 x; n1 accepted 1 x';
@@ -41,4 +42,17 @@ test.each([
   [`n1 promise 2 ${REPORT}; n2 accepted 2 x; n3 decided x; n3 accept 3 x`, []],
 ])('the module allows %s', (script, complete) => {
   expect(findSpecRefusal(buildTrace(buildHeader({ complete }), script))).toBeUndefined();
+});
+
+test('the module has a step for each kind of event of a single-decree trace', () => {
+  const trace = buildTrace(
+    buildHeader({ complete: [] }),
+    `n1 propose x op=a; n1 failed op=a; n1 propose y op=b; n1 unknown op=b; ${ELECTED}; n3 nack 1 of=prepare; ` +
+      'n1 chosen x; n1 decided x; n1 returned value=x; n2 state; n2 crash; n2 restart; n3 lost',
+  );
+  const conditions = formatTraceSpec(trace, 'Run', 'run.ndjson')
+    .match(/e\.kind (?:=|\\in) .*/g)!
+    .join();
+  const kinds = trace.events.map(({ event }) => event.kind);
+  expect(kinds.filter((kind) => !conditions.includes(`"${kind}"`))).toEqual([]);
 });
