@@ -2,6 +2,8 @@ import { expect, onTestFinished, test, vi } from 'vitest';
 import { nodeModule } from '../../../../conformance/subjects/node.js';
 import { createThreeNodeHarness } from '../../../../conformance/subjects/nodes/test-cluster.js';
 import type { NodeModule } from '../../adapter/module/node.js';
+import { describeHarm } from '../report/failure-text.js';
+import { buildFinding } from '../report/finding.js';
 import { describeClusterReport } from '../report/report-text.js';
 import type { ClusterReport } from '../report/report.js';
 import type { DriveClusterOptions } from './drive.js';
@@ -127,4 +129,9 @@ test('an unsafe failure keeps a shorter run that is not yet known to be unsafe',
   expect(kept.result.verdict).toBe('unsafe');
   expect(kept.shortRun?.result.verdict).not.toBe('unsafe');
   expect(kept.shortRun?.run.actions).toEqual([request]);
+
+  const finding = buildFinding({ ...kept, rerunDifference: null }, harness);
+  const { shortRun: _, ...alone } = finding;
+  expect(describeHarm(finding)[1]).toMatch(/^The verdict rests .*\) of a longer run/);
+  expect(describeHarm(alone)[1]).toMatch(/^The verdict rests .*\)\.$/);
 });
