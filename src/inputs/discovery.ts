@@ -307,5 +307,5 @@ export async function* sourcesByMap(
     kind: 'inputs',
     read: files.map((file): ReadFile => ({ file, as: 'mapped', map: map.name })),
   };
-  yield* mappedSources(files, map);
+  yield* mappedSources(paths, map);
 }

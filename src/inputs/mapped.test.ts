@@ -1,9 +1,11 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
+import { readMap } from '../map/map-file.js';
 import { builtInMapText } from '../map/map-folder.js';
 import { temporaryFolder } from '../testing/temporary-folder.js';
-import { loadMap } from './mapped.js';
+import { sourcesByMap } from './discovery.js';
+import { loadMap, mappedSources } from './mapped.js';
 
 const folder = temporaryFolder();
 
@@ -40,3 +42,29 @@ it(
     );
   },
 );
+
+it.each([
+  ['? decided\n', /The first is \S*a\.log:1\./],
+  ['started\n', /^To see which lines match/],
+])('explains why the log %j has no events', async (text, hint) => {
+  const file = join(folder, 'a.log');
+  writeFileSync(file, text);
+  const map = readMap(
+    'format: paxcheck-map\nversion: 1\nheader: { profile: synod }\n' +
+      "lines: [{ match: '(?:%{word:at} )?decided', events: [{ kind: decided, value: x }] }]",
+    'mine.yaml',
+  );
+  await expect(mappedSources([file], map).next()).rejects.toMatchObject({
+    hint: expect.stringMatching(hint) as unknown,
+  });
+});
+
+it('names a folder that has no log file', async () => {
+  const empty = temporaryFolder();
+  const sources = sourcesByMap([empty], loadMap('ceph'));
+  await sources.next();
+  await expect(sources.next()).rejects.toMatchObject({
+    code: 'EMPTY_FILE',
+    location: { file: empty },
+  });
+});

@@ -79,7 +79,7 @@ export async function* mappedSources(
 ): AsyncGenerator<CheckSource> {
   const files = listLogFiles(paths);
   const logs = await storeLogs(map, openLogFiles(files));
-  if (logs.events === 0) throw noEventsError(files, map, logs);
+  if (logs.events === 0) throw noEventsError(files.length > 0 ? files : paths, map, logs);
   for (const { files: partFiles, open } of logs.parts)
     yield {
       file: describeFiles(partFiles),

@@ -1,5 +1,6 @@
-import { appendFileSync, renameSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { appendFileSync, renameSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { beforeEach, expect, it, vi } from 'vitest';
 import { readMap } from '../../map/map-file.js';
 import { temporaryFolder } from '../../testing/temporary-folder.js';
@@ -76,6 +77,7 @@ const logWith = (value: string): string => `n1 decided x\nn2 decided ${value}\n`
 
 it.each([
   ['truncated', logWith('x'), ['unsafe', 'conforms']],
+  ['emptied', '', ['unsafe']],
   ['overwritten', logWith('x').repeat(2), ['unsafe', 'conforms']],
   ['overwritten', 'n1 decided xxx\nn2 decided xxx\n', ['unsafe', 'conforms']],
   ['replaced', logWith('x').repeat(2), ['unsafe', 'conforms']],
@@ -108,7 +110,44 @@ it.each([
     for await (const chunk of chunks) contents += Buffer.from(chunk).toString();
     return contents === text ? 'read whole' : contents;
   };
-  expect(await read().catch(({ got }: { got: string }) => got)).toMatch(outcome);
+  expect(await read().catch((error: unknown) => (error as { got: string }).got)).toMatch(outcome);
+});
+
+it('keeps a violation if its folder is emptied, but refuses a folder that never had events', async () => {
+  const file = fileWith(logWith('other'));
+  const stop = new AbortController();
+  vi.mocked(console.log).mockImplementationOnce(() => {
+    rmSync(file);
+    stop.abort();
+  });
+  const follow = () => followLogs([dirname(file)], mapWith([]), OPTIONS, stop.signal);
+  expect(await follow()).toMatchObject([{ verdict: 'unsafe' }]);
+  await expect(follow()).rejects.toMatchObject({ code: 'EMPTY_FILE' });
+});
+
+it('notices a rewrite of the same length, and keeps its violation after the file is emptied', async () => {
+  const file = fileWith(logWith('x'));
+  utimesSync(file, 0, 0);
+  const stop = new AbortController();
+  const results = followLogs([file], mapWith([]), OPTIONS, stop.signal);
+  await sleep(100);
+  writeFileSync(file, logWith('y'));
+  await vi.waitFor(() => expect(console.log).toHaveBeenCalled(), { timeout: 5000 });
+  vi.mocked(console.error).mockImplementation(() => stop.abort());
+  writeFileSync(file, '');
+  expect(await results).toMatchObject([{ verdict: 'unsafe' }]);
+});
+
+it('warns of no lost line if an empty log file is removed', async () => {
+  const file = fileWith(logWith('other'));
+  writeFileSync(`${file}.new`, '');
+  const stop = new AbortController();
+  vi.mocked(console.log).mockImplementationOnce(() => {
+    rmSync(`${file}.new`);
+    stop.abort();
+  });
+  await followLogs([dirname(file)], mapWith([]), OPTIONS, stop.signal);
+  expect(console.error).not.toHaveBeenCalled();
 });
 
 it('warns of no lost line if a log file only grows', async () => {
