@@ -25,6 +25,19 @@ test('an import names the variables that it leaves out, and assumed quorums', ()
   expect(describeImport(fromTlc(messagesOnly, 'run.json', options))).toEqual([]);
 });
 
+test('the constants and metadata of a state are not left out', () => {
+  const state = { '#meta': {}, Acceptor: acceptors, Quorum: [acceptors], sent: [PREPARE] };
+  expect(describeImport(fromTlc([state], 'run.json'))).toEqual([]);
+});
+
+test('a long list of variables is cut short', () => {
+  const state = {
+    sent: [PREPARE],
+    ...Object.fromEntries('abcdefghij'.split('').map((v) => [v, 0])),
+  };
+  expect(describeImport(fromTlc([state], 'run.json', { acceptors }))[0]).toMatch(/h and 2 more\.$/);
+});
+
 test.each([
   ['run.itf.json', 'violation', PREPARE, true],
   ['violation1.itf.json', undefined, PREPARE, true],
@@ -51,8 +64,11 @@ test.each([
   ['TLC2 Version 2.18', true],
   ['@!@!@STARTMSG 2262:0 @!@!@', true],
   ['{"counterexample":{"state":[]}}', true],
+  ['State 1: <Initial predicate>', true],
+  ['Error: Invariant Safe is violated.', true],
+  ['Error: disk full', false],
   ['server started', false],
 ])('check names convert for a file that begins with %s: %s', (text, namesConvert) => {
   const { hint } = unrecognisedFormatError('UNKNOWN_FORMAT', { file: 'run.out', line: 1 }, text);
-  expect(hint!.includes('paxcheck convert')).toBe(namesConvert);
+  expect(hint.includes('paxcheck convert')).toBe(namesConvert);
 });

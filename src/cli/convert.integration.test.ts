@@ -31,6 +31,18 @@ describe('paxcheck convert', () => {
     });
   });
 
+  it("warns on standard error if TLC's counterexample conforms", () => {
+    writeFileSync(
+      join(folder, 'MC.out'),
+      'State 1: <Init>\n/\\ msgs = {[type |-> "1a", bal |-> 1]}\n\n',
+    );
+    expect(runCli('convert', '--to', 'paxos-trace', '--acceptors', 'a1', 'MC.out')).toEqual({
+      status: 0,
+      stdout: expect.stringMatching(/^(\{.*\}\n)+$/) as unknown,
+      stderr: expect.stringContaining('calls this run a violation') as unknown,
+    });
+  });
+
   it('writes TLA+ records and a specification that reads them', () => {
     expect(
       runCli(

@@ -89,6 +89,8 @@ describe('unreadable records', () => {
       `'^(?:%{word:at})?/(?:%{word:key})?:'\nlines:\n${VOTE_RULE}`;
     const traces = await tracesOf(map, 'a/x: vote 1\na/y: vote 1\n/y: vote 2\na/: vote 3\n');
     expect(traces.map(unreadableCounts)).toEqual([[1], [1, 1]]);
+    const places = traces.map(({ header }) => provenanceOf(header)!.firstUnreadable);
+    expect(places).toEqual(['log0:4', 'log0:3']);
   });
 
   const JSON_MAP =

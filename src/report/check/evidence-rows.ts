@@ -61,6 +61,7 @@ const TOPIC_FIELDS = [
   'eventKinds',
   'field',
   'text',
+  'value',
   'lacksPhase1',
   'lacksRequests',
   'hasUnknownValues',

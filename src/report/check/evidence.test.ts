@@ -230,6 +230,14 @@ describe('remedies', () => {
     expect(reportOf(withHeader(result, { linearized: true }))).toContain('"total"');
   });
 
+  it.each([
+    [1, '1 record could not be read (a.log:9)'],
+    [2, '2 records could not be read (first: a.log:9)'],
+  ])('give the place of %i unreadable records', (count, text) => {
+    const gaps = [{ kind: 'unreadable-records', count, first: 'a.log:9', reasons: [] }] as const;
+    expect(reportOf(inconclusiveResult({ gaps }))).toContain(text);
+  });
+
   it('leave the next step for an unreadable record to a built-in map', () => {
     const result = inconclusiveResult({
       map: 'etcd',

@@ -116,6 +116,13 @@ describe('the text report', () => {
     expect(textOf(mentioning('a1'), pass)).toContain('mention: a1 (in pass)');
   });
 
+  it('names each initial value that some key assumes', () => {
+    const startingAt = (value: 0 | null) => assuming({ kind: 'initial-value', value });
+    const valuesIn = (...results: CheckResult[]) => renderText(results).match(/value is \w+/g);
+    expect(valuesIn(startingAt(null), startingAt(0))).toEqual(['value is nil', 'value is 0']);
+    expect(valuesIn(startingAt(null), startingAt(null))).toEqual(['value is nil']);
+  });
+
   it("puts a map's limitations under one heading", () => {
     const mapped = assuming({ kind: 'map-limit', text: 'A' }, { kind: 'map-limit', text: 'B' });
     for (const results of [[mapped], [mapped, mapped]])
