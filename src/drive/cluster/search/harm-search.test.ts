@@ -136,41 +136,46 @@ test.each([
   expect(await searchForHarm(harness, bounds, {}, () => undefined)).toEqual({ harmlessRuns });
 });
 
-/** Its leader counts a vote in any earlier ballot as one in its latest. */
-function countingOldVotes(): NodeModule {
+/**
+ * Each decision names the wrong ballot, which is harmless. The harm comes later: after three
+ * restarts, a node that is told the decision alters it.
+ */
+function withHarmBehindDeviation(): NodeModule {
   const right = nodeModule('right');
   return {
     ...right,
     capabilities: { crash: true },
     async createNode(init) {
       const node = await right.createNode(init);
-      let latestBallot: unknown = 0;
-      const noting = (effects: unknown) => {
+      const disk = init.memory as { starts?: number };
+      disk.starts = (disk.starts ?? 0) + 1;
+      const isWornOut = disk.starts > 3;
+      const misreporting = (effects: unknown, isTold: boolean): Effects => {
         const { events = [] } = effects as { events?: NodeEvent[] };
-        latestBallot = events.find(({ kind }) => kind === 'prepare')?.ballot ?? latestBallot;
+        for (const event of events.filter(({ kind }) => kind === 'decided'))
+          Object.assign(event, isWornOut && isTold ? { value: 'other' } : { ballot: 999 });
         return effects as Effects;
       };
       return {
-        start: () => node.start!(),
-        propose: (value) => noting(node.propose(value)),
-        fire: (timer) => noting(node.fire!(timer)),
-        deliver(message, from) {
-          const isVote = (message as { kind: string }).kind === 'accepted';
-          const ballot = isVote && { ballot: latestBallot };
-          return noting(node.deliver({ ...(message as object), ...ballot }, from));
-        },
+        propose: (value) => node.propose(value),
+        fire: (timer) => node.fire!(timer),
+        deliver: (message, from) =>
+          misreporting(
+            node.deliver(message, from),
+            (message as { kind: string }).kind === 'decide',
+          ),
       };
     },
   };
 }
 
 test.each([true, false])(
-  'a leader that counts old votes is unsafe (outcomes only: %s)',
+  'harm behind a harmless violation is unsafe (outcomes only: %s)',
   { tags: 'long' },
   async (outcomesOnly) => {
-    const options = { outcomesOnly, nodes: 3, schedules: 20, runs: 600, shrinkRuns: 0 };
-    const { verdict, findings } = await driveClusterModule(countingOldVotes(), 'node', options);
-    expect([verdict, findings[0]!.harm?.observed]).toEqual(['unsafe', true]);
+    const options = { outcomesOnly, nodes: 3, schedules: 2, runs: 100, shrinkRuns: 0 };
+    const { verdict } = await driveClusterModule(withHarmBehindDeviation(), 'node', options);
+    expect(verdict).toBe('unsafe');
   },
 );
 
