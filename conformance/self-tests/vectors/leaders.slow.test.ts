@@ -72,7 +72,10 @@ const liftedToFirstSlot =
 /** Returns the first violated safety rule. It runs the smallest groups first, to save time. */
 async function firstViolation(
   [, createModule, files]: Subject,
-  { translate = ((adapter) => adapter) as Pacing, assumptions = [] as string[] } = {},
+  {
+    translate = (adapter) => adapter,
+    assumptions = [],
+  }: { translate?: Pacing; assumptions?: string[] } = {},
 ): Promise<string | undefined> {
   for (const file of files)
     for (const group of [...file.groups].sort((a, b) => a.cases.length - b.cases.length)) {

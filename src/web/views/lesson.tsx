@@ -63,7 +63,7 @@ export function LessonView({ state, lessonNumber, flow, dispatch }: LessonProps)
           {proofLink && (
             <CounterexampleLink
               lessonNumber={proofLink.brokenInLesson}
-              questionHash={hashOfState({ ...state, cursor: lessonRun!.questionStep }, flow)!}
+              questionHash={hashOfState({ ...state, cursor: lessonRun.questionStep }, flow)!}
               dispatch={dispatch}
             />
           )}
