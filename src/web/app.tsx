@@ -11,13 +11,13 @@
 import { useEffect, useReducer, useRef, useState } from 'preact/hooks';
 import {
   toggleBlankScreen,
-  hasUrlFlag,
   useUrlSync,
   useFileDrop,
   useKeyCommands,
   useAutoplay,
   usePresenting,
 } from './browser.js';
+import { hasUrlFlag } from './views/url-flag.js';
 import type { StepControls } from './views/controls.js';
 import type { LessonFlow } from './views/flow.js';
 import { lessonFlowOf, openLesson, stateFromHash } from './views/flow.js';

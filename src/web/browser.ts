@@ -9,13 +9,7 @@ import { commandForKey } from './views/keys.js';
 import type { KeyCommand } from './views/keys.js';
 import type { PageCommand, PageState } from './views/page-state.js';
 import { stepCountOf } from './views/page-state.js';
-
-/**
- * Tests for a flag in the URL hash. `present` selects presentation mode, for projectors and
- * iframes, and `play` starts autoplay.
- */
-export const hasUrlFlag = (flag: 'present' | 'play', hash = location.hash): boolean =>
-  new URLSearchParams(hash.slice(1)).has(flag);
+import { hasUrlFlag } from './views/url-flag.js';
 
 /**
  * Keeps the URL hash in sync with the page state, and calls `onNavigate` when the user or an

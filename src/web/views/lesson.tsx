@@ -1,6 +1,5 @@
 /** The lesson panel, which shows the introduction, the question and the answer in turn. */
 import { propertyNamed } from '../../../model/properties/invariants.js';
-import { hasUrlFlag } from '../browser.js';
 import type { LessonRun, AnswerOption } from '../lessons/lesson.js';
 import { mutantsAfterFix } from '../lessons/lesson.js';
 import { LESSONS } from '../lessons/lessons.js';
@@ -15,6 +14,7 @@ import {
 } from './flow.js';
 import type { PageCommand, PageState } from './page-state.js';
 import { currentRun } from './page-state.js';
+import { hasUrlFlag } from './url-flag.js';
 
 const PAXOS_INTRODUCTION =
   'Paxos lets a group of computers agree on a single value, even if messages are lost ' +
