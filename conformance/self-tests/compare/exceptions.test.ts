@@ -17,7 +17,7 @@ async function check({ files }: ScriptedSubject): Promise<CheckResult> {
 
 describe.each(EXCEPTIONS)('$name', (exception) => {
   const subjects = subjectsOf(exception);
-  const { name, verdict = 'conforms', isNamedPerNode = true, variants = {} } = exception;
+  const { name, verdict = 'conforms', variants = {} } = exception;
 
   test('spares the variants, and the twins that no trace can tell from a correct run', async () => {
     const isVariant = ({ title }: ScriptedSubject): boolean => title in variants;
@@ -32,10 +32,9 @@ describe.each(EXCEPTIONS)('$name', (exception) => {
 
   test('spares the correct run, whose pass names it and no other exception', async () => {
     for (const subject of subjects.filter(({ title }) => title === 'correct')) {
-      const isNamed = isExceptionId(name) && (isNamedPerNode || subject.order === 'total');
       const result = await check(subject);
       expect([result.verdict, ...exceptionsIn(result)], subject.name).toEqual(
-        isNamed ? [verdict, name] : [verdict],
+        isExceptionId(name) ? [verdict, name] : [verdict],
       );
     }
   });

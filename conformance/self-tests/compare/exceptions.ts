@@ -184,7 +184,6 @@ const ignoresX = (leader: string): string =>
 const LEADERS: Exception[] = [
   {
     name: 'conclusive-report',
-    isNamedPerNode: false,
     profiles: BOTH,
     correct: `${VOTED_X}; n2 prepare 2; n1 promise 2 1:x; n2 accept 2 x`,
     twins: {

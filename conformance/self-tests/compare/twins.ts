@@ -21,8 +21,6 @@ export interface Script {
 export interface Exception {
   /** The id under which a pass names it, or else a description. */
   readonly name: string;
-  /** False if per-node files cannot show that the correct run needs it. */
-  readonly isNamedPerNode?: false;
   /** The verdict of the correct run, if that is not `conforms`. */
   readonly verdict?: 'deviates';
   readonly profiles: readonly string[];
