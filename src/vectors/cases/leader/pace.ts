@@ -3,29 +3,13 @@
  * cases suit a leader that acts on every timeout, and that keeps a request until it is elected.
  */
 import type { CaseGroup, ClusterShape, Input, Step, TestCase, Wait } from '../../table/steps.js';
-import { LEADER_COUNT, TIMEOUT } from '../../table/steps.js';
-import { slotVote } from './cluster.js';
-import { ballotOf, splitByMatching } from './matching.js';
+import { LEADER_COUNT } from '../../table/steps.js';
+import { ballotOf } from './matching.js';
 import { awaitedBallot } from './renamings.js';
-import type { Run } from './run.js';
-import {
-  SECOND_REQUEST,
-  initialRun,
-  withAllPromises,
-  withBallotAfter,
-  withNextBallot,
-  withPromise,
-  withProposal,
-  withRestart,
-  withSteps,
-  withVote,
-} from './run.js';
 import { Sampler } from './sampler.js';
-import { FIRST_REQUEST, doublingWait, prompts, timeoutWait, withTimeoutsOnly } from './waits.js';
+import { FIRST_REQUEST, timeoutWait, withTimeoutsOnly } from './waits.js';
 
 export const PACE_GROUP = 'pace';
-export const TIMED_OUT_GROUP = 'timed-out';
-export const MINORITY_GROUP = `${PACE_GROUP}-minority`;
 
 /** The most cases for leaders that count ticks, and for those that also drop requests. */
 export type PaceCounts = readonly [slow: number, dropping: number];
@@ -37,7 +21,7 @@ const awaitsProposal = (step: Step): boolean =>
  * Lets the client repeat its request after each promise, up to the ballot's first proposal. A leader
  * that takes requests only while it leads thus shows at which promise it believes that it has won.
  */
-function withLateRequests(steps: TestCase): TestCase {
+export function withLateRequests(steps: TestCase): TestCase {
   let request: Input = { kind: 'propose', value: FIRST_REQUEST };
   let hasProposed = false;
   return steps.flatMap((step, index): Step[] => {
@@ -83,66 +67,6 @@ function withRepeatedEnding(steps: TestCase, { slots }: ClusterShape): TestCase 
   const nextBallot = Math.max(...steps.map(awaitedBallot)) + LEADER_COUNT;
   const wait = timeoutWait(nextBallot, probes, fillsSlots ? TICKS_PER_REQUEST : 1);
   return [...steps.slice(0, start), halved(wait)];
-}
-
-/**
- * Returns the cases in which a phase times out one reply short of its quorum. The other acceptors
- * answer first in the next ballot, so a leader that has kept the replies finishes too early.
- */
-export function timedOutCases(start: Run): TestCase[] {
-  const { acceptors, majority, slots } = start.cluster;
-  const minority = acceptors.slice(0, majority - 1);
-  const othersFirst = [...acceptors.slice(majority - 1), ...minority];
-  const retried = (run: Run): Run => withBallotAfter(run, timeoutWait(run.ballot + LEADER_COUNT));
-  const votedBy = (voters: readonly number[], run: Run): Run => {
-    const proposal = slotVote(slots[0], run.ballot, FIRST_REQUEST);
-    const elected = acceptors.slice(0, majority).reduce(withPromise, run);
-    return voters.reduce(
-      (earlier, voter) => withVote(earlier, voter, proposal),
-      withProposal(elected, proposal),
-    );
-  };
-  const opened = withNextBallot(start);
-  return [
-    withLateRequests(
-      othersFirst.reduce(withPromise, retried(minority.reduce(withPromise, opened))).steps,
-    ),
-    votedBy(othersFirst, retried(votedBy(minority, opened))).steps,
-  ];
-}
-
-/**
- * Returns the cases in which a leader has too few promises, but reaches a quorum if it counts repeats
- * or those of its previous ballot. It may show that only on its timer, with or without a new request.
- */
-export function minorityCases(start: Run, mayRetry: boolean): TestCase[] {
-  const { acceptors, majority } = start.cluster;
-  const minority = acceptors.slice(0, majority - 1);
-  const short = minority.reduce(withPromise, withNextBallot(start));
-  const retried = withBallotAfter(short, timeoutWait(short.ballot + LEADER_COUNT));
-  return [
-    minority.reduce(withPromise, short),
-    ...(mayRetry ? [withPromise(retried, acceptors[majority - 1]!)] : []),
-  ].flatMap(({ steps }) => [
-    [...steps, TIMEOUT],
-    [...steps, ...prompts(FIRST_REQUEST, 1)],
-  ]);
-}
-
-/**
- * Finds a reused ballot in a leader whose timer restarts at every message. The sample's waits cannot,
- * because they repeat the old promises before every tick.
- */
-export function slowRestartGroups(shape: ClusterShape): CaseGroup[] {
-  const elected = withAllPromises(withNextBallot(initialRun(shape)));
-  const proposal = slotVote(elected.cluster.slots[0], elected.ballot, FIRST_REQUEST);
-  const request: Input = { kind: 'propose', value: SECOND_REQUEST };
-  const wait = doublingWait(elected.ballot + LEADER_COUNT, [...elected.promises, request]);
-  return splitByMatching({
-    id: `${PACE_GROUP}-restart`,
-    about: 'After a restart, the old promises arrive again at growing intervals.',
-    cases: [withSteps(withRestart(withProposal(elected, proposal)), request, wait).steps],
-  });
 }
 
 /** Names each step but the requests by its kind. A reply also shows what it adds to its quorum. */
