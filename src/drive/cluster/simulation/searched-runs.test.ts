@@ -30,6 +30,7 @@ const numbers = (billions: number[], indexes: number[]): number[] =>
   billions.flatMap((range) => indexes.map((index) => range * 1e9 + index));
 
 const KINDS = [400, 401, 402, 404, 406, 407, 408, 409];
+const BALLOTS_KIND = 405;
 const EVEN_AND_CRASH_FREE = [410, 412, 414, 500, 501, 504];
 const EARLIER_KINDS = [200, 202, 204, 206, 207, 208, 209, 214];
 
@@ -69,8 +70,9 @@ describe.each(Object.entries(SUBJECTS))('the node %s', (name, create) => {
     await expect(digests).toMatchFileSnapshot(`searched-runs/${name}.txt`);
   });
 
-  test.each([3, 4])('keeps the runs of version %i', { tags: 'long' }, async (version) => {
-    const runs = [...numbers(KINDS, [0, 3]), ...numbers(EVEN_AND_CRASH_FREE, [1])];
+  test.each([3, 4, 5])('keeps the runs of version %i', { tags: 'long' }, async (version) => {
+    const kinds = version < 5 ? KINDS : [...KINDS, BALLOTS_KIND];
+    const runs = [...numbers(kinds, [0, 3]), ...numbers(EVEN_AND_CRASH_FREE, [1])];
     const digests = await digestsOf(
       create(),
       runs.map((number) => number + (version - 2) * 200e9),
