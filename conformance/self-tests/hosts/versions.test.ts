@@ -5,11 +5,11 @@ import { expect, test } from 'vitest';
 
 /** Each host's version and digest in the last release. */
 const RELEASED: [file: string, version: number, digest: string][] = [
-  ['go/paxoscluster/host.go', 7, '43ba6437ae90'],
-  ['java/paxos-cluster/src/main/java/paxoscluster/Host.java', 7, '5b19b2a8674a'],
-  ['javascript/paxos-cluster/host.mjs', 7, 'f7f7299223fb'],
-  ['python/paxos-cluster/paxos_host.py', 7, '7ec393a63cb4'],
-  ['rust/examples/paxos_node/host.rs', 7, 'b4577c6a671b'],
+  ['go/paxoscluster/host.go', 8, 'd38ae6f4ec65'],
+  ['java/paxos-cluster/src/main/java/paxoscluster/Host.java', 8, '766dac7ed802'],
+  ['javascript/paxos-cluster/host.mjs', 8, '1e4bb905bce4'],
+  ['python/paxos-cluster/paxos_host.py', 8, '7c39fbfd8a0a'],
+  ['rust/examples/paxos_node/host.rs', 8, 'd9c4660e8d90'],
 ];
 
 test.each(RELEASED)('%s is as released, or has a version above %i', (file, released, digest) => {
