@@ -52,6 +52,8 @@ const FIRST_RULES: Readonly<Record<string, string>> = {
   R5: 'quorums-intersect',
   // The second leader proposes in slot 2 without a promise from its logged configuration.
   R2: 'accept-has-quorum',
+  // A node proposes in slot 2 before it adopts that slot's configuration.
+  R3: 'configuration-of-slot',
   // spec/multi.md assigns this rule to a reply for a slot in which nothing is chosen yet.
   M19: 'decision-has-quorum',
 };
@@ -79,6 +81,11 @@ it.each(allMutants().filter(isUnsafe))(
     if (!singleDecreeIds.has(id)) expect(first?.rule).toBe(FIRST_RULES[id] ?? rule);
   },
 );
+
+it("the trace of R3 goes on to violate the mutant's declared rule", async () => {
+  await exploreJson('--mutant', 'R3', ...SAVE);
+  expect(checkSavedTrace().findings.map(({ rule }) => rule)).toContain('one-value-per-ballot');
+});
 
 it.each(
   mutantsOfProtocol('register').filter(
