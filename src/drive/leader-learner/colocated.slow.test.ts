@@ -167,7 +167,7 @@ describe('other correct leader designs', () => {
   it('tells a leader that ignores "floor" first how to skip such promises', async () => {
     const report = await driveSample(withoutFloors(false));
     expect(describeRoleReport(report)[0]).toMatch(/^UNSAFE .* if its acceptors trim their logs$/);
-    expect(report.next[0]).toContain('answer "skip" to each promise that has a "floor"');
+    expect(report.next[0]).toContain('Answer "skip" to each promise that has a "floor"');
   });
 
   it.runIf(IS_EXHAUSTIVE)('passes a leader whose adapter skips promises with "floor"', async () => {

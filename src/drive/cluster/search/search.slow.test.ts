@@ -599,7 +599,7 @@ describe('cluster suite: configuration, adapter errors and reports', () => {
         runs: 2,
       },
     );
-    expect(report.assumptions).toEqual(['The adapter skipped some inputs: no leader yet']);
+    expect(report.assumptions).toEqual(['The module skipped some inputs: no leader yet']);
   });
 
   test('finds two decided values in one slot of a replicated log', async () => {
