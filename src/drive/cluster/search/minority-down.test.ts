@@ -54,10 +54,12 @@ test(
     const report = await drive(ALL, { nodes: 3, runs: 101, notify: log, progress: log });
     expect(report).toMatchObject({ verdict: 'deviates', bounds: { random: { runs: 101 } } });
     expect(report.summary).toMatch(/while n\d is unreachable/);
-    expect(lines.flatMap((line) => /unreachable|^10[01] of/.exec(line) ?? [])).toEqual([
+    const milestone = /unreachable \[stuck\]|^10[01] of|Now shortening/;
+    expect(lines.flatMap((line) => milestone.exec(line) ?? [])).toEqual([
       '100 of',
-      'unreachable',
+      'unreachable [stuck]',
       '101 of',
+      'Now shortening',
     ]);
     const { actions } = report.findings[0]!;
     const replay = { format: 'paxcheck-schedule', version: 1, seed: 1, nodes: 3, actions } as const;
