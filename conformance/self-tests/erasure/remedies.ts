@@ -1,6 +1,9 @@
 /** What a user who knows the whole run does on reading each remedy. */
+import { check } from '../../../src/index.js';
+import { traceIn } from '../../../src/testing/stored.nodejs.js';
 import type { ConfigureEvent } from '../../../src/trace/wire/wire.js';
 import type { Case } from './cases.js';
+import { textOf } from './cases.js';
 import type { Erasure } from './erasures.js';
 import { erase, firstWholeSlot, removesLine } from './erasures.js';
 import { isDecision, lastSlotOf, withSince } from './run.js';
@@ -111,6 +114,14 @@ const declareConfiguration: Action = (testCase) => {
   return withHeaderFields(testCase, { since, configuration: { members, outgoing, from } });
 };
 
+/** The design is textbook Paxos if the whole run needs no exception. */
+const forbidExceptions: Action = (testCase) => {
+  const { evidence } = check(traceIn(textOf(withSince(testCase.run, 0))));
+  return evidence!.assumptions.some(({ kind }) => kind === 'exception')
+    ? 'untrue'
+    : withHeaderFields(testCase, { version: '1.10', exceptions: [] });
+};
+
 const ACTIONS: readonly (readonly [RegExp, Action])[] = [
   [
     /^if logging began with the run, declare "since": 0/,
@@ -141,7 +152,7 @@ const ACTIONS: readonly (readonly [RegExp, Action])[] = [
   ],
   [/^keep logging for (\d+) more/, keepLogging],
   [
-    /^if the log files hold every event of the whole run, pass --strict/,
+    /^if .+ every event of the whole run, pass --strict/,
     (testCase) => {
       const { run, erasures } = testCase;
       const isWhole = erase(run, erasures).events.length === run.events.length;
@@ -156,6 +167,7 @@ const ACTIONS: readonly (readonly [RegExp, Action])[] = [
     /^copy the log files while the cluster is idle$/,
     (testCase) => ({ ...restoreTypes(testCase, 'suffix') }),
   ],
+  [/^if this is not your design, forbid it with "exceptions": \[\]/, forbidExceptions],
   [/^supply the log files? of ([^.]+)/, supplyNodes],
   [/^supply every node's log file from a period with (.+) events/, coverKinds],
   [/^supply the missing lines/, (testCase) => restoreTypes(testCase, 'lost')],
