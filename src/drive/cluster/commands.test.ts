@@ -90,7 +90,7 @@ describe('a search with commands', { tags: 'long' }, () => {
     expect(finding!.cause ?? finding!.rule).toBe('decision-has-quorum');
     expect((await drive(reconfiguringModule(), { replay })).verdict).toBe('conforms');
     expect((await drive({ ...faulty(), commands: ['add'] }, { replay })).summary).toContain(
-      'does not declare',
+      '"remove", which the nodes do not declare',
     );
   });
 
