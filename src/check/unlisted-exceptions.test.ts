@@ -211,6 +211,18 @@ it('excuses a missing proposal only below the boundary of a late trace', () => {
 const choiceIn = (slot: number, ballot: number): string =>
   `n1 accept ${ballot} x@${slot}; n1,n2,n3 accepted ${ballot} x@${slot}; n1 decided x@${slot}`;
 
+it.each<[string, Fields]>([
+  ['declared', { since: 5 }],
+  ['inferred', {}],
+])('names an exception below the %s boundary, but does not advise forbidding it', (_, fields) => {
+  // Ballot 2 proposes the chosen value again, and its promises are not in the trace.
+  const secondBallot = [4, 5, 6, 7, 8, 9, 10].map((slot) => choiceIn(slot, 2));
+  const run = [choiceIn(4, 1), ...secondBallot].join('; ');
+  const result = checkTrace(traceOf(run, fields), 'log');
+  expect([result.verdict, ...exceptionsIn(result)]).toEqual(['conforms', 'learned-value']);
+  expect(describeCheck(result).join()).not.toContain('forbid');
+});
+
 it('neither blames nor passes a skipped phase 1 that an unknown start may hold', () => {
   const election = 'n1 prepare 4 from=2; n1,n2 promise 4 from=2';
   const run = [choiceIn(1, 2), election, choiceIn(2, 4), choiceIn(3, 4)].join('; ');

@@ -23,7 +23,6 @@ interface Limitation {
 
 function limitationsOf(result: CheckResult): Limitation[] {
   const { gaps, assumptions, blindSpots } = result.evidence!;
-  const startsLate = blindSpots.some(({ kind }) => kind === 'open-start');
   return [
     ...gaps.map((gap) => ({
       names:
@@ -33,8 +32,7 @@ function limitationsOf(result: CheckResult): Limitation[] {
       remedy: describeGap(gap, result).remedy,
     })),
     ...assumptions.map((assumption) => ({
-      // Below the boundary of a late trace, a forbidden exception is still excused and named (spec/evidence.md).
-      names: assumption.kind === 'exception' && startsLate ? [] : [assumption.kind],
+      names: [assumption.kind],
       remedy: describeAssumption(assumption, result).remedy,
     })),
     ...[...new Set(blindSpots.map(({ kind }) => kind))].flatMap((kind) => {

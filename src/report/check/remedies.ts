@@ -73,6 +73,8 @@ export function forbidExceptions(result: CheckResult): Remedy {
   const isPass = verdict === 'conforms' || verdict === 'deviates';
   if (!isPass || trace.header.exceptions !== undefined || evidence?.trust === 'harness')
     return undefined;
+  // A missing start can mimic an exception, and no header forbids such a use.
+  if (mayStartLate(result)) return undefined;
   return changeLogging(
     result,
     `if this is not your design, forbid it with "exceptions": [] in ${headerPlace(result)}`,
