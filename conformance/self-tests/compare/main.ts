@@ -22,7 +22,7 @@ import { titleOf } from './subject.js';
 import { listTraces } from './traces.js';
 import type { Job } from './worker.js';
 
-const LAST_RELEASE = '934861da';
+const LAST_RELEASE = '9e722c4c';
 const PROGRESS_INTERVAL_MS = 15_000;
 
 const command = new Command('npm run compare --')
