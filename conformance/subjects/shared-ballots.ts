@@ -6,7 +6,10 @@ import type { Effects, NodeModule } from '../../src/drive/adapter/module/node.js
  * it, or to repeat the promise to the same leader.
  */
 export type RepeatedPrepare =
-  'refuses' | 'answers-same-leader' | 'answers-anyone' | 'answers-after-restart';
+  | 'refuses'
+  | 'answers-same-leader'
+  | 'answers-anyone'
+  | 'answers-after-restart';
 
 interface Vote {
   readonly ballot: number;

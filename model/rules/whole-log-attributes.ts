@@ -15,7 +15,12 @@ import type { WholeLogRuleId } from './whole-log-rules.js';
  * - `prerequisite`: the absence of another node's event.
  */
 export type Source =
-  'promises' | 'proposals' | 'logs' | 'own-log' | 'configuration' | 'prerequisite';
+  | 'promises'
+  | 'proposals'
+  | 'logs'
+  | 'own-log'
+  | 'configuration'
+  | 'prerequisite';
 
 interface WholeLogAttributes {
   /** The facts from which a finding is derived. */

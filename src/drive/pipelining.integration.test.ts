@@ -177,52 +177,46 @@ name: 'patient' }, roles: ['acceptor'], caps: ${JSON.stringify(caps)} }));
     },
   );
 
-  test.concurrent(
-    "detects an omitted answer from the next answer's id and blames the same command as in lock-step",
-    async () => {
-      const command = adapterCommand({}, '', 3);
-      const [pipelinedResult, lockStep] = await Promise.all([
-        runSession(command, false),
-        runSession(command, true),
-      ]);
-      expect(pipelinedResult.lines).toEqual(lockStep.lines);
-      expect(pipelinedResult.error).toMatchObject({
-        code: 'ADAPTER_WRONG_ID',
-        message: 'The adapter answered with id 6 to command 5 (deliver)',
-        command: lockStep.error!.command,
-      });
-      expect(lockStep.error).toMatchObject({ code: 'ADAPTER_TIMEOUT' });
-    },
-  );
+  test.concurrent("detects an omitted answer from the next answer's id and blames the same command as in lock-step", async () => {
+    const command = adapterCommand({}, '', 3);
+    const [pipelinedResult, lockStep] = await Promise.all([
+      runSession(command, false),
+      runSession(command, true),
+    ]);
+    expect(pipelinedResult.lines).toEqual(lockStep.lines);
+    expect(pipelinedResult.error).toMatchObject({
+      code: 'ADAPTER_WRONG_ID',
+      message: 'The adapter answered with id 6 to command 5 (deliver)',
+      command: lockStep.error!.command,
+    });
+    expect(lockStep.error).toMatchObject({ code: 'ADAPTER_TIMEOUT' });
+  });
 
-  test.concurrent(
-    'rejects an answer that arrives before its command was sent, even with the right id',
-    async () => {
-      const prematureAdapter = adapterCommand(
-        { pipelining: false },
-        'say(JSON.stringify(held)); say(JSON.stringify({ id: held.id + 1, out: [] }))',
-        1,
-      );
-      const driver = new AdapterProcess(prematureAdapter);
-      try {
-        const subject = await openAcceptorSubject(driver, createNameOnlyDisks('memory'), {
-          ballots: 3,
-          values: 2,
-          seed: 1,
-        });
-        await subject.startFresh();
-        await subject.sendInput(prepare(1));
-        // Wait until both the real answer and the premature answer have arrived.
-        await new Promise((resolve) => setTimeout(resolve, 200));
-        await expect(subject.sendInput(prepare(2))).rejects.toMatchObject({
-          code: 'ADAPTER_WRONG_ID',
-          message: 'The adapter answered command 4 (deliver) before it was sent',
-        });
-      } finally {
-        await driver.close();
-      }
-    },
-  );
+  test.concurrent('rejects an answer that arrives before its command was sent, even with the right id', async () => {
+    const prematureAdapter = adapterCommand(
+      { pipelining: false },
+      'say(JSON.stringify(held)); say(JSON.stringify({ id: held.id + 1, out: [] }))',
+      1,
+    );
+    const driver = new AdapterProcess(prematureAdapter);
+    try {
+      const subject = await openAcceptorSubject(driver, createNameOnlyDisks('memory'), {
+        ballots: 3,
+        values: 2,
+        seed: 1,
+      });
+      await subject.startFresh();
+      await subject.sendInput(prepare(1));
+      // Wait until both the real answer and the premature answer have arrived.
+      await new Promise((resolve) => setTimeout(resolve, 200));
+      await expect(subject.sendInput(prepare(2))).rejects.toMatchObject({
+        code: 'ADAPTER_WRONG_ID',
+        message: 'The adapter answered command 4 (deliver) before it was sent',
+      });
+    } finally {
+      await driver.close();
+    }
+  });
 
   test.concurrent('throws if a call differs from the command that was sent ahead', async () => {
     const driver = new AdapterProcess(adapterCommand({}));

@@ -78,7 +78,8 @@ type WithLenientFactories<Module> = {
 
 /** A module as its author may write it. The module types stay narrower, for code that calls them. */
 type Exports<Module> =
-  WithLenientFactories<Module> | { readonly default: WithLenientFactories<Module> };
+  | WithLenientFactories<Module>
+  | { readonly default: WithLenientFactories<Module> };
 
 /** A `URL` object. These types must compile without the types of Node or the DOM. */
 interface FileUrl {

@@ -27,7 +27,10 @@ import { runValidator, markValidated, protocolValidator } from './validators.js'
 
 /** Text or bytes, either complete or in chunks, such as a Node stream or a response body. */
 export type TraceInput =
-  string | Uint8Array | Iterable<string | Uint8Array> | AsyncIterable<string | Uint8Array>;
+  | string
+  | Uint8Array
+  | Iterable<string | Uint8Array>
+  | AsyncIterable<string | Uint8Array>;
 
 const isIterable = (input: unknown): boolean =>
   typeof input === 'string' ||

@@ -526,7 +526,8 @@ class MapCompiler {
   private lineOf(path: Path): number {
     for (let length = path.length; length > 0; length--) {
       const node = this.document.getIn(path.slice(0, length), true) as
-        { readonly range?: readonly number[] } | undefined;
+        | { readonly range?: readonly number[] }
+        | undefined;
       if (node?.range?.[0] !== undefined) return this.lineCounter.linePos(node.range[0]).line;
     }
     return 1;

@@ -29,7 +29,11 @@ import { afterMove, initially, signatureOf } from './system/system.js';
  *   contradictory assumptions would prove anything.
  */
 export type ObligationKind =
-  'initiation' | 'consecution' | 'implication' | 'refinement' | 'possible';
+  | 'initiation'
+  | 'consecution'
+  | 'implication'
+  | 'refinement'
+  | 'possible';
 
 export interface Obligation {
   readonly id: string;

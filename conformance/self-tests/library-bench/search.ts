@@ -74,7 +74,9 @@ async function drive(
   });
   writeFileSync(reportFile, output);
   const report = JSON.parse(output || '{}') as
-    ClusterReport | AcceptorReport | { role?: undefined };
+    | ClusterReport
+    | AcceptorReport
+    | { role?: undefined };
   if (report.role === undefined)
     throw new ToolError(`${name} gave no report: ${output}${stderrTail}`);
   return { report, cpuSeconds };

@@ -19,7 +19,8 @@ export interface CallingDesign {
 }
 
 type Request = { readonly slot: number; readonly ballot: number } & (
-  { readonly kind: 'prepare' } | { readonly kind: 'accept'; readonly value: unknown }
+  | { readonly kind: 'prepare' }
+  | { readonly kind: 'accept'; readonly value: unknown }
 );
 
 interface Reply {

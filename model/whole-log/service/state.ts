@@ -55,7 +55,8 @@ export type ServiceAction =
   | { readonly kind: 'confirm'; readonly ballot: Ballot; readonly acceptor: number };
 
 export type WholeServiceAction =
-  { readonly kind: 'cluster'; readonly step: WholeAction } | ServiceAction;
+  | { readonly kind: 'cluster'; readonly step: WholeAction }
+  | ServiceAction;
 export type WholeServiceStep = ProtocolStep<WholeServiceState, WholeServiceAction>;
 
 /** The steps and properties that one feature adds to the cluster. */

@@ -17,7 +17,13 @@ export interface Start {
   readonly kind: 'whole' | 'cut' | 'unknown';
   /** A trace that is only `assumed` to be whole goes on long enough to be a window of a run. */
   readonly reason:
-    'declared' | 'one-slot' | 'assumed' | 'late-trace' | 'late-file' | 'no-election' | 'supposed';
+    | 'declared'
+    | 'one-slot'
+    | 'assumed'
+    | 'late-trace'
+    | 'late-file'
+    | 'no-election'
+    | 'supposed';
   /** The first events of a node that has any, unless its start is whole. */
   readonly firstEvents?: LogStart | undefined;
 }

@@ -32,7 +32,8 @@ export interface CheckResult {
   readonly first: Finding | undefined;
   /** The worst safety impact among the serious findings, or undefined if there is none. */
   readonly consequence:
-    { readonly finding: Finding; readonly consequence: Consequence } | undefined;
+    | { readonly finding: Finding; readonly consequence: Consequence }
+    | undefined;
   /**
    * False if the trace exercised no safety rule. The result then says nothing about the
    * implementation's safety.

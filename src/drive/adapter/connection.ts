@@ -56,7 +56,9 @@ export interface Connection {
 
 /** One transcript entry: a command, an answer, or the killing of the process. */
 export type TranscriptLine =
-  { readonly command: DriveCommand } | { readonly answer: DriveAnswer } | { readonly killed: true };
+  | { readonly command: DriveCommand }
+  | { readonly answer: DriveAnswer }
+  | { readonly killed: true };
 
 /** Receives each transcript entry as it happens. */
 export type TranscriptRecorder = (line: TranscriptLine) => void;

@@ -5,7 +5,14 @@ import { splitIdentifiers } from './vocabulary.js';
 
 /** `request` is a candidate's request for votes, which is no event but may give its last entry. */
 export type RaftStep =
-  'restart' | 'candidacy' | 'request' | 'vote' | 'election' | 'proposal' | 'append' | 'commit';
+  | 'restart'
+  | 'candidacy'
+  | 'request'
+  | 'vote'
+  | 'election'
+  | 'proposal'
+  | 'append'
+  | 'commit';
 
 /** The first entry that matches a message wins. Of a step's entries, earlier ones are more reliable. */
 export const RAFT_KEYWORDS: readonly (readonly [RegExp, RaftStep])[] = [

@@ -85,7 +85,8 @@ interface CpuFigures {
 
 /** Returns undefined if the program gave no valid answer, or if GNU time is not installed. */
 const cpuFiguresOf = ({ cpuTimes, peakBytes }: Partial<ContenderResult> = {}):
-  CpuFigures | undefined =>
+  | CpuFigures
+  | undefined =>
   cpuTimes === undefined || peakBytes === undefined
     ? undefined
     : { cpuTimes, seconds: median(cpuTimes), peakBytes };

@@ -7,7 +7,11 @@
 import { isWideInteger } from '../../base/exact-json.js';
 
 export type ScanCode =
-  'INVALID_JSON' | 'TOO_DEEP' | 'FORBIDDEN_KEY' | 'DUPLICATE_KEY' | 'NUMBER_TOO_LARGE';
+  | 'INVALID_JSON'
+  | 'TOO_DEEP'
+  | 'FORBIDDEN_KEY'
+  | 'DUPLICATE_KEY'
+  | 'NUMBER_TOO_LARGE';
 
 /** What the scanner expects after a complete value. */
 export const END_OF_LINE = 'the end of the line';

@@ -15,8 +15,8 @@ const serializeGroup = ({ cases, ...fields }: GroupEntry): string =>
 
 export function serializeVectorFile(file: VectorFile): string {
   const { rules, abilities, inputs, outputs, waits, groups, ...header } = file;
-  const tables = Object.entries({ rules, abilities, inputs, outputs, waits }).map(
-    ([name, table]) => (table === undefined ? '' : `"${name}":${serializeTable(table)},\n`),
+  const tables = Object.entries({ rules, abilities, inputs, outputs, waits }).map(([name, table]) =>
+    table === undefined ? '' : `"${name}":${serializeTable(table)},\n`,
   );
   const groupLines = groups.map(serializeGroup).join(',\n');
   return `${withoutClosingBrace(header)},\n${tables.join('')}"groups":[\n${groupLines}\n]}\n`;

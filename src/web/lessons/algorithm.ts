@@ -8,7 +8,13 @@ import { ruleNamed } from '../../../model/rules/rules.js';
 import type { ClusterConfig } from '../run/config.js';
 
 export type PartName =
-  'Quorums' | 'Phase 1a' | 'Phase 1b' | 'Phase 2a' | 'Phase 2b' | 'Learning' | 'Storage';
+  | 'Quorums'
+  | 'Phase 1a'
+  | 'Phase 1b'
+  | 'Phase 2a'
+  | 'Phase 2b'
+  | 'Learning'
+  | 'Storage';
 
 interface AlgorithmPart {
   readonly text: string;

@@ -28,7 +28,8 @@ const createFastAcceptor = ({
   createAcceptor() {
     let promisedBallot = 0;
     let vote:
-      { readonly ballot: number; readonly value: unknown; readonly fast: boolean } | undefined;
+      | { readonly ballot: number; readonly value: unknown; readonly fast: boolean }
+      | undefined;
     return {
       deliver(message) {
         const ballot = Number(message.ballot);

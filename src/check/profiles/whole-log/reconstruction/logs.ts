@@ -41,10 +41,7 @@ const VOTE_WITHOUT_LAST = omittedField('accepted', 'last');
 const RESTART_WITHOUT_LOG = omittedField('restart', 'log');
 
 /** Returns the omissions that may hide a crash, which can lose the entries beyond a node's votes. */
-export const doubtsAboutCrash = (
-  checkerState: WholeLogCheckerState,
-  nodeId: string,
-): BlindSpot[] =>
+export const doubtsAboutCrash = (checkerState: WholeLogCheckerState, nodeId: string): BlindSpot[] =>
   checkerState.node(nodeId).lengthOmittedBy === 'restart'
     ? [RESTART_WITHOUT_LOG]
     : unloggedKind(checkerState, 'restart');

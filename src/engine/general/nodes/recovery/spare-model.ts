@@ -44,7 +44,8 @@ export class SpareModel {
   private readonly cluster: Cluster;
   private readonly goal: MemoisedGoal;
   private readonly symmetry:
-    { readonly moves: MoveCheck; readonly goal: PropertyCheck } | undefined;
+    | { readonly moves: MoveCheck; readonly goal: PropertyCheck }
+    | undefined;
 
   constructor(
     cluster: Cluster,

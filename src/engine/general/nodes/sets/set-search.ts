@@ -58,7 +58,10 @@ export interface Violation {
 
 /** Undefined if the sets cannot decide. */
 export type SetResult =
-  Proof | Violation | { readonly kind: 'exception'; readonly message: string } | undefined;
+  | Proof
+  | Violation
+  | { readonly kind: 'exception'; readonly message: string }
+  | undefined;
 
 export class SetSearch {
   readonly meter = new WorkMeter();

@@ -29,7 +29,8 @@ export class Turns {
   result: SetResult;
   /** Undefined once the sets have ended or been given up. */
   private sets:
-    { readonly search: SetSearch; readonly slices: Generator<undefined, SetResult> } | undefined;
+    | { readonly search: SetSearch; readonly slices: Generator<undefined, SetResult> }
+    | undefined;
   /** The states that the ordinary search has visited in all its passes. */
   private visitCount = 0;
   private callsOfSets = 0;
