@@ -101,7 +101,7 @@ export class Partition {
       new Int32Array(acceptorCount),
     ];
     this.recentCache = new RecentStateCache(this.wordsPerState);
-    this.blockTransitions = new BlockTransitions(space.blocks, space.inputs, space.canonicalizer);
+    this.blockTransitions = new BlockTransitions(space.blocks, space.canonicalizer);
     ({ previousPeer: this.previousSymmetricAcceptor, nextPeer: this.nextSymmetricAcceptor } =
       space.canonicalizer.linkSymmetricAcceptors());
     this.hasAcceptorSymmetry = this.previousSymmetricAcceptor.some((acceptor) => acceptor >= 0);

@@ -7,7 +7,6 @@
  */
 import type { Blocks } from './blocks.js';
 import { blockOf, rowOffsetInBlock, entryRange } from './blocks.js';
-import type { InputAlphabet } from './inputs.js';
 import type { Canonicalizer } from './symmetry.js';
 
 /**
@@ -28,7 +27,6 @@ export class BlockTransitions {
 
   constructor(
     private readonly blocks: Blocks,
-    private readonly inputs: InputAlphabet,
     private readonly canonicalizer: Canonicalizer,
   ) {}
 

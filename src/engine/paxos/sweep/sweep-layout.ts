@@ -67,7 +67,7 @@ class LayoutPlanner {
     const { machineIdOf } = space.blocks;
     this.positions = assignPositions(space);
     this.messageCounts = messageCountsByRow(space);
-    this.blockTransitions = new BlockTransitions(space.blocks, space.inputs, space.canonicalizer);
+    this.blockTransitions = new BlockTransitions(space.blocks, space.canonicalizer);
     this.machineCount = this.messageCounts.length;
     this.acceptorByMachine = Array.from({ length: this.machineCount }, (_, machineId) =>
       machineIdOf.indexOf(machineId),

@@ -171,7 +171,7 @@ export class Sweep {
       monitor,
       tally,
       markReached: scheduler.markReached,
-      blockTransitions: new BlockTransitions(space.blocks, space.inputs, space.canonicalizer),
+      blockTransitions: new BlockTransitions(space.blocks, space.canonicalizer),
     };
     scheduler.markReached(
       sweepLayout.startBitset,

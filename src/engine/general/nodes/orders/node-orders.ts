@@ -18,7 +18,7 @@ export class NodeOrders implements OrderComparison {
 
   constructor(
     private readonly network: NodeNetwork,
-    private readonly views: Views,
+    views: Views,
     private readonly logs: readonly CallLog[],
     isExact: boolean,
   ) {
