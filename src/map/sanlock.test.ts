@@ -111,7 +111,7 @@ it.each([1, 2])('raises no alarm if host %i re-creates a lease and its log ends'
   expect(await verdictOf(withoutLines(/ 5 .* commit self /, logs))).toBe('inconclusive');
 });
 
-// prettier-ignore
+// oxfmt-ignore
 it.each<[string, string, Hold[]]>([
   ['hosts that each see one generation', 'conforms', [[1, 1, 1, 2], [2, 1, 5, 6], [3, 1, 9]]],
   ['a first generation that began before the log files', 'conforms', [[1, 2, 1, 2], [2, 1, 5, 6], [3, 2, 9]]],

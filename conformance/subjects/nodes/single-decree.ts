@@ -89,7 +89,6 @@ export abstract class OneVoteNode<ExtraMessage, Vote extends NodeVote = NodeVote
 
 /** A single-decree Paxos node, which learns at most one decided value. */
 export abstract class SingleDecreeNode<
-  // oxlint-disable-next-line typescript/no-unnecessary-type-parameters -- the base class uses it
   ExtraMessage,
   Vote extends NodeVote = NodeVote,
 > extends OneVoteNode<ExtraMessage | DecideMessage, Vote> {

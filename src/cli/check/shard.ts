@@ -104,7 +104,7 @@ async function* concatChunks(
   if (remainingChunks !== undefined) yield* remainingChunks;
 }
 
-// eslint-disable-next-line require-yield
+// oxlint-disable-next-line require-yield
 async function* failingStream(error: unknown): AsyncGenerator<Uint8Array> {
   throw error;
 }

@@ -168,7 +168,7 @@ function compile(compiler, source, path) {
       /** @type {{ diagnosticText?: string, startLine?: number, snippet?: string, message: string }} */ (
         error
       );
-    // eslint-disable-next-line preserve-caught-error -- a `cause` cannot be sent to the main thread either
+    // oxlint-disable-next-line preserve-caught-error -- a `cause` cannot be sent to the main thread either
     throw new SyntaxError(
       `${path} does not compile\n` +
         (diagnosticText ??

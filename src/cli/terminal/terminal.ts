@@ -22,7 +22,7 @@ export const paint = (style: Style, text: string, colour = wantsColour()): strin
   colour ? styleText(style, text) : text;
 
 /** Matches what reports paint: bold words, perhaps in a colour, with the codes that end both. */
-// eslint-disable-next-line no-control-regex
+// oxlint-disable-next-line no-control-regex
 const PAINTED_TEXT = /(\x1b\[1m(?:[ -~]*|\x1b\[3[1-3]m[ -~]*\x1b\[39m)\x1b\[22m)/;
 
 /** Escapes all control characters but those of `paint`. */

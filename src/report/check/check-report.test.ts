@@ -82,7 +82,7 @@ describe('text report of a finding', () => {
     const lines = describeCheck(check({ ...hostileTrace, file: `${controlCharacters}.ndjson` }));
     expect(lines.length).toBeGreaterThan(8);
     expect(lines.join('')).toContain('\\u001b');
-    // eslint-disable-next-line no-control-regex -- these are what must not get through
+    // oxlint-disable-next-line no-control-regex -- these are what must not get through
     expect(lines.filter((line) => /[\u0000-\u001f\u007f-\u009f\u202e]/.test(line))).toEqual([]);
   });
 });

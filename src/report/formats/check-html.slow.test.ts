@@ -389,7 +389,7 @@ describe('hostile input', () => {
       ),
     ).toEqual([]);
     expect(page.match(/alert\(1\)/g)!.length).toBeGreaterThan(20);
-    // eslint-disable-next-line no-control-regex -- these are what must not get through
+    // oxlint-disable-next-line no-control-regex -- these are what must not get through
     expect(page).not.toMatch(/[\u0000-\u0009\u000b-\u001f\u202e\ud800-\udfff]/);
   });
 });

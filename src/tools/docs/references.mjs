@@ -50,7 +50,6 @@ const files = [
   'README.md',
   'CONTRIBUTING.md',
   '.dependency-cruiser.cjs',
-  'eslint.config.mjs',
   'vitest.config.mjs',
   ...FOLDERS.flatMap(filesIn),
 ];

@@ -2,9 +2,9 @@
  * The first step of `npm run generate`: writes model/mutants/measured.ts. With --check, only compares.
  */
 import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { format, resolveConfig } from 'prettier';
 import { REFERENCE_LENGTHS } from '../../../model/mutants/known-lengths.js';
 import { MUTANTS } from '../../../model/mutants/mutants.js';
 import { REGISTER_MUTANTS } from '../../../model/mutants/register-mutants.js';
@@ -27,7 +27,12 @@ export const THREE_BALLOT_IDS: readonly string[] = ${JSON.stringify(threeBallotI
 `;
 
 const filepath = fileURLToPath(new URL('../../../model/mutants/measured.ts', import.meta.url));
-const text = await format(source, { ...(await resolveConfig(filepath)), filepath });
+// Oxfmt's command reads .oxfmtrc.json, but its API does not.
+const oxfmt = fileURLToPath(new URL('../../../node_modules/oxfmt/bin/oxfmt', import.meta.url));
+const text = execFileSync(process.execPath, [oxfmt, '--stdin-filepath', filepath], {
+  input: source,
+  encoding: 'utf8',
+});
 if (process.argv.includes('--check'))
   assert.equal(
     readFileSync(filepath, 'utf8'),

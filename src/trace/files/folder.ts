@@ -120,7 +120,7 @@ function peek(file: string, byteCount: number, decodingMode: 'latin1' | 'text'):
 }
 
 /** The magic numbers of gzip, zstd and zstd's skippable frames. */
-// eslint-disable-next-line no-control-regex -- they are bytes
+// oxlint-disable-next-line no-control-regex -- they are bytes
 const COMPRESSED_MAGIC = /^(?:\x1f\x8b|\x28\xb5\x2f\xfd|[\x50-\x5f]\x2a\x4d\x18)/;
 const JSON_OBJECT_START = /^(?:\xef\xbb\xbf|\xff\xfe|\xfe\xff)?[\s\0]*(?:\{|$)/;
 

@@ -71,7 +71,7 @@ const WORDS = String.raw`[^"{}\\\0-\x08\n-\x1f]*`;
 /** Text without braces, whose quotes are balanced and whose only terminal codes are colours. */
 const FREE_TEXT = String.raw`${WORDS}(?:(?:"${WORDS}"|\x1b\[[\d;]*m)${WORDS})*`;
 /** Matches text that may hold an event's pairs, the remains of an event, or a split line. */
-// eslint-disable-next-line no-control-regex -- A colour code may follow the name of a pair.
+// oxlint-disable-next-line no-control-regex -- A colour code may follow the name of a pair.
 const SUSPECT_TEXT = /(?:kind|format)[:=\x1b]|['"]\s*:|\[at:|std(?:out|err) P|^\s*$/i;
 /** A string in which the extractor would not search. */
 const INERT_STRING = String.raw`"[^"{=\\\0-\x1f]*"`;

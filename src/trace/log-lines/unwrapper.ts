@@ -8,7 +8,7 @@ const ESCAPE = '\x1b';
  * (which `tput sgr0` writes), and hyperlinks. rsyslog writes the escape character as `#033`.
  */
 const TERMINAL_CODE =
-  // eslint-disable-next-line no-control-regex -- The sequences start with a control character.
+  // oxlint-disable-next-line no-control-regex -- The sequences start with a control character.
   /\x1b(?:\[[0-?]*[ -/]*[@-~]|\([0-B]|\][^\x07\x1b]*(?:\x07|\x1b\\))|#033\[[0-9;]*m/g;
 export const TERMINAL_CODE_MARKERS = [ESCAPE, '#033['];
 

@@ -24,7 +24,7 @@ const CRI_PREFIX = /^\S+ (stdout|stderr) ([PF])(?: |$)/;
 const JSON_WRAPPER_KEY = /"(?:log|MESSAGE|__CURSOR|__REALTIME_TIMESTAMP)"\s*:/;
 const TORN_JSON_WRAPPER = /^\{"log":"|"(?:MESSAGE|__CURSOR|__REALTIME_TIMESTAMP)"\s*:/;
 /** `journalctl -o json-seq` starts each record with a record separator. */
-// eslint-disable-next-line no-control-regex -- The record separator is a control character.
+// oxlint-disable-next-line no-control-regex -- The record separator is a control character.
 const JSON_START = /^[\x1e\s]*\{/;
 const DOCKER_START = '{"log":"';
 /** The message of `journalctl -o json-pretty`, which puts each field on its own line. */

@@ -9,7 +9,7 @@ export const escapeCodeUnits = (text: string): string =>
  * another one.
  */
 const CONFUSABLE_CHARACTER =
-  // eslint-disable-next-line no-misleading-character-class -- each by itself
+  // oxlint-disable-next-line no-misleading-character-class -- each by itself
   /[\u2010-\u2013\u2212\ufb00-\ufb06\u0340\u0341\u0343\u0344\u0374\u037e\u0387\u1fbe\u1fef\u2126\u212a\u212b]/g;
 
 /** Matches a character followed by combining marks, which may have a precomposed equivalent. */

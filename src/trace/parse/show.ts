@@ -11,7 +11,7 @@ const MAX_SHOWN_LENGTH = 80;
 // Matches control characters, bidirectional marks, invisible characters and white space other than
 // the ASCII space.
 const UNSAFE_CHARACTER =
-  // eslint-disable-next-line no-control-regex, no-misleading-character-class -- these are what must not get through, each by itself
+  // oxlint-disable-next-line no-control-regex, no-misleading-character-class -- these are what must not get through, each by itself
   /[\u0000-\u001f\u007f-\u00a0\u00ad\u034f\u061c\u115f\u1160\u1680\u17b4\u17b5\u180b-\u180f\u2000-\u200f\u2028-\u202f\u205f-\u206f\u2800\u3000\u3164\ufe00-\ufe0f\ufeff\uffa0\ufff9-\ufffb]|\udb40[\udc00-\udfff]/g;
 
 /** Returns the text with unsafe characters escaped, truncated after about 80 characters. */

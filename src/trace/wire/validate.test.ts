@@ -466,7 +466,7 @@ describe('error messages', () => {
       const text = describeError(error);
       expect(text.length).toBeLessThan(700);
       expect(text.split('\n')).toHaveLength(3);
-      // eslint-disable-next-line no-control-regex -- these are what must not be there
+      // oxlint-disable-next-line no-control-regex -- these are what must not be there
       expect(text).not.toMatch(/[\u0000-\u0009\u000b-\u001f\u202e]/);
     }
   });

@@ -17,7 +17,7 @@ export function parseXmlElements(xml: string): XmlElement[] {
     .replace(/^<\?xml [^>]*\?>/, '')
     .matchAll(/<(\/?)([a-z-]+)((?: [a-z]+="[^"<]*")*)(\/?)>|([^<]+)/g)) {
     if (text !== undefined) {
-      // eslint-disable-next-line no-control-regex
+      // oxlint-disable-next-line no-control-regex
       if (/&(?!(amp|lt|gt|quot|#\d+);)|[\u0000-\u0008]/.test(text))
         throw new Error(`not escaped: ${text}`);
       if (openElements.length > 0) openElements.at(-1)!.text += text;
