@@ -65,4 +65,11 @@ export const SERVICE_MUTANTS: readonly ServiceMutant[] = [
           : machine,
     },
   },
+  {
+    id: 'M22',
+    role: 'leader',
+    title: 'the leader fills a gap below an answered slot with a new request instead of a no-op',
+    rule: 'write-follows-reply',
+    parts: { mayProposeRequests: () => true },
+  },
 ];

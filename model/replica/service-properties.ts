@@ -1,7 +1,7 @@
 /** The properties of the model in service.ts. Each invariant applies the guard of one rule. */
 import { allows } from '../guard.js';
 import type { ProtocolProperty } from '../protocol.js';
-import { failedHasNoEffect, replyIsChosen } from '../rules/client-rules.js';
+import { failedHasNoEffect, replyIsChosen, writeFollowsReply } from '../rules/client-rules.js';
 import type { RequestId } from '../rules/command-rules.js';
 import { batchIsWhole, executedOnce, sameCommands } from '../rules/command-rules.js';
 import { snapshotIsChosen } from '../rules/log-rules.js';
@@ -86,6 +86,13 @@ export const SERVICE_INVARIANTS = {
         }),
       ),
   },
+  'write-follows-reply': onApply('WriteFollowsReply', ({ follows }, steps, slot) =>
+    steps.every(
+      ({ request, isExecuted }) =>
+        !isExecuted ||
+        allows(writeFollowsReply, { slot, acknowledgedSlot: follows[Number(request) - 1]! }),
+    ),
+  ),
   'snapshot-is-chosen': {
     name: 'SnapshotIsChosen',
     kind: 'state',

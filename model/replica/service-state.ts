@@ -25,6 +25,12 @@ export interface Service {
   readonly log: readonly (Proposal | null)[];
   /** The reply to each request. */
   readonly replies: readonly ('none' | 'returned' | 'failed')[];
+  /**
+   * For each request, the highest slot that was acknowledged before it began. Only the properties
+   * read it. It stays 0 unless the request is proposed below that slot, because remembering the
+   * harmless orders would only multiply the states.
+   */
+  readonly follows: readonly number[];
   readonly nodes: readonly ServiceNode[];
 }
 

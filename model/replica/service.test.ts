@@ -33,6 +33,7 @@ const SHORTEST_STEPS: Readonly<Record<string, string>> = {
   M19: 'propose reply',
   M20: 'propose fail choose apply',
   M21: 'propose snapshot',
+  M22: 'propose choose reply propose choose apply',
 };
 
 it.each(SERVICE_MUTANTS)(
@@ -50,6 +51,22 @@ it.each(SERVICE_MUTANTS)(
     expect(kinds.sort()).toEqual(SHORTEST_STEPS[mutant.id]!.split(' ').sort());
   },
 );
+
+it('M22 violates no other property in any state (1 node, 2 slots, 2 requests)', () => {
+  const { parts } = SERVICE_MUTANTS.find(({ id }) => id === 'M22')!;
+  const { properties, complete } = exploreProtocol(service({ ...BOUNDS, nodes: 1 }, parts), {
+    exhaust: true,
+  });
+  expect(complete).toBe(true);
+  expect(properties.filter(({ holds }) => holds !== true).map(({ name }) => name)).toEqual([
+    'WriteFollowsReply',
+  ]);
+});
+
+it('a copy of an answered request may fill a gap (1 node, 2 slots, 1 request) [write-follows-reply]', () => {
+  const protocol = service({ nodes: 1, slots: 2, requests: 1 }, { mayProposeRequests: () => true });
+  expect(exploreProtocol(protocol)).toMatchObject({ verdict: 'conforms', complete: true });
+});
 
 it('every rule has a mutant', () => {
   expect(new Set(SERVICE_MUTANTS.map(({ rule }) => rule))).toEqual(

@@ -4,7 +4,8 @@
  * so here a slot has at most one proposal, which is either chosen or abandoned.
  *
  * A retry or a delayed copy can reach a leader at any time, so a leader may propose a request in
- * any number of slots. Requests and slots count from 1.
+ * any number of slots. Sending a request is no step of its own: it begins as late as it can, just
+ * before it is proposed. Requests and slots count from 1.
  */
 import { allows } from '../guard.js';
 import type { Protocol, ProtocolStep } from '../protocol.js';
@@ -34,6 +35,8 @@ export interface ServiceParts {
   /** Returns the duplicate table after a request was executed. */
   readonly remember: (table: Batch, request: number) => Batch;
   readonly snapshotOf: (machine: ServiceMachine, log: Service['log']) => ServiceMachine;
+  /** Whether a free slot may get requests instead of the no-op, given the slots above it. */
+  readonly mayProposeRequests: (higherSlots: Service['log']) => boolean;
   /** Whether a request in this proposal may be answered. */
   readonly mayReply: (proposal: Proposal) => boolean;
   /** Whether a request may be reported as failed, given the proposals that hold it. */
@@ -44,6 +47,7 @@ const referenceParts: ServiceParts = {
   commandOrders: (batch) => [batch],
   remember: (table, request) => [...table, request].sort((left, right) => left - right),
   snapshotOf: (machine) => machine,
+  mayProposeRequests: (higherSlots) => higherSlots.every((higher) => higher?.isChosen !== true),
   mayReply: ({ isChosen }) => isChosen,
   mayFail: (proposals) => proposals.length === 0,
 };
@@ -59,19 +63,53 @@ const batchesOf = (requests: readonly number[]): Batch[] => [
   ),
 ];
 
-function* logSteps(state: Service): Generator<ServiceStep> {
+/**
+ * Returns the highest slot that a reply has acknowledged, or 0. A request that is chosen in several
+ * slots counts in the lowest, where it takes effect.
+ */
+function highestAcknowledgedSlot({ log, replies }: Service): number {
+  const slotOf = (request: number): number =>
+    log.findIndex((proposal) => proposal?.isChosen === true && proposal.batch.includes(request)) +
+    1;
+  return Math.max(
+    0,
+    ...replies.map((reply, index) => (reply === 'returned' ? slotOf(index + 1) : 0)),
+  );
+}
+
+/** Returns `follows` after a proposal. A request that no slot holds yet begins with it. */
+function followsAfter(state: Service, slot: number, batch: Batch): Service['follows'] {
+  const acknowledgedSlot = highestAcknowledgedSlot(state);
+  if (acknowledgedSlot < slot) return state.follows;
+  const isNew = (request: number): boolean =>
+    batch.includes(request) &&
+    state.replies[request - 1] === 'none' &&
+    state.log.every((proposal) => proposal?.batch.includes(request) !== true);
+  return state.follows.map((earlier, index) => (isNew(index + 1) ? acknowledgedSlot : earlier));
+}
+
+function* logSteps(parts: ServiceParts, state: Service): Generator<ServiceStep> {
   // A server that reports a failure also makes sure that the request is never proposed again.
   const requests = state.replies.flatMap((reply, index) => (reply === 'failed' ? [] : [index + 1]));
   for (const [index, proposal] of state.log.entries()) {
     const slot = index + 1;
-    const step = (action: ServiceAction, after: Proposal | null): ServiceStep => ({
+    const step = (
+      action: ServiceAction,
+      after: Proposal | null,
+      follows = state.follows,
+    ): ServiceStep => ({
       action,
-      next: { ...state, log: replaceAt(state.log, index, after) },
+      next: { ...state, log: replaceAt(state.log, index, after), follows },
     });
-    if (proposal === null)
-      for (const batch of batchesOf(requests))
-        yield step({ kind: 'propose', slot, batch }, { batch, isChosen: false });
-    else if (!proposal.isChosen) {
+    if (proposal === null) {
+      const candidates = parts.mayProposeRequests(state.log.slice(slot)) ? requests : [];
+      for (const batch of batchesOf(candidates))
+        yield step(
+          { kind: 'propose', slot, batch },
+          { batch, isChosen: false },
+          followsAfter(state, slot, batch),
+        );
+    } else if (!proposal.isChosen) {
       yield step({ kind: 'choose', slot }, { ...proposal, isChosen: true });
       yield step({ kind: 'abandon', slot }, null);
     }
@@ -154,10 +192,11 @@ export function service(
     initial: {
       log: Array.from({ length: slots }, () => null),
       replies: Array.from({ length: requests }, () => 'none'),
+      follows: Array.from({ length: requests }, () => 0),
       nodes: Array.from({ length: nodes }, () => ({ machine: empty, snapshot: empty })),
     },
     next: (state) => [
-      ...logSteps(state),
+      ...logSteps(parts, state),
       ...replySteps(parts, state),
       ...state.nodes.flatMap((_, node) => [...replicaSteps(parts, state, node)]),
     ],

@@ -24,6 +24,7 @@ const HEADLINE_BY_RULE: Readonly<Record<ServiceRule, string>> = {
   'batch-is-whole': 'a batch is executed in part',
   'reply-is-chosen': 'a client is answered before its request is chosen',
   'failed-has-no-effect': 'a failed request takes effect',
+  'write-follows-reply': 'a request takes effect before one that was already answered',
   'snapshot-is-chosen': 'a snapshot covers a slot that is not chosen',
 };
 
@@ -38,9 +39,12 @@ function describeStep({ action, next }: ProtocolStep<Service, ServiceAction>): s
     case 'propose': {
       const isRetry = (request: number): boolean =>
         next.log.filter((proposal) => proposal?.batch.includes(request)).length > 1;
-      const commands = action.batch.map(
-        (request) => requestName(request) + (isRetry(request) ? ' (a retry)' : ''),
-      );
+      const remarkOn = (request: number): string => {
+        if (isRetry(request)) return ' (a retry)';
+        const acknowledgedSlot = next.follows[request - 1]!;
+        return acknowledgedSlot > 0 ? ` (sent after the reply for slot ${acknowledgedSlot})` : '';
+      };
+      const commands = action.batch.map((request) => requestName(request) + remarkOn(request));
       return `the leader proposes ${commands.join(', ') || 'a no-op'} in slot ${action.slot}`;
     }
     case 'choose':
