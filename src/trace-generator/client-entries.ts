@@ -76,6 +76,86 @@ const REPLY_EXAMPLES: readonly Example[] = [
   },
 ];
 
+/** Slot 2 chooses the request of c1, while slot 1 is still free. */
+const GAP = [...START, ...choose('x', { slot: 2 })];
+const REPLY_ABOVE_GAP: TraceEvent = { ...REPLY, slot: 2 };
+const Y_IN_GAP = choose('y', IN_SLOT);
+
+const ORDER_EXAMPLES: readonly Example[] = [
+  {
+    id: 'write-after-reply',
+    about: 'c2 begins after c1 is told of slot 2, and its request goes above the gap, into slot 3',
+    events: [...GAP, REPLY_ABOVE_GAP, OTHER_REQUEST, ...choose('y', { slot: 3 })],
+  },
+  {
+    id: 'write-overlaps-reply',
+    about: 'c2 begins before c1 is told of slot 2, so its request may take effect first, in slot 1',
+    events: [...GAP, OTHER_REQUEST, REPLY_ABOVE_GAP, ...Y_IN_GAP],
+  },
+  {
+    id: 'write-overtakes-reply',
+    about: 'c2 begins after c1 is told of slot 2, but its request takes effect first, in slot 1',
+    ...violating(
+      'write-follows-reply',
+      [...GAP, REPLY_ABOVE_GAP, OTHER_REQUEST, ...Y_IN_GAP.slice(0, 2)],
+      Y_IN_GAP[2]!,
+    ),
+    needsTotalOrder: true,
+  },
+];
+
+const COMMANDS: Partial<TraceHeader> = {
+  ...BATCHES,
+  complete: [...HEADER.complete, 'executed', 'skipped'],
+  // Otherwise an execution could precede the start of a per-node trace.
+  since: 0,
+};
+/** Slot 1 executes the request of c2, and slot 2 skips that of c1, which no other slot holds. */
+const NEVER_EXECUTED = [
+  ...START,
+  OTHER_REQUEST,
+  ...choose('y', { slot: 1, ops: ['w2'] }),
+  ...choose('x', { slot: 2, ops: ['w1'] }),
+  'p1 executed 1 w2',
+  'p1 skipped 2 w1',
+];
+/** The request of c1 is executed in slot 1 with the result 1, and its retry is chosen in slot 2. */
+const RETRY_CHOSEN = [
+  ...START,
+  ...choose('x', { slot: 1, ops: ['w1'] }),
+  'p1 executed 1 w1 1',
+  { ...REQUEST },
+  ...choose('x', { slot: 2, ops: ['w1'] }),
+];
+
+const SKIP_EXAMPLES: readonly Example[] = [
+  {
+    id: 'skipped-then-failed',
+    about: 'the request of c1 is skipped and never executed, and c1 is told that it failed',
+    header: COMMANDS,
+    events: [...NEVER_EXECUTED, FAILED],
+  },
+  {
+    id: 'skipped-then-answered',
+    about: 'the request of c1 is skipped and never executed, but c1 is told that it succeeded',
+    header: COMMANDS,
+    ...violating('reply-is-chosen', NEVER_EXECUTED, 'c1 returned w1 2'),
+  },
+  {
+    id: 'duplicate-same-result',
+    about: 'the retry of c1 is skipped, and is answered with the result of its execution',
+    header: COMMANDS,
+    events: [...RETRY_CHOSEN, 'p1 skipped 2 w1 1', 'c1 returned w1 2'],
+  },
+  {
+    id: 'duplicate-other-result',
+    about:
+      'the retry of c1 is skipped, and is answered with a result that its execution did not have',
+    header: COMMANDS,
+    ...violating('same-commands', RETRY_CHOSEN, 'p1 skipped 2 w1 2', ['c1 returned w1 2']),
+  },
+];
+
 const failureExamples = (chooseX: readonly TraceEvent[]): Example[] => [
   {
     id: 'failed-then-chosen',
@@ -116,7 +196,12 @@ const SLOTLESS_HEADERS: readonly TraceHeader[] = [
  * every stored trace, and those need `checkAll`.
  */
 export const clientEntries = ({ withPerNodeLogs = false } = {}): CorpusEntry[] => [
-  ...[...REPLY_EXAMPLES, ...failureExamples(choose('x', IN_SLOT))].flatMap((example) =>
+  ...[
+    ...REPLY_EXAMPLES,
+    ...ORDER_EXAMPLES,
+    ...SKIP_EXAMPLES,
+    ...failureExamples(choose('x', IN_SLOT)),
+  ].flatMap((example) =>
     entriesOf(withPerNodeLogs ? example : { ...example, needsTotalOrder: true }, HEADER, BOUNDS),
   ),
   ...SLOTLESS_HEADERS.flatMap((header) =>

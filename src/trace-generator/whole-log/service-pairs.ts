@@ -212,4 +212,84 @@ const STATE_MACHINE_PAIRS: readonly RulePair[] = [
   },
 ];
 
-export const SERVICE_PAIRS = [...SNAPSHOT_PAIRS, ...CLIENT_PAIRS, ...STATE_MACHINE_PAIRS];
+const ANSWER_HEADER = withComplete('propose', 'executed', 'skipped');
+
+const ANSWER_PAIRS: readonly RulePair[] = [
+  {
+    // Entries are chosen in order, so only an execution can put a later request below a reply.
+    rule: 'write-follows-reply',
+    header: ANSWER_HEADER,
+    start: [
+      ...N1_ELECTED,
+      'n1 accept 1 1',
+      'n1 propose r1 value=x',
+      'n1 accept 1 2 ops=[r1]',
+      ...votes('n1', 1, ['n2'], 2),
+      'n1 returned r1 2',
+      'n1 propose r2 value=y',
+    ],
+    kept: {
+      about: 'r2 begins after the reply for entry 2, and is executed in entry 3',
+      lines: [
+        'n1 accept 1 3 ops=[r2]',
+        ...votes('n1', 1, ['n2'], 3),
+        'n1 executed 2 r1',
+        'n1 executed 3 r2',
+      ],
+    },
+    broken: {
+      about: 'r2 begins after the reply for entry 2, but n1 executes it as part of entry 1',
+      violation: 'n1 executed 1 r2',
+    },
+  },
+  {
+    rule: 'reply-is-chosen',
+    variant: 'skipped',
+    header: ANSWER_HEADER,
+    start: [
+      ...N1_ELECTED,
+      'n1 propose r1 value=x',
+      'n1 accept 1 1 ops=[r1]',
+      ...votes('n1', 1, ['n2'], 1),
+      'n1 skipped 1 r1',
+    ],
+    kept: {
+      about: 'n1 skips r1, which was never executed, and reports it as failed',
+      lines: ['n1 failed r1'],
+    },
+    broken: {
+      about: 'n1 skips r1, which was never executed, but reports a success',
+      violation: 'n1 returned r1 1',
+    },
+  },
+  {
+    rule: 'same-commands',
+    variant: 'duplicate',
+    header: ANSWER_HEADER,
+    start: [
+      ...N1_ELECTED,
+      'n1 propose r1 value=x',
+      'n1 accept 1 1 ops=[r1]',
+      'n1 propose r1 value=x',
+      'n1 accept 1 2 ops=[r1]',
+      ...votes('n1', 1, ['n2'], 2),
+      'n1 executed 1 r1 1',
+    ],
+    kept: {
+      about: 'n1 answers the retry of r1 with the result of its execution',
+      lines: ['n1 skipped 2 r1 1', 'n1 returned r1 2'],
+    },
+    broken: {
+      about: 'n1 answers the retry of r1 with a result that its execution did not have',
+      violation: 'n1 skipped 2 r1 2',
+      after: ['n1 returned r1 2'],
+    },
+  },
+];
+
+export const SERVICE_PAIRS = [
+  ...SNAPSHOT_PAIRS,
+  ...CLIENT_PAIRS,
+  ...STATE_MACHINE_PAIRS,
+  ...ANSWER_PAIRS,
+];
