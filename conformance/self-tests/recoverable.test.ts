@@ -8,6 +8,7 @@ import { exploreJson } from '../../src/report/explore/explore-json.js';
 import { describeExploration } from '../../src/report/explore/explore-text.js';
 import { moduleModel } from '../../src/report/explore/general/module-report.js';
 import { withStuckStates } from '../../src/report/explore/general/recovery-report.js';
+import { sampleOf } from '../../src/testing/sample.js';
 import { loadModelRuns } from '../../src/web/playback/model-file.js';
 
 function reportsOf<S, A>(protocol: Protocol<S, A>) {
@@ -136,11 +137,13 @@ describe('a recovery with nodes down', () => {
     ({ nodes }) =>
       Object.values(nodes.proposers.p!).filter(Boolean).length >= quorum;
 
-  it.each([
-    [3, 3, 0],
-    [3, 2, 1],
-    [5, 3, 2],
-  ])('passes %i acceptors with a quorum of %i and %i down', (size, quorum, acceptors) => {
+  it.each(
+    sampleOf(1, [
+      [3, 3, 0],
+      [3, 2, 1],
+      [5, 3, 2],
+    ]),
+  )('passes %i acceptors with a quorum of %i and %i down', (size, quorum, acceptors) => {
     expect(reportsOf(poll(size, { acceptors }, hears(quorum))).text).toMatch(
       new RegExp(`^CONFORMS.*Down: up to ${acceptors} of the acceptors, for Done`),
     );

@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { sampleOf } from '../testing/sample.js';
 import { buildHeader, colocated } from '../testing/traces.js';
 import type { TraceEvent } from '../trace/wire/wire.js';
 import type { CheckResult } from './types/result.js';
@@ -80,31 +81,33 @@ describe.each([
     ).toMatchObject({ verdict: 'inconclusive', clocks: { lines: 1 } });
   });
 
-  test.each<readonly [string, readonly TraceEvent[]]>([
-    [
-      'a node votes for another value than it then proposes',
-      [vote('a', 'y'), accept('a'), vote('b'), chosenEvent],
-    ],
-    [
-      'a leader decides before it has the votes, which needs no clock skew',
-      [accept('a'), vote('a'), chosenEvent, vote('b'), vote('c')],
-    ],
-    [
-      'another violation occurs in every order',
-      [vote('c'), accept('a'), vote('a'), vote('b', 'y'), chosenEvent],
-    ],
-    [
-      'two values are chosen',
+  test.each<readonly [string, readonly TraceEvent[]]>(
+    sampleOf(2, [
       [
-        vote('c'),
-        accept('a'),
-        vote('a'),
-        accept('b', 'y', 2),
-        vote('b', 'y', 2),
-        vote('c', 'y', 2),
+        'a node votes for another value than it then proposes',
+        [vote('a', 'y'), accept('a'), vote('b'), chosenEvent],
       ],
-    ],
-  ])('is unsafe if %s', (__, events) => {
+      [
+        'a leader decides before it has the votes, which needs no clock skew',
+        [accept('a'), vote('a'), chosenEvent, vote('b'), vote('c')],
+      ],
+      [
+        'another violation occurs in every order',
+        [vote('c'), accept('a'), vote('a'), vote('b', 'y'), chosenEvent],
+      ],
+      [
+        'two values are chosen',
+        [
+          vote('c'),
+          accept('a'),
+          vote('a'),
+          accept('b', 'y', 2),
+          vote('b', 'y', 2),
+          vote('c', 'y', 2),
+        ],
+      ],
+    ]),
+  )('is unsafe if %s', (__, events) => {
     // After an open start, the proposal could be a resend of one that had its votes already.
     expect(checkEvents(events, 3)).toMatchObject({ verdict: 'unsafe' });
   });

@@ -2,6 +2,7 @@
 import { expect, it } from 'vitest';
 import { EXCEPTIONS } from '../../model/rules/exceptions.js';
 import { CHECKED_RULE_IDS } from '../../model/rules/rules.js';
+import { sampleOf } from '../testing/sample.js';
 import { exceptionsIn } from './precheck/precheck.js';
 import { buildHeader, buildTrace } from '../testing/traces.js';
 import { checkTrace } from './pipeline.js';
@@ -42,16 +43,18 @@ it('names a resumed ballot if its leader goes on in a new slot', () => {
   expect([result.verdict, ...exceptionsIn(result)]).toEqual(['conforms', 'resumed-ballot']);
 });
 
-it.each([
-  [
-    'n1 promise 40 10:x; n2 promise 40 20:y; n3 promise 40 30:z; n3 state 40 30:z',
-    'conforms remembered-proposal',
-  ],
-  // The first run that the search finds uses the exception, but another does not.
-  ['n2 state 4 1:z; n1 state 4 4:x; n3 state 4 3:z', 'conforms'],
-  // n1 can vote for z in ballot 15 after it has logged its state.
-  ['n1 state 10 10:x; n2 state 20 20:y; n3 state 30 30:z', 'conforms'],
-])('names an exception that only inferred events need: %s', async (run, expected) => {
+it.each(
+  sampleOf(1, [
+    [
+      'n1 promise 40 10:x; n2 promise 40 20:y; n3 promise 40 30:z; n3 state 40 30:z',
+      'conforms remembered-proposal',
+    ],
+    // The first run that the search finds uses the exception, but another does not.
+    ['n2 state 4 1:z; n1 state 4 4:x; n3 state 4 3:z', 'conforms'],
+    // n1 can vote for z in ballot 15 after it has logged its state.
+    ['n1 state 10 10:x; n2 state 20 20:y; n3 state 30 30:z', 'conforms'],
+  ]),
+)('names an exception that only inferred events need: %s', async (run, expected) => {
   expect(await exceptionsOf(run.split('; '), { complete: [] })).toEqual([expected]);
 });
 

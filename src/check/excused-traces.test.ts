@@ -1,6 +1,7 @@
 /** Each excuse has a whole run that conforms, a part of it that is excused, and a near miss that is not. */
 import { describe, expect, test } from 'vitest';
 import { checkAll } from '../library/check.js';
+import { sampleOf } from '../testing/sample.js';
 import { buildHeader, buildNodeTraces, buildTrace, colocated } from '../testing/traces.js';
 import { eventsOf } from '../trace-generator/notation.js';
 import type { TraceEvent, TraceHeader } from '../trace/wire/wire.js';
@@ -110,7 +111,7 @@ const EXCUSES = {
   },
 };
 
-describe.each(Object.entries(EXCUSES))(
+describe.each(sampleOf(2, Object.entries(EXCUSES)))(
   'the excuse of %s',
   (name, { whole, excused, assumption, miss }) => {
     const orders = name === 'the tail' ? (['per-node'] as const) : (['per-node', 'total'] as const);
@@ -220,7 +221,7 @@ const TRUE_TRIMS = {
 };
 
 describe.each(['per-node', 'total'] as const)('in %s order, an assumed trim', (order) => {
-  test.each(Object.entries(FALSE_TRIMS))('does not explain %s', async (_, events) => {
+  test.each(sampleOf(2, Object.entries(FALSE_TRIMS)))('does not explain %s', async (_, events) => {
     const { verdict, first, evidence } = await check(events, { order, since: 0 });
     expect(verdict).not.toBe('conforms');
     expect(['promise-covers-slots', 'dropped-vote']).toContain(
@@ -228,7 +229,7 @@ describe.each(['per-node', 'total'] as const)('in %s order, an assumed trim', (o
     );
   });
 
-  test('may be followed by votes that the trace lacks', async () => {
+  test('may be followed by votes that the trace lacks', { tags: 'long' }, async () => {
     const hole = promise('b', 37, 37, 38, 40);
     const fields = { order, since: 0 };
     const afterGap = await check([...RUN, { at: 'b', kind: 'lost' }, hole], fields);
@@ -249,7 +250,7 @@ describe.each(['per-node', 'total'] as const)('in %s order, an assumed trim', (o
     });
   });
 
-  test.each(Object.entries(TRUE_TRIMS))('explains %s', async (_, events) =>
+  test.each(sampleOf(3, Object.entries(TRUE_TRIMS)))('explains %s', async (_, events) =>
     expect((await check(events, { order, since: 0 })).verdict).toBe('conforms'),
   );
 });

@@ -1,5 +1,6 @@
 /** A predicted counterexample starts in a state that the run can have been in. */
 import { describe, expect, test } from 'vitest';
+import { sampleOf } from '../testing/sample.js';
 import { buildHeader, buildNodeTraces, buildTrace, colocated } from '../testing/traces.js';
 import { eventsOf } from '../trace-generator/notation.js';
 import type { TraceEvent, TraceHeader } from '../trace/wire/wire.js';
@@ -139,7 +140,7 @@ describe.each([
       }
   });
 
-  test.each(['synod', 'multi', 'fast', 'register'] as const)(
+  test.each(sampleOf(1, ['synod', 'multi', 'fast', 'register'] as const))(
     'is never unsafe: %s',
     options,
     async (profile) => {

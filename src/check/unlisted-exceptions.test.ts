@@ -186,7 +186,7 @@ it.each([
   expect(evidence!.gaps).toMatchObject([{ kind: 'unlisted-exception', isDefinite: false }]);
 });
 
-it('does not pass if only inferred events need the exception', () => {
+it('does not pass if only inferred events need the exception', { tags: 'long' }, () => {
   const run = 'n1 promise 40 10:x; n2 promise 40 20:y; n3 promise 40 30:z; n3 state 40 30:z';
   const { evidence } = checkTrace(traceOf(run, { complete: [], exceptions: [] }), 'log');
   expect(evidence!.gaps).toMatchObject([{ id: 'remembered-proposal', isDefinite: false }]);
@@ -242,17 +242,21 @@ it.each<[string, number, string, Fields]>([
   expect([result.verdict, ...exceptionsIn(result)]).toEqual(['conforms', 'copied-vote']);
 });
 
-it('passes runs of the reference models with an empty list, in both orders', async () => {
-  for (const {
-    lines: [header, ...events],
-  } of walkEntries()) {
-    const indexed = events.map((event, index) => ({
-      ...event,
-      i: events.slice(0, index).filter(({ at }) => at === event.at).length,
-    }));
-    const total = buildTrace({ ...header, exceptions: [] }, events);
-    const perNode = buildTrace({ ...header, exceptions: [], order: 'per-node' }, indexed);
-    expect(checkTrace(total, 'harness').verdict).toBe('conforms');
-    expect((await checkNodeLogs(toNodeLogs([perNode]), 'harness')).verdict).toBe('conforms');
-  }
-});
+it(
+  'passes runs of the reference models with an empty list, in both orders',
+  { tags: 'long' },
+  async () => {
+    for (const {
+      lines: [header, ...events],
+    } of walkEntries()) {
+      const indexed = events.map((event, index) => ({
+        ...event,
+        i: events.slice(0, index).filter(({ at }) => at === event.at).length,
+      }));
+      const total = buildTrace({ ...header, exceptions: [] }, events);
+      const perNode = buildTrace({ ...header, exceptions: [], order: 'per-node' }, indexed);
+      expect(checkTrace(total, 'harness').verdict).toBe('conforms');
+      expect((await checkNodeLogs(toNodeLogs([perNode]), 'harness')).verdict).toBe('conforms');
+    }
+  },
+);

@@ -145,21 +145,25 @@ const event = fc.oneof(
 );
 
 describe('ShiViz export', () => {
-  it("each clock entry counts that node's events in the event's causal past", () => {
-    fc.assert(
-      fc.property(fc.array(event, { minLength: 1, maxLength: 14 }), (events) => {
-        const lines = exportAndParse(traceOf(events));
-        for (const [at, causalPast] of causalPasts(events).entries()) {
-          const counts: Record<string, number> = {};
-          for (const eventIndex of causalPast)
-            counts[events[eventIndex]!.at] = (counts[events[eventIndex]!.at] ?? 0) + 1;
-          expect(lines[at]).toMatchObject({ host: events[at]!.at, clock: counts });
-          expect(Object.keys(lines[at]!.clock).sort()).toEqual(Object.keys(counts).sort());
-        }
-      }),
-      { numRuns: 150 },
-    );
-  });
+  it(
+    "each clock entry counts that node's events in the event's causal past",
+    { tags: 'long' },
+    () => {
+      fc.assert(
+        fc.property(fc.array(event, { minLength: 1, maxLength: 14 }), (events) => {
+          const lines = exportAndParse(traceOf(events));
+          for (const [at, causalPast] of causalPasts(events).entries()) {
+            const counts: Record<string, number> = {};
+            for (const eventIndex of causalPast)
+              counts[events[eventIndex]!.at] = (counts[events[eventIndex]!.at] ?? 0) + 1;
+            expect(lines[at]).toMatchObject({ host: events[at]!.at, clock: counts });
+            expect(Object.keys(lines[at]!.clock).sort()).toEqual(Object.keys(counts).sort());
+          }
+        }),
+        { numRuns: 150 },
+      );
+    },
+  );
 
   it("uses an event's named quorum and its `cause` field", () => {
     const promise = { kind: 'promise', ballot: 1, votes: [] };

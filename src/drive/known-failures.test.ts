@@ -23,16 +23,20 @@ const hastyLearner = (decide: (value: unknown, acceptors: number) => unknown): N
 describe('a learner with a known failure', () => {
   const options = { length: 1, knownFailures: ['decision-has-quorum'] };
 
-  it('is not blamed for its consequences, and the report names what was left out', async () => {
-    const learner = hastyLearner((value, acceptors) => (acceptors < 5 ? value : undefined));
-    const report = await driveRoleModule('learner', learner, 'l', options);
-    expect([report.verdict, brokenRules(report)]).toEqual(['unsafe', options.knownFailures]);
-    const text = describeAnyReport(report, { hasKnownFailures: true }).join('\n');
-    expect(text).toContain('decision-stable after a known failure');
-    expect(text.match(/decisions with \d acceptors/g)).toEqual(['decisions with 5 acceptors']);
-  });
+  it(
+    'is not blamed for its consequences, and the report names what was left out',
+    { tags: 'long' },
+    async () => {
+      const learner = hastyLearner((value, acceptors) => (acceptors < 5 ? value : undefined));
+      const report = await driveRoleModule('learner', learner, 'l', options);
+      expect([report.verdict, brokenRules(report)]).toEqual(['unsafe', options.knownFailures]);
+      const text = describeAnyReport(report, { hasKnownFailures: true }).join('\n');
+      expect(text).toContain('decision-stable after a known failure');
+      expect(text.match(/decisions with \d acceptors/g)).toEqual(['decisions with 5 acceptors']);
+    },
+  );
 
-  it('still fails for a new bug in the last scenario', async () => {
+  it('still fails for a new bug in the last scenario', { tags: 'long' }, async () => {
     const learner = hastyLearner((value, acceptors) => (acceptors < 5 ? value : 'invented'));
     expect(brokenRules(await driveRoleModule('learner', learner, 'l', options))).toContain(
       'validity',
@@ -41,7 +45,7 @@ describe('a learner with a known failure', () => {
 });
 
 describe('a leader with a known failure', () => {
-  it('still fails for a new bug', async () => {
+  it('still fails for a new bug', { tags: 'long' }, async () => {
     const leader = modelLeader({ leader: mutantNamed('P1')!.leader!, forgetsBallot: true });
     const knownFailures = ['accept-takes-highest-vote'];
     const report = await driveRoleModule('leader', leader, 'p', { length: 1, knownFailures });
@@ -76,7 +80,7 @@ describe('an acceptor with a known failure', () => {
     expect(report.notChecked).not.toContain('large ballots and unusual values');
   });
 
-  it('still fails for a new bug with large ballots', async () => {
+  it('still fails for a new bug with large ballots', { tags: 'long' }, async () => {
     const report = await driveModule(secretiveAcceptor(255), 'a', options);
     expect(brokenRules(report)).toContain('promise-kept');
     expect(report.others.map(({ rule }) => rule)).toContain('promise-kept');

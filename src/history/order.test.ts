@@ -2,6 +2,7 @@ import { Readable } from 'node:stream';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { check } from '../check/testing/harness.js';
+import { sampleOf } from '../testing/sample.js';
 import { readJepsenHistory } from './history.js';
 
 type Entry = Readonly<Record<string, string | number | null>>;
@@ -55,7 +56,7 @@ function misorderedWith(stampOf: (index: number, position: number) => Entry): st
 }
 
 describe('the order of a history', () => {
-  it.each(Object.entries(FORMATS))(
+  it.each(sampleOf(1, Object.entries(FORMATS)))(
     'follows the stamps, not the lines, in %s',
     async (_, format) => {
       const permutations = fc.shuffledSubarray([0, 1, 2, 3, 4, 5], { minLength: 6 });

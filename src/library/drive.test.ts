@@ -31,11 +31,23 @@ class Suite {
   }
 }
 
-test('takes null for no reply, and ignores exports that declare nothing', async () => {
-  const own = { ballot: 1, value: 'x', quorum: 2, commands: [], NOOP: 0, values: null, noop() {} };
-  const module = { ...(own as object), createAcceptor };
-  expect(await driveAcceptor({ default: module }, BOUNDS)).toHaveProperty('verdict', 'conforms');
-});
+test(
+  'takes null for no reply, and ignores exports that declare nothing',
+  { tags: 'long' },
+  async () => {
+    const own = {
+      ballot: 1,
+      value: 'x',
+      quorum: 2,
+      commands: [],
+      NOOP: 0,
+      values: null,
+      noop() {},
+    };
+    const module = { ...(own as object), createAcceptor };
+    expect(await driveAcceptor({ default: module }, BOUNDS)).toHaveProperty('verdict', 'conforms');
+  },
+);
 
 test.each<[string, object]>([
   ['a CommonJS object', { createAcceptor, default: { createAcceptor, capabilities } }],
@@ -47,7 +59,7 @@ test.each<[string, object]>([
   ],
   ['caps', { createAcceptor, caps: capabilities }],
   ['restart', { createAcceptor, capabilities: { restart: true } }],
-])('tests the restarts that are declared by %s', async (_, module) => {
+])('tests the restarts that are declared by %s', { tags: 'long' }, async (_, module) => {
   expect(await driveAcceptor(module as never, BOUNDS)).toHaveProperty('verdict', 'unsafe');
 });
 
@@ -97,7 +109,7 @@ test.each([
   expectRefusal(drive({ [factory]: replying(reply) } as never), expected),
 );
 
-test('a cluster node may return null', async () => {
+test('a cluster node may return null', { tags: 'long' }, async () => {
   const createNode = () => ({ propose: () => null, deliver: () => Promise.resolve(null) });
   expect(await driveCluster({ createNode }, { runs: 1 })).toHaveProperty('verdict');
 });

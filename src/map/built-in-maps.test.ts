@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it, test } from 'vitest';
 import { checkAll } from '../library/check.js';
+import { sampleOf } from '../testing/sample.js';
 import { readTraces } from '../trace/trace.js';
 import { distinguishingNames } from './file-names.js';
 import { builtInMap, detectMap } from './built-in-maps.js';
@@ -48,21 +49,27 @@ async function verdictOf(system: string, run: string): Promise<string> {
 }
 
 describe('built-in maps', () => {
-  test.each(builtInMapNames())('%s describes its purpose and its blind spots', (name) => {
-    const { source } = builtInMap(name)!;
-    expect(source).toMatchObject({
-      name,
-      about: expect.stringMatching(/\w/),
-      blind: expect.arrayContaining([expect.any(String)]),
-    });
-  });
+  test.each(sampleOf(4, builtInMapNames()))(
+    '%s describes its purpose and its blind spots',
+    (name) => {
+      const { source } = builtInMap(name)!;
+      expect(source).toMatchObject({
+        name,
+        about: expect.stringMatching(/\w/),
+        blind: expect.arrayContaining([expect.any(String)]),
+      });
+    },
+  );
 
-  test.each(builtInMapNames())('%s has a row in the manual, labelled if experimental', (name) => {
-    const page = new URL('../../docs/reference/built-in-maps.md', import.meta.url);
-    const firstCells = readFileSync(page, 'utf8').match(/^\|[^|]*/gm)!;
-    const cell = firstCells.find((text) => text.includes(`\`${name}\``));
-    expect(cell?.includes('experimental')).toBe(builtInMap(name)!.source.experimental === true);
-  });
+  test.each(sampleOf(4, builtInMapNames()))(
+    '%s has a row in the manual, labelled if experimental',
+    (name) => {
+      const page = new URL('../../docs/reference/built-in-maps.md', import.meta.url);
+      const firstCells = readFileSync(page, 'utf8').match(/^\|[^|]*/gm)!;
+      const cell = firstCells.find((text) => text.includes(`\`${name}\``));
+      expect(cell?.includes('experimental')).toBe(builtInMap(name)!.source.experimental === true);
+    },
+  );
 
   describe.each(['corfu', 'etcd-raft', 'hashicorp-raft', 'phxpaxos', 'sanlock', 'scylla'])(
     '%s',
@@ -72,10 +79,12 @@ describe('built-in maps', () => {
           expect((await detectMap(file, Buffer.from(text)))?.name).toBe(system);
       });
 
-      test.each([
-        ['healthy', 'conforms'],
-        ['broken', 'unsafe'],
-      ])('the %s run gets the verdict %s', async (run, verdict) =>
+      test.each(
+        sampleOf(1, [
+          ['healthy', 'conforms'],
+          ['broken', 'unsafe'],
+        ]),
+      )('the %s run gets the verdict %s', async (run, verdict) =>
         expect(await verdictOf(system, run)).toBe(verdict),
       );
     },

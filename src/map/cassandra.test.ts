@@ -147,7 +147,7 @@ describe('cqlsh output that lacks the trace of a statement', () => {
     expect(await verdictsOf(text)).toEqual({ 'reg b': 'inconclusive' });
   });
 
-  it('is recognised even if it holds no trace', async () => {
+  it('is recognised even if it holds no trace', { tags: 'long' }, async () => {
     expect((await detectMap('cqlsh.txt', Buffer.from(failure)))?.name).toBe('cassandra-text');
   });
 });

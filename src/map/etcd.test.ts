@@ -93,7 +93,7 @@ describe('a member that is restored from old data', () => {
     async (run) => expect((await check(logsOf(run))).verdict).toBe('unsafe'),
   );
 
-  it("is found under journald's prefix", async () => {
+  it("is found under journald's prefix", { tags: 'long' }, async () => {
     const logs = editLines(logsOf('restored-member'), (lines, index) =>
       lines.map((line) => `Jan 02 10:00:00 host${index} etcd[812]: ${line}`),
     );

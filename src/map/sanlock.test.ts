@@ -7,6 +7,7 @@ import { Readable } from 'node:stream';
 import { gunzipSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
 import { checkAll } from '../library/check.js';
+import { sampleOf } from '../testing/sample.js';
 import { readTraces } from '../trace/trace.js';
 import { builtInMap } from './built-in-maps.js';
 import { readMap } from './map-file.js';
@@ -112,7 +113,7 @@ it.each([1, 2])('raises no alarm if host %i re-creates a lease and its log ends'
 });
 
 // oxfmt-ignore
-it.each<[string, string, Hold[]]>([
+it.each<[string, string, Hold[]]>(sampleOf(4, [
   ['hosts that each see one generation', 'conforms', [[1, 1, 1, 2], [2, 1, 5, 6], [3, 1, 9]]],
   ['a first generation that began before the log files', 'conforms', [[1, 2, 1, 2], [2, 1, 5, 6], [3, 2, 9]]],
   ['a takeover from a dead host before a re-creation', 'conforms', [[1, 1, 1], [2, 2, 30, 31], [3, 1, 40]]],
@@ -124,6 +125,6 @@ it.each<[string, string, Hold[]]>([
   ['a version that is repeated while a later one is held', 'unsafe', [[1, 1, 1, 2], [2, 2, 3, 4], [1, 3, 5], [3, 2, 9]]],
   ['two owners of one version', 'unsafe', [[1, 1, 1, 2], [2, 2, 3, 8], [3, 2, 5, 6]]],
   ['two owners of one version after a re-creation', 'unsafe', [[1, 1, 1, 2], [1, 1, 5, 6], [2, 2, 7], [3, 2, 9]]],
-])('%s gets the verdict %s', async (_, verdict, holds) => {
+]))('%s gets the verdict %s', async (_, verdict, holds) => {
   expect(await verdictOf(logsOf(holds))).toBe(verdict);
 });

@@ -1,5 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { sampleOf } from '../testing/sample.js';
 import type { PartEvent } from './node-cursor.js';
 import type { Part } from './part-stream.js';
 import { joinParts } from './parts.js';
@@ -161,14 +162,22 @@ describe('the reader of per-node traces', () => {
   const lines = linesOf('a1', 600);
   const without = (index: number): Line[] => lines.filter(({ i }) => i !== index);
 
-  it.each([
-    ['INDEX_GAP', 'file0', 3, 'event 1 of "a1"', [without(1)]],
-    ['INDEX_GAP', 'file1', 2, 'event 10 of "a1"', [lines.slice(0, 10), lines.slice(11)]],
-    ['INDEX_TWICE', 'file1', 2, 'at file0:2', [lines, lines]],
-    ['INDEX_TWICE', 'file0', 602, 'at file0:2', [[...lines, ...lines]]],
-    ['INDEX_TWICE', 'file0', 503, 'at file0:502', [[...lines.slice(0, 501), ...lines.slice(500)]]],
-    ['INDEX_TWICE', 'file0', 5, 'at file0:2', [[lines[2]!, ...lines]]],
-  ])('reports %s at %s:%i alike on every route', async (code, file, line, expected, files) => {
+  it.each(
+    sampleOf(1, [
+      ['INDEX_GAP', 'file0', 3, 'event 1 of "a1"', [without(1)]],
+      ['INDEX_GAP', 'file1', 2, 'event 10 of "a1"', [lines.slice(0, 10), lines.slice(11)]],
+      ['INDEX_TWICE', 'file1', 2, 'at file0:2', [lines, lines]],
+      ['INDEX_TWICE', 'file0', 602, 'at file0:2', [[...lines, ...lines]]],
+      [
+        'INDEX_TWICE',
+        'file0',
+        503,
+        'at file0:502',
+        [[...lines.slice(0, 501), ...lines.slice(500)]],
+      ],
+      ['INDEX_TWICE', 'file0', 5, 'at file0:2', [[lines[2]!, ...lines]]],
+    ]),
+  )('reports %s at %s:%i alike on every route', async (code, file, line, expected, files) => {
     const error = {
       code,
       location: { file, line, field: 'i' },

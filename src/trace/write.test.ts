@@ -98,23 +98,27 @@ const header = fc.record(
 ) as unknown as fc.Arbitrary<TraceHeader>;
 
 describe('writeTrace', () => {
-  test('round-trips through the reader byte for byte (200 traces of up to 10 events)', () => {
-    fc.assert(
-      fc.property(header, fc.array(event), (generatedHeader, events) => {
-        const text = writeTrace({ ...generatedHeader, events: events.length }, events);
-        const trace = traceIn(text);
-        expect(trace.header).toEqual(
-          JSON.parse(JSON.stringify({ ...generatedHeader, events: events.length })),
-        );
-        expect(trace.events.map((tracedEvent) => tracedEvent.event)).toEqual(
-          JSON.parse(JSON.stringify(events)),
-        );
-        expect(trace.warnings).toEqual([]);
-        expect(rewriteTrace(trace)).toBe(text);
-      }),
-      { numRuns: 200 },
-    );
-  });
+  test(
+    'round-trips through the reader byte for byte (200 traces of up to 10 events)',
+    { tags: 'long' },
+    () => {
+      fc.assert(
+        fc.property(header, fc.array(event), (generatedHeader, events) => {
+          const text = writeTrace({ ...generatedHeader, events: events.length }, events);
+          const trace = traceIn(text);
+          expect(trace.header).toEqual(
+            JSON.parse(JSON.stringify({ ...generatedHeader, events: events.length })),
+          );
+          expect(trace.events.map((tracedEvent) => tracedEvent.event)).toEqual(
+            JSON.parse(JSON.stringify(events)),
+          );
+          expect(trace.warnings).toEqual([]);
+          expect(rewriteTrace(trace)).toBe(text);
+        }),
+        { numRuns: 200 },
+      );
+    },
+  );
 
   test('writes fields in schema order regardless of their input order', () => {
     const events = [

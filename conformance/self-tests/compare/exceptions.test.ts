@@ -3,6 +3,7 @@ import { EXCEPTIONS as RULES_EXCEPTIONS, isExceptionId } from '../../../model/ru
 import { exceptionsIn } from '../../../src/check/precheck/precheck.js';
 import type { CheckResult, Trace } from '../../../src/index.js';
 import { checkAll, readTraces } from '../../../src/index.js';
+import { sampleOf } from '../../../src/testing/sample.js';
 import { EXCEPTIONS } from './exceptions.js';
 import type { ScriptedSubject } from './twins.js';
 import { subjectsOf } from './twins.js';
@@ -15,7 +16,7 @@ async function check({ files }: ScriptedSubject): Promise<CheckResult> {
   return (await checkAll(traces, { explorations: { left: 0 } }))[0]!;
 }
 
-describe.each(EXCEPTIONS)('$name', (exception) => {
+describe.each(sampleOf(8, EXCEPTIONS))('$name', (exception) => {
   const subjects = subjectsOf(exception);
   const { name, verdict = 'conforms', variants = {} } = exception;
 

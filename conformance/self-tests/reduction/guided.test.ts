@@ -174,14 +174,18 @@ describe.each([false, true])('a search that continues (symmetric: %s)', (symmetr
   const model = digits({ symmetric });
   const options = { ...GUIDED, exhaust: true };
 
-  it('has the shortest runs of both invariants, and the counts of the ordinary search', () => {
-    const result = exploreProtocol(model, options);
-    expect(result.properties.map(({ holds }) => holds)).toEqual([false, false, true, true]);
-    expect(result).toEqual({
-      ...exploreProtocol(model, { ...options, setsAfter: Infinity }),
-      bytes: expect.any(Number) as number,
-    });
-  });
+  it(
+    'has the shortest runs of both invariants, and the counts of the ordinary search',
+    { tags: 'long' },
+    () => {
+      const result = exploreProtocol(model, options);
+      expect(result.properties.map(({ holds }) => holds)).toEqual([false, false, true, true]);
+      expect(result).toEqual({
+        ...exploreProtocol(model, { ...options, setsAfter: Infinity }),
+        bytes: expect.any(Number) as number,
+      });
+    },
+  );
 
   it('keeps the guided run at a limit, and leaves the other properties open', () => {
     const result = exploreProtocol(model, { ...options, maxStates: 20 });

@@ -7,12 +7,16 @@ import { burstModel } from '../../../src/engine/testing/burst-node-model.js';
 import { CONSUMING_NETWORKS } from '../../../src/engine/testing/random-node-model.js';
 import { compareSearches } from './compare-searches.js';
 
-it.each(CONSUMING_NETWORKS)('agrees with the unreduced search on random models (%j)', (network) => {
-  const situations = [1, 2, 3, 4, 5, 6].flatMap((seed) =>
-    compareSearches(burstModel, seed, network),
-  );
-  expect(situations).toContain('fewer states');
-});
+it.each(CONSUMING_NETWORKS)(
+  'agrees with the unreduced search on random models (%j)',
+  { tags: 'long' },
+  (network) => {
+    const situations = [1, 2, 3, 4, 5, 6].flatMap((seed) =>
+      compareSearches(burstModel, seed, network),
+    );
+    expect(situations).toContain('fewer states');
+  },
+);
 
 /** A caller sends the messages once. No alarm may reach the state 3. */
 const alarmModel = (

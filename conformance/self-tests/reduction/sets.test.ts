@@ -21,9 +21,13 @@ import {
   verdictOfSets,
 } from './compare-sets.js';
 
-it.each(NETWORKS)('sets agree with the ordinary search on random models (%j)', (network) => {
-  expect(compareSets(1 + NETWORKS.indexOf(network), network, 200)).toContain('compared');
-});
+it.each(NETWORKS)(
+  'sets agree with the ordinary search on random models (%j)',
+  { tags: 'long' },
+  (network) => {
+    expect(compareSets(1 + NETWORKS.indexOf(network), network, 200)).toContain('compared');
+  },
+);
 
 function itGives<S, A>(verdict: string, title: string, protocol: Protocol<S, A>): void {
   it(`sets give the verdict ${verdict} for ${title}`, { tags: 'long' }, () => {
@@ -367,27 +371,31 @@ describe('the ordinary search', () => {
     });
   });
 
-  it('does not overrule that violation by a symmetry that is wrongly assumed', () => {
-    const counters = (names: string[], max: number): NodeGroup<number, never> => ({
-      names,
-      initial: 0,
-      steps: { count: (value) => (value < max ? { state: value + 1 } : []) },
-    });
-    const model = nodeProtocol<{ twins: number; clocks: number }, never>({
-      nodes: {
-        twins: { ...counters(['a', 'b'], 1), symmetric: true },
-        clocks: counters(['c'], 100),
-      },
-      properties: [
-        {
-          name: 'Safe',
-          kind: 'state',
-          holds: ({ nodes: { twins, clocks } }) => clocks.c! < 100 || twins.a! >= twins.b!,
+  it(
+    'does not overrule that violation by a symmetry that is wrongly assumed',
+    { tags: 'long' },
+    () => {
+      const counters = (names: string[], max: number): NodeGroup<number, never> => ({
+        names,
+        initial: 0,
+        steps: { count: (value) => (value < max ? { state: value + 1 } : []) },
+      });
+      const model = nodeProtocol<{ twins: number; clocks: number }, never>({
+        nodes: {
+          twins: { ...counters(['a', 'b'], 1), symmetric: true },
+          clocks: counters(['c'], 100),
         },
-      ],
-    });
-    expect(exploreProtocol(model, { ...eager, symmetry: 'assume' }).verdict).toBe('unsafe');
-  });
+        properties: [
+          {
+            name: 'Safe',
+            kind: 'state',
+            holds: ({ nodes: { twins, clocks } }) => clocks.c! < 100 || twins.a! >= twins.b!,
+          },
+        ],
+      });
+      expect(exploreProtocol(model, { ...eager, symmetry: 'assume' }).verdict).toBe('unsafe');
+    },
+  );
 
   it('gives the run to an exception that sets met', () => {
     const runs: (readonly number[])[] = [];
@@ -420,7 +428,7 @@ describe('the ordinary search', () => {
     expect(exploreProtocol(model, eager)).toMatchObject({ complete: true, distinct: 2 });
   });
 
-  it('has the last word if the sets need too much memory', () => {
+  it('has the last word if the sets need too much memory', { tags: 'long' }, () => {
     const result = exploreProtocol(paxosNodes(5, 3, 2), { ...eager, maxBytes: 2 ** 20 });
     expect(result).toMatchObject({ verdict: 'inconclusive', limit: 'memory' });
   });

@@ -129,16 +129,20 @@ describe.each(VECTOR_FILE_IDS.filter(isColocated))('the shipped table of %s', (i
   }
 
   // The checker also sees the node's replies to itself, so it can find more than the table.
-  it('fails a node only if the checker blames its leader or its acceptor', async () => {
-    await fc.assert(
-      fc.asyncProperty(singleCaseGroupsOf(file), faultSeeds, async (group, faultSeed) => {
-        const node = new JoinedNode(file, faultSeed, 'random');
-        const { byTable, byChecker, text } = await violationsOf(file, group, node);
-        expect(byChecker, text).toBeLessThanOrEqual(byTable);
-      }),
-      { numRuns: SHIPPED_RUNS },
-    );
-  });
+  it(
+    'fails a node only if the checker blames its leader or its acceptor',
+    { tags: 'long' },
+    async () => {
+      await fc.assert(
+        fc.asyncProperty(singleCaseGroupsOf(file), faultSeeds, async (group, faultSeed) => {
+          const node = new JoinedNode(file, faultSeed, 'random');
+          const { byTable, byChecker, text } = await violationsOf(file, group, node);
+          expect(byChecker, text).toBeLessThanOrEqual(byTable);
+        }),
+        { numRuns: SHIPPED_RUNS },
+      );
+    },
+  );
 
   it('agrees with the checker in a ballot without rivals or timeouts', async () => {
     const isQuiet = (line: string): boolean => !/(^| )([APTX]|\?\$2)/.test(line);

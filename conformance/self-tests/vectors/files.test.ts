@@ -91,7 +91,7 @@ describe('traces/vectors', () => {
     expect(targets.filter((target) => !shippedPaths.includes(target))).toEqual([]);
   });
 
-  it('holds nothing that `paxcheck check` takes for events', async () => {
+  it('holds nothing that `paxcheck check` takes for events', { tags: 'long' }, async () => {
     const harmlessFiles: string[] = [];
     for await (const source of discoverSources([shippedVectorPath('')], undefined))
       if ('skipped' in source)

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { sampleOf } from '../../../src/testing/sample.js';
 import { loadShipped } from './shipped-files.js';
 import type { Adapter, Message } from '../../vectors/typescript/runner.js';
 import { run } from '../../vectors/typescript/runner.js';
@@ -103,14 +104,16 @@ describe('the progress groups of the leader vectors', () => {
     expect(await failedGroups(timing)).toEqual([]);
   });
 
-  it.each<[Timing, string]>([
-    [{ startsOnTimer: true, backOff: Infinity }, 'proposes'],
-    [{ proposes: 'never' }, 'proposes'],
-    [{ needs: 'all' }, 'proposes-without-one'],
-    [{ proposes: 'without reports' }, 'proposes-after-report'],
-    [{ retries: 'in phase 2' }, 'recovers-in-phase-1'],
-    [{ retries: 'in phase 1' }, 'recovers-in-phase-2'],
-  ])('fail a leader with %j in the group %s [progress]', async (timing, group) => {
+  it.each<[Timing, string]>(
+    sampleOf(1, [
+      [{ startsOnTimer: true, backOff: Infinity }, 'proposes'],
+      [{ proposes: 'never' }, 'proposes'],
+      [{ needs: 'all' }, 'proposes-without-one'],
+      [{ proposes: 'without reports' }, 'proposes-after-report'],
+      [{ retries: 'in phase 2' }, 'recovers-in-phase-1'],
+      [{ retries: 'in phase 1' }, 'recovers-in-phase-2'],
+    ]),
+  )('fail a leader with %j in the group %s [progress]', async (timing, group) => {
     expect(await failedGroups(timing)).toContain(group);
   });
 

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { majorities } from '../../../model/quorum.js';
+import { sampleOf } from '../../../src/testing/sample.js';
 import { canBeCast, deliveries } from '../../../src/vectors/cases/learner-deliveries.js';
 import { UNSAFE_LEARNER_VARIANTS } from '../../subjects/learner-habits.js';
 import { LOG_SUBJECTS } from '../../subjects/logs/logs.js';
@@ -37,11 +38,11 @@ describe.each(SIZES)('the learner vectors for %i acceptors', (size) => {
     ...multiSubjects('legitimate').map((subject) => ({ ...subject, file: multi })),
   ];
 
-  it.each(unsafe)('fail the unsafe learner $id', async ({ file, module }) => {
+  it.each(sampleOf(1, unsafe))('fail the unsafe learner $id', async ({ file, module }) => {
     expect(rulesOf(await runModule(file, module()))).toContain('decision-has-quorum');
   });
 
-  it.each(correct)('pass the correct learner $id', async ({ file, module }) => {
+  it.each(sampleOf(1, correct))('pass the correct learner $id', async ({ file, module }) => {
     expect(await runModule(file, module())).toMatchObject({ failures: [], ended: 0 });
   });
 

@@ -44,12 +44,16 @@ const slowNode = (fault?: Fault) => (init: Message) =>
   countingTicks(droppingNode(fault)(init), init);
 
 describe('a leader that counts ticks and drops requests', () => {
-  it('fails the vectors only if it does not store its ballot [one-value-per-ballot]', async () => {
-    expect(await rulesOf('leader-3', slowLeader(modelLeader()))).toEqual([]);
-    expect(await rulesOf('leader-3', slowLeader(modelLeader({ forgetsBallot: true })))).toContain(
-      'one-value-per-ballot',
-    );
-  });
+  it(
+    'fails the vectors only if it does not store its ballot [one-value-per-ballot]',
+    { tags: 'long' },
+    async () => {
+      expect(await rulesOf('leader-3', slowLeader(modelLeader()))).toEqual([]);
+      expect(await rulesOf('leader-3', slowLeader(modelLeader({ forgetsBallot: true })))).toContain(
+        'one-value-per-ballot',
+      );
+    },
+  );
 
   it.each([
     [true, 'unsafe'],
@@ -70,11 +74,15 @@ describe('a leader whose timer restarts at every message', () => {
   it.each([
     [true, ['one-value-per-ballot']],
     [false, []],
-  ])('fails the vectors only if it forgets its ballot (%s)', async (forgetsBallot, rules) => {
-    const module = modelLeader({ forgetsBallot });
-    const start = async (init: Message) => pace(await startModule(module, init), init);
-    expect([...new Set(await rulesOf('leader-3', start))]).toEqual(rules);
-  });
+  ])(
+    'fails the vectors only if it forgets its ballot (%s)',
+    { tags: 'long' },
+    async (forgetsBallot, rules) => {
+      const module = modelLeader({ forgetsBallot });
+      const start = async (init: Message) => pace(await startModule(module, init), init);
+      expect([...new Set(await rulesOf('leader-3', start))]).toEqual(rules);
+    },
+  );
 
   it('is unsafe in drive if it forgets its ballot', { tags: 'long' }, async () => {
     const module = pacedModule(modelLeader({ forgetsBallot: true }), pace);

@@ -1,5 +1,6 @@
 /** Tests the groups that need an implementation to work a second time. */
 import { describe, expect, it } from 'vitest';
+import { sampleOf } from '../../../src/testing/sample.js';
 import type { Adapter, Message } from '../../vectors/typescript/runner.js';
 import { run } from '../../vectors/typescript/runner.js';
 import type { Bug, Design } from './recovering-node.js';
@@ -35,7 +36,7 @@ describe.each([
   ['leader', LEADER_FILES],
   ['colocated node', NODE_FILES],
 ])('a Multi-Paxos %s', (role, files) => {
-  it('passes the progress groups in every correct design', async () => {
+  it('passes the progress groups in every correct design', { tags: 'long' }, async () => {
     const stride = process.env.PAXCHECK_SLOW === undefined ? 19 : 1;
     for (const design of DESIGNS.filter((_, index) => index % stride === 0)) {
       const [failure] = await failuresOf(files, recoveringAdapter(design));
@@ -63,22 +64,28 @@ describe.each([
     ['stops voting after a restart as follower', 'answers-after-restart', 'progress'],
     ['acknowledges an adopted entry', 'adopted-entry', 'promise-kept'],
   ];
-  it.each<Row>([
-    ['stops leading after a timeout as candidate', 'recovers-in-phase-1', 'progress'],
-    ['stops leading after a timeout as leader', 'recovers-in-phase-2', 'progress'],
-    ['stops leading after a refusal as candidate', 'recovers-from-refused-prepare', 'progress'],
-    ['stops leading after a refusal as leader', 'recovers-from-refused-proposal', 'progress'],
-    ['stops leading after a restart as candidate', 'recovers-from-restart-in-phase-1', 'progress'],
-    ['stops leading after a restart as leader', 'recovers-from-restart-in-phase-2', 'progress'],
-    ['stops leading after a request as candidate', 'proposes-after-second-request', 'progress'],
-    ['stops leading after a decision', 'next-request', 'progress'],
-    ['stops leading after adopting', 'next-request-after-report', 'progress'],
-    ['drops promises with a vote', 'next-request-after-refusal', 'progress'],
-    ['stops leading after a late promise', 'recovers-from-late-promise', 'progress'],
-    ['drops promises with a vote', 'proposes-after-reports', 'progress'],
-    ['drops promises with a vote', 'recovers-from-rival', 'progress'],
-    ...(role === 'leader' ? leaderRows : nodeRows),
-  ])('that %s fails the group %s [%s]', async (...[bug, group, rule, choices]) => {
+  it.each<Row>(
+    sampleOf(1, [
+      ['stops leading after a timeout as candidate', 'recovers-in-phase-1', 'progress'],
+      ['stops leading after a timeout as leader', 'recovers-in-phase-2', 'progress'],
+      ['stops leading after a refusal as candidate', 'recovers-from-refused-prepare', 'progress'],
+      ['stops leading after a refusal as leader', 'recovers-from-refused-proposal', 'progress'],
+      [
+        'stops leading after a restart as candidate',
+        'recovers-from-restart-in-phase-1',
+        'progress',
+      ],
+      ['stops leading after a restart as leader', 'recovers-from-restart-in-phase-2', 'progress'],
+      ['stops leading after a request as candidate', 'proposes-after-second-request', 'progress'],
+      ['stops leading after a decision', 'next-request', 'progress'],
+      ['stops leading after adopting', 'next-request-after-report', 'progress'],
+      ['drops promises with a vote', 'next-request-after-refusal', 'progress'],
+      ['stops leading after a late promise', 'recovers-from-late-promise', 'progress'],
+      ['drops promises with a vote', 'proposes-after-reports', 'progress'],
+      ['drops promises with a vote', 'recovers-from-rival', 'progress'],
+      ...(role === 'leader' ? leaderRows : nodeRows),
+    ]),
+  )('that %s fails the group %s [%s]', async (...[bug, group, rule, choices]) => {
     const design = { ...DESIGNS[0]!, ...choices };
     expect(await rulesOf(files, recoveringAdapter(design), group)).toEqual([]);
     expect(await rulesOf(files, recoveringAdapter(design, bug), group)).toContain(rule);
@@ -103,12 +110,14 @@ const lockingAcceptor = (locksAfter?: string) => (): Adapter => {
   };
 };
 
-it.each([
-  ['outdated prepare', 'progress-after-refused-prepare'],
-  ['outdated accept', 'progress-after-refused-proposal'],
-  ['repeated prepare', 'progress-after-repeats'],
-  ['repeated accept', 'progress-after-repeats'],
-])('an acceptor that is silent after one %s fails the group %s', async (request, group) => {
+it.each(
+  sampleOf(1, [
+    ['outdated prepare', 'progress-after-refused-prepare'],
+    ['outdated accept', 'progress-after-refused-proposal'],
+    ['repeated prepare', 'progress-after-repeats'],
+    ['repeated accept', 'progress-after-repeats'],
+  ]),
+)('an acceptor that is silent after one %s fails the group %s', async (request, group) => {
   const files = ['acceptor', 'multi-acceptor'].map(loadShipped);
   expect(await failuresOf(files, lockingAcceptor(), group)).toEqual([]);
   expect(await failuresOf(files, lockingAcceptor(request), group)).toMatchObject([

@@ -31,7 +31,7 @@ const findCounterexamples = () =>
       : [];
   });
 
-describe('counterexamples from the impact search', () => {
+describe('counterexamples from the impact search', { tags: 'long' }, () => {
   // Checking a trace here would slow down every command that only collects this file's tests.
   let counterexamples: ReturnType<typeof findCounterexamples>;
   beforeAll(() => void (counterexamples = findCounterexamples()));

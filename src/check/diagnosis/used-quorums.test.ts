@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { sampleOf } from '../../testing/sample.js';
 import { traceIn } from '../../testing/stored.nodejs.js';
 import { buildHeader, colocated } from '../../testing/traces.js';
 import type { TraceHeader } from '../../trace/wire/wire.js';
@@ -65,7 +66,7 @@ const HALVES: Round[] = [
   ['34', '1234'],
 ];
 
-describe.each(['synod', 'fast', 'multi', 'register', 'whole-log'])(
+describe.each(sampleOf(1, ['synod', 'fast', 'multi', 'register', 'whole-log']))(
   'quorums in use: %s',
   (profile) => {
     it('are unsafe if they are disjoint', () => {

@@ -106,23 +106,29 @@ test.each(['total', 'per-node'] as const)(
   },
 );
 
-test('a promise is not blamed for a prepare that may have been sent before the trace', async () => {
-  const events: TraceEvent[] = [
-    ...emptyPromises(['a'], 1, 0),
-    { at: 'a', kind: 'prepare', ballot: 1, from: 0 },
-    ...emptyPromises(['b', 'c', 'd', 'e'], 1, 0),
-    ...rounds(0, 20, 1),
-  ];
-  const fields: Partial<TraceHeader> = {
-    order: 'per-node',
-    complete: ['prepare', 'promise', 'accept', 'accepted'],
-  };
-  expect(await outcomeOf(events, fields)).not.toMatch(/^violates/);
-  expect(await outcomeOf(events, { ...fields, since: 0 })).toBe('conforms');
-  const withoutPrepare = events.filter(({ kind }) => kind !== 'prepare');
-  expect(await outcomeOf(withoutPrepare, fields)).not.toMatch(/^violates/);
-  expect(await outcomeOf(withoutPrepare, { ...fields, since: 0 })).toContain('promise-has-prepare');
-});
+test(
+  'a promise is not blamed for a prepare that may have been sent before the trace',
+  { tags: 'long' },
+  async () => {
+    const events: TraceEvent[] = [
+      ...emptyPromises(['a'], 1, 0),
+      { at: 'a', kind: 'prepare', ballot: 1, from: 0 },
+      ...emptyPromises(['b', 'c', 'd', 'e'], 1, 0),
+      ...rounds(0, 20, 1),
+    ];
+    const fields: Partial<TraceHeader> = {
+      order: 'per-node',
+      complete: ['prepare', 'promise', 'accept', 'accepted'],
+    };
+    expect(await outcomeOf(events, fields)).not.toMatch(/^violates/);
+    expect(await outcomeOf(events, { ...fields, since: 0 })).toBe('conforms');
+    const withoutPrepare = events.filter(({ kind }) => kind !== 'prepare');
+    expect(await outcomeOf(withoutPrepare, fields)).not.toMatch(/^violates/);
+    expect(await outcomeOf(withoutPrepare, { ...fields, since: 0 })).toContain(
+      'promise-has-prepare',
+    );
+  },
+);
 
 describe.each<Partial<TraceHeader>>([
   { order: 'total' },
@@ -141,16 +147,20 @@ describe.each<Partial<TraceHeader>>([
     expect(await check(...election, vote('c', 20, 1))).toContain('violates promise-kept');
   });
 
-  test('is not unsafe merely because the proposal of such a vote precedes the trace', async () => {
-    const events = [
-      ...NODES.map((at) => decision(at, 21)),
-      ...emptyPromises(['c'], 2, 20),
-      vote('c', 20, 1),
-    ];
-    expect(await outcomeOf([...events, ...phase2(22, 1, ['a'])], fields)).toBe(
-      'violates promise-kept (inconclusive)',
-    );
-  });
+  test(
+    'is not unsafe merely because the proposal of such a vote precedes the trace',
+    { tags: 'long' },
+    async () => {
+      const events = [
+        ...NODES.map((at) => decision(at, 21)),
+        ...emptyPromises(['c'], 2, 20),
+        vote('c', 20, 1),
+      ];
+      expect(await outcomeOf([...events, ...phase2(22, 1, ['a'])], fields)).toBe(
+        'violates promise-kept (inconclusive)',
+      );
+    },
+  );
 
   test('may store such an entry if the acceptor knows the decision', async () => {
     expect(await check(decision('c', 20), ...election, vote('c', 20, 1))).not.toMatch(

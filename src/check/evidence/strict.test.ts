@@ -1,6 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { describeCheck } from '../../report/check/check-report.js';
+import { sampleOf } from '../../testing/sample.js';
 import {
   buildHeader,
   buildNodeTraces,
@@ -53,8 +54,8 @@ const withoutReportedVotes = (log: GeneratedLog): GeneratedLog => ({
   events: log.events.map((event) => (event.votes === undefined ? event : { ...event, votes: [] })),
 });
 
-describe.each(ORDERS)('in %s order, --strict', (order) => {
-  test.each(PROFILES)(
+describe.each(sampleOf(1, ORDERS))('in %s order, --strict', (order) => {
+  test.each(sampleOf(1, PROFILES))(
     'passes no finding that the default leaves open in a %s trace',
     async (profile) => {
       const logs = fc.oneof(correctOptions(), mutantOptions()).chain((options) => {

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { sampleOf } from '../../testing/sample.js';
 import type { TracedEvent } from '../../trace/trace.js';
 import type { TraceEvent } from '../../trace/wire/wire.js';
 import { checkLinearizability } from './linearizability.js';
@@ -35,16 +36,19 @@ function randomHistory(seed: number, hasUniqueValues: boolean): TracedEvent[] {
   }));
 }
 
-test.each([true, false])('agrees with the search (unique values: %s)', (hasUniqueValues) => {
-  const outcomes = new Set<string>();
-  for (let seed = 1; seed <= 600; seed++) {
-    const history = randomHistory(seed, hasUniqueValues);
-    const ids = new ValueIds();
-    const effects = parseOperations(history, ids).flatMap((op) => effectOf(op, true) ?? []);
-    const isFound = hasPlainLinearization(effects, ids.idOf(null));
-    const { isLinearizable } = checkLinearizability(history, null);
-    outcomes.add(isFound === isLinearizable ? String(isFound) : isFound ? 'wrong' : 'missed');
-  }
-  if (!hasUniqueValues) outcomes.delete('missed');
-  expect([...outcomes].sort()).toEqual(['false', 'true']);
-});
+test.each(sampleOf(1, [true, false]))(
+  'agrees with the search (unique values: %s)',
+  (hasUniqueValues) => {
+    const outcomes = new Set<string>();
+    for (let seed = 1; seed <= 600; seed++) {
+      const history = randomHistory(seed, hasUniqueValues);
+      const ids = new ValueIds();
+      const effects = parseOperations(history, ids).flatMap((op) => effectOf(op, true) ?? []);
+      const isFound = hasPlainLinearization(effects, ids.idOf(null));
+      const { isLinearizable } = checkLinearizability(history, null);
+      outcomes.add(isFound === isLinearizable ? String(isFound) : isFound ? 'wrong' : 'missed');
+    }
+    if (!hasUniqueValues) outcomes.delete('missed');
+    expect([...outcomes].sort()).toEqual(['false', 'true']);
+  },
+);

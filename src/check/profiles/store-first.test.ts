@@ -1,5 +1,6 @@
 /** Registers and Fast Paxos get the same verdict whether their leaders send first or store first. */
 import { describe, expect, test } from 'vitest';
+import { sampleOf } from '../../testing/sample.js';
 import type { TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
 import type { CheckerHeader } from '../checker.js';
 import { createChecker, withHeaderDefaults } from '../checker.js';
@@ -108,11 +109,13 @@ describe.each<[Partial<CheckerHeader>, Bug[]]>([
   [{ profile: 'register', initial: null }, [...BUGS, 'deletes too early']],
   [{ profile: 'fast', fastQuorums: { kind: 'flexible', phase1: 2, phase2: 3 } }, BUGS],
 ])('store-first leaders with %j', (profile, bugs) => {
-  describe.each<[string, Partial<CheckerHeader>]>([
-    ['integer ballots', {}],
-    ['pairs', { ballots: { kind: 'pair', owners: NODES } }],
-    ['no prepares', { complete: KINDS }],
-  ])('and %s', (_, fields) => {
+  describe.each<[string, Partial<CheckerHeader>]>(
+    sampleOf(1, [
+      ['integer ballots', {}],
+      ['pairs', { ballots: { kind: 'pair', owners: NODES } }],
+      ['no prepares', { complete: KINDS }],
+    ]),
+  )('and %s', (_, fields) => {
     const header: CheckerHeader = {
       version: '1.3',
       nodes: NODES.map((id) => ({ id, roles: ['acceptor', 'leader', 'learner'] })),
@@ -121,7 +124,7 @@ describe.each<[Partial<CheckerHeader>, Bug[]]>([
       ...fields,
     };
 
-    test.each(bugs)('keep their verdicts (bug: %s)', (bug) => {
+    test.each(sampleOf(1, bugs))('keep their verdicts (bug: %s)', (bug) => {
       for (const seed of SEEDS) {
         const events = run(header, bug, seed, true);
         const usual = judge(header, run(header, bug, seed, false));

@@ -1,5 +1,6 @@
 /** A leader's own promise and vote are its prepare and proposal. */
 import { describe, expect, it } from 'vitest';
+import { sampleOf } from '../../testing/sample.js';
 import type { TraceHeader } from '../../trace/wire/wire.js';
 import { OMISSIONS, outcomesOf } from '../testing/outcomes.js';
 
@@ -19,29 +20,38 @@ const rounds = (first: number, count: number): string[] =>
 
 describe('a leader that stores before it sends', () => {
   it.each(
-    Object.entries({
-      'sends next': DECIDED_X,
-      'takes over': [...VOTED_X, ...TAKEOVER, ...CHOICE_IN_3],
-      'proposes a decided value again': [...DECIDED_X, ...TAKEOVER, ...CHOICE_IN_3],
-      'needs no phase 1': DECIDED_X.slice(ELECTED.length),
-      'never sends its prepare': [...DECIDED_X, 'n3 promise 3', 'n3 restart'],
-      'never sends its proposal': [
-        ...ELECTED,
-        'n2 accepted 1 x',
-        'n2 restart',
-        ...TAKEOVER,
-        ...CHOICE_IN_3,
-      ],
-      'crashes before it logs its vote': [...ELECTED, 'n2 restart', ...TAKEOVER, ...CHOICE_IN_3],
-      'recovers that vote': [...ELECTED, 'n2 crash', 'n2 restart 1:x', ...TAKEOVER, ...CHOICE_IN_3],
-      'does so without phase 1': ['n2 restart', ...TAKEOVER, ...CHOICE_IN_3],
-      'logs its proposal after an answer': [
-        ...ELECTED,
-        'n2 accepted 1 x',
-        'n1 accepted 1 x',
-        'n2 accept 1 x',
-      ],
-    }),
+    sampleOf(
+      5,
+      Object.entries({
+        'sends next': DECIDED_X,
+        'takes over': [...VOTED_X, ...TAKEOVER, ...CHOICE_IN_3],
+        'proposes a decided value again': [...DECIDED_X, ...TAKEOVER, ...CHOICE_IN_3],
+        'needs no phase 1': DECIDED_X.slice(ELECTED.length),
+        'never sends its prepare': [...DECIDED_X, 'n3 promise 3', 'n3 restart'],
+        'never sends its proposal': [
+          ...ELECTED,
+          'n2 accepted 1 x',
+          'n2 restart',
+          ...TAKEOVER,
+          ...CHOICE_IN_3,
+        ],
+        'crashes before it logs its vote': [...ELECTED, 'n2 restart', ...TAKEOVER, ...CHOICE_IN_3],
+        'recovers that vote': [
+          ...ELECTED,
+          'n2 crash',
+          'n2 restart 1:x',
+          ...TAKEOVER,
+          ...CHOICE_IN_3,
+        ],
+        'does so without phase 1': ['n2 restart', ...TAKEOVER, ...CHOICE_IN_3],
+        'logs its proposal after an answer': [
+          ...ELECTED,
+          'n2 accepted 1 x',
+          'n1 accepted 1 x',
+          'n2 accept 1 x',
+        ],
+      }),
+    ),
   )('conforms if it %s', async (_, run) => {
     const omissions = OMISSIONS.filter((kinds) => !kinds.includes('accepted'));
     expect(await outcomesOf(run, omissions)).toEqual(['conforms']);

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { sampleOf } from '../../testing/sample.js';
 import { designEntries } from '../../trace-generator/design-entries.js';
 import type { Trace } from '../../trace/trace.js';
 import type { BallotToken, TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
@@ -78,7 +79,7 @@ const FORMS: Record<string, (lines: Lines) => Lines> = {
 };
 
 describe.each(Object.entries(FORMS))('the designs that shorten phase 1, in %s', (_, toForm) => {
-  it.each(designEntries())(
+  it.each(sampleOf(3, designEntries()))(
     '$id is $expectedVerdict',
     async ({ lines, expectedVerdict, firstViolation }) => {
       const { verdict, first } = await check(toForm(lines));
@@ -193,21 +194,25 @@ describe('reports that need no quorum', () => {
     expect(await verdictOf([header, ...rewritten])).toBe('conforms');
   });
 
-  it('needs a quorum after a proposal in a ballot that the header gives to no leader', async () => {
-    const [header, ...events] = linesOf('early-phase-1-broken');
-    events.splice(5, 0, { at: 'p1', kind: 'accept', ballot: 2, value: 'x' });
-    const pairs = ['[1,"p2"]', '[2,"a1"]', '[2,"p1"]'];
-    const rewritten = JSON.parse(
-      JSON.stringify(events).replace(
-        /"ballot":(\d)/g,
-        (_, ballot: string) => `"ballot":${pairs[Number(ballot) - 1]!}`,
-      ),
-    ) as TraceEvent[];
-    const { findings } = await check([{ ...header, ballots: { kind: 'pair' } }, ...rewritten]);
-    expect(findings).toContainEqual(
-      expect.objectContaining({ rule: 'accept-has-quorum', line: 10 }),
-    );
-  });
+  it(
+    'needs a quorum after a proposal in a ballot that the header gives to no leader',
+    { tags: 'long' },
+    async () => {
+      const [header, ...events] = linesOf('early-phase-1-broken');
+      events.splice(5, 0, { at: 'p1', kind: 'accept', ballot: 2, value: 'x' });
+      const pairs = ['[1,"p2"]', '[2,"a1"]', '[2,"p1"]'];
+      const rewritten = JSON.parse(
+        JSON.stringify(events).replace(
+          /"ballot":(\d)/g,
+          (_, ballot: string) => `"ballot":${pairs[Number(ballot) - 1]!}`,
+        ),
+      ) as TraceEvent[];
+      const { findings } = await check([{ ...header, ballots: { kind: 'pair' } }, ...rewritten]);
+      expect(findings).toContainEqual(
+        expect.objectContaining({ rule: 'accept-has-quorum', line: 10 }),
+      );
+    },
+  );
 
   it('does not apply to a register', () => {
     const [header, ...events] = linesOf('infinite-ballot-kept');

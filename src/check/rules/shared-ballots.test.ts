@@ -73,7 +73,7 @@ describe('a shared ballot [ballot-owned]', () => {
     ]);
   });
 
-  it('is unsafe once two leaders have won it', async () => {
+  it('is unsafe once two leaders have won it', { tags: 'long' }, async () => {
     const run = `${CONTEST}; n2 promise 2; n2 promise 2; ${WIN}; n1 accept 2 y`;
     expect(await outcomes(run)).toEqual(['unsafe ballot-owned n2']);
     const verdicts = await outcomesOf(
@@ -196,7 +196,7 @@ describe('a replicated log with shared ballots', () => {
     ]);
   });
 
-  it('remembers the leaders of a ballot after many later elections', async () => {
+  it('remembers the leaders of a ballot after many later elections', { tags: 'long' }, async () => {
     const elections = Array.from({ length: 60 }, (_, index) => [
       `${NODES[index % 3]!} prepare ballot=${index + 3}`,
       ...NODES.map((node) => `${node} promise ${index + 3} votes=[]`),

@@ -33,65 +33,74 @@ const operationLists = fc.array(operation, { maxLength: 40 });
 const jsonClone = (data: unknown): unknown => JSON.parse(JSON.stringify(data)) as unknown;
 
 describe('CheckState', () => {
-  it('never changes a copy or a list that it has handed out, whichever state is updated (100 runs)', () => {
-    fc.assert(
-      fc.property(operationLists, operationLists, (stepsBeforeCopy, stepsAfterCopy) => {
-        const snapshots: { readonly liveReference: unknown; readonly originalContent: unknown }[] =
-          [];
-        const applyOperations = (state: CheckState, steps: typeof stepsBeforeCopy): CheckState => {
-          for (const step of steps) {
-            switch (step.kind) {
-              case 'hear':
-                state.recordReply(step.acceptor, step.reply, 1);
-                break;
-              case 'open':
-                state.recordPrepare(step.ballot);
-                break;
-              case 'own':
-                state.recordOwner(step.ballot, { node: 'p1', at: 'p1' }, 1);
-                break;
-              case 'propose':
-                state.propose(step.vote, 1);
-                break;
-              case 'cluster':
-                snapshots.push({
-                  liveReference: state.cluster,
-                  originalContent: jsonClone(state.cluster),
-                });
-                break;
-              case 'copy': {
-                const copy = state.copy();
-                snapshots.push({ liveReference: copy, originalContent: jsonClone(copy) });
-                break;
+  it(
+    'never changes a copy or a list that it has handed out, whichever state is updated (100 runs)',
+    { tags: 'long' },
+    () => {
+      fc.assert(
+        fc.property(operationLists, operationLists, (stepsBeforeCopy, stepsAfterCopy) => {
+          const snapshots: {
+            readonly liveReference: unknown;
+            readonly originalContent: unknown;
+          }[] = [];
+          const applyOperations = (
+            state: CheckState,
+            steps: typeof stepsBeforeCopy,
+          ): CheckState => {
+            for (const step of steps) {
+              switch (step.kind) {
+                case 'hear':
+                  state.recordReply(step.acceptor, step.reply, 1);
+                  break;
+                case 'open':
+                  state.recordPrepare(step.ballot);
+                  break;
+                case 'own':
+                  state.recordOwner(step.ballot, { node: 'p1', at: 'p1' }, 1);
+                  break;
+                case 'propose':
+                  state.propose(step.vote, 1);
+                  break;
+                case 'cluster':
+                  snapshots.push({
+                    liveReference: state.cluster,
+                    originalContent: jsonClone(state.cluster),
+                  });
+                  break;
+                case 'copy': {
+                  const copy = state.copy();
+                  snapshots.push({ liveReference: copy, originalContent: jsonClone(copy) });
+                  break;
+                }
+                case 'identity':
+                  state.canonicalKey((list) =>
+                    snapshots.push({ liveReference: list, originalContent: jsonClone(list) }),
+                  );
+                  break;
               }
-              case 'identity':
-                state.canonicalKey((list) =>
-                  snapshots.push({ liveReference: list, originalContent: jsonClone(list) }),
-                );
-                break;
             }
-          }
-          return state;
-        };
-        const state = applyOperations(new CheckState(majorities(3)), stepsBeforeCopy);
-        const copy = state.copy();
-        const originalJson = jsonClone(state);
-        applyOperations(copy, stepsAfterCopy);
-        expect(jsonClone(state)).toEqual(originalJson);
-        applyOperations(state, stepsAfterCopy);
-        for (const snapshot of snapshots)
-          expect(jsonClone(snapshot.liveReference)).toEqual(snapshot.originalContent);
-        // The lists that the checker updates in place must equal those that the model's immutable
-        // update produces.
-        state.acceptors.forEach(({ history }, acceptor) => {
-          const replies = [...stepsBeforeCopy, ...stepsAfterCopy].flatMap((step) =>
-            step.kind === 'hear' && step.acceptor === acceptor ? [step.reply] : [],
-          );
-          expect(history).toEqual(replies.reduce(addReply, EMPTY_HISTORY));
-        });
-      }),
-    );
-  });
+            return state;
+          };
+          const state = applyOperations(new CheckState(majorities(3)), stepsBeforeCopy);
+          const copy = state.copy();
+          const originalJson = jsonClone(state);
+          applyOperations(copy, stepsAfterCopy);
+          expect(jsonClone(state)).toEqual(originalJson);
+          applyOperations(state, stepsAfterCopy);
+          for (const snapshot of snapshots)
+            expect(jsonClone(snapshot.liveReference)).toEqual(snapshot.originalContent);
+          // The lists that the checker updates in place must equal those that the model's immutable
+          // update produces.
+          state.acceptors.forEach(({ history }, acceptor) => {
+            const replies = [...stepsBeforeCopy, ...stepsAfterCopy].flatMap((step) =>
+              step.kind === 'hear' && step.acceptor === acceptor ? [step.reply] : [],
+            );
+            expect(history).toEqual(replies.reduce(addReply, EMPTY_HISTORY));
+          });
+        }),
+      );
+    },
+  );
 
   it('ballotsInState returns exactly the ballots that renumbering visits', () => {
     fc.assert(

@@ -1,5 +1,6 @@
 /** An `accepted` that cannot be a vote is a stored entry if the trace shows its source. */
 import { describe, expect, it } from 'vitest';
+import { sampleOf } from '../../testing/sample.js';
 import type { TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
 import { createChecker } from '../checker.js';
 import type { Trust } from '../evidence/types.js';
@@ -76,7 +77,12 @@ describe('a stored decision [promise-kept]', () => {
   )('%s', (_, run) => {
     const omissions = OMISSIONS.filter((kinds) => !kinds.includes('accepted'));
 
-    it.each(omissions.map((kinds) => [kinds]))('conforms with %j unlogged', async (omitted) =>
+    it.each(
+      sampleOf(
+        2,
+        omissions.map((kinds) => [kinds]),
+      ),
+    )('conforms with %j unlogged', async (omitted) =>
       expect(await outcomesOf(run, [omitted])).toEqual(['conforms']),
     );
   });
@@ -481,7 +487,7 @@ describe('a stored entry in a longer history', () => {
     ]);
   });
 
-  it('may be adopted in more slots than the second pass examines', async () => {
+  it('may be adopted in more slots than the second pass examines', { tags: 'long' }, async () => {
     const inAllSlots = (...steps: string[]): string[] =>
       steps.flatMap((step) => Array.from({ length: 55 }, (_, index) => `${step}@${index + 1}`));
     const run = [

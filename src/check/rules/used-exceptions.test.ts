@@ -31,6 +31,7 @@ it.each([
 
 it.each(['total', 'per-node'] as const)(
   'passes runs of the reference model with an empty list, in %s order (A=3 B=3 V=2)',
+  { tags: 'long' },
   (order) => {
     const protocol = synod(3, 3, 2);
     const choiceLists = fc.array(fc.nat(1000), { minLength: 20, maxLength: 30 });

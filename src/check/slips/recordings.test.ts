@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { checkAll, readTraces } from '../../index.js';
+import { sampleOf } from '../../testing/sample.js';
 import type { Trace } from '../../trace/trace.js';
 
 /** In JPaxos, node `b % 3` leads ballot `b`. */
@@ -16,7 +17,7 @@ function withoutFollowersWrites(trace: Trace): Trace {
   return { ...trace, header: { ...trace.header, events: events.length }, events };
 }
 
-test.each(['catch-up', 'restart', 'takeover', 'competing-per-node'])(
+test.each(sampleOf(1, ['catch-up', 'restart', 'takeover', 'competing-per-node']))(
   'one hint leads the JPaxos recording %s to conform',
   async (name) => {
     expect.assertions(2);

@@ -171,26 +171,30 @@ describe('known failures', () => {
       failures: ids.map((id) => ({ id, issue: `issue of ${id}` })),
     });
 
-  it('cover a report if every violated rule is listed, including the resulting agreement violation', () => {
-    const violatedRules = seedReport.rules
-      .filter(({ result }) => result === 'broken')
-      .map(({ id }) => id);
-    expect(violatedRules).toEqual(['promise-reports-highest-vote', 'vote-monotone']);
-    const fullMatch = applyKnownFailures(
-      acceptorOutput(seedReport).subject,
-      readKnownFailures(writeListFile(knownFailuresJson(...violatedRules))),
-    );
-    expect(exitCodeFor(fullMatch)).toBe(0);
-    expect(fullMatch.findings.find(({ id }) => id === 'Agreement')!.issue).toBe(
-      `issue of ${fullMatch.findings[0]!.id}`,
-    );
-    expect(xmlAttributes(junitFormat(true).report(fullMatch), 'failure')).toEqual([]);
-    const partialMatch = applyKnownFailures(
-      acceptorOutput(seedReport).subject,
-      readKnownFailures(writeListFile(knownFailuresJson(...violatedRules.slice(1)))),
-    );
-    expect(exitCodeFor(partialMatch)).toBe(1);
-  });
+  it(
+    'cover a report if every violated rule is listed, including the resulting agreement violation',
+    { tags: 'long' },
+    () => {
+      const violatedRules = seedReport.rules
+        .filter(({ result }) => result === 'broken')
+        .map(({ id }) => id);
+      expect(violatedRules).toEqual(['promise-reports-highest-vote', 'vote-monotone']);
+      const fullMatch = applyKnownFailures(
+        acceptorOutput(seedReport).subject,
+        readKnownFailures(writeListFile(knownFailuresJson(...violatedRules))),
+      );
+      expect(exitCodeFor(fullMatch)).toBe(0);
+      expect(fullMatch.findings.find(({ id }) => id === 'Agreement')!.issue).toBe(
+        `issue of ${fullMatch.findings[0]!.id}`,
+      );
+      expect(xmlAttributes(junitFormat(true).report(fullMatch), 'failure')).toEqual([]);
+      const partialMatch = applyKnownFailures(
+        acceptorOutput(seedReport).subject,
+        readKnownFailures(writeListFile(knownFailuresJson(...violatedRules.slice(1)))),
+      );
+      expect(exitCodeFor(partialMatch)).toBe(1);
+    },
+  );
 
   it('are flagged as fixed when a listed rule is satisfied', () => {
     const report = applyKnownFailures(

@@ -9,6 +9,7 @@ import { FailureTriage } from '../../drive/cluster/search/triage.js';
 import type { ClusterCoverage, ClusterReport } from '../../drive/drive.js';
 import { githubFormat, junitFormat, sarifFormat } from '../../report/formats/subject-formats.js';
 import { outcomeOfSubject } from '../../report/formats/subject-report.js';
+import { sampleOf } from '../../testing/sample.js';
 import { clusterOutput } from './cluster.js';
 import { applyKnownFailures } from './known-failures.js';
 
@@ -59,38 +60,40 @@ describe('a known unsafe failure of a cluster', () => {
     expect(textOf(report)).not.toContain('Missing evidence');
   });
 
-  test.each<[string, Facts, RegExp]>([
-    ['lost events', LOST, /2 of their events were lost.*report every event/],
-    [
-      'unanswered reads',
-      { reached: { reads: { sent: 201, answered: 0 } } },
-      /none of 201 reads.*Report the answer/,
-    ],
-    [
-      'an operation that never completes',
-      { reached: { operations: 1, operationsByKind: { taken: { read: 201 }, completed: {} } } },
-      /201 reads, but completed none.*Check that a read/,
-    ],
-    ['a run that did not repeat', { results: { unrepeatedRunNumber: 4 } }, /run 4.*--threads 1/],
-    [
-      'an unconfirmed stall',
-      { results: { suspectedStalls: { runs: 1 } as ClusterSuiteResults['suspectedStalls'] } },
-      /busy cluster is stuck.*--max-seconds/,
-    ],
-    [
-      'a stall that only a long timer ended',
-      { statistics: { doubtfulSkip: { node: 'n1', afterMs: 1e6 } as never } },
-      /clocks jumped.*shorten that timer/,
-    ],
-    ['a lack of time', LATE, /time ran out.*--max-seconds/],
-    ['a lack of decisions', { statistics: { hasDecided: false } }, /a decision.*"decided"/],
-    ['too few requests', { reached: { evidenceRuns: 0 } }, /too little.*--random-runs/],
-    [
-      'a complete kind that never occurs',
-      { reached: { requiredKinds: { accepted: false } } },
-      /no accepted event.*report these/,
-    ],
-  ])('does not hide %s, nor the remedy', async (_, facts, line) => {
+  test.each<[string, Facts, RegExp]>(
+    sampleOf(2, [
+      ['lost events', LOST, /2 of their events were lost.*report every event/],
+      [
+        'unanswered reads',
+        { reached: { reads: { sent: 201, answered: 0 } } },
+        /none of 201 reads.*Report the answer/,
+      ],
+      [
+        'an operation that never completes',
+        { reached: { operations: 1, operationsByKind: { taken: { read: 201 }, completed: {} } } },
+        /201 reads, but completed none.*Check that a read/,
+      ],
+      ['a run that did not repeat', { results: { unrepeatedRunNumber: 4 } }, /run 4.*--threads 1/],
+      [
+        'an unconfirmed stall',
+        { results: { suspectedStalls: { runs: 1 } as ClusterSuiteResults['suspectedStalls'] } },
+        /busy cluster is stuck.*--max-seconds/,
+      ],
+      [
+        'a stall that only a long timer ended',
+        { statistics: { doubtfulSkip: { node: 'n1', afterMs: 1e6 } as never } },
+        /clocks jumped.*shorten that timer/,
+      ],
+      ['a lack of time', LATE, /time ran out.*--max-seconds/],
+      ['a lack of decisions', { statistics: { hasDecided: false } }, /a decision.*"decided"/],
+      ['too few requests', { reached: { evidenceRuns: 0 } }, /too little.*--random-runs/],
+      [
+        'a complete kind that never occurs',
+        { reached: { requiredKinds: { accepted: false } } },
+        /no accepted event.*report these/,
+      ],
+    ]),
+  )('does not hide %s, nor the remedy', async (_, facts, line) => {
     const report = await reportWith(facts);
     expect([report.verdict, exitCodeFor(report)]).toEqual(['unsafe', 2]);
     expect(textOf(report).split('Missing evidence:\n')[1]?.split('\n')[0]).toMatch(line);
@@ -105,12 +108,14 @@ describe('a known unsafe failure of a cluster', () => {
       ]);
   });
 
-  test.each([
-    ['a gap', LOST, 2],
-    ['a lack of time', { ...LATE, requiredRuns: 600 }, 2],
-    ['nothing', {}, 0],
-    ['no need for evidence of its own', { reached: { evidenceRuns: 0 } }, 0],
-  ])('in a second suite keeps %s', async (_, facts: Facts & { requiredRuns?: number }, code) => {
+  test.each(
+    sampleOf(1, [
+      ['a gap', LOST, 2],
+      ['a lack of time', { ...LATE, requiredRuns: 600 }, 2],
+      ['nothing', {}, 0],
+      ['no need for evidence of its own', { reached: { evidenceRuns: 0 } }, 0],
+    ]),
+  )('in a second suite keeps %s', async (_, facts: Facts & { requiredRuns?: number }, code) => {
     const { requiredRuns } = facts;
     const extra = { ...(await reportWith(facts)), ...(requiredRuns && { requiredRuns }) };
     expect(exitCodeFor(withFindingsOf(extra, await reportWith({}), true))).toBe(code);

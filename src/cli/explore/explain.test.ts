@@ -2,6 +2,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { afterEach, expect, test, vi } from 'vitest';
 import { PROPERTIES, REGISTER_PROPERTIES } from '../../../model/properties/invariants.js';
 import { EVERY_RULE } from '../../../model/rules/rules.js';
+import { sampleOf } from '../../testing/sample.js';
 import { explainCommand } from './explain.js';
 import { EXCEPTIONS } from '../../../model/rules/exceptions.js';
 import { TRACE_ERROR_CODES } from '../../trace/parse/errors.js';
@@ -44,20 +45,22 @@ test('finds the printed ids in the code', () => {
   expect(PRINTED_IDS.models).toContain('unexpected-send');
 });
 
-test.each([
-  ...new Set(Object.values(PRINTED_IDS).flat()),
-  ...EVERY_RULE.map(({ id }) => id),
-  ...PROPERTIES.map(({ name }) => name),
-  ...REGISTER_PROPERTIES.map(({ name }) => name),
-  ...Object.keys(EXCEPTIONS),
-  ...Object.values(TRACE_ERROR_CODES).flat(),
-  'UNKNOWN_KIND',
-  'stuck',
-  'assertion',
-  'nondeterministic',
-  'inconclusive',
-  'no-order',
-])('lists and explains %s', (id) => {
+test.each(
+  sampleOf(11, [
+    ...new Set(Object.values(PRINTED_IDS).flat()),
+    ...EVERY_RULE.map(({ id }) => id),
+    ...PROPERTIES.map(({ name }) => name),
+    ...REGISTER_PROPERTIES.map(({ name }) => name),
+    ...Object.keys(EXCEPTIONS),
+    ...Object.values(TRACE_ERROR_CODES).flat(),
+    'UNKNOWN_KIND',
+    'stuck',
+    'assertion',
+    'nondeterministic',
+    'inconclusive',
+    'no-order',
+  ]),
+)('lists and explains %s', (id) => {
   const { name, sentence } = JSON.parse(explain(id, '--json')) as {
     name: string;
     sentence: string;

@@ -1,5 +1,6 @@
 /** What `explore` and `live` say during a search, after Ctrl-C, and after a pass. */
 import { afterEach, describe, expect, it, vi } from 'vitest';
+import { sampleOf } from '../../testing/sample.js';
 import { exploreCommand } from './explore.js';
 import { liveCommand } from './live.js';
 
@@ -43,12 +44,16 @@ describe('live', () => {
     ['finding states', 0],
     ['single leader', 1],
     ['livelock', 2],
-  ])('claims only what it has checked when stopped at "%s"', async (task, holdingCount) => {
-    const { report, status } = await run('live -a 2', task);
-    expect(report).toMatch(/^INCONCLUSIVE.*Stopped:.*Next:/);
-    expect(report.match(/Holds:|Livelock:/g) ?? []).toHaveLength(holdingCount);
-    expect(status).toBe(2);
-  });
+  ])(
+    'claims only what it has checked when stopped at "%s"',
+    { tags: 'long' },
+    async (task, holdingCount) => {
+      const { report, status } = await run('live -a 2', task);
+      expect(report).toMatch(/^INCONCLUSIVE.*Stopped:.*Next:/);
+      expect(report.match(/Holds:|Livelock:/g) ?? []).toHaveLength(holdingCount);
+      expect(status).toBe(2);
+    },
+  );
 
   it.each([
     ['-a 1 -l 1 --mutant A23', 'finding states'],
@@ -67,7 +72,7 @@ describe('live', () => {
 });
 
 describe('explore', () => {
-  it('shows its preparation, and gives advice at Ctrl-C', async () => {
+  it('shows its preparation, and gives advice at Ctrl-C', { tags: 'long' }, async () => {
     const { report, progress, status } = await run(
       'explore -t 1 -b 4 --max-states 500000',
       '--reduce',
@@ -83,19 +88,21 @@ describe('explore', () => {
     expect(report + progress).not.toContain('--reduce');
   });
 
-  it('finishes within the same limit with the advised --reduce', async () => {
+  it('finishes within the same limit with the advised --reduce', { tags: 'long' }, async () => {
     expect((await run('explore --max-states 5000')).report).toMatch(/^INCONCLUSIVE.*Add --reduce/);
     expect((await run('explore --max-states 5000 --reduce')).status).toBe(0);
   });
 
-  it.each([
-    '-p fast',
-    '-p reconfiguration',
-    '-p whole-log',
-    '--reduce',
-    '--invariant FreshBallotDecides',
-    '--max-seconds 1',
-  ])('advises only --random with %s', async (flags) => {
+  it.each(
+    sampleOf(1, [
+      '-p fast',
+      '-p reconfiguration',
+      '-p whole-log',
+      '--reduce',
+      '--invariant FreshBallotDecides',
+      '--max-seconds 1',
+    ]),
+  )('advises only --random with %s', async (flags) => {
     const { report, progress } = await run(`explore -t 1 --max-states 5 ${flags}`);
     expect(report).toContain('--random');
     expect(report + progress).not.toContain('Add --reduce');

@@ -1,6 +1,7 @@
 import { readFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, vi } from 'vitest';
+import { sampleOf } from '../../testing/sample.js';
 import { initProject } from './init.js';
 import { createProject } from './testing/projects.js';
 import { initVectors } from './vectors.js';
@@ -30,27 +31,31 @@ describe.each([
     expect(readFileSync(written.at(-1)!, 'utf8')).toContain('go-version-file: go.mod\n');
   });
 
-  it.each([
-    [['pyproject.toml', ...fiveFiles('.py'), 'speedups.c'], 'python'],
-    [['node.py', '.venv/a.c', 'env/lib/site-packages/b.c', 'node_modules/c/d.js'], 'python'],
-    [['go.mod', ...fiveFiles('.c')], 'go'],
-    [['paxos.mjs'], 'javascript'],
-    [['paxos.mjs', '._old.py', '__MACOSX/old.c'], 'javascript'],
-  ])('takes %j for %s', async (names, language) => {
+  it.each(
+    sampleOf(1, [
+      [['pyproject.toml', ...fiveFiles('.py'), 'speedups.c'], 'python'],
+      [['node.py', '.venv/a.c', 'env/lib/site-packages/b.c', 'node_modules/c/d.js'], 'python'],
+      [['go.mod', ...fiveFiles('.c')], 'go'],
+      [['paxos.mjs'], 'javascript'],
+      [['paxos.mjs', '._old.py', '__MACOSX/old.c'], 'javascript'],
+    ]),
+  )('takes %j for %s', async (names, language) => {
     expect(await init(projectWith(names))).toMatchObject({ language });
   });
 
-  it.each([
-    [['CMakeLists.txt', 'scripts/plot.py'], /^There is no .* for c\./],
-    [['Makefile', ...fiveFiles('.c'), 'scripts/plot.py'], /^There is no .* for c\./],
-    [['Makefile', 'paxos.c', 'test.py'], /several languages: python, c\./],
-    [['requirements.txt', ...fiveFiles('.c')], /several languages: python, c\./],
-    [[...fiveFiles('.cpp'), 'plot.py'], /is written in c\+\+, which init does not support/],
-    [['rebar.config', 'src/paxos.erl'], /is written in erlang, which init does not support/],
-    [['src/go.mod', 'src/paxos/paxos.go'], /go code in .* is built in a subfolder/],
-    [[...fiveFiles('.java'), 'run.py'], /java code in .* has no pom\.xml/],
-    [['paxos.rs'], /rust code in .* has no Cargo\.toml/],
-  ])('writes nothing into %j, with or without an installed paxcheck', async (names, message) => {
+  it.each(
+    sampleOf(3, [
+      [['CMakeLists.txt', 'scripts/plot.py'], /^There is no .* for c\./],
+      [['Makefile', ...fiveFiles('.c'), 'scripts/plot.py'], /^There is no .* for c\./],
+      [['Makefile', 'paxos.c', 'test.py'], /several languages: python, c\./],
+      [['requirements.txt', ...fiveFiles('.c')], /several languages: python, c\./],
+      [[...fiveFiles('.cpp'), 'plot.py'], /is written in c\+\+, which init does not support/],
+      [['rebar.config', 'src/paxos.erl'], /is written in erlang, which init does not support/],
+      [['src/go.mod', 'src/paxos/paxos.go'], /go code in .* is built in a subfolder/],
+      [[...fiveFiles('.java'), 'run.py'], /java code in .* has no pom\.xml/],
+      [['paxos.rs'], /rust code in .* has no Cargo\.toml/],
+    ]),
+  )('writes nothing into %j, with or without an installed paxcheck', async (names, message) => {
     for (const dir of [projectWith(names), projectWith(names, ONLY_PAXCHECK)]) {
       const before = readdirSync(dir);
       await expect(init(dir)).rejects.toThrow(message);
@@ -92,11 +97,13 @@ it.each([
   expect(printed.includes('because the folder has a package.json')).toBe(saysWhy);
 });
 
-it.each([
-  ['paxos.ts', 'typescript'],
-  ['paxos.js', 'javascript'],
-  ['paxos.py', 'python'],
-])('does not take its own files for a second language beside %s', async (file, language) => {
+it.each(
+  sampleOf(1, [
+    ['paxos.ts', 'typescript'],
+    ['paxos.js', 'javascript'],
+    ['paxos.py', 'python'],
+  ]),
+)('does not take its own files for a second language beside %s', async (file, language) => {
   const dir = projectWith([file], ONLY_PAXCHECK);
   await initProject({ dir, what: 'cluster', language: 'java' });
   expect(await initVectors({ dir })).toMatchObject({ language });

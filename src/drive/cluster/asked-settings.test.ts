@@ -62,17 +62,21 @@ function withHook(step: 'start' | 'propose', hook: (init: LocalNodeInit) => unkn
   };
 }
 
-test('only varied runs have their own seeds, and three in four draw settings', async () => {
-  const harness = await createThreeNodeHarness(logModule(), { quietSteps: 0 });
-  const setupOf = async (run: number) =>
-    (await simulateRun(harness, { runs: 1, sizes: [3], actions: 0 }, run)).cluster.setup;
-  const setups = [];
-  for (let index = 0; index < 1000; index++) setups.push(await setupOf(numberRun({ index })));
-  expect(new Set(setups.map(({ seed }) => seed)).size).toBe(1000);
-  expect(setups.filter(({ settings }) => settings).length / 1000).toBeCloseTo(0.75, 1);
-  expect(await setupOf(numberRun({ isCrashFree: true }))).toEqual(setups[0]);
-  expect(await setupOf(numberRun({ version: 1 }))).toEqual({ nodes: 3, seed: 1 });
-});
+test(
+  'only varied runs have their own seeds, and three in four draw settings',
+  { tags: 'long' },
+  async () => {
+    const harness = await createThreeNodeHarness(logModule(), { quietSteps: 0 });
+    const setupOf = async (run: number) =>
+      (await simulateRun(harness, { runs: 1, sizes: [3], actions: 0 }, run)).cluster.setup;
+    const setups = [];
+    for (let index = 0; index < 1000; index++) setups.push(await setupOf(numberRun({ index })));
+    expect(new Set(setups.map(({ seed }) => seed)).size).toBe(1000);
+    expect(setups.filter(({ settings }) => settings).length / 1000).toBeCloseTo(0.75, 1);
+    expect(await setupOf(numberRun({ isCrashFree: true }))).toEqual(setups[0]);
+    expect(await setupOf(numberRun({ version: 1 }))).toEqual({ nodes: 3, seed: 1 });
+  },
+);
 
 test('a setting cannot differ between nodes', () =>
   expect(drive(withHook('start', ({ choose, node }) => choose!('id', [node])))).rejects.toThrow(
@@ -218,7 +222,7 @@ describe('choices that are equal as JSON', () => {
     expect(report.verdict).toBe('conforms');
   });
 
-  test('are saved as their draw, and shrunk', async () => {
+  test('are saved as their draw, and shrunk', { tags: 'long' }, async () => {
     const module = choosing('propose', [careful, hasty]);
     const saved = throughFile((await failureOf(module, { runs: 10 })).schedule);
     expect(saved.actions).toHaveLength(1);

@@ -1,6 +1,7 @@
 import { describe, expect, test, vi } from 'vitest';
 import { createThreeNodeHarness } from '../../../conformance/subjects/nodes/test-cluster.js';
 import type { NodeAction } from '../../report/schedule/schedule.js';
+import { sampleOf } from '../../testing/sample.js';
 import type { NodeTimer } from '../../trace/wire/wire.js';
 import type { LocalNode, NodeModule } from '../adapter/module/node.js';
 import { LongTimers } from './liveness/long-timers.js';
@@ -111,19 +112,21 @@ describe('beside a tick of 10 ms', () => {
     return cluster.nowMs > 10 * (tickCount + 1) ? 'skipped' : 'awaited';
   }
 
-  test.each<[string, string, 'heartbeats' | 'requests', number[]]>([
-    ["a lost call's timeout", 'awaited', 'heartbeats', [1, 10_000]],
-    ['a series of timeouts', 'awaited', 'heartbeats', [1, 8000, 8000, 8000]],
-    ['a huge back-off', 'skipped', 'heartbeats', [1e3, 2e3, 4e3, 8e3, HOUR_MS, 2 * HOUR_MS]],
-    [
-      'housekeeping that starts late, with jitter',
-      'doubtful',
-      'heartbeats',
-      [1, HOUR_MS, 1.2 * HOUR_MS],
-    ],
-    ['hourly housekeeping', 'doubtful', 'heartbeats', [HOUR_MS]],
-    ['a slow election behind an outbox', 'skipped', 'requests', [HOUR_MS, HOUR_MS]],
-  ])('%s: %s', async (_, outcome, sends, delays) => {
+  test.each<[string, string, 'heartbeats' | 'requests', number[]]>(
+    sampleOf(2, [
+      ["a lost call's timeout", 'awaited', 'heartbeats', [1, 10_000]],
+      ['a series of timeouts', 'awaited', 'heartbeats', [1, 8000, 8000, 8000]],
+      ['a huge back-off', 'skipped', 'heartbeats', [1e3, 2e3, 4e3, 8e3, HOUR_MS, 2 * HOUR_MS]],
+      [
+        'housekeeping that starts late, with jitter',
+        'doubtful',
+        'heartbeats',
+        [1, HOUR_MS, 1.2 * HOUR_MS],
+      ],
+      ['hourly housekeeping', 'doubtful', 'heartbeats', [HOUR_MS]],
+      ['a slow election behind an outbox', 'skipped', 'requests', [HOUR_MS, HOUR_MS]],
+    ]),
+  )('%s: %s', async (_, outcome, sends, delays) => {
     expect(await outcomeOf(sends, delays)).toBe(outcome);
   });
 
@@ -132,11 +135,13 @@ describe('beside a tick of 10 ms', () => {
   });
 });
 
-test.each([
-  ['an hour', 'inconclusive', HOUR_MS, true],
-  ['a few seconds', 'conforms', 3000, true],
-  ['an hour, but is stuck after it too', 'deviates', HOUR_MS, false],
-])('a leader that waits for %s: %s', async (_, verdict, after, recovers) => {
+test.each(
+  sampleOf(1, [
+    ['an hour', 'inconclusive', HOUR_MS, true],
+    ['a few seconds', 'conforms', 3000, true],
+    ['an hour, but is stuck after it too', 'deviates', HOUR_MS, false],
+  ]),
+)('a leader that waits for %s: %s', async (_, verdict, after, recovers) => {
   const timers = [
     { id: 'tick', after: 10 },
     { id: 'long', after },

@@ -130,7 +130,7 @@ describe('the liveness check after a change', () => {
     return harness.run([serve, command, serve, last], 'consensus', false, { nodes: 4 });
   }
 
-  test('waits for an added node, but for no spare or removed one', async () => {
+  test('waits for an added node, but for no spare or removed one', { tags: 'long' }, async () => {
     // Confirming a stall takes forty times these steps, which still let a correct node catch up.
     const brief = { ...check, steps: 10 };
     expect((await run(reconfiguringModule(), 'add', 'n4', brief)).stuckNode).toBeNull();

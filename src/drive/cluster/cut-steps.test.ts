@@ -178,7 +178,7 @@ test(
   },
 );
 
-test('no step of a node with real files is cut', async () => {
+test('no step of a node with real files is cut', { tags: 'long' }, async () => {
   const module = withStorage(singleDecree, { first: 'messages' });
   const report = await drive(
     {

@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { createThreeNodeHarness } from '../../../conformance/subjects/nodes/test-cluster.js';
+import { sampleOf } from '../../testing/sample.js';
 import type { HelloAnswer } from '../../trace/wire/wire.js';
 import type { LocalNode, NodeModule } from '../adapter/module/node.js';
 import { DriftingClock, drawClocks, findClockProblem } from './drifting-clocks.js';
@@ -152,36 +153,35 @@ test.each([
   expect([stuckNode, error]).toEqual([null, undefined]);
 });
 
-test.each([
-  [30_000, 20, false],
-  [90_000, 20, true],
-  [90_000, 60, false],
-])(
-  'ticking nodes that wait %d ms, with %d steps, are stuck: %s',
-  async (waitMs, steps, isStuck) => {
-    const tick = () => ({ timers: [{ id: 'tick', after: 50 }] });
-    const module = logOf((now) => {
-      const endMs = now() + waitMs;
-      return {
-        start: tick,
-        fire: tick,
-        propose: (value) => (now() < endMs ? {} : decisionOf(value)),
-      };
-    });
-    const { findings, next } = await driveClusterModule(module, 'nodes', {
-      replay: {
-        format: 'paxcheck-schedule',
-        version: 1,
-        nodes: 3,
-        seed: 1,
-        clocks: { drift: 0 },
-        actions: [{ ...QUIET, steps }],
-      },
-    });
-    expect(findings.map(({ rule }) => rule)).toEqual(isStuck ? ['stuck'] : []);
-    expect(next.join().includes('--liveness-steps')).toBe(isStuck);
-  },
-);
+test.each(
+  sampleOf(1, [
+    [30_000, 20, false],
+    [90_000, 20, true],
+    [90_000, 60, false],
+  ]),
+)('ticking nodes that wait %d ms, with %d steps, are stuck: %s', async (waitMs, steps, isStuck) => {
+  const tick = () => ({ timers: [{ id: 'tick', after: 50 }] });
+  const module = logOf((now) => {
+    const endMs = now() + waitMs;
+    return {
+      start: tick,
+      fire: tick,
+      propose: (value) => (now() < endMs ? {} : decisionOf(value)),
+    };
+  });
+  const { findings, next } = await driveClusterModule(module, 'nodes', {
+    replay: {
+      format: 'paxcheck-schedule',
+      version: 1,
+      nodes: 3,
+      seed: 1,
+      clocks: { drift: 0 },
+      actions: [{ ...QUIET, steps }],
+    },
+  });
+  expect(findings.map(({ rule }) => rule)).toEqual(isStuck ? ['stuck'] : []);
+  expect(next.join().includes('--liveness-steps')).toBe(isStuck);
+});
 
 test('skips to an hourly timer do not take each new lease from the client', async () => {
   const timers = [

@@ -57,13 +57,17 @@ async function isStuck(module: NodeModule, crashes: NodeAction[], check: object)
 test.each([
   ['kept writes', keepWrite],
   ['cut steps', cutStep],
-])('%s excuse a stall if they may hide a change at every informed node', async (_, crash) => {
-  const outage = { node: 'n2', down: ['n1'], sudden: true };
-  expect.soft(await isStuck(sequencer(['n2', 'n3']), NODES.flatMap(crash), outage)).toBe(false);
-  expect.soft(await isStuck(sequencer([]), crash('n1'), { catchUp: true })).toBe(false);
-  expect(await isStuck(sequencer(['n2', 'n3']), ['n2', 'n3'].flatMap(crash), outage)).toBe(true);
-  expect(await isStuck(sequencer(['n2']), crash('n1'), { catchUp: true })).toBe(true);
-});
+])(
+  '%s excuse a stall if they may hide a change at every informed node',
+  { tags: 'long' },
+  async (_, crash) => {
+    const outage = { node: 'n2', down: ['n1'], sudden: true };
+    expect.soft(await isStuck(sequencer(['n2', 'n3']), NODES.flatMap(crash), outage)).toBe(false);
+    expect.soft(await isStuck(sequencer([]), crash('n1'), { catchUp: true })).toBe(false);
+    expect(await isStuck(sequencer(['n2', 'n3']), ['n2', 'n3'].flatMap(crash), outage)).toBe(true);
+    expect(await isStuck(sequencer(['n2']), crash('n1'), { catchUp: true })).toBe(true);
+  },
+);
 
 test('a node that reports its members after the crash hides no change', async () => {
   const module = sequencer([], [{ ...CHANGE, members: NODES }]);

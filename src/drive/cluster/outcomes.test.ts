@@ -77,19 +77,23 @@ describe('outcomesOnly', () => {
     ]);
   });
 
-  test('stays on in a saved schedule and in the command that reproduces it', async () => {
-    const report = await drive(nodeModule('minority'), { outcomesOnly });
-    expect(report.findings).toMatchObject([{ rule: 'agreement', harm: { observed: true } }]);
-    expect(describeClusterReport(report).join('\n')).toMatch(/Reproduce: .* --outcomes-only/);
-    const saved = JSON.stringify(recordedScheduleOf(report.findings[0]!, report));
-    const replay = readSchedule(saved) as Schedule;
-    const [finding] = (await drive(nodeModule('minority'), { replay })).findings;
-    expect([finding!.rule, finding!.cause, finding!.notRecorded]).toEqual([
-      'agreement',
-      undefined,
-      undefined,
-    ]);
-  });
+  test(
+    'stays on in a saved schedule and in the command that reproduces it',
+    { tags: 'long' },
+    async () => {
+      const report = await drive(nodeModule('minority'), { outcomesOnly });
+      expect(report.findings).toMatchObject([{ rule: 'agreement', harm: { observed: true } }]);
+      expect(describeClusterReport(report).join('\n')).toMatch(/Reproduce: .* --outcomes-only/);
+      const saved = JSON.stringify(recordedScheduleOf(report.findings[0]!, report));
+      const replay = readSchedule(saved) as Schedule;
+      const [finding] = (await drive(nodeModule('minority'), { replay })).findings;
+      expect([finding!.rule, finding!.cause, finding!.notRecorded]).toEqual([
+        'agreement',
+        undefined,
+        undefined,
+      ]);
+    },
+  );
 
   test('sees a conflicting decision that names only its ballot', async () => {
     const nodes: NodeModule = {
@@ -160,7 +164,7 @@ describe('outcomesOnly', () => {
     expect([await verdictOf('x', 'x'), await verdictOf('x', 'y')]).toEqual(['conforms', 'unsafe']);
   });
 
-  test('does not pass nodes that report no outcome', async () => {
+  test('does not pass nodes that report no outcome', { tags: 'long' }, async () => {
     const nodes = raftModule('right', { profile: 'whole-log' });
     const report = await drive(nodes, { outcomesOnly, runs: 1, quietSteps: 0, nodes: 3 });
     expect(report).toMatchObject({ verdict: 'inconclusive', tested: false });

@@ -2,6 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import { check, readTraces } from '../../index.js';
 import { describeOutcome } from '../../report/check/summary.js';
+import { sampleOf } from '../../testing/sample.js';
 import type { NodeEvent } from '../../trace/wire/wire.js';
 import type { NodeModule } from '../adapter/module/node.js';
 import { createHarnessOf } from '../../../conformance/subjects/nodes/test-cluster.js';
@@ -95,25 +96,29 @@ describe.each([
   const twice = (pattern: string): unknown[] =>
     [0, 1].map((): unknown => expect.stringMatching(pattern));
 
-  test.each(CASES)('a replica that passes over %s: %s', async (_, script, verdict) =>
+  test.each(sampleOf(1, CASES))('a replica that passes over %s: %s', async (_, script, verdict) =>
     expect(await play(script, ['applied', 'snapshot'])).toEqual(twice(`^${verdict}`)),
   );
 
   if (requests)
-    test.each([
-      ['n1 2 r3 6', 'unsafe'],
-      ['n1 2 6 r3', 'unsafe'],
-      ['n1 2 r3 3 6', 'conforms'],
-    ])('an answered request is no entry of the library: %s', async (script, verdict) =>
+    test.each(
+      sampleOf(1, [
+        ['n1 2 r3 6', 'unsafe'],
+        ['n1 2 6 r3', 'unsafe'],
+        ['n1 2 r3 3 6', 'conforms'],
+      ]),
+    )('an answered request is no entry of the library: %s', async (script, verdict) =>
       expect(await play(script, ['applied', 'snapshot'])).toEqual(twice(`^${verdict}`)),
     );
 
   if (requests && profile === 'multi')
-    test.each([
-      ['n1 b2 b3; n2 b2 b3', 'conforms'],
-      ['n1 2 4; n2 2 4', 'unsafe'],
-      ['n1 b2 b4; n2 b2 b4', 'unsafe'],
-    ])('a replica executes only requests of clients: %s', async (script, verdict) =>
+    test.each(
+      sampleOf(1, [
+        ['n1 b2 b3; n2 b2 b3', 'conforms'],
+        ['n1 2 4; n2 2 4', 'unsafe'],
+        ['n1 b2 b4; n2 b2 b4', 'unsafe'],
+      ]),
+    )('a replica executes only requests of clients: %s', async (script, verdict) =>
       expect(await play(script, ['applied', 'snapshot'])).toEqual(twice(`^${verdict}`)),
     );
 

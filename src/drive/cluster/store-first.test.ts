@@ -80,10 +80,11 @@ describe.each<[string, Partial<NodeModule>, { slot?: number }]>([
         declarations.ballots ? 1 : 0,
       ));
 
-    test('must not ignore that vote [accept-takes-highest-vote]', async () =>
+    test('must not ignore that vote [accept-takes-highest-vote]', { tags: 'long' }, async () =>
       expect(await replay(declarations, [...elect(1), ...reelected, propose(2, 'y')])).toEqual([
         'accept-takes-highest-vote',
-      ]));
+      ]),
+    );
   });
 
   test('must not reuse its ballot after a restart [ballot-owned]', async () => {

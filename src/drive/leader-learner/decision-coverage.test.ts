@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { sampleOf } from '../../testing/sample.js';
 import type { NodeModule } from '../drive.js';
 import { driveRoleModule } from '../drive.js';
 
@@ -36,7 +37,7 @@ function learnerThatIsSilent(situation: string | undefined, repeatsDecisions = f
   };
 }
 
-it.each([[[]], [['after a restart']], [['in a later ballot']], [['in slot 2']]])(
+it.each(sampleOf(1, [[[]], [['after a restart']], [['in a later ballot']], [['in slot 2']]]))(
   'names the situations in which a learner never decides: %j',
   async (situations) => {
     const report = await driveRoleModule('learner', learnerThatIsSilent(situations[0]), 'l', {
@@ -49,7 +50,7 @@ it.each([[[]], [['after a restart']], [['in a later ballot']], [['in slot 2']]])
   },
 );
 
-it('does not count a repeated decision as one in a later ballot', async () => {
+it('does not count a repeated decision as one in a later ballot', { tags: 'long' }, async () => {
   const learner = learnerThatIsSilent('in a later ballot', true);
   const report = await driveRoleModule('learner', learner, 'l', { length: 3 });
   expect(report.verdict).toBe('conforms');

@@ -95,7 +95,7 @@ describe('on random protocols, compared with the reference explorer', () => {
     },
   );
 
-  it('has the same counts and shortest runs on several threads', () => {
+  it('has the same counts and shortest runs on several threads', { tags: 'long' }, () => {
     const options = { exhaust: true, symmetry: 'none' } as const;
     fc.assert(
       fc.property(randomProtocol, fc.nat(), ({ protocol }, seed) => {
@@ -289,7 +289,7 @@ describe('the search', () => {
     expect(() => exploreProtocol({ ...counter, properties })).toThrow('returned undefined');
   });
 
-  it('reconstructs a run across several chunks of parent links', () => {
+  it('reconstructs a run across several chunks of parent links', { tags: 'long' }, () => {
     const next = (n: number) => (n < 30_000 ? stepsTo(2 * n + 1, 2 * n + 2) : []);
     const { properties } = exploreProtocol({
       initial: 0,

@@ -218,7 +218,7 @@ describe('a learner', () => {
       expectReferenceResult(synod(2, 1, 2, { learner }), agreement, 'is violated');
   });
 
-  it('is symmetric if it is listed as such (A=2 B=2 V=2)', () => {
+  it('is symmetric if it is listed as such (A=2 B=2 V=2)', { tags: 'long' }, () => {
     const protocol = synod(2, 2, 2, {
       leader: leaderWith('accept-takes-highest-vote', () => true),
     });

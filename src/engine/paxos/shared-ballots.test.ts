@@ -7,6 +7,7 @@ import { propertyNamed } from '../../../model/properties/invariants.js';
 import { flexible } from '../../../model/quorum.js';
 import { endingPhase1Early } from '../../../model/rules/report-rules.js';
 import type { Mutant } from '../../../model/mutants/mutant.js';
+import { sampleOf } from '../../testing/sample.js';
 import { explore } from './engine.js';
 
 const [SAFE, PROMISES_AGAIN] = SHARED_BALLOT_VARIANTS as [Mutant, Mutant];
@@ -21,14 +22,16 @@ it('shared ballots preserve agreement (A=3 B=4 V=2)', { tags: 'long' }, () =>
   expect(verdictOf(SAFE, 4)).toBe('conforms'),
 );
 
-it.each<[string, Partial<Mutant>]>([
-  ['an acceptor promises it again', PROMISES_AGAIN],
-  ['its phase 1 quorums are disjoint', { quorums: () => flexible(3, 1, 3) }],
-  [
-    'it is the lowest and needs no quorum',
-    { leader: exceptWhen(SAFE.leader!, ['accept-has-quorum'], () => true) },
-  ],
-])('a shared ballot is unsafe if %s (A=3 B=2 V=2)', (_, change) =>
+it.each<[string, Partial<Mutant>]>(
+  sampleOf(1, [
+    ['an acceptor promises it again', PROMISES_AGAIN],
+    ['its phase 1 quorums are disjoint', { quorums: () => flexible(3, 1, 3) }],
+    [
+      'it is the lowest and needs no quorum',
+      { leader: exceptWhen(SAFE.leader!, ['accept-has-quorum'], () => true) },
+    ],
+  ]),
+)('a shared ballot is unsafe if %s (A=3 B=2 V=2)', (_, change) =>
   expect(verdictOf({ ...SAFE, ...change }, 2)).toBe('unsafe'),
 );
 

@@ -4,6 +4,7 @@ import { mutantNamed } from '../../../model/mutants/mutants.js';
 import { flexible } from '../../../model/quorum.js';
 import type { Synod } from '../../../model/synod.js';
 import { blockers, initialCluster, synod, take } from '../../../model/synod.js';
+import { sampleOf } from '../../testing/sample.js';
 import { explore } from './engine.js';
 import type { StateGraph } from './state-graph.js';
 import { buildStateGraph } from './state-graph.js';
@@ -41,7 +42,7 @@ describe('the state graph matches the exploration', () => {
     },
   );
 
-  it.each(['A1', 'A7', 'A19', 'A25', 'D2', 'L6', 'P10', 'Q1', 'H1', 'H6'])(
+  it.each(sampleOf(3, ['A1', 'A7', 'A19', 'A25', 'D2', 'L6', 'P10', 'Q1', 'H1', 'H6']))(
     'has the same counts for mutant %s (A=2 B=2 V=2)',
     (id) => {
       const protocol = buildMutant(id, 2, 2, 2);

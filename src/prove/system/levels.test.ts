@@ -101,7 +101,7 @@ describe('the refinement mapping from Synod to Voting', () => {
   );
   const scope = scopeOf(protocol);
 
-  test("matches the model's mapping in all states (A=2 B=2 V=2)", () => {
+  test("matches the model's mapping in all states (A=2 B=2 V=2)", { tags: 'long' }, () => {
     expect(states).toHaveLength(145);
     for (const state of states) {
       const interpretation = interpretationOf(system, protocol, state);

@@ -63,7 +63,7 @@ test.each(['synod', 'register'] as const)(
     ).toMatch(/^Also: .*\[promise-kept\] at n2$/m),
 );
 
-test('shows a new rule after many violations (whole-log)', () =>
+test('shows a new rule after many violations (whole-log)', { tags: 'long' }, () =>
   expect(
     reportOn(
       { stamp: 'entry' },
@@ -74,4 +74,5 @@ test('shows a new rule after many violations (whole-log)', () =>
       ),
       'n3 promise 2 to=n3; n3 accepted 1 120',
     ),
-  ).toMatch(/^Also: .* at n3$/m));
+  ).toMatch(/^Also: .* at n3$/m),
+);

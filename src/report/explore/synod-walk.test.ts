@@ -7,6 +7,7 @@ import {
 } from '../../../model/mutants/reconfiguration-mutants.js';
 import { synod } from '../../../model/synod.js';
 import { walk } from '../../engine/testing/walk.js';
+import { sampleOf } from '../../testing/sample.js';
 import { exploreJson } from './explore-json.js';
 import { describeExploration } from './explore-text.js';
 import type { SynodWalks } from './synod-walk.js';
@@ -22,7 +23,7 @@ function reportOf(id: string | undefined, options: SynodWalks['options'], quorum
 const OPTIONS = { runs: 500, depth: 30, seed: 9 };
 
 describe('reports of random walks', () => {
-  it.each([undefined, 'A7', 'A25'])(
+  it.each(sampleOf(1, [undefined, 'A7', 'A25']))(
     'text and JSON give the bounds, seed and rerun command, and say "not exhaustive" (%s A=3 B=2 V=2)',
     (id) => {
       const report = reportOf(id, OPTIONS);
@@ -83,17 +84,21 @@ describe('reports of random walks', () => {
     expect(text).toContain(`${length}. `);
   });
 
-  it('the trace of a counterexample with reconfiguration names the quorums in force (R1)', () => {
-    const mutant = RECONFIGURATION_MUTANTS.find(({ id }) => id === 'R1')!;
-    const protocol = reconfigurationWith(mutant, 2, 2, 2, 2);
-    const result = walk(protocol, OPTIONS);
-    expect(
-      exploreJson(synodWalkReport({ protocol, mutant, options: OPTIONS, result, seconds: 0 })),
-    ).toHaveProperty(
-      'violation.trace',
-      expect.arrayContaining([expect.objectContaining({ kind: 'configure' })]),
-    );
-  });
+  it(
+    'the trace of a counterexample with reconfiguration names the quorums in force (R1)',
+    { tags: 'long' },
+    () => {
+      const mutant = RECONFIGURATION_MUTANTS.find(({ id }) => id === 'R1')!;
+      const protocol = reconfigurationWith(mutant, 2, 2, 2, 2);
+      const result = walk(protocol, OPTIONS);
+      expect(
+        exploreJson(synodWalkReport({ protocol, mutant, options: OPTIONS, result, seconds: 0 })),
+      ).toHaveProperty(
+        'violation.trace',
+        expect.arrayContaining([expect.objectContaining({ kind: 'configure' })]),
+      );
+    },
+  );
 
   it('shows the selected invariant and lists the actions that were never taken', () => {
     const report = reportOf('A7', { ...OPTIONS, exhaust: true });

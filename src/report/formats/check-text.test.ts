@@ -153,7 +153,7 @@ describe('text from a log file', () => {
   });
   const UNSAFE_OUTPUT = /^\s*::|##\[|\u009b/m;
 
-  it('never becomes a workflow command, however the text report wraps', () => {
+  it('never becomes a workflow command, however the text report wraps', { tags: 'long' }, () => {
     for (let width = 40; width <= 100; width++)
       for (const verbose of [false, true])
         expect(renderText([result, result], { width, verbose })).not.toMatch(UNSAFE_OUTPUT);

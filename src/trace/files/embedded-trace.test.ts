@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { sampleOf } from '../../testing/sample.js';
 import { ruleEntries } from '../../trace-generator/rule-entries.js';
 import { check } from '../../check/testing/harness.js';
 import type { Trace } from '../trace.js';
@@ -149,7 +150,7 @@ const UNRELATED_LINES = [
   '2026-12-18T01:00:00.0Z stderr F warning: {odd}',
 ];
 
-describe.each(Object.entries(LOGGERS))('%s', (_, wrap) => {
+describe.each(sampleOf(6, Object.entries(LOGGERS)))('%s', (_, wrap) => {
   it('yields the same trace, line numbers and violation as the plain trace', async () => {
     for (const lines of [violatingLines, conformingLines]) {
       const {

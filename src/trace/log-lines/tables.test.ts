@@ -19,7 +19,7 @@ const tablesOf = (...characters: string[]): fc.Arbitrary<string[][]> => {
 const csvOf = (rows: string[][], formatCell: (cell: string) => string): string =>
   `id,text,node\n${rows.map((row) => `${row.map(formatCell).join()}\n`).join('')}`;
 
-test('reads CSV with doubled quotes as csv-parse does', () => {
+test('reads CSV with doubled quotes as csv-parse does', { tags: 'long' }, () => {
   const formatCell = (cell: string): string =>
     /[", \n]/.test(cell) ? `"${cell.replaceAll('"', '""')}"` : cell;
   fc.assert(

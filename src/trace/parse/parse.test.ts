@@ -207,7 +207,7 @@ describe('parseLine', () => {
     },
   );
 
-  test('scans long strings, numbers and arrays (1 MiB each)', () => {
+  test('scans long strings, numbers and arrays (1 MiB each)', { tags: 'long' }, () => {
     const length = 2 ** 20;
     expect(parse(`{"v":"${'\\n'.repeat(length / 2)}"}`)).toBeDefined();
     expect(parse(`{"v":0.${'1'.repeat(length)}}`)).toBeDefined();

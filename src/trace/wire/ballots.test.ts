@@ -1,5 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
+import { sampleOf } from '../../testing/sample.js';
 import { ballotOrder, rankBallots } from './ballots.js';
 import type { BallotRule, BallotToken } from './wire.js';
 
@@ -51,7 +52,7 @@ describe('ballot order', () => {
     );
   });
 
-  test.each(cases)(
+  test.each(sampleOf(1, cases))(
     '%s ballots get ranks 1, 2, ... in order, regardless of duplicates and input order',
     (_kind, rule, token) => {
       const order = orderOf(rule);

@@ -67,7 +67,7 @@ describe('searching for the shortest run', () => {
     },
   );
 
-  it('returns a run that violates the target property in its last step', () => {
+  it('returns a run that violates the target property in its last step', { tags: 'long' }, () => {
     const searchResult = searchFor({ mutants: ['A1'] }, { kind: 'disagreement' });
     const run: Run = {
       config: { ...DEFAULT_CONFIG, mutants: ['A1'] },

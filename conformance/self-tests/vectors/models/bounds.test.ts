@@ -80,12 +80,12 @@ describe('vectors from a model with search bounds', () => {
     },
   );
 
-  it('stop at a bound that the next ballot exceeds by far', async () => {
+  it('stop at a bound that the next ballot exceeds by far', { tags: 'long' }, async () => {
     const jump: Step = (last, { within }) => (within(last + 100, 200) ? open(last + 100) : {});
     expect(await passes(generate({ steps: { jump } }), (last) => last + 100)).toBe(true);
   });
 
-  it('allow a choice that only the bound excludes', async () => {
+  it('allow a choice that only the bound excludes', { tags: 'long' }, async () => {
     const choose: Step = (last, { within }) =>
       [last + 1, last + 10].filter((ballot) => within(ballot, 2)).map(open);
     const vectors = generate({ steps: { choose } });

@@ -26,14 +26,22 @@ describe('EPaxos', () => {
 });
 
 describe('Viewstamped Replication', () => {
-  it('loses a committed operation if state transfer truncates the log (views 0 to 2)', () => {
-    expect(explore(viewstampedReplication())).toMatchObject({ verdict: 'unsafe', steps: 11 });
-  });
+  it(
+    'loses a committed operation if state transfer truncates the log (views 0 to 2)',
+    { tags: 'long' },
+    () => {
+      expect(explore(viewstampedReplication())).toMatchObject({ verdict: 'unsafe', steps: 11 });
+    },
+  );
 
-  it('keeps committed operations without the truncation (views 0 to 2, 1 operation)', () => {
-    const protocol = viewstampedReplication({ truncate: false, operations: 1 });
-    expect(explore(protocol)).toMatchObject({ verdict: 'conforms' });
-  });
+  it(
+    'keeps committed operations without the truncation (views 0 to 2, 1 operation)',
+    { tags: 'long' },
+    () => {
+      const protocol = viewstampedReplication({ truncate: false, operations: 1 });
+      expect(explore(protocol)).toMatchObject({ verdict: 'conforms' });
+    },
+  );
 });
 
 it('Paxos Commit is consistent, and can commit (1 manager, 2 ballots)', () => {

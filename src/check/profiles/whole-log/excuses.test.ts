@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { sampleOf } from '../../../testing/sample.js';
 import { buildHeader, colocated } from '../../../testing/traces.js';
 import { eventsOf } from '../../../trace-generator/notation.js';
 import type { TraceHeader } from '../../../trace/wire/wire.js';
@@ -68,7 +69,7 @@ describe.each([
   ['per-node', checkPerNode],
 ])('a late start in %s order', (_, check) => {
   describe.each(Object.entries(THREE_VOTERS))('with %s members', (_members, header) => {
-    it.each(['chosen 1', 'decided', 'snapshot', 'trim'])(
+    it.each(sampleOf(1, ['chosen 1', 'decided', 'snapshot', 'trim']))(
       'does not excuse a `%s` that later promises deny',
       (commit) => {
         const run = (lengthAtN2: number): string =>
@@ -80,11 +81,13 @@ describe.each([
       },
     );
 
-    it.each([
-      ['conforms', '20 quorum=[n1,n2]'],
-      ['inconclusive', '20 quorum=[n1,n3]'],
-      ['inconclusive', '20 quorum=[n1]'],
-    ])('%s after `chosen 1 %s`, if n3 lacks the entry', (verdict, commit) => {
+    it.each(
+      sampleOf(1, [
+        ['conforms', '20 quorum=[n1,n2]'],
+        ['inconclusive', '20 quorum=[n1,n3]'],
+        ['inconclusive', '20 quorum=[n1]'],
+      ]),
+    )('%s after `chosen 1 %s`, if n3 lacks the entry', (verdict, commit) => {
       const script = `n1 accept 1 20; n1 accepted 1 20; n1 chosen 1 ${commit};
       ${atEach('12', 'promise 4 to=n1 last=[1,20]')} n3 promise 4 to=n1 last=[1,5];
       n1 accept 4 20; ${commits('123', 21, 40)}`;

@@ -2,6 +2,7 @@ import { wholeLogAttributesOf } from '../../../../model/rules/whole-log-attribut
 import { describe, expect, it } from 'vitest';
 import { WHOLE_LOG_RULES } from '../../../../model/rules/whole-log-rules.js';
 import type { Stamp } from '../../../../model/whole-log/whole-log.js';
+import { sampleOf } from '../../../testing/sample.js';
 import { RECONSTRUCTED_KINDS } from '../../../testing/traces.js';
 import { check, checkNodeTraces } from '../../testing/harness.js';
 import { shrink } from '../../shrink.js';
@@ -203,7 +204,7 @@ describe('whole-log traces', () => {
     },
   );
 
-  it.each(VIOLATIONS)(
+  it.each(sampleOf(5, VIOLATIONS))(
     'reports %s at line %i (%s), and the same event in per-node traces',
     async (rule, line, stamp, events) => {
       expect(await verdictAndFirstFinding(stamp, events)).toEqual([

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { beforeEach, describe, expect, it, vi } from 'vitest';
 import { builtInMapNames } from '../../../map/map-folder.js';
+import { sampleOf } from '../../../testing/sample.js';
 import { temporaryFolder } from '../../../testing/temporary-folder.js';
 import { buildHeader, colocated } from '../../../testing/traces.js';
 import type { TraceError } from '../../../trace/parse/errors.js';
@@ -172,11 +173,13 @@ describe('a file that cannot be parsed', () => {
     return { code: error.code, text: describeError(error) };
   }
 
-  it.each([
-    ['12:00 accepted 5 in 3\n', 'UNKNOWN_FORMAT'],
-    ['[INFO] started\n', 'UNKNOWN_FORMAT'],
-    ['{"level":"info","msg":"started"}\n', 'NO_HEADER'],
-  ])('is reported as an unknown format, with all built-in maps: %j', async (content, code) => {
+  it.each(
+    sampleOf(1, [
+      ['12:00 accepted 5 in 3\n', 'UNKNOWN_FORMAT'],
+      ['[INFO] started\n', 'UNKNOWN_FORMAT'],
+      ['{"level":"info","msg":"started"}\n', 'NO_HEADER'],
+    ]),
+  )('is reported as an unknown format, with all built-in maps: %j', async (content, code) => {
     const error = await errorFor(content);
     expect(error.code).toBe(code);
     expect(error.text).toContain('The format of this file is not recognised.');

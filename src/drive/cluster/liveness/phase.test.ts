@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { nodeModule } from '../../../../conformance/subjects/node.js';
 import { createThreeNodeHarness } from '../../../../conformance/subjects/nodes/test-cluster.js';
+import { sampleOf } from '../../../testing/sample.js';
 import type { NodeEvent, NodeTimer } from '../../../trace/wire/wire.js';
 import type { Effects, LocalNode, NodeModule } from '../../adapter/module/node.js';
 import type { StuckNode } from './phase.js';
@@ -176,11 +177,13 @@ describe('a cluster is stuck', () => {
     });
   });
 
-  test.each<[string, (slot: number) => NodeEvent]>([
-    ['an old decision is reported again', () => decision(1, 'z')],
-    ['an old request is decided in new slots', (slot) => decision(slot, 'z')],
-    ['only no-ops are decided', (slot) => decision(slot, 'noop')],
-  ])('if %s', async (_, eventAt) => {
+  test.each(
+    sampleOf<[string, (slot: number) => NodeEvent]>(1, [
+      ['an old decision is reported again', () => decision(1, 'z')],
+      ['an old request is decided in new slots', (slot) => decision(slot, 'z')],
+      ['only no-ops are decided', (slot) => decision(slot, 'noop')],
+    ]),
+  )('if %s', async (_, eventAt) => {
     const module = logOf((node) => {
       let slot = 0;
       return node === 'n2' ? busy(() => [eventAt(++slot)]) : {};
@@ -265,6 +268,7 @@ describe('a whole log that elects on demand', () => {
 
   test.each(['always campaigns', 'only a no-op'] as const)(
     'is asked for applied events if every entry may be a no-op: %s',
+    { tags: 'long' },
     async (design) =>
       expect((await stuckAfter(electingOnDemand(design)))?.reason).toContain('"applied"'),
   );

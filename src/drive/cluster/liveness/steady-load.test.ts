@@ -1,5 +1,6 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { createThreeNodeHarness } from '../../../../conformance/subjects/nodes/test-cluster.js';
+import { sampleOf } from '../../../testing/sample.js';
 import type { NodeModule } from '../../adapter/module/node.js';
 import type { LivenessCheck } from '../../../report/schedule/schedule.js';
 import { ClusterHarness } from '../harness.js';
@@ -74,6 +75,7 @@ async function check(design: Design, load: boolean) {
 
 test.each([5, 10, 100])(
   'only load shows that requests restart a timeout, at %i ms a tick',
+  { tags: 'long' },
   async (tickMs) => {
     const design = { requestRestartsTimeout: true, tickMs };
     expect((await check(design, false)).stuckNode).toBeNull();
@@ -81,16 +83,18 @@ test.each([5, 10, 100])(
   },
 );
 
-test.each<Design>([
-  {},
-  { requestRestartsCampaign: true },
-  { timeoutTicks: 800, tickMs: 100 },
-  { timeoutTicks: 700, timersPerRequest: 2 },
-  { timeoutTicks: 700, messagesPerRequest: 3 },
-  { timeoutTicks: 100, repeatsRequests: true },
-  { timeoutTicks: 100, repeatsRequests: true, tickMs: 1000 },
-  { tickMs: 0 },
-])('followers with %j are not blamed for the load', async (design) => {
+test.each<Design>(
+  sampleOf(2, [
+    {},
+    { requestRestartsCampaign: true },
+    { timeoutTicks: 800, tickMs: 100 },
+    { timeoutTicks: 700, timersPerRequest: 2 },
+    { timeoutTicks: 700, messagesPerRequest: 3 },
+    { timeoutTicks: 100, repeatsRequests: true },
+    { timeoutTicks: 100, repeatsRequests: true, tickMs: 1000 },
+    { tickMs: 0 },
+  ]),
+)('followers with %j are not blamed for the load', async (design) => {
   expect((await check(design, false)).stuckNode).toBeNull();
   expect((await check(design, true)).stuckNode).toBeNull();
 });

@@ -3,6 +3,7 @@ import { members } from '../../../../conformance/subjects/designs/members.js';
 import { oneByOne } from '../../../../conformance/subjects/nodes/one-by-one.js';
 import { createThreeNodeHarness } from '../../../../conformance/subjects/nodes/test-cluster.js';
 import { registerModule } from '../../../../conformance/subjects/registers/node.js';
+import { sampleOf } from '../../../testing/sample.js';
 import type { Effects, LocalNode, NodeModule } from '../../adapter/module/node.js';
 import type { RunKind } from '../simulation/run-id.js';
 import { numberRun } from '../simulation/run-id.js';
@@ -36,12 +37,14 @@ function withHandshakes(module: NodeModule): NodeModule {
   };
 }
 
-test.each([
-  ['a register', registerModule(), 1, false],
-  ['a log that forwards requests', members({ alpha: 3 }), 1, false],
-  ['blocking calls', oneByOne(registerModule()), 1, true],
-  ['handshakes', withHandshakes(registerModule()), 3, false],
-])('the pace of %s is measured', async (_, module, slowness, callsOneByOne) => {
+test.each(
+  sampleOf(1, [
+    ['a register', registerModule(), 1, false],
+    ['a log that forwards requests', members({ alpha: 3 }), 1, false],
+    ['blocking calls', oneByOne(registerModule()), 1, true],
+    ['handshakes', withHandshakes(registerModule()), 3, false],
+  ]),
+)('the pace of %s is measured', async (_, module, slowness, callsOneByOne) => {
   const { pace } = await learnTraits(await createThreeNodeHarness(module));
   expect(pace).toMatchObject({ slowness, callsOneByOne });
 });
@@ -66,6 +69,7 @@ test.each([
   ['handshakes', 'timed', withHandshakes],
 ] as const)(
   'with %s, %s runs complete over half the usual operations, unlike released ones',
+  { tags: 'long' },
   async (_, kind, wrap) => {
     const half = (await countOperations(registerModule(), kind, 3)) / 2;
     expect(await countOperations(wrap(registerModule()), kind, 2)).toBeLessThan(half);

@@ -38,8 +38,12 @@ test('an assertion in a probe does not hide the disagreement before it', async (
   expect((await search(false)).verdict).toBe('unsafe');
 });
 
-test('an assertion after a disagreement is not taken for nondeterminism', async () => {
-  const { findings } = await search(true);
-  expect(findings.map(({ rule }) => rule)).toContain('assertion');
-  expect(findings.flatMap(({ differs }) => differs ?? [])).toEqual([]);
-});
+test(
+  'an assertion after a disagreement is not taken for nondeterminism',
+  { tags: 'long' },
+  async () => {
+    const { findings } = await search(true);
+    expect(findings.map(({ rule }) => rule)).toContain('assertion');
+    expect(findings.flatMap(({ differs }) => differs ?? [])).toEqual([]);
+  },
+);

@@ -11,6 +11,7 @@ import {
   housekeeping,
   oneTick,
 } from '../../../../conformance/subjects/nodes/timer-habits.js';
+import { sampleOf } from '../../../testing/sample.js';
 import type { LocalNode, NodeModule } from '../../adapter/module/node.js';
 import type { PendingTimer } from '../timers.js';
 import { watchTimers } from './timer-probe.js';
@@ -33,12 +34,14 @@ describe.each([
   ['Multi-Paxos', () => logModule(), { retry: 110 }],
   ['Raft that reports only decisions', () => raftModule('right'), { election: 200 }],
 ])('%s', (_, create, timeout) => {
-  test.each([
-    ['an outbox', { flush: 1 }, 'isDeferredWork'],
-    ['group commit', { sync: 5 }, 'isDeferredWork'],
-    ['housekeeping that sends', { metrics: 10_000 }, 'isHousekeeping'],
-    ['a polled outbox', { poll: 5 }, 'polls,isHousekeeping'],
-  ] as const)('tells its timeout from %s', async (habit, timer, role) => {
+  test.each(
+    sampleOf(1, [
+      ['an outbox', { flush: 1 }, 'isDeferredWork'],
+      ['group commit', { sync: 5 }, 'isDeferredWork'],
+      ['housekeeping that sends', { metrics: 10_000 }, 'isHousekeeping'],
+      ['a polled outbox', { poll: 5 }, 'polls,isHousekeeping'],
+    ] as const),
+  )('tells its timeout from %s', async (habit, timer, role) => {
     expect(await rolesOf(TIMER_HABITS[habit](create()), { ...timeout, ...timer })).toEqual([
       'isTimeout',
       role,
@@ -46,7 +49,7 @@ describe.each([
   });
 });
 
-test('tells timers apart by their delays if no id repeats', async () => {
+test('tells timers apart by their delays if no id repeats', { tags: 'long' }, async () => {
   const module = TIMER_HABITS['slow chains with numbered ids'](raftModule('right'));
   expect(await rolesOf(module, { 901: 100, 902: 500, 903: 5000, 904: 27_000, 905: 1e6 })).toEqual([
     'isDeferredWork',
@@ -92,7 +95,7 @@ test('where nothing shows a campaign, any timer may start one', async () => {
   ]);
 });
 
-test('a frequent timer does not hide a slow election', async () => {
+test('a frequent timer does not hide a slow election', { tags: 'long' }, async () => {
   const habit = combined(
     TIMER_HABITS['delays times 100'],
     TIMER_HABITS['frequent housekeeping'],
@@ -325,7 +328,11 @@ const retryingTick = (retryTicks: number): NodeModule => ({
   },
 });
 
-test('a tick is not taken for deferred work if its early retries starve the requests', async () => {
-  expect((await rolesOf(retryingTick(20), { tick: 10 }))[0]).toContain('polls');
-  expect((await rolesOf(retryingTick(2), { tick: 10 }))[0]).not.toContain('polls');
-});
+test(
+  'a tick is not taken for deferred work if its early retries starve the requests',
+  { tags: 'long' },
+  async () => {
+    expect((await rolesOf(retryingTick(20), { tick: 10 }))[0]).toContain('polls');
+    expect((await rolesOf(retryingTick(2), { tick: 10 }))[0]).not.toContain('polls');
+  },
+);

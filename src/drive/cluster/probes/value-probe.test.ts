@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { batches } from '../../../../conformance/subjects/designs/batches.js';
 import { readSchedule, serializeSchedule } from '../../../report/schedule/schedule-file.js';
+import { sampleOf } from '../../../testing/sample.js';
 import type { NodeModule } from '../../adapter/module/node.js';
 import { recordedScheduleOf } from '../report/recorded-schedule.js';
 import { driveClusterModule } from '../search/drive.js';
@@ -50,7 +51,7 @@ describe.each(['ops', 'own values', 'whole-log'] as const)('with %s', (design) =
     expect((await drive(sequencer(design, wrap, same), { replay })).findings).toEqual([]);
   });
 
-  test('the advice for a wrong guess works, also in a replay', async () => {
+  test('the advice for a wrong guess works, also in a replay', { tags: 'long' }, async () => {
     const module = sequencer(design, wrap, encode);
     const report = await drive(module, { shrinkRuns: 0 });
     expect(report.next.join()).toContain('export verbatim = false');
@@ -70,12 +71,14 @@ describe.each(['ops', 'own values', 'whole-log'] as const)('with %s', (design) =
     expect(report.next.join()).toContain('The module declares that each entry');
   });
 
-  test.each([
-    ['plain', same, false],
-    ['wrapped', wrap, false],
-    ['paired', (command: unknown) => ['client', command], false],
-    ['encoded', encode, true],
-  ])('%s commands are not blamed', async (_, entryOf, isNamed) => {
+  test.each(
+    sampleOf(1, [
+      ['plain', same, false],
+      ['wrapped', wrap, false],
+      ['paired', (command: unknown) => ['client', command], false],
+      ['encoded', encode, true],
+    ]),
+  )('%s commands are not blamed', async (_, entryOf, isNamed) => {
     const report = await drive(sequencer(design, entryOf, same));
     expect(report.findings).toEqual([]);
     expect(report.caveats?.join().includes('values were not compared') ?? false).toBe(isNamed);
@@ -101,45 +104,53 @@ test('a pass counts the batches that are encoded only when large', { tags: 'long
 test.each([
   ['encodes all commands', encode, same, []],
   ['damages forwarded commands', wrap, damage, ['validity']],
-])('a setting that %s is judged by its own probe', async (_, entryOf, forward, rules) => {
-  const designs = [sequencer('ops', wrap, same), sequencer('ops', entryOf, forward)];
-  const module: NodeModule = {
-    ...designs[0]!,
-    createNode: (init) => designs[init.choose!('design', [0, 1])]!.createNode(init),
-  };
-  const report = await drive(module, { runs: 10, actions: 30, shrinkRuns: 0 });
-  expect(report.findings.map(({ rule }) => rule)).toEqual(rules);
-  expect(report.caveats?.join().includes('some settings')).toBe(rules.length === 0);
-});
+])(
+  'a setting that %s is judged by its own probe',
+  { tags: 'long' },
+  async (_, entryOf, forward, rules) => {
+    const designs = [sequencer('ops', wrap, same), sequencer('ops', entryOf, forward)];
+    const module: NodeModule = {
+      ...designs[0]!,
+      createNode: (init) => designs[init.choose!('design', [0, 1])]!.createNode(init),
+    };
+    const report = await drive(module, { runs: 10, actions: 30, shrinkRuns: 0 });
+    expect(report.findings.map(({ rule }) => rule)).toEqual(rules);
+    expect(report.caveats?.join().includes('some settings')).toBe(rules.length === 0);
+  },
+);
 
-test('a setting that encodes commands hides no later failure, and is probed once', async () => {
-  let probeCount = 0;
-  const module: NodeModule = {
-    ...sequencer('ops', wrap, same),
-    createNode(init) {
-      if (!init.choose!('encodes', [false, true]))
-        return sequencer('ops', wrap, same).createNode(init);
-      // Simulated runs have their own seeds.
-      if (init.node === 'n1' && init.seed === 1) probeCount++;
-      let entryCount = 0;
-      const overflowing: Change = (command) => {
-        if (++entryCount > 5) throw new Error('the buffer is full');
-        return encode(command);
-      };
-      return sequencer('ops', overflowing, same).createNode(init);
-    },
-  };
-  const { findings } = await drive(module, {
-    runs: 10,
-    actions: 30,
-    quietSteps: 10,
-    seed: 1,
-    shrinkRuns: 5,
-    keepGoing: true,
-  });
-  expect(new Set(findings.map(({ rule }) => rule))).toEqual(new Set(['assertion']));
-  expect(findings[0]).not.toHaveProperty('hidesValues');
-  expect(findings[0]!.differs).toBeUndefined();
-  // A probe that sees no command tries again at the leader.
-  expect(probeCount).toBe(2);
-});
+test(
+  'a setting that encodes commands hides no later failure, and is probed once',
+  { tags: 'long' },
+  async () => {
+    let probeCount = 0;
+    const module: NodeModule = {
+      ...sequencer('ops', wrap, same),
+      createNode(init) {
+        if (!init.choose!('encodes', [false, true]))
+          return sequencer('ops', wrap, same).createNode(init);
+        // Simulated runs have their own seeds.
+        if (init.node === 'n1' && init.seed === 1) probeCount++;
+        let entryCount = 0;
+        const overflowing: Change = (command) => {
+          if (++entryCount > 5) throw new Error('the buffer is full');
+          return encode(command);
+        };
+        return sequencer('ops', overflowing, same).createNode(init);
+      },
+    };
+    const { findings } = await drive(module, {
+      runs: 10,
+      actions: 30,
+      quietSteps: 10,
+      seed: 1,
+      shrinkRuns: 5,
+      keepGoing: true,
+    });
+    expect(new Set(findings.map(({ rule }) => rule))).toEqual(new Set(['assertion']));
+    expect(findings[0]).not.toHaveProperty('hidesValues');
+    expect(findings[0]!.differs).toBeUndefined();
+    // A probe that sees no command tries again at the leader.
+    expect(probeCount).toBe(2);
+  },
+);

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { logModule } from '../../../../conformance/subjects/log-node.js';
+import { sampleOf } from '../../../testing/sample.js';
 import { createMemoryStore } from '../../adapter/module/model-acceptor.js';
 import type { NodeAction } from '../../../report/schedule/schedule.js';
 import type { BallotToken, NodeEvent, SentMessage } from '../../../trace/wire/wire.js';
@@ -120,18 +121,20 @@ const reboot = (node: string, keeps?: 'writes'): NodeAction[] => [
   { do: 'restart', node },
 ];
 
-test.each([
-  ['no crash keeps its writes', [PROMISE, ...reboot('n1')], true],
-  ['the next crash does', [PROMISE, ...reboot('n1', 'writes'), ...reboot('n1')], false],
-  ['the crash before does', [...reboot('n1', 'writes'), PROMISE, ...reboot('n1')], false],
-  ['only a later crash does', [PROMISE, ...reboot('n1'), ...reboot('n1', 'writes')], true],
-  [
-    'only an earlier crash does',
-    [...reboot('n1', 'writes'), ...reboot('n1'), PROMISE, ...reboot('n1')],
-    true,
-  ],
-  ["another node's crash does", [...reboot('n2', 'writes'), PROMISE, ...reboot('n1')], true],
-])('judges whether a lost promise may be misreported if %s', async (_, start, mayBeSlip) => {
+test.each(
+  sampleOf(2, [
+    ['no crash keeps its writes', [PROMISE, ...reboot('n1')], true],
+    ['the next crash does', [PROMISE, ...reboot('n1', 'writes'), ...reboot('n1')], false],
+    ['the crash before does', [...reboot('n1', 'writes'), PROMISE, ...reboot('n1')], false],
+    ['only a later crash does', [PROMISE, ...reboot('n1'), ...reboot('n1', 'writes')], true],
+    [
+      'only an earlier crash does',
+      [...reboot('n1', 'writes'), ...reboot('n1'), PROMISE, ...reboot('n1')],
+      true,
+    ],
+    ["another node's crash does", [...reboot('n2', 'writes'), PROMISE, ...reboot('n1')], true],
+  ]),
+)('judges whether a lost promise may be misreported if %s', async (_, start, mayBeSlip) => {
   const forgetful: NodeModule = {
     capabilities: { crash: true, syncs: true, unsynced: true },
     complete: ['promise', 'accepted'],
@@ -194,29 +197,31 @@ const PROPOSED = [...elect('n1', 1), propose(1)];
 const RECORD: NodeEvent = { kind: 'promise', ballot: 1, votes: [{ ballot: 1, value: '0' }] };
 const WRITE: NodeEvent = { kind: 'promise', ballot: 1 };
 
-test.each<[string, Partial<NodeModule>, Report[], Report[], Report[]]>([
-  [
-    'owner-order',
-    { ballots: { kind: 'pair' } },
-    tie([1, 'n2'], [1, 'n1']),
-    tie(pack(1n), pack(2n)),
-    tie(pack(2n), pack(1n)),
-  ],
-  [
-    'promise-before-vote',
-    {},
-    [...PROPOSED, ['n2', RECORD, vote(1)]],
-    [...PROPOSED, ['n2', vote(1), RECORD]],
-    [...elect('n1', 1), ['n2', vote(1), RECORD]],
-  ],
-  [
-    'stored-ballot',
-    {},
-    [['n1', WRITE], ['n3', WRITE], ...PROPOSED],
-    [['n1', WRITE], ...PROPOSED],
-    [...elect('n2', 1), ['n1', { ...WRITE, ballot: 2 }], propose(2)],
-  ],
-])(
+test.each<[string, Partial<NodeModule>, Report[], Report[], Report[]]>(
+  sampleOf(1, [
+    [
+      'owner-order',
+      { ballots: { kind: 'pair' } },
+      tie([1, 'n2'], [1, 'n1']),
+      tie(pack(1n), pack(2n)),
+      tie(pack(2n), pack(1n)),
+    ],
+    [
+      'promise-before-vote',
+      {},
+      [...PROPOSED, ['n2', RECORD, vote(1)]],
+      [...PROPOSED, ['n2', vote(1), RECORD]],
+      [...elect('n1', 1), ['n2', vote(1), RECORD]],
+    ],
+    [
+      'stored-ballot',
+      {},
+      [['n1', WRITE], ['n3', WRITE], ...PROPOSED],
+      [['n1', WRITE], ...PROPOSED],
+      [...elect('n2', 1), ['n1', { ...WRITE, ballot: 2 }], propose(2)],
+    ],
+  ]),
+)(
   'a replay is told of %s, whose remedy spares only a correct node',
   async (id, declarations, misreported, corrected, faulty) => {
     const { findings } = await replayReports(misreported, declarations);
@@ -226,7 +231,7 @@ test.each<[string, Partial<NodeModule>, Report[], Report[], Report[]]>([
   },
 );
 
-test('a replay is told to open its first fast ballot', async () => {
+test('a replay is told to open its first fast ballot', { tags: 'long' }, async () => {
   const votes = ['n1', 'n2', 'n3'].map((node): Report => [node, vote(1)]);
   const { findings } = await replayReports(votes, { profiles: ['fast'] });
   expect(findings[0]!.slips).toMatchObject([{ id: 'unopened-fast-ballot' }]);

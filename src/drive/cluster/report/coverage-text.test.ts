@@ -6,15 +6,19 @@ import { describeClusterReport } from './report-text.js';
 
 const SMALL_BUDGET = { nodes: 3, schedules: 3, runs: 3, actions: 40 };
 
-test('a pass says what was reached, and what the adapter does not report', async () => {
-  const report = await driveClusterModule(nodeModule('right'), 'a node', SMALL_BUDGET);
-  const text = describeClusterReport(report).join('\n');
-  expect(report.verdict).toBe('conforms');
-  expect(describeClusterReport(report, { verbose: true }).join('\n')).toMatch(
-    /^Reached: +\d+ runs \(\d+ with 3 nodes\)/m,
-  );
-  expect(text).toContain('not reported by the nodes: operations completed\n');
-});
+test(
+  'a pass says what was reached, and what the adapter does not report',
+  { tags: 'long' },
+  async () => {
+    const report = await driveClusterModule(nodeModule('right'), 'a node', SMALL_BUDGET);
+    const text = describeClusterReport(report).join('\n');
+    expect(report.verdict).toBe('conforms');
+    expect(describeClusterReport(report, { verbose: true }).join('\n')).toMatch(
+      /^Reached: +\d+ runs \(\d+ with 3 nodes\)/m,
+    );
+    expect(text).toContain('not reported by the nodes: operations completed\n');
+  },
+);
 
 test('a log that decides only no-ops does not pass', async () => {
   const module: NodeModule = {
@@ -47,7 +51,7 @@ test('a report gives one total of liveness checks, and the part with nodes down'
   ]);
 });
 
-test('a pass leaves out only what cannot weaken it', async () => {
+test('a pass leaves out only what cannot weaken it', { tags: 'long' }, async () => {
   const report = await driveClusterModule(nodeModule('right'), 'a node', {
     nodes: 3,
     schedules: 3,

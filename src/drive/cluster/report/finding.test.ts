@@ -1,12 +1,15 @@
 import { expect, test } from 'vitest';
+import { sampleOf } from '../../../testing/sample.js';
 import type { NodeModule } from '../../adapter/module/node.js';
 import { driveClusterModule } from '../search/drive.js';
 
-test.each([
-  ['synod', { kind: 'decided' }],
-  ['multi', { kind: 'decided', slot: 1 }],
-  ['whole-log', { kind: 'applied', slot: 1 }],
-] as const)('a finding of the profile %s cites events, not lines', async (profile, decision) => {
+test.each(
+  sampleOf(1, [
+    ['synod', { kind: 'decided' }],
+    ['multi', { kind: 'decided', slot: 1 }],
+    ['whole-log', { kind: 'applied', slot: 1 }],
+  ] as const),
+)('a finding of the profile %s cites events, not lines', async (profile, decision) => {
   const module: NodeModule = {
     profiles: [profile],
     createNode: () => ({

@@ -122,10 +122,14 @@ describe('nodes that stay busy', () => {
   const BUSY = { delaySteps: Infinity, stepMs: 10 };
   const FEW_RUNS = { runs: 5, schedules: 5 };
 
-  test('are stuck if they never recover, and pass if they recover late', async () => {
-    expect((await search(BUSY, FEW_RUNS)).findings).toMatchObject([{ rule: 'stuck' }]);
-    expect((await search({ delaySteps: 200 }, FEW_RUNS)).verdict).toBe('conforms');
-  });
+  test(
+    'are stuck if they never recover, and pass if they recover late',
+    { tags: 'long' },
+    async () => {
+      expect((await search(BUSY, FEW_RUNS)).findings).toMatchObject([{ rule: 'stuck' }]);
+      expect((await search({ delaySteps: 200 }, FEW_RUNS)).verdict).toBe('conforms');
+    },
+  );
 
   // A whole liveness phase has 2,000 steps, and takes about 20 seconds.
   test('do not starve the search for unsafe runs', async () => {

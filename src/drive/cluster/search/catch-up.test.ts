@@ -53,24 +53,28 @@ const sequencer = (design: Design, capabilities = {}, deafNode = ''): NodeModule
 const drive = (module: NodeModule, options = {}) =>
   driveClusterModule(module, 'nodes', { runs: 10, schedules: 20, quietSteps: 30, ...options });
 
-test('a replica that never gets a lost entry deviates, and its schedule shows the fix', async () => {
-  const report = await drive(sequencer('never resends'), { runs: 0, quietSteps: 10 });
-  const finding = report.findings[0]!;
-  expect(report.verdict).toBe('deviates');
-  expect(finding.actions.map((action) => action.do)).toEqual(['propose', 'drop', 'quiet']);
-  expect(finding.laggard).toEqual({
-    node: (finding.actions[1] as { to: string }).to,
-    position: null,
-    goal: 2,
-  });
-  expect(describeClusterReport(report).join('\n')).toMatch(
-    /does not catch up.*Repeats:.*"missing"/s,
-  );
+test(
+  'a replica that never gets a lost entry deviates, and its schedule shows the fix',
+  { tags: 'long' },
+  async () => {
+    const report = await drive(sequencer('never resends'), { runs: 0, quietSteps: 10 });
+    const finding = report.findings[0]!;
+    expect(report.verdict).toBe('deviates');
+    expect(finding.actions.map((action) => action.do)).toEqual(['propose', 'drop', 'quiet']);
+    expect(finding.laggard).toEqual({
+      node: (finding.actions[1] as { to: string }).to,
+      position: null,
+      goal: 2,
+    });
+    expect(describeClusterReport(report).join('\n')).toMatch(
+      /does not catch up.*Repeats:.*"missing"/s,
+    );
 
-  const replay = recordedScheduleOf(finding, report);
-  expect((await drive(sequencer('never resends'), { replay })).verdict).toBe('deviates');
-  expect((await drive(sequencer('resends'), { replay })).verdict).toBe('conforms');
-});
+    const replay = recordedScheduleOf(finding, report);
+    expect((await drive(sequencer('never resends'), { replay })).verdict).toBe('deviates');
+    expect((await drive(sequencer('resends'), { replay })).verdict).toBe('conforms');
+  },
+);
 
 test.each([
   ['resends', {}, 'conforms', 'checked'],
@@ -79,14 +83,18 @@ test.each([
   ['answers on demand', { catchUp: true }, 'conforms', 'checked'],
   ['keeps silent', { catchUp: true }, 'deviates', 'checked'],
   ['never resends', { catchUp: false }, 'conforms', 'untested'],
-] as const)('a leader that %s, with %j, %s and is %s', async (design, caps, verdict, check) => {
-  const report = await drive(sequencer(design, caps));
-  expect(report.verdict).toBe(verdict);
-  expect(report.notChecked.join().includes('replicas catch up')).toBe(check === 'untested');
-  expect(report.summary.includes('n2 and n3 learned no')).toBe(
-    check === 'untested' && !('catchUp' in caps),
-  );
-});
+] as const)(
+  'a leader that %s, with %j, %s and is %s',
+  { tags: 'long' },
+  async (design, caps, verdict, check) => {
+    const report = await drive(sequencer(design, caps));
+    expect(report.verdict).toBe(verdict);
+    expect(report.notChecked.join().includes('replicas catch up')).toBe(check === 'untested');
+    expect(report.summary.includes('n2 and n3 learned no')).toBe(
+      check === 'untested' && !('catchUp' in caps),
+    );
+  },
+);
 
 test.each([
   ['resends', {}, 'conforms', true, undefined],

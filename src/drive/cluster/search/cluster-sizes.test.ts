@@ -28,30 +28,44 @@ async function drive(module: NodeModule, options: DriveClusterOptions = {}) {
 const namingNodes = (lines: readonly string[]): string[] =>
   lines.filter((line) => line.includes('--nodes'));
 
-test('--nodes tests only that size, and lists even sizes as untested', async () => {
-  const { report, sizes } = await drive(nodeModule('half'), { nodes: 3 });
-  expect([report.verdict, sizes]).toEqual(['conforms', [3]]);
-  expect(namingNodes(report.notChecked)).toEqual([expect.stringMatching(/^even .* --nodes 4/)]);
-});
+test(
+  '--nodes tests only that size, and lists even sizes as untested',
+  { tags: 'long' },
+  async () => {
+    const { report, sizes } = await drive(nodeModule('half'), { nodes: 3 });
+    expect([report.verdict, sizes]).toEqual(['conforms', [3]]);
+    expect(namingNodes(report.notChecked)).toEqual([expect.stringMatching(/^even .* --nodes 4/)]);
+  },
+);
 
 test.each([
   [{ runs: 12 }, [3, 4, 5], '3, 4 and 5 nodes'],
   [{ nodes: 5 }, [5], '5 nodes'],
-])('with %j, the text names the tested sizes %j', async (options, tested, text) => {
-  const { report, sizes } = await drive(nodeModule('right'), options);
-  expect(sizes).toEqual(tested);
-  expect(describeClusterReport(report).join('\n')).toContain(`Checked:   ${text}, `);
-});
+])(
+  'with %j, the text names the tested sizes %j',
+  { tags: 'long' },
+  async (options, tested, text) => {
+    const { report, sizes } = await drive(nodeModule('right'), options);
+    expect(sizes).toEqual(tested);
+    expect(describeClusterReport(report).join('\n')).toContain(`Checked:   ${text}, `);
+  },
+);
 
-test('the default finds a bug at an even size, names --nodes, and replays it', async () => {
-  const early: ClusterReport[] = [];
-  const { report } = await drive(nodeModule('half'), { onFindings: (found) => early.push(found) });
-  expect(report).toMatchObject({ verdict: 'unsafe', bounds: { nodes: 4 } });
-  for (const { next } of [report, early.find(({ findings }) => findings.length > 0)!])
-    expect(namingNodes(next)).toEqual([expect.stringMatching(/4 nodes.* --nodes 3\.$/)]);
-  const replay = recordedScheduleOf(report.findings[0]!, report);
-  expect((await drive(nodeModule('half'), { nodes: 3, replay })).report.verdict).toBe('unsafe');
-});
+test(
+  'the default finds a bug at an even size, names --nodes, and replays it',
+  { tags: 'long' },
+  async () => {
+    const early: ClusterReport[] = [];
+    const { report } = await drive(nodeModule('half'), {
+      onFindings: (found) => early.push(found),
+    });
+    expect(report).toMatchObject({ verdict: 'unsafe', bounds: { nodes: 4 } });
+    for (const { next } of [report, early.find(({ findings }) => findings.length > 0)!])
+      expect(namingNodes(next)).toEqual([expect.stringMatching(/4 nodes.* --nodes 3\.$/)]);
+    const replay = recordedScheduleOf(report.findings[0]!, report);
+    expect((await drive(nodeModule('half'), { nodes: 3, replay })).report.verdict).toBe('unsafe');
+  },
+);
 
 test('an exception among three nodes does not hide an unconfirmed violation among four', async () => {
   const module: NodeModule = {

@@ -49,10 +49,14 @@ describe('a replicated log that decides values of its own', () => {
     expect(await drive(batching)).toMatchObject({ verdict: 'conforms' });
   });
 
-  test('is stuck if it decides only markers that belong to no request', async () => {
-    const { findings } = await drive(log('decision'), { quietSteps: 10, shrinkRuns: 0 });
-    expect(findings).toMatchObject([{ rule: 'stuck' }]);
-  });
+  test(
+    'is stuck if it decides only markers that belong to no request',
+    { tags: 'long' },
+    async () => {
+      const { findings } = await drive(log('decision'), { quietSteps: 10, shrinkRuns: 0 });
+      expect(findings).toMatchObject([{ rule: 'stuck' }]);
+    },
+  );
 });
 
 describe('a node whose order of messages varies between runs', () => {
@@ -94,7 +98,7 @@ describe('a node whose order of messages varies between runs', () => {
       });
   });
 
-  test('is not deterministic if the order within a link varies', async () => {
+  test('is not deterministic if the order within a link varies', { tags: 'long' }, async () => {
     const module = varying((_, value) =>
       [1, 2].map((part) => ({ to: 'n1', message: { value, part } })),
     );

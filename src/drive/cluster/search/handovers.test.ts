@@ -34,7 +34,7 @@ async function runHandovers(
   return { runs, violatesConsensus: false, violatesRule };
 }
 
-test('a correct node satisfies all rules in all twelve handovers', async () => {
+test('a correct node satisfies all rules in all twelve handovers', { tags: 'long' }, async () => {
   expect(await runHandovers(nodeModule('right'), 60)).toEqual({
     runs: 12,
     violatesConsensus: false,
@@ -99,6 +99,7 @@ function forgetfulRegister(forget: (disk: SingleDecreeDisk<NodeVote>) => void): 
 
 test.each([undefined, 'compare-and-set'] as const)(
   'a register gets all handovers, which show a lost vote (unsupported: %s)',
+  { tags: 'long' },
   async (unsupported) => {
     expect(await runHandovers(registerModule(), 60, unsupported)).toEqual({
       runs: 12,

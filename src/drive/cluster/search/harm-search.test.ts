@@ -111,7 +111,7 @@ test('a long harmful run leaves the short schedule in the report', async () => {
 test.each([
   ['is short', request('breaks-promise'), 20],
   ['has another trigger', TIMEOUT, 60],
-])('a harmful run that %s is shown itself', async (_, cause, padding) =>
+])('a harmful run that %s is shown itself', { tags: 'long' }, async (_, cause, padding) =>
   expect((await findingsAfter(cause, {}, padding))[0]).not.toHaveProperty('shortRun'),
 );
 

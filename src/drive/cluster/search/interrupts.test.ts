@@ -34,12 +34,15 @@ async function interruptAt(stage: RegExp, module: NodeModule, options: DriveClus
 test.each([
   [/probing 4/, 0],
   [/^1 of/, 1],
-])('a search at %s has a report, which is no pass', async (stage, simulatedRuns) =>
-  expect(await interruptAt(stage, nodeModule('right'))).toMatchObject({
-    verdict: 'inconclusive',
-    summary: 'no violations so far',
-    reached: { simulatedRuns },
-  }),
+])(
+  'a search at %s has a report, which is no pass',
+  { tags: 'long' },
+  async (stage, simulatedRuns) =>
+    expect(await interruptAt(stage, nodeModule('right'))).toMatchObject({
+      verdict: 'inconclusive',
+      summary: 'no violations so far',
+      reached: { simulatedRuns },
+    }),
 );
 
 test('a slow probe shows its steps', async () => {
@@ -56,7 +59,7 @@ test('a slow probe shows its steps', async () => {
   expect(lines).toContainEqual(expect.stringMatching(/^probing .* \(\d+ steps\)$/));
 });
 
-test('a suspected stall has a schedule, whose replay confirms it', async () => {
+test('a suspected stall has a schedule, whose replay confirms it', { tags: 'long' }, async () => {
   const spin = () => ({ out: [{ to: 'n1', message: 'again' }] });
   const busy: NodeModule = { createNode: () => ({ propose: spin, deliver: spin }) };
   const report = await interruptAt(/busy cluster/, busy, { nodes: 3, runs: 0 });
@@ -71,6 +74,7 @@ test('a suspected stall has a schedule, whose replay confirms it', async () => {
 
 test.each(['minority', 'own-value'] as const)(
   '%s keeps the schedule that shrinking has reached',
+  { tags: 'long' },
   async (bug) => {
     const { verdict, findings } = await interruptAt(/trial 4/, nodeModule(bug), {
       nodes: 3,

@@ -275,16 +275,20 @@ describe("Fast Paxos's suite with one more node", () => {
     expect([verdict, /with 4 nodes.*were lost/.test(gaps.join())]).toEqual(['unsafe', isLossy]);
   });
 
-  test('does not blame too little evidence for a finding of unknown impact', async () => {
-    const thin = await drive(logWith(), { runs: 0, schedules: 1 });
-    const extra = await drive(logWith('restart'), { keepGoing: true, runs: 5 });
-    const report = { ...thin, verdict: 'inconclusive', tooLittleEvidence: true } as const;
-    const combined = withFindingsOf(extra, report, false);
-    expect(combined.tooLittleEvidence).toBeUndefined();
-    expect(combined.summary).toContain('corrupt journal');
-  });
+  test(
+    'does not blame too little evidence for a finding of unknown impact',
+    { tags: 'long' },
+    async () => {
+      const thin = await drive(logWith(), { runs: 0, schedules: 1 });
+      const extra = await drive(logWith('restart'), { keepGoing: true, runs: 5 });
+      const report = { ...thin, verdict: 'inconclusive', tooLittleEvidence: true } as const;
+      const combined = withFindingsOf(extra, report, false);
+      expect(combined.tooLittleEvidence).toBeUndefined();
+      expect(combined.summary).toContain('corrupt journal');
+    },
+  );
 
-  test('tells assertions at the same input apart', async () => {
+  test('tells assertions at the same input apart', { tags: 'long' }, async () => {
     const report = await drive(logWith('restart'), { keepGoing: true, runs: 5 });
     const failing = (got: string) => ({ ...report, findings: [{ ...report.findings[0]!, got }] });
     const countWith = (got: string) =>
@@ -319,6 +323,6 @@ test('a failed assertion is a finding, whose run number repeats it', async () =>
   expect((await failureOf(logWith('throws'), { run })).report!.findings).toMatchObject([{ got }]);
 });
 
-test('the headline of a pass says if only decisions were compared', async () => {
+test('the headline of a pass says if only decisions were compared', { tags: 'long' }, async () => {
   expect((await drive(logWith(), {})).summary).toContain('only decisions were compared');
 });

@@ -35,10 +35,14 @@ async function follow(module: NodeModule, isElected: boolean) {
   };
 }
 
-test('a resumed ballot is simplified until a forgotten proposal shows [ballot-owned]', async () =>
-  expect(await follow(resumingModule('forgets-proposal'), true)).toMatchObject({
-    rule: 'ballot-owned',
-  }));
+test(
+  'a resumed ballot is simplified until a forgotten proposal shows [ballot-owned]',
+  { tags: 'long' },
+  async () =>
+    expect(await follow(resumingModule('forgets-proposal'), true)).toMatchObject({
+      rule: 'ballot-owned',
+    }),
+);
 
 test(
   'a leader that remembers its proposal passes every continuation',

@@ -67,7 +67,7 @@ test(
   },
 );
 
-test('five nodes must tolerate two failures', async () => {
+test('five nodes must tolerate two failures', { tags: 'long' }, async () => {
   const report = await drive(
     waitingFor((answered, size) => answered.size >= size - 1),
     { nodes: 5 },
@@ -102,7 +102,7 @@ test.each([
   expect(findings).toMatchObject([{ trigger }]);
 });
 
-test('an interim report can count the runs since its last finding', async () => {
+test('an interim report can count the runs since its last finding', { tags: 'long' }, async () => {
   let refresh: (() => ClusterReport) | undefined;
   const stuck: NodeModule = { createNode: () => ({ propose: () => ({}), deliver: () => ({}) }) };
   await drive(stuck, { nodes: 3, onFindings: (_, given) => (refresh ??= given) });

@@ -62,27 +62,37 @@ const ADOPTS_EMPTY: Assertions = {
 test.each([
   ['half', HAS_MAJORITY, /only with more than 3 nodes.*--nodes 3/],
   ['drops-empty', ADOPTS_EMPTY, /the value "", refuse it in propose/],
-] as const)('a true assertion does not make the node "%s" pass', async (bug, holds, advice) => {
-  expect((await drive(asserting(nodeModule('right'), holds))).verdict).toBe('conforms');
-  expect((await drive(nodeModule(bug))).verdict).toBe('unsafe');
-  const module = asserting(nodeModule(bug), holds);
-  const failed = { verdict: 'inconclusive', findings: [{ rule: 'assertion' }] };
-  const report = await drive(module);
-  expect(report).toMatchObject(failed);
-  expect(report.next.join('\n')).toMatch(advice);
-  expect(await driveClusterModule(module, bug, { ...SMALL_BUDGET, keepGoing: true })).toMatchObject(
-    failed,
-  );
-});
+] as const)(
+  'a true assertion does not make the node "%s" pass',
+  { tags: 'long' },
+  async (bug, holds, advice) => {
+    expect((await drive(asserting(nodeModule('right'), holds))).verdict).toBe('conforms');
+    expect((await drive(nodeModule(bug))).verdict).toBe('unsafe');
+    const module = asserting(nodeModule(bug), holds);
+    const failed = { verdict: 'inconclusive', findings: [{ rule: 'assertion' }] };
+    const report = await drive(module);
+    expect(report).toMatchObject(failed);
+    expect(report.next.join('\n')).toMatch(advice);
+    expect(
+      await driveClusterModule(module, bug, { ...SMALL_BUDGET, keepGoing: true }),
+    ).toMatchObject(failed);
+  },
+);
 
-test('a failure in the first run of five nodes is reported, unless --nodes excludes it', async () => {
-  const module = asserting(nodeModule('right'), { accept: (_value, _received, size) => size < 5 });
-  const options = { runs: 1, quietSteps: 200 };
-  const { findings, next } = await drive(module, options);
-  expect(findings).toMatchObject([{ rule: 'assertion', nodes: 5 }]);
-  expect(next[0]).toMatch(/5 nodes.*--nodes 3/);
-  expect((await drive(module, { ...options, nodes: 3 })).findings).toEqual([]);
-});
+test(
+  'a failure in the first run of five nodes is reported, unless --nodes excludes it',
+  { tags: 'long' },
+  async () => {
+    const module = asserting(nodeModule('right'), {
+      accept: (_value, _received, size) => size < 5,
+    });
+    const options = { runs: 1, quietSteps: 200 };
+    const { findings, next } = await drive(module, options);
+    expect(findings).toMatchObject([{ rule: 'assertion', nodes: 5 }]);
+    expect(next[0]).toMatch(/5 nodes.*--nodes 3/);
+    expect((await drive(module, { ...options, nodes: 3 })).findings).toEqual([]);
+  },
+);
 
 const REFUSALS: Assertions = { init: (size) => size === 3, propose: (value) => value !== '' };
 
@@ -95,7 +105,7 @@ test('nodes may refuse a size in init, and a value in propose', async () => {
     expect(notChecked).toContainEqual(expect.stringMatching(line));
 });
 
-test('refusing one value does not skip the others', async () => {
+test('refusing one value does not skip the others', { tags: 'long' }, async () => {
   const disks = createMemoryStore();
   const save = (dir: string, state: object): void =>
     disks.save(dir, JSON.parse(JSON.stringify(state).replaceAll(' ', '')) as object);

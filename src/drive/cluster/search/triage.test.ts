@@ -2,6 +2,7 @@ import { describe, expect, test } from 'vitest';
 import type { NodeBug } from '../../../../conformance/subjects/node.js';
 import { nodeModule } from '../../../../conformance/subjects/node.js';
 import { createThreeNodeHarness } from '../../../../conformance/subjects/nodes/test-cluster.js';
+import { sampleOf } from '../../../testing/sample.js';
 import { createTemporaryDisks } from '../../adapter/temp-folder.js';
 import type { ClusterRun } from '../harness.js';
 import { ClusterHarness } from '../harness.js';
@@ -331,17 +332,19 @@ describe('a busy cluster that is stuck', () => {
 });
 
 describe('nondeterministic nodes', () => {
-  test.each([
-    ['Math.random', () => Math.random()],
-    ['a clock', () => String(process.hrtime.bigint())],
-    [
-      'state kept across runs',
-      (
-        (count) => () =>
-          count++
-      )(0),
-    ],
-  ])('reports %s although no rule is violated', async (_, stamp) => {
+  test.each(
+    sampleOf(1, [
+      ['Math.random', () => Math.random()],
+      ['a clock', () => String(process.hrtime.bigint())],
+      [
+        'state kept across runs',
+        (
+          (count) => () =>
+            count++
+        )(0),
+      ],
+    ]),
+  )('reports %s although no rule is violated', async (_, stamp) => {
     const report = await driveClusterModule(sequencer({ stamp }), 'nodes', {
       schedules: 5,
       runs: 1,
@@ -353,13 +356,17 @@ describe('nondeterministic nodes', () => {
     expect(textOf(report)).toMatch(/not deterministic: answer \d+ was .*"stamp"/);
   });
 
-  test('shrinks a failure although its messages differ in every run', async () => {
-    const report = await examineLongRun(sequencer({ stamp: () => Math.random() }));
-    expect(report).toMatchObject({ verdict: 'unsafe', nondeterminism: expect.any(String) });
-    expect(report.findings[0]!.actions).toHaveLength(4);
-  });
+  test(
+    'shrinks a failure although its messages differ in every run',
+    { tags: 'long' },
+    async () => {
+      const report = await examineLongRun(sequencer({ stamp: () => Math.random() }));
+      expect(report).toMatchObject({ verdict: 'unsafe', nondeterminism: expect.any(String) });
+      expect(report.findings[0]!.actions).toHaveLength(4);
+    },
+  );
 
-  test('keeps a violation that never recurs', async () => {
+  test('keeps a violation that never recurs', { tags: 'long' }, async () => {
     let lastCount = 0;
     const isFaulty = (value: unknown): boolean => value === 'last' && ++lastCount === 1;
     expect(await examineLongRun(sequencer({ isFaulty }))).toMatchObject({

@@ -39,8 +39,10 @@ async function findViolatedRule(tableSize: number, firstRun: number): Promise<st
 test('retries expose a table of only eight duplicates [executed-once]', async () =>
   expect(await findViolatedRule(8, numberRun())).toBe('executed-once'));
 
-test('retries spare a node that remembers every request', async () =>
-  expect(await findViolatedRule(Infinity, numberRun())).toBeUndefined());
+test('retries spare a node that remembers every request', { tags: 'long' }, async () =>
+  expect(await findViolatedRule(Infinity, numberRun())).toBeUndefined(),
+);
 
-test('released runs retry only recent requests', async () =>
-  expect(await findViolatedRule(8, numberRun({ version: 1 }))).toBeUndefined());
+test('released runs retry only recent requests', { tags: 'long' }, async () =>
+  expect(await findViolatedRule(8, numberRun({ version: 1 }))).toBeUndefined(),
+);

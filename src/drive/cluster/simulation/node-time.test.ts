@@ -36,6 +36,7 @@ const BOUNDS = { runs: 1, sizes: [3] };
 
 test.each(Object.entries(TIMER_HABITS))(
   'with %s, a node campaigns once, and four waves decide',
+  { tags: 'long' },
   async (_, habit) => {
     const { cluster, network, waves, countEvents } = await start(habit(logModule()));
     expect(await network.waitFor('campaign', 'n2')).toBe(false);
@@ -47,16 +48,20 @@ test.each(Object.entries(TIMER_HABITS))(
   },
 );
 
-test("hundreds of ticks take few steps, and the tick's other messages do not end the wait", async () => {
-  const habit = combined(housekeeping({ id: 'ping', after: 40 }, true), oneTick(1));
-  const { network, countEvents, listFired } = await start(
-    habit(raftModule('right', { profile: 'whole-log' })),
-  );
-  await network.waitFor('campaign', 'n1');
-  expect(countEvents('promise')).toBe(1);
-  expect(listFired().length).toBeGreaterThanOrEqual(150);
-  expect(network.stepCount).toBeLessThanOrEqual(30);
-});
+test(
+  "hundreds of ticks take few steps, and the tick's other messages do not end the wait",
+  { tags: 'long' },
+  async () => {
+    const habit = combined(housekeeping({ id: 'ping', after: 40 }, true), oneTick(1));
+    const { network, countEvents, listFired } = await start(
+      habit(raftModule('right', { profile: 'whole-log' })),
+    );
+    await network.waitFor('campaign', 'n1');
+    expect(countEvents('promise')).toBe(1);
+    expect(listFired().length).toBeGreaterThanOrEqual(150);
+    expect(network.stepCount).toBeLessThanOrEqual(30);
+  },
+);
 
 test("a leader's heartbeat is not its shortest timer", async () => {
   const { cluster, network, waves, listFired } = await start(
@@ -101,7 +106,7 @@ test('further inputs join the held work', async () => {
   expect(listFired()).toEqual([]);
 });
 
-test('the work of a timeout is never held', async () => {
+test('the work of a timeout is never held', { tags: 'long' }, async () => {
   const { network, listFired } = await start(TIMER_HABITS['an outbox'](raftModule('right')), {
     holdsWork: () => true,
   });
@@ -170,7 +175,7 @@ describe('behind an outbox', () => {
     expect(harness.reached).toMatchObject({ runs: 1, decisions: 1 });
   });
 
-  test('only the new run numbers depend on the probe', async () => {
+  test('only the new run numbers depend on the probe', { tags: 'long' }, async () => {
     const { harness } = await start(outbox(logModule()));
     const unprobed = await createThreeNodeHarness(outbox(logModule()), { quietSteps: 0 });
     const { actions } = await simulateRun(

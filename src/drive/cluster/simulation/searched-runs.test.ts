@@ -58,12 +58,16 @@ async function digestsOf(module: NodeModule, runs: number[], actions?: number): 
 }
 
 describe.each(Object.entries(SUBJECTS))('the node %s', (name, create) => {
-  test('keeps the start of one run of each kind', async () => {
-    const digests = await digestsOf(create(), numbers(KINDS, [0]), 300);
-    await expect(digests).toMatchFileSnapshot(`searched-runs/${name}-starts.txt`);
-  });
+  test(
+    'keeps the start of one run of each kind',
+    { tags: name === 'raft-reads' ? [] : ['long'] },
+    async () => {
+      const digests = await digestsOf(create(), numbers(KINDS, [0]), 300);
+      await expect(digests).toMatchFileSnapshot(`searched-runs/${name}-starts.txt`);
+    },
+  );
 
-  test('keeps its other runs', { tags: name === 'raft-reads' ? [] : ['long'] }, async () => {
+  test('keeps its other runs', { tags: 'long' }, async () => {
     const runs = [...numbers(KINDS, [1, 2, 3, 9]), ...numbers(EVEN_AND_CRASH_FREE, [1])];
     const digests =
       (await digestsOf(create(), runs)) + (await digestsOf(create(), numbers(EARLIER_KINDS, [1])));

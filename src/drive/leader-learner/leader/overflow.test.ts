@@ -58,20 +58,24 @@ test('an error after it has sent one is a failure', async () => {
   await expect(drive('after')).rejects.toMatchObject({ hint: expect.stringContaining('2^31') });
 });
 
-test('a timeout after it has sent one only leaves high ballots untested', async () => {
-  // The leader's error stands in for a timeout, so that the test needs no clock.
-  const play = Reflect.get(CasePlayer.prototype, 'play');
-  const spy = vi.spyOn(CasePlayer.prototype, 'play').mockImplementation(function (
-    this: CasePlayer,
-  ) {
-    return play.call(this).catch(() => {
-      throw new DriverError('ADAPTER_TIMEOUT', 'no answer');
+test(
+  'a timeout after it has sent one only leaves high ballots untested',
+  { tags: 'long' },
+  async () => {
+    // The leader's error stands in for a timeout, so that the test needs no clock.
+    const play = Reflect.get(CasePlayer.prototype, 'play');
+    const spy = vi.spyOn(CasePlayer.prototype, 'play').mockImplementation(function (
+      this: CasePlayer,
+    ) {
+      return play.call(this).catch(() => {
+        throw new DriverError('ADAPTER_TIMEOUT', 'no answer');
+      });
     });
-  });
-  onTestFinished(() => spy.mockRestore());
+    onTestFinished(() => spy.mockRestore());
 
-  expect(await drive('after')).toMatchObject({
-    verdict: 'conforms',
-    notChecked: expect.arrayContaining([expect.stringMatching(/^competing ballots.*timed out/)]),
-  });
-});
+    expect(await drive('after')).toMatchObject({
+      verdict: 'conforms',
+      notChecked: expect.arrayContaining([expect.stringMatching(/^competing ballots.*timed out/)]),
+    });
+  },
+);

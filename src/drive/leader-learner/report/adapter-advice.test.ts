@@ -48,7 +48,7 @@ describe.each([false, true])('a leader that stores first (Multi-Paxos: %s)', (is
     expect((await drive(sendingLater({ isMultiPaxos }, 'store'))).verdict).toBe('conforms');
   });
 
-  it('still fails after that advice if it hides its vote', async () => {
+  it('still fails after that advice if it hides its vote', { tags: 'long' }, async () => {
     const { verdict, next } = await drive(
       sendingLater({ isMultiPaxos, bug: 'hides-own-vote' }, 'store'),
     );

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { Action } from '../../../../model/synod.js';
+import { sampleOf } from '../../../testing/sample.js';
 import type { DriveAnnouncement, DriveReply } from '../../../trace/wire/wire.js';
 import { driveProfileNamed } from '../../adapter/profiles.js';
 import { encodeAcceptorReply } from '../leader/state.js';
@@ -213,58 +214,64 @@ describe("a colocated node's own promises and votes", () => {
     expect(script().violatedRules).toEqual([]);
   });
 
-  it.each([
-    [
-      'ignores its own vote in phase 1',
-      'accept-takes-highest-vote',
-      () =>
-        new Script()
-          .afterRivalElection()
-          .answers(accept(1, 'y'), accepted(1, 'y'))
-          .opens(3)
-          .hears(A1, prepare(3), accept(3, 'x')),
-    ],
-    [
-      'breaks the promise that it counted',
-      'promise-kept',
-      () => afterProposal().answers(accept(1, 'y'), accepted(1, 'y')),
-    ],
-    ['breaks its promise in the slot of its proposal', 'promise-kept', () => afterLowerVote(1)],
-    [
-      'ignores a vote that it cast in another slot after its election',
-      'accept-takes-highest-vote',
-      () => proposesInSlot2(afterLowerVote(2), 'z'),
-    ],
-    [
-      'counts a vote that its higher promise denied',
-      'promise-kept',
-      () => afterProposal().answers(prepare(4), promise(4)).hears(A1, accept(3, 'x'), chosen('x')),
-    ],
-    [
-      'hides the vote that it counted',
-      'promise-reports-highest-vote',
-      () => afterDecision().answers(prepare(4), promise(4)),
-    ],
-    [
-      'reports a known proposal below its vote',
-      'promise-reports-highest-vote',
-      () =>
-        afterDecision()
-          .answers(accept(1, 'y'), { kind: 'nack', ballot: 1, of: 'accept' })
-          .answers(prepare(4), promise(4, { ballot: 1, value: 'y' })),
-    ],
-    [
-      'counts its promise twice',
-      'accept-has-quorum',
-      () =>
-        new Script().input({ kind: 'propose', value: 'x' }, { out: [prepare(3), accept(3, 'x')] }),
-    ],
-    [
-      'counts its vote twice',
-      'decision-has-quorum',
-      () => new Script().opens(3).hears(A1, prepare(3), accept(3, 'x'), chosen('x')),
-    ],
-  ])('finds a counterexample for a node that %s [%s]', (_, rule, script) => {
+  it.each(
+    sampleOf(3, [
+      [
+        'ignores its own vote in phase 1',
+        'accept-takes-highest-vote',
+        () =>
+          new Script()
+            .afterRivalElection()
+            .answers(accept(1, 'y'), accepted(1, 'y'))
+            .opens(3)
+            .hears(A1, prepare(3), accept(3, 'x')),
+      ],
+      [
+        'breaks the promise that it counted',
+        'promise-kept',
+        () => afterProposal().answers(accept(1, 'y'), accepted(1, 'y')),
+      ],
+      ['breaks its promise in the slot of its proposal', 'promise-kept', () => afterLowerVote(1)],
+      [
+        'ignores a vote that it cast in another slot after its election',
+        'accept-takes-highest-vote',
+        () => proposesInSlot2(afterLowerVote(2), 'z'),
+      ],
+      [
+        'counts a vote that its higher promise denied',
+        'promise-kept',
+        () =>
+          afterProposal().answers(prepare(4), promise(4)).hears(A1, accept(3, 'x'), chosen('x')),
+      ],
+      [
+        'hides the vote that it counted',
+        'promise-reports-highest-vote',
+        () => afterDecision().answers(prepare(4), promise(4)),
+      ],
+      [
+        'reports a known proposal below its vote',
+        'promise-reports-highest-vote',
+        () =>
+          afterDecision()
+            .answers(accept(1, 'y'), { kind: 'nack', ballot: 1, of: 'accept' })
+            .answers(prepare(4), promise(4, { ballot: 1, value: 'y' })),
+      ],
+      [
+        'counts its promise twice',
+        'accept-has-quorum',
+        () =>
+          new Script().input(
+            { kind: 'propose', value: 'x' },
+            { out: [prepare(3), accept(3, 'x')] },
+          ),
+      ],
+      [
+        'counts its vote twice',
+        'decision-has-quorum',
+        () => new Script().opens(3).hears(A1, prepare(3), accept(3, 'x'), chosen('x')),
+      ],
+    ]),
+  )('finds a counterexample for a node that %s [%s]', (_, rule, script) => {
     const { violatedRules, scenario, config } = script();
     expect(violatedRules[0]).toBe(rule);
     const [finding] = checkLastStep(config, scenario).findings;

@@ -68,7 +68,7 @@ describe('seq-kv', () => {
     expect([Math.min(...values), Math.max(...values)]).toEqual([9, 40]);
   });
 
-  it("may order a repeated write in the past, as in Maelstrom's example", () => {
+  it("may order a repeated write in the past, as in Maelstrom's example", { tags: 'long' }, () => {
     const values = SEEDS.map((seed) => {
       const { ask } = connect('seq-kv', seed);
       ask({ type: 'write', key: 'x', value: 1 }, 'n1');

@@ -5,6 +5,7 @@ import { MessageChannel, receiveMessageOnPort } from 'node:worker_threads';
 import { describe, expect, it } from 'vitest';
 import { nodeProtocol } from '../../../../model/nodes/node-protocol.js';
 import type { NodeState } from '../../../../model/nodes/types.js';
+import { sampleOf } from '../../../testing/sample.js';
 import { runToCompletion } from '../../search-limits.js';
 import { exploreProtocol } from '../protocol.js';
 import { walkProtocol } from '../random/random-walk.js';
@@ -94,52 +95,59 @@ function copyThroughPort(value: object): unknown {
 const alikeIn = (read: (value: object) => unknown) => (value: object, other: object) =>
   JSON.stringify(read(value)) === JSON.stringify(read(other));
 
-describe.each<[string, (value: object, other: object) => boolean]>([
-  ['inspect', alikeIn((value) => inspect(value, { depth: null }))],
-  [
-    'inspect without hooks',
-    alikeIn((value) => inspect(value, { depth: null, customInspect: false })),
-  ],
-  ['inspect in a try block', alikeIn((value) => orNull(() => inspect(value, { depth: null })))],
-  ['format', alikeIn((value) => format('%s %o', value, value))],
-  ['descriptors', alikeIn(Object.getOwnPropertyDescriptors)],
-  [
-    'own keys',
-    alikeIn((value) =>
-      Reflect.ownKeys(value).map((key): unknown => key in value && Reflect.get(value, key)),
-    ),
-  ],
-  ['a spread', alikeIn((value) => ({ ...value }))],
-  ['freeze', alikeIn(Object.freeze)],
-  ['structuredClone', alikeIn(structuredClone)],
-  ['structuredClone in a try block', alikeIn((value) => orNull(() => structuredClone(value)))],
-  ['serialize', alikeIn((value) => deserialize(serialize(value)))],
-  ['a saved structuredClone in a try block', alikeIn((value) => orNull(() => savedClone(value)))],
-  ['serialize in a try block', alikeIn((value) => orNull(() => deserialize(serialize(value))))],
-  ['a message port in a try block', alikeIn((value) => orNull(() => copyThroughPort(value)))],
-  ['a copy that nothing watches', alikeIn((detail) => performance.mark('copy', { detail }).detail)],
-  [
-    'performance.mark in a try block',
-    alikeIn((detail) => orNull(() => performance.mark('copy', { detail }).detail)),
-  ],
-  [
-    'inspect after a clone',
-    alikeIn((value) => orNull(() => [savedClone(value), inspect(value, { depth: null })])),
-  ],
-  [
-    'a clone after inspect',
-    alikeIn((value) => inspect(value).includes('Getter') || orNull(() => savedClone(value))),
-  ],
-  ['isDeepStrictEqual', isDeepStrictEqual],
-  ['an assertion', (value, other) => orNull(() => deepStrictEqual(value, other)) !== null],
-])('every search finds the violation of a property that uses %s', (_, areAlike) => {
-  it.each<[string, (state: State) => object]>([
-    ['the state', (state) => state],
-    ['the nodes', ({ nodes }) => nodes],
-    ['a group', ({ nodes }) => nodes.counters],
-    ['a local state', ({ nodes }) => nodes.counters.c!],
-    ['the inboxes', ({ inboxes }) => inboxes],
-  ])('on %s', (_, partOf) => {
+describe.each<[string, (value: object, other: object) => boolean]>(
+  sampleOf(3, [
+    ['inspect', alikeIn((value) => inspect(value, { depth: null }))],
+    [
+      'inspect without hooks',
+      alikeIn((value) => inspect(value, { depth: null, customInspect: false })),
+    ],
+    ['inspect in a try block', alikeIn((value) => orNull(() => inspect(value, { depth: null })))],
+    ['format', alikeIn((value) => format('%s %o', value, value))],
+    ['descriptors', alikeIn(Object.getOwnPropertyDescriptors)],
+    [
+      'own keys',
+      alikeIn((value) =>
+        Reflect.ownKeys(value).map((key): unknown => key in value && Reflect.get(value, key)),
+      ),
+    ],
+    ['a spread', alikeIn((value) => ({ ...value }))],
+    ['freeze', alikeIn(Object.freeze)],
+    ['structuredClone', alikeIn(structuredClone)],
+    ['structuredClone in a try block', alikeIn((value) => orNull(() => structuredClone(value)))],
+    ['serialize', alikeIn((value) => deserialize(serialize(value)))],
+    ['a saved structuredClone in a try block', alikeIn((value) => orNull(() => savedClone(value)))],
+    ['serialize in a try block', alikeIn((value) => orNull(() => deserialize(serialize(value))))],
+    ['a message port in a try block', alikeIn((value) => orNull(() => copyThroughPort(value)))],
+    [
+      'a copy that nothing watches',
+      alikeIn((detail) => performance.mark('copy', { detail }).detail),
+    ],
+    [
+      'performance.mark in a try block',
+      alikeIn((detail) => orNull(() => performance.mark('copy', { detail }).detail)),
+    ],
+    [
+      'inspect after a clone',
+      alikeIn((value) => orNull(() => [savedClone(value), inspect(value, { depth: null })])),
+    ],
+    [
+      'a clone after inspect',
+      alikeIn((value) => inspect(value).includes('Getter') || orNull(() => savedClone(value))),
+    ],
+    ['isDeepStrictEqual', isDeepStrictEqual],
+    ['an assertion', (value, other) => orNull(() => deepStrictEqual(value, other)) !== null],
+  ]),
+)('every search finds the violation of a property that uses %s', (_, areAlike) => {
+  it.each<[string, (state: State) => object]>(
+    sampleOf(1, [
+      ['the state', (state) => state],
+      ['the nodes', ({ nodes }) => nodes],
+      ['a group', ({ nodes }) => nodes.counters],
+      ['a local state', ({ nodes }) => nodes.counters.c!],
+      ['the inboxes', ({ inboxes }) => inboxes],
+    ]),
+  )('on %s', (_, partOf) => {
     const isSafe = (part: object): boolean => !areAlike(part, partOf(LAST_STEP.next));
     const onPart = (holds: typeof isSafe) => (state: State) => holds(partOf(state));
     expectViolation(() => onPart(isSafe));
@@ -317,7 +325,7 @@ it('ends if a property keeps its argument', () => {
   expectViolation(() => cachedOnce(({ nodes }: State) => nodes.counters.c!.count < 4));
 });
 
-it('gives a cache by identity no object twice that it has read', () => {
+it('gives a cache by identity no object twice that it has read', { tags: 'long' }, () => {
   const copy = () =>
     cachedBy(
       (part: object) => part,

@@ -3,6 +3,7 @@ import { nodeProtocol } from '../../../../model/nodes/node-protocol.js';
 import type { NodeGroup } from '../../../../model/nodes/types.js';
 import type { Protocol } from '../../../../model/protocol.js';
 import { randomBelow, randomSequence } from '../../../base/random.js';
+import { sampleOf } from '../../../testing/sample.js';
 import { commitNodes, paxosNodes } from '../../../tools/bench/peers/node-models.js';
 import { RowQueue } from '../tables.js';
 import type { ProtocolOptions } from '../protocol.js';
@@ -86,12 +87,17 @@ describe('a search that threads share', () => {
     compareWithNaive(commitNodes(3, true), SEEDS);
   });
 
-  it.each(SEEDS)('merges the same symmetric states as one thread (seed %i)', (seed) => {
-    const protocol = randomNodes(seed, true);
-    const { distinct, depth, transitions, coverage } = exploreProtocol(protocol, { exhaust: true });
-    const result = exploreShared(protocol, seed, { exhaust: true });
-    expect(result).toMatchObject({ distinct, depth, transitions, coverage });
-  });
+  it.each(sampleOf(1, SEEDS))(
+    'merges the same symmetric states as one thread (seed %i)',
+    (seed) => {
+      const protocol = randomNodes(seed, true);
+      const { distinct, depth, transitions, coverage } = exploreProtocol(protocol, {
+        exhaust: true,
+      });
+      const result = exploreShared(protocol, seed, { exhaust: true });
+      expect(result).toMatchObject({ distinct, depth, transitions, coverage });
+    },
+  );
 
   it('grows the visited set within one state, and while threads share it', { tags: 'long' }, () => {
     const result = exploreShared(broom(30_000), 1);
@@ -140,17 +146,20 @@ describe('a search that threads share', () => {
   });
 });
 
-it.each([1, 30, 31, 70])('the queue returns the rows that it was given (width %i)', (width) => {
-  const nextRandom = randomSequence(width);
-  const rows = Array.from({ length: 100_000 / width }, () =>
-    Int32Array.from({ length: width }, () => randomBelow(nextRandom, 3) - 1),
-  );
-  const queue = new RowQueue(width);
-  const row = new Int32Array(width);
-  const shifted = rows.map((_, index) => {
-    for (const next of rows.slice(2 * index, 2 * index + 2)) queue.push(next);
-    queue.shiftInto(row);
-    return row.join();
-  });
-  expect(shifted.join()).toBe(rows.join());
-});
+it.each(sampleOf(1, [1, 30, 31, 70]))(
+  'the queue returns the rows that it was given (width %i)',
+  (width) => {
+    const nextRandom = randomSequence(width);
+    const rows = Array.from({ length: 100_000 / width }, () =>
+      Int32Array.from({ length: width }, () => randomBelow(nextRandom, 3) - 1),
+    );
+    const queue = new RowQueue(width);
+    const row = new Int32Array(width);
+    const shifted = rows.map((_, index) => {
+      for (const next of rows.slice(2 * index, 2 * index + 2)) queue.push(next);
+      queue.shiftInto(row);
+      return row.join();
+    });
+    expect(shifted.join()).toBe(rows.join());
+  },
+);

@@ -31,6 +31,7 @@ function insertBatch(table: StateTable, batch: readonly number[][], tag: number)
 describe('StateTable is a set', () => {
   it.each([2, 3, 4])(
     'reports new %i-word states in order and keeps the tag of the first insertion (random states)',
+    { tags: 'long' },
     (words) => {
       fc.assert(
         fc.property(arbitraryBatches(words), (batches) => {

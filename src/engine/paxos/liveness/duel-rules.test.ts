@@ -5,6 +5,7 @@ import { RETRY_POLICIES } from '../../../../model/liveness/dueling-leaders.js';
 import { synodWith } from '../../../../model/mutants/mutant.js';
 import { mutantNamed } from '../../../../model/mutants/mutants.js';
 import { grid } from '../../../../model/quorum.js';
+import { sampleOf } from '../../../testing/sample.js';
 import { buildDuelGraph } from './duel-graph.js';
 import { whyUnsupportedForLiveness } from './duel-rules.js';
 
@@ -24,7 +25,7 @@ describe.each([2, 3])('the liveness model with %i acceptors', (acceptors) => {
     expect(reasonFor(id)).toContain(reason);
   });
 
-  it.each(['A1', 'A23', 'H8', 'P1', 'P9', 'P12', 'Q1'])('accepts %s', (id) => {
+  it.each(sampleOf(1, ['A1', 'A23', 'H8', 'P1', 'P9', 'P12', 'Q1']))('accepts %s', (id) => {
     expect(reasonFor(id)).toBeUndefined();
   });
 });

@@ -76,7 +76,7 @@ describe('guards and properties under reconfiguration match the model in random 
     },
   );
 
-  it('with a copy of the quorums whose inForce is replaced', () => {
+  it('with a copy of the quorums whose inForce is replaced', { tags: 'long' }, () => {
     const protocol = reconfiguration(2, 2, 2, 2);
     const inForce = protocol.quorums.inForce!;
     const quorums: Synod['quorums'] = {

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { randomNumbers } from '../../../../base/random.js';
+import { sampleOf } from '../../../../testing/sample.js';
 import { ACCEPTORS } from '../../../../trace-generator/headers.js';
 import { LOG_BUGS, logHeader, logRun } from '../../../../testing/multi-paxos-simulator.js';
 import type { Trace } from '../../../../trace/trace.js';
@@ -67,38 +68,40 @@ describe('trimming without a floor [promise-covers-slots]', () => {
   const election = elect('n3', 2);
   const unsafe = 'unsafe promise-covers-slots';
 
-  it.each<[string, object[], string]>([
-    ['all decide and trim', [...apply(1), ...trim(1), ...election], 'conforms'],
-    ['no trim is logged', [...apply(1), ...election], 'conforms'],
-    ['the promises name the slot', [...apply(1), ...elect('n3', 2, { slot: 1 })], 'conforms'],
-    ['a node restarts', [...apply(1), { at: 'n2', kind: 'restart' }, ...election], 'conforms'],
-    [
-      'the last leader has a snapshot',
-      [...byMajority, { at: 'n1', kind: 'snapshot', upto: 1 }, ...election],
-      'conforms',
-    ],
-    [
-      'the leader repeats the value',
-      [...apply(1), ...election, ...choose(1, 'v1', 'n3', 2)],
-      'conforms',
-    ],
-    ['only a majority decides', [...byMajority, ...election], unsafe],
-    [
-      'a majority decides and gives a floor',
-      [...byMajority, ...elect('n3', 2, { floor: 2 })],
-      'conforms',
-    ],
-    [
-      'all trim an unchosen slot',
-      [...choose(2).slice(0, 2), ...choose(3), ...trim(3), ...election],
-      unsafe,
-    ],
-    [
-      'a restarted leader reuses the slot',
-      [...apply(1), { at: 'n3', kind: 'restart' }, ...election, ...choose(1, 'z', 'n3', 2)],
-      unsafe,
-    ],
-  ])('judges both orders if %s', async (_, rest, expected) => {
+  it.each<[string, object[], string]>(
+    sampleOf(5, [
+      ['all decide and trim', [...apply(1), ...trim(1), ...election], 'conforms'],
+      ['no trim is logged', [...apply(1), ...election], 'conforms'],
+      ['the promises name the slot', [...apply(1), ...elect('n3', 2, { slot: 1 })], 'conforms'],
+      ['a node restarts', [...apply(1), { at: 'n2', kind: 'restart' }, ...election], 'conforms'],
+      [
+        'the last leader has a snapshot',
+        [...byMajority, { at: 'n1', kind: 'snapshot', upto: 1 }, ...election],
+        'conforms',
+      ],
+      [
+        'the leader repeats the value',
+        [...apply(1), ...election, ...choose(1, 'v1', 'n3', 2)],
+        'conforms',
+      ],
+      ['only a majority decides', [...byMajority, ...election], unsafe],
+      [
+        'a majority decides and gives a floor',
+        [...byMajority, ...elect('n3', 2, { floor: 2 })],
+        'conforms',
+      ],
+      [
+        'all trim an unchosen slot',
+        [...choose(2).slice(0, 2), ...choose(3), ...trim(3), ...election],
+        unsafe,
+      ],
+      [
+        'a restarted leader reuses the slot',
+        [...apply(1), { at: 'n3', kind: 'restart' }, ...election, ...choose(1, 'z', 'n3', 2)],
+        unsafe,
+      ],
+    ]),
+  )('judges both orders if %s', async (_, rest, expected) => {
     const events = [...start, ...rest];
     expect(summarize(checkMultiPaxos(traceOf(events)))).toBe(expected);
     expect(summarize(await checkPerNode(events, 'strict'))).toBe(expected);
@@ -143,15 +146,18 @@ describe('trimming without a floor [promise-covers-slots]', () => {
     expect(result.verdict).toBe('inconclusive');
   });
 
-  it.each([0, 1, 2, 3, 4, 5])('passes a trace that starts %i events into a slot', async (cut) => {
-    const slots = Array.from({ length: 20 }, (_, index) => [
-      ...choose(index + 50),
-      ...apply(index + 50),
-    ]);
-    const events = [...slots.flat().slice(cut), ...election, ...choose(70, 'w', 'n3', 2)];
-    expect(summarize(checkWithBlindSpots(traceOf(events)))).toBe('conforms');
-    expect(summarize(await checkPerNode(events, 'log'))).toBe('conforms');
-  });
+  it.each(sampleOf(2, [0, 1, 2, 3, 4, 5]))(
+    'passes a trace that starts %i events into a slot',
+    async (cut) => {
+      const slots = Array.from({ length: 20 }, (_, index) => [
+        ...choose(index + 50),
+        ...apply(index + 50),
+      ]);
+      const events = [...slots.flat().slice(cut), ...election, ...choose(70, 'w', 'n3', 2)];
+      expect(summarize(checkWithBlindSpots(traceOf(events)))).toBe('conforms');
+      expect(summarize(await checkPerNode(events, 'log'))).toBe('conforms');
+    },
+  );
 });
 
 describe('late events in trimmed slots', () => {
@@ -164,42 +170,51 @@ describe('late events in trimmed slots', () => {
   ];
   const snapshots = NODES.map((at) => ({ at, kind: 'snapshot', upto: 200 }));
 
-  it.each<[string, object[], string]>([
-    ['the chosen value', [late('applied', 1, 'v1'), late('decided', 2, 'v2')], 'conforms'],
-    ['another applied value', [late('applied', 1, 'v3')], 'unsafe applied-is-decided'],
-    ['another decided value', [late('decided', 2, 'z')], 'unsafe decision-has-quorum'],
-    ['a skipped no-op', [1, 2, 3, 5].map((slot) => late('applied', slot, `v${slot}`)), 'conforms'],
-    ['a skipped first value', [late('applied', 2, 'v2')], 'unsafe applied-in-order'],
-    [
-      'a skipped value',
-      [late('applied', 1, 'v1'), late('applied', 3, 'v3')],
-      'unsafe applied-in-order',
-    ],
-    ['a slow vote', [late('accepted', 2, 'v2', { at: 'n1', ballot: 1 })], 'conforms'],
-    [
-      'a second proposal',
-      [late('accept', 2, 'z', { at: 'n1', ballot: 1 })],
-      'unsafe one-value-per-ballot',
-    ],
-    ['promises with a floor', elect('n3', 2, { floor: 201 }), 'conforms'],
-    ['promises without a floor', [...snapshots, ...elect('n3', 2)], 'conforms'],
-    ['promises with a low floor', [...snapshots, ...elect('n3', 2, { floor: 200 })], 'conforms'],
-    [
-      'a reused slot',
-      [...elect('n3', 2), ...choose(99, 'z', 'n3', 2)],
-      'unsafe promise-covers-slots',
-    ],
-    [
-      'a proposal below the floor',
-      [...elect('n3', 2, { floor: 201 }), ...choose(99, 'z', 'n3', 2)],
-      'unsafe accept-has-quorum',
-    ],
-    [
-      'a restart without the trimmed votes',
-      [{ at: 'n2', kind: 'restart', votes: [] }, late('chosen', 2, 'v2', { at: 'n1', ballot: 1 })],
-      'conforms',
-    ],
-  ])('judges %s', async (_, events, expected) => {
+  it.each<[string, object[], string]>(
+    sampleOf(1, [
+      ['the chosen value', [late('applied', 1, 'v1'), late('decided', 2, 'v2')], 'conforms'],
+      ['another applied value', [late('applied', 1, 'v3')], 'unsafe applied-is-decided'],
+      ['another decided value', [late('decided', 2, 'z')], 'unsafe decision-has-quorum'],
+      [
+        'a skipped no-op',
+        [1, 2, 3, 5].map((slot) => late('applied', slot, `v${slot}`)),
+        'conforms',
+      ],
+      ['a skipped first value', [late('applied', 2, 'v2')], 'unsafe applied-in-order'],
+      [
+        'a skipped value',
+        [late('applied', 1, 'v1'), late('applied', 3, 'v3')],
+        'unsafe applied-in-order',
+      ],
+      ['a slow vote', [late('accepted', 2, 'v2', { at: 'n1', ballot: 1 })], 'conforms'],
+      [
+        'a second proposal',
+        [late('accept', 2, 'z', { at: 'n1', ballot: 1 })],
+        'unsafe one-value-per-ballot',
+      ],
+      ['promises with a floor', elect('n3', 2, { floor: 201 }), 'conforms'],
+      ['promises without a floor', [...snapshots, ...elect('n3', 2)], 'conforms'],
+      ['promises with a low floor', [...snapshots, ...elect('n3', 2, { floor: 200 })], 'conforms'],
+      [
+        'a reused slot',
+        [...elect('n3', 2), ...choose(99, 'z', 'n3', 2)],
+        'unsafe promise-covers-slots',
+      ],
+      [
+        'a proposal below the floor',
+        [...elect('n3', 2, { floor: 201 }), ...choose(99, 'z', 'n3', 2)],
+        'unsafe accept-has-quorum',
+      ],
+      [
+        'a restart without the trimmed votes',
+        [
+          { at: 'n2', kind: 'restart', votes: [] },
+          late('chosen', 2, 'v2', { at: 'n1', ballot: 1 }),
+        ],
+        'conforms',
+      ],
+    ]),
+  )('judges %s', async (_, events, expected) => {
     const trace = traceOf([...prefix, ...events]);
     expect(summarize(checkMultiPaxos(trace))).toBe(expected);
     expect(summarize(checkMultiPaxos(trace, { maxTrimmedStates: 0 }))).toBe(expected);

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { sampleOf } from '../../../../testing/sample.js';
 import { buildHeader, buildTrace } from '../../../../testing/traces.js';
 import { checkTrace } from '../../../pipeline.js';
 import { exceptionsIn } from '../../../precheck/precheck.js';
@@ -56,21 +57,23 @@ describe.each(['entry', 'history'] as const)('with the stamp %s, a leader', (sta
   it('gets no exception if its votes may be missing', () =>
     expect(exceptionsIn(check(`${CRASH}; ${REPORT}`, ['promise', 'accept']))).toEqual([]));
 
-  it.each([
-    ['without a crash', REPORT],
-    ['that it sent after the crash', `${CRASH}; n1 accept 1 3; ${REPORT}`],
-    ['that it voted for', `n1 accepted 1 2; ${CRASH}; ${REPORT}`],
-    ['that it voted for, and lead again', `n1 accepted 1 2; ${CRASH}; ${N1_LEADS}`],
-    ['that it counted', `n2 accepted 1 2; n1 decided 2; ${CRASH}; ${REPORT}`],
-    ['that it counted for a follower', `n2 accepted 1 2; n2 decided 2; ${CRASH}; ${REPORT}`],
-    [
-      'that it applied',
-      `n2 accepted 1 2; n1 applied slot=1 value=a; n1 applied slot=2 value=b; ${CRASH}; ${REPORT}`,
-    ],
-    ['that it has recovered', `${CRASH}; n1 promise 2 to=n2 last=[1,2]; ${REPORT}`],
-    [
-      'with which it was elected',
-      `n1 promise 2 to=n1 last=[1,2]; n2 promise 2 to=n1 last=[1,1]; n1 accept 2 2; ${CRASH}; ${REPORT}`,
-    ],
-  ])('may not lose an entry %s', (_, run) => expect(check(run).verdict).not.toBe('conforms'));
+  it.each(
+    sampleOf(1, [
+      ['without a crash', REPORT],
+      ['that it sent after the crash', `${CRASH}; n1 accept 1 3; ${REPORT}`],
+      ['that it voted for', `n1 accepted 1 2; ${CRASH}; ${REPORT}`],
+      ['that it voted for, and lead again', `n1 accepted 1 2; ${CRASH}; ${N1_LEADS}`],
+      ['that it counted', `n2 accepted 1 2; n1 decided 2; ${CRASH}; ${REPORT}`],
+      ['that it counted for a follower', `n2 accepted 1 2; n2 decided 2; ${CRASH}; ${REPORT}`],
+      [
+        'that it applied',
+        `n2 accepted 1 2; n1 applied slot=1 value=a; n1 applied slot=2 value=b; ${CRASH}; ${REPORT}`,
+      ],
+      ['that it has recovered', `${CRASH}; n1 promise 2 to=n2 last=[1,2]; ${REPORT}`],
+      [
+        'with which it was elected',
+        `n1 promise 2 to=n1 last=[1,2]; n2 promise 2 to=n1 last=[1,1]; n1 accept 2 2; ${CRASH}; ${REPORT}`,
+      ],
+    ]),
+  )('may not lose an entry %s', (_, run) => expect(check(run).verdict).not.toBe('conforms'));
 });

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { scouts } from '../../../../../conformance/subjects/designs/scouts.js';
 import { readSchedule, serializeSchedule } from '../../../../report/schedule/schedule-file.js';
+import { sampleOf } from '../../../../testing/sample.js';
 import type { Effects, NodeModule } from '../../../adapter/module/node.js';
 import { createHarnessOf } from '../../../../../conformance/subjects/nodes/test-cluster.js';
 import { learnTraits } from '../../probes/probes.js';
@@ -60,10 +61,12 @@ test(
   },
 );
 
-test.each([
-  [4, true],
-  [3, false],
-])(
+test.each(
+  sampleOf(1, [
+    [4, true],
+    [3, false],
+  ]),
+)(
   'in version %i, both survivors campaign before either hears the other: %s',
   async (version, expected) => {
     const harness = await createHarnessOf(3, scouts());

@@ -32,7 +32,7 @@ test.each([
   ['new runs do', numberRun(), true],
   ['released runs do not', numberRun({ version: 1 }), false],
   ['runs without crashes do not', numberRun({ isCrashFree: true }), false],
-])('%s keep unsynced writes', async (_, firstRun, expected) => {
+])('%s keep unsynced writes', { tags: 'long' }, async (_, firstRun, expected) => {
   const harness = await createHarnessOf(3, withBufferedDisk(singleDecree), { quietSteps: 0 });
   for (let index = 0; index < 10; index++)
     harness.count(

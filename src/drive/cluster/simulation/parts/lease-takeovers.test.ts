@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { createHarnessOf } from '../../../../../conformance/subjects/nodes/test-cluster.js';
 import { RandomChoices } from '../../../../base/random-choices.js';
+import { sampleOf } from '../../../../testing/sample.js';
 import type { NodeModule } from '../../../adapter/module/node.js';
 import { UNWATCHED } from '../../timer-roles.js';
 import { Clients, SCRIPTED_CLIENTS } from '../clients.js';
@@ -89,12 +90,13 @@ async function findViolation(module: NodeModule, nodes = 3): Promise<string | un
 }
 
 describe.each([300, 10_000])('with grants of %i ms', (grantMs) => {
-  test.each(BUGS)('a lease fails: %s', async (bug) =>
+  test.each(sampleOf(1, BUGS))('a lease fails: %s', async (bug) =>
     expect(await findViolation(leaseOf(grantMs, bug))).toBe('read-is-fresh'),
   );
 
-  test('a lease with the exact margin passes', async () =>
-    expect(await findViolation(leaseOf(grantMs))).toBeUndefined());
+  test('a lease with the exact margin passes', { tags: 'long' }, async () =>
+    expect(await findViolation(leaseOf(grantMs))).toBeUndefined(),
+  );
 });
 
 test('a lease from the reply fails even if it ignores replies that outlast it', async () => {
@@ -114,7 +116,7 @@ test('a lease from the reply fails even if it ignores replies that outlast it', 
   expect(await findViolation({ ...module, createNode })).toBe('read-is-fresh');
 });
 
-test('a renewal that reaches two of five nodes must not count', async () => {
+test('a renewal that reaches two of five nodes must not count', { tags: 'long' }, async () => {
   expect(await findViolation(leaseOf(300, 'one grant renews', 100), 5)).toBe('read-is-fresh');
   expect(await findViolation(leaseOf(300, undefined, 100), 5)).toBeUndefined();
 });
@@ -177,7 +179,7 @@ test.each([
   ['no margin', 'read-is-fresh'],
   ['from the reply', 'read-is-fresh'],
   [undefined, undefined],
-] as const)("a follower's lease with the bug %s violates %s", async (bug, rule) =>
+] as const)("a follower's lease with the bug %s violates %s", { tags: 'long' }, async (bug, rule) =>
   expect(await findViolation(followerLeasesOf(bug))).toBe(rule),
 );
 
@@ -237,6 +239,8 @@ test.each([
   ['renews alone', 'read-is-fresh'],
   ['from the reply', 'read-is-fresh'],
   [undefined, undefined],
-] as const)('with a patient successor, the bug %s violates %s', async (bug, rule) =>
-  expect(await findViolation(patientLeaseOf(bug))).toBe(rule),
+] as const)(
+  'with a patient successor, the bug %s violates %s',
+  { tags: 'long' },
+  async (bug, rule) => expect(await findViolation(patientLeaseOf(bug))).toBe(rule),
 );

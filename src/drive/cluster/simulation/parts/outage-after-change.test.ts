@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { members } from '../../../../../conformance/subjects/designs/members.js';
 import { createHarnessOf } from '../../../../../conformance/subjects/nodes/test-cluster.js';
+import { sampleOf } from '../../../../testing/sample.js';
 import type { NodeModule } from '../../../adapter/module/node.js';
 import { learnTraits } from '../../probes/probes.js';
 import type { RunKind } from '../run-id.js';
@@ -24,7 +25,7 @@ async function reachOutage(module: NodeModule, kind: RunKind) {
   throw new Error('No outage needed a new member');
 }
 
-test.each(['rolling', 'deposed'] as const)(
+test.each(sampleOf(1, ['rolling', 'deposed'] as const))(
   'correct members get through such an outage in a %s run',
   async (kind) => {
     const { harness, run } = await reachOutage(members({ alpha: 3 }), kind);
@@ -41,8 +42,12 @@ test.each(['rolling', 'deposed'] as const)(
   },
 );
 
-test('a quorum of all members after a change stalls, also in the replay', async () => {
-  const { harness, run } = await reachOutage(members({ alpha: 1, bug: 'needs-all' }), 'rolling');
-  const { stuckNode } = await harness.run(run.actions, 'none', false, run.cluster.setup);
-  expect(stuckNode?.property.name).toBe('liveness check with nodes down');
-});
+test(
+  'a quorum of all members after a change stalls, also in the replay',
+  { tags: 'long' },
+  async () => {
+    const { harness, run } = await reachOutage(members({ alpha: 1, bug: 'needs-all' }), 'rolling');
+    const { stuckNode } = await harness.run(run.actions, 'none', false, run.cluster.setup);
+    expect(stuckNode?.property.name).toBe('liveness check with nodes down');
+  },
+);

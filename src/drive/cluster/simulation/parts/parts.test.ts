@@ -3,6 +3,7 @@ import { batches } from '../../../../../conformance/subjects/designs/batches.js'
 import { polling } from '../../../../../conformance/subjects/designs/polling.js';
 import { logModule } from '../../../../../conformance/subjects/log-node.js';
 import { createHarnessOf } from '../../../../../conformance/subjects/nodes/test-cluster.js';
+import { sampleOf } from '../../../../testing/sample.js';
 import type { NodeModule } from '../../../adapter/module/node.js';
 import { NO_COVERAGE } from '../../coverage.js';
 import { ClusterHarness } from '../../harness.js';
@@ -76,7 +77,7 @@ async function countKills({ index = 0, ...id }: Partial<RunId>, kills = 140): Pr
   return harness.statistics.crashCount;
 }
 
-test.each(Object.keys(POLICIES) as RunKind[])(
+test.each(sampleOf(1, Object.keys(POLICIES) as RunKind[]))(
   'the first %s runs kill a node, and --max-kills says how many do',
   async (kind) => {
     expect(await countKills({ kind })).toBeGreaterThan(0);

@@ -8,6 +8,7 @@ import {
   reportingOnlyDecisions,
 } from '../../../../../conformance/subjects/nodes/test-cluster.js';
 import { registerModule } from '../../../../../conformance/subjects/registers/node.js';
+import { sampleOf } from '../../../../testing/sample.js';
 import type { NodeModule } from '../../../adapter/module/node.js';
 import type { SimulationBounds } from '../../options.js';
 import { learnTraits } from '../../probes/probes.js';
@@ -52,7 +53,7 @@ describe.each([
   );
 });
 
-test.each([1, 2, 4])('a correct cluster of %i nodes conforms', async (size) => {
+test.each(sampleOf(1, [1, 2, 4]))('a correct cluster of %i nodes conforms', async (size) => {
   const { runs } = await simulateRuns(nodeModule('right'), { sizes: [size] });
   expect(runs.map((run) => [run.cluster.nodes.length, classifyFailure(run)])).toEqual([
     [size, null],
@@ -60,15 +61,19 @@ test.each([1, 2, 4])('a correct cluster of %i nodes conforms', async (size) => {
   ]);
 });
 
-test('restarts and duplicates happen only where the nodes allow them', async () => {
-  const faultsOf = async (declared: Partial<NodeModule>): Promise<string[]> => {
-    const { runs } = await simulateRuns({ ...nodeModule('right'), ...declared }, { runs: 6 });
-    const kinds = runs.flatMap(({ actions }) => actions.map((action): string => action.do));
-    return ['crash', 'duplicate'].filter((kind) => kinds.includes(kind));
-  };
-  expect(await faultsOf({})).toEqual(['crash', 'duplicate']);
-  expect(await faultsOf({ capabilities: { timers: true }, links: { once: true } })).toEqual([]);
-});
+test(
+  'restarts and duplicates happen only where the nodes allow them',
+  { tags: 'long' },
+  async () => {
+    const faultsOf = async (declared: Partial<NodeModule>): Promise<string[]> => {
+      const { runs } = await simulateRuns({ ...nodeModule('right'), ...declared }, { runs: 6 });
+      const kinds = runs.flatMap(({ actions }) => actions.map((action): string => action.do));
+      return ['crash', 'duplicate'].filter((kind) => kinds.includes(kind));
+    };
+    expect(await faultsOf({})).toEqual(['crash', 'duplicate']);
+    expect(await faultsOf({ capabilities: { timers: true }, links: { once: true } })).toEqual([]);
+  },
+);
 
 test.for([
   ['late-promise', 0],

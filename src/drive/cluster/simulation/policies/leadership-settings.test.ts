@@ -2,12 +2,13 @@ import { expect, test } from 'vitest';
 import { nodeModule } from '../../../../../conformance/subjects/node.js';
 import { createThreeNodeHarness } from '../../../../../conformance/subjects/nodes/test-cluster.js';
 import { RandomChoices } from '../../../../base/random-choices.js';
+import { sampleOf } from '../../../../testing/sample.js';
 import type { DriveProfile } from '../../../adapter/profiles.js';
 import { drawAimedSettings } from './leadership-settings.js';
 import { numberRun, parseRunNumber } from '../run-id.js';
 import { simulateRun } from '../simulator.js';
 
-test.each([1, 2, 3])(
+test.each(sampleOf(1, [1, 2, 3]))(
   'aimed runs catch a proposer that forgets its ballot, seed %i',
   async (seed) => {
     const harness = await createThreeNodeHarness(nodeModule('reuses-ballot'), { seed });

@@ -42,18 +42,22 @@ async function roll(module: NodeModule) {
   return { harness };
 }
 
-test('correct Multi-Paxos serves through every outage', async () => {
+test('correct Multi-Paxos serves through every outage', { tags: 'long' }, async () => {
   const { harness, stall } = await roll(correct());
   expect(stall?.stuckNode).toBeUndefined();
   expect(harness.reached.faults.outages).toBeGreaterThanOrEqual(4 * 4);
 });
 
-test('a bare quorum needs the node that the last outage has left behind', async () => {
-  const { harness, stall } = await roll(givingUp());
-  expect(stall?.actions.at(-1)).toMatchObject({ do: 'quiet', sudden: true });
-  const replayed = await harness.run(stall!.actions, 'none', false, stall!.cluster.setup);
-  expect(replayed.stuckNode?.property.name).toBe('liveness check with nodes down');
-});
+test(
+  'a bare quorum needs the node that the last outage has left behind',
+  { tags: 'long' },
+  async () => {
+    const { harness, stall } = await roll(givingUp());
+    expect(stall?.actions.at(-1)).toMatchObject({ do: 'quiet', sudden: true });
+    const replayed = await harness.run(stall!.actions, 'none', false, stall!.cluster.setup);
+    expect(replayed.stuckNode?.property.name).toBe('liveness check with nodes down');
+  },
+);
 
 test('released run numbers keep their kind', () =>
   expect([401e9, 1e9].map((number) => parseRunNumber(number).kind)).toEqual(['rolling', 'timed']));

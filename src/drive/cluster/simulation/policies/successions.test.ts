@@ -6,6 +6,7 @@ import {
   createHarnessOf,
   reportingOnlyDecisions,
 } from '../../../../../conformance/subjects/nodes/test-cluster.js';
+import { sampleOf } from '../../../../testing/sample.js';
 import type { NodeModule } from '../../../adapter/module/node.js';
 import { learnTraits } from '../../probes/probes.js';
 import type { RunKind } from '../run-id.js';
@@ -34,7 +35,7 @@ describe.each<[NonNullable<LogDesign['bug']>, RunKind, LogDesign, string]>([
   ['catches-up-as-leader', 'laggard', { catchesUp: true }, 'one-value-per-ballot'],
   ['takes-half-for-majority', 'rivals', {}, 'agreement'],
 ])('the bug %s, in %s runs', (bug, kind, design, rule) => {
-  test.each([1, 2, 3, 4, 5])('is found with seed %i', async (seed) => {
+  test.each(sampleOf(1, [1, 2, 3, 4, 5]))('is found with seed %i', async (seed) => {
     const module = logModule({ ...design, bug });
     const subject = rule === 'agreement' ? reportingOnlyDecisions(module) : module;
     expect(await findViolation(subject, kind, seed)).toBe(rule);
@@ -49,7 +50,7 @@ test('a correct leader survives being deposed', { tags: 'long' }, async () =>
   expect(await findViolation(logModule(), 'deposed', 1)).toBeUndefined(),
 );
 
-test.each(POLLING_BUGS)(
+test.each(sampleOf(1, POLLING_BUGS))(
   'a minority that catches up across the cut shows the bug %s',
   async (bug) => {
     expect(await findViolation(reportingOnlyDecisions(polling(bug)), 'deposed', 1)).toBe(

@@ -2,6 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { nodeProtocol } from '../../../../../model/nodes/node-protocol.js';
 import type { NodeEnvelope, NodeGroup, NodeNetwork } from '../../../../../model/nodes/types.js';
+import { sampleOf } from '../../../../testing/sample.js';
 import { canonicalText } from '../../plain-data.js';
 import { exploreProtocol } from '../../protocol.js';
 import { exploreNaively } from '../../../reference-explorer.js';
@@ -124,13 +125,16 @@ describe('a node model that reads the order of keys', () => {
     expect(result).toMatchObject({ verdict: 'unsafe', keyOrder: 'explored' });
   });
 
-  it.each(PLACES)('keeps its merged states if the order does not matter (%s)', (place) => {
-    const protocol = collector([1, 2, 3], 'lowest', place, 2);
-    const { distinct, transitions } = exploreProtocol(protocol);
-    expect(exploreProtocol(protocol).keyOrder).toBe('compared');
-    expect(distinct).toBe(exploreNaively(protocol, canonicalText).distinct);
-    expect(transitions).toBe(exploreNaively(protocol, canonicalText).transitions);
-  });
+  it.each(sampleOf(1, PLACES))(
+    'keeps its merged states if the order does not matter (%s)',
+    (place) => {
+      const protocol = collector([1, 2, 3], 'lowest', place, 2);
+      const { distinct, transitions } = exploreProtocol(protocol);
+      expect(exploreProtocol(protocol).keyOrder).toBe('compared');
+      expect(distinct).toBe(exploreNaively(protocol, canonicalText).distinct);
+      expect(transitions).toBe(exploreNaively(protocol, canonicalText).transitions);
+    },
+  );
 
   /** A leader collects every vote. It goes wrong only if the last two voters come first. */
   function leaderOf(voterCount: number, isFaulty: boolean) {

@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { clusterBehind, nodeProtocol } from '../../../../../model/nodes/node-protocol.js';
 import type { NodeGroup, NodeState } from '../../../../../model/nodes/types.js';
 import type { Protocol } from '../../../../../model/protocol.js';
+import { sampleOf } from '../../../../testing/sample.js';
 import { runToCompletion } from '../../../search-limits.js';
 import { burstModel } from '../../../testing/burst-node-model.js';
 import { phasedModel } from '../../../testing/phased-node-model.js';
@@ -40,19 +41,22 @@ function expectSameRuns<S, A>(model: Protocol<S, A>, seed: number, recordsSteps:
     expect(outcomeOf(cachedWalker(protocol, maxBytes)), `seed ${seed}`).toEqual(expected);
 }
 
-describe.each(['persistent' as const, ...CONSUMING_NETWORKS])('on the network %j', (network) => {
-  it('a seed has the same runs and coverage with and without the cache', () => {
-    expectSameRuns(burstModel(2, network), 2, true);
-  });
+describe.each(sampleOf(1, ['persistent' as const, ...CONSUMING_NETWORKS]))(
+  'on the network %j',
+  (network) => {
+    it('a seed has the same runs and coverage with and without the cache', () => {
+      expectSameRuns(burstModel(2, network), 2, true);
+    });
 
-  it('so it does in more models', { tags: 'long' }, () => {
-    for (let seed = 1; seed <= 2; seed++) {
-      expectSameRuns(burstModel(seed, network), seed, false);
-      expectSameRuns(phasedModel(seed, network), seed, seed % 2 === 0);
-      expectSameRuns(randomModel(seed, network, 'none'), seed, seed % 2 === 1);
-    }
-  });
-});
+    it('so it does in more models', { tags: 'long' }, () => {
+      for (let seed = 1; seed <= 2; seed++) {
+        expectSameRuns(burstModel(seed, network), seed, false);
+        expectSameRuns(phasedModel(seed, network), seed, seed % 2 === 0);
+        expectSameRuns(randomModel(seed, network, 'none'), seed, seed % 2 === 1);
+      }
+    });
+  },
+);
 
 type Local = { count: number; marks: number[] };
 type State = NodeState<{ counters: Local }, number>;
@@ -78,7 +82,7 @@ it('calls a handler once for each local state, apart from a sample', () => {
   expect(calls).toBeLessThan(300);
 });
 
-it('bounds the cache even within one run', () => {
+it('bounds the cache even within one run', { tags: 'long' }, () => {
   const protocol = counter((local) => add(local));
   const walker = cachedWalker(protocol, 200_000);
   walk(protocol, walker, { runs: 1, depth: 2000 });
@@ -93,15 +97,19 @@ it('forgets the answers of properties with the cache', () => {
   expect(walk(protocol, cachedWalker(protocol, 60_000), ONE_LONG_RUN).verdict).toBe('unsafe');
 });
 
-it('sets the cache aside if local states do not repeat, and keeps the runs and the coverage', () => {
-  const amounts = Array.from({ length: 8 }, (_, power) => 50 ** power);
-  const protocol = counter((local) => amounts.map((amount) => add(local, amount)));
-  const walker = cachedWalker(protocol);
-  const result = walk(protocol, walker, { runs: 30 });
-  expect(result).toEqual(walk(protocol, new StateWalker(protocol, OPTIONS), { runs: 30 }));
-  expect(result.coverage).toMatchObject([{ taken: 600 }]);
-  expect(walker.coverage()[0]!.taken).toBeLessThan(300);
-});
+it(
+  'sets the cache aside if local states do not repeat, and keeps the runs and the coverage',
+  { tags: 'long' },
+  () => {
+    const amounts = Array.from({ length: 8 }, (_, power) => 50 ** power);
+    const protocol = counter((local) => amounts.map((amount) => add(local, amount)));
+    const walker = cachedWalker(protocol);
+    const result = walk(protocol, walker, { runs: 30 });
+    expect(result).toEqual(walk(protocol, new StateWalker(protocol, OPTIONS), { runs: 30 }));
+    expect(result.coverage).toMatchObject([{ taken: 600 }]);
+    expect(walker.coverage()[0]!.taken).toBeLessThan(300);
+  },
+);
 
 it('evaluates a property again if only an inbox has changed', () => {
   const protocol = counter(
@@ -112,11 +120,13 @@ it('evaluates a property again if only an inbox has changed', () => {
 });
 
 describe.each([undefined, 200_000])('with a cache of %s bytes, a walk refuses', (maxBytes) => {
-  it.each<[string, (state: State) => unknown]>([
-    ['a local state', ({ nodes }) => nodes.counters.n!.marks.push(1)],
-    ['a group', ({ nodes }) => Object.assign(nodes.counters, { n: null })],
-    ['an inbox', ({ inboxes }) => (inboxes.n as unknown[]).push(1)],
-  ])('a property that modifies %s once', (_, modify) => {
+  it.each<[string, (state: State) => unknown]>(
+    sampleOf(1, [
+      ['a local state', ({ nodes }) => nodes.counters.n!.marks.push(1)],
+      ['a group', ({ nodes }) => Object.assign(nodes.counters, { n: null })],
+      ['an inbox', ({ inboxes }) => (inboxes.n as unknown[]).push(1)],
+    ]),
+  )('a property that modifies %s once', (_, modify) => {
     const protocol = counter(
       (local) => add(local),
       (state) => {

@@ -213,7 +213,7 @@ describe('a recoverable property', () => {
     expect(exploreProtocol(protocol).verdict).toBe('conforms');
   });
 
-  it('is undecided if a limit ends a recovery', () => {
+  it('is undecided if a limit ends a recovery', { tags: 'long' }, () => {
     let pollCount = 0;
     const limits = {
       states: { maxStates: 500 },

@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import { nodeProtocol } from '../../../../../model/nodes/node-protocol.js';
+import { sampleOf } from '../../../../testing/sample.js';
 import { exploreProtocol } from '../../protocol.js';
 
 interface Flags {
@@ -45,12 +46,14 @@ const PATTERNS = [
   ...['0212', '2222', '000002', '222212', '222222'],
 ];
 
-it.each([
-  [digitOf, false],
-  [digitOf, true],
-  [digitOfCopy, false],
-  [digitOfCopy, true],
-])('refuses an invariant that fails in only one renaming of a state (%#)', (read, reduce) => {
+it.each(
+  sampleOf(1, [
+    [digitOf, false],
+    [digitOf, true],
+    [digitOfCopy, false],
+    [digitOfCopy, true],
+  ]),
+)('refuses an invariant that fails in only one renaming of a state (%#)', (read, reduce) => {
   for (const pattern of PATTERNS)
     expect(outcomeOf(pattern, read, reduce), pattern).toBe(
       new Set(pattern).size === 1 ? 'unsafe' : 'NOT_A_SYMMETRY',

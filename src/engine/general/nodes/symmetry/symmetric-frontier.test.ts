@@ -177,13 +177,17 @@ describe('symmetry reduction of a node model', () => {
     expect(() => exploreProtocol(withGeneralFrontier)).toThrow(message);
   });
 
-  it('verifies only the first classes if the symmetry is assumed, and says so', () => {
-    const protocol = countersWith((self) => (self === 'c' ? 31 : 30));
-    expect(() => exploreProtocol(protocol)).toThrow(/not interchangeable/);
-    expect(exploreProtocol(protocol, { symmetry: 'assume' }).symmetry).toBe('assumed');
-    const small = countersWith(() => 2);
-    expect(exploreProtocol(small, { symmetry: 'assume' }).symmetry).toBe('verified');
-  });
+  it(
+    'verifies only the first classes if the symmetry is assumed, and says so',
+    { tags: 'long' },
+    () => {
+      const protocol = countersWith((self) => (self === 'c' ? 31 : 30));
+      expect(() => exploreProtocol(protocol)).toThrow(/not interchangeable/);
+      expect(exploreProtocol(protocol, { symmetry: 'assume' }).symmetry).toBe('assumed');
+      const small = countersWith(() => 2);
+      expect(exploreProtocol(small, { symmetry: 'assume' }).symmetry).toBe('verified');
+    },
+  );
 
   it('tells apart states in which all nodes have the same signature', () => {
     const names = ['a', 'b', 'c', 'd', 'e'];

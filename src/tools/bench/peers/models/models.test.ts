@@ -3,6 +3,7 @@ import epaxos from '../../../../../docs/examples/epaxos.js';
 import paxosCommit from '../../../../../docs/examples/paxos-commit.js';
 import type { Protocol } from '../../../../../model/protocol.js';
 import { exploreProtocol } from '../../../../engine/general/protocol.js';
+import { sampleOf } from '../../../../testing/sample.js';
 import { commitNodes, paxosNodes } from '../node-models.js';
 import { commitProtocol } from './commit.js';
 import { paxosProtocol } from './paxos.js';
@@ -45,16 +46,19 @@ describe.each([
     },
   );
 
-  it.each([1, 2, 3, 4])('two-phase commit has 6^n + 4^n + 2^n states (n=%d)', (members) => {
-    // Before the decision, a member is open, ready, counted, or has aborted (4 cases). After an
-    // abort, a ready or counted member can also have aborted (6). After a commit, each member is
-    // counted or has committed (2).
-    expect(exploreCommit(members)).toMatchObject({
-      verdict: 'conforms',
-      distinct: 6 ** members + 4 ** members + 2 ** members,
-      depth: 3 * members + 2,
-    });
-  });
+  it.each(sampleOf(1, [1, 2, 3, 4]))(
+    'two-phase commit has 6^n + 4^n + 2^n states (n=%d)',
+    (members) => {
+      // Before the decision, a member is open, ready, counted, or has aborted (4 cases). After an
+      // abort, a ready or counted member can also have aborted (6). After a commit, each member is
+      // counted or has committed (2).
+      expect(exploreCommit(members)).toMatchObject({
+        verdict: 'conforms',
+        distinct: 6 ** members + 4 ** members + 2 ** members,
+        depth: 3 * members + 2,
+      });
+    },
+  );
 
   it('acceptors that ignore their promise violate agreement (A=2 B=2 V=2)', () => {
     // Each of two ballots needs a prepare, two promises, a proposal and two votes.
