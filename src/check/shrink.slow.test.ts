@@ -96,7 +96,7 @@ it('drops event kinds without remaining events from `complete`, unless the findi
 /** The rules on what replicas and clients do with the chosen values. */
 const SERVICE_RULES = [
   ...['executed-once', 'same-commands', 'batch-is-whole', 'snapshot-is-chosen'],
-  ...['reply-is-chosen', 'failed-has-no-effect'],
+  ...['reply-is-chosen', 'failed-has-no-effect', 'write-follows-reply'],
 ];
 const CONSENSUS_KINDS = ['prepare', 'promise', 'accept', 'accepted'];
 

@@ -152,7 +152,7 @@ const SKIP_EXAMPLES: readonly Example[] = [
     about:
       'the retry of c1 is skipped, and is answered with a result that its execution did not have',
     header: COMMANDS,
-    ...violating('same-commands', RETRY_CHOSEN, 'p1 skipped 2 w1 2', ['c1 returned w1 2']),
+    ...violating('same-commands', [...RETRY_CHOSEN, 'p1 skipped 2 w1 2'], 'c1 returned w1 2'),
   },
 ];
 

@@ -28,14 +28,14 @@ export function withClientRules(
   const cite = ({ event, line }: TracedEvent): number =>
     (citedEvents.get(line) ?? citedEvents.set(line, { event, line: placeOf(line) }).get(line)!)
       .line;
-  for (const { finding: rawFinding, events, effect } of violations) {
+  for (const { finding: rawFinding, events, effect, slot } of violations) {
     const isFull = definite.length >= (options.maxErrors ?? MAX_REPORTED_VIOLATIONS);
     if (isFull && definite.some(({ rule }) => rule === rawFinding.rule)) continue;
     const [line, ...causes] = events.map(cite) as [number, ...number[]];
     const because = [...new Set(causes)].filter((cause) => cause !== line).sort((a, b) => a - b);
     const finding = { ...rawFinding, line, because };
     if (!isNew(finding)) continue;
-    const resolution = effect && resolveMissingRequest(effect, blindSpots);
+    const resolution = effect && resolveMissingRequest(effect, slot, blindSpots);
     if (resolution !== undefined) unresolved.push({ finding, resolution, count: 1 });
     else if (!definite.some((other) => other.line === line)) definite.push(finding);
   }
@@ -94,7 +94,11 @@ function prematureReplies({ findings, slots }: Analysis): Finding[] {
 }
 
 /** Checks whether an unlogged retry, or another request with the same value, could explain an effect. */
-function resolveMissingRequest(effect: TracedEvent, spots: BlindSpots): Resolution | undefined {
+function resolveMissingRequest(
+  effect: TracedEvent,
+  slot: number | undefined,
+  spots: BlindSpots,
+): Resolution | undefined {
   const { header, isTotalOrder } = spots;
   if (!header.complete.includes('propose'))
     return {
@@ -106,8 +110,19 @@ function resolveMissingRequest(effect: TracedEvent, spots: BlindSpots): Resoluti
     .filter(({ roles }) => roles.includes('client') || roles.includes('leader'))
     .filter(({ id }) => !isTotalOrder || !spots.isAbsent(id))
     .map(({ id }) => ({ node: id, fitsBeforeStart: true, fitsAfterEnd: true }));
+  const excusableSlot = spots.start.ofTrace.kind === 'cut' ? slot : undefined;
+  const suffices = (nodes: readonly string[]): boolean => nodes.length > 0;
   return resolveFinding(
-    [{ kind: 'propose', candidates, before: effect, suffices: (nodes) => nodes.length > 0 }],
+    [
+      {
+        kind: 'propose',
+        slot: excusableSlot,
+        candidates,
+        before: effect,
+        suffices,
+        isApproximate: true,
+      },
+    ],
     spots,
   );
 }

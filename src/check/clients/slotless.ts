@@ -72,7 +72,8 @@ export function withSlotlessClientRules(
   loggedTrace: () => Trace,
   context: CheckContext,
 ): Analysis {
-  const { survey, isLossy } = context.blindSpots;
+  const { blindSpots } = context;
+  const { survey } = blindSpots;
   if (![...ANSWER_KINDS].some((kind) => survey.kinds.has(kind))) return analysis;
   const trace = loggedTrace();
   const { header } = context;
@@ -82,7 +83,7 @@ export function withSlotlessClientRules(
     survey.kinds.has('failed') && showsChoices
       ? findChoices({ ...trace, header })
       : new Map<number, Choice>();
-  const monitor = new ClientMonitor(header, { window: Infinity, keyOf: canonicalJson, isLossy });
+  const monitor = new ClientMonitor(header, { window: Infinity, keyOf: canonicalJson, blindSpots });
   if (hasMutableValue)
     for (const key of possibleInitialValues(header, [...choices.values()]))
       monitor.requests.countValue(key);

@@ -272,7 +272,9 @@ describe('without ops', () => {
     expect(outcomeOf(header, [...events, skip, reply(2)])).toBe('retry-by-id, 1 no-command');
     expect(outcomeOf(header, [...events, reply(2)])).toBe('validity');
     const showsExecutions = { ...header, complete: ['propose', 'executed'] };
-    expect(outcomeOf(showsExecutions, [...events, skip, reply(2)])).toBe('validity');
+    expect(outcomeOf(showsExecutions, [...events, skip, reply(2)])).toBe(
+      'reply-is-chosen, validity',
+    );
   });
 
   test('the only request of a run is no batch', () => {

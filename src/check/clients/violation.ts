@@ -6,6 +6,7 @@ import type { Names } from '../../../model/types.js';
 import { shortenWithDigest } from '../../trace/parse/show.js';
 import type { TracedEvent } from '../../trace/trace.js';
 import { canonicalJson } from '../../trace/wire/values.js';
+import type { PassOverReason } from '../evidence/types.js';
 import type { Finding } from '../rules/finding.js';
 import type { Answer, Request } from './requests.js';
 
@@ -15,7 +16,24 @@ export interface ClientViolation {
   readonly events: readonly TracedEvent[];
   /** Set if an unlogged request before this event would explain the finding. */
   readonly effect?: TracedEvent;
+  /** The slot of that request, if a late start may excuse its absence. */
+  readonly slot?: number;
 }
+
+/** A violation, or the reason why a line cannot be judged, with that line. */
+export type Outcome = readonly [ClientViolation | PassOverReason, TracedEvent];
+
+/** What is known about the trace once it is judged. */
+export interface ReportContext {
+  /** True if replicas log their commands, so that a chosen command may yet be skipped. */
+  readonly logsCommands: boolean;
+  /** True if the lines turned out not to be in real order. */
+  readonly hasClockSkew: boolean;
+  readonly showsEveryChoice: () => boolean;
+  readonly showsEveryExecution: () => boolean;
+}
+
+export const MAX_VIOLATIONS = 100;
 
 export const showValue = (value: unknown): string => shortenWithDigest(canonicalJson(value));
 

@@ -1,5 +1,6 @@
 /** What a harness counts over its runs. It is plain data, so that a worker can send it. */
 import { increment } from '../../base/counts.js';
+import type { PassedOver } from '../../check/evidence/types.js';
 import { exceptionsIn } from '../../check/precheck/precheck.js';
 import type { DrivenCluster } from './cluster.js';
 import type { ClusterCoverage } from './coverage.js';
@@ -28,6 +29,8 @@ export interface RunStatistics extends Record<CountName, number> {
   /** How often each rule has been exercised, and how many runs have used each exception. */
   readonly exercisedCounts: Map<string, number>;
   readonly skipReasons: Set<string>;
+  /** The kinds of clients' events that were not judged, by kind and reason. */
+  readonly unjudgedEvents: Map<string, Pick<PassedOver, 'eventKind' | 'reason'>>;
   /** True once any node has decided a value. */
   hasDecided: boolean;
   /** That of the first run to have one. */
@@ -40,17 +43,23 @@ export const createStatistics = (): RunStatistics => ({
   ...ZERO_COUNTS,
   exercisedCounts: new Map(),
   skipReasons: new Set(),
+  unjudgedEvents: new Map(),
   hasDecided: false,
   doubtfulSkip: undefined,
   reached: NO_COVERAGE,
 });
 
+/** `unknown` claims nothing, so nothing is left to judge. */
+const CLIENT_KINDS = ['propose', 'returned', 'failed', 'read'];
+
 export function addRun(total: RunStatistics, cluster: DrivenCluster): void {
   const summary = cluster.recorder.summary();
   const { exercised, tested, lost } = summary;
-  for (const { reason, count } of summary.evidence?.passedOver ?? [])
+  for (const { eventKind, reason, count } of summary.evidence?.passedOver ?? [])
     if (reason === 'encoded-batch') total.encodedEntryCount += count;
     else if (reason === 'no-command') total.commandlessEntryCount += count;
+    else if (CLIENT_KINDS.includes(eventKind) && reason !== 'no-rule')
+      total.unjudgedEvents.set(`${eventKind} ${reason}`, { eventKind, reason });
   for (const id of exceptionsIn(summary)) increment(total.exercisedCounts, id);
   for (const [rule, count] of Object.entries(exercised))
     increment(total.exercisedCounts, rule, count);
@@ -84,6 +93,7 @@ export function addStatistics(total: RunStatistics, more: RunStatistics): void {
   for (const name of Object.keys(ZERO_COUNTS) as CountName[]) total[name] += more[name];
   for (const [rule, count] of more.exercisedCounts) increment(total.exercisedCounts, rule, count);
   for (const reason of more.skipReasons) total.skipReasons.add(reason);
+  for (const [key, events] of more.unjudgedEvents) total.unjudgedEvents.set(key, events);
   total.hasDecided ||= more.hasDecided;
   total.doubtfulSkip ??= more.doubtfulSkip;
   total.reached = mergeCoverage(total.reached, more.reached);

@@ -28,12 +28,22 @@ const REASONS: Readonly<Record<PassOverReason, readonly [text: string, remedy?: 
     'list its requests in "ops"',
   ],
   'same-value': ['the value took effect, but may have another source', 'make values distinct'],
-  'not-executed': ['the request is chosen, but not yet executed or skipped'],
+  'unknown-entry': [
+    'an entry of unknown content may hold the request',
+    'list the requests of each entry in "ops"',
+  ],
+  'not-executed': ['the request is chosen, but its execution is not logged'],
   'no-history': ['linearizability needs total order, and "propose" in "complete"'],
   'too-old': ['the request or slot is no longer in memory'],
   'no-rule': ['no rule of this profile applies'],
   'unknown-kind': ['the kind is unknown'],
 };
+
+/** Describes unjudged events of a running implementation, which have no line. */
+export function describeUnjudgedEvents(eventKind: string, reason: PassOverReason): string {
+  const [text, advice] = REASONS[reason];
+  return `"${eventKind}" events for which ${text}${advice === undefined ? '' : ` (${advice})`}`;
+}
 
 function placeOf(
   { line, file, loc }: PassedOver,

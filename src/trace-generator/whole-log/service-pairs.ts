@@ -281,8 +281,8 @@ const ANSWER_PAIRS: readonly RulePair[] = [
     },
     broken: {
       about: 'n1 answers the retry of r1 with a result that its execution did not have',
-      violation: 'n1 skipped 2 r1 2',
-      after: ['n1 returned r1 2'],
+      before: ['n1 skipped 2 r1 2'],
+      violation: 'n1 returned r1 2',
     },
   },
 ];

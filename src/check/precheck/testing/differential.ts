@@ -393,12 +393,16 @@ export function checkFully(header: CheckerHeader, events: readonly Fields[]): Ch
   for (const event of events) checker.add(event as unknown as TraceEvent);
   const { findings, exercised, tested, lost, evidence } = checker.result();
   const assumptions = evidence!.assumptions.filter(({ kind }) => kind === 'exception');
+  // Refusals say nothing to clients, and a register's precheck lists no lines.
+  const passedOver = (evidence!.passedOver ?? []).filter(
+    ({ eventKind }) => eventKind !== 'nack' && header.profile !== 'register',
+  );
   return {
     findings,
     exercised,
     tested,
     lost,
-    ...(assumptions.length > 0 && { evidence: { assumptions, passedOver: [] } }),
+    ...(assumptions.length + passedOver.length > 0 && { evidence: { assumptions, passedOver } }),
   };
 }
 
