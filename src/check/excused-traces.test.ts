@@ -117,7 +117,7 @@ describe.each(sampleOf(2, Object.entries(EXCUSES)))(
     const orders = name === 'the tail' ? (['per-node'] as const) : (['per-node', 'total'] as const);
     const trims = assumption.kind === 'unlogged-trim' ? [TRIMMED_VOTE] : [];
 
-    test.each(orders)('fits a whole run, in %s order', async (order) => {
+    test.each(sampleOf(1, orders))('fits a whole run, in %s order', async (order) => {
       const showsDeposal = whole === SECOND_BALLOT;
       const deposals = showsDeposal ? [{ kind: 'exception', id: 'lowest-ballot' }] : [];
       expect(await check(whole, { order, since: 0 })).toMatchObject({

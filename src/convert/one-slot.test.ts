@@ -4,6 +4,7 @@ import { storedCorpus, traceIn } from '../testing/stored.nodejs.js';
 import { buildHeader } from '../testing/traces.js';
 import { nodesWith } from '../trace-generator/headers.js';
 import { TraceError } from '../trace/parse/errors.js';
+import type { Trace } from '../trace/trace.js';
 import { writeTrace } from '../trace/write.js';
 import { formatTraceSpec } from './trace-spec.js';
 import { fromItf } from './from-itf.js';
@@ -85,10 +86,11 @@ it('a projected slot is a single-decree trace that can be read and checked', () 
 });
 
 describe('every slot of every Multi-Paxos trace in the corpus', () => {
-  const multiTraces = storedCorpus().flatMap(([, trace]) =>
-    trace.header.profile === 'multi' && trace.header.order === 'total' ? [trace] : [],
-  );
-  const slotsIn = ({ events }: (typeof multiTraces)[number]): number[] => [
+  const readMultiTraces = () =>
+    storedCorpus().flatMap(([, trace]) =>
+      trace.header.profile === 'multi' && trace.header.order === 'total' ? [trace] : [],
+    );
+  const slotsIn = ({ events }: Trace): number[] => [
     ...new Set(
       events
         .map(({ event }) => Number((event as { slot?: number | string }).slot))
@@ -101,7 +103,7 @@ describe('every slot of every Multi-Paxos trace in the corpus', () => {
     { tags: 'long' },
     () => {
       const outcomes = { read: 0, trimmed: 0, applied: 0 };
-      for (const multiTrace of multiTraces) {
+      for (const multiTrace of readMultiTraces()) {
         for (const slot of slotsIn(multiTrace)) {
           outcomes.applied += projectSlot(multiTrace, slot).events.filter(
             ({ event }) => event.kind === 'applied',
@@ -137,17 +139,17 @@ describe('every slot of every Multi-Paxos trace in the corpus', () => {
 });
 
 describe('a slot of a correct trace', () => {
-  const corpus = new Map(storedCorpus().map(([{ id }, trace]) => [id, trace]));
+  const traceNamed = (name: string): Trace => storedCorpus(({ id }) => id === name)[0]![1];
 
   it('is refused if an acceptor forgot its vote without logging a floor', () => {
-    const trace = corpus.get('rule-promise-covers-slots-without-floor-kept')!;
+    const trace = traceNamed('rule-promise-covers-slots-without-floor-kept');
     expect(() => projectSlotForExport(trace, 0)).toThrow(
       'would violate promise-reports-highest-vote',
     );
   });
 
   it.each([0, 1, 70])('stays correct if it holds a batch (since: %i)', (since) => {
-    const trace = corpus.get('multi-reply-in-batch')!;
+    const trace = traceNamed('multi-reply-in-batch');
     const { header, events } = projectSlotForExport(
       { ...trace, header: { ...trace.header, since } },
       1,

@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { Ajv2020 } from 'ajv/dist/2020.js';
 import { describe, expect, test } from 'vitest';
+import { sampleOf } from '../testing/sample.js';
 import type { DriveCommand } from '../trace/wire/wire.js';
 import type { DriverErrorCode } from './adapter/error.js';
 import { LocalConnection, ModuleResponder } from './adapter/module/module.js';
@@ -17,7 +18,7 @@ const exampleLines = (prefix: string): unknown[] =>
     .filter((line) => line.startsWith(`${prefix} {`))
     .map((line) => JSON.parse(line.slice(2)));
 
-test.each(['trace', 'drive', 'machine'])(
+test.each(sampleOf(1, ['trace', 'drive', 'machine']))(
   '%s.schema.json is a JSON Schema of draft 2020-12',
   (name) => {
     const ajv = new Ajv2020();

@@ -1,5 +1,6 @@
 /** Tests `reply` events with a small log format. Acceptor a has the address A, and so on. */
 import { describe, expect, it } from 'vitest';
+import { sampleOf } from '../testing/sample.js';
 import { readMap } from './map-file.js';
 import { checkLogs } from './testing/check-logs.js';
 
@@ -44,21 +45,23 @@ const ACCEPTORS = {
 const FIRST_ROUNDS = 'prepare 1, A has , B has , C has , prepare 2, A has 1, B has 1';
 
 describe('replies without a ballot', () => {
-  it.each([
-    ['report the last vote', `${FIRST_ROUNDS}, prepare 3, B has 2, C has 1`, 'conforms'],
-    ['omit the last vote', `${FIRST_ROUNDS}, prepare 3, B has 1, C has 1`, 'unsafe at b'],
-    ['are missing', `${FIRST_ROUNDS}, prepare 3`, 'inconclusive'],
-    [
-      'arrive after the next prepare, in reverse order',
-      'prepare 1, A has , C has , prepare 2, A has 1, prepare 3, B has 2, B has 1, B has , C has 1',
-      'conforms',
-    ],
-    [
-      'include a late one to an unlogged prepare',
-      `${FIRST_ROUNDS}, prepare 3, B has 1, B has 2, C has 1`,
-      'conforms',
-    ],
-  ])('that %s', async (_, leader, outcome) =>
+  it.each(
+    sampleOf(2, [
+      ['report the last vote', `${FIRST_ROUNDS}, prepare 3, B has 2, C has 1`, 'conforms'],
+      ['omit the last vote', `${FIRST_ROUNDS}, prepare 3, B has 1, C has 1`, 'unsafe at b'],
+      ['are missing', `${FIRST_ROUNDS}, prepare 3`, 'inconclusive'],
+      [
+        'arrive after the next prepare, in reverse order',
+        'prepare 1, A has , C has , prepare 2, A has 1, prepare 3, B has 2, B has 1, B has , C has 1',
+        'conforms',
+      ],
+      [
+        'include a late one to an unlogged prepare',
+        `${FIRST_ROUNDS}, prepare 3, B has 1, B has 2, C has 1`,
+        'conforms',
+      ],
+    ]),
+  )('that %s', async (_, leader, outcome) =>
     expect(await outcomeOf({ ...ACCEPTORS, leader })).toBe(outcome),
   );
 

@@ -48,8 +48,14 @@ export function tracesIn(content: Uint8Array | string, file = 'log.ndjson'): Tra
 export const traceIn = (content: Uint8Array | string, file?: string): Trace =>
   tracesIn(content, file)[0]!;
 
-/** Returns every corpus trace with its manifest entry. */
-export const storedCorpus = (): (readonly [storedTrace: StoredTrace, trace: Trace])[] =>
-  storedTraces().flatMap((storedTrace) =>
-    tracesIn(bytesOf(storedTrace), storedTrace.file).map((trace) => [storedTrace, trace] as const),
-  );
+/** Returns corpus traces with their manifest entries. Parsing them all takes half a second. */
+export const storedCorpus = (
+  isWanted: (storedTrace: StoredTrace) => boolean = () => true,
+): (readonly [storedTrace: StoredTrace, trace: Trace])[] =>
+  storedTraces()
+    .filter(isWanted)
+    .flatMap((storedTrace) =>
+      tracesIn(bytesOf(storedTrace), storedTrace.file).map(
+        (trace) => [storedTrace, trace] as const,
+      ),
+    );

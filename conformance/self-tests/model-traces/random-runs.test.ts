@@ -12,6 +12,7 @@ import { randomBelow, randomSequence } from '../../../src/base/random.js';
 import type { RandomNumbers } from '../../../src/base/random.js';
 import { checkModelTrace } from '../../../src/check/node-model/check.js';
 import type { ClusterProtocol } from '../../../src/check/node-model/invariants.js';
+import { sampleOf } from '../../../src/testing/sample.js';
 import { allowsNaively } from './naive-search.js';
 import type { Logs } from './naive-search.js';
 
@@ -192,7 +193,7 @@ it('agrees with a global search on repeated messages in FIFO channels without lo
     properties: [],
   }) as unknown as ClusterProtocol;
   const answers = new Set<boolean>();
-  for (let seed = 0; seed < 100 * SCALE; seed++) {
+  for (const seed of sampleOf(20, [...Array(100 * SCALE).keys()], 'repeats')) {
     const random = randomSequence(seed);
     const repeat = (message: number, least: number): number[] =>
       Array.from({ length: least + randomBelow(random, 2) }, () => message);

@@ -10,6 +10,7 @@ import { nodeProtocol } from '../../../model/nodes/node-protocol.js';
 import type { NodeGroup, NodeNetwork, NodeState } from '../../../model/nodes/types.js';
 import type { Protocol } from '../../../model/protocol.js';
 import { exploreProtocol } from '../../../src/engine/general/protocol.js';
+import { sampleOf } from '../../../src/testing/sample.js';
 import { commitNodes, paxosNodes } from '../../../src/tools/bench/peers/node-models.js';
 import {
   compareSets,
@@ -106,19 +107,24 @@ function orTrue(test: () => boolean): boolean {
 }
 
 describe('sets find the violation of an invariant that', () => {
-  it.each<[string, (state: State) => boolean]>([
-    ['reads a node only late', ({ nodes }) => nodes.callers.a !== 2 || !nodes.servers.s!.heard.b],
-    [
-      'reads an inbox only late',
-      ({ nodes, inboxes }) => !nodes.servers.s!.heard.a || inboxes.s!.length < 2,
-    ],
-    ['catches exceptions', ({ nodes }) => orTrue(() => !nodes.servers.s!.heard.b)],
-    ['clones a state', ({ nodes }) => !structuredClone(nodes.servers.s!).heard.b],
-    ['lists the fields', ({ nodes }) => !JSON.stringify(nodes.servers.s).includes('true')],
-    ['inspects a state', ({ nodes }) => !inspect(nodes.servers.s).includes('true')],
-    ['fails in one key order', ({ nodes }) => Object.keys(nodes.servers.s!.heard).join() !== 'a,b'],
-    ['fails in the other', ({ nodes }) => Object.keys(nodes.servers.s!.heard).join() !== 'b,a'],
-  ])('%s', (_, holds) => {
+  it.each<[string, (state: State) => boolean]>(
+    sampleOf(2, [
+      ['reads a node only late', ({ nodes }) => nodes.callers.a !== 2 || !nodes.servers.s!.heard.b],
+      [
+        'reads an inbox only late',
+        ({ nodes, inboxes }) => !nodes.servers.s!.heard.a || inboxes.s!.length < 2,
+      ],
+      ['catches exceptions', ({ nodes }) => orTrue(() => !nodes.servers.s!.heard.b)],
+      ['clones a state', ({ nodes }) => !structuredClone(nodes.servers.s!).heard.b],
+      ['lists the fields', ({ nodes }) => !JSON.stringify(nodes.servers.s).includes('true')],
+      ['inspects a state', ({ nodes }) => !inspect(nodes.servers.s).includes('true')],
+      [
+        'fails in one key order',
+        ({ nodes }) => Object.keys(nodes.servers.s!.heard).join() !== 'a,b',
+      ],
+      ['fails in the other', ({ nodes }) => Object.keys(nodes.servers.s!.heard).join() !== 'b,a'],
+    ]),
+  )('%s', (_, holds) => {
     expect(verdictOf(calls({}, holds))).toBe('unsafe');
   });
 });

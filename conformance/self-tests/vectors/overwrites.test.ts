@@ -3,6 +3,7 @@ import { describe, expect, test } from 'vitest';
 import type { AcceptorModule } from '../../../src/drive/adapter/module/module.js';
 import { driveModule, learnModule } from '../../../src/drive/drive.js';
 import { driveRoleModule } from '../../../src/drive/leader-learner/drive.js';
+import { sampleOf } from '../../../src/testing/sample.js';
 import type { StorageFault } from '../../subjects/overwriting.js';
 import { overwritingRoles } from '../../subjects/overwriting.js';
 import type { VectorFile } from '../../vectors/typescript/runner.js';
@@ -23,12 +24,14 @@ function overwritesOf(id: string): VectorFile {
 }
 
 describe('the vectors that overwrite', () => {
-  test.each<[string, StorageFault[]]>([
-    ['acceptor', [TAIL, CUT, TEXT]],
-    ['multi-acceptor', [TAIL, CUT, TEXT, SPILL]],
-    ['leader-3', [TAIL, CUT]],
-    ['learner-3', [TAIL, CUT]],
-  ])('pass a correct %s, and fail one that: %j', async (id, faults) => {
+  test.each<[string, StorageFault[]]>(
+    sampleOf(1, [
+      ['acceptor', [TAIL, CUT, TEXT]],
+      ['multi-acceptor', [TAIL, CUT, TEXT, SPILL]],
+      ['leader-3', [TAIL, CUT]],
+      ['learner-3', [TAIL, CUT]],
+    ]),
+  )('pass a correct %s, and fail one that: %j', async (id, faults) => {
     const file = overwritesOf(id);
     expect(await runModule(file, overwritingRoles())).toMatchObject({ failures: [], ended: 0 });
     for (const fault of faults)

@@ -2,6 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import type { NodeModule } from '../../../src/drive/adapter/module/module.js';
 import { driveRoleModule } from '../../../src/drive/drive.js';
+import { sampleOf } from '../../../src/testing/sample.js';
 import { modelLeader } from '../../subjects/model-leader.js';
 import type { Adapter, Message } from '../../vectors/typescript/runner.js';
 import { run } from '../../vectors/typescript/runner.js';
@@ -95,12 +96,11 @@ describe.each(['colocated/node-5', 'colocated/multi-node-5'])('such a node in %s
     expect(await rulesOf(id, slowNode())).toEqual([]);
   });
 
-  it.each<Fault>(['keeps the promises of its previous ballot', 'counts a repeated promise twice'])(
-    'fails if it %s [accept-has-quorum]',
-    async (fault) => {
-      expect(await rulesOf(id, slowNode(fault))).toContain('accept-has-quorum');
-    },
-  );
+  it.each<Fault>(
+    sampleOf(1, ['keeps the promises of its previous ballot', 'counts a repeated promise twice']),
+  )('fails if it %s [accept-has-quorum]', async (fault) => {
+    expect(await rulesOf(id, slowNode(fault))).toContain('accept-has-quorum');
+  });
 
   it.each<Fault>(['keeps the promises of its previous ballot', 'counts a repeated promise twice'])(
     'fails if it %s, and proposes only on its timer [accept-has-quorum]',

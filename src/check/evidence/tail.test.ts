@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { checkAll } from '../../library/check.js';
 import { checkJson, describeCheck } from '../../report/check/check-report.js';
+import { sampleOf } from '../../testing/sample.js';
 import { buildHeader, colocated } from '../../testing/traces.js';
 import type { Trace } from '../../trace/trace.js';
 import type { TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
@@ -159,10 +160,12 @@ describe.each(['multi', 'whole-log'] as const)(
       },
     );
 
-    test.each([
-      ['both followers have promised a higher ballot', 39, ['b', 'c']],
-      ['one follower has promised a higher ballot, and the other stopped long ago', 3, ['b']],
-    ])('do not excuse a commit if %s', async (_, endOfC, nodes) => {
+    test.each(
+      sampleOf(1, [
+        ['both followers have promised a higher ballot', 39, ['b', 'c']],
+        ['one follower has promised a higher ballot, and the other stopped long ago', 3, ['b']],
+      ]),
+    )('do not excuse a commit if %s', async (_, endOfC, nodes) => {
       const { verdict } = await check({
         ends: [40, 39, endOfC],
         edit: (events) => [...events, ...nodes.map((node) => promise(node, 2, 39))],

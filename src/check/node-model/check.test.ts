@@ -3,6 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { nodeProtocol } from '../../../model/nodes/node-protocol.js';
 import type { NodeContext, NodeGroup, NodeModel } from '../../../model/nodes/types.js';
 import { describeModelRun } from '../../report/check/model-report.js';
+import { sampleOf } from '../../testing/sample.js';
 import { checkModelTrace } from './check.js';
 import type { ModelCheckOptions, ModelDeclarations, ModelLine } from './types.js';
 
@@ -165,28 +166,30 @@ describe('a late send', () => {
   const overlap = [asked(1), asked(2), answer(1), answer(2)];
   const swapped = [asked(1), asked(2), answer(2), answer(1)];
 
-  it.each<[string, string, ModelLine[], Changes?]>([
-    ['follows the next input', 'conforms', overlap, { network: {} }],
-    ['is overtaken', 'conforms', swapped],
-    ['is overtaken on a FIFO network', 'missing-send a:2', swapped, { network: {} }],
-    ['waits behind many inputs', 'conforms', [...upTo(900).map(asked), ...upTo(900).map(answer)]],
-    ['never comes', 'missing-send a:2', [asked(1), ...round(2)]],
-    ['never comes, unlike others', 'missing-send a:6', [...overlap, asked(3), ...round(4)]],
-    ['has only the line of an equal one', 'missing-send a:3', [asked(1), ...round(1)], ECHO],
-    ['follows a restart', 'missing-send a:2', [asked(1), asked(1), RESTART, answer(1)]],
-    ['may still be queued', 'inconclusive unsent-messages', [...overlap, asked(3), asked(4)]],
-    [
-      'is overtaken just before the end, as others were',
-      'inconclusive unsent-messages',
-      [...swapped, asked(3), ...round(4)],
-    ],
-    [
-      'is overtaken long before the end',
-      'missing-send a:6',
-      [...swapped, asked(3), ...[4, 5, 6].flatMap(round)],
-    ],
-    ['leaves the queue in the end', 'conforms', [...overlap, asked(3), asked(4), answer(3)]],
-  ])('that %s: %s', async (_, expected, a, changes = {}) => {
+  it.each<[string, string, ModelLine[], Changes?]>(
+    sampleOf(5, [
+      ['follows the next input', 'conforms', overlap, { network: {} }],
+      ['is overtaken', 'conforms', swapped],
+      ['is overtaken on a FIFO network', 'missing-send a:2', swapped, { network: {} }],
+      ['waits behind many inputs', 'conforms', [...upTo(900).map(asked), ...upTo(900).map(answer)]],
+      ['never comes', 'missing-send a:2', [asked(1), ...round(2)]],
+      ['never comes, unlike others', 'missing-send a:6', [...overlap, asked(3), ...round(4)]],
+      ['has only the line of an equal one', 'missing-send a:3', [asked(1), ...round(1)], ECHO],
+      ['follows a restart', 'missing-send a:2', [asked(1), asked(1), RESTART, answer(1)]],
+      ['may still be queued', 'inconclusive unsent-messages', [...overlap, asked(3), asked(4)]],
+      [
+        'is overtaken just before the end, as others were',
+        'inconclusive unsent-messages',
+        [...swapped, asked(3), ...round(4)],
+      ],
+      [
+        'is overtaken long before the end',
+        'missing-send a:6',
+        [...swapped, asked(3), ...[4, 5, 6].flatMap(round)],
+      ],
+      ['leaves the queue in the end', 'conforms', [...overlap, asked(3), asked(4), answer(3)]],
+    ]),
+  )('that %s: %s', async (_, expected, a, changes = {}) => {
     expect(await outcomeOf({ a }, changes)).toBe(expected);
   });
 

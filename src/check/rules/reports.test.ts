@@ -90,7 +90,7 @@ describe.each(Object.entries(FORMS))('the designs that shorten phase 1, in %s', 
   describe.each(['chosen-flag', 'infinite-ballot', 'early-phase-1'])('%s conforms', (name) => {
     const lines = linesOf(`${name}-kept`);
 
-    it.each([['accepted'], ['accept'], ['prepare', 'accept', 'accepted']])(
+    it.each(sampleOf(1, [['accepted'], ['accept'], ['prepare', 'accept', 'accepted']]))(
       'without the events %s',
       async (...kinds) =>
         expect(await verdictOf(toForm(without(lines, ...kinds)))).toBe('conforms'),

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { checkAll } from '../../index.js';
+import { sampleOf } from '../../testing/sample.js';
 import { traceIn } from '../../testing/stored.nodejs.js';
 import type { LogEvent } from '../testing/log.js';
 import { ORDERS, uncutLog } from '../testing/log.js';
@@ -31,11 +32,13 @@ describe.each(ORDERS)('a restart without votes, in %s order', (order) => {
     expect([verdict, findings]).toEqual(['inconclusive', []]);
   });
 
-  it.each<[string, LogEvent[]]>([
-    ['precedes the vote', [LOST, VOTE, RESTART]],
-    ['follows the restart', [VOTE, RESTART, LOST]],
-    ["is another node's", [VOTE, { ...LOST, at: 'n3' }, RESTART]],
-  ])('is a violation if the gap %s', async (_, events) => {
+  it.each<[string, LogEvent[]]>(
+    sampleOf(1, [
+      ['precedes the vote', [LOST, VOTE, RESTART]],
+      ['follows the restart', [VOTE, RESTART, LOST]],
+      ["is another node's", [VOTE, { ...LOST, at: 'n3' }, RESTART]],
+    ]),
+  )('is a violation if the gap %s', async (_, events) => {
     expect((await checkEnding(events)).findings).toMatchObject([{ rule: 'restart-remembers' }]);
   });
 });

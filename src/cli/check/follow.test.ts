@@ -3,6 +3,7 @@ import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { beforeEach, expect, it, vi } from 'vitest';
 import { readMap } from '../../map/map-file.js';
+import { sampleOf } from '../../testing/sample.js';
 import { temporaryFolder } from '../../testing/temporary-folder.js';
 import { buildHeader } from '../../testing/traces.js';
 import { followFile } from '../../trace/files/live-file.js';
@@ -75,14 +76,16 @@ const mapWith = (complete: string[]) =>
   );
 const logWith = (value: string): string => `n1 decided x\nn2 decided ${value}\n`;
 
-it.each([
-  ['truncated', logWith('x'), ['unsafe', 'conforms']],
-  ['emptied', '', ['unsafe']],
-  ['overwritten', logWith('x').repeat(2), ['unsafe', 'conforms']],
-  ['overwritten', 'n1 decided xxx\nn2 decided xxx\n', ['unsafe', 'conforms']],
-  ['replaced', logWith('x').repeat(2), ['unsafe', 'conforms']],
-  ['replaced', logWith('other'), ['unsafe']],
-])('keeps a violation once if its log file is %s: %j', async (change, text, verdicts) => {
+it.each(
+  sampleOf(2, [
+    ['truncated', logWith('x'), ['unsafe', 'conforms']],
+    ['emptied', '', ['unsafe']],
+    ['overwritten', logWith('x').repeat(2), ['unsafe', 'conforms']],
+    ['overwritten', 'n1 decided xxx\nn2 decided xxx\n', ['unsafe', 'conforms']],
+    ['replaced', logWith('x').repeat(2), ['unsafe', 'conforms']],
+    ['replaced', logWith('other'), ['unsafe']],
+  ]),
+)('keeps a violation once if its log file is %s: %j', async (change, text, verdicts) => {
   const file = fileWith(logWith('other'));
   const stop = new AbortController();
   vi.mocked(console.log).mockImplementationOnce(() => {

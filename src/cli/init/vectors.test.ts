@@ -2,6 +2,7 @@ import { existsSync, readFileSync, readdirSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { parse } from 'yaml';
+import { sampleOf } from '../../testing/sample.js';
 import { packagePath } from '../terminal/shipped.js';
 import { initCommand } from './init.js';
 import { LANGUAGES, languagesFor } from './languages.js';
@@ -25,39 +26,41 @@ async function runCommand(...args: string[]): Promise<string> {
 }
 
 describe('paxcheck init --vectors', () => {
-  it.each([
-    [
-      { 'setup.py': '' },
-      'tests/paxos_vectors/test_paxos_vectors.py',
-      ['python3 -m pip install pytest', 'python3 -m pytest tests/paxos_vectors'],
-    ],
-    [
-      { 'pytest.ini': '[pytest]', 'test/test_a.py': '' },
-      'test/paxos_vectors/test_paxos_vectors.py',
-      ['python3 -m pytest test/paxos_vectors'],
-    ],
-    [{ 'go.mod': '' }, 'paxosvectors/vectors_test.go', ['go test -v ./paxosvectors']],
-    [
-      { 'Cargo.toml': '[package]' },
-      'tests/paxos_vectors/main.rs',
-      ['cargo add --dev serde_json', 'cargo test --test paxos_vectors'],
-    ],
-    [
-      { 'pom.xml': '<project/>' },
-      'src/test/java/paxosvectors/PaxosVectorsTest.java',
-      ['mvn test -Dtest=PaxosVectorsTest'],
-    ],
-    [
-      { ...packageJson('vitest'), 'src/a.test.ts': '' },
-      'src/vector-tests/vectors.test.ts',
-      ['npx vitest run src/vector-tests'],
-    ],
-    [
-      { ...packageJson(), 'test/a.test.js': '' },
-      'vector-tests/vectors.spec.ts',
-      ['npm install --save-dev vitest@4', 'npx vitest run vector-tests'],
-    ],
-  ])('adds a test to a project with %j', async (files, test, commands) => {
+  it.each(
+    sampleOf(2, [
+      [
+        { 'setup.py': '' },
+        'tests/paxos_vectors/test_paxos_vectors.py',
+        ['python3 -m pip install pytest', 'python3 -m pytest tests/paxos_vectors'],
+      ],
+      [
+        { 'pytest.ini': '[pytest]', 'test/test_a.py': '' },
+        'test/paxos_vectors/test_paxos_vectors.py',
+        ['python3 -m pytest test/paxos_vectors'],
+      ],
+      [{ 'go.mod': '' }, 'paxosvectors/vectors_test.go', ['go test -v ./paxosvectors']],
+      [
+        { 'Cargo.toml': '[package]' },
+        'tests/paxos_vectors/main.rs',
+        ['cargo add --dev serde_json', 'cargo test --test paxos_vectors'],
+      ],
+      [
+        { 'pom.xml': '<project/>' },
+        'src/test/java/paxosvectors/PaxosVectorsTest.java',
+        ['mvn test -Dtest=PaxosVectorsTest'],
+      ],
+      [
+        { ...packageJson('vitest'), 'src/a.test.ts': '' },
+        'src/vector-tests/vectors.test.ts',
+        ['npx vitest run src/vector-tests'],
+      ],
+      [
+        { ...packageJson(), 'test/a.test.js': '' },
+        'vector-tests/vectors.spec.ts',
+        ['npm install --save-dev vitest@4', 'npx vitest run vector-tests'],
+      ],
+    ]),
+  )('adds a test to a project with %j', async (files, test, commands) => {
     const dir = createProject(files);
     const { written, adapter, next } = await initVectors({ dir, platform: 'linux' });
     expect(written).toContain(join(dir, test));

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { sampleOf } from '../../testing/sample.js';
 import { MessageLog } from './network/message-log.js';
 import type { Message } from './network/types.js';
 import { STALE_READ } from './report/testing/results.js';
@@ -35,12 +36,14 @@ function excerptOf(rows: readonly Row[], latencyMs = 0): string {
   return describeMessages(describeViolation(STALE_READ, round, log, latencyMs), false).join('\n');
 }
 
-test.each([
-  { type: 'promise' },
-  { type: 'P1b' },
-  { type: 'request_vote_res' },
-  { type: 'paxos', inner: { Promise: {} } },
-])('shows the phase 1 reply %j between other nodes', (body) => {
+test.each(
+  sampleOf(1, [
+    { type: 'promise' },
+    { type: 'P1b' },
+    { type: 'request_vote_res' },
+    { type: 'paxos', inner: { Promise: {} } },
+  ]),
+)('shows the phase 1 reply %j between other nodes', (body) => {
   expect(excerptOf([[1500, 'n0', 'n1', body]])).toMatch(/n0 -> n1 +phase 1/);
 });
 

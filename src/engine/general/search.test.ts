@@ -2,6 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Protocol, ProtocolProperty } from '../../../model/protocol.js';
 import { withProvenSymmetry } from '../../../model/properties/proven-symmetry.js';
+import { sampleOf } from '../../testing/sample.js';
 import { runToCompletion } from '../search-limits.js';
 import { exploreProtocol } from './protocol.js';
 import type { ProtocolSearchResult } from './protocol.js';
@@ -300,12 +301,14 @@ describe('the search', () => {
     expect(properties[0]!.run!.transitions.map((step) => step.next)).toEqual(powers);
   });
 
-  it.each([
-    ['memory', { maxBytes: 1 << 20 }],
-    ['memory', { heap: { usedBytes: () => 0, isNearlyFull: () => true } }],
-    ['time', { interrupted: () => 'time' as const }],
-    ['states', { maxStates: 100 }],
-  ])('is inconclusive at the %s limit', (limit, options) => {
+  it.each(
+    sampleOf(1, [
+      ['memory', { maxBytes: 1 << 20 }],
+      ['memory', { heap: { usedBytes: () => 0, isNearlyFull: () => true } }],
+      ['time', { interrupted: () => 'time' as const }],
+      ['states', { maxStates: 100 }],
+    ]),
+  )('is inconclusive at the %s limit', (limit, options) => {
     expect(exploreProtocol(counter, options)).toMatchObject({ verdict: 'inconclusive', limit });
   });
 

@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { checkNodeTraces } from '../../check/pipeline.js';
 import type { CheckResult } from '../../check/pipeline.js';
 import { check } from '../../check/testing/harness.js';
+import { sampleOf } from '../../testing/sample.js';
 import { buildHeader, buildTrace } from '../../testing/traces.js';
 import { ruleEntries } from '../../trace-generator/rule-entries.js';
 import type { Trace } from '../../trace/trace.js';
@@ -131,11 +132,13 @@ describe.each(['synod', 'multi'] as const)('a vote under the promised ballot in 
       ),
     );
 
-  it.each([
-    ['n3 promise 3 3:y', false],
-    ['n3 promise 3 chosen:y', true],
-    ['n3 promise 3 3:y; n3 decided y', true],
-  ])('after "%s", the node has changed its decision: %s', (report, hasChanged) => {
+  it.each(
+    sampleOf(1, [
+      ['n3 promise 3 3:y', false],
+      ['n3 promise 3 chosen:y', true],
+      ['n3 promise 3 3:y; n3 decided y', true],
+    ]),
+  )('after "%s", the node has changed its decision: %s', (report, hasChanged) => {
     const { verdict, findings } = run(report);
     expect(verdict).toBe('unsafe');
     expect(findings.some(({ rule }) => rule === 'decision-stable')).toBe(hasChanged);

@@ -9,9 +9,9 @@ import type { CheckReporter } from './check-reporter.js';
 import { parseXmlElements, unescapeXml } from './testing/xml-elements.js';
 import { sarifReporter } from './check-sarif.js';
 
-const violatingTraces = storedCorpus()
+const violatingTraces = storedCorpus(({ file }) => file.startsWith('rejected/rule-'))
   .map(([, trace]) => trace)
-  .filter(({ file, header }) => file.startsWith('rejected/rule-') && header.order === 'total')
+  .filter(({ header }) => header.order === 'total')
   .slice(0, 20);
 const results = violatingTraces.map((trace) => check(trace));
 const hostileFileName = 'a,b:c%"<&]]>\u0007\n.ndjson';

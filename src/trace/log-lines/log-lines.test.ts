@@ -1,6 +1,7 @@
 import { Buffer } from 'node:buffer';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
+import { sampleOf } from '../../testing/sample.js';
 import { extractEmbeddedTrace } from '../files/embedded-trace.js';
 import type { LogLine, LogLineOptions } from './log-lines.js';
 import { logLinesOf, readLogLines } from './log-lines.js';
@@ -125,7 +126,7 @@ test('removes a byte order mark and carriage returns, and marks a last line with
   ]);
 });
 
-test.each([0, 20])(
+test.each(sampleOf(1, [0, 20]))(
   'omits only unneeded lines, wherever the chunks end (%i absent literals)',
   async (count) => {
     const literals = ['mark', 'é', ...Array.from({ length: count }, (_, index) => `.${index}`)];

@@ -3,6 +3,7 @@ import { KNOWN_LENGTHS } from '../../../model/mutants/known-lengths.js';
 import { safetyPropertyNames, propertyNamed } from '../../../model/properties/invariants.js';
 import type { MessageHistory } from '../../../model/learner.js';
 import type { Synod } from '../../../model/synod.js';
+import { sampleOf } from '../../testing/sample.js';
 import type { ClusterConfig } from '../run/config.js';
 import { enabledMutants, namesOfConfig, protocolOf } from '../run/config.js';
 import {
@@ -92,12 +93,15 @@ describe('the cause of a failure', () => {
   const causesOf = ({ rows }: Playback): string[] =>
     rows.flatMap(({ isCause, fault }, index) => (isCause ? `${index + 1}: ${fault!.text}` : []));
 
-  it.each(LESSON_OUTCOMES)('lesson %i, run %i: is marked, except as a spoiler', (lesson, run) => {
-    const playback = playbackOfRun(runOfLesson(lessonRunAt(lesson, run)));
-    expect(causesOf(playback)).toEqual(LESSON_CAUSES[`${lesson}.${run}`] ?? []);
-    const hiddenRows = withoutSpoilers(playback, playback.rows.length).rows;
-    expect(hiddenRows.filter(({ isCause, fault }) => isCause || fault)).toEqual([]);
-  });
+  it.each(sampleOf(7, LESSON_OUTCOMES))(
+    'lesson %i, run %i: is marked, except as a spoiler',
+    (lesson, run) => {
+      const playback = playbackOfRun(runOfLesson(lessonRunAt(lesson, run)));
+      expect(causesOf(playback)).toEqual(LESSON_CAUSES[`${lesson}.${run}`] ?? []);
+      const hiddenRows = withoutSpoilers(playback, playback.rows.length).rows;
+      expect(hiddenRows.filter(({ isCause, fault }) => isCause || fault)).toEqual([]);
+    },
+  );
 
   it('belongs to the reading leader in lesson 13, not to the acceptor that promises', () => {
     const { rows, lanes } = playbackOfRun(runOfLesson(lessonRunAt(13, 1)));

@@ -6,9 +6,12 @@ import type { RunGenerator } from '../run.js';
 import { surveyWindows } from './windows.js';
 
 const size = process.env.PAXCHECK_SLOW ?? '';
-const caseCount = size === '' ? 25 : size === 'all' ? 1500 : 120;
+const CASE_COUNT = size === '' ? 25 : size === 'all' ? 1500 : 120;
 
-export async function expectNoFalseVerdict(source: RunGenerator): Promise<void> {
+export async function expectNoFalseVerdict(
+  source: RunGenerator,
+  caseCount = CASE_COUNT,
+): Promise<void> {
   const seed = fc.readConfigureGlobal().seed ?? fc.sample(fc.noBias(fc.nat()), 1)[0]!;
   const outcomes = await surveyWindows(checker, source, { seed, caseCount });
   expect(

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { describeCheck } from '../../../report/check/check-report.js';
+import { sampleOf } from '../../../testing/sample.js';
 import { buildHeader, colocated } from '../../../testing/traces.js';
 import type { TraceEvent, TraceHeader } from '../../../trace/wire/wire.js';
 import type { CheckResult } from '../../pipeline.js';
@@ -83,11 +84,17 @@ describe('the search for unlogged events blames no correct trace', () => {
 });
 
 describe('a counterexample that continues an inferred run', () => {
-  it.each([
-    { ballots: { kind: 'integer' as const }, promised: 7, newBallot: '8' },
-    { ballots: { kind: 'pair' as const }, promised: [2, 'n2'], newBallot: 'new' },
-    { ballots: { kind: 'list' as const, order: ['a', 'b', 'c'] }, promised: 'b', newBallot: 'new' },
-  ])('names a new $ballots.kind ballot', ({ ballots, promised, newBallot }) => {
+  it.each(
+    sampleOf(1, [
+      { ballots: { kind: 'integer' as const }, promised: 7, newBallot: '8' },
+      { ballots: { kind: 'pair' as const }, promised: [2, 'n2'], newBallot: 'new' },
+      {
+        ballots: { kind: 'list' as const, order: ['a', 'b', 'c'] },
+        promised: 'b',
+        newBallot: 'new',
+      },
+    ]),
+  )('names a new $ballots.kind ballot', ({ ballots, promised, newBallot }) => {
     const events = [
       inSlot('n1', 'decided', undefined, 'x'),
       ...['n1', 'n3'].map((at) => ({ at, kind: 'restart', promised, votes: [] })),

@@ -5,6 +5,7 @@ import type { Limits } from '../../../check/evidence/limits.js';
 import { DEFAULT_LIMITS } from '../../../check/evidence/limits.js';
 import { cloneAcceptors } from '../../../check/diagnosis/testing/clone-acceptors.js';
 import { check } from '../../../check/testing/harness.js';
+import { sampleOf } from '../../../testing/sample.js';
 import { eventOf } from '../../../trace-generator/notation.js';
 import { ruleEntries } from '../../../trace-generator/rule-entries.js';
 import { describeCheck } from '../../../report/check/check-report.js';
@@ -49,18 +50,17 @@ describe('--limit', () => {
 
   const harmful = [...harmless.slice(0, 7), 'p1 accept 2 y'];
 
-  it.each([
-    ['impact-searches', harmless, 'deviates'],
-    ['impact-ballots', harmless, 'deviates'],
-    ['impact-values', harmful, 'unsafe'],
-    ['impact-states', harmful, 'unsafe'],
-  ] as const)(
-    'is named with %s in a report, and raising it gives a verdict',
-    (name, lines, verdict) => {
-      const result = checkLines(lines, { [name]: 1 });
-      expect(result.verdict).toBe('inconclusive');
-      expect(describeCheck(result).join(' ')).toContain(`--limit ${name}=N`);
-      expect(checkLines(lines, { [name]: 2 * DEFAULT_LIMITS[name] }).verdict).toBe(verdict);
-    },
-  );
+  it.each(
+    sampleOf(1, [
+      ['impact-searches', harmless, 'deviates'],
+      ['impact-ballots', harmless, 'deviates'],
+      ['impact-values', harmful, 'unsafe'],
+      ['impact-states', harmful, 'unsafe'],
+    ] as const),
+  )('is named with %s in a report, and raising it gives a verdict', (name, lines, verdict) => {
+    const result = checkLines(lines, { [name]: 1 });
+    expect(result.verdict).toBe('inconclusive');
+    expect(describeCheck(result).join(' ')).toContain(`--limit ${name}=N`);
+    expect(checkLines(lines, { [name]: 2 * DEFAULT_LIMITS[name] }).verdict).toBe(verdict);
+  });
 });

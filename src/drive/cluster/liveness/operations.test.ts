@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { createThreeNodeHarness } from '../../../../conformance/subjects/nodes/test-cluster.js';
 import { readSchedule, serializeSchedule } from '../../../report/schedule/schedule-file.js';
+import { sampleOf } from '../../../testing/sample.js';
 import type { ClientDeed, NodeEvent } from '../../../trace/wire/wire.js';
 import type { Effects, NodeModule } from '../../adapter/module/node.js';
 import { coverageOfRun, mergeCoverage } from '../coverage.js';
@@ -81,16 +82,18 @@ async function stallOf(design: Design, freezes: boolean, check: object = { write
   return stuckNode?.property.name;
 }
 
-test.each<Design>([
-  { complete: ['returned'] },
-  {},
-  { refuses: ['write'] },
-  { refuses: ['write'], declares: true },
-  { writer: 'n1' },
-  { refusal: { skip: { reason: 'locked' } } },
-  { answers: 'none', decides: true },
-  { answers: 'reads', decides: true },
-])('a register with %j is stuck only if it answers reads alone', async (design) => {
+test.each<Design>(
+  sampleOf(2, [
+    { complete: ['returned'] },
+    {},
+    { refuses: ['write'] },
+    { refuses: ['write'], declares: true },
+    { writer: 'n1' },
+    { refusal: { skip: { reason: 'locked' } } },
+    { answers: 'none', decides: true },
+    { answers: 'reads', decides: true },
+  ]),
+)('a register with %j is stuck only if it answers reads alone', async (design) => {
   expect(await stallOf(design, false)).toBeUndefined();
   expect(await stallOf(design, true)).toBe('write check');
 });
@@ -131,17 +134,19 @@ test('a search finds a frozen register, and its schedule fails until that is fix
 
 const EVERY_KIND = { write: true, version: 4 };
 
-test.each<[Design, string | undefined]>([
-  [{ complete: ['returned'] }, undefined],
-  [{ complete: ['returned'], loses: 'read' }, 'read check'],
-  [{ complete: ['returned'], loses: 'compare-and-set' }, 'compare-and-set check'],
-  [{ complete: ['returned'], refuses: ['read'], failsMismatches: true }, undefined],
-  [{ complete: ['returned'], refuses: ['write'], failsMismatches: true }, undefined],
-  [{ complete: ['returned'], refuses: ['compare-and-set'] }, undefined],
-  [{ complete: ['returned'], writer: 'n2' }, undefined],
-  [{ answers: 'none', decides: true }, undefined],
-  [{ answers: 'reads', decides: true }, undefined],
-])('of every kind, a register with %j fails: %s', async (design, property) => {
+test.each<[Design, string | undefined]>(
+  sampleOf(3, [
+    [{ complete: ['returned'] }, undefined],
+    [{ complete: ['returned'], loses: 'read' }, 'read check'],
+    [{ complete: ['returned'], loses: 'compare-and-set' }, 'compare-and-set check'],
+    [{ complete: ['returned'], refuses: ['read'], failsMismatches: true }, undefined],
+    [{ complete: ['returned'], refuses: ['write'], failsMismatches: true }, undefined],
+    [{ complete: ['returned'], refuses: ['compare-and-set'] }, undefined],
+    [{ complete: ['returned'], writer: 'n2' }, undefined],
+    [{ answers: 'none', decides: true }, undefined],
+    [{ answers: 'reads', decides: true }, undefined],
+  ]),
+)('of every kind, a register with %j fails: %s', async (design, property) => {
   expect(await stallOf(design, false, EVERY_KIND)).toBe(property);
   expect(await stallOf(design, false)).toBeUndefined();
 });

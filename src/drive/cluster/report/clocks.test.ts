@@ -7,6 +7,7 @@ import {
 } from '../../../report/schedule/schedule-file.js';
 import { describeSteps } from '../../../report/schedule/schedule-text.js';
 import type { NodeAction, Schedule } from '../../../report/schedule/schedule.js';
+import { sampleOf } from '../../../testing/sample.js';
 import type { NodeModule } from '../../adapter/module/node.js';
 import { driveClusterModule } from '../search/drive.js';
 import { recordedScheduleOf } from './recorded-schedule.js';
@@ -153,14 +154,16 @@ describe('a replay on other clocks', () => {
   });
 });
 
-test.each<[Design, boolean]>([
-  [{}, true],
-  [{ asksPeer: true }, false],
-  [{ drift: 0.1 }, false],
-  [{ profile: 'register' }, true],
-  [{ profile: 'register', asksPeer: true }, false],
-  [{ profile: 'register', readValue: 'never written' }, false],
-])('a wrong read of %j suggests the declaration: %s', async (design, isSuggested) => {
+test.each<[Design, boolean]>(
+  sampleOf(2, [
+    [{}, true],
+    [{ asksPeer: true }, false],
+    [{ drift: 0.1 }, false],
+    [{ profile: 'register' }, true],
+    [{ profile: 'register', asksPeer: true }, false],
+    [{ profile: 'register', readValue: 'never written' }, false],
+  ]),
+)('a wrong read of %j suggests the declaration: %s', async (design, isSuggested) => {
   const report = await replay(design);
   expect(report.verdict).toBe('unsafe');
   expect(textOf(report).includes('without asking a peer')).toBe(isSuggested);

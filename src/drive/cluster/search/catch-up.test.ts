@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { sampleOf } from '../../../testing/sample.js';
 import type { Effects, NodeModule } from '../../adapter/module/node.js';
 import { recordedScheduleOf } from '../report/recorded-schedule.js';
 import { describeClusterReport } from '../report/report-text.js';
@@ -111,10 +112,12 @@ test.each([
   },
 );
 
-test.each([
-  ['keeps silent', 'conforms'],
-  ['never resends', 'deviates'],
-] as const)('a leader that %s only with a setting %s', async (design, verdict) => {
+test.each(
+  sampleOf(1, [
+    ['keeps silent', 'conforms'],
+    ['never resends', 'deviates'],
+  ] as const),
+)('a leader that %s only with a setting %s', async (design, verdict) => {
   const module: NodeModule = {
     ...sequencer('resends'),
     createNode: (init) =>

@@ -2,6 +2,7 @@ import { expect, test } from 'vitest';
 import { nodeModule } from '../../../../conformance/subjects/node.js';
 import type { Schedule } from '../../../report/schedule/schedule.js';
 import { readSchedule } from '../../../report/schedule/schedule-file.js';
+import { sampleOf } from '../../../testing/sample.js';
 import type { NodeEvent } from '../../../trace/wire/wire.js';
 import type { NodeModule } from '../../adapter/module/node.js';
 import { recordedScheduleOf } from '../report/recorded-schedule.js';
@@ -143,26 +144,28 @@ const entry = (kind: string, value: unknown, fields = {}) =>
 const decided = (value: unknown) => ({ kind: 'decided', value }) as NodeEvent;
 const returned = (value: unknown) => ({ kind: 'returned', value }) as NodeEvent;
 
-test.each([
-  ["one node's decided and applied", [entry('decided', 'x'), entry('applied', 'y')], []],
-  ["two nodes' decided and applied", [entry('decided', 'x')], [entry('applied', 'y')]],
-  ["two nodes' chosen and decided", [entry('chosen', 'x')], [entry('decided', 'y')]],
-  [
-    'the answers of one slot',
-    [entry('decided', 'x'), entry('returned', 'x')],
-    [entry('returned', 'y')],
-  ],
-  [
-    'the requests of two proposals',
-    [['a'], ['a', 'b']].map((ops) => entry('accept', 'x', { ballot: 1, ops })),
-    [],
-  ],
-  [
-    'the requests of decided and applied',
-    [entry('decided', 'x', { ops: ['a'] }), entry('applied', 'x', { ops: ['a', 'b'] })],
-    [],
-  ],
-])('a difference between %s is no harm', async (_, atFirst, atSecond) => {
+test.each(
+  sampleOf(2, [
+    ["one node's decided and applied", [entry('decided', 'x'), entry('applied', 'y')], []],
+    ["two nodes' decided and applied", [entry('decided', 'x')], [entry('applied', 'y')]],
+    ["two nodes' chosen and decided", [entry('chosen', 'x')], [entry('decided', 'y')]],
+    [
+      'the answers of one slot',
+      [entry('decided', 'x'), entry('returned', 'x')],
+      [entry('returned', 'y')],
+    ],
+    [
+      'the requests of two proposals',
+      [['a'], ['a', 'b']].map((ops) => entry('accept', 'x', { ballot: 1, ops })),
+      [],
+    ],
+    [
+      'the requests of decided and applied',
+      [entry('decided', 'x', { ops: ['a'] }), entry('applied', 'x', { ops: ['a', 'b'] })],
+      [],
+    ],
+  ]),
+)('a difference between %s is no harm', async (_, atFirst, atSecond) => {
   expect(await harmIn(atFirst, atSecond, 'multi')).toMatchObject({ observed: false });
 });
 

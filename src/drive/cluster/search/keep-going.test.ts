@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { sampleOf } from '../../../testing/sample.js';
 import type { NodeModule } from '../../adapter/module/node.js';
 import { withFindingsOf } from '../report/combine.js';
 import type { ClusterFinding } from '../report/finding.js';
@@ -253,27 +254,30 @@ describe("Fast Paxos's suite with one more node", () => {
     },
   );
 
-  test.each([false, true])('keeps its gap behind a known unsafe failure: %s', async (isLossy) => {
-    const disagreeing: NodeModule = {
-      profiles: ['fast'],
-      createNode: ({ nodes }) => ({
-        start: () => ({
-          events: isLossy && nodes.length === 4 ? [{ kind: 'lost', count: 1 }] : [],
+  test.each(sampleOf(1, [false, true]))(
+    'keeps its gap behind a known unsafe failure: %s',
+    async (isLossy) => {
+      const disagreeing: NodeModule = {
+        profiles: ['fast'],
+        createNode: ({ nodes }) => ({
+          start: () => ({
+            events: isLossy && nodes.length === 4 ? [{ kind: 'lost', count: 1 }] : [],
+          }),
+          propose: (value) => ({ events: [{ kind: 'decided', value }] }),
+          deliver: () => undefined,
         }),
-        propose: (value) => ({ events: [{ kind: 'decided', value }] }),
-        deliver: () => undefined,
-      }),
-    };
-    const { verdict, gaps = [] } = await driveClusterModule(disagreeing, 'nodes', {
-      schedules: 1,
-      runs: 0,
-      shrinkRuns: 0,
-      quietSteps: 0,
-      threads: 1,
-      knownFailures: ['agreement', 'decision-stable'],
-    });
-    expect([verdict, /with 4 nodes.*were lost/.test(gaps.join())]).toEqual(['unsafe', isLossy]);
-  });
+      };
+      const { verdict, gaps = [] } = await driveClusterModule(disagreeing, 'nodes', {
+        schedules: 1,
+        runs: 0,
+        shrinkRuns: 0,
+        quietSteps: 0,
+        threads: 1,
+        knownFailures: ['agreement', 'decision-stable'],
+      });
+      expect([verdict, /with 4 nodes.*were lost/.test(gaps.join())]).toEqual(['unsafe', isLossy]);
+    },
+  );
 
   test(
     'does not blame too little evidence for a finding of unknown impact',

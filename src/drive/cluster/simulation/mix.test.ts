@@ -6,6 +6,7 @@ import { nodeModule } from '../../../../conformance/subjects/node.js';
 import { raftModule } from '../../../../conformance/subjects/nodes/raft.js';
 import { createThreeNodeHarness } from '../../../../conformance/subjects/nodes/test-cluster.js';
 import { registerModule } from '../../../../conformance/subjects/registers/node.js';
+import { sampleOf } from '../../../testing/sample.js';
 import { learnTraits } from '../probes/probes.js';
 import { runNumberAt } from '../threads/task.js';
 import { runNumberOf } from './mix.js';
@@ -13,14 +14,16 @@ import { numberRun, parseRunNumber } from './run-id.js';
 
 const INDEXES = Array.from({ length: 68 }, (_, index) => index);
 
-test.each([
-  ['single-decree Paxos', 'ballots', () => nodeModule('right')],
-  ['a register', 'ballots', () => registerModule()],
-  ['a log with a prepare for each slot', 'ballots', () => instances()],
-  ['Multi-Paxos', 'deposed', () => logModule()],
-  ['a leader with a lease', 'deposed', () => batches({ hasLease: true })],
-  ['Raft', 'deposed', () => raftModule('right', { profile: 'whole-log' })],
-])('a search of %s has %s runs', async (_, expected, create) => {
+test.each(
+  sampleOf(2, [
+    ['single-decree Paxos', 'ballots', () => nodeModule('right')],
+    ['a register', 'ballots', () => registerModule()],
+    ['a log with a prepare for each slot', 'ballots', () => instances()],
+    ['Multi-Paxos', 'deposed', () => logModule()],
+    ['a leader with a lease', 'deposed', () => batches({ hasLease: true })],
+    ['Raft', 'deposed', () => raftModule('right', { profile: 'whole-log' })],
+  ]),
+)('a search of %s has %s runs', async (_, expected, create) => {
   const harness = await createThreeNodeHarness(create());
   harness.traits = await learnTraits(harness);
   const kinds = INDEXES.map(

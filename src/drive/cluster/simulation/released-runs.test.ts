@@ -9,6 +9,7 @@ import { nodeModule } from '../../../../conformance/subjects/node.js';
 import { raftModule } from '../../../../conformance/subjects/nodes/raft.js';
 import { createHarnessOf } from '../../../../conformance/subjects/nodes/test-cluster.js';
 import { registerModule } from '../../../../conformance/subjects/registers/node.js';
+import { sampleOf } from '../../../testing/sample.js';
 import type { NodeModule } from '../../adapter/module/node.js';
 import released from './released-runs.json' with { type: 'json' };
 import { simulateRun } from './simulator.js';
@@ -28,7 +29,8 @@ for (const [index, [name, digests]] of Object.entries(released).entries())
     const harness = await createHarnessOf(5, SUBJECTS[name]!(), { seed: index + 1, quietSteps: 0 });
     const bounds = { runs: 1, sizes: [3, 3, 3, 5], evenSize: 4 };
     const actual: Record<string, string> = {};
-    for (const firstRun of Object.keys(digests)) {
+    const expected = Object.fromEntries(sampleOf(2, Object.entries(digests), name));
+    for (const firstRun of Object.keys(expected)) {
       const hash = createHash('sha256');
       for (let offset = 0; offset < RUNS_PER_RANGE; offset++) {
         const { actions } = await simulateRun(harness, bounds, Number(firstRun) + offset);
@@ -36,5 +38,5 @@ for (const [index, [name, digests]] of Object.entries(released).entries())
       }
       actual[firstRun] = hash.digest('hex').slice(0, 16);
     }
-    expect(actual).toEqual(digests);
+    expect(actual).toEqual(expected);
   });

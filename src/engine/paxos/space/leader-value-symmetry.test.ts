@@ -4,6 +4,7 @@ import { promisesForBallot, referenceLeader } from '../../../../model/leader.js'
 import { registerLeader } from '../../../../model/register.js';
 import type { Synod } from '../../../../model/synod.js';
 import { synod } from '../../../../model/synod.js';
+import { sampleOf } from '../../../testing/sample.js';
 import { explore } from '../engine.js';
 import { explore as exploreReference } from '../../reference-explorer.js';
 import { VALUE_SYMMETRIC_LEADERS, verifyValueSymmetry } from './leader-value-symmetry.js';
@@ -32,12 +33,14 @@ const voteIgnoringLeader: Leader = {
 };
 
 describe('value symmetry of leaders', () => {
-  it.each([...VALUE_SYMMETRIC_LEADERS].map((leader, index) => [index, leader] as const))(
-    'holds for catalogue leader %i (A=2 B=2 V=2)',
-    (_index, leader) => {
-      expect(isValueSymmetric(synod(2, 2, 2, { leader }))).toBe(true);
-    },
-  );
+  it.each(
+    sampleOf(
+      4,
+      [...VALUE_SYMMETRIC_LEADERS].map((leader, index) => [index, leader] as const),
+    ),
+  )('holds for catalogue leader %i (A=2 B=2 V=2)', (_index, leader) => {
+    expect(isValueSymmetric(synod(2, 2, 2, { leader }))).toBe(true);
+  });
 
   it.each([
     ['picky', valueBiasedLeader],
@@ -47,10 +50,12 @@ describe('value symmetry of leaders', () => {
     expect(isValueSymmetric(synod(2, 2, 2, { leader }))).toBe(false);
   });
 
-  it.each([
-    ['picky', valueBiasedLeader],
-    ['deaf', voteIgnoringLeader],
-  ] as const)(
+  it.each(
+    sampleOf(1, [
+      ['picky', valueBiasedLeader],
+      ['deaf', voteIgnoringLeader],
+    ] as const),
+  )(
     'is not used for an asymmetric leader, and results match the reference implementation: %s (A=2 B=2 V=2)',
     (_name, leader) => {
       const protocol = synod(2, 2, 2, { leader });

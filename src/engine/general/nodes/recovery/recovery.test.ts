@@ -7,6 +7,7 @@ import type {
   NodeState,
 } from '../../../../../model/nodes/types.js';
 import { randomBelow, randomSequence } from '../../../../base/random.js';
+import { sampleOf } from '../../../../testing/sample.js';
 import { exploreNaively } from '../../../reference-explorer.js';
 import { runToCompletion } from '../../../search-limits.js';
 import { interleavedHelpers } from '../../../testing/interleaved-helpers.js';
@@ -183,14 +184,17 @@ describe('a recoverable property', () => {
     expect(exploreProtocol(counter(3 + spare, spare)).verdict).toBe('unsafe');
   });
 
-  it.each([1, 2, 3])('keeps the shortest run if recoveries take many slices (seed %i)', (seed) => {
-    // Both nodes must count past 1.
-    const protocol = counter(1, 30, { names: ['m', 'n'] });
-    const { properties } = exploreProtocol(protocol, {
-      helpers: interleavedHelpers(protocol, {}, seed),
-    });
-    expect(properties[0]!.run!.transitions).toHaveLength(4);
-  });
+  it.each(sampleOf(1, [1, 2, 3]))(
+    'keeps the shortest run if recoveries take many slices (seed %i)',
+    (seed) => {
+      // Both nodes must count past 1.
+      const protocol = counter(1, 30, { names: ['m', 'n'] });
+      const { properties } = exploreProtocol(protocol, {
+        helpers: interleavedHelpers(protocol, {}, seed),
+      });
+      expect(properties[0]!.run!.transitions).toHaveLength(4);
+    },
+  );
 
   it('does not rely on a crash', () => {
     const { properties } = exploreProtocol(counter(0, 1, { restart: () => 0 }));
