@@ -7,6 +7,7 @@ import type { Trace } from '../../trace/trace.js';
 import { canonicalJson } from '../../trace/wire/values.js';
 import { narrateEvent, originalLogLine, slotSuffix } from '../text/event.js';
 import { explainFormula } from '../text/formula.js';
+import { WRITE_ORDER_HINT } from '../text/rule-guides.js';
 import { contextEvents, eventAt, traceOfFinding } from './event-lookup.js';
 import { describeWaitChain, formatPlace, formatShortPlace, isMapped } from './places.js';
 
@@ -128,6 +129,7 @@ function listFacts(
       'Hint',
       'the reported votes are inferred, so the fault may be an acceptor\'s. To tell, log "votes" in every promise, with [] rather than null for no vote',
     ]);
+  if (rule === 'write-follows-reply') facts.push(['Hint', WRITE_ORDER_HINT]);
   return facts;
 }
 
