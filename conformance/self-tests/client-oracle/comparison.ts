@@ -31,6 +31,9 @@ export interface Comparison {
   readonly text: string;
 }
 
+/** The kinds of event whose withdrawal can change the oracle's answer. */
+const CLAIM_KINDS = ['propose', 'returned', 'failed', 'read', 'applied', 'executed', 'skipped'];
+
 async function checkText(text: string): Promise<CheckResult> {
   const traces = [];
   for await (const trace of readTraces(text, 'run.ndjson')) traces.push(trace);
@@ -55,7 +58,7 @@ function subsetsOfSize<Item>(items: readonly Item[], size: number): Item[][] {
 function unjudgedLines(viewed: ViewedRun, result: CheckResult): Event[][] {
   const { knowledge, lines } = viewed;
   const groups = (result.evidence?.passedOver ?? [])
-    .filter(({ eventKind }) => ['propose', 'returned', 'failed', 'read', 'applied'].includes(eventKind))
+    .filter(({ eventKind }) => CLAIM_KINDS.includes(eventKind))
     .map(({ eventKind, reason, line, count }): Event[][] => {
       const first = citedEvent(viewed, result, line);
       const others = (knowledge.isPerNode ? lines : lines.slice(lines.indexOf(first))).filter(
@@ -71,7 +74,9 @@ function unjudgedLines(viewed: ViewedRun, result: CheckResult): Event[][] {
 }
 
 /** A pass reports the boundary that it inferred for a cut trace, which may lie above the true one. */
-function fromReportedBoundary(viewed: ViewedRun, { since = 0 }: CheckResult): ViewedRun {
+function fromReportedBoundary(viewed: ViewedRun, { evidence }: CheckResult): ViewedRun {
+  const start = evidence?.assumptions.find((assumption) => assumption.kind === 'excused-start');
+  const since = Number(start?.since ?? 0);
   const { cutBelowSlot = Infinity } = viewed.knowledge;
   return since > cutBelowSlot ? { ...viewed, knowledge: { cutBelowSlot: since } } : viewed;
 }

@@ -39,7 +39,7 @@ export interface Command {
 /** A slot that is chosen, or may be. */
 export interface Entry {
   readonly slot: number;
-  /** The vote that completed its quorum, if votes are logged. */
+  /** The vote that completed its quorum, if that is known. */
   readonly choice: Event | undefined;
   /** The first event that shows it to be chosen. */
   readonly chosenBy: Event | undefined;
@@ -169,15 +169,18 @@ function entryOf(run: Run, slot: number, requests: readonly Request[], knowledge
   const isCut = slot < (knowledge.cutBelowSlot ?? 0);
   const about = eventsOfEntry(run, slot);
   const showsVotes = run.complete.includes('accepted') && !isCut;
-  const choice = showsVotes ? about.filter(({ kind }) => kind === 'accepted')[QUORUM_SIZE - 1] : undefined;
-  if (showsVotes && choice === undefined) return undefined;
+  const votes = about.filter(({ kind }) => kind === 'accepted');
+  if (showsVotes && votes.length < QUORUM_SIZE) return undefined;
+  // In per-node order, any of the votes may have completed the quorum.
+  const choice = showsVotes && !knowledge.isPerNode ? votes[QUORUM_SIZE - 1] : undefined;
   const chosenBy = choice ?? about.find(({ kind }) => kind === 'decided');
   const value = about.find((event) => event.kind !== 'propose' && event.value !== undefined)?.value;
   const entry = { slot, choice, chosenBy, value };
   const requestOf = (op: string): Request => requests.find((request) => request.op === op)!;
+  const isClaimed = (event: Event): boolean => !knowledge.withdrawn?.has(event);
 
   if (isCut) {
-    const executions = about.filter(({ kind }) => kind === 'executed');
+    const executions = about.filter(({ kind }) => kind === 'executed').filter(isClaimed);
     const commands = [...new Set(executions.map(({ op }) => op!))].map((op) => ({
       request: requestOf(op),
       outcomes: executions.filter((execution) => execution.op === op).slice(0, 1),
@@ -190,11 +193,13 @@ function entryOf(run: Run, slot: number, requests: readonly Request[], knowledge
     return { ...entry, commands: [], content: value === undefined ? 'unknown' : 'by-value' };
   const appliesAll = !run.complete.includes('executed') && about.some((event) => event.ops);
   const replicas = [...new Set(about.filter(isOutcome).map(({ at }) => at))];
+  const outcomesOf = (index: number): Event[] =>
+    appliesAll
+      ? about.filter(({ kind }) => kind === 'applied')
+      : replicas.map((at) => about.filter((event) => isOutcome(event) && event.at === at)[index]!);
   const commands = ops.map((op, index) => ({
     request: requestOf(op),
-    outcomes: appliesAll
-      ? about.filter((event) => event.kind === 'applied' && !knowledge.withdrawn?.has(event))
-      : replicas.map((at) => about.filter((event) => isOutcome(event) && event.at === at)[index]!),
+    outcomes: outcomesOf(index).filter(isClaimed),
   }));
   return { ...entry, commands, content: 'listed' };
 }

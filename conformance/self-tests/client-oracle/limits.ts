@@ -2,8 +2,8 @@
 import type { CheckResult } from '../../../src/index.js';
 import type { Event, Run } from './events.js';
 import { SERVERS } from './events.js';
-import type { History } from './history.js';
-import { slotOf } from './history.js';
+import type { Entry, History, Request } from './history.js';
+import { historyOf, slotOf } from './history.js';
 import type { ViewedRun } from './views.js';
 import { citedEvent } from './views.js';
 
@@ -41,6 +41,22 @@ function slotSeenIn(event: Event, events: readonly Event[]): number {
   return slot;
 }
 
+const isRetriedAfterFailure = ({ attempts }: Request): boolean =>
+  attempts.length > 1 && attempts.some(({ hasFailed }) => hasFailed);
+
+/** The answers that name a slot in which their request was skipped, each with that `skipped` event. */
+function answersFromDuplicates({ entries }: History): { request: Request; answer: Event; skip: Event }[] {
+  return entries
+    .flatMap(({ commands }) => commands)
+    .flatMap(({ request, outcomes: [skip] }) =>
+      skip?.kind === 'skipped' && skip.result !== undefined
+        ? request.answers
+            .filter(({ slot = skip.slot }) => slot === skip.slot)
+            .map((answer) => ({ request, answer, skip }))
+        : [],
+    );
+}
+
 export const STRICT_LIMITS: readonly StrictLimit[] = [
   {
     // A read must cover every slot that an earlier answer or read names, unless the trace has shown
@@ -59,6 +75,37 @@ export const STRICT_LIMITS: readonly StrictLimit[] = [
       // Nothing in the trace precedes a start that was cut.
       const earlier = known.slice(0, Math.max(known.indexOf(start!), 0));
       return earlier.some((event) => slotSeenIn(event, known) > answer.upto!);
+    },
+  },
+  {
+    // A retry makes up for a failed attempt only if it begins before the request is chosen, even
+    // if the request is executed later.
+    name: 'retry-after-choice',
+    explains(_, { first }, run) {
+      if (first?.rule !== 'failed-has-no-effect') return false;
+      const { requests, entries, precedes } = historyOf(run);
+      const holds = ({ commands, content, value }: Entry, request: Request): boolean =>
+        content === 'by-value' ? value === request.value : commands.some((command) => command.request === request);
+      const hasFailedBefore = ({ chosenBy }: Entry, { attempts }: Request): boolean =>
+        attempts.every(({ start, hasFailed }) => hasFailed === true || precedes(chosenBy, start));
+      return requests
+        .filter(isRetriedAfterFailure)
+        .some((request) => entries.some((entry) => holds(entry, request) && hasFailedBefore(entry, request)));
+    },
+  },
+  {
+    // A client that waits while its duplicate is skipped is taken to get that duplicate's result,
+    // even if its answer names another slot.
+    name: 'waiting-client',
+    explains(viewed, result, run) {
+      if (result.first?.rule !== 'same-commands' || viewed.knowledge.isPerNode) return false;
+      const answer = citedEvent(viewed, result, result.first.line);
+      const earlier = run.events.slice(0, run.events.indexOf(answer)).filter(({ op }) => op === answer.op);
+      const original = earlier.find(({ kind }) => kind === 'executed')?.result;
+      const kinds = earlier.map(({ kind }) => kind);
+      const waitStart = kinds.indexOf('propose', kinds.lastIndexOf('returned') + 1);
+      const duplicates = earlier.slice(waitStart).filter(({ kind }) => kind === 'skipped');
+      return answer.kind === 'returned' && waitStart !== -1 && duplicates.some((skip) => skip.result !== original);
     },
   },
   {
@@ -90,19 +137,66 @@ export const LENIENT_LIMITS: readonly LenientLimit[] = [
     // In per-node order, a retry is assumed to begin before its request takes effect.
     name: 'per-node-retry',
     claims: ({ requests }, { knowledge }) =>
-      requests
-        .filter(({ attempts }) => knowledge.isPerNode && attempts.some(({ hasFailed }) => hasFailed))
+      (knowledge.isPerNode ? requests : [])
+        .filter(isRetriedAfterFailure)
         .flatMap(({ attempts }) => attempts.slice(1).flatMap(({ start }) => start ?? [])),
   },
   {
-    // An execution that is only inferred from `applied` is not compared across the boundary.
-    name: 'applied-across-boundary',
-    claims({ entries }, { run, knowledge: { cutBelowSlot = 0 } }) {
-      const isBelowBoundary = (op: string | undefined): boolean =>
-        run.events.some((event) => event.op === op && (event.slot ?? Infinity) < cutBelowSlot);
-      return entries
-        .flatMap(({ commands }) => commands.filter(({ request }) => isBelowBoundary(request.op)))
+    // A duplicate's result is not compared if its request had succeeded and was not yet retried,
+    // even if a later retry is answered with the duplicate's slot.
+    name: 'late-duplicate',
+    claims: (history) =>
+      answersFromDuplicates(history)
+        .filter(({ request: { answers, attempts }, skip }) => {
+          const success = answers.filter((answer) => history.precedes(answer, skip)).at(-1);
+          const isRetried = attempts.some(
+            ({ start }) => history.precedes(success, start) && history.precedes(start, skip),
+          );
+          return success !== undefined && !isRetried;
+        })
+        .filter(({ answer, skip }) => history.precedes(skip, answer))
+        .map(({ answer }) => answer),
+  },
+  {
+    // If a request lies below a cut's boundary, only its `executed` events are compared with later
+    // slots: not its answers there, an execution inferred from `applied`, or a duplicate's result.
+    name: 'across-boundary',
+    claims(history, { run, knowledge: { cutBelowSlot = 0 } }) {
+      const isBelowBoundary = ({ request }: { readonly request: Request }): boolean =>
+        run.events.some(
+          ({ op, ops = [op], slot, upto = slot }) =>
+            ops.some((each) => each === request.op) && (upto ?? Infinity) < cutBelowSlot,
+        );
+      const applications = history.entries
+        .flatMap(({ commands }) => commands.filter(isBelowBoundary))
         .flatMap(({ outcomes }) => outcomes.filter(({ kind }) => kind === 'applied'));
+      const duplicates = answersFromDuplicates(history).filter(isBelowBoundary);
+      const answersBelow = run.events.filter(({ kind, slot = Infinity }) => kind === 'returned' && slot < cutBelowSlot);
+      return [...applications, ...duplicates.map(({ answer }) => answer), ...answersBelow];
+    },
+  },
+  {
+    // Without `since`, the slots that a cut trace names during its first round lie below its
+    // boundary, even if the result does not report one.
+    name: 'inferred-boundary',
+    claims(_, { run: { events }, hasUndeclaredCut, knowledge: { cutBelowSlot = 0 } }) {
+      if (!hasUndeclaredCut) return [];
+      const firstNew = events.map(slotOf).find((slot = 0) => slot >= cutBelowSlot);
+      const roundEnd = events.findIndex((event) => event.kind === 'decided' && slotOf(event) === firstNew);
+      const round = roundEnd === -1 ? events : events.slice(0, roundEnd);
+      const lastSlot = Math.max(0, ...round.map((event) => slotOf(event) ?? 0), firstNew ?? 0);
+      return events.filter((event) => (slotOf(event) ?? Infinity) <= lastSlot);
+    },
+  },
+  {
+    // The slots below the lowest proposed one are taken not to exist, so a read may cover them.
+    name: 'unused-first-slots',
+    claims({ reads }, { run, knowledge }) {
+      const usesFirstSlot = run.events.some(({ kind, slot }) => kind === 'accept' && slot === 1);
+      const showsProposals = run.profile === 'multi' && run.complete.includes('accept');
+      const isWhole = knowledge.cutBelowSlot === undefined;
+      if (!isWhole || !showsProposals || usesFirstSlot) return [];
+      return reads.filter(({ upto }) => upto > 0).map(({ end }) => end);
     },
   },
 ];

@@ -13,6 +13,8 @@ export interface ViewedRun {
   readonly knowledge: Knowledge;
   /** The same events in the order of the file, from line 2 on. */
   readonly lines: readonly Event[];
+  /** Set if the trace is cut, and its header does not say so. */
+  readonly hasUndeclaredCut?: boolean;
   readonly text: string;
 }
 
@@ -62,6 +64,7 @@ function cut(run: Run, { view, cutAfter, cutPercent }: Scenario): ViewedRun {
     run: { ...run, events },
     knowledge: { cutBelowSlot: since },
     lines: events,
+    hasUndeclaredCut: view === 'cut',
     text: textOf(run, view === 'declared-cut' ? { since } : {}, events),
   };
 }
