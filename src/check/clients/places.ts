@@ -40,7 +40,7 @@ interface UnknownRun {
 }
 
 /** A request is recognized by its value until this many other values have been proposed. */
-const RECENT_VALUES = 4096;
+export const RECENT_VALUES = 4096;
 const MAX_UNKNOWN_RUNS = 1024;
 
 export class RequestPlaces {
@@ -111,9 +111,18 @@ export class RequestPlaces {
     );
   }
 
-  /** Returns false once the request can no longer be recognized by its value. */
-  remembers({ valueKey }: Request): boolean {
-    return this.values.get(valueKey) !== undefined;
+  /**
+   * Returns the first request for this one's value, of which it may be a retry. Returns undefined
+   * once the request can no longer be recognized by its value.
+   */
+  originalOf({ valueKey }: Request): Request | undefined {
+    return this.values.get(valueKey)?.firstRequest;
+  }
+
+  /** Returns true if a slot that `slotsOf` does not return may hold the request. */
+  mayBeHidden(request: Request): boolean {
+    const original = this.originalOf(request);
+    return original === undefined || this.hasUnknownSlotAfter(original.line);
   }
 
   /** Returns slots that hold the request. Without `ops`, they may hold another with its value. */

@@ -25,8 +25,6 @@ export type Outcome = readonly [ClientViolation | PassOverReason, TracedEvent];
 
 /** What is known about the trace once it is judged. */
 export interface ReportContext {
-  /** True if replicas log their commands, so that a chosen command may yet be skipped. */
-  readonly logsCommands: boolean;
   /** True if the lines turned out not to be in real order. */
   readonly hasClockSkew: boolean;
   readonly showsEveryChoice: () => boolean;

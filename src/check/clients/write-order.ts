@@ -6,12 +6,14 @@
 import { allows } from '../../../model/guard.js';
 import { writeFollowsReply } from '../../../model/rules/client-rules.js';
 import type { TracedEvent } from '../../trace/trace.js';
+import type { PassedOverLines } from '../evidence/passed-over.js';
 import type { PassOverReason } from '../evidence/types.js';
 import type { RequestPlaces } from './places.js';
+import { RECENT_VALUES } from './places.js';
 import type { Reply } from './replies.js';
 import type { Request, RequestTable, Start } from './requests.js';
-import type { Outcome, ReportContext } from './violation.js';
-import { createViolation, describeRequest } from './violation.js';
+import type { Outcome } from './violation.js';
+import { MAX_VIOLATIONS, createViolation, describeRequest } from './violation.js';
 
 /** A reply that claims its request to be chosen in `slot`. */
 interface Acknowledgement {
@@ -29,6 +31,16 @@ interface Suspect {
   source: TracedEvent;
   /** The replies before `start` that name a higher slot. */
   readonly overtaken: readonly Acknowledgement[];
+  /** The number of requests and replies before the suspicion arose. */
+  readonly eventCount: number;
+}
+
+interface Monitor {
+  readonly passedOver: PassedOverLines;
+  /** Returns true if replicas log their commands, so that a chosen request may yet be skipped. */
+  readonly logsCommands: () => boolean;
+  /** Called whenever an event may have introduced a violation. */
+  readonly onSuspicion: () => void;
 }
 
 const RECENT_REPLIES = 1024;
@@ -43,13 +55,16 @@ export class WriteOrder {
   /** By client in per-node order, and otherwise all under the empty string. */
   private readonly acknowledgements = new Map<string, Acknowledgement[]>();
   private readonly suspects = new Map<number, Suspect[]>();
+  /** The violations of old suspects, if the lines are in real order and if clocks are skewed. */
+  private readonly settled = { inOrder: [] as Outcome[], skewed: [] as Outcome[] };
+  private eventCount = 0;
 
-  /** `onSuspicion` is called whenever an event may have introduced a violation. */
   constructor(
     private readonly requests: RequestTable,
     private readonly places: RequestPlaces,
     private readonly isInOrder: boolean,
-    private readonly onSuspicion: () => void,
+    private readonly window: number,
+    private readonly monitor: Monitor,
   ) {}
 
   private acknowledgementsAt(at: string): Acknowledgement[] {
@@ -61,6 +76,7 @@ export class WriteOrder {
 
   /** Records a `propose` event. `isAttempt` is false if it repeats another node's. */
   recordProposal(request: Request, { event, line }: TracedEvent, isAttempt: boolean): void {
+    this.settleOldSuspects();
     const { starts, attemptCount: attempt } = request;
     // Without the real order, a leader may see only a retry, and any client's attempt may be the first.
     const isStart = this.isInOrder ? isAttempt : !this.requests.isLeader(event.at);
@@ -79,6 +95,7 @@ export class WriteOrder {
 
   /** Records a reply that claims its request to be chosen in `slot`. */
   recordReply(reply: Reply, slot: number): void {
+    this.settleOldSuspects();
     const { request } = reply;
     // A request with another's value may be its retry, which is answered with the old slot.
     if (request !== undefined && this.requests.isOnlySource(request))
@@ -102,14 +119,36 @@ export class WriteOrder {
     const known = suspects.find((suspect) => suspect.request === request);
     if (known === undefined) {
       const overtaken = this.findOvertaken(start, slot);
-      this.suspects.set(slot, [...suspects, { request, start, slot, source, overtaken }]);
+      suspects.push({ request, start, slot, source, overtaken, eventCount: this.eventCount });
+      this.suspects.set(slot, suspects);
     } else if (source.event.kind === 'executed') known.source = source;
     else return;
-    this.onSuspicion();
+    this.monitor.onSuspicion();
   }
 
   recordApplied(slot: number): void {
-    if (this.suspects.has(slot)) this.onSuspicion();
+    if (this.suspects.has(slot)) this.monitor.onSuspicion();
+  }
+
+  /** Judges suspects for good while the facts about their slots and values are still in memory. */
+  private settleOldSuspects(): void {
+    const oldest = ++this.eventCount - Math.min(this.window, RECENT_VALUES) / 2;
+    if (this.suspects.size === 0) return;
+    for (const [slot, suspects] of this.suspects) {
+      if (suspects[0]!.eventCount > oldest) break;
+      for (const suspect of suspects) this.settle(suspect);
+      this.suspects.delete(slot);
+    }
+  }
+
+  private settle(suspect: Suspect): void {
+    for (const hasClockSkew of [false, true]) {
+      const settled = this.settled[hasClockSkew ? 'skewed' : 'inOrder'];
+      const outcome = settled.length < MAX_VIOLATIONS && this.judge(suspect, hasClockSkew);
+      if (!outcome) continue;
+      if (typeof outcome[0] !== 'string') settled.push(outcome);
+      else if (!hasClockSkew) this.monitor.passedOver.add(outcome[0], outcome[1]);
+    }
   }
 
   private precedesStart(request: Request, slot: number, { line }: Start): boolean {
@@ -137,26 +176,32 @@ export class WriteOrder {
   }
 
   /** Judges the events so far; more may follow. */
-  *report(context: ReportContext): Generator<Outcome> {
+  *report(hasClockSkew: boolean): Generator<Outcome> {
+    yield* this.settled[hasClockSkew ? 'skewed' : 'inOrder'];
     for (const suspects of this.suspects.values())
       for (const suspect of suspects) {
-        const outcome = this.judge(suspect, context);
+        const outcome = this.judge(suspect, hasClockSkew);
         if (outcome !== undefined) yield outcome;
       }
   }
 
-  private judge(suspect: Suspect, context: ReportContext): Outcome | undefined {
+  private judge(suspect: Suspect, hasClockSkew: boolean): Outcome | undefined {
     const { request, start, slot, source } = suspect;
     const unjudged = (reason: PassOverReason): Outcome => [reason, start];
-    const effect = this.effectIn(slot, request, context);
+    const effect = this.effectIn(slot, request);
     if (effect === 'none') return undefined;
     if (suspect.overtaken.length === 0) return unjudged('too-old');
-    const overtaken = suspect.overtaken.filter(({ reply }) =>
-      this.precedes(reply, request, start, context),
+    const isRealOrder = this.isInOrder && !hasClockSkew;
+    const overtaken = suspect.overtaken.filter(
+      ({ reply }) => isRealOrder || this.isOfOneClient(reply, suspect),
     );
     const higher = overtaken.find((each) => this.effectSlotOf(each) > slot);
     if (higher === undefined)
-      return overtaken.some((each) => this.isAmbiguous(each)) ? unjudged('same-value') : undefined;
+      return overtaken.some((each) => this.isAmbiguous(each.reply.request, each.slot))
+        ? unjudged('same-value')
+        : undefined;
+    // Only the real order shows which of the requests with one value began first.
+    if (!isRealOrder && this.isAmbiguous(request, slot)) return unjudged('same-value');
     if (effect === 'pending') return unjudged('not-executed');
     if (this.requests.mayBeLeadersOwn(request)) return unjudged('possible-batch');
     const { reply } = higher;
@@ -175,27 +220,21 @@ export class WriteOrder {
   }
 
   /** Where replicas log their commands, a chosen request may yet be skipped. */
-  private effectIn(
-    slot: number,
-    request: Request,
-    { logsCommands }: ReportContext,
-  ): 'certain' | 'pending' | 'none' {
+  private effectIn(slot: number, request: Request): 'certain' | 'pending' | 'none' {
     const { op } = request.event;
     const { chosen, reached, isApplied } = this.places.facts.contentOf(slot)?.commands ?? {};
-    if (op === undefined) return logsCommands && isApplied !== true ? 'pending' : 'certain';
-    if (reached?.has(op) === true) return reached.get(op)! ? 'certain' : 'none';
-    if (this.places.listsRequests(slot) && chosen?.has(op) !== true) return 'none';
-    return logsCommands && isApplied !== true ? 'pending' : 'certain';
+    if (op !== undefined) {
+      if (reached?.has(op) === true) return reached.get(op)! ? 'certain' : 'none';
+      if (this.places.listsRequests(slot) && chosen?.has(op) !== true) return 'none';
+    }
+    return this.monitor.logsCommands() && isApplied !== true ? 'pending' : 'certain';
   }
 
   /** Without the real order, only one client's own lines show that a reply came first. */
-  private precedes(
+  private isOfOneClient(
     { event: { at } }: Reply,
-    { starts }: Request,
-    start: Start,
-    { hasClockSkew }: ReportContext,
+    { request: { starts }, start }: Suspect,
   ): boolean {
-    if (this.isInOrder && !hasClockSkew) return true;
     return !this.requests.isLeader(at) && [start, ...starts].every(({ event }) => event.at === at);
   }
 
@@ -211,8 +250,8 @@ export class WriteOrder {
     return Math.min(slot, ...slots.filter((each) => !places.isSkippedIn(each, op)));
   }
 
-  /** Returns true if the lower slot may hold another request with the same value. */
-  private isAmbiguous({ reply: { request }, slot }: Acknowledgement): boolean {
+  /** Returns true if the slot may hold another request with the same value. */
+  private isAmbiguous(request: Request | undefined, slot: number): boolean {
     if (request === undefined || this.requests.isOnlySource(request)) return false;
     return request.event.op === undefined || !this.places.listsRequests(slot);
   }
