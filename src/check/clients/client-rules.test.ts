@@ -147,7 +147,13 @@ describe.each(['multi', 'whole-log'] as const)('in %s', (profile) => {
       ],
       ['without a slot', `${A_SKIPPED}; c1 returned a`, 'reply-is-chosen', EXECUTES],
       ['that no other slot can hold', `${A_SKIPPED}; c1 returned a 1`, 'reply-is-chosen'],
-      ['is not needed', `${A_SKIPPED}; c1 failed a`, 'conforms', EXECUTES],
+      [
+        'after a true success for a later copy',
+        `${A_SKIPPED}; choose 2 x [a]; c1 returned a 2; n1 returned a 1`,
+        'reply-is-chosen',
+        EXECUTES,
+      ],
+      ['is not claimed by a failure', `${A_SKIPPED}; c1 failed a`, 'conforms', EXECUTES],
       [
         'that is a duplicate',
         `${A_RETRIED}; n1 skipped 2 a; c1 returned a 2`,
@@ -315,6 +321,39 @@ describe('a request below an acknowledged slot [write-follows-reply]', () => {
       'c1 asks a x; c2 asks b y; choose 1 y; choose 3 x; c1 returned a 3; c2 returned b 1; c2 asks c z; choose 2 z',
       RULE,
     ],
+    [
+      'that has the value of a later request',
+      `${A_IN_2}; c2 asks b y; c1 asks d y; choose 1 y`,
+      RULE,
+    ],
+    [
+      'after a reply whose request is unknown',
+      'c1 asks - x; c1 asks - w; choose 2 x; c1 returned slot=2; c2 asks b y; choose 1 y',
+      RULE,
+    ],
+    [
+      'in a slot that is applied',
+      `${LISTED_A_IN_2}; c2 asks b y; choose 1 y [b]; n1 applied 1 y`,
+      RULE,
+      { complete: [...KINDS, 'skipped'] },
+    ],
+    [
+      'that overlaps one reply, and follows another for a duplicate',
+      `c1 asks a x; choose 1 x; choose 4 x; c1 returned a 4; c1 asks c z; c2 asks b y;
+       choose 3 z; c1 returned c 3; choose 2 y`,
+      'conforms',
+    ],
+    [
+      'above a slot that may hold the acknowledged request',
+      'c1 asks a x; c2 asks c x; choose 1 x; choose 3 x; c1 returned a 3; c2 asks b y; choose 2 y',
+      'conforms same-value',
+    ],
+    [
+      'above a slot that lists another request with the acknowledged value',
+      `c1 asks a x; c2 asks c x; choose 1 x [c]; choose 3 x [a]; c1 returned a 3;
+       c2 asks b y; choose 2 y [b]`,
+      RULE,
+    ],
     ['that began before the reply', `c2 asks b y; ${A_IN_2}; choose 1 y`, 'conforms'],
     ['whose retry began after it', `c2 asks b y; ${OVERTAKEN}`, 'conforms'],
     ['whose first attempt failed', `c2 asks b y; c2 failed b; ${OVERTAKEN}`, RULE],
@@ -469,8 +508,13 @@ describe('in per-node order', () => {
       : checkNodeTraces(traces, 'harness');
   }
 
-  test.each<Case>([
+  const cases: readonly Case[] = [
     ["one client's requests are compared", ONE_CLIENT, 'write-follows-reply'],
+    [
+      "a leader's copy does not begin the request",
+      `n1 asks b y; ${ONE_CLIENT}; c1 returned b 1`,
+      'write-follows-reply',
+    ],
     ["two clients' requests are not", OVERTAKEN, 'conforms'],
     ['a leader is no client', OVERTAKEN.replaceAll(/c\d/g, 'n1'), 'conforms'],
     ["another client's attempt may be the first", `c2 asks b y; ${ONE_CLIENT}`, 'conforms'],
@@ -494,9 +538,11 @@ describe('in per-node order', () => {
       'conforms',
       EXECUTES,
     ],
-  ])('%s', async (_, script, outcome, fields = {}) =>
-    expect(outcomeOf(await checkPerNode('multi', script, fields))).toBe(outcome),
-  );
+  ];
+  for (const [title, script, outcome, fields] of cases)
+    test(title, async () =>
+      expect(outcomeOf(await checkPerNode('multi', script, fields))).toBe(outcome),
+    );
 
   test('a pass says that write-follows-reply needs total order', async () => {
     const script = `${A_CHOSEN}; c1 returned a 1; c1 asks b y; choose 2 y [b]; c1 returned b 2`;
@@ -587,6 +633,17 @@ describe('thousands of requests later', () => {
     const listed = writes(4, 100).replaceAll(/choose (\d+) \w+/g, '$& [w$1]');
     expect(outcomeWithSmallWindow(`${start}; ${listed}`)).toBe('conforms');
   });
+
+  test('a retry may be executed in the slot of its first attempt [write-follows-reply]', () => {
+    const start = 'c2 asks a x; choose 1 x [a]; c2 returned a 1';
+    const script = `${start}; ${writes(2, 2100)}; c2 asks a x; n1 executed 1 a`;
+    expect(check('multi', script).findings).toEqual([]);
+  });
+
+  test('a request that may yet be skipped is still listed [write-follows-reply]', () =>
+    expect(outcomeWithSmallWindow(`${OVERTAKEN}; ${writes(3, 10)}`, EXECUTES)).toBe(
+      'conforms not-executed',
+    ));
 
   test('a retry may be answered from its first batch [reply-is-chosen]', () => {
     const start = 'c2 asks a x; n1 asks - xy; choose 1 xy; c2 returned a';
