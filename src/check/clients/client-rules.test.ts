@@ -397,6 +397,16 @@ describe('a request below an acknowledged slot [write-follows-reply]', () => {
       `${A_IN_2}; n1 asks f f; choose 1 f`,
       'conforms possible-batch',
     ],
+    [
+      'that a leader sends first, and its client again',
+      `${A_IN_2}; n1 asks b y; n1 unknown op=b; c2 asks b y; choose 1 y`,
+      RULE,
+    ],
+    [
+      'that may be a filler, where only servers log requests',
+      `${A_IN_2.replaceAll('c1', 'n1')}; n1 asks - f; choose 1 f`,
+      'conforms possible-batch',
+    ],
     ['that a leader answers', `${A_IN_2}; n1 asks f f; choose 1 f; n1 returned f 1`, RULE],
     ['where only servers log requests', OVERTAKEN.replaceAll(/c\d/g, 'n1'), RULE],
     [
@@ -462,6 +472,119 @@ describe('a request below an acknowledged slot [write-follows-reply]', () => {
   ]);
 });
 
+describe('what the trace may not show [reply-is-chosen]', () => {
+  const RULE = 'reply-is-chosen';
+  const EARLY = 'c1 asks a x; c1 returned a; choose 2 x [a]';
+  const SKIPPED = `${A_SKIPPED}; c1 returned a 1`;
+  const WITHOUT_VOTES = without('accepted', EXECUTES.complete);
+  const WITHOUT_SNAPSHOTS = without('snapshot', EXECUTES.complete);
+  testCases('multi', [
+    [
+      'a batch that passes for a request',
+      'n1 asks - x; n2 asks - xy; choose 1 xy; n1 returned',
+      'conforms no-slot',
+    ],
+    [
+      "no request in a server's answer with `op`",
+      'n1 asks a x; n1 asks b y; choose 1 y; n1 returned a',
+      RULE,
+    ],
+    [
+      "no request in a client's answer without `op`",
+      'c1 asks - x; c2 asks - y; choose 1 y; c1 returned',
+      RULE,
+    ],
+    [
+      'no unlisted batch, if others have `ops`',
+      'c1 asks a x; n1 asks b y; choose 1 y [b]; c1 returned a',
+      RULE,
+    ],
+    [
+      'the winner of the slot that a client named',
+      'c1 asks a x slot=1; choose 1 null; c1 returned a 1 value=null',
+      'conforms',
+      { noop: null },
+    ],
+    [
+      'no request in a no-op',
+      'c1 asks a x; choose 1 null; c1 returned a 1 value=null',
+      RULE,
+      { noop: null },
+    ],
+    ['a vote before a late start', EARLY, 'conforms no-slot', { since: 2 }],
+    [
+      'a vote in a gap',
+      `c1 asks a x; n2 lost count=1; c1 returned a; choose 1 x`,
+      'inconclusive no-slot',
+    ],
+    [
+      'a batch that nobody proposed',
+      'c1 asks a x; choose 1 xy; c1 returned a',
+      'conforms no-slot',
+      without('propose'),
+    ],
+    [
+      '`ops` that only the decision lists',
+      'c1 asks a x; c2 asks b y; choose 1 y; c1 returned a; n1 decided y ops=[a,b]',
+      'conforms no-slot',
+    ],
+    [
+      'an execution before a late start',
+      'c1 asks a x; choose 2 x [a]; n1 skipped 2 a; c1 returned a 2',
+      'conforms not-executed',
+      { ...EXECUTES, since: 2 },
+    ],
+    ['no execution, if every server is traced', SKIPPED, RULE, WITHOUT_SNAPSHOTS],
+    ['an execution in a slot without votes', SKIPPED, 'conforms not-executed', without('accepted')],
+    [
+      'no execution, if only a higher slot has a copy',
+      `${A_SKIPPED}; choose 2 x [a]; c1 returned a 1`,
+      RULE,
+    ],
+    [
+      "a retry's copy without votes",
+      `${A_SKIPPED}; c1 asks a x; c1 returned a`,
+      'conforms no-slot not-executed',
+      WITHOUT_VOTES,
+    ],
+    ['no copy, if there is no retry', `${A_SKIPPED}; c1 returned a`, RULE, WITHOUT_VOTES],
+    [
+      'no copy, if the votes are logged',
+      `${A_SKIPPED}; c1 asks a x; c1 returned a`,
+      RULE,
+      EXECUTES,
+    ],
+    [
+      'no copy, if the reply names the slot',
+      `${A_SKIPPED}; c1 asks a x; c1 returned a 1`,
+      RULE,
+      WITHOUT_VOTES,
+    ],
+  ]);
+
+  const ofAbsentServer: readonly Case[] = [
+    ['its vote', 'c1 asks a x; c1 returned a; choose 1 x', 'conforms no-slot'],
+    [
+      'its execution, which an unlogged snapshot passed on',
+      SKIPPED,
+      'conforms not-executed',
+      WITHOUT_SNAPSHOTS,
+    ],
+    [
+      'its execution, which a snapshot passed on',
+      'c1 asks a x; choose 1 e []; choose 2 x [a]; n1 snapshot 1; n1 skipped 2 a; c1 returned a 2',
+      'conforms not-executed',
+      EXECUTES,
+    ],
+    ['nothing, if there is no snapshot', SKIPPED, RULE, EXECUTES],
+  ];
+  for (const [title, script, outcome, fields] of ofAbsentServer)
+    test(`of an absent server: ${title}`, () => {
+      const trace = buildTrace(headerOf('multi', fields), expand('multi', script));
+      expect(outcomeOf(checkTrace(trace, 'log'))).toBe(outcome);
+    });
+});
+
 describe('requests with equal values', () => {
   const BOTH = 'c1 asks a x; c2 asks b x; choose 1 x';
   testCases('multi', [
@@ -500,6 +623,15 @@ describe('requests with equal values', () => {
   ]);
 });
 
+describe('requests with equal values in a whole log', () =>
+  testCases('whole-log', [
+    [
+      'of which the leader placed the other',
+      'c2 asks b x; n1 asks a x slot=1; choose 1 x; c2 returned b 1',
+      'conforms same-value',
+    ],
+  ]));
+
 describe('in per-node order', () => {
   async function checkPerNode(profile: Profile, script: string, fields = {}): Promise<CheckResult> {
     const traces = buildNodeTraces(headerOf(profile, fields), expand(profile, script));
@@ -519,6 +651,12 @@ describe('in per-node order', () => {
     ['a leader is no client', OVERTAKEN.replaceAll(/c\d/g, 'n1'), 'conforms'],
     ["another client's attempt may be the first", `c2 asks b y; ${ONE_CLIENT}`, 'conforms'],
     ['an early answer is unjudged', 'c1 asks a x; c1 returned a; choose 1 x', 'conforms no-slot'],
+    [
+      'a lower slot may hold an unlogged execution',
+      `${A_SKIPPED}; c1 returned a 1`,
+      'conforms not-executed',
+      { complete: [...KINDS, 'skipped'] },
+    ],
     ['a skip needs an execution', `${A_SKIPPED}; c1 returned a 1`, 'reply-is-chosen', EXECUTES],
     [
       'a wrong result is found by its slot',
@@ -557,6 +695,11 @@ test('a failure is untested if no entry has known content [failed-has-no-effect]
   const isTested = (script: string): boolean =>
     !check('whole-log', script).notTested.includes('failed-has-no-effect');
   expect(isTested('c1 asks a x; choose 1 y; c1 failed a')).toBe(false);
+  expect(isTested('c1 asks a x; c1 failed a')).toBe(true);
+  expect(isTested('c1 asks a x; c2 asks b y; choose 1 y [b]; choose 2 z; c1 failed a')).toBe(true);
+  expect(isTested('c1 asks a x; n1 asks b y slot=1; choose 1 y; choose 2 z; c1 failed a')).toBe(
+    true,
+  );
   expect(isTested('c1 asks a x; n1 asks b y slot=1; choose 1 y; c1 failed a')).toBe(true);
 });
 
