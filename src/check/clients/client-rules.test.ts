@@ -407,6 +407,12 @@ describe('a request below an acknowledged slot [write-follows-reply]', () => {
       `${A_IN_2.replaceAll('c1', 'n1')}; n1 asks - f; choose 1 f`,
       'conforms possible-batch',
     ],
+    [
+      'that is skipped after the next request',
+      `${LISTED_A_IN_2}; c2 asks b y; choose 1 y [b]; c1 asks c z; n1 skipped 1 b`,
+      'conforms',
+      EXECUTES,
+    ],
     ['that a leader answers', `${A_IN_2}; n1 asks f f; choose 1 f; n1 returned f 1`, RULE],
     ['where only servers log requests', OVERTAKEN.replaceAll(/c\d/g, 'n1'), RULE],
     [
@@ -510,6 +516,17 @@ describe('what the trace may not show [reply-is-chosen]', () => {
       'c1 asks a x; choose 1 null; c1 returned a 1 value=null',
       RULE,
       { noop: null },
+    ],
+    [
+      "the request of a server's answer, without clients",
+      'n2 asks - x; choose 1 x; n1 asks - y; n1 returned',
+      'conforms no-slot',
+      { nodes: SERVERS },
+    ],
+    [
+      'which request has a reused `op`',
+      'c1 asks a x; choose 1 x; c1 asks a y; c1 returned a',
+      'conforms no-slot',
     ],
     ['a vote before a late start', EARLY, 'conforms no-slot', { since: 2 }],
     [
@@ -650,7 +667,7 @@ describe('in per-node order', () => {
     ["two clients' requests are not", OVERTAKEN, 'conforms'],
     ['a leader is no client', OVERTAKEN.replaceAll(/c\d/g, 'n1'), 'conforms'],
     ["another client's attempt may be the first", `c2 asks b y; ${ONE_CLIENT}`, 'conforms'],
-    ['an early answer is unjudged', 'c1 asks a x; c1 returned a; choose 1 x', 'conforms no-slot'],
+    ['an early answer is unjudged', 'n1 asks a x; n1 returned a; choose 1 x', 'conforms no-slot'],
     [
       'a lower slot may hold an unlogged execution',
       `${A_SKIPPED}; c1 returned a 1`,
