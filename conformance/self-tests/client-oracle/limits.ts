@@ -41,11 +41,18 @@ function slotSeenIn(event: Event, events: readonly Event[]): number {
   return slot;
 }
 
+const isCommand = (kind: string): boolean => kind === 'executed' || kind === 'skipped';
+
+const removedBy = ({ run: { events } }: ViewedRun, run: Run): Event[] =>
+  run.events.filter((event) => !events.includes(event));
+
 const isRetriedAfterFailure = ({ attempts }: Request): boolean =>
   attempts.length > 1 && attempts.some(({ hasFailed }) => hasFailed);
 
 /** The answers that name a slot in which their request was skipped, each with that `skipped` event. */
-function answersFromDuplicates({ entries }: History): { request: Request; answer: Event; skip: Event }[] {
+function answersFromDuplicates({
+  entries,
+}: History): { request: Request; answer: Event; skip: Event }[] {
   return entries
     .flatMap(({ commands }) => commands)
     .flatMap(({ request, outcomes: [skip] }) =>
@@ -66,11 +73,18 @@ export const STRICT_LIMITS: readonly StrictLimit[] = [
       if (result.first?.rule !== 'read-is-fresh') return false;
       const { events } = viewed.run;
       const answer = citedEvent(viewed, result, result.first.line);
-      const known = events.slice(0, events.indexOf(answer));
-      const starts = run.events.slice(0, run.events.indexOf(answer)).filter(
-        ({ kind, at, op, upto }) =>
-          kind === 'read' && upto === undefined && op === answer.op && at === answer.at,
-      );
+      // In per-node order, another node's execution may be merged after the read.
+      const known = events
+        .slice(0, events.indexOf(answer))
+        .filter(
+          ({ at, kind }) => !viewed.knowledge.isPerNode || at === answer.at || !isCommand(kind),
+        );
+      const starts = run.events
+        .slice(0, run.events.indexOf(answer))
+        .filter(
+          ({ kind, at, op, upto }) =>
+            kind === 'read' && upto === undefined && op === answer.op && at === answer.at,
+        );
       const start = starts.at(answer.op === undefined ? -1 : 0);
       // Nothing in the trace precedes a start that was cut.
       const earlier = known.slice(0, Math.max(known.indexOf(start!), 0));
@@ -85,12 +99,16 @@ export const STRICT_LIMITS: readonly StrictLimit[] = [
       if (first?.rule !== 'failed-has-no-effect') return false;
       const { requests, entries, precedes } = historyOf(run);
       const holds = ({ commands, content, value }: Entry, request: Request): boolean =>
-        content === 'by-value' ? value === request.value : commands.some((command) => command.request === request);
+        content === 'by-value'
+          ? value === request.value
+          : commands.some((command) => command.request === request);
       const hasFailedBefore = ({ chosenBy }: Entry, { attempts }: Request): boolean =>
         attempts.every(({ start, hasFailed }) => hasFailed === true || precedes(chosenBy, start));
       return requests
         .filter(isRetriedAfterFailure)
-        .some((request) => entries.some((entry) => holds(entry, request) && hasFailedBefore(entry, request)));
+        .some((request) =>
+          entries.some((entry) => holds(entry, request) && hasFailedBefore(entry, request)),
+        );
     },
   },
   {
@@ -98,22 +116,87 @@ export const STRICT_LIMITS: readonly StrictLimit[] = [
     // even if its answer names another slot.
     name: 'waiting-client',
     explains(viewed, result, run) {
-      if (result.first?.rule !== 'same-commands' || viewed.knowledge.isPerNode) return false;
+      if (result.first?.rule !== 'same-commands') return false;
       const answer = citedEvent(viewed, result, result.first.line);
-      const earlier = run.events.slice(0, run.events.indexOf(answer)).filter(({ op }) => op === answer.op);
+      // In per-node order, an answer that names the duplicate's slot is taken to follow the skip.
+      if (viewed.knowledge.isPerNode)
+        return answersFromDuplicates(historyOf(run)).some(
+          ({ answer: each, skip }) =>
+            each === answer &&
+            run.events.some(
+              ({ kind, op, result: original }) =>
+                kind === 'executed' && op === skip.op && original !== skip.result,
+            ),
+        );
+      const earlier = run.events
+        .slice(0, run.events.indexOf(answer))
+        .filter(({ op }) => op === answer.op);
       const original = earlier.find(({ kind }) => kind === 'executed')?.result;
       const kinds = earlier.map(({ kind }) => kind);
       const waitStart = kinds.indexOf('propose', kinds.lastIndexOf('returned') + 1);
       const duplicates = earlier.slice(waitStart).filter(({ kind }) => kind === 'skipped');
-      return answer.kind === 'returned' && waitStart !== -1 && duplicates.some((skip) => skip.result !== original);
+      return (
+        answer.kind === 'returned' &&
+        waitStart !== -1 &&
+        duplicates.some((skip) => skip.result !== original)
+      );
     },
   },
   {
     // A trace that was cut in its first slot, and does not declare `since`, is taken to be whole.
     name: 'unshown-cut',
-    explains: ({ knowledge }, { evidence }) =>
-      knowledge.cutBelowSlot !== undefined &&
-      evidence?.assumptions.some(({ kind }) => kind === 'run-start') === true,
+    explains: ({ knowledge, hasUndeclaredCut, lines }, { evidence }) =>
+      (hasUndeclaredCut === true && lines.map(slotOf).find((slot) => slot !== undefined) === 1) ||
+      (knowledge.cutBelowSlot !== undefined &&
+        evidence?.assumptions.some(({ kind }) => kind === 'run-start') === true),
+  },
+  {
+    // A read, or a request that names its slot, is taken to begin with its first logged start.
+    name: 'cut-start',
+    explains(viewed, result, run) {
+      if (result.first === undefined) return false;
+      const { kind, op } = citedEvent(viewed, result, result.first.line);
+      const starts = removedBy(viewed, run).filter((event) => op !== undefined && event.op === op);
+      return starts.some((start) =>
+        kind === 'read'
+          ? start.kind === 'read'
+          : kind === 'returned' && start.kind === 'propose' && start.slot !== undefined,
+      );
+    },
+  },
+  {
+    // Without its `ops`, a batch is taken to list each request once.
+    name: 'cut-batch',
+    explains: (viewed, { first }, run) =>
+      first?.rule === 'same-commands' &&
+      removedBy(viewed, run).some(({ ops = [] }) => new Set(ops).size < ops.length),
+  },
+  {
+    // Where no event shows a batch, each entry is taken to hold one request.
+    name: 'unshown-batch',
+    explains(viewed, result) {
+      if (result.first?.rule !== 'reply-is-chosen') return false;
+      const { slot, op } = citedEvent(viewed, result, result.first.line);
+      const { events } = viewed.run;
+      const isShared = events.some(
+        (event) => event.kind === 'returned' && event.slot === slot && event.op !== op,
+      );
+      return isShared && events.every(({ ops }) => ops === undefined);
+    },
+  },
+  {
+    // Without votes, a success without `slot` for a request that was sent once is taken to be for
+    // the slot that skips it.
+    name: 'unseen-copy',
+    explains(viewed, result, run) {
+      if (result.first?.rule !== 'reply-is-chosen' || run.complete.includes('accepted'))
+        return false;
+      const { slot, op } = citedEvent(viewed, result, result.first.line);
+      return (
+        slot === undefined &&
+        run.events.some((event) => event.kind === 'skipped' && event.op === op)
+      );
+    },
   },
 ];
 
@@ -123,15 +206,27 @@ export const LENIENT_LIMITS: readonly LenientLimit[] = [
     name: 'anonymous-answer',
     claims: ({ requests }) =>
       requests.flatMap(({ op, value, answers }) =>
-        answers.filter((answer) => op === undefined && answer.value !== undefined && answer.value !== value),
+        answers.filter(
+          (answer) => op === undefined && answer.value !== undefined && answer.value !== value,
+        ),
       ),
+  },
+  {
+    // A client that names its slot may be told the value of any slot.
+    name: 'competing-client',
+    claims: ({ requests }) =>
+      requests
+        .filter(({ attempts }) => attempts.some(({ start }) => start?.slot !== undefined))
+        .flatMap(({ answers }) => answers.filter(({ value }) => value !== undefined)),
   },
   {
     // In per-node order, a request is compared only with the earlier answers of its own client, and
     // not with those of a server that logs it.
     name: 'per-node-server-order',
     claims: (_, { run, knowledge }) =>
-      run.events.filter(({ kind, at }) => knowledge.isPerNode && kind === 'propose' && SERVERS.includes(at)),
+      run.events.filter(
+        ({ kind, at }) => knowledge.isPerNode && kind === 'propose' && SERVERS.includes(at),
+      ),
   },
   {
     // In per-node order, a retry is assumed to begin before its request takes effect.
@@ -171,8 +266,22 @@ export const LENIENT_LIMITS: readonly LenientLimit[] = [
         .flatMap(({ commands }) => commands.filter(isBelowBoundary))
         .flatMap(({ outcomes }) => outcomes.filter(({ kind }) => kind === 'applied'));
       const duplicates = answersFromDuplicates(history).filter(isBelowBoundary);
-      const answersBelow = run.events.filter(({ kind, slot = Infinity }) => kind === 'returned' && slot < cutBelowSlot);
-      return [...applications, ...duplicates.map(({ answer }) => answer), ...answersBelow];
+      const answersBelow = run.events.filter(
+        ({ kind, slot = Infinity }) => kind === 'returned' && slot < cutBelowSlot,
+      );
+      // A replica may have begun its first slot before the cut.
+      const firstApplications = SERVERS.flatMap(
+        (node) =>
+          run.events.find(
+            ({ at, kind, slot = 0 }) => at === node && kind === 'applied' && slot >= cutBelowSlot,
+          ) ?? [],
+      ).filter(() => cutBelowSlot > 0);
+      return [
+        ...applications,
+        ...firstApplications,
+        ...duplicates.map(({ answer }) => answer),
+        ...answersBelow,
+      ];
     },
   },
   {
@@ -182,7 +291,9 @@ export const LENIENT_LIMITS: readonly LenientLimit[] = [
     claims(_, { run: { events }, hasUndeclaredCut, knowledge: { cutBelowSlot = 0 } }) {
       if (!hasUndeclaredCut) return [];
       const firstNew = events.map(slotOf).find((slot = 0) => slot >= cutBelowSlot);
-      const roundEnd = events.findIndex((event) => event.kind === 'decided' && slotOf(event) === firstNew);
+      const roundEnd = events.findIndex(
+        (event) => event.kind === 'decided' && slotOf(event) === firstNew,
+      );
       const round = roundEnd === -1 ? events : events.slice(0, roundEnd);
       const lastSlot = Math.max(0, ...round.map((event) => slotOf(event) ?? 0), firstNew ?? 0);
       return events.filter((event) => (slotOf(event) ?? Infinity) <= lastSlot);

@@ -843,3 +843,81 @@ describe('with clock skew', () => {
     ],
   ]);
 });
+
+describe('attempts at several nodes, and attempts that are not logged', () => {
+  const AT_TWO_SERVERS = 'n2 asks a x; n3 asks a x; choose 1 x [a]; n3 failed a';
+  const A_AND_B = 'choose 1 x; c1 returned a 1; c2 asks b y; choose 2 y; c2 returned b 2';
+  testCases('multi', [
+    ['both servers fail', `${AT_TWO_SERVERS}; n2 failed a`, 'failed-has-no-effect'],
+    ['one server does not fail', AT_TWO_SERVERS, 'conforms'],
+    [
+      "a client repeats its server's failure",
+      'c1 asks a x; c1 asks a x; choose 1 x [a]; n1 failed a; n2 failed a',
+      'conforms',
+    ],
+    [
+      'a request that was answered before its first `propose` is a retry',
+      `${A_AND_B}; c1 asks a x; c1 returned a 1`,
+      // Slot 1 precedes every request, so its value is not kept.
+      'conforms no-chosen-value no-request',
+      without('propose'),
+    ],
+    [
+      'a failure whose value another request has, and which is then retried',
+      'c1 asks a x; choose 1 x; c1 returned a 1; c1 asks b x; choose 2 x; c1 failed b; c1 asks b x',
+      'conforms same-value',
+    ],
+    [
+      'a competing client is told of the no-op',
+      'c1 propose op=a value=x slot=1; n1 accept 1 slot=1 value=null; n1,n2 accepted 1 slot=1 value=null; c1 returned a 1 value=null',
+      'conforms',
+      { noop: null },
+    ],
+  ]);
+
+  const FIRST_EXECUTED = 'n1 propose op=a value=x slot=1; choose 1 x; n1 executed 1 a 1';
+  const LATE_DUPLICATE = 'n1 propose op=a value=x slot=2; choose 2 x; n1 skipped 2 a 9';
+  testCases('whole-log', [
+    [
+      "a leader's `propose` of a late duplicate leaves no client waiting",
+      `c1 asks a x; ${FIRST_EXECUTED}; c1 returned a 1; ${LATE_DUPLICATE}; c1 asks a x; c1 returned a 1`,
+      'conforms',
+      EXECUTES,
+    ],
+    [
+      'a client that waits for that duplicate',
+      `c1 asks a x; ${FIRST_EXECUTED}; ${LATE_DUPLICATE}; c1 returned a 1`,
+      'same-commands',
+      EXECUTES,
+    ],
+  ]);
+
+  test('without votes, a decision shows that an entry may hold a failed request', () => {
+    const script = 'c1 propose op=a value=x; c1 failed a; n1 decided 1; n1 applied 2 value=y';
+    const trace = buildTrace(headerOf('whole-log', { complete: ['propose'] }), script);
+    expect(outcomeOf(checkTrace(trace, 'log'))).toContain('unknown-entry');
+  });
+});
+
+describe.each(['multi', 'whole-log'] as const)('at the boundary of a cut %s trace', (profile) => {
+  const CUT = { ...EXECUTES, since: 2 };
+  const SKIPPED = 'choose 1 w; c1 asks a x; choose 2 x [a]; n1 skipped 2 a; c1 returned a 2';
+  const EXECUTED = 'choose 1 w; c1 asks a x; choose 2 x; n1 executed 2 a 1';
+  testCases(profile, [
+    ['a skipped request may have been executed before', SKIPPED, 'conforms not-executed', CUT],
+    [
+      'unless it is executed later',
+      `${SKIPPED}; choose 3 x [a]; n1 executed 3 a`,
+      'reply-is-chosen',
+      CUT,
+    ],
+    ['replicas with one result', `${EXECUTED}; n2 executed 2 a 1`, 'conforms', CUT],
+    ['replicas with two results', `${EXECUTED}; n2 executed 2 a 2`, 'same-commands', CUT],
+    [
+      'a duplicate with another result',
+      `${EXECUTED}; choose 3 x; n1 skipped 3 a 2; c1 returned a 3`,
+      'same-commands',
+      CUT,
+    ],
+  ]);
+});

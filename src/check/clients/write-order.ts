@@ -80,17 +80,18 @@ export class WriteOrder {
     const { starts, attemptCount: attempt } = request;
     // Without the real order, a leader may see only a retry, and any client's attempt may be the first.
     const isStart = this.isInOrder ? isAttempt : !this.requests.isLeader(event.at);
-    if (!isStart || starts.length >= MAX_STARTS) return;
+    if (!isStart || request.isRetry || starts.length >= MAX_STARTS) return;
     const acknowledgedSlot = this.requests.asksForSlot(request)
       ? undefined
       : this.acknowledgementsAt(event.at).at(-1)?.highestSlot;
-    starts.push({ event, line, attempt, acknowledgedSlot });
+    const start = { event, line, attempt, acknowledgedSlot };
+    request.starts = starts.length === 0 ? [start] : [...starts, start];
   }
 
   /** A failed attempt has no effect, so the request begins anew with the next one. */
-  recordFailure({ starts }: Request, failedAttempt: number): void {
-    const index = starts.findIndex(({ attempt }) => attempt === failedAttempt);
-    if (index >= 0 && this.isInOrder) starts.splice(index, 1);
+  recordFailure(request: Request, failedAttempt: number): void {
+    if (this.isInOrder)
+      request.starts = request.starts.filter(({ attempt }) => attempt !== failedAttempt);
   }
 
   /** Records a reply that claims its request to be chosen in `slot`. */
