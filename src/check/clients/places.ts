@@ -56,7 +56,7 @@ export class RequestPlaces {
   /** Records the first request for a value. */
   recordValue(firstRequest: Request): void {
     const places = { firstRequest, lowestSlot: undefined, latestSlot: undefined };
-    this.values.set(firstRequest.valueKey, places);
+    this.values.add(firstRequest.valueKey, places);
   }
 
   /** Records a chosen value, and returns the first request for it. */

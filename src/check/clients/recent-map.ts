@@ -18,6 +18,11 @@ export class RecentMap<K, V> {
 
   set(key: K, value: V): V {
     if (this.previous.size > 0) this.previous.delete(key);
+    return this.add(key, value);
+  }
+
+  /** Sets a key that the map lacks, which saves a look-up. */
+  add(key: K, value: V): V {
     if (this.current.set(key, value).size >= this.capacity) {
       if (this.onEvict !== undefined) this.previous.forEach(this.onEvict);
       this.previous = this.current;
