@@ -39,19 +39,26 @@ interface UnknownRun {
   readonly line: number;
 }
 
-/** A request is recognized by its value until this many other values have been proposed. */
-export const RECENT_VALUES = 4096;
+/**
+ * Returns how many recent requests are recognized by their value, for a `client-window`. With twice
+ * the default, requests outlive V8's young heap, and a long trace takes a twentieth longer.
+ */
+export const recentRequestsIn = (window: number): number => Math.max(500, Math.ceil(window / 100));
+
 const MAX_UNKNOWN_RUNS = 1024;
 
 export class RequestPlaces {
-  private readonly values = new RecentMap<string, ValuePlaces>(RECENT_VALUES);
+  private readonly values: RecentMap<string, ValuePlaces>;
   /** In the order of their lines. */
   private unknownRuns: UnknownRun[] = [];
 
   constructor(
     private readonly requests: RequestTable,
     readonly facts: SlotFacts,
-  ) {}
+    window: number,
+  ) {
+    this.values = new RecentMap(recentRequestsIn(window));
+  }
 
   /** Records the first request for a value. */
   recordValue(firstRequest: Request): void {

@@ -9,7 +9,7 @@ import type { TracedEvent } from '../../trace/trace.js';
 import type { PassedOverLines } from '../evidence/passed-over.js';
 import type { PassOverReason } from '../evidence/types.js';
 import type { RequestPlaces } from './places.js';
-import { RECENT_VALUES } from './places.js';
+import { recentRequestsIn } from './places.js';
 import type { Reply } from './replies.js';
 import type { Request, RequestTable, Start } from './requests.js';
 import type { Outcome } from './violation.js';
@@ -43,7 +43,6 @@ interface Monitor {
   readonly onSuspicion: () => void;
 }
 
-const RECENT_REPLIES = 1024;
 /** One reply is enough to blame a suspect, unless that reply was for a duplicate. */
 const MAX_OVERTAKEN_REPLIES = 16;
 /** Later attempts of a request matter only if this many have failed. */
@@ -103,8 +102,8 @@ export class WriteOrder {
       this.recordPlace(request, slot, reply);
     const list = this.acknowledgementsAt(reply.event.at);
     const highestSlot = Math.max(slot, list.at(-1)?.highestSlot ?? slot);
-    if (list.push({ reply, slot, highestSlot }) >= 2 * RECENT_REPLIES)
-      list.splice(0, RECENT_REPLIES);
+    const capacity = recentRequestsIn(this.window);
+    if (list.push({ reply, slot, highestSlot }) >= capacity) list.splice(0, capacity >> 1);
   }
 
   /** Records that `source` shows the request to be in the slot. */
@@ -133,7 +132,7 @@ export class WriteOrder {
 
   /** Judges suspects for good while the facts about their slots and values are still in memory. */
   private settleOldSuspects(): void {
-    const oldest = ++this.eventCount - Math.min(this.window, RECENT_VALUES) / 2;
+    const oldest = ++this.eventCount - Math.min(this.window, recentRequestsIn(this.window)) / 2;
     if (this.suspects.size === 0) return;
     for (const [slot, suspects] of this.suspects) {
       if (suspects[0]!.eventCount > oldest) break;
