@@ -2,8 +2,8 @@
 import { joinWithAnd } from '../../base/join-with-and.js';
 import type { RunSetup } from '../../report/schedule/schedule.js';
 import { MAX_NAMED_NODES, MAX_NODES, idsOf, isNodeName } from '../../report/schedule/schedule.js';
-import { ROLES_BY_KIND } from '../../trace/wire/validate.js';
-import type { HelloAnswer, Role, TraceEvent } from '../../trace/wire/wire.js';
+import { rolesThatMayLog } from '../../trace/wire/validate.js';
+import type { HelloAnswer, NodeEvent, Role } from '../../trace/wire/wire.js';
 import { DriverError } from '../adapter/error.js';
 import { driveProfileOf } from '../adapter/profiles.js';
 import type { SubjectHello } from '../terms.js';
@@ -103,17 +103,15 @@ export function requireSavedNames(hello: HelloAnswer, schedule: RunSetup): void 
 
 const quote = (roles: readonly Role[]): string[] => roles.map((role) => `"${role}"`);
 
-/** Returns what is wrong if the node may not report an event of this kind, and what to do. */
+/** Returns what is wrong if the node may not report this event, and what to do. */
 export function findEventProblem(
   { id, roles }: { readonly id: string; readonly roles: readonly Role[] },
-  kind: string,
+  event: NodeEvent,
 ): [problem: string, advice: string] | undefined {
-  const needed = Object.hasOwn(ROLES_BY_KIND, kind)
-    ? ROLES_BY_KIND[kind as TraceEvent['kind']]!
-    : undefined;
+  const needed = rolesThatMayLog(event);
   if (needed === undefined || needed.some((role) => roles.includes(role))) return undefined;
   return [
-    `"${kind}" needs the role ${quote(needed).join(' or ')}, but ${id} has only ${joinWithAnd(quote(roles))}`,
+    `it needs the role ${quote(needed).join(' or ')}, but ${id} has only ${joinWithAnd(quote(roles))}`,
     `Add that role to ${id} in "nodeRoles", or leave out the event.` +
       (needed.includes('client') ? ' If any node is a "client", only those get requests.' : ''),
   ];

@@ -31,6 +31,9 @@ export interface RunStatistics extends Record<CountName, number> {
   readonly skipReasons: Set<string>;
   /** The kinds of clients' events that were not judged, by kind and reason. */
   readonly unjudgedEvents: Map<string, Pick<PassedOver, 'eventKind' | 'reason'>>;
+  /** The nodes that have ever promised or voted, and those that have reported a result. */
+  readonly voters: Set<string>;
+  readonly learners: Set<string>;
   /** True once any node has decided a value. */
   hasDecided: boolean;
   /** That of the first run to have one. */
@@ -44,6 +47,8 @@ export const createStatistics = (): RunStatistics => ({
   exercisedCounts: new Map(),
   skipReasons: new Set(),
   unjudgedEvents: new Map(),
+  voters: new Set(),
+  learners: new Set(),
   hasDecided: false,
   doubtfulSkip: undefined,
   reached: NO_COVERAGE,
@@ -64,6 +69,7 @@ export function addRun(total: RunStatistics, cluster: DrivenCluster): void {
   for (const [rule, count] of Object.entries(exercised))
     increment(total.exercisedCounts, rule, count);
   for (const reason of cluster.skipReasons) total.skipReasons.add(reason);
+  addRoles(total, cluster);
   total.hasDecided ||= tested || cluster.recorder.events.some(({ kind }) => kind === 'applied');
   if (cluster.hosts.hello.outcomesOnly && showsOutcome(cluster.recorder.events))
     total.outcomeRunCount++;
@@ -71,6 +77,13 @@ export function addRun(total: RunStatistics, cluster: DrivenCluster): void {
   total.doubtfulSkip ??= cluster.doubtfulSkip;
   total.crashCount += cluster.crashCount;
   total.stepCount += cluster.performedActions.length;
+}
+
+function addRoles({ voters, learners }: RunStatistics, cluster: DrivenCluster): void {
+  if (cluster.nodes.every((node) => voters.has(node))) return;
+  for (const { at, kind } of cluster.recorder.events)
+    if (kind === 'promise' || kind === 'accepted') voters.add(at);
+    else if (cluster.profile.completionKinds.includes(kind)) learners.add(at);
 }
 
 /** Counts a liveness check of a search or a replay. */
@@ -94,6 +107,8 @@ export function addStatistics(total: RunStatistics, more: RunStatistics): void {
   for (const [rule, count] of more.exercisedCounts) increment(total.exercisedCounts, rule, count);
   for (const reason of more.skipReasons) total.skipReasons.add(reason);
   for (const [key, events] of more.unjudgedEvents) total.unjudgedEvents.set(key, events);
+  for (const node of more.voters) total.voters.add(node);
+  for (const node of more.learners) total.learners.add(node);
   total.hasDecided ||= more.hasDecided;
   total.doubtfulSkip ??= more.doubtfulSkip;
   total.reached = mergeCoverage(total.reached, more.reached);

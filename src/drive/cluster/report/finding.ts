@@ -30,6 +30,7 @@ import { findHarm } from '../search/harm.js';
 import type { Shrinking } from '../shrink/shrink.js';
 import type { Laggard } from '../replica-positions.js';
 import { withAdapterSlips } from './adapter-slips.js';
+import { adviseUndeclaredRoles } from './undeclared-roles.js';
 import { describeLag } from './lag.js';
 import type { RunSteps } from '../steps.js';
 import { stepsOf } from '../steps.js';
@@ -140,10 +141,12 @@ export function buildFinding(failure: ReportedFailure, harness: ClusterHarness):
   return { ...finding, shortRun };
 }
 
-function findingOfRun(
-  failure: ReportedFailure,
-  { options: { knownFailures = [] }, sortsOutput, hosts }: ClusterHarness,
-): ClusterFinding {
+function findingOfRun(failure: ReportedFailure, harness: ClusterHarness): ClusterFinding {
+  const {
+    options: { knownFailures = [] },
+    sortsOutput,
+    hosts,
+  } = harness;
   const { failureKind, run, result, rerunDifference, isUnfinished } = failure;
   const { simulatedRun, foundAfter, shrinking } = failure;
   const { rule: cause, trigger } = originOf(failure);
@@ -210,7 +213,12 @@ function findingOfRun(
   const first = result.findings.find((finding) => finding.rule === cause);
   const { verbatim } = recorder.header;
   const adapterResult = {
-    ...forAdapter(withAdapterSlips(result, run.cluster)),
+    // Undeclared roles explain more than a slip that merely fits, such as an unreported own vote.
+    ...forAdapter(
+      adviseUndeclaredRoles(harness, failure) === undefined
+        ? withAdapterSlips(result, run.cluster)
+        : result,
+    ),
     // The events that these rules lack are ignored, so the adapter cannot supply them.
     ...(hosts.hello.outcomesOnly && {
       lacking: result.lacking.filter(({ kinds }) =>

@@ -1,0 +1,39 @@
+/** Advises failing nodes that seem to have separate roles. A bug may look the same, so the verdict stays. */
+import { joinWithAnd } from '../../../base/join-with-and.js';
+import type { ClusterHarness } from '../harness.js';
+import { adviseNodeRoles } from '../node-roles.js';
+import type { ReportedFailure } from '../search/failures.js';
+
+/** A few runs may leave out a node by chance. */
+const MIN_RUNS = 20;
+
+/** Says what only some nodes did in all runs, if the others should have done it too. */
+function describeSign(
+  { statistics: { voters, learners } }: ClusterHarness,
+  { failureKind, run }: ReportedFailure,
+): string | undefined {
+  // Without votes, the roles matter only to the outages of the liveness check.
+  const [doers, deed] =
+    voters.size > 0 || failureKind !== 'stuck'
+      ? [voters, 'voted']
+      : [learners, 'reported a result'];
+  const { nodes } = run.cluster;
+  const named = nodes.filter((node) => doers.has(node));
+  if (named.length === 0 || named.length === nodes.length) return undefined;
+  return `only ${joinWithAnd(named)} ever ${deed}`;
+}
+
+export function adviseUndeclaredRoles(
+  harness: ClusterHarness,
+  failure: ReportedFailure,
+): string | undefined {
+  const { hosts, statistics } = harness;
+  const isExplicable = failure.failureKind !== 'error' && statistics.runCount >= MIN_RUNS;
+  const sign =
+    hosts.hello.nodeRoles === undefined && isExplicable && describeSign(harness, failure);
+  if (!sign) return undefined;
+  return (
+    `This test took every node for a leader, an acceptor and a learner, but ${sign}. ` +
+    adviseNodeRoles(hosts.hello)
+  );
+}
