@@ -6,10 +6,11 @@ import { join } from 'node:path';
 import { inspect, parseArgs } from 'node:util';
 import { findLanguages } from './languages.js';
 import { testLease } from './leases.js';
-import { Probe } from './probe.js';
+import { Probe, type ProbeNode } from './probe.js';
 import {
   HIDDEN_TIMER_SCENARIOS,
   ISOLATED_SCENARIOS,
+  ROLE_SCENARIOS,
   SCENARIOS,
   type Scenarios,
   WAITING_SCENARIOS,
@@ -26,13 +27,14 @@ async function runScenarios(
   command: string,
   folder: string,
   all: Scenarios,
+  nodesToStart?: (probe: Probe) => ProbeNode[],
 ): Promise<void> {
   const scenarios = Object.entries(all).filter(([title]) => title.includes(values.only));
   let probe = new Probe(command, folder);
   let passed = 0;
   for (const [title, scenario] of scenarios) {
     try {
-      await probe.newRun(1, all === ISOLATED_SCENARIOS ? [probe.n1] : undefined);
+      await probe.newRun(1, nodesToStart?.(probe));
       await scenario(probe);
       passed++;
     } catch (error) {
@@ -66,6 +68,7 @@ for (const language of findLanguages(positionals)) {
       ...SCENARIOS,
       ...(canWait && WAITING_SCENARIOS),
     });
+    await runScenarios(`${name}, roles`, `${probe.start} roles`, folder, ROLE_SCENARIOS, () => []);
     for (const [runtime, start] of Object.entries(language.hiddenTimers ?? {}))
       await runScenarios(`${name}, ${runtime}`, start, folder, HIDDEN_TIMER_SCENARIOS);
     if (resetsGlobals)
@@ -74,6 +77,7 @@ for (const language of findLanguages(positionals)) {
         `${probe.start} isolated`,
         folder,
         ISOLATED_SCENARIOS,
+        ({ n1 }) => [n1],
       );
   } finally {
     rmSync(folder, { recursive: true });

@@ -1,8 +1,8 @@
 // What every host must do. Each scenario begins in a new run of a process that earlier ones have used.
 import { deepEqual, equal, match, notDeepEqual, ok, rejects } from 'node:assert/strict';
-import { readdirSync } from 'node:fs';
+import { mkdirSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { NODES, type Probe, type ProbeNode, type Step } from './probe.js';
+import { NODES, type Probe, ProbeNode, type Step } from './probe.js';
 
 export type Scenarios = Record<string, (probe: Probe) => Promise<void>>;
 
@@ -609,6 +609,44 @@ export const HIDDEN_TIMER_SCENARIOS: Scenarios = {
   },
 };
 
+const NODE_ROLES = {
+  p1: ['leader'],
+  constructor: ['leader'],
+  'a-1': ['acceptor'],
+  A_2: ['acceptor', 'learner'],
+};
+
+/** For a probe that declares `NODE_ROLES`. No node has started yet. */
+export const ROLE_SCENARIOS: Scenarios = {
+  async 'nodes have names, roles and types of their own, in a fixed order'(probe) {
+    const { nodeRoles, implementation } = probe.hello;
+    deepEqual(nodeRoles, NODE_ROLES);
+    const { language = 'JavaScript' } = implementation as { language?: string };
+    const written = Object.keys(NODE_ROLES);
+    const nodes = /^(python|javascript)$/i.test(language) ? written : [...written].sort();
+    deepEqual(Object.keys(nodeRoles), nodes);
+
+    const start = async (name: string) => {
+      mkdirSync(join(probe.runFolder, name), { recursive: true });
+      const node = new ProbeNode(probe, name);
+      await node.init({ nodes });
+      return node;
+    };
+    const [first, second] = [await start('p1'), await start('constructor')];
+    const acceptor = await start('A_2');
+    deepEqual((await acceptor.ask('deliver', { from: 'p1', message: 'who votes?' })).out, [
+      { to: 'p1', message: nodes.filter((node) => node === 'a-1' || node === 'A_2') },
+    ]);
+    deepEqual(await second.run(write('a', 1), SYNC, { do: 'identify' }), [
+      { id: 'constructor', nodes, dir: join(probe.runFolder, 'constructor') },
+    ]);
+    notDeepEqual(await first.run(RANDOM), await second.run(RANDOM));
+    await second.crash();
+    await second.init({ nodes });
+    deepEqual([await first.run(read('a')), await second.run(read('a'))], [[[null]], [[1]]]);
+  },
+};
+
 const COUNT: Step = { do: 'count' };
 
 /** For a process that hosts only n1, and resets its globals. */
@@ -623,7 +661,7 @@ export const ISOLATED_SCENARIOS: Scenarios = {
     deepEqual(
       [hello.hostVersion, hello.caps],
       [
-        8,
+        9,
         {
           cluster: false,
           crash: true,

@@ -36,7 +36,7 @@ test.each([
     { hostVersion: 5, implementation: { name: 'node', language: 'Go' } },
   ],
   ['a Java host that lacks only a change to another', { hostVersion: 7 }],
-  ['the shipped host', { hostVersion: 8, implementation: { name: 'node' } }],
+  ['the shipped host', { hostVersion: 9, implementation: { name: 'node' } }],
   ['a newer host', { hostVersion: 99 }],
   ['an adapter without a host', { caps: { crash: true } }],
 ])('%s gets no advice', (_, fields) => {

@@ -2,11 +2,12 @@
 import type { HelloAnswer } from '../../trace/wire/wire.js';
 
 const FIRST_HOST_WITH = { syncs: 3, unsynced: 5 };
-const SHIPPED_VERSION = 8;
+const SHIPPED_VERSION = 9;
 
 /**
  * What each version of the hosts made testable, in every language unless it names one. Version 6
- * only added a declaration, which `findClockProblem` refuses from older hosts.
+ * only added a declaration, which `findClockProblem` refuses from older hosts. Version 9 only
+ * made `nodeRoles` easier to use in Java and Rust; older hosts pass that field on too.
  */
 const ADDITIONS: readonly { version: number; language?: string; except?: string; tests: string }[] =
   [

@@ -13,7 +13,15 @@ import { serve } from './paxos-cluster/host.mjs';
 let count = 0;
 const caps = process.argv.includes('isolated') ? { cluster: false } : {};
 
-await serve({ name: 'probe', caps }, (host) => {
+/** @type {Record<string, string[]> | undefined} */
+const nodeRoles = process.argv.includes('roles')
+  ? { p1: ['leader'], constructor: ['leader'], 'a-1': ['acceptor'], A_2: ['acceptor', 'learner'] }
+  : undefined;
+
+await serve({ name: 'probe', caps, nodeRoles }, (host) => {
+  const acceptors = host.nodes.filter((node) => nodeRoles?.[node]?.includes('acceptor'));
+  if (acceptors.includes(host.id)) return { onMessage: (from) => host.send(from, acceptors) };
+
   /** @type {unknown[]} */
   let requestFields = [];
   /** @param {unknown} value */

@@ -107,6 +107,34 @@ fn report_all(host: &mut Host, slot: Option<u64>) {
     report_in(host, slot).decided(&value);
 }
 
+struct Acceptor {
+    acceptors: Vec<String>,
+}
+
+impl Node for Acceptor {
+    fn on_message(&mut self, host: &mut Host, from: &str, _body: Value) {
+        host.send(from, json!(self.acceptors));
+    }
+}
+
 fn main() -> std::io::Result<()> {
-    host::serve(json!({"name": "probe"}), |_host| Probe::default())
+    let roles = json!({
+        "p1": ["leader"],
+        "constructor": ["leader"],
+        "a-1": ["acceptor"],
+        "A_2": ["acceptor", "learner"],
+    });
+    let mut options = json!({"name": "probe"});
+    if std::env::args().any(|argument| argument == "roles") {
+        options["nodeRoles"] = roles.clone();
+    }
+    host::serve(options, |host| -> Box<dyn Node> {
+        let mut acceptors = host.nodes.clone();
+        acceptors.retain(|node| roles[node][0] == "acceptor");
+        if acceptors.contains(&host.id) {
+            Box::new(Acceptor { acceptors })
+        } else {
+            Box::new(Probe::default())
+        }
+    })
 }

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"runtime"
+	"slices"
 	"sync"
 	"time"
 )
@@ -151,8 +152,22 @@ func (p *probe) reportAll(slot *int) {
 	inSlot.Decided("x")
 }
 
+var roles = map[string][]string{
+	"p1": {"leader"}, "constructor": {"leader"}, "a-1": {"acceptor"}, "A_2": {"acceptor", "learner"},
+}
+
 func main() {
-	Serve(Options{Name: "probe"}, func(host *Host) Node {
+	options := Options{Name: "probe"}
+	if slices.Contains(os.Args, "roles") {
+		options.Hello = Fields{"nodeRoles": roles}
+	}
+	Serve(options, func(host *Host) Node {
+		acceptors := slices.DeleteFunc(slices.Clone(host.Nodes), func(id string) bool {
+			return !slices.Contains(roles[id], "acceptor")
+		})
+		if slices.Contains(acceptors, host.ID) {
+			return Node{OnMessage: func(from string, _ json.RawMessage) { host.Send(from, acceptors) }}
+		}
 		p := &probe{Host: host, channelLock: make(chan bool, 1)}
 		return Node{
 			OnRequest: func(request Request) {

@@ -10,6 +10,22 @@ from paxos_host import Host, Json, Request, serve
 
 counter = itertools.count(1)
 
+ROLES = {
+    "p1": ["leader"],
+    "constructor": ["leader"],
+    "a-1": ["acceptor"],
+    "A_2": ["acceptor", "learner"],
+}
+
+
+class Acceptor:
+    def __init__(self, host: Host) -> None:
+        self.host = host
+
+    def on_message(self, sender: str, body: object) -> None:
+        acceptors = [node for node in self.host.nodes if "acceptor" in ROLES[node]]
+        self.host.send(sender, acceptors)
+
 
 class Probe:
     def __init__(self, host: Host) -> None:
@@ -111,5 +127,10 @@ class Probe:
         report.decided("x", slot)
 
 
+def create_node(host: Host) -> object:
+    return Acceptor(host) if "acceptor" in ROLES.get(host.id, []) else Probe(host)
+
+
 caps = {"cluster": False} if "isolated" in sys.argv else {}
-serve({"name": "probe", "caps": caps}, Probe)
+layout = {"nodeRoles": ROLES} if "roles" in sys.argv else {}
+serve({"name": "probe", "caps": caps, **layout}, create_node)

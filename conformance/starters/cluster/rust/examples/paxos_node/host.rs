@@ -23,7 +23,7 @@ use std::panic::{self, AssertUnwindSafe};
 use std::path::PathBuf;
 
 /// Tells paxcheck which release of this file you have copied.
-const HOST_VERSION: u32 = 8;
+const HOST_VERSION: u32 = 9;
 
 /// A panic in a handler fails the test.
 pub trait Node {
@@ -37,6 +37,25 @@ pub trait Node {
     /// Returns the state that a report shows, or null.
     fn on_display(&self, _host: &Host) -> Value {
         Value::Null
+    }
+}
+
+/// Lets nodes with different roles have different types.
+impl Node for Box<dyn Node> {
+    fn on_request(&mut self, host: &mut Host, request: Request) {
+        (**self).on_request(host, request)
+    }
+    fn on_message(&mut self, host: &mut Host, from: &str, body: Value) {
+        (**self).on_message(host, from, body)
+    }
+    fn on_timer(&mut self, host: &mut Host, name: &str) {
+        (**self).on_timer(host, name)
+    }
+    fn on_command(&mut self, host: &mut Host, name: &str, target: &str) -> bool {
+        (**self).on_command(host, name, target)
+    }
+    fn on_display(&self, host: &Host) -> Value {
+        (**self).on_display(host)
     }
 }
 
@@ -469,6 +488,12 @@ fn hello(options: &Value) -> Value {
             "name" => hello["implementation"]["name"] = value.clone(),
             _ => hello[field] = value.clone(),
         }
+    }
+    // The names' order becomes that of the nodes. With serde_json's feature preserve_order, which
+    // any dependency can enable, it could be that of a HashMap.
+    if let Some(Value::Object(roles)) = hello.get_mut("nodeRoles") {
+        let sorted = BTreeMap::from_iter(mem::take(roles));
+        roles.extend(sorted);
     }
     // A replica that passes over commands must then report the snapshot that holds them.
     if let Value::Array(kinds) = &mut hello["complete"] {

@@ -14,13 +14,38 @@ import java.util.stream.Stream;
 
 /** Runs the steps that the README of the host tests lists. */
 final class Probe implements Host.Node {
+  private static final Map<String, List<String>> ROLES =
+      Map.of(
+          "p1", List.of("leader"),
+          "constructor", List.of("leader"),
+          "a-1", List.of("acceptor"),
+          "A_2", List.of("acceptor", "learner"));
+
+  private record Acceptor(Host host) implements Host.Node {
+    @Override
+    public void onRequest(Host.Request request) {}
+
+    @Override
+    public void onMessage(String from, JsonNode body) {
+      host.send(from, host.nodes.stream().filter(Probe::isAcceptor).toList());
+    }
+  }
+
   private static int count;
   private final Host host;
   private Host.Request latest;
 
   public static void main(String[] args) throws IOException, InterruptedException {
     var caps = List.of(args).contains("isolated") ? Map.of("cluster", false) : Map.of();
-    Host.serve(Map.of("name", "probe", "caps", caps), Probe::new);
+    Host.serve(
+        List.of(args).contains("roles")
+            ? Map.of("name", "probe", "nodeRoles", ROLES)
+            : Map.of("name", "probe", "caps", caps),
+        host -> isAcceptor(host.id) ? new Acceptor(host) : new Probe(host));
+  }
+
+  private static boolean isAcceptor(String node) {
+    return ROLES.getOrDefault(node, List.of()).contains("acceptor");
   }
 
   Probe(Host host) {

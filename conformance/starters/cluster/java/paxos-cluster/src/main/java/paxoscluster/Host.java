@@ -31,6 +31,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutorService;
@@ -64,7 +65,7 @@ import java.util.stream.Stream;
  * </ul>
  */
 public final class Host {
-  private static final int HOST_VERSION = 8;
+  private static final int HOST_VERSION = 9;
 
   /** A node's handlers. Each may wait, and an exception fails the test. */
   public interface Node {
@@ -658,6 +659,10 @@ public final class Host {
     hello.set("complete", encode(List.of("prepare", "promise", "accept", "accepted", "decided")));
     options.forEach((name, value) -> hello.set(name, encode(value)));
     hello.putIfAbsent("implementation", object("name", hello.remove("name"), "language", "Java"));
+    // The names' order becomes that of the nodes, and Map.of has another one in each process.
+    if (hello.get("nodeRoles") instanceof ObjectNode roles) {
+      hello.set("nodeRoles", encode(decode(roles, TreeMap.class)));
+    }
     // A replica that passes over commands must then report the snapshot that holds them.
     List<?> complete = decode(hello.get("complete"), List.class);
     if (complete.contains("applied") && !complete.contains("snapshot")) {
