@@ -3,7 +3,9 @@ import { eventsOf } from '../../trace-generator/notation.js';
 import type { TraceEvent } from '../../trace/wire/wire.js';
 import type { Fields, Setup } from './testing/differential.js';
 import {
+  MIXED_ROLES,
   NODES,
+  SEPARATE_ROLES,
   SETUPS,
   checkFully,
   correctRun,
@@ -162,6 +164,17 @@ const STORE_FIRST_SETUPS = SEND_FIRST_SETUPS.filter(([, { complete }]) =>
   { ...setup, storesFirst: true },
 ]);
 
-describe.each([...SEND_FIRST_SETUPS, ...STORE_FIRST_SETUPS])('the precheck of %s', (_, setup) =>
-  testAgainstChecker(setup, RUNS),
+const LAYOUT_SETUPS = [
+  'a log',
+  'a log without prepares',
+  'a log with commands',
+  'a register with state on restart',
+].flatMap((name): [string, Setup][] => [
+  [`separate roles in ${name}`, { ...SETUPS[name]!, roles: SEPARATE_ROLES }],
+  [`mixed roles in ${name}`, { ...SETUPS[name]!, roles: MIXED_ROLES, storesFirst: true }],
+]);
+
+describe.each([...SEND_FIRST_SETUPS, ...STORE_FIRST_SETUPS, ...LAYOUT_SETUPS])(
+  'the precheck of %s',
+  (_, setup) => testAgainstChecker(setup, RUNS),
 );

@@ -2,6 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { eventsOf } from '../../trace-generator/notation.js';
 import type { Fields } from './testing/differential.js';
 import {
+  SEPARATE_ROLES,
   SETUPS,
   checkFully,
   headerOf,
@@ -86,5 +87,59 @@ describe('the precheck of a log with a phase 1 for each slot', () => {
     const precheck = precheckFactoryFor(undeclared)!();
     expect(events.find((event) => !precheck.accepts(event))).toBeUndefined();
     expect(precheck.summary()).toEqual(checkFully(undeclared, events as unknown as Fields[]));
+  });
+});
+
+describe('the precheck of a log with separate roles', () => {
+  const setup = { ...SETUPS['a log']!, roles: SEPARATE_ROLES };
+  const header = headerOf(setup);
+  const eventsAfterRequest = (steps: string) => eventsOf('multi', `r1 propose value=x; ${steps}`);
+
+  const ELECTED = 'p1 prepare 2; a1,a2 promise 2';
+  const PROPOSED = `${ELECTED}; p1 accept 2 x`;
+
+  testAgainstChecker(setup, 1);
+
+  test('takes two of three acceptors for a quorum, among seven nodes', () => {
+    const events = eventsAfterRequest(`${PROPOSED}; a2,a3 accepted 2 x; r2 decided x`);
+    const precheck = precheckFactoryFor(header)!();
+    expect(events.find((event) => !precheck.accepts(event))).toBeUndefined();
+    expect(precheck.summary()).toEqual(checkFully(header, events as unknown as Fields[]));
+  });
+
+  test.each([
+    ["a learner's promise", 'p1 prepare 2; r1 promise 2'],
+    ["a leader's vote", `${PROPOSED}; p2 accepted 2 x`],
+    ["an acceptor's prepare", 'a1 prepare 2'],
+    ['a promise that would make an acceptor the leader', 'a1 promise 2'],
+    ['a quorum that lists a leader', `${ELECTED}; p1 accept 2 x quorum=[a1,a2,p1]`],
+    ["a leader's recovered votes", 'p1 crash; p1 restart votes=[]'],
+    ['a decision after one vote', `${PROPOSED}; a1 accepted 2 x; r1 decided x`],
+  ])('leaves %s to the checker', (_, steps) => {
+    const events = eventsAfterRequest(steps);
+    const precheck = precheckFactoryFor(header)!();
+    expect(events.findIndex((event) => !precheck.accepts(event))).toBe(events.length - 1);
+  });
+
+  test.each([
+    ['p1', true],
+    ['a2', false],
+  ])('a recovered promise for a ballot of %s is accepted: %s', (owner, isAccepted) => {
+    const precheck = precheckFactoryFor(headerOf({ ...setup, hasPairs: true }))!();
+    const events = eventsAfterRequest(`a1 crash; a1 restart promised=[1,${owner}]`);
+    expect(events.every((event) => precheck.accepts(event))).toBe(isAccepted);
+  });
+
+  test.each([
+    ['p1,p2', true],
+    ['p1', false],
+  ])('if %s know of a decision, a promise may omit its vote: %s', (leaders, isAccepted) => {
+    const events = eventsAfterRequest(
+      `${PROPOSED}; a1,a2 accepted 2 x; ${leaders} chosen value=x slot=1; p2 prepare 3; a1 promise 3`,
+    );
+    const precheck = precheckFactoryFor(header)!();
+    expect(events.every((event) => precheck.accepts(event)) && precheck.summary()).toEqual(
+      isAccepted && checkFully(header, events as unknown as Fields[]),
+    );
   });
 });

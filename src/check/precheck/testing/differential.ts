@@ -1,6 +1,6 @@
 /** Generates correct and damaged runs, and compares the precheck with the checker on them. */
 import { expect, test } from 'vitest';
-import type { TraceEvent } from '../../../trace/wire/wire.js';
+import type { Role, TraceEvent } from '../../../trace/wire/wire.js';
 import type { CheckerHeader } from '../../checker.js';
 import { createChecker } from '../../checker.js';
 import type { CheckSummary } from '../precheck.js';
@@ -27,10 +27,31 @@ export interface Setup {
   reportsState?: true;
   /** Nodes report commands, replies, reads and snapshot states, and the `ops` of values or not. */
   service?: 'with ops' | 'without ops';
+  /** There must be three acceptors. By default, each of `NODES` has every role. */
+  roles?: Record<string, Role[]>;
 }
 
 export const NODES = ['n1', 'n2', 'n3'];
 const PROTOCOL = ['prepare', 'promise', 'accept', 'accepted'];
+
+/** The acceptors come last, so that their indexes differ from their places among the acceptors. */
+export const SEPARATE_ROLES: Record<string, Role[]> = {
+  r1: ['client', 'learner'],
+  r2: ['client', 'learner'],
+  p1: ['leader'],
+  p2: ['leader'],
+  a1: ['acceptor'],
+  a2: ['acceptor'],
+  a3: ['acceptor'],
+};
+
+export const MIXED_ROLES: Record<string, Role[]> = {
+  c1: ['client'],
+  p1: ['leader', 'learner'],
+  a1: ['leader', 'acceptor'],
+  a2: ['client', 'acceptor', 'learner'],
+  a3: ['acceptor'],
+};
 
 export const SETUPS: Record<string, Setup> = {
   'a log': {
@@ -116,14 +137,24 @@ export const SETUPS: Record<string, Setup> = {
   },
 };
 
-export const headerOf = ({ profile, complete, hasPairs, sizes }: Setup): CheckerHeader => ({
-  profile,
-  ...(sizes && { quorums: { kind: 'flexible', ...sizes } }),
-  nodes: NODES.map((id) => ({ id, roles: ['acceptor', 'leader', 'learner'] })),
-  complete: ['propose', ...complete],
-  ...(hasPairs && { ballots: { kind: 'pair', owners: NODES } }),
-  ...(profile === 'multi' ? { noop: 'noop' } : { version: '1.1', initial: null }),
-});
+const nodesOf = ({ roles }: Setup): { id: string; roles: Role[] }[] =>
+  roles === undefined
+    ? NODES.map((id) => ({ id, roles: ['acceptor', 'leader', 'learner'] }))
+    : Object.entries(roles).map(([id, own]) => ({ id, roles: own }));
+
+export function headerOf(setup: Setup): CheckerHeader {
+  const { profile, complete, hasPairs, sizes } = setup;
+  const nodes = nodesOf(setup);
+  const owners = nodes.filter(({ roles }) => roles.includes('leader')).map(({ id }) => id);
+  return {
+    profile,
+    ...(sizes && { quorums: { kind: 'flexible', ...sizes } }),
+    nodes,
+    complete: ['propose', ...complete],
+    ...(hasPairs && { ballots: { kind: 'pair', owners } }),
+    ...(profile === 'multi' ? { noop: 'noop' } : { version: '1.1', initial: null }),
+  };
+}
 
 const requestOf = (value: unknown): string => `request ${JSON.stringify(value)}`;
 
@@ -141,8 +172,9 @@ export function correctRun(setup: Setup, below: (bound: number) => number): Fiel
   const chosen = new Map<number, unknown>();
   const rounds: number[] = [];
   let highestServedSlot = 0;
-  const nodes = NODES.map((id) => ({
+  const nodes = nodesOf(setup).map(({ id, roles }) => ({
     id,
+    roles,
     /** By slot, or under 0 if one promise covers all slots. */
     promised: new Map<number, number>(),
     votes: new Map<number, Vote>(),
@@ -151,10 +183,12 @@ export function correctRun(setup: Setup, below: (bound: number) => number): Fiel
     life: 0,
   }));
   type Node = (typeof nodes)[number];
+  const having = (role: Role): Node[] => nodes.filter(({ roles }) => roles.includes(role));
+  const [leaders, acceptors, learners] = [having('leader'), having('acceptor'), having('learner')];
   const scopeOf = (slot: number): number => (setup.isPerSlot ? slot : 0);
   const promiseOf = ({ promised }: Node, slot: number): number => promised.get(scopeOf(slot)) ?? 0;
   const tokenOf = (ballot: number): unknown =>
-    setup.hasPairs ? [Math.floor(ballot / 3), NODES[ballot % 3]] : ballot;
+    setup.hasPairs ? [Math.floor(ballot / nodes.length), nodes[ballot % nodes.length]!.id] : ballot;
   const fieldsOf = ({ ballot, slot, value }: Vote): Fields => ({
     ballot: tokenOf(ballot),
     value,
@@ -165,6 +199,10 @@ export function correctRun(setup: Setup, below: (bound: number) => number): Fiel
     const hasOps = setup.service === 'with ops' && /^(accept|decided|applied)/.test(kind);
     const ops = fields.value === 'noop' ? [] : [requestOf(fields.value)];
     events.push({ at: id, kind, ...fields, ...(hasOps && { ops }) });
+  };
+  const announce = (leader: Node, fields: Fields): void => {
+    if (learners.includes(leader)) log(leader, 'decided', fields);
+    else if (!setup.omitted.includes('decided')) log(leader, 'chosen', fields);
   };
   const namesBallot = (): boolean => !setup.omitted.includes('accepted') && below(2) === 0;
 
@@ -179,9 +217,9 @@ export function correctRun(setup: Setup, below: (bound: number) => number): Fiel
     const send = (): void => {
       if (leader.life !== life) return;
       log(leader, kind as string, fields);
-      for (const node of nodes) messages.push(() => handle(node));
+      for (const node of acceptors) messages.push(() => handle(node));
     };
-    const delay = setup.storesFirst && store() ? below(8) : 0;
+    const delay = setup.storesFirst && acceptors.includes(leader) && store() ? below(8) : 0;
     if (delay < 5) send();
     else if (delay < 7) messages.push(send);
   }
@@ -295,7 +333,7 @@ export function correctRun(setup: Setup, below: (bound: number) => number): Fiel
       if (!isLog) {
         const vote = { ballot, slot: 1, value: isRead ? (reported[0]?.value ?? null) : value };
         replicate(leader, vote, quorum, () => {
-          log(leader, 'decided', namesBallot() ? fieldsOf(vote) : { value: vote.value });
+          announce(leader, namesBallot() ? fieldsOf(vote) : { value: vote.value });
           log(leader, 'returned', { op, ...(isRead && { value: vote.value }) });
         });
         return;
@@ -305,7 +343,7 @@ export function correctRun(setup: Setup, below: (bound: number) => number): Fiel
         const vote = { ballot, slot, value: adopted ?? (slot === first ? value : 'noop') };
         replicate(leader, vote, quorum, () => {
           chosen.set(slot, vote.value);
-          log(leader, 'decided', namesBallot() ? fieldsOf(vote) : { slot, value: vote.value });
+          announce(leader, namesBallot() ? fieldsOf(vote) : { slot, value: vote.value });
         });
       }
     });
@@ -314,33 +352,40 @@ export function correctRun(setup: Setup, below: (bound: number) => number): Fiel
   /** Each slot counts its own rounds, so a leader uses the same ballot in several slots. */
   function leadSlot(leader: Node, slot: number): void {
     rounds[slot] = (rounds[slot] ?? 0) + 1;
-    lead(leader, 3 * rounds[slot] + nodes.indexOf(leader), slot);
+    lead(leader, nodes.length * rounds[slot] + nodes.indexOf(leader), slot);
   }
 
   for (let step = 1; step <= (setup.service ? 110 : 70); step++) {
-    const index = below(3);
+    const index = below(nodes.length);
     const node = nodes[index]!;
     const choice = below(20);
     if (messages.length === 0 || choice === 0) {
-      if (setup.isPerSlot) leadSlot(node, node.next + below(2));
-      else lead(node, 3 * step + index);
+      const leader = leaders[index % leaders.length]!;
+      if (setup.isPerSlot) leadSlot(leader, leader.next + below(2));
+      else lead(leader, nodes.length * step + nodes.indexOf(leader));
     } else if (choice === 1) {
       node.life++;
       node.next = Math.max(1, node.floor);
       log(node, 'crash');
-      log(node, 'restart', setup.reportsState && recoveredState(node));
+      log(
+        node,
+        'restart',
+        setup.reportsState && acceptors.includes(node) ? recoveredState(node) : {},
+      );
     } else if (choice < 7 && chosen.has(node.next)) {
       const slot = node.next++;
       if (choice < 5) {
+        if (!learners.includes(node)) continue;
         log(node, 'decided', { slot, value: chosen.get(slot) });
         if (setup.service) serve(node, slot);
         log(node, 'applied', { slot, value: chosen.get(slot) });
       } else {
-        log(node, 'snapshot', {
-          upto: slot,
-          ...(setup.service && { value: slot, installed: true }),
-        });
-        log(node, 'trim', { upto: slot });
+        if (learners.includes(node))
+          log(node, 'snapshot', {
+            upto: slot,
+            ...(setup.service && { value: slot, installed: true }),
+          });
+        if (acceptors.includes(node)) log(node, 'trim', { upto: slot });
         node.floor = slot + 1;
       }
     } else {
