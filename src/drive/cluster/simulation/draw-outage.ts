@@ -23,7 +23,7 @@ export function drawOutage(
   // A witness may hold no entries with which to help a lagging replica.
   const outages = traits.catchesUp && traits.witnesses ? [] : listOutages(cluster, isWanted);
   const down = outages.length === 0 ? [] : random.pick(outages);
-  const others = cluster.nodes.filter((id) => !down.includes(id));
+  const others = cluster.layout.clients.filter((id) => !down.includes(id));
   const leader = findLeader(cluster);
   const node = others.find((id) => id === leader) ?? random.pick(others);
   if (down.length === 0) return { outage: { node }, isBinding: false };

@@ -27,7 +27,8 @@ export const JOINT_TIMEOUTS: Part = {
         for (const message of network.cluster.inFlightMessages)
           if (!network.isOver()) network.drop(message);
         let candidateCount = 0;
-        for (const node of survivors) if (await network.waitFor('campaign', node)) candidateCount++;
+        for (const node of network.cluster.layout.leadersAmong(survivors))
+          if (await network.waitFor('campaign', node)) candidateCount++;
         if (candidateCount > 1) network.count(JOINT_TIMEOUTS.name);
       };
     },

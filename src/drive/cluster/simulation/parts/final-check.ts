@@ -15,7 +15,7 @@ const withOutageRate =
       const { harness, network } = simulation;
       const catchUpRate = harness.traits.catchesUp || wantsLiveness ? CATCH_UP_RATE : 0;
       if (network.random.chance(livenessRate) || random.chance(catchUpRate))
-        yield { node: network.random.pick(network.cluster.nodes) };
+        yield { node: network.random.pick(network.cluster.layout.clients) };
       else if (random.chance(outageRate)) {
         const { outage, isBinding } = drawOutage(simulation, random);
         if (isBinding) yield outage;

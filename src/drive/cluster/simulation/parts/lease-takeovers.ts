@@ -53,9 +53,10 @@ export const LEASE_TAKEOVERS: Part = {
 
 export async function raceLease(stage: Stage): Promise<void> {
   const { clocks, membership } = stage.network.cluster;
-  const byRate = stage
-    .allBut()
-    .filter((node) => membership.isMember(node))
+  const { layout } = stage;
+  const members = stage.allBut().filter((node) => membership.isMember(node) || !layout.votes(node));
+  const byRate = layout
+    .leadersAmong(members)
     .sort((a, b) => clocks!.get(a)!.rate - clocks!.get(b)!.rate);
   // The holder with the slowest clock is the last to stop, and may be a follower.
   const leader = byRate.at(stage.random.chance(FAST_LEADER_SHARE) ? -1 : 0)!;
@@ -63,7 +64,7 @@ export async function raceLease(stage: Stage): Promise<void> {
   await stage.waves.spread(stage.nodes, ALL_WAVES);
   const race = new LeaseRace(stage, leader, byRate);
   const coarseMs = await race.measure(COARSE_TIMES_MS);
-  if (coarseMs === undefined || byRate.length < 3) return;
+  if (coarseMs === undefined || !layout.canReplace(leader, members)) return;
   const stepMs = ((GROWTH - 1) * coarseMs) / FINE_STEPS;
   const fineMs = await race.measure(
     Array.from({ length: FINE_STEPS }, (_, index) => coarseMs + index * stepMs),
@@ -76,7 +77,7 @@ class LeaseRace {
   constructor(
     private readonly stage: Stage,
     private leader: string,
-    /** Slowest clock first. */
+    /** Those that can lead, with the slowest clock first. */
     private readonly members: readonly string[],
   ) {}
 
@@ -146,10 +147,10 @@ class LeaseRace {
 
   /** Such a renewal must not extend the lease. */
   private async renewInMinority(group: readonly string[], afterMs: number): Promise<void> {
-    const { waves, majority } = this.stage;
+    const { waves, majority, layout } = this.stage;
     await this.wait(afterMs);
     await this.startRenewal();
-    await waves.spread([...new Set([this.leader, ...group])].slice(0, majority - 1), ALL_WAVES);
+    await waves.spread(layout.groupOf([this.leader, ...group], majority - 1), ALL_WAVES);
   }
 
   /** Completes a write, if possible before more time passes. */
@@ -158,7 +159,7 @@ class LeaseRace {
     // A decision is not enough, because it may be a no-op or the new lease itself.
     const progress = new RequestProgress(stage.network.cluster);
     const writeAtAny = async (nodes: readonly string[]): Promise<boolean> => {
-      for (const node of nodes) {
+      for (const node of stage.layout.leadersAmong(nodes)) {
         await stage.waves.spread(group, ALL_WAVES);
         await stage.network.fireDue(node);
         const completer = await stage.serve(node, group);

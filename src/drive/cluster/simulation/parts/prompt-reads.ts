@@ -21,6 +21,10 @@ function readPromptly(network: Network, random: RandomChoices, clients: Clients)
   const { cluster } = network;
   if (!clients.mayMeetLease || !random.chance(SHARE_OF_RUNS)) return;
   const { events } = cluster.recorder;
+  const { layout } = cluster;
+  const servers = cluster.nodes.filter(
+    (node) => layout.leads(node) || layout.clients.includes(node),
+  );
   const readOps = new Set<unknown>();
   const readsOwed = new Map<string, number>();
   let [seenCount, roundCount] = [0, 0];
@@ -34,10 +38,11 @@ function readPromptly(network: Network, random: RandomChoices, clients: Clients)
       if (event.kind === 'propose' && event.does === 'read') readOps.add(event.op);
       if (event.kind !== 'returned' || readOps.has(event.op)) continue;
       hasOne = true;
-      if (event.at === leader) continue;
+      const writer = layout.leads(event.at) ? event.at : (network.leaders[0] ?? event.at);
+      if (writer === leader) continue;
       if (leader !== undefined) readsOwed.set(leader, READS_AS_IT_RESUMES);
-      readsOwed.delete(event.at);
-      [leader, roundCount] = [event.at, 0];
+      readsOwed.delete(writer);
+      [leader, roundCount] = [writer, 0];
     }
     return hasOne;
   }
@@ -50,7 +55,7 @@ function readPromptly(network: Network, random: RandomChoices, clients: Clients)
 
   network.afterStep(({ node, input }) => {
     if (hasNewAcknowledgement() && (roundCount++ < ROUNDS_PER_LEADER || random.chance(LATER_RATE)))
-      return readAt(cluster.nodes.filter((other) => other !== leader));
+      return readAt(servers.filter((other) => other !== leader));
     const owed = readsOwed.get(node) ?? 0;
     if (owed === 0 || input === 'propose') return undefined;
     readsOwed.set(node, owed - 1);

@@ -72,13 +72,14 @@ class StaleMessages {
   }
 
   private async act(learner: string): Promise<void> {
+    const { leader } = this;
+    const { layout } = this.network.cluster;
     this.isActing = true;
-    if (learner !== this.leader) await this.release(learner);
-    else if (this.random.chance(ASKING_RATE)) {
-      const laggards = this.network.cluster.nodes.filter(
-        (node) => this.staleMessagesOf(node).length > 0,
-      );
-      if (laggards.length > 0) await this.letAsk(this.random.pick(laggards), learner);
+    if (learner !== leader) await this.release(learner);
+    const isAtLeader = leader !== undefined && learner === layout.learnerFor(leader);
+    if (isAtLeader && this.random.chance(ASKING_RATE)) {
+      const laggards = layout.learners.filter((node) => this.staleMessagesOf(node).length > 0);
+      if (laggards.length > 0) await this.letAsk(this.random.pick(laggards), leader);
     }
     this.isActing = false;
   }
