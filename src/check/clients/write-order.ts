@@ -213,7 +213,7 @@ export class WriteOrder {
       [reply, start],
       {
         expected: `a slot above ${acknowledgedSlot}, which a client was told of before the request began`,
-        got: `${describeRequest(request)} takes effect in slot ${slot}`,
+        got: `an effect of ${describeRequest(request)} in slot ${slot}`,
       },
     );
     return [{ ...violation, effect: reply, slot }, source];

@@ -1,4 +1,5 @@
 /** Checks the declaration `nodeRoles`, and what must agree with it. layout.ts says what it means. */
+import { plural } from '../../base/base.js';
 import { joinWithAnd } from '../../base/join-with-and.js';
 import type { RunSetup } from '../../report/schedule/schedule.js';
 import { MAX_NAMED_NODES, MAX_NODES, idsOf, isNodeName } from '../../report/schedule/schedule.js';
@@ -46,7 +47,7 @@ function findSizeProblem(roles: readonly (readonly Role[])[]): Problem | undefin
     ];
   if (roles.length <= MAX_NAMED_NODES && countOf('acceptor') <= MAX_NODES) return undefined;
   return [
-    `${roles.length} nodes with ${countOf('acceptor')} acceptors in "nodeRoles"`,
+    `${roles.length} nodes with ${plural(countOf('acceptor'), 'acceptor')} in "nodeRoles"`,
     `List at most ${MAX_NAMED_NODES} nodes, of which at most ${MAX_NODES} are acceptors.`,
   ];
 }

@@ -45,6 +45,23 @@ describe('schedule files', () => {
       '{"format":"paxcheck-schedule","version":1,"nodes":99,"seed":1,"actions":[]}',
       '"nodes" must be a number from 1 to 7',
     ],
+    ...[['p1'], ['p1', 'p1'], ['p1', '../a1'], 'p1'].map((names): [string, string, string] => [
+      `the names ${JSON.stringify(names)}`,
+      JSON.stringify({
+        format: 'paxcheck-schedule',
+        version: 1,
+        nodes: 2,
+        names,
+        seed: 1,
+        actions: [],
+      }),
+      '"names" must list one name for each node',
+    ]),
+    [
+      'a node that it does not name',
+      '{"format":"paxcheck-schedule","version":1,"nodes":2,"names":["p1","a1"],"seed":1,"actions":[{"do":"crash","node":"n1"}]}',
+      'expected one of p1, a1',
+    ],
     [
       'no seed',
       '{"format":"paxcheck-schedule","version":1,"nodes":3,"actions":[]}',

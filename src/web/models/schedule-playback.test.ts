@@ -1,4 +1,6 @@
 import { describe, expect, it } from 'vitest';
+import type { Schedule } from '../../report/schedule/schedule.js';
+import { readSchedule } from '../../report/schedule/schedule-file.js';
 import { loadSchedules } from './schedule-files.js';
 import { playbackOfSchedule } from './schedule-playback.js';
 import { messageText } from './schedule-text.js';
@@ -12,6 +14,21 @@ describe('the playback of a schedule', () => {
 
   it('takes the oldest of equal messages, and traces a duplicate to its original', () => {
     expect([3, 6, 9].map((index) => run.rows[index]!.causeStepIndexes)).toEqual([[0], [1], [0]]);
+  });
+
+  it('draws a lane for each declared name', () => {
+    const names = ['p1', 'a1', 'l1'];
+    const actions = [{ do: 'crash', node: 'a1' }];
+    const text = JSON.stringify({
+      format: 'paxcheck-schedule',
+      version: 1,
+      nodes: 3,
+      names,
+      seed: 1,
+      actions,
+    });
+    const shown = playbackOfSchedule(readSchedule(text) as Schedule, 's.json');
+    expect(shown.lanes.map(({ id }) => id)).toEqual(names);
   });
 
   it('shows all clocks at the time of a step', () => {

@@ -1,23 +1,35 @@
-import { expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
+import type { HelloAnswer } from '../../../trace/wire/wire.js';
 import { driveProfileOf } from '../../adapter/profiles.js';
 import type { DrivenCluster } from '../cluster.js';
+import { Layout } from '../layout.js';
 import { Membership } from '../membership.js';
-import { actionsBeforeOutage, findLeader, listOutages, stallCounts } from './outages.js';
+import {
+  actionsBeforeOutage,
+  findLeader,
+  firstClientOf,
+  listOutages,
+  stallCounts,
+} from './outages.js';
 import { OwnValues } from '../own-values.js';
 import type { TraceRecorder } from '../trace-recorder.js';
 
 const NODES = ['n1', 'n2', 'n3'];
 
 function clusterOf(events: object[], fields: object = {}, header = {}): DrivenCluster {
+  const { nodes = NODES, hello } = fields as { nodes?: string[]; hello?: HelloAnswer };
+  const layout = new Layout(hello ?? ({} as HelloAnswer), nodes);
   const profile = driveProfileOf({ profiles: ['multi'] });
   const recorder = { events, profile, header, ownValues: new OwnValues() };
   const cluster = {
-    nodes: NODES,
+    nodes,
+    layout,
     profile,
     recorder,
     membership: new Membership(
       recorder as unknown as Pick<TraceRecorder, 'events' | 'header' | 'profile'>,
-      NODES,
+      hello === undefined ? NODES : layout.acceptors,
+      hello?.quorums,
     ),
     completeKinds: ['accepted', 'decided'],
     commandNames: ['add'],
@@ -172,4 +184,59 @@ test('without slots, only a vote shows that a node has recovered', () => {
 test('no crash precedes a prepared outage after a change that no command has caused', () => {
   const cluster = clusterOf(changeTo(['n1']), { performedActions: [{ do: 'crash' }] });
   expect(actionsBeforeOutage(cluster, 1)).toEqual([]);
+});
+
+describe('with separate roles', () => {
+  const nodeRoles = {
+    p1: ['leader'],
+    p2: ['leader'],
+    a1: ['acceptor'],
+    a2: ['acceptor'],
+    a3: ['acceptor'],
+    l1: ['learner'],
+  };
+  const fields = { nodes: Object.keys(nodeRoles), hello: { nodeRoles }, commandNames: [] };
+
+  test('an outage takes one of three acceptors, at most one of two leaders, and no only learner', () => {
+    const outages = listOutages(clusterOf([], fields), () => true).map((down) => down.join(' '));
+    const expected = ['', 'p1 ', 'p2 '].flatMap((leader) =>
+      ['a1', 'a2', 'a3'].map((acceptor) => leader + acceptor),
+    );
+    expect(outages.sort()).toEqual(expected.sort());
+  });
+
+  test.each([
+    [['p1', 'a1'], [], true],
+    [['p1', 'p2'], [], false],
+    [['l1'], [], false],
+    [['a1', 'a2'], [], false],
+    [['p1', 'a1'], [{ at: 'p2', kind: 'restart' }], true],
+    [['p1', 'a1'], [{ at: 'a2', kind: 'restart' }], false],
+  ])('a stall without %j, after %j, counts: %s', (down, events, counts) => {
+    expect(isBinding(down, events, fields)).toBe(counts);
+  });
+
+  test('a check first asks a reachable node that takes requests', () => {
+    const cluster = clusterOf([], fields);
+    expect(firstClientOf(cluster, { node: 'p2' })).toBe('p2');
+    expect(['p1', 'p2']).toContain(firstClientOf(cluster, { node: 'a1' }));
+    for (const node of ['a1', 'a2', 'p2'])
+      expect(firstClientOf(cluster, { node, down: ['p2'] })).toBe('p1');
+  });
+});
+
+test('without roles, a node that is in no declared quorum is never cut off', () => {
+  const pairs = [
+    ['n2', 'n3'],
+    ['n2', 'n4'],
+    ['n3', 'n4'],
+  ];
+  const quorums = { kind: 'sets', phase1: pairs, phase2: pairs };
+  const fields = { nodes: [...NODES, 'n4'], hello: { quorums }, commandNames: [] };
+  expect(listOutages(clusterOf([], fields), () => true)).toEqual([['n2'], ['n3'], ['n4']]);
+  for (const sudden of [true, undefined] as const) {
+    const counts = (down: string[]) =>
+      stallCounts(clusterOf([], fields), { ...PHASE, down, ...(sudden && { sudden }) });
+    expect([counts(['n1']), counts(['n2'])]).toEqual([false, true]);
+  }
 });

@@ -5,7 +5,7 @@ import { adviseNodeRoles } from '../node-roles.js';
 import type { ReportedFailure } from '../search/failures.js';
 
 /** A few runs may leave out a node by chance. */
-const MIN_RUNS = 20;
+const MIN_RUNS = 10;
 
 /** Says what only some nodes did in all runs, if the others should have done it too. */
 function describeSign(

@@ -1,0 +1,35 @@
+import { expect, test } from 'vitest';
+import type { ClusterHarness } from '../harness.js';
+import type { ReportedFailure } from '../search/failures.js';
+import { adviseUndeclaredRoles } from './undeclared-roles.js';
+
+const NODES = ['n1', 'n2', 'n3'];
+const USUAL = {
+  voters: ['n2', 'n3'],
+  learners: ['n1'],
+  runCount: 50,
+  failureKind: 'rule',
+  hello: {},
+};
+
+test.each([
+  ['some nodes voted', {}, 'only n2 and n3 ever voted'],
+  ['all nodes voted', { voters: NODES }, undefined],
+  ['the search made few runs', { runCount: 3 }, undefined],
+  ['the roles are declared', { hello: { nodeRoles: {} } }, undefined],
+  ['a node threw an error', { failureKind: 'error' }, undefined],
+  [
+    'a stall, and no votes are reported',
+    { voters: [], failureKind: 'stuck' },
+    'only n1 ever reported a result',
+  ],
+  ['a violation, and no votes are reported', { voters: [] }, undefined],
+])('the advice on roles if %s', (_, fields, sign) => {
+  const { voters, learners, runCount, failureKind, hello } = { ...USUAL, ...fields };
+  const statistics = { voters: new Set(voters), learners: new Set(learners), runCount };
+  const advice = adviseUndeclaredRoles(
+    { hosts: { hello }, statistics } as unknown as ClusterHarness,
+    { failureKind, run: { cluster: { nodes: NODES } } } as unknown as ReportedFailure,
+  );
+  expect(advice && /but (.*?)\. .*"nodeRoles"/.exec(advice)?.[1]).toBe(sign);
+});
