@@ -1,10 +1,12 @@
 import { describe, expect, test } from 'vitest';
+import { nodeModule } from '../../../conformance/subjects/node.js';
+import { withoutSearchForHarm } from '../../../conformance/subjects/nodes/test-cluster.js';
 import type { NodeRoles } from '../../../conformance/subjects/separate-roles.js';
 import { LAYOUTS, separateRoles } from '../../../conformance/subjects/separate-roles.js';
 import type { Schedule } from '../../report/schedule/schedule.js';
 import type { HelloAnswer, InitCommand } from '../../trace/wire/wire.js';
 import type { Connection } from '../adapter/connection.js';
-import type { NodeModule } from '../adapter/module/node.js';
+import type { Effects, NodeModule } from '../adapter/module/node.js';
 import { openHosts } from './hosts.js';
 import { describeClusterReport } from './report/report-text.js';
 import type { DriveClusterOptions } from './search/drive.js';
@@ -167,4 +169,54 @@ describe('nodes that do not declare their roles', () => {
     expect(report.findings[0]!.slips).toBeUndefined();
     expect((await drive(declared, { runs: 2 })).verdict).toBe('conforms');
   });
+});
+
+test.each([3, 5])(
+  '%i whole nodes that omit their own votes are told of that, and not of roles',
+  async (nodes) => {
+    const whole = nodeModule('right');
+    const createNode: NodeModule['createNode'] = async (init) => {
+      const node = await whole.createNode(init);
+      const ownBallots = new Set<unknown>();
+      const omitOwn = (effects: Effects): Effects => {
+        if (effects === undefined || 'skip' in effects) return effects;
+        const { events = [] } = effects;
+        for (const { kind, ballot } of events) if (kind === 'prepare') ownBallots.add(ballot);
+        const isOwn = ({ kind, ballot }: (typeof events)[number]): boolean =>
+          (kind === 'promise' || kind === 'accepted') && ownBallots.has(ballot);
+        return { ...effects, events: events.filter((event) => !isOwn(event)) };
+      };
+      return {
+        propose: async (value) => omitOwn(await node.propose(value)),
+        deliver: async (message, from) => omitOwn(await node.deliver(message, from)),
+        fire: async (timer) => omitOwn(await node.fire!(timer)),
+      };
+    };
+    const capabilities = { crash: true };
+    const report = await drive(
+      { ...whole, capabilities, createNode },
+      { nodes, runs: 1, ...withoutSearchForHarm() },
+    );
+    expect(report.undeclaredRoles).toBeUndefined();
+    expect(report.findings[0]!.slips![0]!.id).toBe('unreported-own-promise');
+  },
+);
+
+test.each([
+  [['l1'], true],
+  [['a1'], false],
+])('a stall without %j is told that other roles have outages too: %s', async (down, isTold) => {
+  const createNode = () => ({ propose: () => undefined, deliver: () => undefined });
+  const names = Object.keys(LAYOUTS.textbook);
+  const replay: Schedule = {
+    format: 'paxcheck-schedule',
+    version: 1,
+    nodes: names.length,
+    names,
+    seed: 1,
+    actions: [{ do: 'quiet', node: 'p1', steps: 5, down }],
+  };
+  const { findings, next } = await drive({ nodeRoles: LAYOUTS.textbook, createNode }, { replay });
+  expect(findings[0]!.rule).toBe('stuck');
+  expect(next.join().includes('distinguished learner')).toBe(isTold);
 });

@@ -79,7 +79,7 @@ export function addRun(total: RunStatistics, cluster: DrivenCluster): void {
   total.stepCount += cluster.performedActions.length;
 }
 
-function addRoles({ voters, learners }: RunStatistics, cluster: DrivenCluster): void {
+export function addRoles({ voters, learners }: RunStatistics, cluster: DrivenCluster): void {
   if (cluster.nodes.every((node) => voters.has(node))) return;
   for (const { at, kind } of cluster.recorder.events)
     if (kind === 'promise' || kind === 'accepted') voters.add(at);

@@ -273,3 +273,65 @@ describe('a whole log that elects on demand', () => {
       expect((await stuckAfter(electingOnDemand(design)))?.reason).toContain('"applied"'),
   );
 });
+
+describe('with separate roles', () => {
+  const nodeRoles = {
+    p1: ['leader'],
+    p2: ['leader'],
+    a1: ['acceptor'],
+    l1: ['learner'],
+    l2: ['learner'],
+  };
+
+  async function stuckIn(module: NodeModule, actions: readonly NodeAction[]): Promise<boolean> {
+    const harness = await createThreeNodeHarness(module);
+    const run = await harness.run(actions, 'consensus');
+    expect(run.impossibleActionIndex).toBeNull();
+    expect(run.cluster.recorder.firstViolation).toBeUndefined();
+    return run.stuckNode !== null;
+  }
+
+  test.each([
+    ['deliver', [], false],
+    ['deliver', ['l1'], false],
+    ['drop', [], true],
+  ] as const)(
+    'a leader stops after one message. If we %s it and cut off %j, it is stuck: %s',
+    async (fate, down, isStuck) => {
+      const createNode = (): LocalNode => {
+        let hasSent = false;
+        return {
+          propose(message) {
+            const out = hasSent ? [] : [{ to: 'l1', message }];
+            hasSent = true;
+            return { out };
+          },
+          deliver: (value) => ({ events: [{ kind: 'decided', value }] }),
+        };
+      };
+      const { p2: _, ...oneLeader } = nodeRoles;
+      const actions: NodeAction[] = [
+        request('p1'),
+        { do: fate, from: 'p1', to: 'l1', message: 'x' },
+        { do: 'quiet', node: 'p1', steps: 50, down },
+      ];
+      expect(await stuckIn({ nodeRoles: oneLeader, createNode }, actions)).toBe(isStuck);
+    },
+  );
+
+  test('each leader behind a client gets its turn with the faster links', async () => {
+    const arrivals: string[] = [];
+    const toAll = (nodes: string[]): Effects => ({
+      out: nodes.map((to) => ({ to, message: 'm' })),
+    });
+    const createNode: NodeModule['createNode'] = ({ node }) => ({
+      propose: () => toAll(['p1', 'p2']),
+      deliver: (_, from) => (node === 'a1' ? void arrivals.push(from) : toAll(['a1'])),
+    });
+    const module = { nodeRoles: { ...nodeRoles, c1: ['client'] }, createNode };
+    await stuckIn(module, [{ do: 'quiet', node: 'c1', steps: 50 }]);
+    // The client sends to p1 first, so only faster links let p2 overtake it.
+    const winners = arrivals.filter((_, index) => index % 2 === 0);
+    expect(winners.slice(0, 4)).toEqual(['p1', 'p1', 'p1', 'p2']);
+  });
+});

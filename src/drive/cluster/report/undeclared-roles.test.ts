@@ -3,17 +3,27 @@ import type { ClusterHarness } from '../harness.js';
 import type { ReportedFailure } from '../search/failures.js';
 import { adviseUndeclaredRoles } from './undeclared-roles.js';
 
-const NODES = ['n1', 'n2', 'n3'];
+const NODES = ['n1', 'n2', 'n3', 'n4', 'n5'];
+const FOUR = NODES.slice(1);
+const FOUR_VOTED = 'only n2, n3, n4 and n5 ever voted';
 const USUAL = {
-  voters: ['n2', 'n3'],
+  voters: ['n3', 'n4', 'n5'],
   learners: ['n1'],
   runCount: 50,
   failureKind: 'rule',
   hello: {},
+  profile: {},
 };
 
 test.each([
-  ['some nodes voted', {}, 'only n2 and n3 ever voted'],
+  ['some nodes voted', {}, 'only n3, n4 and n5 ever voted'],
+  ['the voters have the same majority', { voters: FOUR }, undefined],
+  ['those voters stall', { voters: FOUR, failureKind: 'stuck' }, FOUR_VOTED],
+  [
+    'those voters have fast quorums',
+    { voters: FOUR, profile: { hasFastBallots: true } },
+    FOUR_VOTED,
+  ],
   ['all nodes voted', { voters: NODES }, undefined],
   ['the search made few runs', { runCount: 3 }, undefined],
   ['the roles are declared', { hello: { nodeRoles: {} } }, undefined],
@@ -25,11 +35,11 @@ test.each([
   ],
   ['a violation, and no votes are reported', { voters: [] }, undefined],
 ])('the advice on roles if %s', (_, fields, sign) => {
-  const { voters, learners, runCount, failureKind, hello } = { ...USUAL, ...fields };
+  const { voters, learners, runCount, failureKind, hello, profile } = { ...USUAL, ...fields };
   const statistics = { voters: new Set(voters), learners: new Set(learners), runCount };
   const advice = adviseUndeclaredRoles(
     { hosts: { hello }, statistics } as unknown as ClusterHarness,
-    { failureKind, run: { cluster: { nodes: NODES } } } as unknown as ReportedFailure,
+    { failureKind, run: { cluster: { nodes: NODES, profile } } } as unknown as ReportedFailure,
   );
   expect(advice && /but (.*?)\. .*"nodeRoles"/.exec(advice)?.[1]).toBe(sign);
 });

@@ -17,9 +17,12 @@ function describeSign(
     voters.size > 0 || failureKind !== 'stuck'
       ? [voters, 'voted']
       : [learners, 'reported a result'];
-  const { nodes } = run.cluster;
+  const { nodes, profile } = run.cluster;
   const named = nodes.filter((node) => doers.has(node));
   if (named.length === 0 || named.length === nodes.length) return undefined;
+  // Roles explain a violation only if they shrink the quorums. Two of three may just omit a leader.
+  const hasSameMajority = Math.floor(named.length / 2) === Math.floor(nodes.length / 2);
+  if (failureKind !== 'stuck' && hasSameMajority && !profile.hasFastBallots) return undefined;
   return `only ${joinWithAnd(named)} ever ${deed}`;
 }
 
