@@ -174,3 +174,15 @@ test.each<[Design, string | undefined]>([
   expect(gapsAfter(design.loses === 'read' ? 100 : 200)).toEqual([]);
   expect(gapsAfter(201)).toMatchObject(gap ? [{ reason: expect.stringContaining(gap) }] : []);
 });
+
+test('a register lacks an operation that its leaders skip, although no acceptor was asked', async () => {
+  const nodeRoles = { n1: ['leader'], a1: ['acceptor'] };
+  const module = register({ refuses: ['compare-and-set'], complete: ['returned'] }, false);
+  const report = await driveClusterModule({ ...module, nodeRoles }, 'register', {
+    schedules: 1,
+    runs: 0,
+    shrinkRuns: 0,
+    quietSteps: 10,
+  });
+  expect(report.findings).toEqual([]);
+});
