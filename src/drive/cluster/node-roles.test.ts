@@ -20,7 +20,7 @@ const drive = (module: NodeModule, options: DriveClusterOptions = {}) =>
   driveClusterModule(module, 'nodes', { ...SHORT, ...options });
 
 const many = (count: number, role: string): object =>
-  Object.fromEntries(Array.from({ length: count }, (_, index) => [role + index, [role]]));
+  Object.fromEntries(Array.from({ length: count }, (_, index) => [`${role}${index}`, [role]]));
 
 describe('a declaration is refused', () => {
   test.each([
@@ -102,7 +102,7 @@ test('the leaders own the pair ballots', async () => {
     owners.add(JSON.stringify(init.ballots));
     return { propose: () => undefined, deliver: () => undefined };
   };
-  await drive({ nodeRoles: LAYOUTS.textbook, ballots: { kind: 'pair' }, createNode } as NodeModule);
+  await drive({ nodeRoles: LAYOUTS.textbook, ballots: { kind: 'pair' }, createNode });
   expect([...owners]).toEqual(['{"kind":"pair","owners":["p1","p2"]}']);
 });
 
@@ -118,7 +118,7 @@ test.each([
     propose: () => ({ events: [{ ...event }] }),
     deliver: () => undefined,
   });
-  await expect(drive({ nodeRoles: PAIR, createNode } as NodeModule)).rejects.toThrow(text);
+  await expect(drive({ nodeRoles: PAIR, createNode })).rejects.toThrow(text);
 });
 
 describe('an adapter with one process for each node', () => {
@@ -130,7 +130,7 @@ describe('an adapter with one process for each node', () => {
           Promise.resolve({
             roles: ['node'],
             nodeRoles: rolesAt(started.push(node)),
-          } as HelloAnswer),
+          } as unknown as HelloAnswer),
         close: () => Promise.resolve(),
       }) as Connection;
     return openHosts(['n1', 'n2', 'n3'], connect).then(() => started);
