@@ -27,7 +27,10 @@ const FAULT_THAT_VIOLATES: Record<Rule, Fault> = {
   'snapshot-is-chosen': 'reads-any-prefix',
 };
 
-const scenariosWith = (fields: Partial<Scenario>, style: Partial<Style> = {}): fc.Arbitrary<Scenario> =>
+const scenariosWith = (
+  fields: Partial<Scenario>,
+  style: Partial<Style> = {},
+): fc.Arbitrary<Scenario> =>
   scenarios.map((scenario) => ({ ...scenario, ...fields, style: { ...scenario.style, ...style } }));
 
 /**
@@ -47,7 +50,11 @@ async function expectAgreement(
     const oracle = outcome === 'false pass' ? `rejects [${violated.join(', ')}]` : 'accepts';
     expect(outcome, `checker: ${detail}; oracle: ${oracle}\n${text}`).not.toMatch(/^false/);
   });
-  await fc.assert(property, { numRuns: count * SCALE, maxSkipsPerRun: 500, includeErrorInReport: true });
+  await fc.assert(property, {
+    numRuns: count * SCALE,
+    maxSkipsPerRun: 500,
+    includeErrorInReport: true,
+  });
   return outcomes;
 }
 
@@ -61,10 +68,15 @@ function showsFault(scenario: Scenario, waived: readonly Rule[]): boolean {
 }
 
 /** Whether the run is correct, and its cut removes an event that matters to the remaining ones. */
-function cutRemoves(scenario: Scenario, matters: (removed: Event, rest: readonly Event[]) => boolean): boolean {
+function cutRemoves(
+  scenario: Scenario,
+  matters: (removed: Event, rest: readonly Event[]) => boolean,
+): boolean {
   const run = generateRun(scenario);
   const rest = viewOf(run, scenario).lines;
-  return run.events.some((event) => !rest.includes(event) && matters(event, rest)) && isCorrect(scenario);
+  return (
+    run.events.some((event) => !rest.includes(event) && matters(event, rest)) && isCorrect(scenario)
+  );
 }
 
 describe('the checker agrees with the linearizability oracle', () => {
@@ -110,7 +122,14 @@ describe('the checker agrees with the linearizability oracle', () => {
   it('on cuts that remove the `ops` that list one request twice', async () => {
     const candidates = scenariosWith(
       { view: 'declared-cut', cutAfter: 'accept', faults: [], catchingUp: ['n2', 'n3'] },
-      { profile: 'whole-log', namesSlots: false, anonymous: false, outcomesOnly: false, logsOps: true, logsCommands: true },
+      {
+        profile: 'whole-log',
+        namesSlots: false,
+        anonymous: false,
+        outcomesOnly: false,
+        logsOps: true,
+        logsCommands: true,
+      },
     );
     // More than one replica goes on to skip the second copy.
     const listsTwice = ({ ops = [], upto }: Event, rest: readonly Event[]): boolean =>

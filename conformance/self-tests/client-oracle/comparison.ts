@@ -82,10 +82,17 @@ function fromReportedBoundary(viewed: ViewedRun, { evidence }: CheckResult): Vie
 }
 
 /** Whether the oracle accepts the trace without `claims` and what the result says it left out. */
-function isLinearizableAsJudged(viewed: ViewedRun, result: CheckResult, claims: readonly Event[]): boolean {
+function isLinearizableAsJudged(
+  viewed: ViewedRun,
+  result: CheckResult,
+  claims: readonly Event[],
+): boolean {
   return unjudgedLines(viewed, result).some((unjudged) => {
     const withdrawn = new Set([...unjudged, ...claims]);
-    return isLinearizable(historyOf(viewed.run, { ...viewed.knowledge, withdrawn }), result.notTested);
+    return isLinearizable(
+      historyOf(viewed.run, { ...viewed.knowledge, withdrawn }),
+      result.notTested,
+    );
   });
 }
 
@@ -108,7 +115,8 @@ export async function compare(scenario: Scenario): Promise<Comparison> {
   const common = { violated: [], detail: describe(result), text: viewed.text };
 
   if (isLinearizable(historyOf(run))) {
-    if (!isBlamed(result, scenario)) return { ...common, outcome: conforms ? 'both accept' : 'undecided' };
+    if (!isBlamed(result, scenario))
+      return { ...common, outcome: conforms ? 'both accept' : 'undecided' };
     const limit = STRICT_LIMITS.find(({ explains }) => explains(viewed, result, run));
     if (limit === undefined) return { ...common, outcome: 'false alarm' };
     return { ...common, outcome: 'known limit', detail: limit.name };
@@ -123,6 +131,7 @@ export async function compare(scenario: Scenario): Promise<Comparison> {
   if (isLinearizableAsJudged(checked, result, [])) return { ...rejected, outcome: 'unjudged' };
   const limits = LENIENT_LIMITS.filter(({ claims }) => claims(shown, checked).length > 0);
   const excused = limits.flatMap(({ claims }) => claims(shown, checked));
-  if (!isLinearizableAsJudged(checked, result, excused)) return { ...rejected, outcome: 'false pass' };
+  if (!isLinearizableAsJudged(checked, result, excused))
+    return { ...rejected, outcome: 'false pass' };
   return { ...rejected, outcome: 'known limit', detail: limits.map(({ name }) => name).join(', ') };
 }

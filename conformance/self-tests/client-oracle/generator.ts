@@ -261,9 +261,14 @@ class Service {
     const at = this.#style.logsAtServers ? this.#dice.pick(this.#liveServers)! : client;
     request.attempts++;
     request.waitingAt.push(at);
-    const fields = { value, ...this.#idOf(request), ...(namedSlot !== undefined && { slot: namedSlot }) };
+    const fields = {
+      value,
+      ...this.#idOf(request),
+      ...(namedSlot !== undefined && { slot: namedSlot }),
+    };
     this.#emit(at, 'propose', fields);
-    if (this.#style.logsBothSides && !this.#leaderRecordsEntries) this.#emit(this.#leader, 'propose', fields);
+    if (this.#style.logsBothSides && !this.#leaderRecordsEntries)
+      this.#emit(this.#leader, 'propose', fields);
   }
 
   #append(requests: readonly Request[]): Entry | undefined {
@@ -304,7 +309,11 @@ class Service {
     this.#appliedUpto.set(at, slot);
     for (const { kind, op, result } of logsCommands ? entry.outcomes : []) {
       const shown = differs && kind === 'executed' ? `at ${at}` : result;
-      this.#emit(at, kind, { slot, op, ...(logsResults && shown !== undefined && { result: shown }) });
+      this.#emit(at, kind, {
+        slot,
+        op,
+        ...(logsResults && shown !== undefined && { result: shown }),
+      });
     }
     if (logsApplied) this.#emit(at, 'applied', { slot, value });
     return true;
@@ -347,8 +356,11 @@ class Service {
 
   #beginRead(): PendingRead | undefined {
     const nodes = this.#style.logsAtServers ? this.#liveServers : [...CLIENTS, this.#leader];
-    const at = this.#dice.pick(nodes.filter((node) => this.#pendingReads.every((read) => read.at !== node)));
-    if (at === undefined || this.#readCount === MAX_READS || this.#entries.length === 0) return undefined;
+    const at = this.#dice.pick(
+      nodes.filter((node) => this.#pendingReads.every((read) => read.at !== node)),
+    );
+    if (at === undefined || this.#readCount === MAX_READS || this.#entries.length === 0)
+      return undefined;
     const read = { op: `q${++this.#readCount}`, at, prefixAtStart: this.#chosenPrefix() };
     this.#pendingReads.push(read);
     this.#emit(at, 'read', this.#idOf(read));

@@ -110,7 +110,8 @@ function requestsOf({ profile, events }: Run, { cutBelowSlot, withdrawn }: Knowl
     const attempt = request.attempts.filter((each) => each.end === undefined).at(-1);
     if (attempt === undefined) return;
     attempt.end = event;
-    attempt.hasFailed = kind === 'failed' && (cutBelowSlot === undefined || attempt.start !== undefined);
+    attempt.hasFailed =
+      kind === 'failed' && (cutBelowSlot === undefined || attempt.start !== undefined);
   }
 
   for (const event of events) {
@@ -165,7 +166,12 @@ function listedOps(run: Run, slot: number, about: readonly Event[]): readonly st
   return recorded && [recorded.op!];
 }
 
-function entryOf(run: Run, slot: number, requests: readonly Request[], knowledge: Knowledge): Entry | undefined {
+function entryOf(
+  run: Run,
+  slot: number,
+  requests: readonly Request[],
+  knowledge: Knowledge,
+): Entry | undefined {
   const isCut = slot < (knowledge.cutBelowSlot ?? 0);
   const about = eventsOfEntry(run, slot);
   const showsVotes = run.complete.includes('accepted') && !isCut;
@@ -208,7 +214,8 @@ export function historyOf(run: Run, knowledge: Knowledge = {}): History {
   const { isPerNode = false, cutBelowSlot } = knowledge;
   const requests = requestsOf(run, knowledge);
   // Where votes are not logged, one more slot stands for all that no line names.
-  const lastSlot = 1 + Math.max(cutBelowSlot ?? 0, ...run.events.map((event) => slotOf(event) ?? 0));
+  const lastSlot =
+    1 + Math.max(cutBelowSlot ?? 0, ...run.events.map((event) => slotOf(event) ?? 0));
   const entries = Array.from({ length: lastSlot }, (_, index) => index + 1).flatMap(
     (slot) => entryOf(run, slot, requests, knowledge) ?? [],
   );

@@ -49,7 +49,8 @@ function readingsOf(entry: Entry, { requests, isCut, precedes }: History): Entry
   if (entry.content !== 'by-value') return [entry];
   const sources = requests.filter(
     ({ value, attempts }) =>
-      (value === undefined || value === entry.value) && !precedes(entry.chosenBy, attempts[0]?.start),
+      (value === undefined || value === entry.value) &&
+      !precedes(entry.chosenBy, attempts[0]?.start),
   );
   const readings = sources.map((request) => ({ ...entry, commands: [{ request, outcomes: [] }] }));
   return isCut ? [...readings, entry] : readings;
@@ -59,7 +60,8 @@ function placesOf(request: Request, { entries, precedes }: History): Place[] {
   return entries.flatMap((entry): Place[] => {
     const commands = entry.commands.filter((command) => command.request === request);
     const places = commands.map((command) => ({ entry, command }));
-    const mayHide = entry.content === 'unknown' && !precedes(entry.chosenBy, request.attempts[0]?.start);
+    const mayHide =
+      entry.content === 'unknown' && !precedes(entry.chosenBy, request.attempts[0]?.start);
     return mayHide ? [...places, { entry, command: undefined }] : places;
   });
 }
@@ -95,10 +97,20 @@ function placesBehind(answer: Event, places: readonly Place[], { precedes }: His
   );
 }
 
-function isTruthful(request: Request, answer: Event, effect: Place | undefined, history: History): boolean {
+function isTruthful(
+  request: Request,
+  answer: Event,
+  effect: Place | undefined,
+  history: History,
+): boolean {
   const named = history.entries.find(({ slot }) => slot === answer.slot);
   if (reportsWinner(request, answer, history)) return !history.precedes(answer, named?.choice);
-  if (answer.slot !== request.namedSlot && answer.value !== undefined && answer.value !== (request.value ?? answer.value)) return false;
+  if (
+    answer.slot !== request.namedSlot &&
+    answer.value !== undefined &&
+    answer.value !== (request.value ?? answer.value)
+  )
+    return false;
   return (
     effect !== undefined &&
     placesBehind(answer, placesOf(request, history), history).some(
@@ -108,7 +120,12 @@ function isTruthful(request: Request, answer: Event, effect: Place | undefined, 
 }
 
 /** Whether the answer can have carried the result of the request's execution. */
-function hasRightResult(request: Request, answer: Event, effect: Place | undefined, history: History): boolean {
+function hasRightResult(
+  request: Request,
+  answer: Event,
+  effect: Place | undefined,
+  history: History,
+): boolean {
   const original = outcomeAt(effect)?.result;
   const places = placesBehind(answer, placesOf(request, history), history);
   const known = places.filter((place) =>
@@ -124,7 +141,11 @@ function hasRightResult(request: Request, answer: Event, effect: Place | undefin
 }
 
 /** Each write that explains the request's own lines. Undefined stands for no effect. */
-function possibleWrites(request: Request, history: History, requires: Requires): (Operation | undefined)[] {
+function possibleWrites(
+  request: Request,
+  history: History,
+  requires: Requires,
+): (Operation | undefined)[] {
   const places = placesOf(request, history);
   if (requires('executed-once') && places.filter(isExecuted).length > 1) return [];
   const explainsAnswers = (effect: Place | undefined): boolean =>
@@ -139,7 +160,12 @@ function possibleWrites(request: Request, history: History, requires: Requires):
 }
 
 /** The write at this place, as caused by each attempt that can have caused it. */
-function writesAt(effect: Place, request: Request, history: History, requires: Requires): Operation[] {
+function writesAt(
+  effect: Place,
+  request: Request,
+  history: History,
+  requires: Requires,
+): Operation[] {
   const { entry, command } = effect;
   const moment = history.logsCommands ? outcomeAt(effect) : entry.chosenBy;
   const causes = request.attempts.filter(
@@ -148,7 +174,9 @@ function writesAt(effect: Place, request: Request, history: History, requires: R
   );
   const successes = request.answers.filter((answer) => !reportsWinner(request, answer, history));
   const reports = history.requests.flatMap((rival) =>
-    rival.answers.filter((answer) => reportsWinner(rival, answer, history) && answer.slot === entry.slot),
+    rival.answers.filter(
+      (answer) => reportsWinner(rival, answer, history) && answer.slot === entry.slot,
+    ),
   );
   return causes.map(({ start }) => ({
     kind: 'write',
@@ -167,7 +195,11 @@ function isInLogOrder(first: Operation, second: Operation): boolean {
   return first.index <= second.index;
 }
 
-function hasLinearization(pending: readonly Operation[], history: History, requires: Requires): boolean {
+function hasLinearization(
+  pending: readonly Operation[],
+  history: History,
+  requires: Requires,
+): boolean {
   const mustWaitFor = (next: Operation, other: Operation): boolean =>
     requires(next.kind === 'read' ? 'read-is-fresh' : 'write-follows-reply') &&
     other.ends.some((end) => history.precedes(end, next.start));
@@ -187,7 +219,9 @@ function hasLinearization(pending: readonly Operation[], history: History, requi
 function replicasAgree({ entries }: History): boolean {
   return entries.every(({ commands }) =>
     commands.every(({ outcomes }) =>
-      outcomes.every(({ kind, result }) => kind === outcomes[0]!.kind && result === outcomes[0]!.result),
+      outcomes.every(
+        ({ kind, result }) => kind === outcomes[0]!.kind && result === outcomes[0]!.result,
+      ),
     ),
   );
 }
@@ -204,9 +238,13 @@ export function isLinearizable(history: History, waived: readonly string[] = [])
   const requires: Requires = (rule) => !waived.includes(rule);
   if (requires('same-commands') && !replicasAgree(history)) return false;
   if (requires('snapshot-is-chosen') && !readsOnlyChosenSlots(history)) return false;
-  const reads = history.reads.map(
-    ({ start, end, upto }): Operation => ({ kind: 'read', slot: upto, index: 0, start, ends: [end] }),
-  );
+  const reads = history.reads.map(({ start, end, upto }): Operation => ({
+    kind: 'read',
+    slot: upto,
+    index: 0,
+    start,
+    ends: [end],
+  }));
   for (const entries of combinations(history.entries.map((entry) => readingsOf(entry, history)))) {
     const reading = { ...history, entries };
     const choices = history.requests.map((request) => possibleWrites(request, reading, requires));
@@ -217,4 +255,3 @@ export function isLinearizable(history: History, waived: readonly string[] = [])
   }
   return false;
 }
-
