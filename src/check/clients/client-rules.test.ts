@@ -921,3 +921,29 @@ describe.each(['multi', 'whole-log'] as const)('at the boundary of a cut %s trac
     ],
   ]);
 });
+
+describe.each(['multi', 'whole-log'] as const)('a %s trace without `since`', (profile) => {
+  function outcomeAfter(script: string): string {
+    const { since: _, ...header } = headerOf(profile);
+    const trace = buildTrace(header, script);
+    return outcomeOf(
+      checkTrace({ ...trace, header: { ...header, events: trace.events.length } }, 'log'),
+    );
+  }
+
+  test('proves an early success if it begins with the election', () => {
+    const script = expand(profile, 'c1 asks a x; c1 returned a; choose 1 x [a]');
+    expect(outcomeAfter(script)).toBe('reply-is-chosen');
+  });
+
+  test('may be cut after the first attempt, if it begins with a vote', () => {
+    const votes =
+      profile === 'multi' ? 'n1,n2 accepted 1 x@1' : 'n1,n2 accepted 1 1; n1 chosen 1 1';
+    const election =
+      profile === 'multi'
+        ? 'n2 prepare 2; n3 promise 2; n2 accept 2 x@1'
+        : 'n2,n1 promise 2 n2 last=[1,1]; n2 accept 2 1';
+    const script = `${votes}; c1 propose op=a value=x; c1 returned a; ${election}`;
+    expect(outcomeAfter(script)).not.toContain('reply-is-chosen');
+  });
+});

@@ -9,6 +9,8 @@ export function showsEveryChoice(header: TraceHeader, spots: BlindSpots | undefi
   const kinds = traceProfileOf(header).adoptsWholeLogs ? WHOLE_LOG_KINDS : VOTE_KINDS;
   if (!kinds.every((kind) => header.complete.includes(kind))) return false;
   if (spots === undefined) return true;
+  // A trace that is cut in its first slot looks whole, but lacks the election.
+  if (spots.since === undefined && !spots.start.showsFirstElection) return false;
   return (
     !kinds.some((kind) => spots.isNeverLogged(kind)) && isUncut(spots) && showsEveryServer(spots)
   );
