@@ -1,6 +1,8 @@
 import { expect, test } from 'vitest';
+import type { HelloAnswer } from '../../trace/wire/wire.js';
 import { driveProfileOf } from '../adapter/profiles.js';
 import type { DrivenCluster } from './cluster.js';
+import { Layout } from './layout.js';
 import { ReplicaPositions } from './replica-positions.js';
 
 const NODES = ['n1', 'n2', 'n3'];
@@ -9,6 +11,7 @@ function after(completeKinds: readonly string[], ...events: object[]): ReplicaPo
   const cluster = {
     completeKinds,
     profile: driveProfileOf({ profiles: ['multi'] }),
+    layout: new Layout({} as HelloAnswer, NODES),
     membership: { isMember: () => true },
     recorder: { events },
   };
