@@ -81,6 +81,13 @@ function fromReportedBoundary(viewed: ViewedRun, { evidence }: CheckResult): Vie
   return since > cutBelowSlot ? { ...viewed, knowledge: { cutBelowSlot: since } } : viewed;
 }
 
+/** In a cut trace, `applied` may not show a repetition, and the pass says that it needs `executed`. */
+function untestedRules({ knowledge }: ViewedRun, { notTested, lacking }: CheckResult): string[] {
+  const lacksExecutions =
+    knowledge.cutBelowSlot !== undefined && lacking.some(({ rule }) => rule === 'executed-once');
+  return [...notTested, ...(lacksExecutions ? ['executed-once'] : [])];
+}
+
 /** Whether the oracle accepts the trace without `claims` and what the result says it left out. */
 function isLinearizableAsJudged(
   viewed: ViewedRun,
@@ -91,7 +98,7 @@ function isLinearizableAsJudged(
     const withdrawn = new Set([...unjudged, ...claims]);
     return isLinearizable(
       historyOf(viewed.run, { ...viewed.knowledge, withdrawn }),
-      result.notTested,
+      untestedRules(viewed, result),
     );
   });
 }

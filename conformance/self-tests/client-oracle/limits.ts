@@ -176,10 +176,13 @@ export const STRICT_LIMITS: readonly StrictLimit[] = [
     name: 'unshown-batch',
     explains(viewed, result) {
       if (result.first?.rule !== 'reply-is-chosen') return false;
-      const { slot, op } = citedEvent(viewed, result, result.first.line);
+      const { at, slot, op } = citedEvent(viewed, result, result.first.line);
       const { events } = viewed.run;
       const isShared = events.some(
-        (event) => event.kind === 'returned' && event.slot === slot && event.op !== op,
+        (event) =>
+          event.kind === 'returned' &&
+          event.slot === slot &&
+          (op === undefined ? event.at !== at : event.op !== op),
       );
       return isShared && events.every(({ ops }) => ops === undefined);
     },
