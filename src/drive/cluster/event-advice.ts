@@ -88,9 +88,16 @@ export const hidesProgress = ({ hosts: { hello }, statistics, reached }: Cluster
   !isOutcomeKind('decided', driveProfileOf(hello)) &&
   (!statistics.hasDecided || lacksWholeLogDecisions(reached));
 
+const PROGRAM_GUIDE = 'docs/guides/programs.md';
+
 /** The advice for nodes that reported no decision. */
 export function adviseDecisionEvents(hello: JudgedHello): string {
   const { adoptsWholeLog, hasSlots, hasMutableValue } = driveProfileOf(hello);
+  if (hello.caps?.sockets === true)
+    return (
+      'Check that the adapter hands each request to the program, that it maps every address to ' +
+      `the right node, and that it reports decisions: see ${PROGRAM_GUIDE}#if-it-does-not-run.`
+    );
   if (hello.outcomesOnly && hasMutableValue)
     return 'Make the nodes report each answer to a client as {"kind":"returned","op":...,"value":...}.';
   if (hello.outcomesOnly && adoptsWholeLog)
@@ -118,6 +125,8 @@ export function adviseProtocolEvents(
   hello: HelloAnswer,
   reason = 'Otherwise a bug is detected only in the few runs that end in conflicting decisions.',
 ): string {
+  if (hello.caps?.sockets === true)
+    return `If you can, also report promises and votes: see ${PROGRAM_GUIDE}#report-more-events. ${reason}`;
   const { adoptsWholeLog, hasSlots } = driveProfileOf(hello);
   const advice =
     'Report every promise, accept and accepted event, and list these kinds ' +

@@ -21,6 +21,12 @@ const isEmpty = (value: unknown): boolean =>
 const namesNode = (value: unknown, node: string): boolean =>
   value === node || value === Number(node.slice(1));
 
+/** Returns the readable form of what a program wrote to a simulated socket. */
+export const sentTextOf = (message: unknown): string | undefined =>
+  isObject(message) && 'wire' in message && typeof message.text === 'string'
+    ? message.text
+    : undefined;
+
 /**
  * Returns a message without its envelope and its empty fields. `false` and 0 are not empty, and an
  * address that differs from the real one stays, because either may show the bug.
@@ -66,8 +72,12 @@ export const formatWholeAction = (action: NodeAction): string => formatAction(ac
 function formatAction(action: NodeAction, isWhole: boolean): string {
   const format = (value: unknown): string =>
     truncateText(stringifyExactJson(value), isWhole ? Infinity : MAX_VALUE_CHARS);
-  return kindOfAction(action).text(action, {
-    value: format,
-    message: (envelope) => format(isWhole ? envelope.message : shortenMessage(envelope)),
-  });
+  function formatMessage(envelope: Envelope): string {
+    if (isWhole) return format(envelope.message);
+    const sentText = sentTextOf(envelope.message);
+    return sentText === undefined
+      ? format(shortenMessage(envelope))
+      : truncateText(sentText, MAX_VALUE_CHARS);
+  }
+  return kindOfAction(action).text(action, { value: format, message: formatMessage });
 }

@@ -2,7 +2,7 @@
 import { typeNameOf } from '../../../model/nodes/text.js';
 import { restoreExactNumbers } from '../../base/exact-json.js';
 import { isObject } from '../../base/objects.js';
-import { formatNodeAction, shortenMessage } from '../../report/schedule/action-text.js';
+import { formatNodeAction, sentTextOf, shortenMessage } from '../../report/schedule/action-text.js';
 import type { Envelope, NodeAction } from '../../report/schedule/schedule.js';
 import { describeEventWithSource } from '../../report/text/event.js';
 import { truncateText } from '../../report/text/lines.js';
@@ -15,7 +15,7 @@ const MAX_MESSAGE_CHARS = 80;
 
 /** Splits a message into its type and the rest, unless it has no type that names it. */
 function splitMessage(envelope: Envelope): { name?: string; content: unknown } {
-  const content = shortenMessage(envelope);
+  const content = sentTextOf(envelope.message) ?? shortenMessage(envelope);
   if (!isObject(content)) return { content };
   const name = typeNameOf(content);
   const fields = Object.entries(content);

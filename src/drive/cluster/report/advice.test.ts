@@ -76,6 +76,32 @@ test.each([false, true])(
   },
 );
 
+test.each([true, false])('a pass names the limits of simulated sockets: %s', async (sockets) => {
+  const report = await replay(
+    {
+      capabilities: { sockets, crash: true },
+      createNode: () => ({
+        propose: (value) => ({ events: [{ kind: 'decided', value }] }),
+        deliver: () => undefined,
+      }),
+    },
+    REQUEST,
+  );
+  const text = describeClusterReport(report).join(' ').replaceAll(/\s+/g, ' ');
+  expect(report.verdict).toBe('conforms');
+  expect(/races between threads, concurrent requests.*missing syncs/.test(text)).toBe(sockets);
+  expect(text.includes('programs.md#report-more-events')).toBe(sockets);
+  for (const capability of ['syncs', 'unsynced'])
+    expect(text.includes(`${capability}: true`)).toBe(!sockets);
+});
+
+test('a program that decides nothing is sent to its guide', async () => {
+  const createNode = () => ({ propose: () => undefined, deliver: () => undefined });
+  const module = { capabilities: { sockets: true }, createNode };
+  const { next } = await driveClusterModule(module, 'nodes', SMALL);
+  expect(next.join()).toContain('programs.md#if-it-does-not-run');
+});
+
 test('nodes whose decisions are ignored are shown no stall', async () => {
   const notices: string[] = [];
   const module: NodeModule = {
