@@ -22,8 +22,8 @@ function startProgram(source: string): Probe {
   return probe;
 }
 
-/** Starts a node that runs these lines on each request. */
-async function nodeThatRuns(...lines: string[]): Promise<ProbeNode> {
+/** Starts nodes that run these lines on each request. */
+async function nodesThatRun(...lines: string[]): Promise<Probe> {
   const probe = startProgram(
     `import asyncio, gc, os, threading, time, weakref
 from paxos_host import Unsupported, serve
@@ -45,8 +45,17 @@ class Node:
 serve({}, Node)`,
   );
   await probe.newRun();
-  return probe.n1;
+  return probe;
 }
+
+async function nodeThatRuns(...lines: string[]): Promise<ProbeNode> {
+  return (await nodesThatRun(...lines)).n1;
+}
+
+/** Lines that define the function `work`. */
+const work = (...lines: string[]): string[] => ['def work():', ...lines.map((l) => `    ${l}`)];
+const AWAIT_WORK = 'await asyncio.to_thread(work)';
+const CALL = 'self.host.call_blocking("n2", "ping")';
 
 describe.runIf(spawnSync('bash', ['-c', python.requires]).status === 0)('the Python host', () => {
   test('with a bound on drift, fractional delays end on a later, whole millisecond', async () => {
@@ -132,11 +141,150 @@ describe.runIf(spawnSync('bash', ['-c', python.requires]).status === 0)('the Pyt
     ['await fail(Unsupported)', /an error: Unsupported: .*before waiting/],
     ['await fail(Nack)', /an error: Nack/],
     ['time.sleep(1)', /a limit: .*asyncio.sleep/],
+    [CALL, /a limit: .*call_blocking outside asyncio.to_thread/],
+    ['await asyncio.to_thread(lambda: (time.sleep(1), {}[0]))', /an error: KeyError.*<lambda>/s],
+    ['asyncio.get_running_loop().run_in_executor(None, lambda: {}[0])', /an error: KeyError/],
+    [
+      'await asyncio.gather(*(asyncio.to_thread(time.sleep, 1) for _ in range(1001)))',
+      /a limit: .*unfinished calls of asyncio.to_thread/,
+    ],
     ['threading.Thread().start()', /a limit: .*use tasks/],
     ['lock = threading.Lock(); lock.acquire(); lock.acquire()', /a limit: .*asyncio's locks/],
   ])('tells a bug from a limit of the host: %s', async (line, message) => {
     const node = await nodeThatRuns(line);
     await expect(node.run().then(() => node.fireAll())).rejects.toThrow(message);
+  });
+
+  test('an abandoned async generator is closed, and may wait in its finally', async () => {
+    const node = await nodeThatRuns(
+      'async def replies():',
+      '    try: yield 1',
+      '    finally:',
+      '        await asyncio.sleep(1)',
+      '        self.note("closed")',
+      'async for _ in replies(): break',
+    );
+    await node.run();
+    expect(await node.fireAll()).toEqual(['closed']);
+  });
+
+  describe('a function under asyncio.to_thread', () => {
+    test('gets a reply or a timeout, and sleeps on the virtual clock', async () => {
+      const node = await nodeThatRuns(
+        ...work(
+          `self.note(${CALL})`,
+          `try: ${CALL}`,
+          'except asyncio.TimeoutError: time.sleep(60)',
+          'return round(time.monotonic())',
+        ),
+        `self.note(${AWAIT_WORK})`,
+      );
+      const [{ rpc }] = (await node.run()) as [{ rpc: string }];
+      expect(await node.deliver('n2', { rpcReply: rpc, body: 'pong' })).toMatchObject([
+        'pong',
+        { body: 'ping' },
+      ]);
+      expect(await node.fireAll()).toEqual([61]);
+    });
+
+    test('may poll with sleep(0)', () =>
+      expectToFinish(...work('while time.monotonic() < 0.01: time.sleep(0)'), AWAIT_WORK));
+
+    test('goes on after its caller gives up, and its mistakes still count', async () => {
+      const node = await nodeThatRuns(
+        ...work('time.sleep(2)', 'self.note("late")', 'time.sleep(2)', '{}[0]'),
+        'try: await asyncio.wait_for(asyncio.to_thread(work), 1)',
+        'except asyncio.TimeoutError: self.note("timeout")',
+      );
+      await node.run();
+      expect(await node.wait(3000)).toEqual(['timeout', 'late']);
+      await expect(node.fireAll()).rejects.toThrow(/an error: KeyError/);
+    });
+
+    test.each([
+      [1, ['in', 'out', 'in', 'out']],
+      [2, ['in', 'in', 'out', 'out']],
+    ])('waits for its turn in a pool of %i', async (size, notes) => {
+      const node = await nodeThatRuns(
+        'from concurrent.futures import ThreadPoolExecutor',
+        ...work('self.note("in")', 'time.sleep(1)', 'self.note("out")'),
+        `pool = ThreadPoolExecutor(${size})`,
+        'for _ in range(2): asyncio.get_running_loop().run_in_executor(pool, work)',
+      );
+      expect([...(await node.run()), ...(await node.fireAll())]).toEqual(notes);
+    });
+
+    test('runs no further after a crash, not even its finally', async () => {
+      const node = await nodeThatRuns(
+        'self.note(os.listdir(self.host.dir))',
+        ...work(`try: ${CALL}`, 'finally: os.mkdir(self.host.dir + "/late")'),
+        AWAIT_WORK,
+      );
+      const [, { rpc }] = (await node.run()) as [unknown, { rpc: string }];
+      await node.restart();
+      expect(await node.deliver('n2', { rpcReply: rpc, body: 'pong' })).toEqual([]);
+      expect((await node.run())[0]).toEqual([]);
+    });
+
+    /** Returns the number of threads left by two runs that crash, and then end, in mid-call. */
+    async function countLeftThreads(...lines: string[]): Promise<unknown> {
+      const probe = await nodesThatRun(
+        'from paxos_host import _Worker',
+        'self.note(len(_Worker.alive))',
+        ...work(...lines),
+        AWAIT_WORK,
+      );
+      for (const seed of [2, 3]) {
+        await probe.n1.run();
+        await probe.n1.restart();
+        await probe.n1.run();
+        await probe.newRun(seed);
+      }
+      const [count, ...others] = await probe.n1.run();
+      expect(others).toMatchObject([{ body: 'ping' }]);
+      expect(probe.stderr).toBe('');
+      return count;
+    }
+
+    test.each([
+      [`try: ${CALL}`, `finally: self.note("late"); ${CALL}`],
+      [`try: ${CALL}`, 'finally: raise KeyError'],
+      [`with threading.Lock(): ${CALL}`],
+      ['while True:', `    try: ${CALL}`, '    except Exception: pass'],
+      ['while True:', `    try: ${CALL}`, '    except: pass'],
+      ['while True:', `    try: ${CALL}`, '    except BaseException: continue'],
+      ['while True:', `    try: ${CALL}`, '    except: time.sleep(1)'],
+    ])('ends silently with its run: %s %s %s', async (...lines) => {
+      expect(await countLeftThreads(...lines)).toBe(0);
+    });
+
+    test('that cannot be ended stays out of later runs', async () => {
+      const retry = [`        try: ${CALL}`, '        except: self.note("late")'];
+      expect(await countLeftThreads('while True:', '    try:', ...retry, '    except: pass')).toBe(
+        4,
+      );
+    });
+
+    const holdLock = [
+      'lock = vars(self).setdefault("lock", threading.Lock())',
+      ...work('with lock: time.sleep(1)', 'self.note("done")'),
+    ];
+
+    test('that waits for a held lock is a limit, which names the line', async () => {
+      const node = await nodeThatRuns(...holdLock, AWAIT_WORK);
+      await node.run();
+      await expect(node.run()).rejects.toThrow(/a limit: .*asyncio.Lock.*with lock:/s);
+    });
+
+    test('may hold a lock while it waits, inside an asyncio.Lock', async () => {
+      const node = await nodeThatRuns(
+        ...holdLock,
+        `async with vars(self).setdefault("turn", asyncio.Lock()): ${AWAIT_WORK}`,
+      );
+      await node.run();
+      await node.run();
+      expect(await node.fireAll()).toEqual(['done', 'done']);
+    });
   });
 
   test('a node may refuse a request before it waits', async () => {
