@@ -1,4 +1,5 @@
 /** Tells a limit of a cluster host from a failure of the node that it runs. */
+import type { HelloAnswer } from '../../trace/wire/wire.js';
 
 export const HOST_LIMIT_HINT =
   'This is a limit of the host, not a bug of the node. docs/reference/hosts.md lists what ' +
@@ -37,3 +38,12 @@ export function adviseOnFatalLimit(stderr: string): string | undefined {
   const reasons = stderr.match(/^(fatal error|panic): .*/gm)?.join('\n') ?? '';
   return FATAL_LIMITS.find(({ output }) => output.test(reasons))?.advice;
 }
+
+/** The Java host cannot see these timers, so a correct node that waits for one seems to stall. */
+export const adviseRealTimers = ({ hostVersion, implementation }: HelloAnswer): string[] =>
+  hostVersion !== undefined && implementation.language === 'Java'
+    ? [
+        "If the node waits for a future's orTimeout or completeOnTimeout, complete that future " +
+          'from host.setTimer instead. Both use the real clock, which the host cannot control.',
+      ]
+    : [];

@@ -202,3 +202,31 @@ test('a second rule is shown under Also, with its step marked', async () => {
   expect(text).toContain('* 2. deliver');
   expect(report.findings[0]!.violations).toContainEqual(expect.objectContaining({ rule, line: 5 }));
 });
+
+test.each([
+  ['Java', 9, 'x', true],
+  ['Java', 9, 'nothing', true],
+  ['Java', undefined, 'x', false],
+  ['Python', 9, 'x', false],
+])(
+  'a stall in %s with host %s, after deciding %s, names orTimeout: %s',
+  async (language, hostVersion, decided, isNamed) => {
+    const createNode: NodeModule['createNode'] = () => ({
+      propose: (value) => ({ events: value === decided ? [{ kind: 'decided', value }] : [] }),
+      deliver: () => undefined,
+    });
+    const harness = await createThreeNodeHarness({ createNode }, { shrinkRuns: 0 });
+    Object.assign(harness.hosts.hello, { hostVersion, implementation: { name: 'idle', language } });
+    await harness.run([REQUEST], 'consensus');
+    const triage = new FailureTriage(harness, () => undefined);
+    const check = { do: 'quiet', node: 'n1', steps: 200 } as const;
+    await triage.examine(await harness.run([{ ...REQUEST, value: 'y' }, check], 'consensus'));
+    await triage.reportMilderFailures();
+    const { findings, next } = composeClusterReport({
+      harness,
+      coverage: { systematicResult: null, handoverRuns: null, randomRuns: 1 },
+      failures: triage.reportedFailures,
+    });
+    expect([findings[0]?.rule, next.join().includes('orTimeout')]).toEqual(['stuck', isNamed]);
+  },
+);
