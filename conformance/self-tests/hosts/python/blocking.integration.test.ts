@@ -95,6 +95,16 @@ describe.runIf(spawnSync('bash', ['-c', python.requires]).status === 0)('a block
     expect(output).toBe("['x'] [] ['y']\n");
   });
 
+  test('gets a reply that arrives while it still waits for another acceptor', () => {
+    const output = runLeader(
+      [`print(${CALL}, ${CALL.replace('a1', 'a2')}["kind"])`],
+      'leader = Leader({}); ask(leader)',
+      'leader({"command": "deliver", "from": "a2", "message": {"kind": "promise", "ballot": 3}})',
+      'leader({"command": "timeout"})',
+    );
+    expect(output).toBe('None promise\n');
+  });
+
   test('runs its finally after the case, and not at a restart', () => {
     const output = runLeader(
       [`try: ${CALL}`, 'finally: print("finally")'],
