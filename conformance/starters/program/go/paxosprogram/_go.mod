@@ -1,0 +1,3 @@
+module paxosprogram
+
+go 1.25

@@ -1,0 +1,68 @@
+//go:build paxcheck
+
+package paxcheck
+
+import (
+	"bytes"
+	"net/netip"
+	"syscall"
+)
+
+const maxDatagramBytes = 65507
+
+type datagram struct {
+	From netip.AddrPort `json:"from"`
+	Port uint16         `json:"port"`
+	Data []byte         `json:"data"`
+}
+
+type datagramSocket struct {
+	socket
+	peer  string // if it is connected
+	inbox []*datagram
+}
+
+func (s *datagramSocket) Close() error { return s.unbind() }
+
+func (s *datagramSocket) Receive(buffer []byte) (int, netip.AddrPort, error) {
+	if err := s.waitUntil(&s.readDeadline, func() bool { return len(s.inbox) > 0 }); err != nil {
+		return 0, netip.AddrPort{}, err
+	}
+	next := s.inbox[0]
+	s.inbox = s.inbox[1:]
+	return copy(buffer, next.Data), next.From, nil
+}
+
+func (s *datagramSocket) Send(data []byte, address netip.AddrPort) (int, error) {
+	if err := s.waitUntil(&s.writeDeadline, func() bool { return true }); err != nil {
+		return 0, err
+	}
+	n, peer, to := process.network, s.peer, s.remote
+	switch {
+	case len(data) > maxDatagramBytes:
+		return 0, syscall.EMSGSIZE
+	case peer == "" && address == netip.AddrPort{}:
+		return 0, syscall.EDESTADDRREQ
+	case peer == "":
+		to = endpoint{Network: "udp", IP: normalize(address)}
+		peer = n.nodeAt(to)
+	}
+	sent := &datagram{n.source(s.local, to).IP, to.IP.Port(), bytes.Clone(data)}
+	if peer == process.ID {
+		n.receiveDatagram(peer, sent)
+	} else if peer != Nobody {
+		kind, text := describe(data, "")
+		n.host.Send(peer, message{Type: kind, Text: text, Datagram: sent})
+	}
+	return len(data), nil
+}
+
+func (n *network) receiveDatagram(from string, received *datagram) {
+	n.senders[received.From] = from
+	to := endpoint{Network: "udp", IP: netip.AddrPortFrom(loopback, received.Port)}
+	s, isBound := n.bound[to.port()].(*datagramSocket)
+	if isBound && (s.peer == "" || s.peer == from && s.remote.IP.Port() == received.From.Port()) {
+		s.inbox = append(s.inbox, received)
+		s.raise()
+	}
+}

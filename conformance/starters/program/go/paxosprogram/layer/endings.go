@@ -1,0 +1,121 @@
+//go:build paxcheck
+
+package paxcheck
+
+import (
+	"cmp"
+	"fmt"
+	"regexp"
+	"runtime"
+	"runtime/debug"
+	"slices"
+	"strings"
+	"syscall"
+	"time"
+)
+
+func freeze() { select {} }
+
+// freezeIfExited stops a goroutine before it has an effect. Go cannot end it with the program.
+func freezeIfExited() {
+	if process.hasExited {
+		freeze()
+	}
+}
+
+func fail(message string) {
+	freezeIfExited()
+	host := process.host
+	host.output(func() { host.failure = cmp.Or(host.failure, message) })
+	freeze()
+}
+
+func failWithPanic(cause any) {
+	fail(fmt.Sprintf("panic: %v\n%s", cause, programFrames(string(debug.Stack()))))
+}
+
+func exit(status int) {
+	freezeIfExited()
+	process.console.add(runtime.TakePrinted())
+	if status != 0 {
+		printed := cmp.Or(process.console.unfinished, process.console.lastLine)
+		fail(fmt.Sprintf("fatal: the program exits with status %d after printing: %s\n%s",
+			status, printed, programFrames(string(debug.Stack()))))
+	}
+	process.console.add("\n")
+	syscall.Write(syscall.Stderr, []byte("paxcheck: the program has exited.\n"))
+	process.network.closeAll()
+	process.hasExited = true
+	process.clock.interrupt()
+	freeze()
+}
+
+// stopAtLimit ends the test without blaming the node, even if the program would ignore an error.
+func stopAtLimit(advice string) {
+	freezeIfExited()
+	host := process.host
+	message := fmt.Sprintf("%s %s\n%s", host.ID, advice, programFrames(string(debug.Stack())))
+	host.output(func() { host.limit = cmp.Or(host.limit, strings.TrimSpace(message)) })
+	freeze()
+}
+
+var stackFrame = regexp.MustCompile(`(?m)^(\S.*?)(?:\([^()]*\))?(?: in goroutine \d+)?\n\t(.*:\d+)`)
+
+// programFrames shortens a goroutine's stack to the program's own frames, if it has any. It drops
+// their arguments, whose addresses differ between replays.
+func programFrames(stack string) string {
+	var all, own []string
+	for _, frame := range stackFrame.FindAllStringSubmatch(stack, -1) {
+		text := fmt.Sprintf("  %s at %s", frame[1], frame[2])
+		if all = append(all, text); !strings.HasPrefix(frame[2], libraryFolder) {
+			own = append(own, text)
+		}
+	}
+	if own == nil {
+		own = all
+	}
+	return strings.Join(own, "\n")
+}
+
+const (
+	maxStepCPU    = time.Second
+	maxWaitChecks = 5
+)
+
+// longStep is what the watchdog has seen of a step that does not end.
+var longStep struct {
+	number, waits int
+	startCPU      time.Duration
+}
+
+var (
+	busyGoroutine    = regexp.MustCompile(`^goroutine \d+ \[(runnable|running|preempted).*synctest bubble`)
+	waitingGoroutine = regexp.MustCompile(`^goroutine \d+ \[(syscall|IO wait|chan \w+|select),.*synctest bubble`)
+)
+
+// explainLongStep goes by processor time, so that a busy machine does not end the test.
+func (p *Process) explainLongStep(stacks string) string {
+	var usage syscall.Rusage
+	panicOnError(syscall.Getrusage(syscall.RUSAGE_SELF, &usage))
+	usedCPU := time.Duration(usage.Utime.Nano() + usage.Stime.Nano())
+	if longStep.number != p.clock.steps+1 {
+		longStep.number, longStep.waits, longStep.startCPU = p.clock.steps+1, 0, usedCPU
+	}
+	goroutines := slices.DeleteFunc(strings.Split(stacks, "\n\n"), func(stack string) bool {
+		return strings.Contains(stack, "(*Host).live")
+	})
+	if busy := slices.IndexFunc(goroutines, busyGoroutine.MatchString); usedCPU-longStep.startCPU >= maxStepCPU/2 {
+		return "runs for over a second without blocking, so the host cannot go on. " +
+			"If this is a busy loop, let it wait: use select {} in place of for {}, or call time.Sleep in it.\n" +
+			programFrames(goroutines[max(busy, 0)])
+	} else if busy >= 0 {
+		return ""
+	}
+	if waiting := slices.IndexFunc(goroutines, waitingGoroutine.MatchString); waiting >= 0 {
+		if longStep.waits++; longStep.waits >= maxWaitChecks {
+			return "waits for something that the host does not simulate, such as a pipe or a terminal. " +
+				"Leave that out of the test.\n" + programFrames(goroutines[waiting])
+		}
+	}
+	return ""
+}

@@ -1,0 +1,144 @@
+//go:build paxcheck
+
+package paxcheck
+
+import (
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"syscall"
+)
+
+// outsideFolder, within the node's folder, holds what it writes to other places.
+const outsideFolder = ".outside"
+
+var devices = []string{"/dev/null", "/dev/zero", "/dev/random", "/dev/urandom", "/dev/stdout", "/dev/stderr"}
+
+// files lets a program read the user's files, and keeps all its writes in the node's folder.
+type files struct {
+	home, working string
+	borrowed      map[string]string // the user's files that it has read, by the path of its own
+	isBusy        bool              // whether a system call is made here, and not by the program
+}
+
+func confineFiles(home string) {
+	f := &files{isBusy: true, borrowed: map[string]string{}}
+	syscall.Hosted.PathToOpen = func(path string, flags int) string {
+		return f.translate(path, func(own, original string) string { return f.chooseToOpen(own, original, flags) })
+	}
+	syscall.Hosted.PathToInspect = func(path string) string { return f.translate(path, chooseExisting) }
+	syscall.Hosted.PathToChange = func(path string) string { return f.translate(path, f.chooseOwn) }
+	syscall.Hosted.IsOwn = func(path string) bool { return isWithin(f.home, syscall.Hosted.PathToInspect(path)) && exists(path) }
+	syscall.Hosted.ChangeDirectory = f.changeDirectory
+	panicOnError(os.Chdir(home))
+	home, err := syscall.Getwd() // without symbolic links, as the program will see it
+	panicOnError(err)
+	f.home, f.working, f.isBusy = home, home, false
+}
+
+func exists(path string) bool {
+	var status syscall.Stat_t
+	return syscall.Lstat(path, &status) == nil
+}
+
+func isWithin(folder, path string) bool {
+	return path == folder || strings.HasPrefix(path, folder+"/")
+}
+
+// translate chooses between the node's own path and the user's.
+func (f *files) translate(path string, choose func(own, original string) string) string {
+	if f.isBusy || path == "" || slices.Contains(devices, path) {
+		return path
+	}
+	freezeIfExited()
+	f.isBusy = true
+	defer func() { f.isBusy = false }()
+	return choose(f.locate(path))
+}
+
+func (f *files) locate(path string) (own, original string) {
+	own = filepath.Clean(path)
+	if !filepath.IsAbs(path) {
+		own = filepath.Join(f.working, path)
+	} else if isWithin(process.Dir, own) {
+		own = f.home + strings.TrimPrefix(own, process.Dir)
+	}
+	if original, isOutside := strings.CutPrefix(own, filepath.Join(f.home, outsideFolder)+"/"); isOutside {
+		return own, "/" + original
+	}
+	original = own
+	if isWithin(f.home, own) || !filepath.IsAbs(path) && isWithin(f.home, f.working) {
+		relative, _ := filepath.Rel(f.home, own)
+		original = findInSources(relative)
+	}
+	if !isWithin(f.home, own) {
+		own = filepath.Join(f.home, outsideFolder, original)
+	}
+	return own, original
+}
+
+// findInSources prefers the first folder that has the file, and then one that has its parent.
+func findInSources(relative string) string {
+	for _, wanted := range []string{relative, filepath.Dir(relative)} {
+		for _, folder := range sourceFolders {
+			if exists(filepath.Join(folder, wanted)) {
+				return filepath.Join(folder, relative)
+			}
+		}
+	}
+	return filepath.Join(sourceFolders[0], relative)
+}
+
+func chooseExisting(own, original string) string {
+	if !exists(own) && exists(original) {
+		return original
+	}
+	return own
+}
+
+func (f *files) chooseToOpen(own, original string, flags int) string {
+	const writes = syscall.O_WRONLY | syscall.O_RDWR | syscall.O_CREAT | syscall.O_TRUNC
+	if flags&writes == 0 {
+		path := chooseExisting(own, original)
+		if info, err := os.Stat(path); path != own && err == nil && !info.IsDir() {
+			f.borrowed[own] = original
+		}
+		return path
+	}
+	f.chooseOwn(own, original)
+	if flags&syscall.O_CREAT == 0 && !exists(own) {
+		if content, err := os.ReadFile(original); err == nil {
+			panicOnError(os.WriteFile(own, content, 0o644))
+		}
+	}
+	return own
+}
+
+func (f *files) chooseOwn(own, original string) string {
+	if borrowed, found := f.borrowed[own]; found {
+		f.isBusy = false
+		stopAtLimit("reads " + borrowed + " and then changes it, so it is probably state from a real run, " +
+			"with which every node would start. Move it away, or let the adapter's Args write the node's own copy.")
+	}
+	if !exists(filepath.Dir(own)) && exists(filepath.Dir(original)) {
+		_ = os.MkdirAll(filepath.Dir(own), 0o755) // The program's own call reports a failure.
+	}
+	return own
+}
+
+func (f *files) changeDirectory(path string) (err error) {
+	if f.isBusy {
+		return syscall.Chdir(path)
+	}
+	f.translate(path, func(own, original string) string {
+		if info, problem := os.Stat(original); problem == nil && info.IsDir() {
+			_ = os.MkdirAll(own, 0o755)
+		}
+		if err = syscall.Chdir(own); err == nil {
+			f.working = own
+		}
+		return own
+	})
+	return err
+}

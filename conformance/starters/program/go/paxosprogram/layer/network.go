@@ -1,0 +1,209 @@
+//go:build paxcheck
+
+package paxcheck
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"net"
+	"net/netip"
+	"os"
+	"slices"
+	"strings"
+	"syscall"
+	"time"
+)
+
+// A message is what paxcheck carries. Type and Text only describe it.
+type message struct {
+	Type     string    `json:"type"`
+	Text     string    `json:"text"`
+	Segment  *segment  `json:"wire,omitempty"`
+	Datagram *datagram `json:"datagram,omitempty"`
+}
+
+// network stands in for the sockets of one node's system.
+type network struct {
+	addressBook
+	host        *Host
+	bound       map[string]net.HostedSocket // listeners and datagram sockets, by port
+	connections map[connectionKey]*connection
+	opened      []*connection
+	touched     []*connection              // those that have changed in this step
+	dialCounts  map[string]int             // by peer
+	listening   map[string]map[string]bool // the ports at which each peer has answered since it last failed
+
+	// The highest connection from each start of each peer that any start of this node has accepted,
+	// and that an earlier start has. A copy of such a connection's first segment must not reopen it.
+	accepted, acceptedEarlier map[string]int
+}
+
+func newNetwork(host *Host) *network {
+	n := &network{
+		addressBook: addressBook{
+			names:     map[netip.Addr]string{},
+			spellings: map[netip.AddrPort]string{},
+			senders:   map[netip.AddrPort]string{},
+		},
+		host:        host,
+		bound:       map[string]net.HostedSocket{},
+		connections: map[connectionKey]*connection{},
+		dialCounts:  map[string]int{},
+		listening:   map[string]map[string]bool{},
+		accepted:    map[string]int{},
+	}
+	if host.inherited != nil {
+		n.acceptedEarlier = Decode[map[string]int](host.inherited)
+		maps.Copy(n.accepted, n.acceptedEarlier)
+	}
+	for _, node := range host.Nodes {
+		n.lookUp(node)
+	}
+	net.Hosted.Open, net.Hosted.NoteSpelling = n.open, n.noteSpelling
+	net.Hosted.LookUp = func(host string) net.IP { return net.IP(n.lookUp(host).AsSlice()).To16() }
+	return n
+}
+
+func (n *network) open(ctx context.Context, name string, localAddress, remoteAddress net.Addr) (net.HostedSocket, error) {
+	freezeIfExited()
+	kind := strings.TrimRight(name, "46")
+	if !slices.Contains([]string{"tcp", "udp", "unix"}, kind) {
+		stopAtLimit(fmt.Sprintf("opens a socket of the kind %q, but the host has only tcp, udp and unix. Use one of those.", name))
+	}
+	local, remote := endpointOf(kind, localAddress), endpointOf(kind, remoteAddress)
+	isDialing := remote.IP.Port() != 0 || remote.Path != "" || localAddress == nil
+	for kind != "unix" && local.IP.Port() == 0 {
+		free := endpoint{Network: kind, IP: netip.AddrPortFrom(local.IP.Addr(), n.freePort())}
+		if n.bound[free.port()] == nil {
+			local = free
+		} else if len(n.bound) >= portsPerNode {
+			stopAtLimit(fmt.Sprintf("has %d sockets open. Close each one after use.", len(n.bound)))
+		}
+	}
+	if isDialing && kind != "udp" {
+		return n.dial(ctx, n.source(local, remote), remote)
+	}
+	if n.bound[local.port()] != nil {
+		return nil, os.NewSyscallError("bind", syscall.EADDRINUSE)
+	}
+	var opened net.HostedSocket = &listener{socket: socket{local: local}}
+	if isDialing {
+		opened = &datagramSocket{socket: socket{local: n.source(local, remote), remote: remote.reached()}, peer: n.nodeAt(remote)}
+	} else if kind == "udp" {
+		opened = &datagramSocket{socket: socket{local: local}}
+	}
+	n.bound[local.port()] = opened
+	return opened, nil
+}
+
+func (n *network) receive(from string, body json.RawMessage) {
+	if received := Decode[message](body); received.Segment != nil {
+		n.receiveSegment(from, received)
+	} else {
+		n.receiveDatagram(from, received.Datagram)
+	}
+}
+
+// flush sends one segment for each connection to which this step has written.
+func (n *network) flush() {
+	for _, c := range n.touched {
+		c.isTouched = false
+		c.flush()
+	}
+	n.touched = n.touched[:0]
+}
+
+// closeAll does what the system does when a program exits.
+func (n *network) closeAll() {
+	for _, c := range n.opened {
+		_ = c.Close()
+	}
+	clear(n.bound)
+}
+
+// socket has what all kinds share, and refuses what only others can do.
+type socket struct {
+	signal
+	local, remote               endpoint
+	readDeadline, writeDeadline time.Time
+	isClosed                    bool
+}
+
+func (s *socket) Addresses() (local, remote net.Addr) { return s.local.address(), s.remote.address() }
+
+func (s *socket) SetDeadline(at time.Time, reads, writes bool) error {
+	if s.isClosed {
+		return net.ErrClosed
+	}
+	if reads {
+		s.readDeadline = at
+	}
+	if writes {
+		s.writeDeadline = at
+	}
+	s.raise()
+	return nil
+}
+
+// waitUntil follows a deadline that is changed meanwhile.
+func (s *socket) waitUntil(deadline *time.Time, isReady func() bool) error {
+	for freezeIfExited(); ; s.await(*deadline) {
+		switch {
+		case s.isClosed:
+			return net.ErrClosed
+		case !deadline.IsZero() && !time.Now().Before(*deadline):
+			return os.ErrDeadlineExceeded
+		case isReady():
+			return nil
+		}
+	}
+}
+
+func (s *socket) Close() error {
+	if s.isClosed {
+		return net.ErrClosed
+	}
+	s.isClosed = true
+	s.raise()
+	return nil
+}
+
+func (s *socket) unbind() error {
+	if !s.isClosed {
+		delete(process.network.bound, s.local.port())
+	}
+	return s.Close()
+}
+
+func (*socket) Accept() (net.HostedSocket, error)        { return nil, syscall.EINVAL }
+func (*socket) Send([]byte, netip.AddrPort) (int, error) { return 0, syscall.ENOTCONN }
+func (*socket) Shutdown(int) error                       { return syscall.ENOTCONN }
+func (*socket) SetLinger(int) error                      { return nil }
+
+func (*socket) Receive([]byte) (int, netip.AddrPort, error) {
+	return 0, netip.AddrPort{}, syscall.ENOTCONN
+}
+
+type listener struct {
+	socket
+	backlog []*connection
+}
+
+func (l *listener) Accept() (net.HostedSocket, error) {
+	if err := l.waitUntil(&l.readDeadline, func() bool { return len(l.backlog) > 0 }); err != nil {
+		return nil, err
+	}
+	next := l.backlog[0]
+	l.backlog = l.backlog[1:]
+	return next, nil
+}
+
+func (l *listener) Close() error {
+	for _, waiting := range l.backlog {
+		waiting.resetsOnClose = true
+		_ = waiting.Close()
+	}
+	return l.unbind()
+}

@@ -1,0 +1,99 @@
+//go:build paxcheck
+
+package net
+
+import (
+	"context"
+	"internal/poll"
+	"net/netip"
+	"runtime"
+	"time"
+)
+
+// A HostedSocket stands in for the system's, so that a program still gets a *TCPConn or the like.
+type HostedSocket interface {
+	Addresses() (local, remote Addr)
+	SetDeadline(at time.Time, reads, writes bool) error
+	Close() error
+	Accept() (HostedSocket, error)
+	Receive(buffer []byte) (int, netip.AddrPort, error)
+	Send(data []byte, to netip.AddrPort) (int, error)
+	Shutdown(how int) error
+	SetLinger(seconds int) error
+}
+
+// Hosted has the functions that package paxcheck supplies.
+var Hosted struct {
+	Open         func(ctx context.Context, network string, local, remote Addr) (HostedSocket, error)
+	LookUp       func(host string) IP
+	NoteSpelling func(address string)
+}
+
+// HostedLimit serves the files that do not import package runtime.
+func HostedLimit(advice string) { runtime.Hosted.Limit(advice) }
+
+func openHosted(ctx context.Context, network string, family, kind int, local, remote sockaddr) (*netFD, error) {
+	socket, err := Hosted.Open(ctx, network, local, remote)
+	if err != nil {
+		if err == ctx.Err() {
+			err = mapErr(err)
+		}
+		return nil, err
+	}
+	return newHostedFD(socket, network, family, kind), nil
+}
+
+func newHostedFD(socket HostedSocket, network string, family, kind int) *netFD {
+	fd := &netFD{pfd: poll.FD{Sysfd: -1, IsSimulated: true}, hosted: socket, net: network, family: family, sotype: kind}
+	fd.laddr, fd.raddr = socket.Addresses()
+	fd.isConnected = fd.raddr != nil
+	return fd
+}
+
+func (fd *netFD) acceptHosted() (*netFD, error) {
+	socket, err := fd.hosted.Accept()
+	if err != nil {
+		return nil, err
+	}
+	return newHostedFD(socket, fd.net, fd.family, fd.sotype), nil
+}
+
+func (fd *netFD) receiveHosted(buffer []byte) (int, netip.AddrPort, error) {
+	count, from, err := fd.hosted.Receive(buffer)
+	return count, from, wrapSyscallError("read", err)
+}
+
+func (fd *netFD) sendHosted(data []byte, to netip.AddrPort) (int, error) {
+	count, err := fd.hosted.Send(data, to)
+	return count, wrapSyscallError("write", err)
+}
+
+func (fd *netFD) writeHosted(data []byte) (int, error) { return fd.sendHosted(data, netip.AddrPort{}) }
+
+func (fd *netFD) writeBuffersHosted(buffers *Buffers) (int64, error) {
+	var data []byte
+	for _, buffer := range *buffers {
+		data = append(data, buffer...)
+	}
+	count, err := fd.Write(data)
+	buffers.consume(int64(count))
+	return int64(count), err
+}
+
+func (c *UDPConn) readFromHosted(buffer []byte) (int, *UDPAddr, error) {
+	count, from, err := c.fd.receiveHosted(buffer)
+	if err != nil {
+		return 0, nil, err
+	}
+	return count, UDPAddrFromAddrPort(from), nil
+}
+
+func (c *UDPConn) writeToHosted(data []byte, to netip.AddrPort) (int, error) {
+	switch {
+	case c.fd.isConnected:
+		return 0, ErrWriteToConnected
+	case to == netip.AddrPort{}:
+		return 0, errMissingAddress
+	}
+	return c.fd.sendHosted(data, to)
+}

@@ -1,0 +1,89 @@
+//go:build paxcheck
+
+package runtime
+
+import (
+	"internal/runtime/atomic"
+	"internal/stringslite"
+	"unsafe"
+)
+
+// Hosted has the functions that package paxcheck supplies.
+var Hosted struct {
+	Main  func()
+	Panic func(cause any)
+	Limit func(advice string)
+}
+
+var hosted struct {
+	mayInitialize bool
+	stepStart     atomic.Int64
+	printed       [1 << 16]byte // by print and println, which must not allocate
+	printedCount  int
+}
+
+// IsHosted reports whether the caller is the program, and not the host.
+func IsHosted() bool { return getg().bubble != nil }
+
+// isPostponed holds back the program's packages, whose channels and timers belong in the bubble.
+func isPostponed(task *initTask) bool {
+	if hosted.mayInitialize || task.nfns == 0 {
+		return false
+	}
+	path := funcpkgpath(findfunc(*(*uintptr)(add(unsafe.Pointer(task), 8))))
+	root, _, _ := stringslite.Cut(path, "/")
+	for _, standard := range standardRoots {
+		if root == standard {
+			return false
+		}
+	}
+	return true
+}
+
+// InitializeProgram sets the program's package variables, and runs its init functions.
+func InitializeProgram() {
+	hosted.mayInitialize = true
+	doInit(firstmoduledata.inittasks)
+}
+
+// RunMain runs the program's main function.
+func RunMain() { main_main() }
+
+// GoroutineID identifies the caller.
+func GoroutineID() uint64 { return getg().goid }
+
+// NextTimer returns the nanoseconds until the bubble's earliest timer, or -1 if it has none.
+func NextTimer() int64 {
+	bubble, delay := getg().bubble, int64(-1)
+	for _, entry := range bubble.timers.heap {
+		if timer := entry.timer; timer.state&timerZombie == 0 && timer.when > 0 {
+			if left := max(0, timer.when-bubble.now); delay < 0 || left < delay {
+				delay = left
+			}
+		}
+	}
+	return delay
+}
+
+// EndStep says that the node is idle until the host's next call of SeedBubbles.
+func EndStep() { hosted.stepStart.Store(0) }
+
+// interruptLongStep gives the host's watchdog a turn, which a busy loop would deny it.
+func interruptLongStep(now int64) {
+	if start := hosted.stepStart.Load(); start != 0 && now-start > 1e9 {
+		preemptall()
+	}
+}
+
+func notePrinted(text []byte) {
+	if gp := getg(); gp != nil && gp.bubble != nil && gp.writebuf == nil {
+		hosted.printedCount += copy(hosted.printed[hosted.printedCount:], text)
+	}
+}
+
+// TakePrinted returns what print and println have written since the last call.
+func TakePrinted() string {
+	text := string(hosted.printed[:hosted.printedCount])
+	hosted.printedCount = 0
+	return text
+}

@@ -1,0 +1,32 @@
+//go:build paxcheck
+
+package syscall
+
+import "runtime"
+
+// Hosted has the functions that package paxcheck supplies.
+var Hosted struct {
+	PathToOpen      func(path string, flags int) string
+	PathToInspect   func(path string) string
+	PathToChange    func(path string) string
+	ChangeDirectory func(path string) error
+	IsOwn           func(path string) bool
+	ReadInput       func(buffer []byte) (int, error)
+	Print           func(text []byte)
+	Exit            func(status int)
+
+	Name      string
+	ProcessID int
+}
+
+// IsHosted and HostedLimit serve the files that do not import package runtime.
+func IsHosted() bool { return runtime.IsHosted() }
+
+func HostedChdir(path string) error {
+	if IsHosted() {
+		return Hosted.ChangeDirectory(path)
+	}
+	return Chdir(path)
+}
+
+func HostedLimit(advice string) { runtime.Hosted.Limit(advice) }

@@ -1,0 +1,289 @@
+// This file adds the verb "program", which builds a program with its adapter and runs it:
+//
+//	go run ./repeatable program [-adapter adapter.go] [-o node] FOLDER
+//
+// With -o it only builds. An overlay adds the adapter to the package in FOLDER, and puts simulated
+// sockets into Go's library. No file of yours changes. Copy this folder unchanged.
+
+package main
+
+import (
+	"crypto/sha256"
+	"encoding/json"
+	"errors"
+	"flag"
+	"fmt"
+	"go/ast"
+	"go/parser"
+	"go/token"
+	"io/fs"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"runtime"
+	"slices"
+	"strings"
+	"syscall"
+)
+
+func init() { verbs["program"] = runProgram }
+
+// programBuild collects the overlay for one program.
+type programBuild struct {
+	tools       toolchain
+	home        string // the folder with host.go and layer
+	folder      string // the program's
+	scratch     string
+	texts       map[string]string // of the overlay's files, by path
+	environment []string
+}
+
+func runProgram(arguments []string) error {
+	flags := flag.NewFlagSet("program", flag.ExitOnError)
+	adapter := flags.String("adapter", "adapter.go", "the adapter's `file`")
+	output := flags.String("o", "", "only build the program, into this `file`")
+	if _ = flags.Parse(arguments); flags.NArg() != 1 {
+		return errors.New("Give the folder of your program's package, as in: go run ./repeatable program ../server")
+	}
+	if runtime.GOOS != "linux" && runtime.GOOS != "darwin" {
+		return fmt.Errorf("Programs with sockets can be tested on Linux and macOS, but this is %s. On Windows, use WSL.", runtime.GOOS)
+	}
+	tools, cache, err := findToolchain()
+	if err != nil {
+		return err
+	}
+	b := &programBuild{tools: tools}
+	if b.home, err = realPath("."); err != nil {
+		return err
+	}
+	if b.folder, err = realPath(flags.Arg(0)); err != nil {
+		return fmt.Errorf("Cannot find the program's folder: %w. The path is relative to %s.", err, b.home)
+	}
+	executable := filepath.Join(cache, fmt.Sprintf("program-%.8x", sha256.Sum256(fmt.Append(nil, b.home, b.folder, *adapter))))
+	if *output != "" {
+		if executable, err = filepath.Abs(*output); err != nil {
+			return err
+		}
+	}
+	if err := b.build(*adapter, executable); err != nil || *output != "" {
+		return err
+	}
+	return syscall.Exec(executable, []string{executable}, os.Environ())
+}
+
+func realPath(path string) (string, error) {
+	path, err := filepath.Abs(path)
+	if err != nil {
+		return "", err
+	}
+	return filepath.EvalSymlinks(path)
+}
+
+func (b *programBuild) build(adapter, executable string) (err error) {
+	if b.scratch, err = os.MkdirTemp("", "paxcheck-go-"); err != nil {
+		return err
+	}
+	defer os.RemoveAll(b.scratch)
+	if b.texts, err = b.tools.editedFiles(slices.Concat(edits, programEdits)); err == nil {
+		err = b.tools.addPrologues(b.texts)
+	}
+	if err != nil {
+		return fmt.Errorf("Cannot simulate sockets, because %w. Set GOTOOLCHAIN=%s.0, or update paxcheck.", err, testedVersions[0])
+	}
+	if err := errors.Join(b.addLayer(), b.locateImports()); err != nil {
+		return err
+	}
+	program, err := b.describePackage()
+	if err != nil {
+		return err
+	}
+	if err := b.addAdapter(adapter, program.Name); err != nil {
+		return err
+	}
+	target := "."
+	if program.Name != "main" {
+		target = b.addMain(program.ImportPath)
+	}
+	overlay, err := b.writeOverlay()
+	if err != nil {
+		return err
+	}
+	output, err := b.goCommand("build", "-overlay", overlay, "-buildvcs=false", "-ldflags=-s -w", "-o", executable, target).CombinedOutput()
+	if err != nil {
+		return fmt.Errorf("Cannot build %s with %s (%w):\n%s", b.folder, adapter, err, b.withRealPaths(string(output)))
+	}
+	return nil
+}
+
+func (b *programBuild) goCommand(arguments ...string) *exec.Cmd {
+	command := exec.Command(filepath.Join(b.tools.GOROOT, "bin", "go"), arguments...)
+	command.Dir = b.folder
+	command.Env = slices.Concat(os.Environ(), b.environment,
+		[]string{"PWD=" + b.folder, "GOROOT=" + b.tools.GOROOT, "GOTOOLCHAIN=local", "CGO_ENABLED=0"})
+	return command
+}
+
+var (
+	buildConstraint = regexp.MustCompile(`(?m)^//go:build .*$`)
+	packageClause   = regexp.MustCompile(`(?m)^package \w+`)
+)
+
+// add puts a file into another package. Errors and stacks still name its own path and lines.
+func (b *programBuild) add(source, target, packageName string) error {
+	content, err := os.ReadFile(source)
+	if err != nil {
+		return err
+	}
+	text := buildConstraint.ReplaceAllString(string(content), "")
+	if clause := packageClause.FindStringIndex(text); clause != nil {
+		text = text[:clause[0]] + "package " + packageName + text[clause[1]:]
+	}
+	b.texts[target] = text
+	return nil
+}
+
+// addLayer makes the host and the layer a package of Go's library, which any module can import.
+func (b *programBuild) addLayer() error {
+	library, layer := filepath.Join(b.tools.GOROOT, "src"), filepath.Join(b.home, "layer")
+	entries, err := os.ReadDir(library)
+	roots := []string{"paxcheck"}
+	for _, entry := range entries {
+		if entry.IsDir() && entry.Name() != "cmd" {
+			roots = append(roots, entry.Name())
+		}
+	}
+	b.texts[filepath.Join(library, "runtime", "hosted_roots.go")] = fmt.Sprintf("package runtime\nvar standardRoots = %#v\n", roots)
+	b.texts[filepath.Join(library, "paxcheck", "folders.go")] = fmt.Sprintf(
+		"package paxcheck\nconst libraryFolder = %q\nvar sourceFolders = %#v\n", library+"/", []string{b.folder, filepath.Dir(b.home)})
+	return errors.Join(err,
+		b.add(filepath.Join(b.home, "host.go"), filepath.Join(library, "paxcheck", "host.go"), "paxcheck"),
+		filepath.WalkDir(layer, func(path string, entry fs.DirEntry, err error) error {
+			if err != nil || filepath.Ext(path) != ".go" {
+				return err
+			}
+			packageName := filepath.Base(filepath.Dir(path))
+			if filepath.Dir(path) == layer {
+				packageName = "paxcheck"
+			}
+			return b.add(path, filepath.Join(library, packageName, entry.Name()), packageName)
+		}))
+}
+
+type goPackage struct {
+	Name, ImportPath string
+	Standard         bool
+	CgoFiles         []string
+	Module           *struct{ Main bool }
+	Error            *struct{ Err string }
+}
+
+// describePackage refuses C in the program itself. A dependency may have a version without it.
+func (b *programBuild) describePackage() (program goPackage, err error) {
+	command := b.goCommand("list", "-e", "-deps", "-json=Name,ImportPath,Standard,CgoFiles,Module,Error", ".")
+	command.Env, command.Stderr = append(command.Env, "CGO_ENABLED=1"), os.Stderr
+	output, err := command.Output()
+	if err != nil {
+		return program, fmt.Errorf("Cannot read the package in %s: %w", b.folder, err)
+	}
+	for decoder := json.NewDecoder(strings.NewReader(string(output))); decoder.More(); {
+		program = goPackage{} // It is listed last.
+		if err := decoder.Decode(&program); err != nil {
+			return program, err
+		}
+		if len(program.CgoFiles) > 0 && !program.Standard {
+			advice := fmt.Sprintf("%s uses cgo, and the host cannot control C code", program.ImportPath)
+			if program.Module == nil || program.Module.Main {
+				return program, errors.New(advice + ". Replace that part with Go for the test.")
+			}
+			fmt.Fprintf(os.Stderr, "%s, so it is built without.\n", advice)
+		}
+	}
+	if program.Name == "" && program.Error != nil {
+		return program, fmt.Errorf("%s. Give the folder of the package that starts a node.", program.Error.Err)
+	}
+	return program, nil
+}
+
+const adapterEntry = `package %s
+
+import (
+	_ "paxcheck"
+	_ "unsafe"
+)
+
+//go:linkname paxcheckEntry paxcheck.runAdapter
+func paxcheckEntry() { paxcheckMain() }
+`
+
+func (b *programBuild) addAdapter(adapter, packageName string) error {
+	adapter, err := filepath.Abs(adapter)
+	if err != nil {
+		return err
+	}
+	positions := token.NewFileSet()
+	file, err := parser.ParseFile(positions, adapter, nil, 0)
+	if err != nil {
+		return err
+	}
+	if file.Scope.Lookup("paxcheckMain") == nil {
+		return fmt.Errorf("%s has no function paxcheckMain. Add one that calls paxcheck.ServeProgram.", adapter)
+	}
+	for _, declaration := range file.Decls {
+		if group, isGroup := declaration.(*ast.GenDecl); isGroup && group.Tok == token.VAR {
+			return fmt.Errorf("%v: paxcheckMain runs before package variables are set, so declare this one inside it.",
+				positions.Position(group.Pos()))
+		}
+	}
+	target := filepath.Join(b.folder, "paxcheck_adapter.go")
+	if err := b.add(adapter, target, packageName); err != nil {
+		return err
+	}
+	// The constraint lets the adapter use today's Go in an old module.
+	b.texts[target] = fmt.Sprintf("//go:build go1.25\n\n//line %s:1\n%s", adapter, b.texts[target])
+	b.texts[filepath.Join(b.folder, "paxcheck_entry.go")] = fmt.Sprintf(adapterEntry, packageName)
+	return nil
+}
+
+const libraryMain = `package main
+
+import (
+	"runtime"
+	_ %q
+)
+
+func main() { runtime.Hosted.Limit("has no function main. Set Start in the adapter.") }
+`
+
+// addMain returns the package that turns a library into a program.
+func (b *programBuild) addMain(importPath string) string {
+	if strings.HasPrefix(importPath, "_/") {
+		importPath = ".." // The folder is in no module, and not on GOPATH.
+	}
+	b.texts[filepath.Join(b.folder, "paxcheck_main", "main.go")] = fmt.Sprintf(libraryMain, importPath)
+	return "./paxcheck_main"
+}
+
+func (b *programBuild) copyOf(path string) string {
+	return filepath.Join(b.scratch, fmt.Sprintf("%.8x.go", sha256.Sum256([]byte(path))))
+}
+
+func (b *programBuild) writeOverlay() (string, error) {
+	copies := map[string]string{}
+	for path, text := range b.texts {
+		copies[path] = b.copyOf(path)
+		if err := os.WriteFile(copies[path], []byte(text), 0o644); err != nil {
+			return "", err
+		}
+	}
+	overlay := filepath.Join(b.scratch, "overlay.json")
+	text, err := json.Marshal(map[string]any{"Replace": copies})
+	return overlay, errors.Join(err, os.WriteFile(overlay, text, 0o644))
+}
+
+func (b *programBuild) withRealPaths(output string) string {
+	for path := range b.texts {
+		output = strings.ReplaceAll(output, b.copyOf(path), path)
+	}
+	return output
+}
