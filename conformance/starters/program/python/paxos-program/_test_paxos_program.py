@@ -1,0 +1,47 @@
+"""Tests the program under partitions, crashes and message faults.
+
+To keep a failure as a regression test, move paxos-failure.json into paxos-schedules/.
+"""
+
+import os
+import shlex
+import subprocess
+import sys
+from pathlib import Path
+
+import pytest
+
+ADAPTER = Path(__file__).with_name("paxos_adapter.py")
+PROJECT = ADAPTER.parent.parent
+SCHEDULES = sorted(PROJECT.glob("paxos-schedules/[!.]*.json"))
+
+
+def drive(capsys: pytest.CaptureFixture[str], *options: str) -> None:
+    paxcheck = os.environ.get("PAXCHECK", "npx --no paxcheck")
+    arguments = shlex.join([*options, "--", sys.executable, str(ADAPTER)])
+    result = subprocess.run(
+        f"{paxcheck} drive --role cluster --strict {arguments}",
+        shell=True,
+        cwd=PROJECT,
+        capture_output=True,
+        encoding="utf-8",
+        errors="replace",  # the shell's own messages follow the locale
+        check=False,
+    )
+    report = result.stderr + result.stdout
+    if result.returncode != 0:
+        pytest.fail(report, pytrace=False)
+    with capsys.disabled():  # a pass names what it left untested
+        encoding = sys.stdout.encoding
+        print("\n" + report.encode(encoding, "replace").decode(encoding))
+
+
+@pytest.mark.parametrize("schedule", SCHEDULES, ids=[path.name for path in SCHEDULES])
+def test_saved_schedule(schedule: Path, capsys: pytest.CaptureFixture[str]) -> None:
+    drive(capsys, "--replay", str(schedule))
+
+
+def test_program_under_faults(capsys: pytest.CaptureFixture[str]) -> None:
+    drive(
+        capsys, "--random-runs=600", "--max-schedules=120", "--save=paxos-failure.json"
+    )
