@@ -14,6 +14,8 @@ const WITHOUT_TEMPLATE: Readonly<Record<TemplateKind, string>> = {
   logs: "Write the traces yourself, as paxcheck's docs/guides/trace-your-tests.md describes.",
   acceptor: "Write the adapter yourself, as paxcheck's docs/guides/test-a-role.md describes.",
   cluster: "Write the adapter yourself, as paxcheck's spec/driver-protocol.md describes.",
+  program:
+    'Connect the core of your program to the simulator instead: run "paxcheck init --template cluster".',
   vectors:
     'To write your own runner, get the files and their specification with "paxcheck vectors --out paxos-vectors".',
 };
@@ -24,7 +26,7 @@ const JVM_LANGUAGES = ['clojure', 'groovy', 'kotlin', 'scala'];
 export function adviceWithoutTemplate(language: string, kind: TemplateKind): string {
   if (kind === 'cluster' && JVM_LANGUAGES.includes(language))
     return 'The Java host serves any JVM language: run "paxcheck init --language java --template cluster".';
-  if (!['c', 'c++'].includes(language)) return WITHOUT_TEMPLATE[kind];
+  if (kind === 'program' || !['c', 'c++'].includes(language)) return WITHOUT_TEMPLATE[kind];
   const example =
     '"paxcheck drive" tests C and C++ through a small adapter. For an example in C, run "paxcheck init --language c --template acceptor".';
   return kind === 'cluster'

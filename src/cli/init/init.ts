@@ -35,6 +35,7 @@ const HELP: HelpPage = {
     ['Add test vectors and a runner that needs no Node', 'paxcheck init --vectors'],
     ['Add test vectors from your own model', 'paxcheck init --vectors --module my-model.ts'],
     ['Add a sample node and a test that injects faults', 'paxcheck init --template cluster'],
+    ['Test a Python or Go program with its sockets', 'paxcheck init --template program'],
     ['Add a trace logger and a sample test to this project', 'paxcheck init'],
     [
       'Set up a Go project in another folder, with a GitHub workflow',
@@ -56,6 +57,8 @@ const HELP: HelpPage = {
       'acceptor with an adapter for "paxcheck drive". C has only the "acceptor" template.',
     'The "cluster" template is a host that connects nodes to the cluster simulator, a sample node ' +
       'and a test. Its CI job, .github/workflows/paxos-cluster.yml on GitHub, runs only that test.',
+    'The "program" template runs a Python or Go program unedited in that simulator, with its ' +
+      'sockets and threads. It needs Linux or macOS.',
     'If an existing host, runner or logger differs from the shipped one, init says so. To replace ' +
       'it, delete that file and run init again.',
     '--ci github adds a file to .github/workflows, and --ci gitlab prints a job. With the "logs" ' +
@@ -90,7 +93,7 @@ export const initCommand = () =>
       .addOption(
         new Option(
           '--template, --what <kind>',
-          'Write a trace logger, an acceptor or a cluster test',
+          'Write a trace logger, an acceptor, or a test of a cluster or a whole program',
         )
           .choices(STARTER_KINDS)
           .default('logs' as const),
@@ -163,6 +166,11 @@ export async function initProject(
   canPrompt = false,
 ): Promise<InitResult> {
   requireProjectFolder(dir);
+  if (what === 'program' && platform === 'win32')
+    throw new UsageError(
+      'The "program" template needs Linux or macOS.',
+      'Run this command in WSL, or connect the core of your program with --template cluster.',
+    );
   const language = requestedLanguage ?? (await chooseLanguage(dir, what, canPrompt));
   const starter = selectStarter(language, what, dir);
   const files = filesOf(starter, dir);
@@ -180,7 +188,7 @@ export async function initProject(
           relativePath,
           starter,
           install,
-          savesSchedule: what === 'cluster',
+          savesSchedule: what === 'cluster' || what === 'program',
         });
   const neededArchive = job === undefined ? undefined : archive;
   if (ciService === 'github' && job !== undefined)
@@ -193,7 +201,7 @@ export async function initProject(
     setup: [...(starter.setup ?? []), ...requirementsOf(language, what, dir)],
     next: [
       ...enterFolder(dir, platform),
-      ...(LANGUAGES[language]!.createBuildFile?.(dir) ?? []),
+      ...(what === 'program' ? [] : (LANGUAGES[language]!.createBuildFile?.(dir) ?? [])),
       ...(neededArchive === undefined || existsSync(join(dir, neededArchive.file))
         ? []
         : [neededArchive.create]),
@@ -240,6 +248,9 @@ const NEXT_STEP: Readonly<Record<StarterKind, string>> = {
     'The test runs "paxcheck drive --role cluster" on a sample node, which passes.\n' +
     "Replace that node with your own, as paxcheck's docs/guides/fault-injection.md describes.\n" +
     'To keep a failure as a regression test, move paxos-failure.json into paxos-schedules/.',
+  program:
+    'The test runs a sample program on simulated sockets, and passes.\n' +
+    "Point the adapter at your own program, as paxcheck's docs/guides/programs.md describes.",
 };
 
 function printResult(result: InitResult): void {

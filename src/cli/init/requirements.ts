@@ -6,7 +6,7 @@ type OldestVersions = { readonly usual: string } & Partial<Record<TemplateKind, 
 
 const OLDEST_VERSIONS: Readonly<Record<string, OldestVersions>> = {
   python: { usual: 'Python 3.9' },
-  go: { usual: 'Go 1.18', vectors: 'Go 1.21', cluster: 'Go 1.25' },
+  go: { usual: 'Go 1.18', vectors: 'Go 1.21', cluster: 'Go 1.25', program: 'Go 1.25' },
   rust: { usual: 'Rust 1.82' },
   java: { usual: 'Java 17' },
   typescript: { usual: 'Node 20.19' },
@@ -20,7 +20,8 @@ const DEFAULT_GO_MINOR = 16;
 /** Even a recent Go refuses the language features that are newer than go.mod's version. */
 function goModAdvice(kind: TemplateKind, folder: string): string[] {
   const root = goModuleOf(folder);
-  if (root === undefined) return [];
+  // The test of a program is a module of its own.
+  if (root === undefined || kind === 'program') return [];
   const declaration = /^\s*go\s+1\.(\d+)/m.exec(readProjectFile(root, 'go.mod') ?? '');
   const declaredMinor = Number(declaration?.[1] ?? DEFAULT_GO_MINOR);
   // The cluster host selects its own language version with a build constraint.

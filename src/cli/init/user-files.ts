@@ -9,10 +9,11 @@ const withoutPlacement = (path: string): string =>
 export function listUserFiles(folder: string): string[] {
   const templatePaths = new Set(
     Object.values(LANGUAGES)
-      .flatMap(({ acceptor, logs, cluster, vectors }) => [
+      .flatMap(({ acceptor, logs, cluster, program, vectors }) => [
         acceptor,
         logs?.(folder),
         cluster?.(folder),
+        program?.(folder),
         vectors?.(folder),
       ])
       .flatMap((starter) => starter?.files ?? [])
