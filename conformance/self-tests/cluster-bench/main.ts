@@ -12,8 +12,10 @@ import { raftModule } from '../../subjects/nodes/raft.js';
 import { registerModule } from '../../subjects/registers/node.js';
 import { compareWithBaseline, compareWithOutcomes } from './modules.js';
 import { compareProcesses } from './processes.js';
+import { comparePrograms } from './programs.js';
 
 const USAGE = `usage: npm run bench:cluster -- [--rounds 3] [--runs 100] [--beside CHECKOUT]
+       npm run bench:cluster -- [--runs 100] --programs
        npm run bench:cluster -- [--rounds 3] [--timed] --per-slot
        npm run bench:cluster -- [--rounds 3] [--timed] [NAME=VALUE ...] MODULE ...
        npm run bench:cluster -- --detect [--timed] [--seeds 20] [--max-steps 1000000] [NAME=VALUE ...] MODULE ...`;
@@ -51,6 +53,7 @@ const { values: options, positionals } = parseArgs({
     detect: { type: 'boolean', default: false },
     timed: { type: 'boolean', default: false },
     'per-slot': { type: 'boolean', default: false },
+    programs: { type: 'boolean', default: false },
     seeds: { type: 'string', default: '20' },
     'max-steps': { type: 'string', default: '1000000' },
     rounds: { type: 'string', default: '3' },
@@ -75,6 +78,10 @@ if (
 }
 
 for (const line of describeHost(currentHostInfo())) print(line);
+if (options.programs) {
+  await comparePrograms(counts.runCount);
+  process.exit(0);
+}
 print(
   options.detect
     ? `Modules, median steps to detection over ${counts.seedCount} seeds`

@@ -16,7 +16,7 @@ import {
 import { log, print, withStopwatch } from '../../../src/tools/bench/script.js';
 import type { Stopwatch } from '../../../src/tools/bench/stopwatch.js';
 
-const MAX_SECONDS = 1800;
+export const MAX_SECONDS = 1800;
 
 const pathOf = (name: string): string => fileURLToPath(new URL(name, import.meta.url));
 
@@ -28,22 +28,26 @@ interface Adapter {
   readonly build: (folder: string) => string[] | Promise<string[]>;
 }
 
+/** A version manager's wrapper script would add to the adapter's time. */
+export const findPython = (): string =>
+  firstLineOf('python3', ['-c', 'import sys; print(sys.executable)']);
+
+export const findMissingGo = (): string | undefined =>
+  spawnSync('go', ['list', 'testing/synctest']).status === 0
+    ? undefined
+    : 'no Go 1.25 or later here; get it from go.dev';
+
 const ADAPTERS: readonly Adapter[] = [
   {
     name: 'Python, one process per node',
     build() {
-      // A version manager's wrapper script would add to the adapter's time.
-      const python = firstLineOf('python3', ['-c', 'import sys; print(sys.executable)']);
       const host = pathOf('../../starters/cluster/python/paxos-cluster');
-      return ['env', `PYTHONPATH=${host}`, python, '-B', pathOf('python/adapter.py')];
+      return ['env', `PYTHONPATH=${host}`, findPython(), '-B', pathOf('python/adapter.py')];
     },
   },
   {
     name: 'Go, one process for all nodes',
-    findMissing: () =>
-      spawnSync('go', ['list', 'testing/synctest']).status === 0
-        ? undefined
-        : 'no Go 1.25 or later here; get it from go.dev',
+    findMissing: findMissingGo,
     async build(folder) {
       const program = join(folder, 'adapter');
       await runTool(pathOf('go'), 'go', ['build', '-buildvcs=false', '-o', program]);
@@ -59,7 +63,7 @@ interface TestTime {
   readonly steps: number;
 }
 
-async function timeTest(
+export async function timeTest(
   stopwatch: Stopwatch,
   cli: string,
   args: readonly string[],
@@ -96,7 +100,7 @@ const timeReplays = (transcript: string, adapter: readonly string[]): ReplayTime
     return JSON.parse(execFileSync('python3', args, { cwd, encoding: 'utf8' })) as ReplayTimes;
   });
 
-const printRow = (name: string, cpuSeconds: number, remark: string): void =>
+export const printRow = (name: string, cpuSeconds: number, remark: string): void =>
   print(`  ${name.padEnd(28)}${cpuSeconds.toFixed(2).padStart(7)} CPU s   ${remark}`);
 
 /** `otherCheckout` is a built checkout whose test is timed too. */
