@@ -18,7 +18,9 @@ SCHEDULES = sorted(PROJECT.glob("paxos-schedules/[!.]*.json"))
 
 def drive(capsys: pytest.CaptureFixture[str], *options: str) -> None:
     paxcheck = os.environ.get("PAXCHECK", "npx --no paxcheck")
-    arguments = shlex.join([*options, "--", sys.executable, str(ADAPTER)])
+    # Without this variable, the adapter has to start Python a second time.
+    command = ["env", "PYTHONHASHSEED=0", sys.executable, str(ADAPTER)]
+    arguments = shlex.join([*options, "--", *command])
     result = subprocess.run(
         f"{paxcheck} drive --role cluster --strict {arguments}",
         shell=True,

@@ -6,6 +6,7 @@ import errno
 import itertools
 import os
 import socket
+import struct
 from collections.abc import Iterable
 from socket import socket as RealSocket
 from typing import Any
@@ -15,7 +16,7 @@ from . import ports
 from .addresses import Address, directory, is_broadcast
 from .patching import Replacements, do_nothing
 from .scheduler import Condition, scheduler
-from .streams import CLOSE, SHUTDOWN, Stream, connect_directly, os_error
+from .streams import ABORT, CLOSE, SHUTDOWN, Stream, connect_directly, os_error
 from .tcp import tcp
 
 # No real descriptor is this high, so a system call on one fails.
@@ -23,6 +24,7 @@ FIRST_DESCRIPTOR = 1_000_000
 _MAX_DATAGRAM_BYTES = 65_507
 _BUFFER_BYTES = 212_992
 _FAMILIES = (socket.AF_INET, socket.AF_INET6, socket.AF_UNIX)
+_NO_LINGERING = struct.pack("ii", 1, 0)
 _UNBOUND: Address = ("0.0.0.0", 0)
 
 by_descriptor: WeakValueDictionary[int, Socket] = WeakValueDictionary()
@@ -301,7 +303,8 @@ class Socket:
         if self._binding:
             self._binding.close()
         if self._stream:
-            self._stream.end(CLOSE)
+            linger = self._options.get((socket.SOL_SOCKET, socket.SO_LINGER))
+            self._stream.end(ABORT if linger == _NO_LINGERING else CLOSE)
 
     # Waiting
 
