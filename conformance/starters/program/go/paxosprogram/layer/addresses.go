@@ -48,8 +48,10 @@ func (b *addressBook) lookUp(host string) netip.Addr {
 
 func (b *addressBook) noteSpelling(address string) {
 	if host, service, err := net.SplitHostPort(address); err == nil {
-		if port, err := net.LookupPort("ip", service); err == nil {
-			b.spellings[netip.AddrPortFrom(b.lookUp(host), uint16(port))] = address
+		// An address that was made up here keeps its name.
+		ip := b.lookUp(host)
+		if port, err := net.LookupPort("ip", service); err == nil && (b.names[ip] == "" || b.names[ip] == host) {
+			b.spellings[netip.AddrPortFrom(ip, uint16(port))] = address
 		}
 	}
 }
@@ -81,6 +83,7 @@ func (b *addressBook) nodeAt(address endpoint) string {
 			}
 		}
 	}
+	host, _, _ := net.SplitHostPort(spelling)
 	node := ""
 	if process.program.NodeOf != nil {
 		node = process.program.NodeOf(process, spelling)
@@ -92,8 +95,8 @@ func (b *addressBook) nodeAt(address endpoint) string {
 		stopAtLimit(fmt.Sprintf("uses the address %s, for which NodeOf returns %q, but this run's nodes are %s. "+
 			"Return one of those or paxcheck.Nobody. If the program has a fixed number of nodes, give it with --nodes.",
 			spelling, node, strings.Join(process.Nodes, ", ")))
-	case slices.Contains(process.Nodes, b.names[ip]):
-		return b.names[ip]
+	case slices.Contains(process.Nodes, host):
+		return host
 	case (address.Network == "unix" || isLocal(ip)) && process.network.bound[address.port()] != nil:
 		return process.ID
 	}

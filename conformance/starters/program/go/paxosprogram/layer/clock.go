@@ -7,6 +7,8 @@ import (
 	"time"
 )
 
+const longestTick = 24 * time.Hour
+
 // clock asks paxcheck for a tick when the program's next timer is due.
 type clock struct {
 	steps      int
@@ -26,7 +28,7 @@ func (c *clock) requestTick(host *Host, fired string) {
 		c.lastActive = now
 	}
 	delay := time.Duration(runtime.NextTimer())
-	if delay < 0 || process.hasExited {
+	if delay < 0 || process.hasExited && !process.network.isRetrying() {
 		c.due, host.tick = time.Time{}, 0
 		return
 	}
@@ -42,5 +44,3 @@ func (c *clock) requestTick(host *Host, fired string) {
 		host.requestTimer(leapTimer, longestLeap)
 	}
 }
-
-const longestTick = 24 * time.Hour

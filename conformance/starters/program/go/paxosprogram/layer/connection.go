@@ -7,11 +7,14 @@ import (
 	"io"
 	"net"
 	"net/netip"
+	"slices"
 	"syscall"
 )
 
-// maxUnreadBytes is how far a writer gets ahead before it has to wait.
-const maxUnreadBytes = 4 << 20
+const (
+	maxUnreadBytes = 4 << 20 // how far a writer gets ahead before it has to wait
+	maxPartBytes   = 64 << 10
+)
 
 // A part is one write, or the end of them.
 type part struct {
@@ -93,7 +96,9 @@ func (c *connection) Send(data []byte, _ netip.AddrPort) (int, error) {
 	case c.hasPeerClosed:
 		c.isBroken = true // TCP takes one more write, which the peer answers with a reset.
 	default:
-		c.put(part{Data: bytes.Clone(data)})
+		for piece := range slices.Chunk(bytes.Clone(data), maxPartBytes) {
+			c.put(part{Data: piece})
+		}
 	}
 	return len(data), nil
 }

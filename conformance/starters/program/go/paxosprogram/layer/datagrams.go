@@ -50,7 +50,7 @@ func (s *datagramSocket) Send(data []byte, address netip.AddrPort) (int, error) 
 	sent := &datagram{n.source(s.local, to).IP, to.IP.Port(), bytes.Clone(data)}
 	if peer == process.ID {
 		n.receiveDatagram(peer, sent)
-	} else if peer != Nobody {
+	} else if peer != Nobody && n.hasRoomFor(data) {
 		kind, text := describe(data, "")
 		n.host.Send(peer, message{Type: kind, Text: text, Datagram: sent})
 	}

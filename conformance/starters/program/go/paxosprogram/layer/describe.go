@@ -49,12 +49,13 @@ func describe(data []byte, request string) (kind, text string) {
 		text += strings.Join(strings.Fields(string(body)), " ")
 		kind = cmp.Or(namedKind(body), kind)
 	} else {
-		words := wordsOf(string(body), 3)
+		words := wordsOf(string(body[:min(len(body), 4*maxTextBytes)]), 3)
 		if index := slices.IndexFunc(words, isMethod); index >= 0 {
 			kind = words[index]
 			text += kind + " "
 			words = slices.DeleteFunc(words, func(word string) bool { return word == kind || slices.Contains(rpcWords, word) })
 		}
+		words = withoutRepeats(words)
 		text += fmt.Sprintf("(%s)", strings.TrimSuffix(fmt.Sprintf("%d bytes: %s", len(body), strings.Join(words, " ")), ": "))
 	}
 	if request != "" {
@@ -89,6 +90,15 @@ func wordsOf(text string, minLength int) (words []string) {
 		}
 	}
 	return words
+}
+
+func withoutRepeats(words []string) []string {
+	seen := map[string]bool{}
+	return slices.DeleteFunc(words, func(word string) bool {
+		isRepeat := seen[word]
+		seen[word] = true
+		return isRepeat
+	})
 }
 
 // isMethod matches a name such as Paxos.Prepare.

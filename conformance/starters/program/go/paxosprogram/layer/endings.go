@@ -42,7 +42,9 @@ func exit(status int) {
 		fail(fmt.Sprintf("fatal: the program exits with status %d after printing: %s\n%s",
 			status, printed, programFrames(string(debug.Stack()))))
 	}
-	process.console.add("\n")
+	if process.console.unfinished != "" {
+		process.console.add("\n")
+	}
 	syscall.Write(syscall.Stderr, []byte("paxcheck: the program has exited.\n"))
 	process.network.closeAll()
 	process.hasExited = true
@@ -106,7 +108,7 @@ func (p *Process) explainLongStep(stacks string) string {
 	})
 	if busy := slices.IndexFunc(goroutines, busyGoroutine.MatchString); usedCPU-longStep.startCPU >= maxStepCPU/2 {
 		return "runs for over a second without blocking, so the host cannot go on. " +
-			"If this is a busy loop, let it wait: use select {} in place of for {}, or call time.Sleep in it.\n" +
+			"If this is a busy loop, let it wait for a channel, or call time.Sleep in it.\n" +
 			programFrames(goroutines[max(busy, 0)])
 	} else if busy >= 0 {
 		return ""

@@ -13,28 +13,28 @@ import (
 // outsideFolder, within the node's folder, holds what it writes to other places.
 const outsideFolder = ".outside"
 
-var devices = []string{"/dev/null", "/dev/zero", "/dev/random", "/dev/urandom", "/dev/stdout", "/dev/stderr"}
-
 // files lets a program read the user's files, and keeps all its writes in the node's folder.
 type files struct {
 	home, working string
 	borrowed      map[string]string // the user's files that it has read, by the path of its own
+	removed       []string          // paths at which the user's files no longer show
 	isBusy        bool              // whether a system call is made here, and not by the program
 }
 
-func confineFiles(home string) {
-	f := &files{isBusy: true, borrowed: map[string]string{}}
+func confineFiles(home string, removed []string) *files {
+	f := &files{isBusy: true, borrowed: map[string]string{}, removed: removed}
 	syscall.Hosted.PathToOpen = func(path string, flags int) string {
 		return f.translate(path, func(own, original string) string { return f.chooseToOpen(own, original, flags) })
 	}
 	syscall.Hosted.PathToInspect = func(path string) string { return f.translate(path, chooseExisting) }
 	syscall.Hosted.PathToChange = func(path string) string { return f.translate(path, f.chooseOwn) }
-	syscall.Hosted.IsOwn = func(path string) bool { return isWithin(f.home, syscall.Hosted.PathToInspect(path)) && exists(path) }
+	syscall.Hosted.PathToRemove = func(path string) string { return f.translate(path, f.chooseToRemove) }
 	syscall.Hosted.ChangeDirectory = f.changeDirectory
 	panicOnError(os.Chdir(home))
 	home, err := syscall.Getwd() // without symbolic links, as the program will see it
 	panicOnError(err)
 	f.home, f.working, f.isBusy = home, home, false
+	return f
 }
 
 func exists(path string) bool {
@@ -48,13 +48,17 @@ func isWithin(folder, path string) bool {
 
 // translate chooses between the node's own path and the user's.
 func (f *files) translate(path string, choose func(own, original string) string) string {
-	if f.isBusy || path == "" || slices.Contains(devices, path) {
+	if f.isBusy || path == "" {
 		return path
 	}
 	freezeIfExited()
 	f.isBusy = true
 	defer func() { f.isBusy = false }()
-	return choose(f.locate(path))
+	own, original := f.locate(path)
+	if slices.ContainsFunc(f.removed, func(removed string) bool { return isWithin(removed, own) }) {
+		original = own
+	}
+	return choose(own, original)
 }
 
 func (f *files) locate(path string) (own, original string) {
@@ -99,7 +103,9 @@ func chooseExisting(own, original string) string {
 
 func (f *files) chooseToOpen(own, original string, flags int) string {
 	const writes = syscall.O_WRONLY | syscall.O_RDWR | syscall.O_CREAT | syscall.O_TRUNC
-	if flags&writes == 0 {
+	if original == os.DevNull {
+		return original
+	} else if flags&writes == 0 {
 		path := chooseExisting(own, original)
 		if info, err := os.Stat(path); path != own && err == nil && !info.IsDir() {
 			f.borrowed[own] = original
@@ -123,6 +129,17 @@ func (f *files) chooseOwn(own, original string) string {
 	}
 	if !exists(filepath.Dir(own)) && exists(filepath.Dir(original)) {
 		_ = os.MkdirAll(filepath.Dir(own), 0o755) // The program's own call reports a failure.
+	}
+	return own
+}
+
+// chooseToRemove hides the user's file or folder, and puts an empty file there for the call to remove.
+func (f *files) chooseToRemove(own, original string) string {
+	f.chooseOwn(own, original)
+	if original != own && exists(original) {
+		if f.removed = append(f.removed, own); !exists(own) {
+			_ = os.WriteFile(own, nil, 0o644)
+		}
 	}
 	return own
 }

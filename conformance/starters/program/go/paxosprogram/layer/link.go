@@ -197,8 +197,8 @@ func (c *connection) flush() {
 	case c.isBroken:
 	case c.mustAnswer || c.mustAsk:
 		c.transmit(c.confirmed)
-	case c.sent < c.confirmed+len(c.unconfirmed):
-		c.transmit(c.sent)
+	case max(c.sent, c.confirmed) < c.confirmed+len(c.unconfirmed):
+		c.transmit(max(c.sent, c.confirmed))
 	}
 	c.mustAnswer, c.mustAsk = false, false
 	if delay := c.chooseRetryDelay(); delay != c.retryDelay {
@@ -209,13 +209,17 @@ func (c *connection) flush() {
 }
 
 func (c *connection) transmit(first int) {
+	parts, count := c.unconfirmed[first-c.confirmed:], 0
+	for count < len(parts) && process.network.hasRoomFor(parts[count].Data) {
+		count++
+	}
 	s := &segment{
 		Connection:   c.key.id,
 		IsFromDialer: c.key.isDialer,
 		Received:     c.received,
 		First:        first,
-		Parts:        c.unconfirmed[first-c.confirmed:],
-		WantsAnswer:  c.mustAsk || c.isDialing,
+		Parts:        parts[:count],
+		WantsAnswer:  c.mustAsk || c.isDialing || count < len(parts), // The answer brings on the rest.
 	}
 	if !c.hasHeard {
 		s.From, s.To = &c.local, &c.remote

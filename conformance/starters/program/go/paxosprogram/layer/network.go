@@ -32,6 +32,7 @@ type network struct {
 	connections map[connectionKey]*connection
 	opened      []*connection
 	touched     []*connection              // those that have changed in this step
+	sentBytes   int                        // in this step
 	dialCounts  map[string]int             // by peer
 	listening   map[string]map[string]bool // the ports at which each peer has answered since it last failed
 
@@ -40,7 +41,7 @@ type network struct {
 	accepted, acceptedEarlier map[string]int
 }
 
-func newNetwork(host *Host) *network {
+func newNetwork(host *Host, acceptedEarlier map[string]int) *network {
 	n := &network{
 		addressBook: addressBook{
 			names:     map[netip.Addr]string{},
@@ -53,11 +54,10 @@ func newNetwork(host *Host) *network {
 		dialCounts:  map[string]int{},
 		listening:   map[string]map[string]bool{},
 		accepted:    map[string]int{},
+
+		acceptedEarlier: acceptedEarlier,
 	}
-	if host.inherited != nil {
-		n.acceptedEarlier = Decode[map[string]int](host.inherited)
-		maps.Copy(n.accepted, n.acceptedEarlier)
-	}
+	maps.Copy(n.accepted, acceptedEarlier)
 	for _, node := range host.Nodes {
 		n.lookUp(node)
 	}
@@ -112,7 +112,18 @@ func (n *network) flush() {
 		c.isTouched = false
 		c.flush()
 	}
-	n.touched = n.touched[:0]
+	n.touched, n.sentBytes = n.touched[:0], 0
+}
+
+// hasRoomFor keeps a step's messages within the size that paxcheck takes, and reserves the room.
+func (n *network) hasRoomFor(data []byte) bool {
+	const maxStepBytes, overhead = 400 << 10, 16
+	n.sentBytes += len(data) + overhead
+	return n.sentBytes <= maxStepBytes
+}
+
+func (n *network) isRetrying() bool {
+	return slices.ContainsFunc(n.opened, func(c *connection) bool { return c.retry != nil })
 }
 
 // closeAll does what the system does when a program exits.

@@ -101,6 +101,7 @@ func (b *programBuild) build(adapter, executable string) (err error) {
 	if err := b.addAdapter(adapter, program.Name); err != nil {
 		return err
 	}
+	b.replaceEmptyLoops(program.GoFiles)
 	target := "."
 	if program.Name != "main" {
 		target = b.addMain(program.ImportPath)
@@ -171,16 +172,16 @@ func (b *programBuild) addLayer() error {
 }
 
 type goPackage struct {
-	Name, ImportPath string
-	Standard         bool
-	CgoFiles         []string
-	Module           *struct{ Main bool }
-	Error            *struct{ Err string }
+	Name, ImportPath  string
+	Standard          bool
+	GoFiles, CgoFiles []string
+	Module            *struct{ Main bool }
+	Error             *struct{ Err string }
 }
 
 // describePackage refuses C in the program itself. A dependency may have a version without it.
 func (b *programBuild) describePackage() (program goPackage, err error) {
-	command := b.goCommand("list", "-e", "-deps", "-json=Name,ImportPath,Standard,CgoFiles,Module,Error", ".")
+	command := b.goCommand("list", "-e", "-deps", "-json=Name,ImportPath,Standard,GoFiles,CgoFiles,Module,Error", ".")
 	command.Env, command.Stderr = append(command.Env, "CGO_ENABLED=1"), os.Stderr
 	output, err := command.Output()
 	if err != nil {
@@ -243,6 +244,26 @@ func (b *programBuild) addAdapter(adapter, packageName string) error {
 	b.texts[target] = fmt.Sprintf("//go:build go1.25\n\n//line %s:1\n%s", adapter, b.texts[target])
 	b.texts[filepath.Join(b.folder, "paxcheck_entry.go")] = fmt.Sprintf(adapterEntry, packageName)
 	return nil
+}
+
+// replaceEmptyLoops turns `for {}`, which keeps many a main from returning, into `select {}`.
+func (b *programBuild) replaceEmptyLoops(names []string) {
+	for _, name := range names {
+		path, positions := filepath.Join(b.folder, name), token.NewFileSet()
+		content, _ := os.ReadFile(path)
+		file, err := parser.ParseFile(positions, path, content, 0)
+		if err != nil {
+			continue // The build will say why.
+		}
+		for _, node := range slices.Backward(slices.Collect(ast.Preorder(file))) {
+			loop, isLoop := node.(*ast.ForStmt)
+			if isLoop && loop.Init == nil && loop.Cond == nil && loop.Post == nil && len(loop.Body.List) == 0 {
+				start, end := positions.Position(loop.For).Offset, positions.Position(loop.Body.Lbrace).Offset
+				content = slices.Replace(content, start, end, []byte("select ")...)
+				b.texts[path] = string(content)
+			}
+		}
+	}
 }
 
 const libraryMain = `package main

@@ -19,6 +19,7 @@ func refuse(advice string) string {
 const (
 	inspects = "if IsHosted() { $1 = Hosted.PathToInspect($1) }"
 	changes  = "if IsHosted() { $1 = Hosted.PathToChange($1) }"
+	removes  = "if IsHosted() { $1 = Hosted.PathToRemove($1) }"
 	moves    = "if IsHosted() { $1, $2 = Hosted.PathToChange($1), Hosted.PathToChange($2) }"
 
 	ignoredIfSimulated = "if fd.IsSimulated { return nil }"
@@ -26,14 +27,16 @@ const (
 		`which the host does not simulate. Use the connection's Read and Write.") }`
 
 	noSubprocess = "starts another program, which the host cannot control. Let each node be one process, and start it in the adapter."
+	noLink       = "makes a symbolic link, through which it could change your files. Write a plain file instead."
 	noRawSocket  = "opens a socket without package net, and the host opens no real one. Use net.Dial and net.Listen."
 )
 
-// Without the hooks, as in the host before a node exists, each socket is refused.
 var prologues = []prologue{
 	{"runtime", "doInit1", "if isPostponed($1) { return }"},
 	{"runtime", "retake", "interruptLongStep($1)"},
 	{"runtime", "gwrite", "notePrinted($1)"},
+	// A loop that sleeps for nanoseconds would need ages to reach a timeout.
+	{"runtime", "timeSleep", "if IsHosted() && $1 > 0 && $1 < 1e6 { $1 += 1e6 }"},
 	{"runtime", "GOMAXPROCS", "if IsHosted() { return 1 }"},
 	{"os/signal", "Notify", "if syscall.IsHosted() { return }"},
 	{"crypto/internal/sysrand", "Read", "if runtime.IsHosted() { for i := range $1 { $1[i] = byte(runtime.SeededNumber()) }; return }"},
@@ -42,22 +45,29 @@ var prologues = []prologue{
 	{"os", "Exit", "if syscall.IsHosted() { syscall.Hosted.Exit($1) }"},
 	{"os", "Getpid", "if syscall.IsHosted() { return syscall.Hosted.ProcessID }"},
 	{"os", "(f *File) read", "if f.pfd.Sysfd == 0 && syscall.IsHosted() { return syscall.Hosted.ReadInput($1) }"},
-	{"os", "(f *File) write", "if (f.pfd.Sysfd == 1 || f.pfd.Sysfd == 2) && syscall.IsHosted() { syscall.Hosted.Print($1) }"},
+	{"os", "(f *File) write", "if (f.pfd.Sysfd == 1 || f.pfd.Sysfd == 2) && syscall.IsHosted() { syscall.Hosted.Print($1); return syscall.Write(2, $1) }"},
+	{"os", "(file *file) close", "if file != nil && uint(file.pfd.Sysfd) <= 2 { return nil }"},
+	{"os", "openFileNolog", `switch $1 { case "/dev/stdin": return Stdin, nil; case "/dev/stdout", "/dev/stderr": return Stderr, nil }`},
+	// A crash keeps every write anyway, and an open file may be the user's.
+	{"os", "(f *File) Sync", `return f.checkValid("sync")`},
+	{"os", "(f *File) chmod", `return f.checkValid("chmod")`},
+	{"os", "(f *File) Chown", `return f.checkValid("chown")`},
 	{"os", "(f *File) readFrom", "if syscall.IsHosted() { return 0, false, nil }"},
 	{"os", "(f *File) writeTo", "if syscall.IsHosted() { return 0, false, nil }"},
 	{"os", "startProcess", fmt.Sprintf("if syscall.IsHosted() { syscall.HostedLimit(%q) }", noSubprocess)},
 	// These go on from a folder's descriptor, so the folder must be the node's own.
-	{"os", "removeAll", `if syscall.IsHosted() && $1 != "" && !endsWithDot($1) { $1 = syscall.Hosted.PathToChange($1); ` +
-		"if !syscall.Hosted.IsOwn($1) { return nil } }"},
+	{"os", "removeAll", `if syscall.IsHosted() && $1 != "" && !endsWithDot($1) { $1 = syscall.Hosted.PathToRemove($1); ` +
+		"if _, err := Lstat($1); err != nil { return nil } }"},
+	{"os", "rootSymlink", fmt.Sprintf("syscall.HostedLimit(%q)", noLink)},
 	{"os", "openRootNolog", "if syscall.IsHosted() { $1 = syscall.Hosted.PathToChange($1) }"},
 
-	{"syscall", "Open", "if IsHosted() { $1 = Hosted.PathToOpen($1, $2) }"},
+	{"syscall", "Open", "if IsHosted() { $1, $2 = Hosted.PathToOpen($1, $2), $2&^O_SYNC }"},
 	{"syscall", "Stat", inspects},
 	{"syscall", "Lstat", inspects},
 	{"syscall", "Readlink", inspects},
 	{"syscall", "Mkdir", changes},
-	{"syscall", "Rmdir", changes},
-	{"syscall", "Unlink", changes},
+	{"syscall", "Rmdir", removes},
+	{"syscall", "Unlink", removes},
 	{"syscall", "Truncate", changes},
 	{"syscall", "Chmod", changes},
 	{"syscall", "Chown", changes},
@@ -65,10 +75,10 @@ var prologues = []prologue{
 	{"syscall", "UtimesNano", changes},
 	{"syscall", "Rename", moves},
 	{"syscall", "Link", moves},
-	{"syscall", "Symlink", refuse("makes a symbolic link, through which it could change your files. Write a plain file instead.")},
+	{"syscall", "Symlink", refuse(noLink)},
 	{"syscall", "forkExec", refuse(noSubprocess)},
 	{"syscall", "Exec", refuse(noSubprocess)},
-	{"syscall", "Socket", refuse(noRawSocket) + "; if true { return -1, EPERM }"},
+	{"syscall", "Socket", refuse(noRawSocket) + "; return -1, EPERM"},
 	{"syscall", "Socketpair", refuse(noRawSocket)},
 
 	{"internal/poll", "(fd *FD) SetsockoptInt", ignoredIfSimulated},
@@ -77,16 +87,16 @@ var prologues = []prologue{
 	{"internal/poll", "(fd *FD) readLock", refusedIfSimulated},
 	{"internal/poll", "(fd *FD) writeLock", refusedIfSimulated},
 
-	{"net", "socket", `if Hosted.Open == nil { return nil, syscall.EPERM }; if true { return openHosted($1, $2, $3, $4, $7, $8) }`},
-	{"net", "(p *ipStackCapabilities) probe", "p.ipv4Enabled, p.ipv6Enabled, p.ipv4MappedIPv6Enabled = true, true, true; if true { return }"},
-	{"net", "(sd *sysDialer) dialMPTCP", "if true { return sd.dialTCP($1, $2, $3) }"},
-	{"net", "(sl *sysListener) listenMPTCP", "if true { return sl.listenTCP($1, $2) }"},
+	{"net", "socket", `if Hosted.Open == nil { return nil, syscall.EPERM }; return openHosted($1, $2, $3, $4, $7, $8)`},
+	{"net", "(p *ipStackCapabilities) probe", "p.ipv4Enabled, p.ipv6Enabled, p.ipv4MappedIPv6Enabled = true, true, true; return"},
+	{"net", "(sd *sysDialer) dialMPTCP", "return sd.dialTCP($1, $2, $3)"},
+	{"net", "(sl *sysListener) listenMPTCP", "return sl.listenTCP($1, $2)"},
 	{"net", "(sl *sysListener) listenMulticastUDP", `HostedLimit("joins a multicast group, but the host has none. Send to each peer instead.")`},
 	{"net", "(r *Resolver) internetAddrList", "if Hosted.Open != nil { Hosted.NoteSpelling($3) }"},
 	{"net", "(r *Resolver) lookupIPAddr", `if $3 != "" && Hosted.Open != nil { return []IPAddr{{IP: Hosted.LookUp($3)}}, nil }`},
 	{"net", "(r *Resolver) lookupHost", "if Hosted.Open != nil { return []string{Hosted.LookUp($2).String()}, nil }"},
-	{"net", "interfaceTable", `if true { return []Interface{{Index: 1, MTU: 1500, Name: "eth0", Flags: FlagUp | FlagRunning}}, nil }`},
-	{"net", "interfaceAddrTable", "if true { return []Addr{&IPNet{Hosted.LookUp(syscall.Hosted.Name), CIDRMask(8, 32)}}, nil }"},
+	{"net", "interfaceTable", `return []Interface{{Index: 1, MTU: 1500, Name: "eth0", Flags: FlagUp | FlagRunning}}, nil`},
+	{"net", "interfaceAddrTable", "return []Addr{&IPNet{Hosted.LookUp(syscall.Hosted.Name), CIDRMask(8, 32)}}, nil"},
 	{"os", "Hostname", "if syscall.IsHosted() { return syscall.Hosted.Name, nil }"},
 	{"net", "(fd *netFD) accept", "if fd.hosted != nil { return fd.acceptHosted() }"},
 	{"net", "(fd *netFD) Read", "if fd.hosted != nil { n, _, err := fd.receiveHosted($1); return n, err }"},
@@ -98,12 +108,19 @@ var prologues = []prologue{
 	{"net", "(fd *netFD) SetReadDeadline", "if fd.hosted != nil { return fd.hosted.SetDeadline($1, true, false) }"},
 	{"net", "(fd *netFD) SetWriteDeadline", "if fd.hosted != nil { return fd.hosted.SetDeadline($1, false, true) }"},
 	{"net", "setLinger", "if $1.hosted != nil { return $1.hosted.SetLinger($2) }"},
-	{"net", "(c *TCPConn) readFrom", "if true { return genericReadFrom(c, $1) }"},
-	{"net", "(c *TCPConn) writeTo", "if true { return genericWriteTo(c, $1) }"},
-	{"net", "(c *UDPConn) readFrom", "if true { return c.readFromHosted($1) }"},
-	{"net", "(c *UDPConn) readFromAddrPort", "if true { return c.fd.receiveHosted($1) }"},
-	{"net", "(c *UDPConn) writeTo", "if true { return c.writeToHosted($1, $2.AddrPort()) }"},
-	{"net", "(c *UDPConn) writeToAddrPort", "if true { return c.writeToHosted($1, $2) }"},
+	{"net", "(c *TCPConn) readFrom", "return genericReadFrom(c, $1)"},
+	{"net", "(c *TCPConn) writeTo", "return genericWriteTo(c, $1)"},
+	{"net", "(c *UDPConn) readFrom", "return c.readFromHosted($1)"},
+	{"net", "(c *UDPConn) readFromAddrPort", "return c.fd.receiveHosted($1)"},
+	{"net", "(c *UDPConn) writeTo", "return c.writeToHosted($1, $2.AddrPort())"},
+	{"net", "(c *UDPConn) writeToAddrPort", "return c.writeToHosted($1, $2)"},
+}
+
+func init() {
+	// golang.org/x/sys/unix opens its sockets here.
+	if build.Default.GOOS == "linux" && build.Default.GOARCH != "386" {
+		prologues = append(prologues, prologue{"syscall", "RawSyscall", "if $1 == SYS_SOCKET { " + refuse(noRawSocket) + " }"})
+	}
 }
 
 var programEdits = []edit{

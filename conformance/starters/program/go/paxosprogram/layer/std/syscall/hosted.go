@@ -10,7 +10,7 @@ var Hosted struct {
 	PathToInspect   func(path string) string
 	PathToChange    func(path string) string
 	ChangeDirectory func(path string) error
-	IsOwn           func(path string) bool
+	PathToRemove    func(path string) string
 	ReadInput       func(buffer []byte) (int, error)
 	Print           func(text []byte)
 	Exit            func(status int)
