@@ -21,21 +21,20 @@ def drive(capsys: pytest.CaptureFixture[str], *options: str) -> None:
     # Without this variable, the adapter has to start Python a second time.
     command = ["env", "PYTHONHASHSEED=0", sys.executable, str(ADAPTER)]
     arguments = shlex.join([*options, "--", *command])
-    result = subprocess.run(
-        f"{paxcheck} drive --role cluster --strict {arguments}",
-        shell=True,
-        cwd=PROJECT,
-        capture_output=True,
-        encoding="utf-8",
-        errors="replace",  # the shell's own messages follow the locale
-        check=False,
-    )
-    report = result.stderr + result.stdout
+    with capsys.disabled():  # progress and errors appear on stderr at once
+        result = subprocess.run(
+            f"{paxcheck} drive --role cluster --strict {arguments}",
+            shell=True,
+            cwd=PROJECT,
+            stdout=subprocess.PIPE,
+            encoding="utf-8",
+            check=False,
+        )
     if result.returncode != 0:
-        pytest.fail(report, pytrace=False)
+        pytest.fail(result.stdout or "paxcheck failed; see above.", pytrace=False)
     with capsys.disabled():  # a pass names what it left untested
         encoding = sys.stdout.encoding
-        print("\n" + report.encode(encoding, "replace").decode(encoding))
+        print("\n" + result.stdout.encode(encoding, "replace").decode(encoding))
 
 
 @pytest.mark.parametrize("schedule", SCHEDULES, ids=[path.name for path in SCHEDULES])

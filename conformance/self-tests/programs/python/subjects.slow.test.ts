@@ -1,0 +1,61 @@
+// Three ordinary programs run unedited. Their READMEs name the bugs that BUG plants.
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, test } from 'vitest';
+import { runPaxcheck } from '../../../../src/testing/cli.js';
+import { temporaryFolder } from '../../../../src/testing/temporary-folder.js';
+import { canRunPrograms, layerVariables, pathOf } from './layer.js';
+
+const MAX_SECONDS = 1800;
+
+const PROGRAMS = [
+  { name: 'py_udp', bugs: ['adopt', 'stale'] },
+  { name: 'py_http', bugs: ['adopt', 'forget'] },
+  { name: 'py_asyncio', bugs: ['last', 'promise'] },
+];
+
+interface Report {
+  verdict: string;
+  findings: { rule: string }[];
+  reached: { simulatedRuns: number; livenessChecks: number };
+}
+
+const rulesOf = ({ findings }: Report): string[] => findings.map(({ rule }) => rule);
+
+describe.runIf(canRunPrograms).each(PROGRAMS)(
+  '$name',
+  { timeout: 2000 * MAX_SECONDS },
+  (program) => {
+    const adapter = pathOf(`adapters/${program.name}.py`);
+
+    function drive(bug: string, ...options: string[]): Report {
+      const limits = [`--max-seconds=${MAX_SECONDS}`, '--timeout=10'];
+      const { stdout, stderr } = runPaxcheck(
+        ['drive', '--role=cluster', '--json', ...limits, ...options, '--', 'python3', adapter],
+        { env: { ...layerVariables(), PYTHONHASHSEED: '0', BUG: bug } },
+      );
+      expect(stdout, stderr).not.toBe('');
+      return JSON.parse(stdout) as Report;
+    }
+
+    test('has an adapter of at most 30 lines', () => {
+      expect(readFileSync(adapter, 'utf8').trimEnd().split('\n').length).toBeLessThanOrEqual(30);
+    });
+
+    test.each(program.bugs)('is unsafe within 600 runs with the bug %s, which replays', (bug) => {
+      const schedule = join(temporaryFolder(), 'schedule.json');
+      const search = ['--random-runs=600', '--max-schedules=0', '--shrink-runs=30'];
+      const found = drive(bug, ...search, `--save=${schedule}`);
+      expect(found.verdict).toBe('unsafe');
+      const replayed = drive(bug, `--replay=${schedule}`);
+      expect(replayed.verdict).toBe('unsafe');
+      expect(rulesOf(replayed)).toEqual(rulesOf(found));
+    });
+
+    test.each([1, 2, 3])('conforms in 200 runs of seed %i, with the liveness check', (seed) => {
+      const report = drive('', '--random-runs=200', '--max-schedules=0', `--seed=${seed}`);
+      expect(report).toMatchObject({ verdict: 'conforms', reached: { simulatedRuns: 200 } });
+      expect(report.reached.livenessChecks).toBeGreaterThan(0);
+    });
+  },
+);
