@@ -45,7 +45,9 @@ func drive(t *testing.T, program []string, options ...string) {
 		command = "npx --no paxcheck"
 	}
 	arguments := append([]string{"-c", command + ` drive --role cluster --strict "$@"`, "sh"}, options...)
-	report, err := exec.Command("sh", append(append(arguments, "--"), program...)...).CombinedOutput()
+	paxcheck := exec.Command("sh", append(append(arguments, "--"), program...)...)
+	paxcheck.Stderr = os.Stderr // It shows the progress.
+	report, err := paxcheck.Output()
 	if err != nil {
 		t.Fatalf("paxcheck failed (%v)\n%s", err, report)
 	}

@@ -88,9 +88,14 @@ func (b *addressBook) nodeAt(address endpoint) string {
 	if process.program.NodeOf != nil {
 		node = process.program.NodeOf(process, spelling)
 	}
+	owner := ownerOfFreePort(address.IP.Port())
 	switch {
-	case node == Nobody || slices.Contains(process.Nodes, node):
+	case slices.Contains(process.Nodes, node):
 		return node
+	case owner != "" && isLocal(ip):
+		return owner
+	case node == Nobody:
+		return Nobody
 	case node != "":
 		stopAtLimit(fmt.Sprintf("uses the address %s, for which NodeOf returns %q, but this run's nodes are %s. "+
 			"Return one of those or paxcheck.Nobody. If the program has a fixed number of nodes, give it with --nodes.",
@@ -110,6 +115,14 @@ func (b *addressBook) freePort() uint16 {
 	b.usedPorts++
 	offset := (process.host.incarnation*portsPerNode/7 + b.usedPorts) % portsPerNode
 	return uint16(firstFreePort + process.Index*portsPerNode + offset)
+}
+
+// ownerOfFreePort returns the node that gets this port if it asks for any, or "".
+func ownerOfFreePort(port uint16) string {
+	if index := (int(port) - firstFreePort) / portsPerNode; port >= firstFreePort && index < len(process.Nodes) {
+		return process.Nodes[index]
+	}
+	return ""
 }
 
 // source returns the address that a peer sees.

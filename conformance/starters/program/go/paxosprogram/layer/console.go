@@ -3,9 +3,9 @@
 package paxcheck
 
 import (
-	"regexp"
 	"runtime"
 	"strings"
+	"syscall"
 	"time"
 )
 
@@ -19,15 +19,12 @@ type console struct {
 	reader               uint64   // the goroutine that runs OnPrint, or 0
 }
 
-// net/http recovers from a handler's panic, which would then pass for a lost message.
-var handlerPanic = regexp.MustCompile(`http: panic serving \S+ (runtime error(?s:.*))`)
+// notify adds a line to the node's output, which OnPrint does not see.
+func notify(text string) { _, _ = syscall.Write(syscall.Stderr, []byte("paxcheck: "+text+"\n")) }
 
 func (c *console) print(text []byte) {
 	freezeIfExited()
 	c.add(runtime.TakePrinted() + string(text))
-	if match := handlerPanic.FindSubmatch(text); match != nil {
-		fail("panic: " + string(match[1]))
-	}
 }
 
 func (c *console) add(text string) {

@@ -51,7 +51,7 @@ func (s *datagramSocket) Send(data []byte, address netip.AddrPort) (int, error) 
 	if peer == process.ID {
 		n.receiveDatagram(peer, sent)
 	} else if peer != Nobody && n.hasRoomFor(data) {
-		kind, text := describe(data, "")
+		kind, text := describe(data, "", gobTypes{})
 		n.host.Send(peer, message{Type: kind, Text: text, Datagram: sent})
 	}
 	return len(data), nil

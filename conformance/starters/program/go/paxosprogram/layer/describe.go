@@ -14,7 +14,7 @@ import (
 
 const maxTextBytes = 240
 
-func describeSegment(s *segment, request string) (kind, text string) {
+func describeSegment(s *segment, request string, types gobTypes) (kind, text string) {
 	var data []byte
 	var end ending
 	for _, next := range s.Parts {
@@ -22,7 +22,7 @@ func describeSegment(s *segment, request string) (kind, text string) {
 	}
 	switch {
 	case len(data) > 0:
-		return describe(data, request)
+		return describe(data, request, types)
 	case end != "":
 		return "tcp-close", "(connection closed)"
 	case s.To != nil:
@@ -34,7 +34,10 @@ func describeSegment(s *segment, request string) (kind, text string) {
 }
 
 // describe guesses a short kind for data, and makes it readable. Neither affects a verdict.
-func describe(data []byte, request string) (kind, text string) {
+func describe(data []byte, request string, types gobTypes) (kind, text string) {
+	if values := types.read(data); len(values) > 0 {
+		return describeGob(values)
+	}
 	body := data
 	if head, rest, found := bytes.Cut(data, []byte("\n")); found && bytes.Contains(head, []byte("HTTP/1.")) {
 		if _, body, found = bytes.Cut(data, []byte("\r\n\r\n")); !found {
@@ -49,31 +52,57 @@ func describe(data []byte, request string) (kind, text string) {
 		text += strings.Join(strings.Fields(string(body)), " ")
 		kind = cmp.Or(namedKind(body), kind)
 	} else {
-		words := wordsOf(string(body[:min(len(body), 4*maxTextBytes)]), 3)
-		if index := slices.IndexFunc(words, isMethod); index >= 0 {
-			kind = words[index]
-			text += kind + " "
-			words = slices.DeleteFunc(words, func(word string) bool { return word == kind || slices.Contains(rpcWords, word) })
-		}
-		words = withoutRepeats(words)
+		words := withoutRepeats(wordsOf(string(body[:min(len(body), 4*maxTextBytes)]), 3))
 		text += fmt.Sprintf("(%s)", strings.TrimSuffix(fmt.Sprintf("%d bytes: %s", len(body), strings.Join(words, " ")), ": "))
 	}
 	if request != "" {
-		if kind == request && strings.HasPrefix(text, kind) {
-			text = kind + " reply" + text[len(kind):]
-		}
 		kind = cmp.Or(kind, request) + " reply"
 	} else if kind == "" {
 		kind = append(wordsOf(string(body[:min(len(body), maxTextBytes)]), 3), "bytes")[0]
 	}
-	if len(text) > maxTextBytes {
-		text = strings.ToValidUTF8(text[:maxTextBytes], "") + "..."
-	}
-	return kind, strings.TrimSpace(text)
+	return kind, shorten(strings.TrimSpace(text))
 }
 
-// rpcWords are in every call or reply of net/rpc.
-var rpcWords = []string{"Request", "Response", "ServiceMethod", "Error"}
+// describeGob takes the kind from the first value. In net/rpc, a header precedes each argument and reply.
+func describeGob(values []gobValue) (kind, text string) {
+	var texts []string
+	for index := 0; index < len(values); index++ {
+		value := values[index]
+		name, shown := cmp.Or(value.typeName, "gob"), value.typeName+value.text
+		if method := value.field(isNamed("ServiceMethod")); method != "" && index+1 < len(values) {
+			index++
+			if name = method; value.typeName == "Response" {
+				name += " reply"
+			}
+			shown = name + " " + cmp.Or(value.field(isNamed("Error")), values[index].text)
+		} else if code := value.field(namesKind); code != "" {
+			name += " " + code
+		}
+		kind, texts = cmp.Or(kind, name), append(texts, shown)
+	}
+	return kind, shorten(strings.Join(texts, "; "))
+}
+
+func isNamed(wanted string) func(string) bool {
+	return func(name string) bool { return name == wanted }
+}
+
+// field returns the first such field without quotes, or "".
+func (v gobValue) field(isWanted func(name string) bool) string {
+	for _, field := range v.fields {
+		if isWanted(field[0]) && !strings.ContainsAny(field[1][:1], "{[") {
+			return strings.Trim(field[1], `"`)
+		}
+	}
+	return ""
+}
+
+func shorten(text string) string {
+	if len(text) > maxTextBytes {
+		return strings.ToValidUTF8(text[:maxTextBytes], "") + "..."
+	}
+	return text
+}
 
 func isText(data []byte) bool {
 	return utf8.Valid(data) && !bytes.ContainsFunc(data, func(r rune) bool { return unicode.IsControl(r) && !unicode.IsSpace(r) })
@@ -85,7 +114,7 @@ func wordsOf(text string, minLength int) (words []string) {
 		return r > unicode.MaxASCII || !unicode.IsLetter(r) && !unicode.IsDigit(r) && r != '.' && r != '_'
 	}
 	for word := range strings.FieldsFuncSeq(text, isSeparator) {
-		if word = strings.TrimLeft(strings.Trim(word, "."), "0123456789"); len(word) >= minLength {
+		if word = strings.TrimLeft(strings.TrimRight(word, "."), "._0123456789"); len(word) >= minLength {
 			words = append(words, word)
 		}
 	}
@@ -101,10 +130,9 @@ func withoutRepeats(words []string) []string {
 	})
 }
 
-// isMethod matches a name such as Paxos.Prepare.
-func isMethod(word string) bool {
-	service, method, found := strings.Cut(word, ".")
-	return found && len(service) > 1 && len(method) > 1 && unicode.IsUpper(rune(method[0]))
+func namesKind(field string) bool {
+	field = strings.ToLower(field)
+	return strings.HasSuffix(field, "type") || slices.Contains([]string{"kind", "method", "op", "phase"}, field)
 }
 
 // namedKind finds a JSON field such as "type": "prepare" or "Kind": 2.
@@ -113,7 +141,7 @@ func namedKind(text []byte) string {
 	for index := 1; index+1 < len(pieces); index += 2 {
 		name := strings.ToLower(pieces[index])
 		rest, isField := strings.CutPrefix(strings.TrimSpace(pieces[index+1]), ":")
-		if !isField || !strings.HasSuffix(name, "type") && !slices.Contains([]string{"kind", "method", "op", "phase"}, name) {
+		if !isField || !namesKind(name) {
 			continue
 		}
 		if code := strings.Trim(rest, " ,{}\n"); code != "" {

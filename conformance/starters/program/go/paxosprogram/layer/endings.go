@@ -45,7 +45,7 @@ func exit(status int) {
 	if process.console.unfinished != "" {
 		process.console.add("\n")
 	}
-	syscall.Write(syscall.Stderr, []byte("paxcheck: the program has exited.\n"))
+	notify("the program has exited.")
 	process.network.closeAll()
 	process.hasExited = true
 	process.clock.interrupt()
@@ -77,6 +77,13 @@ func programFrames(stack string) string {
 		own = all
 	}
 	return strings.Join(own, "\n")
+}
+
+func framesOf(goroutine uint64) string {
+	stacks := make([]byte, 1<<20)
+	_, stack, _ := strings.Cut(string(stacks[:runtime.Stack(stacks, true)]), fmt.Sprintf("\ngoroutine %d [", goroutine))
+	stack, _, _ = strings.Cut(stack, "\n\n")
+	return programFrames(stack)
 }
 
 const (

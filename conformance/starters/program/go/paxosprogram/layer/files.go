@@ -27,7 +27,7 @@ func confineFiles(home string, removed []string) *files {
 		return f.translate(path, func(own, original string) string { return f.chooseToOpen(own, original, flags) })
 	}
 	syscall.Hosted.PathToInspect = func(path string) string { return f.translate(path, chooseExisting) }
-	syscall.Hosted.PathToChange = func(path string) string { return f.translate(path, f.chooseOwn) }
+	syscall.Hosted.PathToChange = func(path string) string { return f.translate(path, f.chooseCopy) }
 	syscall.Hosted.PathToRemove = func(path string) string { return f.translate(path, f.chooseToRemove) }
 	syscall.Hosted.ChangeDirectory = f.changeDirectory
 	panicOnError(os.Chdir(home))
@@ -112,8 +112,16 @@ func (f *files) chooseToOpen(own, original string, flags int) string {
 		}
 		return path
 	}
+	if flags&syscall.O_CREAT != 0 {
+		return f.chooseOwn(own, original)
+	}
+	return f.chooseCopy(own, original)
+}
+
+// chooseCopy serves a call that needs the file to exist.
+func (f *files) chooseCopy(own, original string) string {
 	f.chooseOwn(own, original)
-	if flags&syscall.O_CREAT == 0 && !exists(own) {
+	if info, err := os.Stat(original); err == nil && info.Mode().IsRegular() && !exists(own) {
 		if content, err := os.ReadFile(original); err == nil {
 			panicOnError(os.WriteFile(own, content, 0o644))
 		}
@@ -133,9 +141,9 @@ func (f *files) chooseOwn(own, original string) string {
 	return own
 }
 
-// chooseToRemove hides the user's file or folder, and puts an empty file there for the call to remove.
+// chooseToRemove hides the user's file or folder, and puts one there for the call to remove.
 func (f *files) chooseToRemove(own, original string) string {
-	f.chooseOwn(own, original)
+	f.chooseCopy(own, original)
 	if original != own && exists(original) {
 		if f.removed = append(f.removed, own); !exists(own) {
 			_ = os.WriteFile(own, nil, 0o644)

@@ -3,6 +3,7 @@
 package paxcheck
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"os"
@@ -25,12 +26,16 @@ type link struct {
 	hasHeard            bool // whether the peer is known to have the connection
 	isDialing           bool
 	isTouched           bool
-	mustAsk, mustAnswer bool   // whether this step resends all unconfirmed parts, and why
-	request             string // the kind of the dialer's latest data, after which a reply is named
+	mustAsk, mustAnswer bool // whether this step resends all unconfirmed parts, and why
+
+	request   string // the kind of the dialer's latest data, after which a reply is named
+	sentTypes gobTypes
 
 	retry      *time.Timer
 	retryDelay time.Duration
 	retries    int // since the peer was last heard
+
+	quickRefusal time.Duration // if it was dialed while the peer counted as dead, how soon it fails
 }
 
 type connectionKey struct {
@@ -63,7 +68,7 @@ const (
 )
 
 func (n *network) newConnection(key connectionKey, local, remote endpoint) *connection {
-	c := &connection{socket: socket{local: local, remote: remote}, link: link{key: key}}
+	c := &connection{socket: socket{local: local, remote: remote}, link: link{key: key, sentTypes: gobTypes{}}}
 	n.opened = append(n.opened, c)
 	if key.peer != "" {
 		n.connections[key] = c
@@ -90,7 +95,10 @@ func (n *network) dial(ctx context.Context, local, remote endpoint) (*connection
 	}
 	n.dialCounts[peer]++
 	c := n.newConnection(connectionKey{peer, connectionID{n.host.incarnation, n.dialCounts[peer]}, true}, local, remote)
-	c.isDialing = !n.listening[peer][remote.port()]
+	c.isDialing = n.silent[peer] || !n.listening[peer][remote.port()]
+	if n.silent[peer] {
+		c.quickRefusal = n.nextQuickRefusal()
+	}
 	c.put(part{}) // An empty part opens the connection, even if the program writes nothing.
 	defer context.AfterFunc(ctx, c.raise)()
 	for c.isDialing && !c.hasHeard {
@@ -104,6 +112,14 @@ func (n *network) dial(ctx context.Context, local, remote endpoint) (*connection
 	}
 	c.isDialing = false
 	return c, nil
+}
+
+// nextQuickRefusal lets a dead peer refuse almost at once, as a real one does. Otherwise proposers that
+// call their peers in turn would take so long that they duel for ever. While nothing else happens the
+// delay grows, so that a loop which only redials does not use up a run's steps.
+func (n *network) nextQuickRefusal() time.Duration {
+	n.quickRefusal = min(max(2*n.quickRefusal, time.Millisecond), firstRetryDelay)
+	return n.quickRefusal
 }
 
 func (n *network) receiveSegment(from string, received message) {
@@ -224,7 +240,7 @@ func (c *connection) transmit(first int) {
 	if !c.hasHeard {
 		s.From, s.To = &c.local, &c.remote
 	}
-	kind, text := describeSegment(s, c.request)
+	kind, text := describeSegment(s, c.request, c.sentTypes)
 	if first < c.sent {
 		text += " (resent)"
 	}
@@ -241,7 +257,7 @@ func (c *connection) chooseRetryDelay() time.Duration {
 	case c.isBroken || c.hasPeerClosed || !isOwed && !isWaiting:
 		return 0
 	case !c.hasHeard:
-		return firstRetryDelay
+		return cmp.Or(c.quickRefusal, firstRetryDelay)
 	case isOwed || c.retries > 0:
 		return firstRetryDelay << c.retries
 	}
@@ -257,7 +273,16 @@ func (c *connection) stopRetry() {
 
 func (c *connection) askAgain() {
 	c.stopRetry()
-	if c.retries++; c.retries > maxRetriesEstablished || c.retries > maxRetriesWhileNew && !c.hasHeard {
+	n := process.network
+	if !n.silent[c.key.peer] {
+		c.quickRefusal = 0
+	}
+	c.retries++
+	if c.retries > maxRetriesEstablished || !c.hasHeard && (c.retries > maxRetriesWhileNew || c.quickRefusal > 0) {
+		if !n.silent[c.key.peer] {
+			notify(fmt.Sprintf("%s has not answered %d attempts, so it counts as dead, and connections to it fail.", c.key.peer, c.retries))
+		}
+		n.silent[c.key.peer] = true
 		c.loseContact()
 		return
 	}

@@ -36,6 +36,9 @@ type network struct {
 	dialCounts  map[string]int             // by peer
 	listening   map[string]map[string]bool // the ports at which each peer has answered since it last failed
 
+	silent       map[string]bool // the peers that count as dead, until they are heard again
+	quickRefusal time.Duration   // the latest, or 0 if any peer has been heard since
+
 	// The highest connection from each start of each peer that any start of this node has accepted,
 	// and that an earlier start has. A copy of such a connection's first segment must not reopen it.
 	accepted, acceptedEarlier map[string]int
@@ -53,6 +56,7 @@ func newNetwork(host *Host, acceptedEarlier map[string]int) *network {
 		connections: map[connectionKey]*connection{},
 		dialCounts:  map[string]int{},
 		listening:   map[string]map[string]bool{},
+		silent:      map[string]bool{},
 		accepted:    map[string]int{},
 
 		acceptedEarlier: acceptedEarlier,
@@ -99,6 +103,7 @@ func (n *network) open(ctx context.Context, name string, localAddress, remoteAdd
 }
 
 func (n *network) receive(from string, body json.RawMessage) {
+	n.silent[from], n.quickRefusal = false, 0
 	if received := Decode[message](body); received.Segment != nil {
 		n.receiveSegment(from, received)
 	} else {

@@ -20,7 +20,6 @@ const (
 	inspects = "if IsHosted() { $1 = Hosted.PathToInspect($1) }"
 	changes  = "if IsHosted() { $1 = Hosted.PathToChange($1) }"
 	removes  = "if IsHosted() { $1 = Hosted.PathToRemove($1) }"
-	moves    = "if IsHosted() { $1, $2 = Hosted.PathToChange($1), Hosted.PathToChange($2) }"
 
 	ignoredIfSimulated = "if fd.IsSimulated { return nil }"
 	refusedIfSimulated = `if fd.IsSimulated { syscall.HostedLimit("uses a socket's descriptor or control messages, ` +
@@ -73,8 +72,8 @@ var prologues = []prologue{
 	{"syscall", "Chown", changes},
 	{"syscall", "Lchown", changes},
 	{"syscall", "UtimesNano", changes},
-	{"syscall", "Rename", moves},
-	{"syscall", "Link", moves},
+	{"syscall", "Rename", "if IsHosted() { $1, $2 = Hosted.PathToRemove($1), Hosted.PathToChange($2) }"},
+	{"syscall", "Link", "if IsHosted() { $1, $2 = Hosted.PathToChange($1), Hosted.PathToChange($2) }"},
 	{"syscall", "Symlink", refuse(noLink)},
 	{"syscall", "forkExec", refuse(noSubprocess)},
 	{"syscall", "Exec", refuse(noSubprocess)},
@@ -127,6 +126,8 @@ var programEdits = []edit{
 	{"runtime/proc.go", "fn := main_main", "fn := Hosted.Main"},
 	{"runtime/rand.go", "seeded.active = true", "$0; hosted.stepStart.Store(nanotime())"},
 	{"runtime/panic.go", "preprintpanics(&p)", "if IsHosted() { Hosted.Panic(e) }; $0"},
+	// A server recovers from a handler's bug, which would then pass for a lost message.
+	{"net/http/server.go", "err != nil && err != ErrAbortHandler {", "$0 if _, isBug := err.(runtime.Error); isBug { runtime.Hosted.Panic(err) }"},
 	{"crypto/internal/sysrand/rand.go", "import (", `$0 "runtime"`},
 	{"os/signal/signal.go", "import (", `$0 "syscall"`},
 	{"os/sys.go", "package os", `$0; import "syscall"`},

@@ -1,0 +1,361 @@
+// What a Go program sees of its simulated world. One build of subjects/probe serves all tests.
+import { execFileSync } from 'node:child_process';
+import { once } from 'node:events';
+import { existsSync, mkdirSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:net';
+import { join } from 'node:path';
+import { beforeAll, describe, expect, onTestFinished, test } from 'vitest';
+import { temporaryFolder } from '../../../../src/testing/temporary-folder.js';
+import { type Faults, Network } from './network.js';
+import { BUILD_MS, Project, canBuild } from './project.js';
+
+const MINUTE_MS = 60_000;
+
+/** Each conversation of subjects/probe, with the results of its client and its server. */
+const CONVERSATIONS = [
+  ['order', 'ok', 'abcd'],
+  ['large', '1000000', 'true'],
+  ['half-close', 're: hello', 'ok'],
+  ['server-first', 'welcome', 'ok'],
+  ['deadline', 'timeout, late', 'ok'],
+  ['close-while-reading', 'closed', 'end'],
+  ['close-with-unread-bytes', 'reset', 'ok'],
+  ['write-after-peer-closed', 'end, ok, broken pipe', 'ok'],
+  ['closed-listener', 'refused', 'ok'],
+  ['port-in-use', 'ok', 'in use'],
+  ['http', '/prepare ballot 1, /prepare ballot 2', 'ok'],
+  ['rpc', 'HELLO', 'ok'],
+];
+
+const loseAll: Faults = () => [];
+
+function loseEveryThird(): Faults {
+  let count = 0;
+  return (inFlight) => inFlight.filter(() => ++count % 3 !== 0);
+}
+
+describe.skipIf(!canBuild)('a Go program', { timeout: MINUTE_MS }, () => {
+  let project: Project;
+  let probe: string;
+
+  beforeAll(() => {
+    project = new Project('probe');
+    probe = project.build('probe.go', '.');
+  }, BUILD_MS);
+
+  async function converse(name: string, faults?: Faults): Promise<string[]> {
+    const network = await Network.start(probe);
+    if (faults) network.faults = faults;
+    await network.n2.type(`serve ${name}`);
+    await network.n1.type(`call ${name}`);
+    await network.wait(MINUTE_MS);
+    return [...network.n1.lines, ...network.n2.lines];
+  }
+
+  async function connectToEcho(delay = '0s'): Promise<Network> {
+    const network = await Network.start(probe);
+    await network.n2.type(`echo-after ${delay}`);
+    expect(await network.n1.type('dial n2:8500')).toEqual(['ok']);
+    return network;
+  }
+
+  describe('with sockets', () => {
+    let plainProbe: string;
+
+    beforeAll(() => {
+      plainProbe = join(temporaryFolder(), 'probe');
+      execFileSync('go', ['build', '-buildvcs=false', '-o', plainProbe], { cwd: project.folder });
+    }, BUILD_MS);
+
+    test.each(CONVERSATIONS)('behaves as on loopback: %s', async (name, client, server) => {
+      const expected = [`client: ${client}`, `server: ${server}`];
+      const real = execFileSync(plainProbe, [name], { encoding: 'utf8' });
+      expect(real.trim().split('\n')).toEqual(expected);
+      expect(await converse(name)).toEqual(expected);
+    });
+
+    test.each<[string, () => Faults]>([
+      ['repeated and reversed', () => (inFlight) => [...inFlight, ...inFlight].reverse()],
+      ['lost', loseEveryThird],
+    ])('reads each byte once and in order if messages are %s', async (_, createFaults) => {
+      expect(await converse('order', createFaults())).toContain('server: abcd');
+      expect(await converse('large', createFaults())).toContain('server: true');
+    });
+
+    test('reads in order if a later write overtakes an earlier one', async () => {
+      const network = await connectToEcho();
+      network.faults = loseAll;
+      await network.n1.type('ask first', 'ask second');
+      network.faults = (inFlight) => inFlight;
+      for (const envelope of network.sent.slice(-2).reverse()) network.send(envelope);
+      await network.wait(0);
+      expect(network.n2.lines).toEqual(['got first', 'got second']);
+    });
+
+    test('waits for a slow reply', async () => {
+      const network = await connectToEcho('10m');
+      await network.n1.type('ask hello');
+      await network.wait(11 * MINUTE_MS);
+      expect(network.n1.lines).toEqual(['ok', 're: hello']);
+    });
+
+    test('loses its connection to a peer that restarts', async () => {
+      const { n1, n2 } = await connectToEcho();
+      await n2.restart();
+      await n2.type('echo-after 0s');
+      expect(await n1.type('ask hello')).toEqual(['reset']);
+      expect(await n1.type('dial n2:8500', 'ask again')).toEqual(['ok', 're: again']);
+    });
+
+    test('does not get the same bytes again after a restart', async () => {
+      const network = await connectToEcho();
+      await network.n1.type('ask hello');
+      await network.n2.restart();
+      await network.n2.type('echo-after 0s');
+      for (const envelope of network.sent.slice()) network.send(envelope);
+      await network.wait(MINUTE_MS);
+      expect(network.n2.lines).toEqual(['got hello']);
+    });
+
+    test('gets errors from a silent peer', async () => {
+      const network = await connectToEcho();
+      network.faults = loseAll;
+      for (const line of ['ask hello', 'dial n2:8500']) {
+        await network.n1.type(line);
+        await network.wait(MINUTE_MS);
+      }
+      expect(network.n1.lines).toEqual(['ok', 'reset', 'refused']);
+    });
+
+    test('is refused at once by a peer that has been silent, until that answers', async () => {
+      const network = await Network.start(probe);
+      const { n1, n2 } = network;
+      await n2.type('echo-after 0s');
+      network.faults = loseAll;
+      await n1.type('dial n2:8500');
+      await network.wait(MINUTE_MS);
+      await n1.type('dial n2:8500');
+      await network.wait(5);
+      expect(n1.lines).toEqual(['refused', 'refused']);
+      expect(n1.stderr).toContain('n2 has not answered 3 attempts');
+      network.faults = (inFlight) => inFlight;
+      expect(await n1.type('dial n2:8500', 'ask hello')).toEqual(['ok', 're: hello']);
+    });
+
+    test('takes few steps to redial without a pause', async () => {
+      const network = await Network.start(probe);
+      network.faults = loseAll;
+      await network.n1.type('redial n2:8500');
+      await network.wait(MINUTE_MS);
+      expect(network.sent.length).toBeLessThan(100);
+    });
+
+    test('reaches a port that the system has chosen, and a Unix socket', async () => {
+      const { n1, n2 } = await Network.start(probe);
+      const [address] = await n2.type('listen tcp :0', 'listen unix n2:8500');
+      expect(await n1.type(`dial ${address}`, 'dial-unix n2:8500')).toEqual(['ok', 'ok']);
+    });
+
+    test('closes its connections when it exits', async () => {
+      const { n1, n2 } = await connectToEcho('1h');
+      await n1.type('ask hello');
+      await n2.type('exit');
+      expect(n1.lines).toEqual(['ok', 'end']);
+    });
+
+    test('answers the sender of a datagram', async () => {
+      const { n1, n2 } = await Network.start(probe);
+      await n2.type('answer-datagram');
+      expect(await n1.type('send-datagram hello')).toEqual(['re: hello']);
+    });
+
+    test('opens no real socket', async () => {
+      let connections = 0;
+      const address = join(temporaryFolder(), 'socket');
+      const server = createServer(() => connections++).listen(address);
+      onTestFinished(() => void server.close());
+      await once(server, 'listening');
+      const { n1, n2 } = await connectToEcho();
+      for (const node of [n1, n2]) expect(await node.type('count-real-sockets')).toEqual(['0']);
+      await expect(n1.type(`dial-unix ${address}`)).rejects.toThrow(
+        `limit: n1 uses the address ${address}, and the adapter does not say whose it is`,
+      );
+      expect(connections).toBe(0);
+    });
+
+    test.each([
+      ['http', { type: 'prepare', text: 'POST /prepare ballot 1' }],
+      ['rpc', { type: 'Echo.Shout', text: 'Echo.Shout "hello"' }],
+      ['rpc', { type: 'Echo.Shout reply', text: 'Echo.Shout reply "HELLO"' }],
+    ])('has its %s messages shown as text', async (name, shown) => {
+      const { n1, n2, sent } = await Network.start(probe);
+      await n2.type(`serve ${name}`);
+      await n1.type(`call ${name}`);
+      expect(sent.map(({ message }) => message)).toContainEqual(expect.objectContaining(shown));
+    });
+
+    test('has the values of its gob messages shown', async () => {
+      const { n1, sent } = await connectToEcho('1h');
+      await n1.type('send-gob');
+      expect(sent.at(-1)!.message).toMatchObject({
+        type: 'Message promise',
+        text: 'Message{Kind:"promise" OK:false Votes:[7:[{Ballot:-300} {Ballot:0}]] Command:Vote{Ballot:2} Weight:0.5}',
+      });
+    });
+  });
+
+  describe('with files', () => {
+    test('reads its configuration', async () => {
+      const { n1 } = await Network.start(probe);
+      const paths = ['config.txt', join(project.folder, 'config.txt')];
+      for (const path of paths) expect(await n1.type(`read ${path}`)).toEqual(['from the user']);
+    });
+
+    test('keeps a write outside its folder to itself, also after a restart', async () => {
+      const { n1, n2 } = await Network.start(probe);
+      const folder = temporaryFolder();
+      const path = join(folder, 'state');
+      await n1.type(`write ${path}`);
+      await n1.restart();
+      expect(await n1.type(`read ${path}`)).toEqual(['from the node']);
+      expect(await n2.type(`read ${path}`)).toEqual(['missing']);
+      expect(readdirSync(folder)).toEqual([]);
+    });
+
+    test.each([
+      ['write', 'from the node'],
+      ['remove', 'missing'],
+      ['remove-all', 'missing'],
+      ['truncate', ''],
+      ['rename', 'missing'],
+    ])("leaves the user's file as it is: %s", async (action, seenAfterwards) => {
+      const { n1 } = await Network.start(probe);
+      const folder = temporaryFolder();
+      const path = join(folder, 'file');
+      writeFileSync(path, 'precious');
+      expect(await n1.type(`${action} ${path}`, `read ${path}`)).toEqual(['ok', seenAfterwards]);
+      expect(readdirSync(folder)).toEqual(['file']);
+      expect(readFileSync(path, 'utf8')).toBe('precious');
+    });
+
+    test("leaves the user's folder as it is", async () => {
+      const { n1 } = await Network.start(probe);
+      await n1.type(`remove-all ${project.folder}`, 'write ../escaped');
+      expect(readdirSync(project.folder)).toContain('config.txt');
+      expect(existsSync(join(n1.folder, '../escaped'))).toBe(false);
+    });
+
+    test('is warned of state from a real run', async () => {
+      const { n1 } = await Network.start(probe);
+      await expect(n1.type('read config.txt', 'write config.txt')).rejects.toThrow(
+        /^limit: n1 reads .*config.txt and then changes it/,
+      );
+    });
+
+    test('loses its buffers in a crash', async () => {
+      const { n1 } = await Network.start(probe);
+      await n1.type('write-buffered state');
+      await n1.restart();
+      expect(await n1.type('read state')).toEqual(['flushed']);
+    });
+  });
+
+  describe('as a process', () => {
+    test('starts with fresh package variables', async () => {
+      const { n1 } = await Network.start(probe);
+      await n1.type('count', 'count');
+      await n1.restart();
+      await n1.type('count');
+      expect(n1.lines).toEqual(['1', '2', '1']);
+    });
+
+    test('draws random numbers from the seed', async () => {
+      const draw = async (seed: number) => (await Network.start(probe, seed)).n1.type('draw');
+      expect(await draw(1)).toEqual(await draw(1));
+      expect(await draw(1)).not.toEqual(await draw(2));
+    });
+
+    test('may hold a mutex while it waits', async () => {
+      const network = await Network.start(probe);
+      expect(await network.n1.type('hold-mutex a', 'hold-mutex b')).toEqual(['a enters']);
+      await network.wait(2 * MINUTE_MS);
+      expect(network.n1.lines).toEqual(['a enters', 'b enters']);
+    });
+
+    test('has its logs read', async () => {
+      const { n1 } = await Network.start(probe);
+      expect(await n1.type('log this')).toEqual(['logged this', 'printed this']);
+    });
+
+    test('gets one request at a time', async () => {
+      const network = await Network.start(probe);
+      const requests = ['undecided count', 'undecided count', 'undecided count'];
+      expect(await network.n1.type(...requests)).toEqual(['1']);
+      await network.wait(MINUTE_MS);
+      expect(network.n1.lines).toEqual(['1', '2']);
+    });
+
+    test('is shown where a request blocks the others', async () => {
+      const network = await Network.start(probe);
+      await network.n1.type('never-return');
+      await network.wait(MINUTE_MS);
+      expect(await network.n1.type('count')).toEqual([]);
+      expect(network.n1.stderr).toMatch(/OnRequest has not returned from:\n.*probe\.go:\d+/);
+    });
+
+    test.each([
+      ['panic planted', 'panic: planted'],
+      ['panic-in-handler', 'panic: assignment to entry in nil map'],
+      ['fatal no quorum', 'status 1 after printing: .*no quorum'],
+    ])('fails with a traceback: %s', async (line, cause) => {
+      const { n1 } = await Network.start(probe);
+      await expect(n1.type(line)).rejects.toThrow(
+        new RegExp(`^failure: .*${cause}.*actions\\.go:\\d+`, 's'),
+      );
+    });
+
+    test.each([
+      ['subprocess', 'starts another program'],
+      ['tls', 'uses TLS'],
+      ['raw-socket', 'opens a socket without package net'],
+      ['symlink config.txt', 'makes a symbolic link'],
+      ['spin', 'runs for over a second without blocking'],
+    ])('stops at a limit of the host, with its line: %s', async (line, advice) => {
+      const { n1 } = await connectToEcho();
+      await expect(n1.type(line)).rejects.toThrow(
+        new RegExp(`^limit: n1 ${advice}.*actions\\.go:\\d+`, 's'),
+      );
+    });
+  });
+
+  describe('is not built', () => {
+    function write(path: string, text: string): void {
+      mkdirSync(join(project.folder, path, '..'), { recursive: true });
+      writeFileSync(join(project.folder, path), text);
+    }
+
+    function refusalOf(...args: string[]): string {
+      const { status, stderr } = project.runBuild(...args);
+      expect(status).toBe(1);
+      return stderr;
+    }
+
+    test('with cgo', () => {
+      write('native/native.go', 'package native\n\nimport "C"\n');
+      expect(refusalOf('../native')).toContain('probe/native uses cgo');
+    });
+
+    test('from a missing folder', () => {
+      expect(refusalOf('../missing')).toContain("Cannot find the program's folder");
+    });
+
+    test.each([
+      ['func main() {}', 'has no function paxcheckMain'],
+      ['var count = 1\nfunc paxcheckMain() {}', 'declare this one inside it'],
+      ['func paxcheckMain() { misspelled() }', 'adapter.txt:2: undefined: misspelled'],
+    ])('with the adapter %j', (code, advice) => {
+      write('adapter.txt', `package main\n${code}\n`);
+      expect(refusalOf('-adapter=../adapter.txt', '..')).toContain(advice);
+    });
+  });
+});

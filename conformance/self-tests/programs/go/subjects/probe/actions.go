@@ -1,0 +1,181 @@
+package main
+
+import (
+	"bufio"
+	"crypto/rand"
+	"crypto/tls"
+	"encoding/gob"
+	"fmt"
+	"log"
+	"maps"
+	"net"
+	"net/http"
+	"os"
+	"os/exec"
+	"strings"
+	"sync"
+	"syscall"
+	"time"
+)
+
+var (
+	connection net.Conn
+	count      int
+	mutex      sync.Mutex
+)
+
+func init() {
+	for _, group := range []map[string]func(string) any{socketActions, fileActions, processActions, refusedActions} {
+		maps.Copy(actions, group)
+	}
+}
+
+var socketActions = map[string]func(string) any{
+	"echo-after": func(delay string) any {
+		for listener := must(net.Listen("tcp", ":8500")); ; {
+			go echo(must(listener.Accept()), must(time.ParseDuration(delay)))
+		}
+	},
+	"listen": func(argument string) any {
+		network, address, _ := strings.Cut(argument, " ")
+		return must(net.Listen(network, address)).Addr()
+	},
+	"dial": func(address string) any {
+		var err error
+		connection, err = net.Dial("tcp", address)
+		return outcome(err)
+	},
+	"dial-unix": func(path string) any {
+		_, err := net.Dial("unix", path)
+		return outcome(err)
+	},
+	"redial": func(address string) any {
+		for {
+			if _, err := net.Dial("tcp", address); err == nil {
+				return "ok"
+			}
+		}
+	},
+	"send-gob": func(string) any {
+		type Vote struct{ Ballot int }
+		type Message struct {
+			Kind    string
+			OK      bool
+			Votes   map[int][]Vote
+			Command any
+			Weight  float64
+		}
+		gob.Register(Vote{})
+		return gob.NewEncoder(connection).Encode(Message{"promise", false, map[int][]Vote{7: {{-300}, {0}}}, Vote{2}, 0.5})
+	},
+	"ask": func(text string) any {
+		write(connection, text)
+		return read(connection)
+	},
+	"answer-datagram": func(string) any {
+		socket, buffer := must(net.ListenPacket("udp", ":8500")), make([]byte, 100)
+		size, from, err := socket.ReadFrom(buffer)
+		check(err)
+		must(socket.WriteTo(append([]byte("re: "), buffer[:size]...), from))
+		return nil
+	},
+	"send-datagram": func(text string) any {
+		socket := must(net.Dial("udp", "n2:8500"))
+		write(socket, text)
+		return read(socket)
+	},
+	"count-real-sockets": func(string) any {
+		sockets := 0
+		for descriptor := 3; descriptor < 100; descriptor++ {
+			if _, err := syscall.Getsockname(descriptor); err == nil {
+				sockets++
+			}
+		}
+		return sockets
+	},
+}
+
+func echo(c net.Conn, delay time.Duration) {
+	for buffer := make([]byte, 100); ; {
+		size, err := c.Read(buffer)
+		if err != nil {
+			return
+		}
+		fmt.Printf("got %s\n", buffer[:size])
+		time.Sleep(delay)
+		write(c, "re: "+string(buffer[:size]))
+	}
+}
+
+var fileActions = map[string]func(string) any{
+	"read": func(path string) any {
+		content, err := os.ReadFile(path)
+		if err != nil {
+			return outcome(err)
+		}
+		return strings.TrimSpace(string(content))
+	},
+	"write":      func(path string) any { return outcome(os.WriteFile(path, []byte("from the node"), 0o644)) },
+	"truncate":   func(path string) any { return outcome(os.Truncate(path, 0)) },
+	"rename":     func(path string) any { return outcome(os.Rename(path, path+".old")) },
+	"remove":     func(path string) any { return outcome(os.Remove(path)) },
+	"remove-all": func(path string) any { return outcome(os.RemoveAll(path)) },
+	"write-buffered": func(path string) any {
+		writer := bufio.NewWriter(must(os.Create(path)))
+		defer writer.Flush()
+		write(writer, "flushed")
+		check(writer.Flush())
+		write(writer, " and buffered")
+		select {}
+	},
+}
+
+var processActions = map[string]func(string) any{
+	"count": func(string) any {
+		count++
+		return count
+	},
+	"draw": func(string) any { return rand.Text() },
+	"hold-mutex": func(name string) any {
+		mutex.Lock()
+		defer mutex.Unlock()
+		fmt.Println(name, "enters")
+		time.Sleep(time.Minute)
+		return nil
+	},
+	"log": func(text string) any {
+		log.New(os.Stderr, "logged ", 0).Print(text)
+		println("printed", text)
+		return nil
+	},
+	"panic": func(text string) any { panic(text) },
+	"panic-in-handler": func(string) any {
+		go http.Serve(must(net.Listen("tcp", ":8600")), http.HandlerFunc(func(http.ResponseWriter, *http.Request) {
+			var votes map[int]bool
+			votes[count] = true
+		}))
+		_, err := http.Get("http://localhost:8600")
+		return err
+	},
+	"fatal": func(text string) any {
+		log.Fatal(text)
+		return nil
+	},
+	"exit": func(string) any {
+		os.Exit(0)
+		return nil
+	},
+}
+
+var refusedActions = map[string]func(string) any{
+	"subprocess": func(string) any { return exec.Command(must(os.Executable())).Run() },
+	"tls":        func(string) any { return tls.Client(connection, &tls.Config{ServerName: "n2"}).Handshake() },
+	"raw-socket": func(string) any { return must(syscall.Socket(syscall.AF_INET, syscall.SOCK_STREAM, 0)) },
+	"symlink":    func(path string) any { return os.Symlink(path, "link") },
+	"spin": func(string) any {
+		for count >= 0 {
+			count %= 2
+		}
+		return nil
+	},
+}
