@@ -1,6 +1,7 @@
-/** Lets an adapter import `paxos_program` from the starter's sources. */
+/** Lets an adapter import `paxos_program`. */
 import { spawnSync } from 'node:child_process';
-import { delimiter, join } from 'node:path';
+import { cpSync } from 'node:fs';
+import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { temporaryFolder } from '../../../../src/testing/temporary-folder.js';
 import { findLanguages } from '../../hosts/languages.js';
@@ -10,13 +11,14 @@ const python = findLanguages(['python'])[0]!;
 export const pathOf = (relative: string): string =>
   fileURLToPath(new URL(relative, import.meta.url));
 
-export const LAYER_FOLDER: string = pathOf('../../../starters/program/python/paxos-program');
-
 /** The tests take `python3` from the PATH, on which CI puts the oldest and the newest. */
 export const canRunPrograms: boolean =
   process.platform !== 'win32' && spawnSync('bash', ['-c', python.requires]).status === 0;
 
-export const layerVariables = (): Record<string, string> => ({
-  PYTHONPATH: [LAYER_FOLDER, join(python.starterFolder, 'paxos-cluster')].join(delimiter),
-  PYTHONPYCACHEPREFIX: temporaryFolder(),
-});
+/** Returns a folder for PYTHONPATH, which holds what `init --template program` writes. */
+export function copyLayer(): string {
+  const folder = join(temporaryFolder(), 'paxos-program');
+  cpSync(pathOf('../../../starters/program/python/paxos-program'), folder, { recursive: true });
+  cpSync(join(python.starterFolder, 'paxos-cluster/paxos_host.py'), join(folder, 'paxos_host.py'));
+  return folder;
+}

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { runPaxcheck } from '../../../../src/testing/cli.js';
 import { temporaryFolder } from '../../../../src/testing/temporary-folder.js';
-import { canRunPrograms, layerVariables, pathOf } from './layer.js';
+import { canRunPrograms, copyLayer, pathOf } from './layer.js';
 
 const MAX_SECONDS = 1800;
 
@@ -32,7 +32,7 @@ describe.runIf(canRunPrograms).each(PROGRAMS)(
       const limits = [`--max-seconds=${MAX_SECONDS}`, '--timeout=10'];
       const { stdout, stderr } = runPaxcheck(
         ['drive', '--role=cluster', '--json', ...limits, ...options, '--', 'python3', adapter],
-        { env: { ...layerVariables(), PYTHONHASHSEED: '0', BUG: bug } },
+        { env: { PYTHONPATH: copyLayer(), PYTHONHASHSEED: '0', BUG: bug } },
       );
       expect(stdout, stderr).not.toBe('');
       return JSON.parse(stdout) as Report;

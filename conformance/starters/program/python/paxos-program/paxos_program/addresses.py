@@ -24,7 +24,7 @@ _NUMERIC = re.compile(r"\d+\.\d+\.\d+\.\d+|.*:.*")
 _MULTICAST = re.compile(r"2(2[4-9]|3\d)\.|ff..:")
 # Each node has a range of its own for the ports that the system would choose.
 _FIRST_FREE_PORT = 33_000
-_PORTS_PER_NODE = 1000
+PORTS_PER_NODE = 1000
 _PORTS_PER_START = 101
 
 
@@ -64,8 +64,8 @@ class Directory:
 
     def free_port(self, number: int) -> int:
         host = scheduler.host
-        offset = (host._incarnation * _PORTS_PER_START + number) % _PORTS_PER_NODE
-        return _FIRST_FREE_PORT + host.nodes.index(host.id) * _PORTS_PER_NODE + offset
+        offset = (host._incarnation * _PORTS_PER_START + number) % PORTS_PER_NODE
+        return _FIRST_FREE_PORT + host.nodes.index(host.id) * PORTS_PER_NODE + offset
 
     def note_sender(self, address: Address, node: str) -> None:
         self._senders[address] = node
@@ -76,7 +76,7 @@ class Directory:
         ip = self.ip_of(host) if port else host
         is_group = bool(port) and (is_broadcast(ip) or is_multicast(ip))
         sender = self._senders.get((ip, port))
-        chooser = (port - _FIRST_FREE_PORT) // _PORTS_PER_NODE
+        chooser = (port - _FIRST_FREE_PORT) // PORTS_PER_NODE
         if sender and nodes.index(sender) == chooser:
             return [sender]
         for spelling in dict.fromkeys([host, self.name_of(host), ip]):

@@ -1,0 +1,352 @@
+// What a program and its adapter can rely on. ../probes compares the sockets with real ones.
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, test } from 'vitest';
+import { runPaxcheck } from '../../../../src/testing/cli.js';
+import { canRunPrograms, copyLayer } from './layer.js';
+import { LoneNode } from './lone-node.js';
+
+const lines = (...source: string[]): string => source.join('\n');
+const outputOf = (...main: string[]): Promise<string[]> =>
+  new LoneNode({ main: lines(...main) }).start();
+
+const inThread = (line: string): string =>
+  lines('def work():', `    ${line}`, 'threading.Thread(target=work).start()');
+
+const inTask = (line: string): string =>
+  lines(
+    'async def work():',
+    `    ${line}`,
+    'async def main():',
+    '    task = asyncio.create_task(work())',
+    '    await asyncio.Event().wait()',
+    'asyncio.run(main())',
+  );
+
+const inHandler = (line: string): string =>
+  lines(
+    'import socketserver',
+    'def work(*arguments):',
+    `    ${line}`,
+    'server = socketserver.TCPServer(("", 8000), work)',
+    'client = socket.create_connection(("localhost", 8000))',
+    'server.serve_forever()',
+  );
+
+describe.runIf(canRunPrograms)('a Python program', () => {
+  test('the sample conforms', () => {
+    const search = 'drive --role cluster --strict --nodes 3 --random-runs 5 --max-schedules 0';
+    const { stdout } = runPaxcheck(
+      [...search.split(' '), '--timeout=10', '--', 'python3', 'paxos_adapter.py'],
+      { cwd: copyLayer() },
+    );
+    expect(stdout).toMatch(/^CONFORMS.*only decisions were compared/);
+  });
+
+  describe('starts', () => {
+    test('a restart resets globals, loses buffers, and runs no clean-up', async () => {
+      const node = new LoneNode({
+        main: lines(
+          'import atexit',
+          'log = open("log", "a")',
+          'print(hasattr(sys, "mark"), repr(open("log").read()))',
+          'sys.mark = True',
+          'atexit.register(log.close)',
+          'print("kept", end="", file=log, flush=True)',
+          'log.write("lost")',
+          'try: input()',
+          'finally: log.close()',
+        ),
+      });
+      expect(await node.start()).toEqual(["False ''"]);
+      expect(await node.restart()).toEqual(["False 'kept'"]);
+      expect(await node.start()).toEqual(["False ''"]);
+    });
+
+    test('a seed repeats every source of chance, and a restart does not', async () => {
+      const node = new LoneNode({
+        main: lines(
+          'import secrets, uuid',
+          'print(random.random(), random.Random().random(), secrets.token_hex(), sep="\\n")',
+          'print(os.getpid(), uuid.uuid1(), uuid.uuid4(), sep="\\n")',
+        ),
+      });
+      const first = await node.start(1);
+      expect(first).toHaveLength(6);
+      for (const other of [await node.restart(), await node.start(2)])
+        expect(other.filter((line) => first.includes(line))).toEqual([]);
+      expect(await node.start(1)).toEqual(first);
+    });
+
+    test('every clock follows a sleep', async () => {
+      const printed = await outputOf(
+        'from datetime import datetime',
+        'clocks = [time.time, time.monotonic, lambda: datetime.now().timestamp()]',
+        'before = [clock() for clock in clocks]',
+        'time.sleep(7)',
+        'print([round(clock() - start) for clock, start in zip(clocks, before)])',
+      );
+      expect(printed).toEqual(['[7, 7, 7]']);
+    });
+
+    test('each script has its own arguments and modules', async () => {
+      const node = new LoneNode({
+        files: { 'state.py': 'seen = []' },
+        main: lines('import state', 'state.seen += sys.argv[1:]', 'print(state.seen)'),
+        start: lines('node.run("main.py", 1)', 'node.run("-m", "main", 2)'),
+      });
+      expect(await node.start()).toEqual(["['1']", "['2']"]);
+    });
+  });
+
+  describe('the adapter', () => {
+    test('makes one request at a time', async () => {
+      const node = new LoneNode({
+        main: lines('print(sys.argv[1])', 'time.sleep(15)'),
+        start: 'node.on_request = lambda value: node.run("main.py", value)',
+      });
+      await node.start();
+      expect(await node.request('x')).toEqual(['x']);
+      expect(await node.request('y')).toEqual([expect.stringContaining('request is ignored')]);
+      expect(await node.request('z')).toEqual(['z']);
+    });
+
+    test('sees printed and logged lines, and reports each decision once', async () => {
+      const node = new LoneNode({
+        main: lines(
+          'import logging',
+          'logging.basicConfig(format="%(message)s")',
+          'for line in sys.stdin:',
+          '    print(line.strip(), 1)',
+          '    logging.warning("%s 2", line.strip())',
+        ),
+        start: lines(
+          'node.on_request = node.run("main.py").type',
+          'node.on_print = lambda line: node.decided(line[0], int(line[2]))',
+        ),
+      });
+      await node.start();
+      for (const value of ['x', 'x', 'y']) await node.request(value);
+      expect(node.events).toMatchObject([
+        { kind: 'decided', value: 'x', slot: 1 },
+        { kind: 'decided', value: 'x', slot: 2 },
+        { kind: 'decided', value: 'y', slot: 1 },
+        { kind: 'decided', value: 'y', slot: 2 },
+      ]);
+    });
+
+    test('reaches global and local variables, and objects', async () => {
+      const node = new LoneNode({
+        main: lines(
+          'class Replica: name = "object"',
+          'class Leader(Replica): pass',
+          'def main(name="local"):',
+          '    leader = Leader()',
+          '    leader.peers = []',
+          '    input()',
+          'name = "global"',
+          'main()',
+        ),
+        start: lines(
+          'program = node.run("main.py")',
+          'print(program.globals["name"], program.locals("main")["name"])',
+          'print(*(replica.name for replica in node.instances("Replica")))',
+        ),
+      });
+      expect(await node.start()).toEqual(['global local', 'object']);
+    });
+
+    test('fails the test by a mistake of its own', async () => {
+      const node = new LoneNode({ start: 'node.on_step = lambda: {}["chosen"]' });
+      await expect(node.start()).rejects.toThrow(/an error: KeyError: 'chosen'/);
+    });
+  });
+
+  describe('files', () => {
+    const FILES = { 'peers.txt': 'peers', 'data/old.txt': 'old', '../outside.txt': 'outside' };
+
+    function contentsOf({ folder }: LoneNode): object {
+      const paths = readdirSync(folder, { recursive: true, withFileTypes: true })
+        .map((entry) => [join(entry.parentPath, entry.name), entry.isFile()] as const)
+        .filter(([path]) => !/\/(disk-\d|stderr)/.test(path));
+      return paths.map(([path, isFile]) => [path, isFile && readFileSync(path, 'utf8')]);
+    }
+
+    test('a node reads the project, and its changes are its own', async () => {
+      const node = new LoneNode({
+        files: FILES,
+        main: lines(
+          'import pathlib, shelve, shutil, sqlite3',
+          'here = pathlib.Path(__file__).parent',
+          'outside = here.parent / "outside.txt"',
+          'print(open("peers.txt").read(), *sorted(set(os.listdir(here)) & {"data", "moved"}))',
+          'if os.path.exists("data"):',
+          '    outside.write_text("changed")',
+          '    (here.parent / "new").mkdir()',
+          '    shutil.copy("peers.txt", here.parent / "new")',
+          '    os.rename(here / "data/old.txt", here / "moved")',
+          '    shutil.rmtree(here / "data")',
+          '    sqlite3.connect(here / "state.db").execute("create table votes (value)")',
+          '    shelve.open(str(here / "shelf")).close()',
+          'print(outside.read_text(), os.listdir("../new"), (here / "moved").read_text())',
+        ),
+      });
+      const before = contentsOf(node);
+      const changed = "changed ['peers.txt'] old";
+      expect(await node.start()).toEqual(['peers data', changed]);
+      expect(await node.restart()).toEqual(['peers moved', changed]);
+      expect(await node.start()).toEqual(['peers data', changed]);
+      expect(contentsOf(node)).toEqual(before);
+    });
+
+    const UPDATE = lines(
+      'text = open("peers.txt").read() if os.path.exists("peers.txt") else "none"',
+      'print(text + "!", end="", file=open("peers.txt", "w"), flush=True)',
+      'print(text)',
+    );
+
+    test.each([
+      ['node.hide("*.txt")', 'none'],
+      ['node.copy("peers.txt")', 'peers'],
+      ['node.write("peers.txt", "given")', 'given'],
+    ])('after %s, a node begins with "%s"', async (call, text) => {
+      const node = new LoneNode({
+        files: FILES,
+        main: UPDATE,
+        start: `${call}; node.run("main.py")`,
+      });
+      expect(await node.start()).toEqual([text]);
+      expect(await node.restart()).toEqual([`${text}!`]);
+    });
+
+    test.each([
+      ['an update of an old file', UPDATE, /a limit: .*node\.hide\('peers.txt'\)/],
+      [
+        'a write that is not redirected',
+        'import io; io.FileIO(os.path.dirname(__file__) + "/peers.txt", "w")',
+        /a limit: .*this way of changing .*peers.txt/,
+      ],
+      [
+        "a removal through a folder's descriptor",
+        'os.remove("old.txt", dir_fd=os.open("data", os.O_RDONLY))',
+        /a limit: .*this way of changing old.txt/,
+      ],
+    ])('%s is refused', async (_, main, advice) => {
+      const node = new LoneNode({ files: FILES, main });
+      const before = contentsOf(node);
+      await expect(node.start()).rejects.toThrow(advice);
+      expect(contentsOf(node)).toEqual(before);
+    });
+
+    test('a module that the adapter imports too early cannot write', async () => {
+      const node = new LoneNode({ main: 'open("node.log", "w")', preamble: 'import main' });
+      await expect(node.start()).rejects.toThrow(/Import the program's modules inside `start`/);
+      expect(existsSync(join(node.project, 'node.log'))).toBe(false);
+    });
+
+    test("a decision from a real run's state is refused", async () => {
+      const node = new LoneNode({
+        files: FILES,
+        start: 'node.decided(open("data/old.txt").read())',
+      });
+      await expect(node.start()).rejects.toThrow(/a limit: .*node\.hide\('data\/old.txt'\)/);
+    });
+  });
+
+  describe.each([
+    ['thread', inThread],
+    ['task', inTask],
+    ["server's handler", inHandler],
+  ])('a dying %s', (_, wrap) => {
+    test('fails the test, with its traceback', async () => {
+      await expect(outputOf(wrap('{}["ballot"]'))).rejects.toThrow(
+        /an error: KeyError: 'ballot'.*main\.py", line \d+, in work/s,
+      );
+    });
+
+    test('only prints its traceback if a lost call explains it', async () => {
+      const printed = await outputOf(wrap('raise ConnectionResetError("gone")'));
+      expect(lines(...printed)).toMatch(/in work.*ConnectionResetError: gone/s);
+    });
+  });
+
+  describe('limits', () => {
+    test.each([
+      ['import subprocess; subprocess.run(["true"])', 'other processes'],
+      ['os.system("true")', 'other processes'],
+      ['import multiprocessing; multiprocessing.Process().start()', 'other processes'],
+      ['import ssl; ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT).wrap_socket(socket.socket())', 'TLS'],
+      ['import zmq', 'zmq, whose networking is written in C'],
+      ['import _socket; _socket.socket()', 'a real socket'],
+      ['import _socket; _socket.getaddrinfo("127.0.0.1", 1)', 'a real socket'],
+      ['import select; select.select([os.pipe()[0]], [], [])', 'waiting for a pipe'],
+      ['import signal; signal.alarm(1)', 'alarm signals'],
+      ['socket.create_connection(("localhost", 8007))', "the address ('127.0.0.1', 8007)"],
+      ['for _ in iter(int, 1): pass', 'a thread that computes'],
+    ])('%s ends with advice, although the program catches it', async (line, advice) => {
+      const result = outputOf('try:', `    ${line}`, 'except BaseException: pass');
+      await expect(result).rejects.toThrow(`a limit: The host cannot control ${advice}`);
+      await expect(result).rejects.toThrow('main.py", line 3');
+    });
+
+    test('a step that sends too much ends with advice', async () => {
+      const result = outputOf(
+        'listener = socket.create_server(("", 8000))',
+        'socket.create_connection(("localhost", 8000)).sendall(bytes(800_000))',
+      );
+      await expect(result).rejects.toThrow(/a limit: .*700 kB/);
+    });
+
+    test('a loop that polls lets the other threads run', async () => {
+      const printed = await outputOf(
+        'replies = []',
+        'threading.Timer(2, replies.append, ["promise"]).start()',
+        'while not replies: pass',
+        'print(*replies)',
+      );
+      expect(printed).toEqual(['promise']);
+    });
+  });
+
+  test('the system chooses no port that is in use', async () => {
+    const printed = await outputOf(
+      'kept = socket.create_server(("", 0))',
+      'for _ in range(1100): socket.create_server(("", 0)).close()',
+      'print("bound")',
+    );
+    expect(printed).toEqual(['bound']);
+  });
+
+  describe('messages', () => {
+    test.each([
+      ['b"PREPARE 3"', 'PREPARE', 'PREPARE 3'],
+      [`b'{"n": 3, "type": "accept"}\\n'`, 'accept', '{"n": 3, "type": "accept"}'],
+      ['b"\\x00\\x07promise\\xff"', 'promise', '10 bytes: promise'],
+    ])('%s is shown as text', async (data, type, text) => {
+      const node = new LoneNode({
+        main: `socket.socket(type=socket.SOCK_DGRAM).sendto(${data}, ("localhost", 8000))`,
+      });
+      await node.start();
+      expect(node.sent).toMatchObject([{ type, text }]);
+    });
+
+    test('xmlrpc is shown by its method, and its server can be shut down', async () => {
+      const node = new LoneNode({
+        main: lines(
+          'import xmlrpc.client, xmlrpc.server',
+          'server = xmlrpc.server.SimpleXMLRPCServer(("localhost", 8000), logRequests=False)',
+          'server.register_function(lambda ballot: ballot + 1, "prepare")',
+          'threading.Thread(target=server.serve_forever).start()',
+          'print(xmlrpc.client.ServerProxy("http://localhost:8000").prepare(3))',
+          'server.shutdown()',
+          'print("stopped")',
+        ),
+      });
+      expect(await node.start()).toEqual(['4', 'stopped']);
+      expect(node.sent.filter(({ type }) => !type.startsWith('tcp-'))).toMatchObject([
+        { type: 'prepare', text: 'POST /RPC2 prepare 3' },
+        { type: 'prepare-reply', text: '200 4' },
+      ]);
+    });
+  });
+});
