@@ -84,6 +84,8 @@ export class Terms {
 
   /** The line under `Untested` for a subject that cannot restart. A module cannot be killed. */
   get untestedRestarts(): string {
+    if (this.hello.caps?.sockets === true)
+      return 'restarts (the adapter says that the program stores nothing)';
     return `restarts (${this.enable('crash')}${this.noun === 'module' ? '' : ' or caps.restart'})`;
   }
 

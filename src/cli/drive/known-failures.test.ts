@@ -1,3 +1,4 @@
+import assert from 'node:assert/strict';
 import { describe, expect, test } from 'vitest';
 import { createThreeNodeHarness } from '../../../conformance/subjects/nodes/test-cluster.js';
 import { exitCodeOf } from '../../base/exit-code.js';
@@ -30,9 +31,9 @@ interface Facts {
 const COVERAGE = { systematicResult: null, handoverRuns: null, randomRuns: 1 };
 
 /** Reports a search that violates validity, and that is complete except for these facts. */
-async function reportWith(facts: Facts): Promise<ClusterReport> {
+async function reportWith(facts: Facts, nodes = LIAR): Promise<ClusterReport> {
   const { knownFailures = ['validity'] } = facts;
-  const harness = await createThreeNodeHarness(LIAR, { shrinkRuns: 0, knownFailures });
+  const harness = await createThreeNodeHarness(nodes, { shrinkRuns: 0, knownFailures });
   const triage = new FailureTriage(harness, () => undefined);
   await triage.examine(await harness.run([{ do: 'propose', node: 'n1', value: 'x' }], 'consensus'));
   const failures = triage.reportedFailures;
@@ -52,6 +53,16 @@ const LOST: Facts = { statistics: { lostLineCount: 2 } };
 const LATE: Facts = {
   results: { coverage: { ...COVERAGE, wasCutShort: true }, requiredRuns: 600 },
 };
+
+test('a stall that a failed assertion left unconfirmed is not put down to time', async () => {
+  const throwing: NodeModule = {
+    createNode: () => ({ propose: () => assert.fail('broken'), deliver: () => undefined }),
+  };
+  const suspectedStalls = { runs: 1 } as ClusterSuiteResults['suspectedStalls'];
+  const text = textOf(await reportWith({ results: { suspectedStalls } }, throwing));
+  expect(text).toContain('broken');
+  expect(text).not.toContain('--max-seconds');
+});
 
 describe('a known unsafe failure of a cluster', () => {
   test('passes if the test is otherwise complete', async () => {

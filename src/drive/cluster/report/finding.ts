@@ -23,7 +23,8 @@ import {
   failureOutputOf,
 } from '../node-failure.js';
 import type { NodeAction, RunClocks, RunSetup } from '../../../report/schedule/schedule.js';
-import { originOf } from '../search/distinct-failures.js';
+import { actingNode } from '../../../report/schedule/schedule.js';
+import { originOf, triggerOf } from '../search/distinct-failures.js';
 import type { ReportedFailure } from '../search/failures.js';
 import { findingFor } from '../search/failures.js';
 import { findHarm } from '../search/harm.js';
@@ -109,7 +110,7 @@ export interface ClusterFinding extends RunSetup, Partial<RunSteps> {
   readonly output?: readonly string[];
   /** For a cluster that completes requests: the replica that does not catch up. */
   readonly laggard?: Laggard;
-  /** The last actions of a failed liveness check, or the messages that a laggard keeps exchanging. */
+  /** The last distinct actions of a failed liveness check, or the messages that a laggard keeps exchanging. */
   readonly lastActions?: readonly NodeAction[];
   /** Why the steps lack some of the nodes' states or printed lines. */
   readonly notRecorded?: string;
@@ -121,6 +122,17 @@ export interface ClusterFinding extends RunSetup, Partial<RunSteps> {
 }
 
 const MAX_LAST_ACTIONS = 10;
+
+/** Idle timers and ignored requests would otherwise push the last messages out of view. */
+function lastDistinctActions(actions: readonly NodeAction[]): NodeAction[] {
+  const latest = new Map<string, NodeAction>();
+  for (const action of actions) {
+    const key = `${actingNode(action)} ${triggerOf(action)}`;
+    latest.delete(key);
+    latest.set(key, action);
+  }
+  return [...latest.values()].slice(-MAX_LAST_ACTIONS);
+}
 
 const isDamagedCommand = ({ blocked }: Finding): boolean =>
   blocked.some(({ conjunct }) => conjunct in commandsAreIntact);
@@ -198,7 +210,7 @@ function findingOfRun(failure: ReportedFailure, harness: ClusterHarness): Cluste
       severity: 'liveness',
       verdict: decideVerdict({ impacts: ['harmless'], gaps: [], tested: true }),
       at: node,
-      lastActions: performedActions.slice(actions.length - 1).slice(-MAX_LAST_ACTIONS),
+      lastActions: lastDistinctActions(performedActions.slice(actions.length - 1)),
       because: [],
       check: [],
       sentence: operation

@@ -57,7 +57,7 @@ function doubtfulSkipOf({ harness, failures }: ClusterSuiteResults): Gap | undef
 }
 
 export function listGaps(results: ClusterSuiteResults, reached: ClusterCoverage): Gap[] {
-  const { harness, coverage, suspectedStalls, unrepeatedRunNumber = null } = results;
+  const { harness, coverage, failures, suspectedStalls, unrepeatedRunNumber = null } = results;
   const { lostLineCount } = harness.statistics;
   const gaps: (Gap | false)[] = [
     replayGapOf(results) ?? false,
@@ -79,7 +79,7 @@ export function listGaps(results: ClusterSuiteResults, reached: ClusterCoverage)
       remedy: 'Make the nodes report every event, because a lost event can hide a violation.',
     },
     suspectedStalls !== undefined &&
-      (coverage.isUnderWay
+      (coverage.isUnderWay || failures.some(({ failureKind }) => failureKind === 'error')
         ? {
             reason: `the cluster may be stuck in ${plural(suspectedStalls.runs, 'run')}, which is not yet confirmed`,
           }

@@ -166,4 +166,25 @@ describe('the recording of a failure', () => {
     expect(steps).toMatchObject([{ node: 'n1', state: { values: [] } }, {}]);
     expect(failure!.explanation.join('\n')).toMatch(/Ends in.*propose/s);
   });
+
+  it('has what the nodes print when a failed liveness check begins', async () => {
+    const propose = (): undefined => void globalThis.console.debug('no such address');
+    const { text } = await record(hastyNodes({ propose }), [
+      { do: 'quiet', node: 'n1', steps: 50 },
+    ]);
+    expect(text).toMatch(/! 1\. liveness check.*\n +printed: no such address/);
+  });
+
+  it('shows the last message of a cluster that then only idles', async () => {
+    let hasSent = false;
+    const idleNodes = hastyNodes({
+      propose: (value) => {
+        const out = hasSent ? [] : [{ to: 'n2', message: { type: 'ask', value } }];
+        hasSent = true;
+        return { out };
+      },
+    });
+    const { failure } = await record(idleNodes, [{ do: 'quiet', node: 'n1', steps: 50 }]);
+    expect(failure!.explanation.join('\n')).toMatch(/Ends in: +deliver n1 -> n2/);
+  });
 });
