@@ -156,6 +156,28 @@ describe.runIf(canRunPrograms)('a Python program', () => {
       expect(await node.start()).toEqual(['global local', 'object']);
     });
 
+    test('finds no objects of a class that is not defined yet, and says so once', async () => {
+      const node = new LoneNode({
+        main: lines(
+          'time.sleep(1)',
+          'time.sleep(1)',
+          'class Learner: pass',
+          'learner = Learner()',
+          'input()',
+        ),
+        start: lines(
+          'node.run("main.py")',
+          'node.on_step = lambda: print(len(node.instances("Learner")))',
+        ),
+      });
+      expect(await node.start()).toEqual([
+        expect.stringContaining('n1 has not defined a class Learner'),
+        '0',
+        '0',
+        '1',
+      ]);
+    });
+
     test('fails the test by a mistake of its own', async () => {
       const node = new LoneNode({ start: 'node.on_step = lambda: {}["chosen"]' });
       await expect(node.start()).rejects.toThrow(/an error: KeyError: 'chosen'/);
@@ -259,9 +281,11 @@ describe.runIf(canRunPrograms)('a Python program', () => {
     ["server's handler", inHandler],
   ])('a dying %s', (_, wrap) => {
     test('fails the test, with its traceback', async () => {
-      await expect(outputOf(wrap('{}["ballot"]'))).rejects.toThrow(
+      const result = outputOf(wrap('{}["ballot"]'));
+      await expect(result).rejects.toThrow(
         /an error: KeyError: 'ballot'.*main\.py", line \d+, in work/s,
       );
+      await expect(result).rejects.not.toThrow(/paxos_program|paxos_host/);
     });
 
     test('only prints its traceback if a lost call explains it', async () => {
@@ -308,23 +332,55 @@ describe.runIf(canRunPrograms)('a Python program', () => {
     });
   });
 
-  test('the system chooses no port that is in use', async () => {
-    const printed = await outputOf(
-      'kept = socket.create_server(("", 0))',
-      'for _ in range(1100): socket.create_server(("", 0)).close()',
-      'print("bound")',
-    );
-    expect(printed).toEqual(['bound']);
+  describe('addresses', () => {
+    const withIps = (...main: string[]): Promise<string[]> =>
+      new LoneNode({
+        nodeOf: '["192.0.2.1"].index(host)',
+        main: lines('inbox, out = (socket.socket(type=socket.SOCK_DGRAM) for _ in "12")', ...main),
+      }).start();
+
+    test.each([
+      ['192.0.2.1', '192.0.2.1'],
+      ['0.0.0.0', '198.18.0.1'],
+    ])('a node that binds %s sends from %s, where replies reach it', async (bound, source) => {
+      const printed = await withIps(
+        `inbox.bind(("${bound}", 5000))`,
+        'out.sendto(b"prepare", ("192.0.2.1", 5000))',
+        '_, (ip, _) = inbox.recvfrom(9)',
+        'out.sendto(b"promise", (ip, 5000))',
+        'print(ip, inbox.recv(9))',
+      );
+      expect(printed).toEqual([`${source} b'promise'`]);
+    });
+
+    test("a message to an unknown machine does not reach the sender's own port", async () => {
+      const result = withIps('inbox.bind(("", 5000))', 'out.sendto(b"x", ("192.0.2.9", 5000))');
+      await expect(result).rejects.toThrow(/a limit: .*192.0.2.9.*`node_of` names none/);
+    });
+
+    test('the system chooses no port that is in use', async () => {
+      const printed = await outputOf(
+        'kept = socket.create_server(("", 0))',
+        'for _ in range(1100): socket.create_server(("", 0)).close()',
+        'print("bound")',
+      );
+      expect(printed).toEqual(['bound']);
+    });
   });
 
   describe('messages', () => {
     test.each([
       ['b"PREPARE 3"', 'PREPARE', 'PREPARE 3'],
       [`b'{"n": 3, "type": "accept"}\\n'`, 'accept', '{"n": 3, "type": "accept"}'],
+      [
+        'bytes(4) + pickle.dumps({"type": "accept", "n": 3, "v": "x", "old": [None, "x"]}, 4)',
+        'accept',
+        '63 bytes: type accept n 3 v x old None x',
+      ],
       ['b"\\x00\\x07promise\\xff"', 'promise', '10 bytes: promise'],
     ])('%s is shown as text', async (data, type, text) => {
       const node = new LoneNode({
-        main: `socket.socket(type=socket.SOCK_DGRAM).sendto(${data}, ("localhost", 8000))`,
+        main: `import pickle; socket.socket(type=socket.SOCK_DGRAM).sendto(${data}, ("localhost", 8000))`,
       });
       await node.start();
       expect(node.sent).toMatchObject([{ type, text }]);

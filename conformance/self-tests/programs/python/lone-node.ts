@@ -16,18 +16,24 @@ export interface Project {
   readonly start?: string;
   /** Lines at the top of the adapter. */
   readonly preamble?: string;
+  /** The node of `host` and `port`, as an expression. */
+  readonly nodeOf?: string;
   readonly files?: Readonly<Record<string, string>>;
 }
 
 const IMPORTS = 'import asyncio, os, random, socket, sys, threading, time';
 
-const adapterOf = ({ start = 'node.run("main.py")', preamble = '' }: Project): string => `
+const adapterOf = ({
+  start = 'node.run("main.py")',
+  preamble = '',
+  nodeOf = 'port - 8000',
+}: Project): string => `
 from paxos_program import serve_program
 ${IMPORTS}
 ${preamble}
 def start(node):
 ${start.replaceAll(/^/gm, '    ')}
-serve_program({}, start, node_of=lambda host, port: port - 8000, folder=os.path.dirname(__file__))
+serve_program({}, start, node_of=lambda host, port: ${nodeOf}, folder=os.path.dirname(__file__))
 `;
 
 let layerFolder: string | undefined;

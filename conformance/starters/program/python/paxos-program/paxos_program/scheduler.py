@@ -8,7 +8,6 @@ from __future__ import annotations
 import enum
 import itertools
 import math
-import os
 import sys
 import traceback
 from _thread import allocate_lock, get_ident, start_new_thread
@@ -20,13 +19,13 @@ from typing import NoReturn
 from paxos_host import Host, HostLimit, _is_failed_call
 
 from .processes import Process, adapter_process
+from .tracebacks import format_error, format_stack
 
 # paxcheck waits two seconds for an answer.
 _MAX_STEP_SECONDS = 1.5
 # Rounding must not make a wait seem shorter than its timeout.
 _OVERSLEEP_MS = 0.001
 _SAME_DEADLINE_MS = 0.01
-_PACKAGE_FOLDER = os.path.dirname(__file__)
 _STUCK_ADVICE = (
     "a thread that computes, or blocks in C code or on a pipe, for over a second. "
     "If it polls, add a time.sleep to its loop"
@@ -227,8 +226,7 @@ class Scheduler:
             pass
         except BaseException as error:  # noqa: BLE001 (no thread may die in silence)
             self.judge(error)
-            print("A thread has died:", file=sys.stderr)
-            traceback.print_exc()
+            print(f"A thread has died:\n{format_error(error)}", file=sys.stderr)
         fiber.body = never  # frees its sockets while it still has the turn
         self._remove(fiber)
         self._hand_over()
@@ -278,9 +276,7 @@ def _is_loading_module(frame: FrameType) -> bool:
 
 
 def _limit_at(frame: FrameType, advice: str) -> HostLimit:
-    stack = traceback.extract_stack(frame)
-    outside = [call for call in stack if not call.filename.startswith(_PACKAGE_FOLDER)]
-    return HostLimit(f"{advice}.\n{''.join(traceback.format_list(outside))}".rstrip())
+    return HostLimit(f"{advice}.\n{format_stack(frame)}".rstrip())
 
 
 scheduler = Scheduler()
