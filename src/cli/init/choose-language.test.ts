@@ -23,6 +23,10 @@ describe.each([
     expect([language, next[1]]).toEqual(['go', 'go mod init paxos']);
   });
 
+  it('works in a git worktree, whose .git is a file', async () => {
+    expect((await init(projectWith(['.git', 'go.mod', 'paxos.go']))).language).toBe('go');
+  });
+
   it('uses the Go module that encloses the folder, also in CI', async () => {
     const root = projectWith(['.git/config', '.github/x', 'go.mod', 'paxos/paxos.go']);
     const { language, next, written } = await init(join(root, 'paxos'));

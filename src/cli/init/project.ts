@@ -7,9 +7,7 @@ import { isMacMetadata } from '../../base/mac-metadata.js';
 /** Returns the text of a file in the folder, or undefined if it does not exist. */
 export function readProjectFile(folder: string, file: string): string | undefined {
   const path = join(folder, file);
-  return statSync(path, { throwIfNoEntry: false })?.isFile()
-    ? readFileSync(path, 'utf8')
-    : undefined;
+  return existsSync(path) && statSync(path).isFile() ? readFileSync(path, 'utf8') : undefined;
 }
 
 export const hasAnyFile = (folder: string, files: readonly string[]): boolean =>
