@@ -126,6 +126,12 @@ describe.skipIf(process.platform !== 'linux').each([python, go])('sockets in $na
       expectNone(await simulate(steps), 'simulated');
     });
 
+    // Loopback loses nothing, so this follows the manuals of `create_connection` and `DialTimeout`.
+    test('a connect without an answer ends at its timeout', async () => {
+      const steps = ['n2 listen', 'n1 connect_within 20 -> timeout'];
+      expectNone(await simulate(steps, { loses: () => true }), 'without any message');
+    });
+
     test.each(Object.entries(TRANSFERS))('%s, or fails if messages are lost', async (_, steps) => {
       const faultless = new SimulatedCluster(adapter, {});
       await play(faultless, steps);

@@ -157,6 +157,12 @@ func (p *probe) perform(operation, argument string) string {
 			return p.add(net.Dial("tcp", p.own))
 		}
 		return p.add(net.Dial("tcp", p.peer))
+	case "connect_within":
+		connection, err := net.DialTimeout("tcp", p.peer, time.Duration(number)*time.Millisecond)
+		if failure, isNetError := err.(net.Error); isNetError && failure.Timeout() {
+			return "timeout"
+		}
+		return p.add(connection, err)
 	case "connect_until_error":
 		for delay := 2 * time.Millisecond; ; delay *= 2 {
 			if result := p.perform("connect", ""); result != "ok" {

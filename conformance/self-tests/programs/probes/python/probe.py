@@ -71,6 +71,9 @@ class Probe:
     def connect(self, target: str = "peer") -> None:
         self.sockets.append(socket.create_connection(OWN if target == "self" else PEER))
 
+    def connect_within(self, ms: str) -> None:
+        self.sockets.append(socket.create_connection(PEER, int(ms) / 1000))
+
     def connect_until_error(self) -> None:
         for attempt in itertools.count():
             socket.create_connection(PEER).close()
@@ -198,6 +201,20 @@ class Probe:
         with self.newest.makefile("w") as file:
             self.close()
             file.write(text)
+
+    def call_with_asyncio(self) -> str:
+        import asyncio  # slow to load, and few scenarios need it
+
+        async def call() -> bytes:
+            reader, writer = await asyncio.open_connection(*PEER)
+            writer.write(b"ab")
+            writer.write_eof()
+            try:
+                return await reader.read()
+            finally:
+                writer.close()
+
+        return asyncio.run(call()).decode()
 
     def interrupt_recv(self) -> str:
         threading.Timer(0.02, self.newest.shutdown, [socket.SHUT_RDWR]).start()
