@@ -8,6 +8,7 @@ import type { HelloAnswer, InitCommand } from '../../trace/wire/wire.js';
 import type { Connection } from '../adapter/connection.js';
 import type { Effects, NodeModule } from '../adapter/module/node.js';
 import { openHosts } from './hosts.js';
+import { Layout } from './layout.js';
 import { describeClusterReport } from './report/report-text.js';
 import type { DriveClusterOptions } from './search/drive.js';
 import { driveClusterModule } from './search/drive.js';
@@ -219,4 +220,15 @@ test.each([
   const { findings, next } = await drive({ nodeRoles: LAYOUTS.textbook, createNode }, { replay });
   expect(findings[0]!.rule).toBe('stuck');
   expect(next.join().includes('distinguished learner')).toBe(isTold);
+});
+
+test('a node without a role, such as a relay, is accepted, and needed in every outage', async () => {
+  const nodeRoles: NodeRoles = { ...LAYOUTS.textbook, relay: [] };
+  const layout = new Layout({ nodeRoles } as HelloAnswer, Object.keys(nodeRoles));
+  expect([layout.worksWithout(['a1']), layout.worksWithout(['a1', 'relay'])]).toEqual([
+    true,
+    false,
+  ]);
+  const report = await drive(separateRoles({ profile: 'synod', nodeRoles }), { runs: 2 });
+  expect(report.verdict).toBe('conforms');
 });

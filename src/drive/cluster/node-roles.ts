@@ -111,8 +111,9 @@ export function findEventProblem(
 ): [problem: string, advice: string] | undefined {
   const needed = rolesThatMayLog(event);
   if (needed === undefined || needed.some((role) => roles.includes(role))) return undefined;
+  const owned = roles.length === 0 ? 'none' : `only ${joinWithAnd(quote(roles))}`;
   return [
-    `it needs the role ${quote(needed).join(' or ')}, but ${id} has only ${joinWithAnd(quote(roles))}`,
+    `it needs the role ${quote(needed).join(' or ')}, but ${id} has ${owned}`,
     `Add that role to ${id} in "nodeRoles", or leave out the event.` +
       (needed.includes('client') ? ' If any node is a "client", only those get requests.' : ''),
   ];
