@@ -17,6 +17,7 @@ const CONVERSATIONS = [
   ['large', '1000000', 'true'],
   ['half-close', 're: hello', 'ok'],
   ['server-first', 'welcome', 'ok'],
+  ['raw-read', 'welcome, then 0', 'ok'],
   ['deadline', 'timeout, late', 'ok'],
   ['close-while-reading', 'closed', 'end'],
   ['close-with-unread-bytes', 'reset', 'ok'],
@@ -69,7 +70,7 @@ describe.skipIf(!canBuild)('a Go program', { timeout: MINUTE_MS }, () => {
 
     test.each(CONVERSATIONS)('behaves as on loopback: %s', async (name, client, server) => {
       const expected = [`client: ${client}`, `server: ${server}`];
-      const real = execFileSync(plainProbe, [name], { encoding: 'utf8' });
+      const real = execFileSync(plainProbe, [name], { encoding: 'utf8', timeout: MINUTE_MS });
       expect(real.trim().split('\n')).toEqual(expected);
       expect(await converse(name)).toEqual(expected);
     });
@@ -280,6 +281,11 @@ describe.skipIf(!canBuild)('a Go program', { timeout: MINUTE_MS }, () => {
       expect(await network.n1.type('hold-mutex a', 'hold-mutex b')).toEqual(['a enters']);
       await network.wait(2 * MINUTE_MS);
       expect(network.n1.lines).toEqual(['a enters', 'b enters']);
+    });
+
+    test('asks no name server for other records than addresses, as gRPC would', async () => {
+      const { n1 } = await Network.start(probe);
+      expect(await n1.type('lacks-txt-record _grpc_config.n2')).toEqual(['true']);
     });
 
     test('has its logs read', async () => {

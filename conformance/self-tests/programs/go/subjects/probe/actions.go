@@ -136,6 +136,11 @@ var processActions = map[string]func(string) any{
 		return count
 	},
 	"draw": func(string) any { return rand.Text() },
+	"lacks-txt-record": func(name string) any {
+		_, err := net.LookupTXT(name)
+		failure, isDNSError := err.(*net.DNSError)
+		return isDNSError && failure.IsNotFound
+	},
 	"hold-mutex": func(name string) any {
 		mutex.Lock()
 		defer mutex.Unlock()

@@ -57,6 +57,12 @@ var conversations = map[string]conversation{
 	"server-first": between(
 		func(c *net.TCPConn) any { return write(c, "welcome") },
 		read),
+	"raw-read": between(
+		func(c *net.TCPConn) any {
+			defer c.Close()
+			return write(c, "welcome")
+		},
+		func(c *net.TCPConn) any { return fmt.Sprint(readRaw(c), ", then ", len(readRaw(c))) }),
 	"deadline": between(
 		func(c *net.TCPConn) any {
 			read(c)
@@ -161,6 +167,16 @@ func read[R io.Reader](reader R) any {
 		return outcome(err)
 	}
 	return string(buffer[:count])
+}
+
+func readRaw(c *net.TCPConn) (text string) {
+	check(must(c.SyscallConn()).Read(func(descriptor uintptr) bool {
+		buffer := make([]byte, 100)
+		count, err := syscall.Read(int(descriptor), buffer)
+		text = string(buffer[:max(count, 0)])
+		return err != syscall.EAGAIN
+	}))
+	return text
 }
 
 func write(writer io.Writer, text string) any {

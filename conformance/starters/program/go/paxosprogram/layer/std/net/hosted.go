@@ -5,8 +5,10 @@ package net
 import (
 	"context"
 	"internal/poll"
+	"io"
 	"net/netip"
 	"runtime"
+	"syscall"
 	"time"
 )
 
@@ -61,6 +63,21 @@ func (fd *netFD) acceptHosted() (*netFD, error) {
 func (fd *netFD) receiveHosted(buffer []byte) (int, netip.AddrPort, error) {
 	count, from, err := fd.hosted.Receive(buffer)
 	return count, from, wrapSyscallError("read", err)
+}
+
+// readRawHosted serves a RawConn, as gRPC uses it. The first try finds no data, and later ones wait.
+func (fd *netFD) readRawHosted(try func(descriptor uintptr) (isDone bool)) error {
+	syscall.Hosted.ReadSocket = func([]byte) (int, error) { return -1, syscall.EAGAIN }
+	for !try(syscall.HostedDescriptor) {
+		syscall.Hosted.ReadSocket = func(buffer []byte) (int, error) {
+			count, _, err := fd.hosted.Receive(buffer)
+			if err == io.EOF {
+				err = nil
+			}
+			return count, err
+		}
+	}
+	return nil
 }
 
 func (fd *netFD) sendHosted(data []byte, to netip.AddrPort) (int, error) {

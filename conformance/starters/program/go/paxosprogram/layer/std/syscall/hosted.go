@@ -4,6 +4,9 @@ package syscall
 
 import "runtime"
 
+// HostedDescriptor stands for the simulated socket that ReadSocket reads.
+const HostedDescriptor = 1 << 30
+
 // Hosted has the functions that package paxcheck supplies.
 var Hosted struct {
 	PathToOpen      func(path string, flags int) string
@@ -12,6 +15,7 @@ var Hosted struct {
 	ChangeDirectory func(path string) error
 	PathToRemove    func(path string) string
 	ReadInput       func(buffer []byte) (int, error)
+	ReadSocket      func(buffer []byte) (int, error)
 	Print           func(text []byte)
 	Exit            func(status int)
 

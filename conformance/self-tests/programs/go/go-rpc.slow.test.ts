@@ -1,0 +1,48 @@
+// An ordinary net/rpc program, unedited, with and without the two bugs that it can plant.
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { beforeAll, describe, expect, test } from 'vitest';
+import { runPaxcheck } from '../../../../src/testing/cli.js';
+import { temporaryFolder } from '../../../../src/testing/temporary-folder.js';
+import { BUILD_MS, Project, canBuild } from './project.js';
+
+describe.skipIf(!canBuild)('go-rpc', { timeout: 900_000 }, () => {
+  let executable: string;
+
+  beforeAll(() => {
+    executable = new Project('go-rpc').build('go_rpc.go', 'paxos');
+  }, BUILD_MS);
+
+  const drive = (bug: string, ...options: string[]) =>
+    runPaxcheck(['drive', '--role=cluster', '--strict', ...options, '--', executable], {
+      env: { BUG: bug },
+    });
+
+  test('needs an adapter of at most 30 lines', () => {
+    const adapter = readFileSync(new URL('adapters/go_rpc.go', import.meta.url), 'utf8');
+    expect(adapter.trimEnd().split('\n').length).toBeLessThanOrEqual(30);
+  });
+
+  test.each([1, 2, 3])('passes 200 runs on seed %i, with the liveness check', (seed) => {
+    const { status, stdout } = drive(
+      '',
+      '--random-runs=200',
+      '--max-schedules=20',
+      `--seed=${seed}`,
+    );
+    expect(stdout).toMatch(/^CONFORMS .*200 simulated/);
+    expect(stdout).toMatch(/[1-9]\d* liveness checks/);
+    expect(status).toBe(0);
+  });
+
+  // These runs miss the bug `raise`, as docs/reference/measurements.md says.
+  test('has the bug anyvote found in 600 runs, and replayed', () => {
+    const bug = 'anyvote';
+    const schedule = join(temporaryFolder(), 'failure.json');
+    const found = drive(bug, '--random-runs=600', '--max-schedules=20', `--save=${schedule}`);
+    for (const { status, stdout } of [found, drive(bug, `--replay=${schedule}`)]) {
+      expect(stdout).toMatch(/^UNSAFE .*agreement/s);
+      expect(status).toBe(1);
+    }
+  });
+});
