@@ -93,7 +93,7 @@ it.each(['python', 'go'])('names changed %s sockets, but no changed adapter', as
 it('asks for no newer go.mod to test a program', async () => {
   const dir = createProject({ 'go.mod': 'module m\ngo 1.12\n' });
   const { setup } = await initProject({ dir, what: 'program', platform: 'linux' });
-  expect(setup).toEqual(['The test needs Go 1.25 or later.']);
+  expect(setup).toEqual(['The test needs Go 1.26 or later.']);
 });
 
 it.each([

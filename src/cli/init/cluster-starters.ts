@@ -56,8 +56,8 @@ export const pythonProgram = (folder: string): Starter => ({
 });
 
 export const goProgram = (): Starter => ({
-  ...goCluster(),
   files: programFiles('go', 'paxosprogram'),
+  goToolchain: 'go1.26.0',
   run: ['go test -C paxosprogram -v -count=1 -timeout=0 .'],
 });
 

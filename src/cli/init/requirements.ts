@@ -6,7 +6,7 @@ type OldestVersions = { readonly usual: string } & Partial<Record<TemplateKind, 
 
 const OLDEST_VERSIONS: Readonly<Record<string, OldestVersions>> = {
   python: { usual: 'Python 3.9' },
-  go: { usual: 'Go 1.18', vectors: 'Go 1.21', cluster: 'Go 1.25', program: 'Go 1.25' },
+  go: { usual: 'Go 1.18', vectors: 'Go 1.21', cluster: 'Go 1.25', program: 'Go 1.26' },
   rust: { usual: 'Rust 1.82' },
   java: { usual: 'Java 17' },
   typescript: { usual: 'Node 20.19' },

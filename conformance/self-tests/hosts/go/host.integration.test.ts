@@ -134,6 +134,24 @@ describe.skipIf(!isInstalled)('the repeatable build', { timeout: 300_000 }, () =
     expect(stdout).toContain('orders-differ');
   });
 
+  test.each([
+    ['Mutex', 'Lock', 'Unlock'],
+    ['RWMutex', 'RLock', 'RUnlock'],
+  ])('lets a node wait for its %s, which is held across calls', (type, lock, unlock) => {
+    const edits = [
+      after('type node struct {', `leading sync.${type}`),
+      after(
+        'tryBallot(value any) bool {',
+        `n.leading.Lock(); defer n.leading.Unlock()
+        n.host.Go(func() { n.leading.${lock}(); n.leading.${unlock}() })`,
+      ),
+    ];
+    expect(driveWith(REPEATABLE, ...edits)).toMatchObject({ status: 0 });
+    const { status, stdout, stderr } = drive(...edits);
+    expect(stdout + stderr).toMatch(/build\s+with\s+\.\/repeatable/);
+    expect(status).toBe(4);
+  });
+
   test('still explains an endless wait', () => {
     const { stdout, stderr } = driveWith(
       REPEATABLE,
