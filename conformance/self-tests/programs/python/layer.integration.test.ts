@@ -178,6 +178,18 @@ describe.runIf(canRunPrograms)('a Python program', () => {
       ]);
     });
 
+    test('may give a decision as bytes', async () => {
+      const node = new LoneNode({
+        start: lines('node.report.decided = print', 'node.decided(b"x")', 'node.decided("x")'),
+      });
+      expect(await node.start()).toEqual(['x None']);
+    });
+
+    test('is told the error of a dead thread in the first line', async () => {
+      const node = new LoneNode({ start: lines('import pickle', 'node.spawn(pickle.loads, b"")') });
+      expect((await node.start())[0]).toMatch(/^A thread has died of EOFError/);
+    });
+
     test('fails the test by a mistake of its own', async () => {
       const node = new LoneNode({ start: 'node.on_step = lambda: {}["chosen"]' });
       await expect(node.start()).rejects.toThrow(/an error: KeyError: 'chosen'/);
