@@ -1,7 +1,8 @@
 /** Compares the sample of `init --template program` with the cluster starter on the same host. */
+import { symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { count } from '../../../src/base/base.js';
-import { createBuiltCopy } from '../../../src/tools/bench/peers/dist.js';
+import { REPO_ROOT, createBuiltCopy } from '../../../src/tools/bench/peers/dist.js';
 import { missingPrograms, runTool } from '../../../src/tools/bench/peers/tools.js';
 import { log, print, withStopwatch } from '../../../src/tools/bench/script.js';
 import { MAX_SECONDS, findMissingGo, findPython, printRow, timeTest } from './processes.js';
@@ -46,7 +47,9 @@ const LANGUAGES: readonly Language[] = [
 
 export const comparePrograms = (runCount: number): Promise<void> =>
   withStopwatch(MAX_SECONDS, async (stopwatch, { newFolder }) => {
-    const cli = createBuiltCopy(newFolder(), log);
+    const copy = newFolder();
+    const cli = createBuiltCopy(copy, log);
+    symlinkSync(join(REPO_ROOT, 'conformance'), join(copy, 'conformance')); // for the templates
 
     async function timeTemplate({ name, build }: Language, template: Template): Promise<number> {
       const project = newFolder();
