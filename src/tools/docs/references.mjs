@@ -13,6 +13,7 @@ const EXAMPLE_NAMES = [
   'acceptor.test.mjs',
   'check-acceptor.ts',
   'lib.rs',
+  'main.py',
   'my-model.ts',
   'my-test.ts',
   'paxos.mjs',

@@ -168,7 +168,9 @@ describe('the recording of a failure', () => {
   });
 
   it('has what the nodes print when a failed liveness check begins', async () => {
-    const propose = (): undefined => void globalThis.console.debug('no such address');
+    const propose = (): undefined => {
+      globalThis.console.debug('no such address');
+    };
     const { text } = await record(hastyNodes({ propose }), [
       { do: 'quiet', node: 'n1', steps: 50 },
     ]);
