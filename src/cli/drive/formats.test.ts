@@ -150,9 +150,18 @@ describe('html', () => {
       acceptorOutput({ ...seedReport, implementation: { name: specialCharacters } }).subject,
     );
     expect(page).not.toContain(specialCharacters.slice(5, 8));
-    expect(page).toContain('<a href="#f1"><code>promise-reports-highest-vote</code></a>');
     expect(page).toContain('accept(1, x) -&gt; a1: votes for x in ballot 1');
     expect(htmlFormat('1').failure(failure)).toContain('&lt;b&gt;');
+  });
+
+  it('says each thing once, and keeps the advice and the known failures', () => {
+    const { subject } = acceptorOutput(seedReport);
+    const findings = subject.findings.map((finding) => ({ ...finding, issue: 'TICKET-7' }));
+    const page = htmlFormat('1').report({ ...subject, findings });
+    expect(page.match(/<h2>Cause: .*promise-reports-highest-vote<\/h2>/g)).toHaveLength(1);
+    expect(page.match(/Actual: +promise\(3\)/g)).toHaveLength(1);
+    expect(page).toMatch(/<h2>Next steps<\/h2>.*raise the promised ballot/s);
+    expect(page).toMatch(/<h2>Known failures<\/h2>.*TICKET-7/s);
   });
 });
 

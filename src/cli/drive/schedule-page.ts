@@ -10,7 +10,7 @@ export function formatSchedulePage(
 ): string {
   // Some CI servers block the scripts of artifacts, which leaves only this part readable.
   const textReport =
-    '<details><summary>Text report</summary>' +
+    '<details><summary>Text report, with next steps</summary>' +
     `<pre>${escapeXmlText(textLines.join('\n'))}</pre></details>\n`;
   return embedTraces(page, schedules).replace('<script', (tag) => textReport + tag);
 }

@@ -4,7 +4,8 @@ import type { Level } from '../check/levels.js';
 import { renderHtmlPage } from '../html/html-page.js';
 import type { Html } from '../html/html.js';
 import { html, EMPTY_HTML, preformatted } from '../html/html.js';
-import type { SubjectFailure, SubjectFinding, SubjectReport } from './subject-report.js';
+import { titledList } from '../text/lines.js';
+import type { SubjectFailure, SubjectReport } from './subject-report.js';
 import {
   describeUnexcusedGap,
   findingLevels,
@@ -215,9 +216,7 @@ export function htmlFormat(version: string): SubjectFormat {
         report,
         report.verdict,
         report.summary,
-        html`${report.findings.map((finding, index) => findingSection(finding, `f${index + 1}`))}
-${report.illustration?.section ?? EMPTY_HTML}${rulesTable(report)}
-<section aria-labelledby="whole"><h2 id="whole">Full report, with bounds and assumptions</h2>${preformatted(report.textLines)}</section>`,
+        reportSections(report),
         report.illustration?.style,
       ),
     failure: (failure) =>
@@ -231,45 +230,21 @@ ${report.illustration?.section ?? EMPTY_HTML}${rulesTable(report)}
   };
 }
 
-const RULE_RESULT_LABELS = { kept: 'passed', broken: 'violated', 'not tested': 'not tested' };
-
-function rulesTable({ rules, findings }: SubjectReport): Html {
-  const ruleLink = (id: string): Html => {
-    const index = findings.findIndex((finding) => finding.id === id);
-    return index < 0
-      ? html`<code>${id}</code>`
-      : html`<a href="#f${index + 1}"><code>${id}</code></a>`;
-  };
-  return html`<table><caption>Rules</caption>
-<thead><tr><th scope="col">Rule</th><th scope="col">Result</th><th scope="col">Requirement</th></tr></thead>
-<tbody>
-${rules.map(
-  ({ id, sentence, result }) => html`<tr><th scope="row">${ruleLink(id)}</th><td${
-    result === 'broken'
-      ? html` \
-class="wrong-word"`
-      : EMPTY_HTML
-  }>${RULE_RESULT_LABELS[result]}</td><td>${sentence}</td></tr>
-`,
-)}</tbody></table>`;
+/** Shows a paragraph of the text report. Its first line is a heading if the others hang under it. */
+function sectionOf(paragraph: string): Html {
+  const [title = '', ...rest] = paragraph.split('\n');
+  if (!/^ {1,4}\S/.test(rest[0] ?? '')) return preformatted([title, ...rest]);
+  return html`<section><h2>${title.replace(/:$/, '')}</h2>${preformatted(rest)}</section>\n`;
 }
 
-function findingSection(
-  { id, severityRank, title, lines, labelledDetails, issue }: SubjectFinding,
-  anchor: string,
-): Html {
-  const name = html`<span class="${severityRank === 0 ? 'wrong-word' : 'deviates'}">${id}</span>`;
-  // Most titles already name the violated rule, which the heading should not repeat.
-  const nameIndex = title.indexOf(id);
-  const heading =
-    nameIndex < 0
-      ? html`${name}: ${title}`
-      : html`${title.slice(0, nameIndex)}${name}${title.slice(nameIndex + id.length)}`;
-  return html`<section aria-labelledby="${anchor}"><h2 id="${anchor}">${heading}</h2>
-${preformatted(lines)}
-<dl>${labelledDetails.map(([term, text]) => html`<dt>${term}</dt><dd>${text}</dd>`)}${
-    issue === undefined ? EMPTY_HTML : html`<dt>Known failure</dt><dd>${issue}</dd>`
-  }</dl>
-</section>
-`;
+/** The page's heading has the text's first line. Only the findings know of known failures. */
+function reportSections({ textLines, findings, illustration }: SubjectReport): Html {
+  const known = findings
+    .filter(({ issue, status }) => issue !== undefined || status === 'fixed')
+    .map(({ title, issue }) => (issue === undefined ? title : `${title} (${issue})`));
+  const [first, ...others] = [...textLines.slice(1), ...titledList('Known failures:', known)]
+    .join('\n')
+    .split(/\n+\n(?=\S)/)
+    .map((paragraph) => sectionOf(paragraph.replace(/^\n+/, '')));
+  return html`${first!}${illustration?.section ?? EMPTY_HTML}${others}`;
 }
