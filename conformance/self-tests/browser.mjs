@@ -71,7 +71,7 @@ async function runPageTests(executablePath, page, extraArguments) {
   await server.close();
 }
 
-/** Saves screenshots of the last step of lesson 9, and of a schedule. */
+/** Saves screenshots of the faulty proposal of lesson 5, and of a schedule. */
 async function takeScreenshots(executablePath, page) {
   const { chromium: browsers } = await import('playwright-core');
   const browser = await browsers.launch(launchOptions(executablePath));
@@ -79,8 +79,8 @@ async function takeScreenshots(executablePath, page) {
     viewport: { width: 1280, height: 720 },
     deviceScaleFactor: 1,
   });
-  await tab.goto(`${pathToFileURL(page).href}#lesson=9&at=17`);
-  await tab.getByRole('button', { name: 'Show answer' }).first().click();
+  await tab.goto(`${pathToFileURL(page).href}#lesson=5&at=10`);
+  await tab.getByRole('button', { name: 'Show answer' }).click();
   await saveScreenshot(tab, webFile('page.png'));
   await tab.setViewportSize({ width: 1280, height: 800 });
   await tab.getByRole('button', { name: 'Lab' }).click();

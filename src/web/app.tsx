@@ -5,7 +5,7 @@
  *
  * The subfolders, from the lowest layer up: `run` (executing a run of the model), `playback` (a run
  * or trace as rows for display), `lessons`, `diagram` (the sequence diagram and styles), `cluster`
- * (the picture of the nodes), `views` (the main screen), `models` (the viewer for general runs)
+ * (nodes as cards), `picture` (the drawing of a model run), `views` (the main screen), `models` (the viewer for general runs)
  * and `playground` (the Lab drawer).
  */
 import { useEffect, useReducer, useRef, useState } from 'preact/hooks';
@@ -14,9 +14,9 @@ import {
   useUrlSync,
   useFileDrop,
   useKeyCommands,
-  useAutoplay,
   usePresenting,
 } from './browser.js';
+import { useAutoplay } from './autoplay.js';
 import { hasUrlFlag } from './views/url-flag.js';
 import type { StepControls } from './views/controls.js';
 import type { LessonFlow } from './views/flow.js';
@@ -46,14 +46,12 @@ const initialState = (embeddedLogs: EmbeddedLogs | null) =>
     : INITIAL_PAGE_STATE;
 
 export function App({ embeddedLogs }: { readonly embeddedLogs: EmbeddedLogs | null }) {
-  const [state, dispatch] = useReducer(reducePageState, embeddedLogs, initialState);
+  const [state, apply] = useReducer(reducePageState, embeddedLogs, initialState);
   const [isPresenting, setPresenting] = usePresenting();
   const [isLabOpen, setLabOpen] = useState(false);
-  const [isFreePlay, setFreePlay] = useState(false);
-  const filterBox = useRef<HTMLInputElement>(null);
   const digitKeyHandler = useRef<(key: number) => void>(() => undefined);
   const flow = lessonFlowOf(state);
-  const [isPlaying, setPlaying] = useAutoplay(state, flow, dispatch);
+  const { dispatch, ...autoplay } = useAutoplay(state, flow, apply);
   const { loadingLabel, readFiles } = useLogLoader(embeddedLogs, (command) => {
     dispatch(command);
     setLabOpen(false);
@@ -61,13 +59,12 @@ export function App({ embeddedLogs }: { readonly embeddedLogs: EmbeddedLogs | nu
   const onKey = (command: KeyCommand, isKeyRepeat: boolean): void => {
     if (typeof command === 'object') digitKeyHandler.current(command.digit);
     else if (command === 'forward') advance(flow, isKeyRepeat, dispatch);
-    else if (command === 'play') setPlaying(!isPlaying);
+    else if (command === 'play') autoplay.toggleAutoplay();
     else if (command === 'present') setPresenting(!isPresenting);
     else if (command === 'lab') setLabOpen(!isLabOpen);
     else if (command === 'help') showHelp(setLabOpen);
     else if (command === 'blank') toggleBlankScreen();
     else if (command === 'leave') (isLabOpen ? setLabOpen : setPresenting)(false);
-    else if (command === 'filter') filterBox.current?.focus();
     else dispatch(COMMAND_BY_KEY[command]);
   };
   useUrlSync(state, flow, isPresenting, (hash) => {
@@ -80,24 +77,19 @@ export function App({ embeddedLogs }: { readonly embeddedLogs: EmbeddedLogs | nu
         cursor: linkedState.cursor,
         lesson: linkedState.lesson,
         notice: linkedState.notice,
+        isLink: true,
       });
   });
   useKeyCommands(onKey);
   useFileDrop(readFiles);
   const openFilesView = <OpenLogsView readFiles={readFiles} />;
-  const stepControls: StepControls = {
-    advance: () => advance(flow, false, dispatch),
-    isPlaying,
-    toggleAutoplay: () => setPlaying(!isPlaying),
-  };
+  const stepControls: StepControls = { ...autoplay, advance: () => advance(flow, false, dispatch) };
   const stepping = { cursor: state.cursor, dispatch, stepControls, nextAction: flow.next };
   return (
     <>
       <Header
         state={state}
         dispatch={dispatch}
-        isFreePlay={isFreePlay}
-        setFreePlay={setFreePlay}
         startPresenting={() => setPresenting(true)}
         isLabOpen={isLabOpen}
         setLabOpen={setLabOpen}
@@ -110,9 +102,7 @@ export function App({ embeddedLogs }: { readonly embeddedLogs: EmbeddedLogs | nu
             state={state}
             dispatch={dispatch}
             flow={flow}
-            isFreePlay={isFreePlay}
             stepControls={stepControls}
-            filterInputRef={filterBox}
             digitKeyHandler={digitKeyHandler}
           />
         ) : (

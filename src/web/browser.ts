@@ -1,14 +1,13 @@
 /**
- * Hooks that connect the page to the browser: the URL hash, the keyboard, dropped files,
- * presentation mode and autoplay.
+ * Hooks that connect the page to the browser: the URL hash, the keyboard, dropped files and
+ * presentation mode.
  */
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
 import type { LessonFlow } from './views/flow.js';
 import { hashOfState } from './views/flow.js';
 import { commandForKey } from './views/keys.js';
 import type { KeyCommand } from './views/keys.js';
-import type { PageCommand, PageState } from './views/page-state.js';
-import { stepCountOf } from './views/page-state.js';
+import type { PageState } from './views/page-state.js';
 import { hasUrlFlag } from './views/url-flag.js';
 
 /**
@@ -102,37 +101,3 @@ export function usePresenting(): readonly [boolean, (isPresenting: boolean) => v
 export const toggleBlankScreen = (): unknown =>
   document.documentElement.classList.contains('present') &&
   document.documentElement.classList.toggle('blank');
-
-/** The delay between two steps during autoplay. */
-const AUTOPLAY_STEP_MS = 1700;
-
-/**
- * Returns the autoplay flag and its setter. Autoplay stops at a lesson's question and moves past
- * the question when the user starts autoplay again.
- */
-export function useAutoplay(
-  state: PageState,
-  { next }: LessonFlow,
-  dispatch: (command: PageCommand) => void,
-): readonly [boolean, (isPlaying: boolean) => void] {
-  const [isPlaying, setPlaying] = useState(() => hasUrlFlag('play'));
-  const hasAdvanced = useRef(false);
-  const { cursor } = state;
-  const isAtEnd = cursor === stepCountOf(state);
-  useEffect(() => {
-    if (!isPlaying) {
-      hasAdvanced.current = false;
-      return undefined;
-    }
-    if (isAtEnd || (next?.isPausePoint === true && hasAdvanced.current)) {
-      setPlaying(false);
-      return undefined;
-    }
-    const timer = setTimeout(() => {
-      hasAdvanced.current = true;
-      dispatch({ kind: 'move', by: 1 });
-    }, AUTOPLAY_STEP_MS);
-    return () => clearTimeout(timer);
-  }, [isPlaying, cursor, isAtEnd, next?.isPausePoint]);
-  return [isPlaying, setPlaying];
-}

@@ -20,13 +20,13 @@ describe.skipIf(PAGE_PATH === undefined)('lessons in Chromium (npm run test:page
     const { page, errors } = await openPage(browser, '', { viewport: { width: 390, height: 664 } });
     for (const [lesson, run, answer, review, onward] of ANSWER_KEY) {
       const { title, runs } = LESSONS[lesson - 1]!;
-      expect(await textOf(page, 'h1')).toBe(`${lesson} ${title}`);
+      expect(await textOf(page, 'h1')).toBe(title);
       const { openingStep = 0, questionStep } = runs[run - 1]!;
       for (let step = openingStep; step < questionStep; step++)
         await page.keyboard.press('ArrowRight');
       await button(page, answer).click();
       expect(await textOf(page, '.feedback')).toMatch(/^✓ Correct\. \w/);
-      expect(await page.locator('.ask button:visible').allInnerTexts()).toEqual([review, onward]);
+      expect(await page.locator('.task .runs button').allInnerTexts()).toEqual([review, onward]);
       const isLast = lesson === LESSONS.length && run === runs.length;
       expect((await textOf(page, '.feedback')).includes('last lesson')).toBe(isLast);
       await button(page, review).press('Enter');
@@ -43,17 +43,17 @@ describe.skipIf(PAGE_PATH === undefined)('lessons in Chromium (npm run test:page
   it('a link of the proof leads to the lesson that breaks it, and back', async () => {
     const { page } = await openPage(browser, 'lesson=18&present');
     await button(page, 'Order').click();
-    await button(page, '1 Yes').click();
-    expect(await page.locator('.invariant').count()).toBe(0);
+    await button(page, 'Yes').click();
+    expect(await page.locator('.proof-link').count()).toBe(0);
     await button(page, 'Back to the question').click();
-    await button(page, '2 No').click();
-    expect(await textOf(page, '.invariant strong')).toBe('PromiseKept');
-    await page.getByRole('link', { name: 'Lesson 6 breaks it.' }).click();
+    await button(page, 'No').click();
+    expect(await textOf(page, '.checks .name')).toBe('PromiseKept');
+    await page.getByRole('link', { name: 'Lesson 6 breaks PromiseKept.' }).click();
     await page.waitForURL(/#lesson=6&present$/);
     await page.goBack();
     await page.getByRole('button', { name: 'Order', pressed: true }).waitFor();
-    await button(page, '2 No').click();
-    expect(await textOf(page, '.invariant strong')).toBe('PromiseKept');
+    await button(page, 'No').click();
+    expect(await textOf(page, '.checks .name')).toBe('PromiseKept');
   });
 
   it('stepping back from a question restores the introduction', async () => {
@@ -80,6 +80,6 @@ describe.skipIf(PAGE_PATH === undefined)('lessons in Chromium (npm run test:page
     expect(await textOf(page, '.algorithm [aria-current]')).toMatch(/^Phase 2a/);
     expect(await failures.count()).toBe(0);
     await button(page, 'Next lesson').press('Enter');
-    expect(await textOf(page, 'h1')).toMatch(/^6 /);
+    expect(await textOf(page, 'h1')).toBe(LESSONS[5]!.title);
   });
 });

@@ -7,8 +7,6 @@ import { pathToFileURL } from 'node:url';
 import type { Browser, Page } from 'playwright-core';
 import fc from 'fast-check';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { maxBal } from '../../model/history.js';
-import { PLAIN_NAMES } from '../../model/types.js';
 import { temporaryFolder } from '../testing/temporary-folder.js';
 import type { OpenedPage } from './testing/chromium.nodejs.js';
 import {
@@ -34,36 +32,22 @@ import { propertyVerdicts } from './run/verdicts.js';
 /** The parts of the rendered page that can be compared with the model. */
 interface PageSnapshot {
   readonly ballotTableCells: readonly string[];
-  readonly promisedBallots: readonly string[];
-  readonly chosenValuesByBallot: readonly string[];
-  readonly verdict: string;
-  /** The name of the first violated invariant, if the page shows one. */
-  readonly violatedInvariant: string | null;
-  readonly enabledChoices: readonly string[];
+  /** For each row, whether its remark says that a value is chosen. */
+  readonly choices: readonly boolean[];
+  readonly brokenInvariants: readonly string[];
   readonly steps: readonly string[];
 }
 
 const readPage = (page: Page): Promise<PageSnapshot> =>
   page.evaluate((): PageSnapshot => {
-    const texts = (selector: string): string[] =>
-      [...document.querySelectorAll<HTMLElement>(selector)].map((element) =>
-        element.innerText.replace(/\s+/g, ' ').trim(),
-      );
-    const valueLetters = (element: Element, selector: string): string =>
-      [...element.querySelectorAll(selector)].map((value) => value.lastChild!.textContent).join('');
+    const texts = (selector: string, within: ParentNode = document): string[] =>
+      [...within.querySelectorAll(selector)].map((element) => element.textContent);
     return {
       ballotTableCells: [...document.querySelectorAll('.ballots .cell')].map(
-        (cell) => valueLetters(cell, '.value') || (cell.firstChild as Text).data,
+        (cell) => texts('.value', cell).join('') || cell.classList[1]!,
       ),
-      promisedBallots: texts('.ballots thead .at').slice(0, -1),
-      chosenValuesByBallot: [...document.querySelectorAll('.ballots tbody tr')].map((row) =>
-        valueLetters(row, '.outlook.chosen .value'),
-      ),
-      verdict: texts('.verdict').join(),
-      violatedInvariant: document.querySelector('.rule strong')?.textContent ?? null,
-      enabledChoices: texts('.now-list .choice.new > button:first-child').map((label) =>
-        label.replace(/^[1-9] /, ''),
-      ),
+      choices: texts('.remark').map((text) => /(is|are) chosen/.test(text)),
+      brokenInvariants: texts('.checks .broken .name'),
       steps: [...document.querySelectorAll('.step')].map(
         (step) =>
           `${step.getAttribute('aria-posinset')} ${step.querySelector('.head')!.textContent}`,
@@ -72,8 +56,10 @@ const readPage = (page: Page): Promise<PageSnapshot> =>
   });
 
 /** Switches to the view with the steps and the table, and leaves the keyboard focus where it is. */
-const showTimeline = (page: Page): Promise<void> =>
-  page.getByRole('button', { name: 'Timeline' }).dispatchEvent('click');
+async function showTimeline(page: Page): Promise<void> {
+  const toggle = page.getByRole('button', { name: 'Timeline' });
+  if ((await toggle.getAttribute('aria-pressed')) !== 'true') await toggle.dispatchEvent('click');
+}
 
 /**
  * Asserts that the page shows the model's state after `cursor` steps. For a long run the page
@@ -86,7 +72,11 @@ const expectPageShows = async (page: Page, run: Run, cursor: number): Promise<vo
   expect(snapshot).toEqual({
     ...modelSnapshot,
     steps: modelSnapshot.steps.filter((step) => snapshot.steps.includes(step)),
+    brokenInvariants: expect.arrayContaining(modelSnapshot.brokenInvariants.slice(0, 1)) as unknown,
   });
+  expect(modelSnapshot.brokenInvariants).toEqual(
+    expect.arrayContaining([...snapshot.brokenInvariants]),
+  );
   expect(snapshot.steps.length).toBeGreaterThan(Math.min(9, run.actions.length));
 };
 
@@ -97,7 +87,6 @@ const waitForStep = (page: Page, cursor: number, length: number): Promise<void> 
 /** Computes from the Paxos model what the page should show after `cursor` steps. */
 function expectedSnapshot(run: Run, cursor: number): PageSnapshot {
   const execution = executeRun(run);
-  const cluster = clusterAt(execution, cursor);
   const table = buildBallotTable(
     execution.protocol,
     Array.from({ length: cursor + 1 }, (_, position) => clusterAt(execution, position)),
@@ -105,46 +94,23 @@ function expectedSnapshot(run: Run, cursor: number): PageSnapshot {
   const playback = playbackOfRun(run);
   const valueLetters = (values: readonly number[]): string =>
     values.map(playback.names.value).join('');
-  const { chosen, lostUpdateBallot } = table;
+  const rows = table.rows.filter(({ hasBegun }) => hasBegun);
   const violations = propertyVerdicts(execution)
     .filter(
       ({ property, firstStep: firstViolation }) =>
         property.kind !== 'possibility' && firstViolation !== null && firstViolation <= cursor,
     )
     .sort((a, b) => a.firstStep! - b.firstStep!);
-  const hasFault =
-    propertyVerdicts(execution).some(
-      ({ property, firstStep }) => property.kind !== 'possibility' && firstStep !== null,
-    ) || playback.rows.some(({ isCause }) => isCause);
-  const tick = hasFault ? '' : '✓ ';
   const namesIn = (values: readonly number[], registerName: (origin: number) => string): string =>
     run.config.isRegister ? values.map(registerName).join('') : valueLetters(values);
   return {
-    ballotTableCells: table.rows.flatMap(({ ballot, cells }) =>
+    ballotTableCells: rows.flatMap(({ ballot, cells }) =>
       cells.map(({ kind, values }) =>
         kind === 'voted' ? namesIn(values, () => `v${ballot}`) : kind,
       ),
     ),
-    promisedBallots: cluster.acceptors.map(({ history }) =>
-      maxBal(history) > 0 ? `joined ${PLAIN_NAMES.ballot(maxBal(history))}` : '',
-    ),
-    chosenValuesByBallot: table.rows.map(({ ballot, chosen }) =>
-      namesIn(chosen, (origin) => `v${ballot} from v${origin}`),
-    ),
-    verdict:
-      chosen.length === 0
-        ? 'Nothing is chosen yet.'
-        : run.config.isRegister
-          ? lostUpdateBallot === undefined
-            ? `${tick}v${chosen.at(-1)} is chosen.`
-            : `✗ The update v${lostUpdateBallot} is lost.`
-          : chosen.length === 1
-            ? `${tick}${valueLetters(chosen)} is chosen.`
-            : `✗ Two values are chosen: ${chosen.map(PLAIN_NAMES.value).join(' and ')}.`,
-    violatedInvariant: violations[0]?.property.name ?? null,
-    enabledChoices: stateChangingChoices(
-      listChoices(execution.protocol, cluster, run.config, playback.names),
-    ).map(({ label }) => label),
+    choices: rows.map(({ chosen }) => chosen.length > 0),
+    brokenInvariants: violations.map(({ property }) => property.name),
     steps: ['start', ...playback.rows.map(({ actionText }) => actionText)].map(
       (head, position) => `${position + 1} ${head}`,
     ),
@@ -196,35 +162,25 @@ describe.skipIf(PAGE_PATH === undefined)('runs in Chromium (npm run test:page)',
       for (let step = openingStep; step <= steps; step++) {
         if (step > openingStep) await pressForward();
         await waitForStep(page, step, steps);
-        expect([step, await page.locator('.asking').count()]).toEqual([
+        expect([step, await page.locator('.answers').count()]).toEqual([
           step,
           step === lessonRun.questionStep ? 1 : 0,
         ]);
-        // Until the lesson's answer is revealed, the page must show neither future steps nor the
-        // violated invariant.
-        expect(await page.locator('.step.future, .rule, .cause, .invariant').count()).toBe(0);
-        if (step === lessonRun.questionStep)
-          expect(
-            await page
-              .locator('.outlook, .verdict:not(.answers), .note')
-              .evaluateAll(
-                (elements) =>
-                  elements.filter((element) =>
-                    (element as HTMLElement).checkVisibility({ visibilityProperty: true }),
-                  ).length,
-              ),
-          ).toBe(0);
+        // Until the lesson's answer is revealed, the page shows neither future steps nor the cause.
+        expect(await page.locator('.step.future, .cause').count()).toBe(0);
+        if (step <= lessonRun.questionStep)
+          expect(await page.locator('.checks .name, .harmful').count()).toBe(0);
       }
       expect(await page.locator('.told-answer').count()).toBe(0);
       await pressForward();
       await page.locator('.told-answer').waitFor();
-      expect(await page.locator('.invariant strong').innerText()).toBe(
+      expect(await page.locator('.checks .name').allInnerTexts()).toContain(
         lessonRun.proofLink?.invariant ?? LESSONS[lesson - 1]!.invariant,
       );
-      expect((await readPage(page)).violatedInvariant === null).toBe(firstViolation === null);
+      expect((await readPage(page)).brokenInvariants.length === 0).toBe(firstViolation === null);
       if (lessonRun.answerCell.step !== steps)
         await page.getByRole('button', { name: `See step ${lessonRun.answerCell.step}` }).click();
-      expect(await page.locator('.cell.mark-answer .mark').allInnerTexts()).toEqual(['☚ here']);
+      expect(await page.locator('.mark-answer').count()).toBe(1);
       expect(
         await page
           .locator('.ballots tbody tr')
@@ -240,8 +196,7 @@ describe.skipIf(PAGE_PATH === undefined)('runs in Chromium (npm run test:page)',
       await page.getByRole('button', { name: 'Fix the bug' }).click();
       await page.getByRole('button', { name: 'Back to the lesson' }).waitFor();
       await page.keyboard.press('End');
-      const { violatedInvariant, verdict } = await readPage(page);
-      expect([violatedInvariant, verdict.startsWith('✗')]).toEqual([null, false]);
+      expect(await page.locator('.checks .broken, .harmful').count()).toBe(0);
     },
   );
 
@@ -249,25 +204,18 @@ describe.skipIf(PAGE_PATH === undefined)('runs in Chromium (npm run test:page)',
     await loadFresh('');
     for (let pressCount = 0; pressCount < 8; pressCount++) await page.keyboard.press('ArrowRight');
     await page.getByRole('heading', { name: LESSONS[1]!.title }).waitFor();
-    await page.getByRole('button', { name: 'Pick steps' }).click();
-    // Press key 2 to take a step that leaves the lesson's scripted run. Key 1 would take the next
-    // scripted step.
-    await page.keyboard.press('2');
+    await page.getByRole('button', { name: /^a1 promise/ }).click();
+    await page.getByRole('button', { name: 'Crash' }).click();
     await page.getByText('You have left the lesson').waitFor();
     await page.getByRole('button', { name: 'Back to the lesson' }).first().click();
     await waitForStep(page, 0, 8);
-    await page.getByRole('button', { name: 'Pick steps' }).click();
   });
 
-  it('prompts the user at the question, and reveals nothing before it', async () => {
+  it('reveals nothing before the question', async () => {
     await loadFresh('lesson=1');
-    expect(await page.locator('.note').innerText()).not.toContain('majority');
-    await loadFresh('lesson=1&at=4');
-    expect(await page.locator('.now-line').innerText()).toBe(
-      '4/6 Pick an answer, or see what happens.',
-    );
+    expect(await page.locator('main').innerText()).not.toContain('majority');
     await loadFresh('lesson=9&at=10');
-    expect(await page.locator('.cell.concealed').innerText()).toBe('?');
+    expect(await page.locator('.cell.concealed .box').innerText()).toBe('?');
     await loadFresh('lesson=9&at=17');
     expect(await page.locator('.controls .main').innerText()).toBe('Show answer ▶');
   });
@@ -298,24 +246,15 @@ describe.skipIf(PAGE_PATH === undefined)('runs in Chromium (npm run test:page)',
             playbackOfRun(run).names,
           ),
         );
+        enabledChoices.splice(9);
         if (enabledChoices.length === 0) break;
         const index = Math.floor(randomNumber * enabledChoices.length);
         run = { config, actions: [...run.actions, enabledChoices[index]!.action] };
         // Compare the checksum in the URL too, because it covers the whole cluster state and the
         // page shows only part of that state.
         const state = `state=${stateChecksum(clusterAt(executeRun(run), run.actions.length))}`;
-        await page.evaluate(
-          async ([position, expected]) => {
-            const buttons = document.querySelectorAll<HTMLElement>(
-              '.now-list .choice.new > button:first-child',
-            );
-            buttons[position]!.click();
-            for (let attempt = 0; attempt < 500 && !location.hash.endsWith(expected); attempt++)
-              await new Promise((resolve) => setTimeout(resolve, 10));
-          },
-          [index, state] as const,
-        );
-        expect(urlFragment(page)).toContain(state);
+        await page.keyboard.press(String(enabledChoices[index]!.key));
+        await page.waitForURL((url) => url.hash.endsWith(state));
         await expectPageShows(page, run, run.actions.length);
         comparedStepCount++;
       }
@@ -392,7 +331,7 @@ describe.skipIf(PAGE_PATH === undefined)('runs in Chromium (npm run test:page)',
     await page.getByRole('button', { name: 'Show the run' }).click();
     await page.keyboard.press('End');
     await waitForStep(page, 13, 13);
-    expect(await page.locator('.ballots tr.split').count()).toBe(2);
+    expect(await page.locator('.ballots tr.harmful').count()).toBe(2);
   });
 
   it('exports the run as a self-contained SVG figure, and prints every step', async () => {

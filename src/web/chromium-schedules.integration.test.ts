@@ -180,7 +180,7 @@ describe.skipIf(PAGE_PATH === undefined)('schedules in Chromium (npm run test:pa
     ]);
     expect(await page.locator('img, #page script').count()).toBe(0);
     await expectUsable('faults');
-    await page.getByRole('button', { name: 'Cited: step 1' }).press('Enter');
+    await page.getByRole('button', { name: 'Cited: 1' }).press('Enter');
     await page.locator('.step.now .cited').waitFor();
   });
 
@@ -220,7 +220,7 @@ describe.skipIf(PAGE_PATH === undefined)('schedules in Chromium (npm run test:pa
         await tab.getByLabel('Run to show').selectOption({ index: 1 });
         await tab.getByText('sent in step 5').waitFor();
       }
-      await tab.getByText('Text report', { exact: true }).press('Enter');
+      await tab.getByText('Text report, with next steps').press('Enter');
       expect(await tab.locator('body > details pre').innerText()).toBe(text);
       // The page's script installs its styles.
       if (javaScriptEnabled)

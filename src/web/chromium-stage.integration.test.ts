@@ -15,13 +15,14 @@ const VIEWPORTS: readonly (readonly [
   flag: string,
   view: string | null,
 ])[] = [
-  [1280, 720, '', null],
+  [1366, 768, '', null],
+  [1280, 720, '', 'Algorithm'],
   [1366, 650, '', 'Timeline'],
-  [1920, 1080, '', 'Cluster'],
+  [1920, 1080, '', null],
   [853, 480, '', 'Timeline'],
   [800, 450, '', null],
   [390, 800, '', null],
-  [390, 664, '', 'Table'],
+  [360, 640, '', null],
   [360, 640, '', 'Timeline'],
   [360, 640, '', 'Algorithm'],
   [1280, 720, '&present', null],
@@ -71,14 +72,8 @@ const checkAllLessonLayouts = (
       };
       const boundingBox = (selector: string): DOMRect | undefined =>
         document.querySelector(selector)?.getBoundingClientRect();
-      // A wide screen shows the table beside the cluster or the timeline, and a phone only one of them.
-      const isShown = (part: string): boolean => {
-        const view = document
-          .querySelector('.views [aria-pressed=true]')!
-          .textContent.toLowerCase();
-        const companion = { table: 'cluster', timeline: 'table', algorithm: 'cluster' }[view];
-        return part === view || (part === companion && innerWidth >= 768);
-      };
+      // A phone stacks the parts, and may scroll downwards.
+      const isPhone = innerWidth < 768;
       const checkLayout = (runLabel: string): string => {
         checkedStates++;
         const counterText = document.querySelector('.count')!.textContent;
@@ -101,41 +96,50 @@ const checkAllLessonLayouts = (
         };
         const viewportBox = { top: 0, left: 0, right: innerWidth, bottom: innerHeight };
         checkInside('the large button', boundingBox('.controls .main'), viewportBox);
-        checkInside('the headline', boundingBox('.ask h1'), viewportBox);
-        checkInside('the question', boundingBox('.words'), viewportBox);
-        if (isShown('timeline'))
+        if (viewName === 'Timeline')
           checkInside('the step', boundingBox('.step.now'), boundingBox('.timeline')!);
-        if (isShown('table'))
-          checkInside('the table', boundingBox('.ballots'), boundingBox('.scene')!, 4);
-        if (isShown('algorithm'))
+        if (viewName === 'Algorithm')
           checkInside(
             'the current phase',
             boundingBox('.algorithm [aria-current] summary'),
             boundingBox('.algorithm')!,
           );
-        if (isShown('cluster')) checkInside('the cluster', boundingBox('.cluster'), viewportBox);
-        // In a lower window, the cluster picture may scroll.
-        if (isShown('cluster') && innerHeight >= 720)
-          for (const item of document.querySelectorAll('.node, .message'))
-            checkInside(item.textContent, item.getBoundingClientRect(), boundingBox('.cluster')!);
-        checkInside('the verdict', boundingBox('.verdict'), boundingBox('.scene')!, 4);
-        for (const selector of ['.words', '.now-line']) {
+        const board = boundingBox('.board')!;
+        const figures = [
+          ...document.querySelectorAll(
+            '.body, .caption > *, .acceptor .name, .envelope.dot, .label, .field .node, .learners .node, .ballots tbody, .board > .views',
+          ),
+        ]
+          .map((element) => ({
+            name: element.textContent.slice(0, 40),
+            box: element.getBoundingClientRect(),
+          }))
+          .filter(({ box }) => box.height > 0);
+        for (const [index, { name, box }] of figures.entries()) {
+          checkInside(name, box, board);
+          for (const other of figures.slice(0, index)) {
+            const across =
+              Math.min(box.right, other.box.right) - Math.max(box.left, other.box.left);
+            const down = Math.min(box.bottom, other.box.bottom) - Math.max(box.top, other.box.top);
+            if (Math.min(across, down) > 2) reportProblem(`${name} lies on ${other.name}`);
+          }
+        }
+        for (const selector of ['.side', '.now-line']) {
           const { scrollHeight, clientHeight } = document.querySelector(selector)!;
           if (scrollHeight > clientHeight + 3) reportProblem(`${selector} is cut`);
         }
         for (const element of document.querySelectorAll<HTMLElement>(
-          '.ask h1, .step.now .what, .because, .cell .value, thead .at',
+          'h1, .step.now .what, .remark, .cell .value, .side',
         ))
           if (element.offsetWidth > 0 && element.scrollWidth > element.clientWidth + 1)
             reportProblem(`${element.textContent} is cut`);
         const { scrollHeight, scrollWidth } = document.documentElement;
-        if (scrollHeight > innerHeight + 1 || scrollWidth > innerWidth + 1)
+        if ((scrollHeight > innerHeight + 1 && !isPhone) || scrollWidth > innerWidth + 1)
           reportProblem('the page scrolls');
         return counterText;
       };
       const elementPositions = (): string =>
-        ['.figure', '.controls .main']
-          .concat(isShown('table') ? ['.ballots', '.ballots tbody tr:last-child'] : [])
+        (isPhone ? ['.board'] : ['.board', '.controls .main'])
           .map((selector) => `${selector} ${Math.round(boundingBox(selector)!.top)}`)
           .join(', ');
       // A transparent page has the same layout, and Chromium saves the time of painting it.
@@ -150,7 +154,7 @@ const checkAllLessonLayouts = (
           await nextTick();
         await nextTick();
         for (const button of document.querySelectorAll<HTMLElement>('.views button'))
-          if (button.textContent === viewName) button.click();
+          if (button.textContent === viewName && button.ariaPressed !== 'true') button.click();
         await nextTick();
         const initialPositions = elementPositions();
         if (checkLayout(name) !== `${start}/${steps}`)
@@ -175,12 +179,15 @@ const checkAllLessonLayouts = (
               location.hash = `${link}&at=${step}${hashSuffix}`;
               for (
                 let attempt = 0;
-                attempt < 100 && document.querySelector('.answers') === null;
+                attempt < 100 && document.querySelector('.feedback') !== null;
                 attempt++
               )
                 await nextTick();
             }
-            if (document.querySelector('.answers') === null)
+            if (
+              document.querySelector('.answers') === null ||
+              document.querySelector('.feedback') !== null
+            )
               problems.push(`${name}: answer ${answer + 1} does not lead back to the question`);
           }
         }

@@ -195,7 +195,7 @@ describe.skipIf(PAGE_PATH === undefined)('traces in Chromium (npm run test:page)
     await page.getByRole('button', { name: 'Search', exact: true }).click();
     await page.getByRole('button', { name: 'Show the run' }).click();
     await page.keyboard.press('End');
-    await page.locator('.ballots tr.split').nth(1).waitFor();
+    await page.locator('.ballots tr.harmful').nth(1).waitFor();
     await page.keyboard.press('Home');
     await page.keyboard.press('1');
     expect(await page.locator('.count').innerText()).toBe('1/1');
@@ -208,7 +208,7 @@ describe.skipIf(PAGE_PATH === undefined)('traces in Chromium (npm run test:page)
       'Rules already violated: promise-reports-highest-vote',
     );
     await page.keyboard.press('End');
-    await page.getByText('Two values are chosen').waitFor();
+    await page.getByText('Agreement broke in step').waitFor();
     await page.getByRole('button', { name: 'Back to the trace' }).click();
     await page.getByRole('button', { name: 'Close trace' }).click();
     await openTrace(
@@ -258,7 +258,7 @@ describe.skipIf(PAGE_PATH === undefined)('traces in Chromium (npm run test:page)
   it('shows a decision once, and offers no further impact if the trace already has two decisions', async () => {
     await openTrace(page, 'multi.ndjson', readTrace('rejected/rule-agreement-broken-multi.ndjson'));
     await page.locator('.log').waitFor();
-    expect(await page.locator('.now-line').innerText()).toBe('5/5 line 8: l2 decided "y".');
+    expect(await page.locator('.now-line').innerText()).toBe('line 8: l2 decided "y".');
     expect(await page.locator('.log').innerText()).not.toContain('more step');
     await page.getByRole('button', { name: 'Close trace' }).click();
   });

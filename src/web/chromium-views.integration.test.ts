@@ -88,9 +88,14 @@ const VIEWS: readonly ViewCase[] = [
     },
   },
   {
-    name: 'your-turn',
+    name: 'acceptor-down',
+    hash: 'cluster=3,2,3,2&quorums=1,1&run=prepare1,prepare1~a1,down~a1',
+    openView: (page) => page.getByRole('button', { name: /^a1 down/ }).click(),
+  },
+  {
+    name: 'timeline',
     hash: 'lesson=6&at=8',
-    openView: (page) => page.getByRole('button', { name: 'Pick steps' }).click(),
+    openView: (page) => page.getByRole('button', { name: 'Timeline' }).click(),
   },
   {
     name: 'cluster',
@@ -283,6 +288,8 @@ describe.skipIf(PAGE_PATH === undefined)('views in Chromium (npm run test:page)'
       const issues: string[] = [];
       for (const width of WIDTHS) {
         await page.setViewportSize(viewportFor(width));
+        // Further up, a phone's controls lie over whatever has not been scrolled into view.
+        await page.evaluate(() => scrollTo(0, document.body.scrollHeight));
         for (const colorScheme of ['light', 'dark'] as const) {
           await page.emulateMedia({ colorScheme });
           const rules = AXE_RULES[`${width} ${colorScheme}`];

@@ -173,7 +173,7 @@ describe('ballot table', () => {
     expect(choosableValuesAt(13)).toEqual([[], [1], [0, 1]]);
   });
 
-  it('explains which promises justify an accept, and which vote a promise omits [A1]', () => {
+  it('explains an unsafe accept, and which vote a promise omits [A1]', () => {
     const tableHighlightsAt = (cursor: number) =>
       tableFocusOf(
         protocolOf(BLOG_POST_RUN.config),
@@ -187,17 +187,13 @@ describe('ballot table', () => {
       ['1 1', 'deciding'],
       ['1 2', 'wrong'],
     ]);
-    expect(tableHighlightsAt(15).note).toContain(
-      'The leader has promises from a2, a3. The highest reported vote is x in ballot 1. Proposing x is unsafe: another value was or can still be chosen in ballot 2',
+    expect(tableHighlightsAt(15).note).toBe(
+      'Proposing x is unsafe: another value was or can still be chosen in ballot 2.',
     );
-    expect([...tableHighlightsAt(15).unsafeBallots]).toEqual([2]);
     expect(tableHighlightsAt(11).note).toContain(
-      'This vote is too late: a2 had already joined ballot 2',
+      'This vote is too late: a2 had already moved on to ballot 2',
     );
-    expect(tableHighlightsAt(10).note).toBe('');
-    expect(tableHighlightsAt(8).note).toContain(
-      'They report no vote, so any value may be proposed. Proposing y is safe in ballot 2.',
-    );
+    expect([8, 10].map((step) => tableHighlightsAt(step).note)).toEqual(['', '']);
     expect(stepDetailsAt(playbackOfRun(BLOG_POST_RUN), 0)).toBeNull();
   });
 });
@@ -256,7 +252,7 @@ describe('registers', () => {
     expect(lostUpdatesAt(12)).toEqual([['out'], ['out', 'out'], [1, 'out', 'out']]);
   });
 
-  it('describe a promise that an acceptor drops, and the base of a new value', () => {
+  it('describe a promise that an acceptor drops, and an unsafe base of a new value', () => {
     const { rows } = playbackOfRun(run);
     expect(rows[11]).toMatchObject({
       actionText: 'a2 learns',
@@ -269,9 +265,7 @@ describe('registers', () => {
         stepDetailsAt(playbackOfRun(shownRun), cursor)!,
         REGISTER_NAMES,
       ).note;
-    expect(noteAt(run, 9)).toBe(
-      'The leader has promises from a1, a2. They report no vote, so the new value is computed from v0. Proposing v2 from v0 is safe in ballot 2.',
-    );
+    expect(noteAt(run, 9)).toBe('');
     const noQuorumRun: Run = {
       config: normalizeConfig({ ...run.config, ballots: 2, mutants: ['P8'] }),
       actions: 'prepare1 prepare1~a1 prepare1~a2 accept1x accept1x~a1 prepare2 accept2x'

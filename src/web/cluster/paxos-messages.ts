@@ -1,6 +1,6 @@
 /**
- * Lists the messages between leaders and acceptors at one step. A request is in flight until a step
- * delivers or drops it. The model has no step for receiving a reply, so a reply arrives at once.
+ * Lists the messages between leaders and acceptors at one step of a trace. A request is in flight
+ * until a step answers it. No event records the receipt of a reply, so a reply arrives at once.
  */
 import type { Names } from '../../../model/types.js';
 import { shortValueName } from '../run/config.js';
@@ -11,13 +11,6 @@ import type { SceneMessage } from './scene.js';
 const MAX_FLIGHT_STEPS = 200;
 const MAX_REQUESTS_PER_ACCEPTOR = 8;
 
-export interface Request extends SceneMessage {
-  readonly acceptor: number;
-  readonly ballot: number;
-  /** Null for a prepare. */
-  readonly value: number | null;
-}
-
 export const sendsRequest = ({ shape, ballot }: PlaybackRow): boolean =>
   (shape === 'prepare' || shape === 'accept') && ballot !== null;
 
@@ -26,27 +19,23 @@ const requestText = (ballot: number, value: number | null, names: Names): string
     ? `prepare(${names.ballot(ballot)})`
     : `accept(${names.ballot(ballot)}, ${shortValueName({ ballot, value }, names)})`;
 
-function requestsTo(playback: Playback, cursor: number, lane: number, acceptor: number): Request[] {
+function requestsTo(playback: Playback, cursor: number, lane: number): SceneMessage[] {
   const { rows, lanes, names } = playback;
-  const requestOf = (row: PlaybackRow, status: Request['status']): Request => ({
+  const requestOf = (row: PlaybackRow, status: SceneMessage['status']): SceneMessage => ({
     from: lanes[row.laneIndex]!.id,
     to: lanes[lane]!.id,
     text: requestText(row.ballot!, row.value, names),
     status,
-    acceptor,
-    ballot: row.ballot!,
-    value: row.value,
   });
-  const requests = new Map<string, Request>();
+  const requests = new Map<string, SceneMessage>();
   for (let step = Math.max(0, cursor - MAX_FLIGHT_STEPS); step < cursor; step++) {
     const row = rows[step]!;
     const sendingRow = sendsRequest(row)
       ? row
       : row.causeStepIndexes.map((cause) => rows[cause]!).find(sendsRequest);
     if (sendingRow === undefined || (sendingRow !== row && row.laneIndex !== lane)) continue;
-    const arrival = row.shape === 'loss' ? 'lost' : 'delivered';
-    const request = requestOf(sendingRow, sendingRow === row ? 'in flight' : arrival);
-    const key = `${request.ballot} ${request.value}`;
+    const request = requestOf(sendingRow, sendingRow === row ? 'in flight' : 'delivered');
+    const key = `${sendingRow.ballot} ${sendingRow.value}`;
     if (sendingRow === row || step === cursor - 1) requests.set(key, request);
     else requests.delete(key);
   }
@@ -55,10 +44,10 @@ function requestsTo(playback: Playback, cursor: number, lane: number, acceptor: 
   return all.filter(({ status }, index) => index >= firstShown || status !== 'in flight');
 }
 
-export const requestsAt = (playback: Playback, cursor: number): Request[] =>
+export const requestsAt = (playback: Playback, cursor: number): SceneMessage[] =>
   [...playback.lanes.keys()]
     .filter((lane) => playback.lanes[lane]!.role === 'acceptor')
-    .flatMap((lane, acceptor) => requestsTo(playback, cursor, lane, acceptor));
+    .flatMap((lane) => requestsTo(playback, cursor, lane));
 
 /** Returns the reply that the current step sends to a leader, if any. */
 export function repliesAt({ rows, lanes }: Playback, cursor: number): SceneMessage[] {

@@ -1,8 +1,8 @@
-/** Builds the scene for one step of a Paxos run or trace. */
+/** Builds the scene for one step of a Paxos trace. */
 import type { History } from '../../../model/history.js';
-import { highestPromise, highestVote, maxBal } from '../../../model/history.js';
+import { highestPromise, highestVote } from '../../../model/history.js';
 import type { Acceptor } from '../../../model/synod.js';
-import type { Names, Vote } from '../../../model/types.js';
+import type { Names } from '../../../model/types.js';
 import { NO_BALLOT } from '../../../model/types.js';
 import type { Lane, Playback } from '../playback/playback.js';
 import { shortValueName } from '../run/config.js';
@@ -10,41 +10,19 @@ import { repliesAt, requestsAt, sendsRequest } from './paxos-messages.js';
 import type { Scene, SceneFact, SceneGroup, SceneNode } from './scene.js';
 import { markChanges } from './scene.js';
 
-export interface SceneOptions {
-  /** A trace shows only what each acceptor has sent, and a model run also what it stores. */
-  readonly isTrace?: boolean;
-  /** An acceptor whose promise would give away a lesson's answer. */
-  readonly concealedAcceptor?: number | undefined;
-}
-
-interface StoredState {
-  readonly promised?: number;
-  readonly vote?: Vote | null;
-  readonly votes?: readonly (Vote | null)[];
-}
-
 const listOrNone = (items: readonly string[]): string => items.join(', ') || 'none';
 
-/** A mutant's state can have any shape. A missing field is inferred from the sent messages. */
-function acceptorFacts({ state, history }: Acceptor, names: Names, isTrace: boolean): SceneFact[] {
-  const stored = (isTrace ? {} : (state ?? {})) as StoredState;
-  const sentPromise = isTrace ? highestPromise(history) : maxBal(history);
-  const { promised = sentPromise, vote = highestVote(history), votes = [vote] } = stored;
-  const voteTexts = votes
-    .filter((cast) => cast !== null)
-    .map(
-      (cast, index, casts) =>
-        shortValueName(cast, names) +
-        (casts[index + 1]?.ballot === cast.ballot ? '' : ` in ballot ${names.ballot(cast.ballot)}`),
-    );
+/** A trace shows only what an acceptor has sent. */
+function acceptorFacts({ history }: Acceptor, names: Names): SceneFact[] {
+  const [promised, vote] = [highestPromise(history), highestVote(history)];
   return [
     {
-      label: isTrace ? 'has promised' : 'promise',
+      label: 'has promised',
       text: promised === NO_BALLOT ? 'none' : `ballot ${names.ballot(promised)}`,
     },
     {
-      label: isTrace ? 'has voted' : stored.votes === undefined ? 'vote' : 'votes',
-      text: listOrNone(voteTexts),
+      label: 'has voted',
+      text: vote ? `${shortValueName(vote, names)} in ballot ${names.ballot(vote.ballot)}` : 'none',
     },
   ];
 }
@@ -83,12 +61,7 @@ const IDLE_LEADER: readonly SceneFact[] = [
   { label: 'promises', text: 'none' },
 ];
 
-function factsOf(
-  playback: Playback,
-  cursor: number,
-  lane: number,
-  { isTrace = false, concealedAcceptor }: SceneOptions,
-): readonly SceneFact[] {
+function factsOf(playback: Playback, cursor: number, lane: number): readonly SceneFact[] {
   const { lanes, names } = playback;
   const { role } = lanes[lane]!;
   const asLeader = leaderFacts(playback, cursor, lane);
@@ -101,26 +74,20 @@ function factsOf(
     return [{ label: 'last event', text: latest?.actionText ?? 'none' }];
   }
   const acceptor = lanes.slice(0, lane).filter((other) => other.role === role).length;
-  const facts = acceptorFacts(playback.clusterAt(cursor).acceptors[acceptor]!, names, isTrace);
-  if (acceptor === concealedAcceptor) facts[0] = { label: 'promise', text: '?' };
+  const facts = acceptorFacts(playback.clusterAt(cursor).acceptors[acceptor]!, names);
   return [...facts, ...asLeader];
 }
 
-function nodeOf(
-  playback: Playback,
-  cursor: number,
-  lane: number,
-  options: SceneOptions,
-): SceneNode {
+function nodeOf(playback: Playback, cursor: number, lane: number): SceneNode {
   const { rows, lanes } = playback;
   const causeStep = rows.findIndex(
     (row, step) => step < cursor && row.isCause && (row.fault ?? row).laneIndex === lane,
   );
   // A trace is replayed forwards much faster than backwards, so the earlier step comes first.
-  const previousFacts = factsOf(playback, Math.max(0, cursor - 1), lane, options);
+  const previousFacts = factsOf(playback, Math.max(0, cursor - 1), lane);
   return {
     id: lanes[lane]!.id,
-    facts: markChanges(previousFacts, factsOf(playback, cursor, lane, options)),
+    facts: markChanges(previousFacts, factsOf(playback, cursor, lane)),
     isActive: rows[cursor - 1]?.laneIndex === lane && rows[cursor - 1]!.shape !== 'loss',
     fault: causeStep < 0 ? undefined : `wrong in step ${causeStep + 1}`,
   };
@@ -133,13 +100,13 @@ const GROUP_TITLES: Readonly<Record<Lane['role'], string>> = {
   learner: 'Learners',
 };
 
-export function paxosSceneAt(playback: Playback, cursor: number, options: SceneOptions): Scene {
+export function paxosSceneAt(playback: Playback, cursor: number): Scene {
   const { lanes } = playback;
   const groups = Object.entries(GROUP_TITLES).map(([role, title]): SceneGroup => ({
     title,
     nodes: [...lanes.keys()]
       .filter((lane) => lanes[lane]!.role === role)
-      .map((lane) => nodeOf(playback, cursor, lane, options)),
+      .map((lane) => nodeOf(playback, cursor, lane)),
     hasMessagesBelow: role === 'leader',
     fillsRow: role === 'acceptor',
   }));

@@ -1,13 +1,7 @@
 /**
  * Defines a scene: what the cluster picture shows at one step. A scene is plain text and knows no
- * protocol, so that Paxos runs, traces and users' models share one picture.
+ * protocol, so that traces, schedules and users' models share one picture.
  */
-
-/** Something that the student can do to a node or a message. */
-export interface SceneAction {
-  readonly label: string;
-  readonly perform: () => void;
-}
 
 /** One part of a node's stored state, such as "promised: ballot 2". */
 export interface SceneFact {
@@ -25,7 +19,6 @@ export interface SceneNode {
   readonly isActive?: boolean;
   /** Says how the node has gone wrong, such as "went wrong in step 11". */
   readonly fault?: string | undefined;
-  readonly actions?: readonly SceneAction[];
 }
 
 /** The nodes of one role, which the picture draws side by side. */
@@ -44,7 +37,6 @@ export interface SceneMessage {
   readonly text: string;
   /** A message is `delivered` or `lost` only in the step in which that happens. */
   readonly status: 'in flight' | 'delivered' | 'lost';
-  readonly actions?: readonly SceneAction[];
 }
 
 export interface Scene {

@@ -1,41 +1,10 @@
 /**
- * Renders the symbols for values and steps. Colour is never the only cue: a value also has a symbol
- * and a letter, and a step has a shape and text.
+ * Renders the symbols for steps. Colour is never the only cue: a step has a shape and text.
  */
 import type { JSX } from 'preact';
-import type { Ballot, Names, Value } from '../../../model/types.js';
-import { LOG_NAMES, REGISTER_NAMES } from '../run/config.js';
+import type { Names } from '../../../model/types.js';
 import type { PlaybackRow } from '../playback/playback.js';
-import { MAX_LABEL_LENGTH } from '../run/value-labels.js';
-
-const VALUE_SYMBOLS = ['◆', '★', '▲', '✚'];
-
-/**
- * Returns the index of the colour and symbol used to draw a value. For a replicated register, the
- * style depends on the ballot that wrote the value. For a replicated log, all commands share one
- * style and all no-ops share another.
- */
-const valueStyleIndex = (value: Value, ballot: Ballot | null, names: Names): number =>
-  (names === REGISTER_NAMES && ballot !== null ? ballot - 1 : value) %
-  (names === LOG_NAMES ? 2 : VALUE_SYMBOLS.length);
-
-/** Renders a value with its symbol and colour, as in `◆ x`. */
-export const ValueChip = ({
-  value,
-  ballot,
-  names,
-  label = names.value(value),
-}: {
-  readonly label?: string;
-  readonly value: Value;
-  readonly ballot: Ballot;
-  readonly names: Names;
-}) => (
-  <span class={`value v${valueStyleIndex(value, ballot, names)}`}>
-    <span aria-hidden="true">{VALUE_SYMBOLS[valueStyleIndex(value, ballot, names)]} </span>
-    {label}
-  </span>
-);
+import { ballotLabel, valueColour, valueLabel } from './labels.js';
 
 const GLYPH_RADIUS = 11;
 
@@ -60,13 +29,14 @@ export function Glyph({
   readonly names: Names;
 }) {
   const { shape, value, ballot } = row;
-  const colourClass = value === null ? '' : `v${valueStyleIndex(value, ballot, names)}`;
+  const colourClass = value === null ? '' : valueColour({ ballot, value }, names);
   const renderLabel = (text: string): JSX.Element => (
     <text x={x} y={y + (text.length > 2 ? 3 : 4.5)} class={text.length > 2 ? 'tight' : ''}>
       {text}
     </text>
   );
-  const labelText = value === null ? ballotLabel(ballot, names) : valueLabel(value, ballot, names);
+  const labelText =
+    value === null ? ballotLabel(ballot, names) : valueLabel({ ballot, value }, names);
   const cross = <path d={`M${x - 6} ${y - 6}l12 12m0-12l-12 12`} />;
   switch (shape) {
     case 'prepare':
@@ -133,18 +103,4 @@ export function Glyph({
         </g>
       );
   }
-}
-
-/** Returns the text inside a value's symbol. A no-op is drawn as ∅ with its slot number. */
-function valueLabel(value: Value, ballot: Ballot | null, names: Names): string {
-  if (names === REGISTER_NAMES) return `v${ballot}`;
-  return names === LOG_NAMES ? names.value(value).replace('noop', '∅') : names.value(value);
-}
-
-/** Returns the text inside a ballot's symbol: the first number of a compound ballot, or its end. */
-function ballotLabel(ballot: Ballot | null, names: Names): string {
-  const text = ballot === null ? '' : names.ballot(ballot);
-  if (text.length <= MAX_LABEL_LENGTH) return text;
-  const round = /\d+/.exec(text)?.[0] ?? text;
-  return round.length <= MAX_LABEL_LENGTH ? round : `…${round.slice(1 - MAX_LABEL_LENGTH)}`;
 }

@@ -1,9 +1,6 @@
-/** The styles of the algorithm panel, which takes the place of the ballot table and the notes. */
+/** The styles of the algorithm panel. */
 export const ALGORITHM_STYLE = `
-.scene.view-algorithm { grid-template-columns: minmax(0, 1fr) minmax(0, 1.4fr); }
-.view-algorithm .beside.closed { flex-wrap: nowrap; }
-.scene.view-algorithm .beside :is(.signs-line, .note, .rule, .cause) { display: none; }
-.algorithm { flex: 2 1 0; min-height: 0; display: flex; flex-direction: column; gap: .2rem; font-size: .875rem; line-height: 1.25; }
+.algorithm { min-height: 0; display: flex; flex-direction: column; gap: .2rem; font-size: .875rem; line-height: 1.25; }
 .algorithm h2 { margin: 0; font-size: 1em; }
 .departure { margin: 0; padding: .1rem .5rem; border-left: .3rem solid var(--odd); background: var(--odd-soft); }
 .algorithm .scroll { flex: 1 1 0; position: relative; border: 1px solid var(--line); border-radius: .4rem; }
@@ -14,10 +11,6 @@ export const ALGORITHM_STYLE = `
 .algorithm code { font-size: 1em; font-weight: 600; }
 .algorithm .failed { background: var(--bad-soft); }
 @media (max-width: 47.99rem) {
-  .scene.view-algorithm { flex-direction: column; }
-  .view-algorithm .cluster { display: none; }
-  .view-algorithm .figure { flex: none; min-height: 0; }
-  .view-algorithm .beside { flex: 1 1 0; }
   .algorithm { font-size: .8125rem; }
 }
 @media print { .algorithm, .algorithm .scroll { display: block; } }

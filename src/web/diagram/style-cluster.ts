@@ -1,4 +1,4 @@
-/** The styles of the cluster picture, and of the buttons that switch between the views of a run. */
+/** The styles of the nodes' cards, and of the buttons that switch between the views of a run. */
 export const CLUSTER_STYLE = `
 .cluster { flex: 1 1 0; min-width: 0; min-height: 0; display: flex; flex-direction: column; \
 border: 1px solid var(--line); border-radius: .6rem; }
@@ -26,46 +26,17 @@ justify-content: center; align-content: end; gap: .1rem .4rem; }
 .cluster .node.faulty { border-color: var(--bad); background: var(--bad-soft); }
 .fault { color: var(--bad); font-weight: 700; }
 .cluster .message { padding: 0 .3em; font-size: .92em; border-width: 1px; border-radius: .8rem; background: var(--paper); text-align: center; }
-.cluster button.message { min-height: 24px; border-color: var(--link); }
 .cluster .message.delivered { background: var(--link); border-color: var(--link); color: var(--on); font-weight: 600; }
-.cluster button.message.delivered:hover { background: var(--link); }
 .cluster .message.lost { color: var(--bad); border-color: var(--bad); text-decoration: line-through; }
-.cluster [aria-expanded=true] { box-shadow: 0 0 0 3px var(--link); }
-.action-menu { display: flex; flex-wrap: wrap; align-items: center; gap: .3rem; padding: .3rem .6rem; max-height: 50%; \
-overflow: auto; border-top: 1px solid var(--line); font-size: .875rem; }
 
 .figure { flex-direction: column; gap: .25rem; min-width: 0; }
 .views { display: flex; align-items: center; gap: .3rem; font-size: .8125rem; }
 .views button { min-height: max(24px, 1.5rem); padding: 0 .6rem; }
-.scene.view-cluster { grid-template-columns: minmax(0, 2.1fr) minmax(0, 1fr); }
-.scene.view-timeline { grid-template-columns: minmax(0, 1.1fr) minmax(0, 1fr); }
-.view-cluster .signs-line { grid-template-columns: minmax(0, 1fr); }
-@media (min-width: 48rem) {
-  .view-cluster .cluster-picture { font-size: 1.0625rem; }
-  .view-cluster .node-group { flex-basis: calc(var(--nodes) * 11rem); }
-  /* A class cannot scroll to clients or replicas, so these pictures are not enlarged. */
-  .present .crowded { font-size: .68rem; line-height: 1.2; gap: .15rem .5rem; padding: .2rem .4rem; }
-  .present .view-cluster .crowded { font-size: .8rem; }
-  .present .crowded .node-group { flex-basis: calc(var(--nodes) * 8em); }
-  .present .station { flex-basis: 4.5rem; gap: .3rem; }
-  .present .cluster .node { padding: .1rem .2rem; }
-}
 @media (max-width: 47.99rem) {
   .cluster-picture { font-size: .71rem; padding: .2rem; gap: .2rem; }
   .cluster .node { padding: .1rem .2rem; }
   .node-group { gap: .1rem .2rem; }
   .node-group { flex-basis: calc(var(--nodes) * 5.2rem); }
   .station { flex-basis: 4.5rem; }
-  /* A phone shows one view at a time. */
-  .view-table .cluster, .view-timeline .table-panel { display: none; }
-  .view-table .figure { flex: none; min-height: 0; }
-  .view-table .beside { flex: 1 1 0; }
-  .scene .verdict-box .note { display: block; font-size: .8125rem; line-height: 1.25; min-height: 2.5em; }
-  .scene .verdict-box:has(.cause) .note, .beside:has(.next-panel, .go-on) .verdict-box .note { display: none; }
-}
-@media (max-width: 47.99rem) and (max-height: 47.99rem) {
-  .answered + .scene .crowded { font-size: .64rem; line-height: 1.1; }
-  .answered + .scene .crowded h2 { display: none; }
-  .answered + .scene .crowded .station { gap: .15rem; }
 }
 `;

@@ -1,9 +1,9 @@
 /** The styles of the diagram, shared by the page and the exported SVG figure. */
 /** The colours of values and highlights, in the light and dark themes. */
-export const DIAGRAM_COLOURS = `:root { --v0: #0b57d0; --v1: #9a3d00; --v2: #6b2fa0; --v3: #00665c; \
---on: #fff; --now: #e8f0fe; --counted: #eef2f7; }
+export const DIAGRAM_COLOURS = `:root { --v0: #0b57d0; --v1: #a84a00; --v2: #6b2fa0; --v3: #00665c; \
+--on: #fff; --now: #eaebee; }
 @media (prefers-color-scheme: dark) { :root { --v0: #8ab8ff; --v1: #ffb27a; --v2: #d3a8ff; \
---v3: #6fd8c9; --on: #16171a; --now: #26324a; --counted: #262b33; } }`;
+--v3: #6fd8c9; --on: #16171a; --now: #2e3036; } }`;
 
 export const DIAGRAM_STYLE = `.diagram .now { fill: var(--now); }
 .diagram .lane { stroke: var(--line); stroke-width: 2; }

@@ -6,17 +6,21 @@
 export const LAYOUT_STYLE = `
 html { font-size: clamp(10px, min(1.25vw, 2.22vh), 42px); }
 html.present { font-size: clamp(10px, min(1.6vw, 2.85vh), 54px); }
-#page { height: max(100dvh, 44rem); padding: .5rem .9rem .6rem; display: grid; grid-template-rows: auto minmax(0, 1fr); gap: .4rem; }
+#page { height: max(100dvh, 44rem); padding: .25rem 1.1rem .6rem; display: grid; grid-template-columns: minmax(0, 1fr); grid-template-rows: auto minmax(0, 1fr); gap: .4rem; }
 .present #page { height: max(100dvh, 34rem); grid-template-rows: minmax(0, 1fr); }
-.present header, .narrow { display: none; }
-header { display: flex; align-items: center; gap: .8rem; }
+.present header { display: none; }
+header { display: flex; align-items: center; gap: .3rem; padding-bottom: .2rem; border-bottom: 1px solid var(--line); }
 .blank #page { visibility: hidden; }
 #page + details { padding: 0 .9rem .6rem; }
 #page + details pre { white-space: pre-wrap; overflow-wrap: anywhere; }
 .brand { white-space: nowrap; }
-.lesson-picker { position: relative; }
-.lesson-picker select { font-weight: 600; }
-.head-buttons { margin-left: auto; display: flex; gap: .5rem; }
+/* The headline shows the title, so the closed list shows only the lesson's number. */
+.lesson-picker { position: relative; margin-left: auto; padding: .25rem .6rem; font-weight: 600; white-space: nowrap; }
+.lesson-picker:has(:focus-visible) { outline: 3px solid var(--link); }
+.lesson-picker select { position: absolute; inset: 0; width: 100%; opacity: 0; cursor: pointer; }
+.head-buttons { display: flex; gap: .3rem; }
+header button { border: 0; color: var(--dim); }
+header button[aria-pressed=true] { background: none; color: var(--ink); font-weight: 600; }
 .stage { display: flex; flex-direction: column; gap: .5rem; min-height: 0; }
 
 .ask { display: grid; grid-template-columns: minmax(0, 1fr) auto; gap: .1rem 1rem; align-items: center; \
@@ -30,9 +34,8 @@ border-left: .35rem solid var(--line); background: var(--soft); border-radius: .
 .ask h1 { font-size: 1.3rem; line-height: 1.3; }
 .ask .runs { grid-row: 1; grid-column: 2; min-height: 2rem; }
 .ask select { max-width: 30rem; text-overflow: ellipsis; }
-.words { display: grid; grid-column: 1 / -1; min-height: 3.3rem; font-size: 1.125rem; line-height: 1.45; }
-.words p { grid-area: 1 / 1; margin: 0; text-wrap: pretty; }
-.invariant { grid-column: 1 / -1; margin: 0; }
+.ask .words { grid-column: 1 / -1; }
+.words p { margin: 0; text-wrap: pretty; }
 .question { font-weight: 600; }
 
 /* Size containment spares the browser from measuring the whole scene again in every step. */
@@ -43,57 +46,29 @@ grid-template-columns: minmax(0, 1fr) minmax(0, 1.06fr); gap: .9rem; }
 /* The margin lets the list scroll to a whole top row. */
 .rows { margin-bottom: 5.5rem; }
 .beside { min-height: 0; display: flex; flex-flow: column; gap: .5rem; padding: 3px; margin: -3px; }
-/* Content that does not fit wraps into a hidden column. */
-.beside.closed { flex-wrap: wrap; align-content: start; overflow: hidden; }
 .beside > * { width: 100%; }
-.table-panel, .verdict-box { flex: none; }
-.closed .verdict-box { display: contents; }
+.verdict-box { flex: none; }
 /* A long table scrolls to leave room below it. */
-.beside:not(.closed) .table-panel { flex: 0 1 auto; min-height: 8rem; overflow: auto; }
+.beside .table-panel { flex: 0 1 auto; min-height: 8rem; overflow: auto; }
 .verdict { font-size: 1.3rem; font-weight: 700; margin: 0; }
 .verdict.none { color: var(--dim); font-weight: 400; }
 .verdict.good { color: var(--good); }
 .verdict.bad, .cause { color: var(--bad); }
 .cause { border-left: .35rem solid; background: var(--bad-soft); padding: .1rem .5rem; }
-.cause button { min-height: 0; padding: 0; border: 0; background: none; font-weight: 700; text-decoration: underline; }
+.cause button { font-weight: 700; }
 .cause, .rule, .note { margin: 0; }
-.beside:has(.next-panel) .note { display: none; }
-.signs-line { list-style: none; margin: auto 0 0; padding: .5rem 0 0; border-top: 1px solid var(--line); \
-display: grid; grid-template-columns: repeat(2, minmax(0, 1fr)); gap: .35rem 1rem; }
-.signs-line li { display: flex; align-items: center; gap: .6rem; line-height: 1.25; }
-.signs-line svg { flex: none; width: 1.9rem; height: 1.9rem; overflow: visible; }
-.source { display: block; color: var(--dim); }
-
-.ballots .outlooks { text-align: left; padding: .15rem 0 .15rem .6rem; vertical-align: middle; }
-.outlook { display: flex; align-items: center; gap: .35em; white-space: nowrap; line-height: 1.45; }
-.outlook .value { flex: none; margin: .06rem 0; line-height: 1.3; max-width: 42%; }
-.slots .outlook .value, .register .outlook .value { max-width: none; }
-.ballots.register .of-values { width: 14rem; }
-.register .outlook .value { font-size: .9em; }
-.slots .cell .value { font-size: .85em; padding: 0 .1em; }
-.because { overflow: hidden; text-overflow: ellipsis; }
-.outlook.chosen .value { background: currentColor; -webkit-text-fill-color: var(--on); }
-.outlook.chosen .because, .outlook.second .because { font-weight: 700; }
-.outlook.out, .outlook.out .value { color: var(--dim); }
-.outlook.out .value { border-color: var(--line); text-decoration: line-through 2px; font-weight: 400; }
-.outlook.second .because, .split .outlook.chosen .because { color: var(--bad); }
-.asking .outlook { visibility: hidden; }
-.answers { display: flex; flex-wrap: wrap; gap: .5rem; }
-.answers button { font-size: 1.125rem; font-weight: 600; min-height: 2.4rem; border: 2px solid var(--link); }
-.asking .outlooks { position: relative; background: var(--soft); }
-.asking .outlooks::after { content: '?'; position: absolute; inset: 0; display: grid; \
-place-items: center; font-size: 1.5rem; font-weight: 700; color: var(--dim); }
 
 /* The controls stay visible if the page scrolls. */
-.controls { display: flex; align-items: center; gap: .7rem; height: 2.85rem; position: sticky; \
-bottom: 0; z-index: 2; background: var(--paper); }
+.controls { display: flex; align-items: center; gap: .5rem; height: 2.85rem; position: sticky; \
+bottom: 0; z-index: 3; background: var(--paper); }
 .controls button { flex: none; min-height: 2.5rem; font-weight: 600; }
-.controls .main { min-width: 13rem; font-size: 1.125rem; }
+.controls .main { min-width: 10.5rem; }
+.autoplay { min-width: 4.4rem; }
 .now-line { flex: 1 1 0; min-width: 0; margin: 0; font-size: 1.125rem; line-height: 1.25; \
 max-height: 2.5em; overflow: hidden; text-wrap: balance; }
-.now-line .count { color: var(--dim); margin-right: .3em; }
-.track { flex: 0 1 9rem; min-width: 0; min-height: 0; padding: 0; border: 0; accent-color: var(--link); }
-.present .track, .present .controls .wide { display: none; }
+.controls .count { color: var(--dim); }
+.track { flex: 0 1 6rem; min-width: 0; min-height: 0; padding: 0; border: 0; accent-color: var(--link); }
+.present .track { display: none; }
 
 .drawer { position: fixed; z-index: 5; inset: 0 0 0 auto; width: min(54rem, 100vw); overflow: auto; \
 background: var(--paper); border-left: 1px solid var(--dim); box-shadow: 0 0 3rem #0006; \
@@ -102,73 +77,32 @@ padding: 0 1rem 2rem; display: flex; flex-direction: column; gap: .7rem; outline
 .drawer > .panel-head { position: sticky; top: 0; background: var(--paper); z-index: 2; padding: .8rem 0 .4rem; align-items: center; }
 .notice { position: fixed; z-index: 6; inset: auto 1rem 4rem; max-height: 50vh; overflow: auto; margin: 0; }
 
-@media (min-width: 48rem) {
-  .present .answered .words { font-size: 1rem; line-height: 1.35; }
-  .present .invariant { font-size: .875rem; }
-  .present .cell { height: 3.2rem; }
-  .present thead .at { margin: 0 -.3rem; font-size: .6875rem; }
-  .present .outlook { line-height: 1.36; }
-  .ballots.register .cell { height: calc(3.1rem + 11px); }
-}
-/* Portrait phones stack the views and hide the reasons. */
+/* Portrait phones stack the views. */
 @media (max-width: 47.99rem) {
   html, html.present { font-size: clamp(14px, min(4.1vw, 2.4vh), 24px); }
   #page, .present #page { height: max(100dvh, 41rem); padding: .35rem .5rem .45rem; }
-  .wide, .track, .because, .signs-line, .of-values .at, .verdict-box .note, .verdict-box .rule, \
-.now-line strong, .beside .next-panel .panel-head { display: none; }
-  .narrow { display: block; }
+  .wide, .track, .now-line strong { display: none; }
   header { gap: .4rem; }
-  /* The headline shows the title, so the closed list shows only the lesson's number. */
-  .lesson-picker { flex: 1 1 0; min-width: 0; border: 1px solid var(--dim); border-radius: .4rem; padding: .22rem .6rem; white-space: nowrap; }
-  .lesson-picker:focus-within { outline: 3px solid var(--link); }
-  .lesson-picker select { position: absolute; inset: 0; width: 100%; opacity: 0; }
-  .scene { display: flex; flex-direction: column; gap: .4rem; }
-  .figure { flex: 1 1 0; min-height: 7rem; }
+  .lesson-picker { margin: 0 auto 0 0; padding-left: 0; }
+  .scene { flex: none; contain: none; display: flex; flex-direction: column; gap: .4rem; }
+  .figure { flex: none; height: 18rem; }
   .rows { margin-bottom: 3rem; }
-  .beside { flex: 0 1 auto; }
-  .many .outlook .value > span { display: none; }
-  .many .outlook .value { max-width: 1.5rem; }
-  .beside.closed { flex-wrap: nowrap; }
+  .beside { flex: none; font-size: .8125rem; }
+  #page:has(.scene) { height: auto; }
   .ask { padding: .3rem .6rem; }
   .ask h1 { grid-column: 1 / -1; font-size: 1rem; overflow-wrap: anywhere; }
   .ask .runs { min-height: 0; grid-column: 1 / -1; grid-row: auto; gap: .3rem; }
-  /* An answer is longer than a question, and shares its panel with the invariant. */
-  .answered .words { font-size: .8125rem; line-height: 1.25; }
-  .invariant { font-size: .75rem; line-height: 1.2; }
-  .ballots thead th { line-height: 1.15; }
-  thead .at { min-height: 1.15em; }
   .log .words { max-height: none; font-size: .875rem; }
   .go-on { gap: .3rem; }
   .go-on button { font-size: .75rem; padding: 0 .4rem; }
   .ask .runs > * { min-height: 1.7rem; padding: 0 .35rem; font-size: .8125rem; }
   .ask select { max-width: 15rem; }
-  .words { font-size: .9375rem; line-height: 1.35; min-height: 4.05em; }
-  .feedback { font-size: .875rem; line-height: 1.25; }
   .verdict { font-size: 1rem; min-height: 1.9rem; }
   .cause { font-size: .8125rem; line-height: 1.25; }
-  .answers { flex-wrap: nowrap; gap: .3rem; }
-  .answers button { font-size: .875rem; min-height: 1.9rem; padding: 0 .5rem; }
-  .ballots .of-values { width: 5.4rem; font-size: .75rem; padding-left: .3rem; }
-  .ballots .outlooks { padding-left: .3rem; white-space: nowrap; }
-  .outlook { display: inline-flex; margin-right: .2rem; }
-  .outlook { max-width: 46%; }
-  .outlook .value { padding: 0 .25em; max-width: 100%; }
-  .outlook.second .value { outline: 3px solid var(--bad); }
-  .register .outlooks { white-space: normal; }
-  .ballots.register .of-values { width: 6rem; }
-  .register .outlook, .long-names .outlook { max-width: none; }
-  .ballots.long-names .of-values { width: 6.6rem; }
-  .long-names .outlooks { white-space: normal; }
-  .cell { height: 2.3rem; }
-  .now-line { font-size: .8125rem; max-height: 3.75em; }
-  .controls { height: 3.1rem; }
-  .controls .main { height: 100%; min-width: 6.5rem; max-width: 8.5rem; padding: 0 .4rem; font-size: 1rem; white-space: normal; line-height: 1.15; }
-}
-/* Landscape phones and zoomed laptops. */
-@media (max-width: 47.99rem) and (min-aspect-ratio: 5/4) {
-  #page, .present #page { height: max(100dvh, 25rem); }
-  #page:has(.register) { height: max(100dvh, 31rem); }
-  .scene { flex-direction: row; }
-  .beside { flex: 1 1 0; min-width: 0; }
+  .controls { height: auto; flex-wrap: wrap; gap: .2rem .4rem; padding: .2rem 0; border-top: 1px solid var(--line); }
+  .now-line { flex-basis: 100%; min-height: 2.5em; max-height: none; font-size: .875rem; }
+  .controls .count { flex: 1 1 0; min-width: 0; font-size: .8125rem; }
+  .controls button { min-height: 2.2rem; padding: 0 .5rem; font-size: .875rem; }
+  .controls .autoplay { min-width: 3.8rem; }
 }
 `;

@@ -8,10 +8,14 @@ import { ALGORITHM_STYLE } from './style-algorithm.js';
 import { CLUSTER_STYLE } from './style-cluster.js';
 import { DIAGRAM_COLOURS } from './style-figure.js';
 import { COMPONENT_STYLE } from './style-parts.js';
+import { PICTURE_STYLE } from './style-picture.js';
+import { PLAY_STYLE } from './style-play.js';
 import { LAYOUT_STYLE } from './style-stage.js';
 
 export const PAGE_STYLE = `${PALETTE}
 ${DIAGRAM_COLOURS}
+/* Colour means a value, so the controls have none. */
+#page { --link: var(--ink); }
 * { box-sizing: border-box; }
 body { margin: 0; background: var(--paper); color: var(--ink); font: 1rem/1.45 system-ui, sans-serif; }
 h1 { margin: 0; }
@@ -21,12 +25,13 @@ p { margin: .3rem 0; overflow-wrap: anywhere; }
 code, kbd { font-family: ui-monospace, monospace; font-size: .9em; overflow-wrap: anywhere; }
 kbd { border: 1px solid var(--line); border-radius: .25rem; padding: 0 .3em; background: var(--soft); }
 button, select, input, textarea { font: inherit; color: inherit; background: var(--paper); \
-border: 1px solid var(--dim); border-radius: .4rem; padding: .1rem .7rem; min-height: 2rem; }
+border: 1px solid var(--dim); border-radius: .5rem; padding: .1rem .7rem; min-height: 2rem; }
 button, select { white-space: nowrap; }
 button { cursor: pointer; }
 button:hover:not(:disabled) { background: var(--now); }
 button:disabled { color: var(--dim); border-color: var(--line); cursor: default; }
 button[aria-pressed=true] { background: var(--now); border-color: var(--link); }
+button.link { min-height: 0; padding: 0; border: 0; border-radius: 0; background: none; text-decoration: underline; }
 select, input { max-width: 100%; }
 input[type=checkbox] { min-height: 0; width: 1.1rem; height: 1.1rem; vertical-align: text-bottom; }
 label { max-width: 100%; }
@@ -55,22 +60,20 @@ font-weight: normal; border-bottom: 1px solid var(--line); }
   .steps .what { font-size: .8125rem; line-height: 1.3; }
   .step button { gap: .25rem; padding: 0 0 0 .2rem; }
   .invariants { grid-template-columns: 1fr; }
-  .ballots { font-size: .8125rem; }
-  .ballots thead th { font-size: .75rem; }
-  .ballots th, .ballots td { padding: .15rem 0; }
-  .ballots .of-ballots { width: 3.1rem; }
-  .at { font-size: .6875rem; }
-  .cell .mark { font-size: .625rem; line-height: 1.1; white-space: normal; }
-  .value { padding: 0 .25em; }
 }
 ${LAYOUT_STYLE}
+${PICTURE_STYLE}
+${PLAY_STYLE}
 ${CLUSTER_STYLE}
 ${ALGORITHM_STYLE}
 @media print {
-  html, body, #page, .stage, .scene, .figure { display: block; height: auto; overflow: visible; contain: none; }
-  button, header, .controls, .next-panel, .signs-line, .drawer, .notice { display: none; }
+  html, body, #page, .stage, .scene, .figure, .play, .board, .picture, .side { display: block; height: auto; overflow: visible; contain: none; }
+  button, header, .controls, .drawer, .notice { display: none; }
   .steps button { display: flex; }
+  .field { height: 24em; print-color-adjust: exact; }
+  .field > button, button.link { display: revert; }
+  .table-panel { print-color-adjust: exact; }
   .cluster > .scroll { flex: none; }
-  .figure .timeline { height: auto; overflow: visible; border: 0; }
+  .stage .timeline { height: auto; overflow: visible; border: 0; }
 }
 `;

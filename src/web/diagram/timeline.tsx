@@ -110,7 +110,7 @@ export function Timeline({
       rowCount,
     );
     measureViewport();
-  }, [cursor, playback, scale.rowHeightRem, viewport.height]);
+  }, [cursor, playback, scale.rowHeightRem, viewport.height, viewport.widthRem]);
   const { laneWidth } = scale;
   const minWidth = `calc(${toRem(laneWidth * playback.lanes.length, scale)} + ${MIN_TEXT_WIDTH_REM}rem)`;
   const visibleRange = visibleRowRange(

@@ -34,6 +34,8 @@ interface AlgorithmAtStep {
 
 const PART_BY_ACTION: Readonly<Record<RunAction['kind'], PartName>> = {
   lose: 'Quorums',
+  copy: 'Quorums',
+  down: 'Storage',
   prepare: 'Phase 1a',
   promise: 'Phase 1b',
   accept: 'Phase 2a',

@@ -5,6 +5,7 @@
 import { KNOWN_LENGTHS } from '../../../model/mutants/known-lengths.js';
 import type { ClusterConfig } from '../run/config.js';
 import { DEFAULT_CONFIG } from '../run/config.js';
+import { isModelAction } from '../run/run-action.js';
 import type { Run } from '../run/run.js';
 import { executeRun } from '../run/run.js';
 import { propertyVerdicts } from '../run/verdicts.js';
@@ -50,8 +51,8 @@ export function shortestCounterexampleLength({
 }
 
 /**
- * Returns the number of steps that the run took to get two values chosen, not counting message
- * losses. Returns null if no two values are chosen within the first `cursor` steps.
+ * Returns the number of steps that the run took to get two values chosen, counting only the
+ * model's actions. Returns null if no two values are chosen within the first `cursor` steps.
  */
 export function stepsToDisagreement(run: Run, cursor: number): number | null {
   const violationStep =
@@ -59,5 +60,5 @@ export function stepsToDisagreement(run: Run, cursor: number): number | null {
       ?.firstStep ?? null;
   return violationStep === null || violationStep > cursor
     ? null
-    : run.actions.slice(0, violationStep).filter(({ kind }) => kind !== 'lose').length;
+    : run.actions.slice(0, violationStep).filter(isModelAction).length;
 }

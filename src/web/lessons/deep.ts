@@ -151,7 +151,6 @@ export const ADVANCED_LESSONS: readonly Lesson[] = [
   },
   {
     title: 'Do votes add up across ballots?',
-    view: 'table',
     invariant: 'DecidedIsChosen',
     introduction: 'The leaders keep interrupting each other, so each ballot gets only one vote.',
     question:

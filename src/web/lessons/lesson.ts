@@ -90,9 +90,6 @@ type TaughtInvariant =
   | 'ReadIsChosen'
   | 'SafeAt';
 
-/** The cluster alone or beside the ballot table or the algorithm, or the timeline and the table. */
-export type ViewName = 'cluster' | 'table' | 'timeline' | 'algorithm';
-
 /** A client's request, which the leader of the ballot serves. */
 export interface ClientRequest {
   readonly client: string;
@@ -112,8 +109,8 @@ export interface Lesson {
   readonly answer: string;
   /** The section of "Paxos Made Simple" (Lamport 2001) that states the rule, with a paraphrase. */
   readonly source: { readonly section: string; readonly text: string };
-  /** The view in which the lesson opens, if it introduces or needs one. */
-  readonly view?: ViewName;
+  /** Set if the vote that chooses a value stays on its way to the leader until the summary. */
+  readonly delaysLearning?: true;
   readonly requests?: readonly ClientRequest[];
   readonly runs: readonly [LessonRun, ...LessonRun[]];
 }

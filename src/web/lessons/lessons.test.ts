@@ -80,8 +80,8 @@ const LESSON_CAUSES: Readonly<Record<string, readonly string[]>> = {
   '9.1': ['11: a2 votes in ballot 1 after voting in ballot 2'],
   '10.1': ['17: the learner decides x too early'],
   '12.1': [
-    '5: a1 rejects ballot 1 without having joined a higher one',
-    '6: a2 rejects ballot 1 without having joined a higher one',
+    '5: a1 rejects ballot 1 without having promised a higher one',
+    '6: a2 rejects ballot 1 without having promised a higher one',
   ],
   '13.1': ['8: p2 answers a read with v1 without writing it'],
   '14.1': ['12: a2 discards all record of its promise'],

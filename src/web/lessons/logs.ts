@@ -11,7 +11,7 @@ export const LOG_LESSONS: readonly Lesson[] = [
     invariant: 'SafeAt',
     introduction:
       'Multi-Paxos chooses one command for each slot of a replicated log. p1 proposes x1, ' +
-      'x2 and x3, but x2 is lost.',
+      'x2 and x3, but x2 reaches no acceptor.',
     question:
       'The promises to p2 report votes in slots 1 and 3, but none in slot 2. What should p2 ' +
       'propose in slot 2?',
@@ -27,7 +27,7 @@ export const LOG_LESSONS: readonly Lesson[] = [
     },
     runs: [
       {
-        label: 'x2 is lost',
+        label: 'x2 gets no vote',
         config: { slots: 3, ballots: 2 },
         actions:
           'prepare1 prepare1~a1 prepare1~a2 accept1x accept1z accept1u ' +

@@ -15,6 +15,7 @@ export function ModelPage({
         <h1>
           {run.headline} <span class="dim">{run.subject}</span>
         </h1>
+        {run.source === 'schedule' && <MarkedSteps rows={run.rows} {...stepping} />}
         {runs.length > 1 && (
           <div class="runs">
             <select
@@ -34,11 +35,6 @@ export function ModelPage({
               ))}
             </select>
           </div>
-        )}
-        {run.summary !== '' && (
-          <p class="run-summary">
-            {run.summary} <MarkedSteps rows={run.rows} {...stepping} />
-          </p>
         )}
       </section>
       <RunSteps run={run} {...stepping} />
@@ -62,7 +58,7 @@ const MarkedSteps = ({
             aria-pressed={cursor === index + 1}
             onClick={() => dispatch({ kind: 'go', to: index + 1 })}
           >
-            {violations.length > 0 ? 'Violation' : 'Cited'}: step {index + 1}
+            {violations.length > 0 ? 'Violation' : 'Cited'}: {index + 1}
           </button>
         ),
     )}

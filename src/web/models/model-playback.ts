@@ -181,7 +181,6 @@ export function playbackOfModelRun(run: ModelRun): GeneralRun {
       ? `Trace: ${run.recorded.title}`
       : `${run.kind}: ${outcomeOf(run)} ${when}`,
     subject: run.modelName,
-    summary: '',
     isFailure: run.kind === 'Counterexample',
     openingStep: 0,
     describeStep: (cursor) => describeStep(run, cursor),

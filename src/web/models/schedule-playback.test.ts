@@ -35,7 +35,7 @@ describe('the playback of a schedule', () => {
     const nodes = { n1: { rate: 0.9, offsetMs: 1000 }, n2: { rate: 1.1, offsetMs: 2000 } };
     const steps = [{ node: 'n1', clockMs: 1090 }];
     const shown = playbackOfSchedule({ ...GOSSIP, clocks: { drift: 0.1, nodes }, steps }, 's.json');
-    expect(shown.summary).toContain('n1 10% slow, n2 10% fast');
+    expect(shown.describeStep(0).paragraphs.join(' ')).toContain('n1 10% slow, n2 10% fast');
     expect(shown.describeStep(1).lists).toContainEqual({
       title: 'Clock',
       items: ["time 100 ms, n1's clock 1090"],
@@ -49,7 +49,7 @@ describe('the playback of a schedule', () => {
       { ...GOSSIP, failure: { ...GOSSIP.failure!, harm } },
       's.json',
     );
-    expect(shown.summary).toContain(harm.text);
+    expect(shown.describeStep(shown.openingStep).paragraphs).toContain(harm.text);
     expect(shown.rows[1]!.violations).toEqual([harm.rule]);
     expect(shown.describeStep(2).paragraphs).toEqual([harm.text]);
   });

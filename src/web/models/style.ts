@@ -1,6 +1,9 @@
 /** The styles of the viewer for general runs. */
 export const MODEL_STYLE = `
-.model h1 { overflow-wrap: anywhere; }
+.ask.model { display: flex; flex-wrap: wrap; gap: .2rem .8rem; padding-block: .3rem; }
+.model h1 { flex: 1 1 auto; font-size: 1.0625rem; overflow-wrap: anywhere; }
+.model .views { flex-wrap: wrap; }
+.model select { max-width: min(100%, 19rem); }
 .model h1 .dim { font-size: .7em; font-weight: 400; }
 .model-run { flex: 1 1 0; min-height: 0; display: grid; gap: .5rem .9rem; \
 grid-template: minmax(0, 1fr) 11rem / minmax(0, 1.15fr) minmax(0, 1fr); }
@@ -27,8 +30,6 @@ padding: .05rem .6rem .05rem 0; border-bottom: 1px solid var(--line); }
 .model-cluster .table-panel { flex: 0 1 auto; overflow: auto; font-size: .875rem; }
 .model-run .step.is-wrong button { background: var(--bad-soft); }
 .step .flag.cited { padding: 0 .25rem; border: 1px solid; border-radius: .3rem; font-size: .75rem; color: var(--odd); }
-.run-summary { grid-column: 1 / -1; margin: 0; }
-.run-summary .views { display: inline-flex; flex-wrap: wrap; }
 .of-schedule { grid-template: fit-content(50%) minmax(0, 1fr) / minmax(0, 1fr) minmax(0, 1.15fr); }
 .of-schedule .cluster, .of-schedule .cluster > .scroll { flex-basis: auto; }
 .of-schedule .station { justify-content: start; }
@@ -43,7 +44,9 @@ padding: .05rem .6rem .05rem 0; border-bottom: 1px solid var(--line); }
   .of-schedule, .of-events { grid-template-rows: 20rem auto auto; }
   .of-schedule .figure, .of-events .figure { order: -1; }
   .of-schedule .model-cluster { order: 1; }
-  .run-summary { font-size: .8125rem; }
+  .model .runs { max-width: 100%; }
+  .model-run .step .head, .model-run .step .detail { white-space: normal; overflow-wrap: anywhere; }
+  .model-run .step .detail { display: none; }
   .model-cluster .cluster > .scroll { flex-basis: auto; }
   .model-cluster .message { padding: 0 .2rem; font-size: .6875rem; }
   .model-changes { min-height: 11rem; font-size: .8125rem; }

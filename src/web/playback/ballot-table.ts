@@ -41,6 +41,8 @@ export interface BallotRow {
    * The ballot that this table row shows, or the slot number if the table shows a replicated log.
    */
   readonly ballot: Ballot;
+  /** False for a ballot that no message has mentioned yet. */
+  readonly hasBegun: boolean;
   readonly proposedValues: readonly Value[];
   readonly cells: readonly BallotCell[];
   readonly chosen: readonly Value[];
@@ -151,10 +153,16 @@ export function buildBallotTable(protocol: Synod, states: readonly Cluster[]): B
           protocol.ballots,
           Math.max(MAX_ROWS, ...cluster.prepares, ...messageHistory.histories.map(maxBal)),
         );
+  const messages = [
+    ...cluster.accepts,
+    ...messageHistory.histories.flatMap(({ promises, votes }) => [...promises, ...votes]),
+  ];
   const rows = Array.from({ length: Math.min(lastBallot, MAX_ROWS) }, (_, index): BallotRow => {
     const ballot = lastBallot - Math.min(lastBallot, MAX_ROWS) + index + 1;
     return {
       ballot,
+      hasBegun:
+        cluster.prepares.includes(ballot) || messages.some((sent) => sent.ballot === ballot),
       proposedValues: cluster.accepts
         .filter((proposal) => proposal.ballot === ballot)
         .map(({ value }) => value),
@@ -216,6 +224,7 @@ function buildSlotTable(protocol: Synod, states: readonly Cluster[]): BallotTabl
     });
     return {
       ballot: slot + 1,
+      hasBegun: true,
       proposedValues: [],
       cells,
       chosen: slotTables[slot]!.chosen.map(toLogValue),

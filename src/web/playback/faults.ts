@@ -95,7 +95,7 @@ function findWrongReply(
       ? {
           contradicts: 'promise',
           rule: 'needless-refusal',
-          text: `rejects ${ballot} without having joined a higher one`,
+          text: `rejects ${ballot} without having promised a higher one`,
         }
       : undefined;
   const lateVoteRule = reply.ballot < highestPromise(history) ? 'promise-kept' : 'vote-monotone';
@@ -154,11 +154,12 @@ const acceptorFault = (
 
 function findReplyFault(
   context: FaultContext,
-  { action, before, transition }: ExecutedStep,
+  { before, transition }: ExecutedStep,
 ): Fault | undefined {
-  if (!('acceptor' in action)) return undefined;
+  if (transition === null || !('acceptor' in transition.action)) return undefined;
+  const { action, replies } = transition;
   const { history } = before.acceptors[action.acceptor]!;
-  const wrongReply = findWrongReply(context, history, action, transition!.replies);
+  const wrongReply = findWrongReply(context, history, action, replies);
   return wrongReply && acceptorFault(context, action.acceptor, wrongReply.text, wrongReply.rule);
 }
 

@@ -80,7 +80,9 @@ export interface PlaybackRow {
   /** Describes damage that the step does to a client although no Paxos rule is violated. */
   readonly harm?: string;
   /** The message that an acceptor sends to the leader of a ballot. */
-  readonly reply?: { readonly ballot: Ballot; readonly text: string } | undefined;
+  readonly reply?:
+    | { readonly ballot: Ballot; readonly text: string; readonly value?: Value }
+    | undefined;
 }
 
 export const NO_MESSAGES_TEXT = 'No messages sent yet';

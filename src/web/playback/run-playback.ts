@@ -5,15 +5,16 @@ import { includesQuorum, setOf } from '../../../model/quorum.js';
 import type { AcceptorSet } from '../../../model/quorum.js';
 import type { Synod, Transition } from '../../../model/synod.js';
 import { proposalContext } from '../../../model/synod.js';
-import type { Names, Reply } from '../../../model/types.js';
+import type { Names, Reply, Vote } from '../../../model/types.js';
 import { showValueOf } from '../../../model/types.js';
 import { describeOutcomes, describeStep } from '../../report/text/run.js';
 import type { RunAction } from '../run/run-action.js';
-import { formatRunAction } from '../run/run-action.js';
-import { leaderName, leaderOf, namesOfConfig, shortValueName } from '../run/config.js';
+import { formatRequest, formatRunAction, modelActionOf } from '../run/run-action.js';
+import { acceptorsDownAfter } from '../run/traffic.js';
+import { leaderName, leaderOf, shortValueName } from '../run/config.js';
 import type { ClusterConfig } from '../run/config.js';
 import { describeLostState, describeRestart } from '../run/restart-text.js';
-import type { Execution, Run, ExecutedStep } from '../run/run.js';
+import type { Run, ExecutedStep } from '../run/run.js';
 import { clusterAt, executeRun } from '../run/run.js';
 import { findFaults } from './faults.js';
 import type { Lane, PlaybackRow, GlyphShape, Playback } from './playback.js';
@@ -30,12 +31,12 @@ export function playbackOfRun(run: Run): Playback {
   const cachedPlayback = playbackCache.get(run);
   if (cachedPlayback !== undefined) return cachedPlayback;
   const execution = executeRun(run);
-  const names = namesOfConfig(run.config);
+  const { names } = execution;
   const violationsByStep = firstViolationsByStep(execution);
   const faults = findFaults(run);
   const causeTracker = new CauseTracker();
   const rows = execution.steps.map((step, stepIndex): PlaybackRow => ({
-    ...buildPlaybackRow(execution, step, run.config, names),
+    ...buildPlaybackRow(run, stepIndex),
     causeStepIndexes: causeTracker.record(execution.protocol, step, stepIndex),
     violations: violationsByStep.get(stepIndex + 1) ?? [],
     isCause: faults[stepIndex] !== undefined,
@@ -68,48 +69,52 @@ function lanesOf(config: ClusterConfig, names: Names): Lane[] {
   ];
 }
 
+const RESULT_OF_FAULT: Partial<Record<RunAction['kind'], string>> = {
+  lose: 'is lost, but can be resent',
+  copy: 'is duplicated',
+  down: 'and stays down',
+};
+
 function buildPlaybackRow(
-  { protocol }: Execution,
-  step: ExecutedStep,
-  config: ClusterConfig,
-  names: Names,
+  run: Run,
+  stepIndex: number,
 ): Omit<PlaybackRow, 'causeStepIndexes' | 'violations' | 'isCause'> {
+  const { config, actions } = run;
+  const { protocol, names, steps } = executeRun(run);
+  const step = steps[stepIndex]!;
   const { action: runAction, transition, before } = step;
-  const modelAction = runAction.kind === 'lose' ? runAction.delivery : runAction;
+  const modelAction = modelActionOf(runAction);
   const laneIndex =
     'acceptor' in modelAction
       ? config.leaders + modelAction.acceptor
       : leaderOf(config, modelAction.ballot);
+  const isRestart =
+    runAction.kind === 'crash' &&
+    acceptorsDownAfter(actions.slice(0, stepIndex)).has(runAction.acceptor);
   const commonFields = {
     laneIndex,
     ballot: 'ballot' in modelAction ? modelAction.ballot : null,
     value: 'value' in modelAction ? modelAction.value : null,
-    shape: glyphShapeOf(runAction, transition),
+    shape: isRestart ? 'restart' : glyphShapeOf(runAction, transition),
     reply: replyOf(transition?.replies ?? [], names),
   };
   if (transition === null) {
-    const resultText = 'is lost, but can be resent';
-    return {
-      ...commonFields,
-      actionText: formatRunAction(modelAction, names),
-      resultText,
-      sentence: `${formatRunAction(modelAction, names)} ${resultText}`,
-      outcomes: [],
-    };
+    const resultText = RESULT_OF_FAULT[runAction.kind]!;
+    const actionText = formatRunAction(runAction.kind === 'down' ? runAction : modelAction, names);
+    const sentence = `${actionText} ${resultText}`;
+    return { ...commonFields, actionText, resultText, sentence, outcomes: [] };
   }
   const { choices, wrongDecisions } = describeOutcomes(protocol, before, transition.next, names);
   const stateLossText = describeStateLoss(step, names);
   const resultText = stateLossText === '' ? describeResult(transition, names) : stateLossText;
-  const actionText = formatRunAction(runAction, names);
+  const node = lanesOf(config, names)[laneIndex]!.id;
   return {
     ...commonFields,
-    actionText,
+    actionText: isRestart ? `restart ${node}` : formatRunAction(runAction, names),
     resultText,
-    // In a replicated log, the full sentence for a promise with several votes would not fit.
-    sentence:
-      transition.replies.length > 1 || describeTrimmedSlots(transition.replies) !== null
-        ? `${actionText}: ${resultText}`
-        : sentenceOf(transition, stateLossText, names),
+    sentence: isRestart
+      ? `${node} ${stateLossText}`
+      : sentenceOf(node, transition, stateLossText, names),
     outcomes: [...choices, ...wrongDecisions],
     // A choice starts with a value, which keeps its case.
     announcements: [...choices, ...wrongDecisions.map(capitalize)],
@@ -119,13 +124,26 @@ function buildPlaybackRow(
 
 const capitalize = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
 
-function sentenceOf(transition: Transition, stateLossText: string, names: Names): string {
-  const { action } = transition;
-  if (action.kind === 'crash')
-    return `${names.acceptor(action.acceptor)} crashes and ${stateLossText}`;
+function sentenceOf(
+  node: string,
+  transition: Transition,
+  stateLossText: string,
+  names: Names,
+): string {
+  const { action, replies } = transition;
+  const [reply] = replies;
+  const proposal = (vote: Vote): string =>
+    `${showValueOf(vote, names)} in ballot ${names.ballot(vote.ballot)}`;
+  if (action.kind === 'prepare')
+    return `${node} asks for promises for ballot ${names.ballot(action.ballot)}`;
+  if (action.kind === 'accept') return `${node} proposes ${proposal(action)}`;
+  if (action.kind === 'crash') return `${node} crashes and ${stateLossText}`;
+  if (reply?.kind === 'accepted') return `${node} votes for ${proposal(reply)}`;
+  if (reply?.kind === 'promise')
+    return `${node} promises ballot ${names.ballot(reply.ballot)}, and reports ${reportOf(replies, names, replies.length > 1 ? ' in ' : ' in ballot ')}`;
+  if (reply !== undefined && (action.kind === 'promise' || action.kind === 'vote'))
+    return `${node} rejects ${formatRequest(action, names)}`;
   const text = describeStep(transition, names, '→');
-  // An acceptor's step starts with a name or a message, which keeps its case.
-  if (!('acceptor' in action)) return capitalize(text);
   return stateLossText === '' ? text : `${text}, ${stateLossText}`;
 }
 
@@ -196,31 +214,30 @@ function describeReply(reply: Reply, names: Names): string {
   }
 }
 
-/** In a replicated log, one promise consists of a reply for each reported vote. */
-function replyOf(replies: readonly Reply[], names: Names): PlaybackRow['reply'] {
-  const [first] = replies;
-  if (first === undefined) return undefined;
-  const { kind, ballot } = first;
-  const values = replies
-    .flatMap((reply) =>
-      reply.kind === 'promise' ? (reply.vote ?? []) : reply.kind === 'nack' ? [] : reply,
-    )
-    .map(
-      (vote) =>
-        shortValueName(vote, names) +
-        (kind === 'promise' ? ` in ${names.ballot(vote.ballot)}` : ''),
-    )
-    .join(', ');
-  const report = [describeTrimmedSlots(replies), values].filter(Boolean).join(', ');
-  const texts = {
-    promise: `promise(${names.ballot(ballot)}, ${report || 'no vote'})`,
-    accepted: `accepted(${names.ballot(ballot)}, ${values})`,
-    nack: `reject(${names.ballot(ballot)})`,
-  };
-  return { ballot, text: texts[kind] };
+/** Lists what a promise reports. In a replicated log, it consists of a reply for each vote. */
+function reportOf(replies: readonly Reply[], names: Names, beforeBallot: string): string {
+  const votes = replies
+    .flatMap((reply) => (reply.kind === 'promise' ? (reply.vote ?? []) : []))
+    .map((vote) => shortValueName(vote, names) + beforeBallot + names.ballot(vote.ballot));
+  return [describeTrimmedSlots(replies), ...votes].filter(Boolean).join(', ') || 'no vote';
 }
 
-const SHAPE_BY_ACTION: Readonly<Record<Exclude<RunAction['kind'], 'lose'>, GlyphShape>> = {
+function replyOf(replies: readonly Reply[], names: Names): PlaybackRow['reply'] {
+  const [reply] = replies;
+  if (reply === undefined) return undefined;
+  const { ballot } = reply;
+  const number = names.ballot(ballot);
+  if (reply.kind === 'nack') return { ballot, text: `reject(${number})` };
+  if (reply.kind === 'promise')
+    return { ballot, text: `promise(${number}, ${reportOf(replies, names, ' in ')})` };
+  const text = `accepted(${number}, ${shortValueName(reply, names)})`;
+  return { ballot, text, value: reply.value };
+}
+
+const SHAPE_BY_ACTION: Readonly<Record<RunAction['kind'], GlyphShape>> = {
+  lose: 'loss',
+  copy: 'copy',
+  down: 'crash',
   prepare: 'prepare',
   promise: 'promise',
   accept: 'accept',
@@ -231,10 +248,9 @@ const SHAPE_BY_ACTION: Readonly<Record<Exclude<RunAction['kind'], 'lose'>, Glyph
 };
 
 function glyphShapeOf(runAction: RunAction, transition: Transition | null): GlyphShape {
-  if (runAction.kind === 'lose') return 'loss';
-  if (transition!.replies.some((reply) => reply.kind === 'nack')) return 'refusal';
-  if (runAction.kind === 'act' && transition!.replies.some((reply) => reply.kind === 'accepted'))
-    return 'vote';
+  const replies = transition?.replies ?? [];
+  if (replies.some((reply) => reply.kind === 'nack')) return 'refusal';
+  if (runAction.kind === 'act' && replies.some((reply) => reply.kind === 'accepted')) return 'vote';
   return SHAPE_BY_ACTION[runAction.kind];
 }
 
@@ -261,7 +277,7 @@ class CauseTracker {
       if (!this.stepByMessage.has(key)) this.stepByMessage.set(key, stepIndex);
     }
     if ('acceptor' in runAction)
-      for (const reply of transition!.replies)
+      for (const reply of transition?.replies ?? [])
         if (reply.kind !== 'accepted')
           this.replies.push({ stepIndex, acceptor: runAction.acceptor, ballot: reply.ballot });
     return causeSteps;
@@ -272,7 +288,7 @@ class CauseTracker {
     runAction: RunAction,
     clusterBefore: ExecutedStep['before'],
   ): number[] {
-    const modelAction = runAction.kind === 'lose' ? runAction.delivery : runAction;
+    const modelAction = modelActionOf(runAction);
     if (modelAction.kind === 'promise')
       return this.sendStepOf(formatRunAction({ kind: 'prepare', ballot: modelAction.ballot }));
     if (modelAction.kind === 'vote')

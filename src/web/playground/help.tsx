@@ -15,7 +15,7 @@ const GLYPH_LEGEND: readonly (readonly [shape: GlyphShape, meaning: string])[] =
   ['vote', 'An acceptor votes for the value shown.'],
   ['refusal', 'An acceptor rejects (refuses) a request with a nack.'],
   ['loss', 'The network loses a message.'],
-  ['crash', 'An acceptor crashes and restarts.'],
+  ['crash', 'An acceptor crashes.'],
 ];
 
 const LegendGlyph = ({ shape }: { readonly shape: GlyphShape }) => (
@@ -56,10 +56,10 @@ export const HelpView = () => (
       </dl>
     </div>
     <p>
-      Each cell of the ballot table shows an acceptor's vote in one ballot. <em>Open</em> means that
-      the acceptor can still vote in that ballot. <em>Never</em> means that it has moved on to a
-      higher ballot without voting. <em>Joined 3</em> means that the acceptor must reject ballots
-      below 3.
+      In the picture, an acceptor's disc holds its vote, and its black badge the ballot that it has
+      promised. A leader's dots count its replies towards a quorum. In the table, a dashed cell can
+      still get a vote, and a hatched one cannot, because the acceptor has moved on to a higher
+      ballot.
     </p>
     <p>A lost message can be resent, and a delivered message can arrive again.</p>
   </section>

@@ -3,7 +3,8 @@
  * property that the user selects.
  */
 import { useState } from 'preact/hooks';
-import type { PropertyVerdict } from '../run/verdicts.js';
+import type { InvariantStatus, PropertyVerdict } from '../run/verdicts.js';
+import { statusAt } from '../run/verdicts.js';
 
 interface InvariantsProps {
   readonly verdicts: readonly PropertyVerdict[];
@@ -12,16 +13,18 @@ interface InvariantsProps {
 }
 
 /** Returns the symbol, label and CSS class that show a property's status after `cursor` steps. */
-function statusAt(
-  { property, firstStep }: PropertyVerdict,
+function signOf(
+  verdict: PropertyVerdict,
+  verdicts: readonly PropertyVerdict[],
   cursor: number,
 ): { readonly symbol: string; readonly label: string; readonly kind: 'good' | 'bad' | 'open' } {
-  const hasOccurred = firstStep !== null && firstStep <= cursor;
-  if (property.kind === 'possibility')
-    return hasOccurred
+  const status = statusAt(verdict, verdicts, cursor);
+  if (verdict.property.kind === 'possibility')
+    return status === 'broken'
       ? { symbol: '✓', label: 'reached', kind: 'good' }
       : { symbol: '…', label: 'not yet', kind: 'open' };
-  return hasOccurred
+  if (status === 'unjudged') return { symbol: '?', label: 'unjudged', kind: 'open' };
+  return status === 'broken'
     ? { symbol: '✗', label: 'violated', kind: 'bad' }
     : { symbol: '✓', label: 'holds', kind: 'good' };
 }
@@ -40,11 +43,11 @@ export function InvariantsView({ verdicts, cursor, goToStep }: InvariantsProps) 
     verdicts.find(({ property: { name } }) => name === 'Agreement' || name === 'NoLostUpdate')!;
   return (
     <section class="panel" aria-labelledby="invariants-title">
-      <h2 id="invariants-title">Invariants</h2>
+      <h2 id="invariants-title">All invariants</h2>
       <div class="halves">
         <ul class="invariants">
           {verdicts.map((verdict) => {
-            const { symbol, label, kind } = statusAt(verdict, cursor);
+            const { symbol, label, kind } = signOf(verdict, verdicts, cursor);
             const { name } = verdict.property;
             return (
               <li key={name}>
@@ -60,7 +63,12 @@ export function InvariantsView({ verdicts, cursor, goToStep }: InvariantsProps) 
             );
           })}
         </ul>
-        <PropertyDetails verdict={shownVerdict} cursor={cursor} goToStep={goToStep} />
+        <PropertyDetails
+          verdict={shownVerdict}
+          status={statusAt(shownVerdict, verdicts, cursor)}
+          cursor={cursor}
+          goToStep={goToStep}
+        />
       </div>
     </section>
   );
@@ -68,10 +76,12 @@ export function InvariantsView({ verdicts, cursor, goToStep }: InvariantsProps) 
 
 function PropertyDetails({
   verdict,
+  status,
   cursor,
   goToStep,
 }: {
   readonly verdict: PropertyVerdict;
+  readonly status: InvariantStatus;
   readonly cursor: number;
   readonly goToStep: (step: number) => void;
 }) {
@@ -98,6 +108,7 @@ function PropertyDetails({
           Violated at step {firstStep}: {violationReason}.
         </p>
       )}
+      {status === 'unjudged' && <p>The formula says this only if quorums overlap.</p>}
       {isViolated && firstStep > cursor && (
         <p>The invariant holds so far, but a later step of this run violates it.</p>
       )}

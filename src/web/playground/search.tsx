@@ -11,6 +11,7 @@ import type { SearchGoal } from '../run/goal.js';
 import { describeGoal } from '../run/goal.js';
 import { namesOfConfig, protocolOf, describeCluster } from '../run/config.js';
 import type { Run } from '../run/run.js';
+import { withRestarts } from '../run/traffic.js';
 import type { WorkerMessage } from '../run/search-worker.js';
 import type { SearchOutcome, SearchRequest } from '../run/shortest.js';
 
@@ -101,6 +102,10 @@ export function SearchView({ run, cursor, blockedActions, showRun }: SearchProps
   const { request, status, startSearch, cancel } = useSearchWorker();
   const goals = listGoals(run, blockedActions);
   const goal = goals.find((candidate) => keyOfGoal(candidate) === goalKey) ?? goals[0]!;
+  const search = (): void => {
+    const actions = withRestarts(run.actions.slice(0, isFromHere ? cursor : 0));
+    startSearch({ run: { ...run, actions }, from: actions.length, goal });
+  };
   const renderOption = (candidate: SearchGoal) => (
     <option key={keyOfGoal(candidate)} value={keyOfGoal(candidate)}>
       {describeGoal(candidate, namesOfConfig(run.config))}
@@ -135,11 +140,7 @@ export function SearchView({ run, cursor, blockedActions, showRun }: SearchProps
           />{' '}
           Start from the current step
         </label>
-        <button
-          type="button"
-          onClick={() => startSearch({ run, from: isFromHere ? cursor : 0, goal })}
-          disabled={status.kind === 'busy'}
-        >
+        <button type="button" onClick={search} disabled={status.kind === 'busy'}>
           Search
         </button>
         <button type="button" onClick={cancel} disabled={status.kind !== 'busy'}>

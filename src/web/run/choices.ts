@@ -9,6 +9,9 @@ import type { Names } from '../../../model/types.js';
 import { formatRunAction } from './run-action.js';
 import type { ClusterConfig } from './config.js';
 import { leaderName, leaderOf } from './config.js';
+import type { Run } from './run.js';
+import { clusterAt, executeRun } from './run.js';
+import { acceptorsDownAfter } from './traffic.js';
 
 export interface ActionChoice {
   readonly action: Action;
@@ -84,6 +87,18 @@ export function listChoices(
     actor,
     choices: choices.map((choice) => ({ ...choice, key: keyOf(choice) })),
   }));
+}
+
+/** Returns the choices after `cursor` steps. An acceptor that is down can only restart. */
+export function availableChoices(run: Run, cursor: number): ActorChoices[] {
+  const execution = executeRun(run);
+  const { protocol, names } = execution;
+  const down = acceptorsDownAfter(run.actions.slice(0, cursor));
+  const isAvailable = ({ action }: ActionChoice): boolean =>
+    action.kind === 'crash' || !('acceptor' in action && down.has(action.acceptor));
+  return listChoices(protocol, clusterAt(execution, cursor), run.config, names).map(
+    ({ actor, choices }) => ({ actor, choices: choices.filter(isAvailable) }),
+  );
 }
 
 /**

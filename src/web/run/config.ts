@@ -96,6 +96,9 @@ export const enabledMutants = (config: ClusterConfig): Mutant[] =>
         : mutantNamed(id)) ?? [],
   );
 
+export const hasFaultyLearner = (config: ClusterConfig): boolean =>
+  !config.isRegister && enabledMutants(config).some((mutant) => componentOf(mutant) === 'learners');
+
 /**
  * Returns a configuration in which one protocol component uses the mutant `id`. A null `id`
  * restores the component's correct behaviour.

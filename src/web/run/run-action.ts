@@ -1,6 +1,6 @@
 /**
- * Defines the steps of a run on the page: the model's actions, plus message loss, which leaves the
- * model state unchanged.
+ * Defines the steps of a run on the page: the model's actions, and faults that leave the model's
+ * state unchanged.
  */
 import type { Action } from '../../../model/synod.js';
 import type { Names } from '../../../model/types.js';
@@ -9,13 +9,28 @@ import { PLAIN_NAMES, showValueOf } from '../../../model/types.js';
 /** An action that delivers a prepare or an accept to an acceptor. */
 export type Delivery = Extract<Action, { kind: 'promise' | 'vote' }>;
 
-/** The loss of one copy of a message to an acceptor. The message can still be delivered later. */
-export interface MessageLoss {
-  readonly kind: 'lose';
+/** The network loses or duplicates a request. In the model, any sent request can always arrive. */
+interface NetworkFault {
+  readonly kind: 'lose' | 'copy';
   readonly delivery: Delivery;
 }
 
-export type RunAction = Action | MessageLoss;
+/** An acceptor crashes and stays down. The model's action `crash` then restarts it. */
+interface Outage {
+  readonly kind: 'down';
+  readonly acceptor: number;
+}
+
+export type RunAction = Action | NetworkFault | Outage;
+
+export const isModelAction = (action: RunAction): action is Action =>
+  !('delivery' in action) && action.kind !== 'down';
+
+/** Returns the action itself, or the model's action that a fault concerns. */
+export function modelActionOf(action: RunAction): Action {
+  if ('delivery' in action) return action.delivery;
+  return action.kind === 'down' ? { kind: 'crash', acceptor: action.acceptor } : action;
+}
 
 const { ballot: ballotName, value: valueName, acceptor: acceptorName } = PLAIN_NAMES;
 
@@ -36,6 +51,8 @@ export function formatRunAction(runAction: RunAction, names: Names = PLAIN_NAMES
       return `${formatRequest(runAction, names)} → ${names.acceptor(runAction.acceptor)}`;
     case 'crash':
       return `crash ${names.acceptor(runAction.acceptor)}`;
+    case 'down':
+      return `${names.acceptor(runAction.acceptor)} crashes`;
     case 'act':
       return `${names.acceptor(runAction.acceptor)} continues`;
     case 'learn':
@@ -45,12 +62,15 @@ export function formatRunAction(runAction: RunAction, names: Names = PLAIN_NAMES
       );
     case 'lose':
       return `lose ${formatRunAction(runAction.delivery, names)}`;
+    case 'copy':
+      return `duplicate ${formatRunAction(runAction.delivery, names)}`;
   }
 }
 
 /**
  * Formats a step in the compact notation that URLs use: `prepare1`, `prepare1~a2`, `accept1x`,
- * `accept1x~a2`, `crash~a1`, `act~a1`, `learnx~a1` or `lose:accept1x~a2`.
+ * `accept1x~a2`, `crash~a1`, `down~a1`, `act~a1`, `learnx~a1`, `lose:accept1x~a2` or
+ * `copy:accept1x~a2`.
  */
 export function serializeRunAction(runAction: RunAction): string {
   switch (runAction.kind) {
@@ -63,6 +83,7 @@ export function serializeRunAction(runAction: RunAction): string {
     case 'vote':
       return `accept${ballotName(runAction.ballot)}${valueName(runAction.value)}~${acceptorName(runAction.acceptor)}`;
     case 'crash':
+    case 'down':
     case 'act':
       return `${runAction.kind}~${acceptorName(runAction.acceptor)}`;
     case 'learn':
@@ -72,23 +93,25 @@ export function serializeRunAction(runAction: RunAction): string {
         `~${acceptorName(runAction.acceptor)}`
       );
     case 'lose':
-      return `lose:${serializeRunAction(runAction.delivery)}`;
+    case 'copy':
+      return `${runAction.kind}:${serializeRunAction(runAction.delivery)}`;
   }
 }
 
 const VALUE_LETTERS = Array.from({ length: 6 }, (_, value) => valueName(value));
 const ACTION_PATTERN =
-  /^(?:(prepare|accept)([1-9])([a-z]?)|(crash|act|learn)([a-z]?))(?:~a([1-9]))?$/;
+  /^(?:(prepare|accept)([1-9])([a-z]?)|(crash|down|act|learn)([a-z]?))(?:~a([1-9]))?$/;
 
 /**
  * Parses a step in the compact notation that URLs use, such as `accept1x~a2`. Returns null if the
  * text is not a valid step.
  */
 export function parseRunAction(text: string): RunAction | null {
-  if (text.startsWith('lose:')) {
-    const delivery = parseRunAction(text.slice('lose:'.length));
+  const fault = (['lose', 'copy'] as const).find((kind) => text.startsWith(`${kind}:`));
+  if (fault !== undefined) {
+    const delivery = parseRunAction(text.slice(fault.length + 1));
     return delivery !== null && (delivery.kind === 'promise' || delivery.kind === 'vote')
-      ? { kind: 'lose', delivery }
+      ? { kind: fault, delivery }
       : null;
   }
   const [, request, ballotDigit, valueLetter, localAction, learnedValueLetter, acceptorDigit] =
@@ -101,7 +124,9 @@ export function parseRunAction(text: string): RunAction | null {
       ? null
       : { kind: localAction, acceptor, value: VALUE_LETTERS.indexOf(learnedValueLetter!) };
   if (localAction !== undefined)
-    return acceptor === null ? null : { kind: localAction as 'crash' | 'act' | 'learn', acceptor };
+    return acceptor === null
+      ? null
+      : { kind: localAction as 'crash' | 'down' | 'act' | 'learn', acceptor };
   if (request === undefined) return null;
   const [ballot, value] = [Number(ballotDigit), VALUE_LETTERS.indexOf(valueLetter!)];
   if ((request === 'accept') !== value >= 0) return null;

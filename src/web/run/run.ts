@@ -4,10 +4,11 @@
  */
 import type { Cluster, Synod, Transition } from '../../../model/synod.js';
 import { actionsOf, blockers, initialCluster, take } from '../../../model/synod.js';
+import type { Names } from '../../../model/types.js';
 import type { RunAction } from './run-action.js';
-import { isSameRunAction } from './run-action.js';
+import { isModelAction, isSameRunAction, modelActionOf } from './run-action.js';
 import type { ClusterConfig } from './config.js';
-import { protocolOf } from './config.js';
+import { namesOfConfig, protocolOf } from './config.js';
 import { reasonOf } from './reasons.js';
 
 export interface Run {
@@ -15,18 +16,18 @@ export interface Run {
   readonly actions: readonly RunAction[];
 }
 
-/** One executed step. For a lost message, `after` equals `before`. */
 export interface ExecutedStep {
   readonly action: RunAction;
   readonly before: Cluster;
   readonly after: Cluster;
-  /** The model's transition, or null for a lost message, which the model does not represent. */
+  /** The model's transition, or null for a fault that the model does not represent. */
   readonly transition: Transition | null;
 }
 
 /** The result of executing a run up to its first invalid step. */
 export interface Execution {
   readonly protocol: Synod;
+  readonly names: Names;
   readonly start: Cluster;
   readonly steps: readonly ExecutedStep[];
   /** The first invalid step with its index and the reason, or null if all steps are valid. */
@@ -58,7 +59,13 @@ export function executeRun(run: Run): Execution {
     steps.push(step);
     cluster = step.after;
   }
-  const result: Execution = { protocol, start, steps, invalidStep };
+  const result: Execution = {
+    protocol,
+    names: namesOfConfig(run.config),
+    start,
+    steps,
+    invalidStep,
+  };
   executionCache.set(run, result);
   return result;
 }
@@ -70,7 +77,7 @@ export const clusterAt = (
 ): Cluster => (cursor === 0 ? start : steps[cursor - 1]!.after);
 
 function executeStep(protocol: Synod, clusterBefore: Cluster, runAction: RunAction): ExecutedStep {
-  if (runAction.kind === 'lose')
+  if (!isModelAction(runAction))
     return { action: runAction, before: clusterBefore, after: clusterBefore, transition: null };
   const transition = take(protocol, clusterBefore, runAction);
   return { action: runAction, before: clusterBefore, after: transition.next, transition };
@@ -78,7 +85,7 @@ function executeStep(protocol: Synod, clusterBefore: Cluster, runAction: RunActi
 
 /** Returns the reason why a step cannot be taken in a state, or null if it can. */
 function findInvalidReason(protocol: Synod, cluster: Cluster, runAction: RunAction): string | null {
-  const action = runAction.kind === 'lose' ? runAction.delivery : runAction;
+  const action = modelActionOf(runAction);
   if (!isWithinBounds(protocol, action))
     return 'there is no such ballot, value or acceptor in this cluster';
   const falseConjuncts = blockers(protocol, cluster, action);

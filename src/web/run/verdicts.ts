@@ -29,14 +29,14 @@ export function propertyVerdicts(execution: Execution): readonly PropertyVerdict
 }
 
 function evaluateProperty(execution: Execution, property: Property): PropertyVerdict {
-  const { protocol, start, steps } = execution;
+  const { protocol, names, start, steps } = execution;
   if (property.kind !== 'step') {
     const isPossibility = property.kind === 'possibility';
     if (property.holds(protocol, start) === isPossibility)
       return {
         property,
         firstStep: 0,
-        violationReason: isPossibility ? '' : property.because(protocol, start),
+        violationReason: isPossibility ? '' : property.because(protocol, start, names),
       };
   }
   for (const [index, step] of steps.entries()) {
@@ -47,18 +47,20 @@ function evaluateProperty(execution: Execution, property: Property): PropertyVer
 }
 
 function checkStep(
-  { protocol }: Execution,
+  { protocol, names }: Execution,
   property: Property,
   { before, after, transition }: ExecutedStep,
 ): string | null {
   if (transition === null) return null;
   switch (property.kind) {
     case 'step':
-      return property.holds(before, transition) ? null : property.because(before, transition);
+      return property.holds(before, transition)
+        ? null
+        : property.because(before, transition, names);
     case 'state':
       return before === after || property.holds(protocol, after)
         ? null
-        : property.because(protocol, after);
+        : property.because(protocol, after, names);
     case 'possibility':
       return property.holds(protocol, after) ? '' : null;
   }
@@ -86,4 +88,21 @@ export function firstViolationsByStep(
 export function nextViolationStep(execution: Execution, currentStep: number): number | null {
   const violationSteps = [...firstViolationsByStep(execution).keys()].sort((a, b) => a - b);
   return violationSteps.find((step) => step > currentStep) ?? violationSteps[0] ?? null;
+}
+
+/** The formulas of these invariants say what their sentences do only if quorums overlap. */
+const NEED_OVERLAP: readonly string[] = ['SafeAt', 'VotesSafe', 'SafeOrigin'];
+
+export type InvariantStatus = 'holds' | 'broken' | 'unjudged';
+
+export function statusAt(
+  { property, firstStep }: PropertyVerdict,
+  verdicts: readonly PropertyVerdict[],
+  cursor: number,
+): InvariantStatus {
+  if (firstStep !== null && firstStep <= cursor) return 'broken';
+  const lacksOverlap = verdicts.some(
+    (other) => other.property.name === 'QuorumsIntersect' && other.firstStep !== null,
+  );
+  return lacksOverlap && NEED_OVERLAP.includes(property.name) ? 'unjudged' : 'holds';
 }

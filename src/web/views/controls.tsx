@@ -9,7 +9,13 @@ import type { NextAction } from './flow.js';
 export interface StepControls {
   readonly advance: () => void;
   readonly isPlaying: boolean;
+  /** True if the cluster runs by itself after the last step. */
+  readonly runsOn: boolean;
+  /** Why such a cluster has no step to take. */
+  readonly idleReason: string | undefined;
   readonly toggleAutoplay: () => void;
+  /** Holds back autoplay for a while, without ending it. */
+  readonly hold: (isHeld: boolean) => void;
 }
 
 interface ControlsProps {
@@ -17,6 +23,8 @@ interface ControlsProps {
   /** The number of steps in the whole run, including those that a lesson still hides. */
   readonly stepCount: number;
   readonly cursor: number;
+  /** True until the step's request has arrived. */
+  readonly isUnderway?: boolean;
   /** The action of the main button, or null if there is nothing left to do. */
   readonly nextAction: NextAction | null;
   readonly stepControls: StepControls;
@@ -33,17 +41,15 @@ export function Controls({
   playback,
   stepCount,
   cursor,
+  isUnderway = false,
   nextAction,
-  stepControls: { advance, isPlaying, toggleAutoplay },
+  stepControls: { advance, isPlaying, runsOn, idleReason, toggleAutoplay },
   goToStep,
 }: ControlsProps) {
-  const row = playback.rows[cursor - 1];
-  const sentence =
-    row === undefined
-      ? stepCount === 0
-        ? 'Pick the first step.'
-        : 'Press Step or the → key.'
-      : `${row.sentence}.`;
+  // The previous sentence stays while a request travels, which leaves time to read it.
+  const row = playback.rows[cursor - (isUnderway ? 2 : 1)];
+  const prompt = stepCount === 0 ? 'Click a leader, or press Play.' : 'Press Step or the → key.';
+  const sentence = row ? `${row.sentence}.` : isUnderway || isPlaying ? '' : prompt;
   const outcomes = nextAction?.hint === undefined ? (row?.announcements ?? row?.outcomes) : [];
   const lastClickTime = useRef(-Infinity);
   const onClick = ({ timeStamp, detail }: MouseEvent): void => {
@@ -53,18 +59,16 @@ export function Controls({
   };
   return (
     <div class="controls" role="group" aria-label="Steps">
-      <button type="button" disabled={cursor === 0} onClick={() => goToStep(cursor - 1)}>
-        ◀<span class="wide"> Back</span>
-      </button>
       <p class="now-line" aria-live="polite">
-        <span class="count">
-          {cursor}/{stepCount}
-        </span>{' '}
         {nextAction?.hint ?? sentence}
         {outcomes?.map((outcome) => (
           <strong key={outcome}> {outcome}.</strong>
         ))}
+        {idleReason !== undefined && !isUnderway && <em> {idleReason}</em>}
       </p>
+      <span class="count">
+        {cursor}/{stepCount}
+      </span>
       <input
         class="track"
         type="range"
@@ -76,12 +80,19 @@ export function Controls({
       />
       <button
         type="button"
-        class="wide"
-        disabled={cursor === stepCount}
-        aria-pressed={isPlaying}
+        aria-label="Back"
+        disabled={cursor === 0}
+        onClick={() => goToStep(cursor - 1)}
+      >
+        ◀
+      </button>
+      <button
+        type="button"
+        class="autoplay"
+        disabled={cursor === stepCount && !runsOn}
         onClick={toggleAutoplay}
       >
-        {isPlaying ? '❚❚ Pause' : '▶▶ Play'}
+        {isPlaying ? 'Pause' : 'Play'}
       </button>
       <button type="button" class="main" disabled={nextAction === null} onClick={onClick}>
         {nextAction?.label ?? 'Step'}

@@ -1,7 +1,8 @@
 /**
- * The panel shown above a run that the user builds outside a lesson. It holds the challenge text,
+ * The panel beside a run that the user builds outside a lesson. It holds the challenge text,
  * the mutant selector and the buttons that switch between alternative runs.
  */
+import { LOG_MUTANTS } from '../../../model/mutants/log-mutants.js';
 import { mutantNamed } from '../../../model/mutants/mutants.js';
 import {
   CHALLENGE_MUTANT_IDS,
@@ -22,9 +23,9 @@ export function CustomRunPanel({
   readonly dispatch: (command: PageCommand) => void;
 }) {
   const run = currentRun(state);
-  const { origin, mutants, isRegister } = run.config;
+  const { origin, mutants } = run.config;
   return (
-    <section class="ask own" aria-labelledby="own-title">
+    <section class="task own" aria-labelledby="own-title">
       <h1 id="own-title">Playground</h1>
       <div class="words" aria-live="polite">
         <p>{describeChallenge(run, state.cursor)}</p>
@@ -43,17 +44,17 @@ export function CustomRunPanel({
           </button>
         ) : (
           <>
-            {!isRegister && (
+            {offersBugs(run.config) && (
               <select
                 aria-label="Bug to add"
-                value={shortestCounterexampleLength(run.config) === null ? '' : mutants[0]}
+                value={mutants[0] ?? ''}
                 onChange={({ currentTarget: { value } }) =>
                   dispatch(openRun(value === '' ? undefined : runOfChallenge(value)))
                 }
               >
                 <option value="">{mutants.length === 0 ? 'Add a bug' : 'No bug'}</option>
-                {CHALLENGE_MUTANT_IDS.map((id) => (
-                  <option key={id} value={id}>
+                {[...new Set([...CHALLENGE_MUTANT_IDS, ...mutants])].map((id) => (
+                  <option key={id} value={id} disabled={!isChallenge(id)}>
                     {shortMutantTitle(id)}
                   </option>
                 ))}
@@ -73,7 +74,15 @@ export function CustomRunPanel({
   );
 }
 
-const shortMutantTitle = (id: string): string => mutantNamed(id)!.title.replace(/(:|, so ).*/, '');
+/** A challenge replaces the cluster with one of single-decree Paxos. */
+const offersBugs = ({ isRegister, slots }: Run['config']): boolean => !isRegister && !slots;
+
+const isChallenge = (id: string): boolean => CHALLENGE_MUTANT_IDS.some((known) => known === id);
+
+function shortMutantTitle(id: string): string {
+  const mutant = mutantNamed(id) ?? LOG_MUTANTS.find((candidate) => candidate.id === id)!;
+  return mutant.title.replace(/(:|, so ).*/, '');
+}
 
 function describeChallenge(run: Run, cursor: number): string {
   const { origin, mutants, isRegister } = run.config;
@@ -101,10 +110,9 @@ function describeChallenge(run: Run, cursor: number): string {
       `values chosen? The shortest run has ${shortestLength} steps.`
     );
   return (
-    'Click a leader to send a message, and a message to deliver, drop or duplicate it. ' +
-    (isRegister
-      ? 'Can you lose an update? If not, add a bug in the Lab.'
-      : 'Can you get two values chosen? If not, add a bug.')
+    'Click a node or a message, or press Play and interfere. ' +
+    (isRegister ? 'Can you lose an update?' : 'Can you get two values chosen?') +
+    (mutants.length > 0 ? '' : ` If not, add a bug${offersBugs(run.config) ? '' : ' in the Lab'}.`)
   );
 }
 

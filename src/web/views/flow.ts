@@ -39,13 +39,12 @@ export interface LessonFlow {
   /** The answer whose run the user is stepping through, or null. */
   readonly triedAnswer: AnswerOption | null;
   /**
-   * True if the run is at the step of an unanswered question. The ballot table then hides which
-   * values can still be chosen.
+   * True if the run is at the step of an unanswered question.
    */
   readonly isAtQuestion: boolean;
   /**
    * True until the lesson's answer is revealed. While it is true, the page hides future steps and
-   * the names of violated rules.
+   * the step in which a node goes wrong.
    */
   readonly hidesSpoilers: boolean;
   /** True if the user has re-enabled the protocol rule that the lesson disables. */
@@ -139,7 +138,6 @@ function nextActionOf(
           ? openLesson(lesson!, lessonRun!, cursor + 1)
           : { kind: 'move', by: 1 },
       isPausePoint: isAtQuestion,
-      hint: isAtQuestion ? 'Pick an answer, or see what happens.' : undefined,
     };
   if (lesson === null) return null;
   if (lessonRun === null) return goBack('Back to the lesson', openLesson(lesson));

@@ -17,7 +17,6 @@ export interface GeneralRun extends GeneralSteps {
   readonly headline: string;
   /** The name of the model or implementation. */
   readonly subject: string;
-  readonly summary: string;
   readonly isFailure: boolean;
   readonly openingStep: number;
   readonly sceneAt: (cursor: number) => Scene;

@@ -1,5 +1,5 @@
 /**
- * The page header. It holds the lesson navigation and the buttons for choosing steps freely, for
+ * The page header. It holds the lesson navigation and the buttons for
  * presentation mode and for the panel of advanced tools (the Lab drawer).
  */
 import { LESSONS } from '../lessons/lessons.js';
@@ -9,9 +9,6 @@ import type { PageCommand, PageState } from './page-state.js';
 interface HeaderProps {
   readonly state: PageState;
   readonly dispatch: (command: PageCommand) => void;
-  /** True if the user may pick the next step freely during a lesson. */
-  readonly isFreePlay: boolean;
-  readonly setFreePlay: (isFreePlay: boolean) => void;
   readonly startPresenting: () => void;
   readonly isLabOpen: boolean;
   readonly setLabOpen: (isLabOpen: boolean) => void;
@@ -20,8 +17,6 @@ interface HeaderProps {
 export function Header({
   state: { lesson, trace, model },
   dispatch,
-  isFreePlay,
-  setFreePlay,
   startPresenting,
   isLabOpen,
   setLabOpen,
@@ -37,11 +32,6 @@ export function Header({
         onSelectCustomRun={() => dispatch(openRun())}
       />
       <div class="head-buttons">
-        {lesson !== null && (
-          <button type="button" aria-pressed={isFreePlay} onClick={() => setFreePlay(!isFreePlay)}>
-            Pick steps
-          </button>
-        )}
         <button type="button" class="wide" onClick={startPresenting}>
           Present
         </button>
@@ -74,7 +64,7 @@ const LessonPicker = ({
 }: LessonPickerProps) => (
   <>
     <nav class="lesson-picker" aria-label="Lessons">
-      <span class="narrow" aria-hidden="true">
+      <span aria-hidden="true">
         {lessonNumber === null ? 'Lessons' : `Lesson ${lessonNumber} of ${LESSONS.length}`} ▾
       </span>
       <select
@@ -99,7 +89,7 @@ const LessonPicker = ({
         )}
       </select>
     </nav>
-    <button type="button" class="wide" aria-pressed={isCustomRun} onClick={onSelectCustomRun}>
+    <button type="button" aria-pressed={isCustomRun} onClick={onSelectCustomRun}>
       Playground
     </button>
   </>

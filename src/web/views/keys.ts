@@ -20,7 +20,6 @@ export type KeyCommand =
   | 'branchBefore'
   | 'branchAfter'
   | 'nextBreak'
-  | 'filter'
   | 'help'
   | { readonly digit: number };
 
@@ -37,7 +36,7 @@ export const KEY_BINDINGS: readonly {
   { key: 'ArrowLeft', description: 'Go back one step', command: 'back' },
   { key: 'PageDown', description: 'Go forward (sent by presentation remotes)', command: 'forward' },
   { key: 'PageUp', description: 'Go back (sent by presentation remotes)', command: 'back' },
-  { key: 'a', description: 'Play automatically until the question', command: 'play' },
+  { key: 'a', description: 'Play until the question, or let the cluster run', command: 'play' },
   { key: 'p', description: 'Start or end presentation mode', command: 'present' },
   {
     key: 'b',
@@ -57,7 +56,6 @@ export const KEY_BINDINGS: readonly {
   { key: '[', description: 'Switch to the previous branch of the run', command: 'branchBefore' },
   { key: ']', description: 'Switch to the next branch of the run', command: 'branchAfter' },
   { key: 'n', description: 'Go to the next invariant violation', command: 'nextBreak' },
-  { key: '/', description: 'Filter the list of possible next steps', command: 'filter' },
   { key: '?', description: 'Show this help', command: 'help' },
 ];
 

@@ -1,5 +1,4 @@
 /** The lesson panel, which shows the introduction, the question and the answer in turn. */
-import { propertyNamed } from '../../../model/properties/invariants.js';
 import type { LessonRun, AnswerOption } from '../lessons/lesson.js';
 import { mutantsAfterFix } from '../lessons/lesson.js';
 import { LESSONS } from '../lessons/lessons.js';
@@ -16,10 +15,6 @@ import type { PageCommand, PageState } from './page-state.js';
 import { currentRun } from './page-state.js';
 import { hasUrlFlag } from './url-flag.js';
 
-const PAXOS_INTRODUCTION =
-  'Paxos lets a group of computers agree on a single value, even if messages are lost ' +
-  'and computers crash.';
-
 interface LessonProps {
   readonly state: PageState;
   readonly lessonNumber: number;
@@ -32,47 +27,21 @@ const focusMainButton = (): void => document.querySelector<HTMLElement>('.contro
 
 export function LessonView({ state, lessonNumber, flow, dispatch }: LessonProps) {
   const { furthestStep, answerCell } = state;
-  const { title, invariant: lessonInvariant, runs } = LESSONS[lessonNumber - 1]!;
+  const { title, runs, source } = LESSONS[lessonNumber - 1]!;
   const { lessonRun, triedAnswer } = flow;
   const hasReachedQuestion = lessonRun !== null && furthestStep >= lessonRun.questionStep;
   // A user who steps back to the question sees it again, and may pick another answer.
   const judgedAnswer =
     lessonRun !== null && state.cursor > lessonRun.questionStep ? triedAnswer : null;
-  const proofLink = lessonRun?.proofLink;
-  const invariant = proofLink?.invariant ?? lessonInvariant;
-  const hasFoundLink = proofLink !== undefined && judgedAnswer?.isCorrect === true;
+  const proofLink =
+    answerCell !== null || judgedAnswer?.isCorrect ? lessonRun?.proofLink : undefined;
   const isLastQuestion = lessonNumber === LESSONS.length && lessonRun === runs.at(-1);
   return (
-    <section
-      class={`ask${answerCell !== null ? ' answered' : hasReachedQuestion ? ' asked' : ''}`}
-      aria-labelledby="lesson-title"
-    >
-      <h1 id="lesson-title">
-        <span class="dim">{lessonNumber}</span> {title}
-      </h1>
-      <div class="words" aria-live="polite">
-        {judgedAnswer === null ? (
-          <LessonText state={state} lessonNumber={lessonNumber} flow={flow} />
-        ) : (
-          <Feedback answer={judgedAnswer} isLastQuestion={isLastQuestion} />
-        )}
-      </div>
-      {(answerCell !== null || hasFoundLink) && (
-        <p class="invariant">
-          Invariant <strong>{invariant}</strong>: {propertyNamed(invariant)!.sentence}{' '}
-          {proofLink && (
-            <CounterexampleLink
-              lessonNumber={proofLink.brokenInLesson}
-              questionHash={hashOfState({ ...state, cursor: lessonRun.questionStep }, flow)!}
-              dispatch={dispatch}
-            />
-          )}
-        </p>
-      )}
-      <div class="runs">
-        {runs.length > 1 &&
-          judgedAnswer === null &&
-          runs.map((candidateRun) => (
+    <section class={answerCell === null ? 'task' : 'task answered'} aria-labelledby="lesson-title">
+      <h1 id="lesson-title">{title}</h1>
+      {runs.length > 1 && (
+        <div class="views" role="group" aria-label="Questions">
+          {runs.map((candidateRun) => (
             <button
               type="button"
               key={candidateRun.label}
@@ -82,6 +51,41 @@ export function LessonView({ state, lessonNumber, flow, dispatch }: LessonProps)
               {candidateRun.label}
             </button>
           ))}
+        </div>
+      )}
+      <div class="words" aria-live="polite">
+        <LessonText state={state} lessonNumber={lessonNumber} flow={flow} />
+      </div>
+      {(flow.isAtQuestion || judgedAnswer !== null) && (
+        <AnswerButtons
+          lessonNumber={lessonNumber}
+          run={lessonRun!}
+          picked={judgedAnswer}
+          dispatch={dispatch}
+        />
+      )}
+      <div aria-live="polite">
+        {judgedAnswer !== null && (
+          <Feedback answer={judgedAnswer} isLastQuestion={isLastQuestion} />
+        )}
+      </div>
+      {proofLink && (
+        <p class="proof-link">
+          <CounterexampleLink
+            lessonNumber={proofLink.brokenInLesson}
+            invariant={proofLink.invariant}
+            questionHash={hashOfState({ ...state, cursor: lessonRun!.questionStep }, flow)!}
+            dispatch={dispatch}
+          />
+        </p>
+      )}
+      {answerCell !== null && (
+        <details class="source">
+          <summary>In the paper</summary>
+          Paxos Made Simple, section {source.section} (paraphrased): {source.text}
+        </details>
+      )}
+      <div class="runs">
         {judgedAnswer !== null ? (
           actionsAfterAnswer(lessonNumber, lessonRun!, judgedAnswer).map(({ label, command }) => (
             <button
@@ -109,7 +113,7 @@ export function LessonView({ state, lessonNumber, flow, dispatch }: LessonProps)
           triedAnswer === null && (
             <button
               type="button"
-              class="wide"
+              class="link"
               onClick={() => dispatch({ kind: 'reveal', answerCell: lessonRun.answerCell })}
             >
               Show answer
@@ -124,9 +128,13 @@ export function LessonView({ state, lessonNumber, flow, dispatch }: LessonProps)
 /** Opens the lesson in which an invariant fails. The browser's Back button returns to the question. */
 function CounterexampleLink({
   lessonNumber,
+  invariant,
   questionHash,
   dispatch,
-}: Pick<LessonProps, 'lessonNumber' | 'dispatch'> & { readonly questionHash: string }) {
+}: Pick<LessonProps, 'lessonNumber' | 'dispatch'> & {
+  readonly invariant: string;
+  readonly questionHash: string;
+}) {
   const open = (event: MouseEvent): void => {
     // Following the link itself would end presentation mode.
     event.preventDefault();
@@ -138,7 +146,7 @@ function CounterexampleLink({
   };
   return (
     <a href={`#lesson=${lessonNumber}`} onClick={open}>
-      Lesson {lessonNumber} breaks it.
+      Lesson {lessonNumber} breaks {invariant}.
     </a>
   );
 }
@@ -167,7 +175,9 @@ function LessonText({
   const { cursor, answerCell, notice } = state;
   const lesson = LESSONS[lessonNumber - 1]!;
   if (lessonRun === null)
-    return <p>You have left the lesson's run. Pick the next step, or go back to the lesson.</p>;
+    return (
+      <p>You have left the lesson's run. Click a node or a message, or go back to the lesson.</p>
+    );
   if (isRuleRestored)
     return (
       <p>
@@ -175,28 +185,9 @@ function LessonText({
       </p>
     );
   if (answerCell !== null) return <p class="told-answer">{lessonRun.answer ?? lesson.answer}</p>;
-  const texts = [
-    ...(lessonNumber === 1 ? [PAXOS_INTRODUCTION] : []),
-    lessonRun.introduction ?? lesson.introduction,
-    lessonRun.question ?? lesson.question,
-  ];
-  const visibleIndex =
-    cursor >= lessonRun.questionStep ? texts.length - 1 : cursor === 0 ? 0 : texts.length - 2;
-  // The introduction and the question are both rendered, but only one is visible, so that the
-  // layout does not shift when the visible text changes.
-  return (
-    <>
-      {texts.map((text, index) => (
-        <p
-          key={index}
-          class={index === texts.length - 1 ? 'question' : ''}
-          style={{ visibility: index === visibleIndex ? 'visible' : 'hidden' }}
-        >
-          {text}
-        </p>
-      ))}
-    </>
-  );
+  if (cursor < lessonRun.questionStep)
+    return <p>{lessonRun.introduction ?? lesson.introduction}</p>;
+  return <p class="question">{lessonRun.question ?? lesson.question}</p>;
 }
 
 /**
@@ -248,6 +239,7 @@ function AnswerFollowUpButtons({
 interface AnswerButtonsProps {
   readonly lessonNumber: number;
   readonly run: LessonRun;
+  readonly picked: AnswerOption | null;
   readonly dispatch: (command: PageCommand) => void;
 }
 
@@ -255,21 +247,23 @@ interface AnswerButtonsProps {
  * Renders one button for each answer to a lesson's question. Clicking a button opens the run that
  * results from that answer.
  */
-export function AnswerButtons({ lessonNumber, run, dispatch }: AnswerButtonsProps) {
+function AnswerButtons({ lessonNumber, run, picked, dispatch }: AnswerButtonsProps) {
   const chooseAnswer = (answer: AnswerOption): void => {
     focusMainButton();
     dispatch(openAnswer(lessonNumber, run, answer));
   };
   return (
-    <div class="verdict answers" role="group" aria-label="Possible answers">
+    <div class="answers" role="group" aria-label="Possible answers">
       {run.answerOptions.map((answer, index) => (
         <button
           type="button"
           key={answer.label}
+          class={answer !== picked ? '' : answer.isCorrect ? 'correct' : 'wrong'}
+          aria-pressed={answer === picked}
           aria-keyshortcuts={String(index + 1)}
           onClick={() => chooseAnswer(answer)}
         >
-          <kbd class="wide">{index + 1}</kbd> {answer.label}
+          {answer.label}
         </button>
       ))}
     </div>

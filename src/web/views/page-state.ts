@@ -68,6 +68,7 @@ export type PageCommand =
       readonly notice: string | null;
       readonly answerCell?: AnswerCell;
       readonly pickedAnswer?: AnswerOption;
+      readonly isLink?: boolean;
     }
   | { readonly kind: 'load'; readonly trace: LoadedTrace | null }
   | { readonly kind: 'loadModel'; readonly model: GeneralRuns }

@@ -9,7 +9,9 @@ import { describeVerdict } from '../../report/check/check-report.js';
 import { traceOfFinding } from '../../report/check/event-lookup.js';
 import { findObservedFailure } from '../../report/check/safety-failure.js';
 import { findCause } from '../../report/check/summary.js';
+import { ClusterView } from '../cluster/cluster-view.js';
 import { paxosSceneAt } from '../cluster/paxos-scene.js';
+import { Timeline } from '../diagram/timeline.js';
 import type { StepControls } from './controls.js';
 import { Controls } from './controls.js';
 import { Drawer } from './drawer.js';
@@ -18,7 +20,8 @@ import { NO_FOCUS, tableFocusOf, stepDetailsAt } from '../playback/focus.js';
 import { impactRunOf } from '../run/origin.js';
 import type { PageCommand } from './page-state.js';
 import { ReportView } from './report.js';
-import { RunView } from './run-view.js';
+import { BallotTableView } from './table.js';
+import { VerdictBox } from './verdict.js';
 import { ShareView } from './share.js';
 import { buildBallotTable } from '../playback/ballot-table.js';
 import type { LoadedTrace } from '../playback/trace-file.js';
@@ -183,34 +186,53 @@ function TraceSteps({
   nextAction,
   dispatch,
 }: TraceStepsProps) {
+  const [showsTimeline, setShowsTimeline] = useState(true);
   const stepDetails = stepDetailsAt(playback, cursor);
   const states =
     cursor === 0
       ? [playback.clusterAt(0)]
       : [playback.clusterAt(cursor - 1), playback.clusterAt(cursor)];
+  const table = buildBallotTable(playback.protocol, states);
   const focus =
     stepDetails === null ? NO_FOCUS : tableFocusOf(playback.protocol, stepDetails, playback.names);
   const goToStep = (targetStep: number): void => dispatch({ kind: 'go', to: targetStep });
   return (
     <>
-      <RunView
-        playback={playback}
-        cursor={cursor}
-        goToStep={goToStep}
-        buildScene={() => paxosSceneAt(playback, cursor, { isTrace: true })}
-        firstView="timeline"
-        table={buildBallotTable(playback.protocol, states)}
-        focus={focus}
-        showsViolatedRule
-      >
-        <ContinueButtons
-          key={cursor}
-          trace={trace}
-          playback={playback}
-          cursor={cursor}
-          dispatch={dispatch}
-        />
-      </RunView>
+      <div class="scene">
+        <section class="figure" aria-label="The run">
+          <div class="views">
+            <button
+              type="button"
+              aria-pressed={showsTimeline}
+              onClick={() => setShowsTimeline(!showsTimeline)}
+            >
+              Timeline
+            </button>
+          </div>
+          {showsTimeline ? (
+            <Timeline playback={playback} cursor={cursor} goToStep={goToStep} />
+          ) : (
+            <ClusterView scene={paxosSceneAt(playback, cursor)} />
+          )}
+        </section>
+        <div class="beside">
+          <BallotTableView table={table} focus={focus} playback={playback} />
+          <VerdictBox
+            table={table}
+            playback={playback}
+            cursor={cursor}
+            goToStep={goToStep}
+            note={focus.note}
+          />
+          <ContinueButtons
+            key={cursor}
+            trace={trace}
+            playback={playback}
+            cursor={cursor}
+            dispatch={dispatch}
+          />
+        </div>
+      </div>
       <Controls
         playback={playback}
         stepCount={playback.rows.length}

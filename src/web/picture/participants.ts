@@ -1,4 +1,4 @@
-/** Adds the nodes that the model leaves implicit to a scene: clients, replicas and the learner. */
+/** Describes the nodes that the model leaves implicit: clients, replicas and the learner. */
 import { chosenVotes } from '../../../model/learner.js';
 import { messageHistoryOf } from '../../../model/synod.js';
 import type { ClientRequest } from '../lessons/lesson.js';
@@ -12,9 +12,9 @@ import {
   paymentsIn,
 } from '../playback/replicas.js';
 import type { ClusterConfig } from '../run/config.js';
-import { componentOf, enabledMutants, leaderName, leaderOf } from '../run/config.js';
-import type { Scene, SceneFact, SceneGroup, SceneMessage, SceneNode } from './scene.js';
-import { markChanges } from './scene.js';
+import { hasFaultyLearner, leaderName, leaderOf } from '../run/config.js';
+import type { SceneFact, SceneMessage, SceneNode } from '../cluster/scene.js';
+import { markChanges } from '../cluster/scene.js';
 
 export interface Participants {
   /** The whole run, including the causes that a lesson still hides. */
@@ -40,7 +40,7 @@ interface Answer {
 const done = (fact: string): Answer => ({ fact, message: 'done' });
 const readOf = (value: number): Answer => ({
   fact: `got v${value}`,
-  message: `the value is v${value}`,
+  message: `v${value}`,
 });
 
 /** Returns the leader's answer to a request, once it has one. */
@@ -52,7 +52,7 @@ function answerAt(
   const history = messageHistoryOf(playback.protocol, playback.clusterAt(cursor));
   const chosen = chosenVotes(history).find((vote) => vote.ballot === ballot);
   if (kind === 'pay') return chosen && done('paid');
-  if (kind === 'update') return chosen && done(`wrote v${ballot} from v${chosen.value}`);
+  if (kind === 'update') return chosen && done(`v${ballot} from v${chosen.value}`);
   if (chosen !== undefined) return readOf(chosen.value);
   // A faulty leader answers a read as soon as it has a quorum of promises.
   const step = playback.rows.findIndex((row) => row.isCause && row.ballot === ballot) + 1;
@@ -76,7 +76,7 @@ function clientFacts(participants: Participants, client: string, cursor: number)
   }));
 }
 
-function clientMessages(participants: Participants, cursor: number): SceneMessage[] {
+export function clientMessages(participants: Participants, cursor: number): SceneMessage[] {
   const { requests, config } = participants;
   const previous = Math.max(0, cursor - 1);
   return requests.flatMap((request): SceneMessage[] => {
@@ -145,22 +145,23 @@ function learner({ playback, lastConcealedStep }: Participants, cursor: number):
   return { ...node, fault: isFaulty ? `wrong in step ${step}` : undefined };
 }
 
-export function withParticipants(scene: Scene, participants: Participants, cursor: number): Scene {
-  const { config, requests } = participants;
-  const clients = [...new Set(requests.map(({ client }) => client))].map((client) =>
-    nodeWith(client, cursor, (step) => clientFacts(participants, client, step)),
-  );
-  const hasFaultyLearner =
-    !config.isRegister &&
-    enabledMutants(config).some((mutant) => componentOf(mutant) === 'learners');
-  const groups: SceneGroup[] = [
-    { title: 'Clients', nodes: clients, hasMessagesBelow: true, fillsRow: clients.length > 1 },
-    ...scene.groups,
-    { title: 'Learners', nodes: hasFaultyLearner ? [learner(participants, cursor)] : [] },
-    { title: 'Replicas', nodes: config.slots === undefined ? [] : replicas(participants, cursor) },
-  ];
-  return {
-    groups: groups.filter(({ nodes }) => nodes.length > 0),
-    messages: [...scene.messages, ...clientMessages(participants, cursor)],
-  };
+export interface Client extends SceneNode {
+  /** The leaders that get its requests. */
+  readonly leaders: readonly string[];
 }
+
+export function clientsAt(participants: Participants, cursor: number): Client[] {
+  const { config, requests } = participants;
+  return [...new Set(requests.map(({ client }) => client))].map((id) => ({
+    ...nodeWith(id, cursor, (step) => clientFacts(participants, id, step)),
+    leaders: requests
+      .filter(({ client }) => client === id)
+      .map(({ ballot }) => leaderName(config, leaderOf(config, ballot))),
+  }));
+}
+
+/** Returns the replicas of a log, and a learner if it has a bug. */
+export const learnersAt = (participants: Participants, cursor: number): SceneNode[] => [
+  ...(hasFaultyLearner(participants.config) ? [learner(participants, cursor)] : []),
+  ...(participants.config.slots === undefined ? [] : replicas(participants, cursor)),
+];

@@ -1,0 +1,97 @@
+/** Lists what the student can do to a node or a request, and why other things are not possible. */
+import type { ActionChoice } from '../run/choices.js';
+import { availableChoices, formatFalseConjunct, needsUnsentMessage } from '../run/choices.js';
+import { reasonOf } from '../run/reasons.js';
+import type { Delivery, RunAction } from '../run/run-action.js';
+import { formatRequest, isSameRunAction } from '../run/run-action.js';
+import type { Run } from '../run/run.js';
+import { executeRun } from '../run/run.js';
+import { acceptorsDownAfter } from '../run/traffic.js';
+
+interface MenuItem {
+  readonly label: string;
+  readonly action: RunAction;
+  /** The digit that takes the action without the menu. */
+  readonly key?: number | null;
+}
+
+interface MenuNote {
+  readonly text: string;
+  /** The model's condition that is false. */
+  readonly formula?: string;
+}
+
+export interface Menu {
+  readonly items: readonly MenuItem[];
+  readonly notes: readonly MenuNote[];
+}
+
+const noteOf = (statement: string, { falseConjuncts }: ActionChoice): MenuNote => ({
+  text: `${[statement, ...falseConjuncts.slice(0, 1).map(reasonOf)].join(': ')}.`,
+  formula: falseConjuncts.map(formatFalseConjunct).join('; '),
+});
+
+export function menuOfRequest(run: Run, cursor: number, delivery: Delivery): Menu {
+  const acceptor = executeRun(run).names.acceptor(delivery.acceptor);
+  const choice = availableChoices(run, cursor)
+    .flatMap(({ choices }) => choices)
+    .find(({ action }) => isSameRunAction(action, delivery));
+  const faults: MenuItem[] = [
+    { label: 'Drop', action: { kind: 'lose', delivery } },
+    { label: 'Duplicate', action: { kind: 'copy', delivery } },
+  ];
+  if (choice === undefined) return { items: faults, notes: [{ text: `${acceptor} is down.` }] };
+  return {
+    items: [{ label: 'Deliver', action: delivery, key: choice.key }, ...faults],
+    notes: choice.kind === 'refused' ? [noteOf(`${acceptor} will reject it`, choice)] : [],
+  };
+}
+
+function itemOf(run: Run, cursor: number, { action, label, kind, key }: ActionChoice): MenuItem {
+  if (action.kind === 'prepare' || action.kind === 'accept')
+    return { label: `${kind === 'again' ? 'Resend' : 'Send'} ${label}`, action, key };
+  if (action.kind === 'promise' || action.kind === 'vote')
+    return { label: `Receive ${formatRequest(action, executeRun(run).names)}`, action, key };
+  if (action.kind !== 'crash') return { label, action, key };
+  return acceptorsDownAfter(run.actions.slice(0, cursor)).has(action.acceptor)
+    ? { label: 'Restart', action, key }
+    : { label: 'Crash', action: { ...action, kind: 'down' } };
+}
+
+/** Gives each reason once, for the proposals of the leader's latest ballot. */
+function explainBlocked(choices: readonly ActionChoice[]): MenuNote[] {
+  const begun = choices.flatMap((choice) =>
+    choice.action.kind === 'accept' && !needsUnsentMessage(choice.falseConjuncts)
+      ? [{ choice, ballot: choice.action.ballot }]
+      : [],
+  );
+  const latest = Math.max(...begun.map(({ ballot }) => ballot));
+  const byReason = new Map<string, ActionChoice[]>();
+  for (const { choice, ballot } of begun) {
+    if (ballot !== latest || choice.kind !== 'blocked') continue;
+    const { conjunct } = choice.falseConjuncts[0]!;
+    byReason.set(conjunct, [...(byReason.get(conjunct) ?? []), choice]);
+  }
+  return [...byReason.values()].map((blocked) =>
+    noteOf(`Cannot send ${blocked.map(({ label }) => label).join(' or ')}`, blocked[0]!),
+  );
+}
+
+/** A node's own new steps come first, and then repeated messages. */
+function rankOf({ action, kind }: ActionChoice): number {
+  if (action.kind === 'promise' || action.kind === 'vote' || kind === 'again') return 2;
+  return action.kind === 'prepare' ? 1 : 0;
+}
+
+/** `drawn` holds the requests that have menus of their own. */
+export function menuOfNode(run: Run, cursor: number, id: string, drawn: readonly Delivery[]): Menu {
+  const choices = availableChoices(run, cursor).find(({ actor }) => actor === id)!.choices;
+  return {
+    items: choices
+      .filter(({ kind }) => kind !== 'blocked')
+      .filter(({ action }) => !drawn.some((delivery) => isSameRunAction(delivery, action)))
+      .sort((a, b) => rankOf(a) - rankOf(b))
+      .map((choice) => itemOf(run, cursor, choice)),
+    notes: explainBlocked(choices),
+  };
+}

@@ -1,0 +1,222 @@
+/** The picture of a model run. Its nodes and requests are buttons that open menus. */
+import type { ComponentChildren, RefObject } from 'preact';
+import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
+import { NodeCard } from '../cluster/cluster-view.js';
+import type { RunAction } from '../run/run-action.js';
+import type { Run } from '../run/run.js';
+import type { Envelope } from './envelopes.js';
+import { Acceptor, Leader, Message } from './figures.js';
+import type { Box, Field, Layout } from './layout.js';
+import { layOut } from './layout.js';
+import { MenuView } from './menu-view.js';
+import { menuOfNode, menuOfRequest } from './menus.js';
+import type { Picture } from './picture.js';
+
+export interface PictureControl {
+  readonly run: Run;
+  readonly cursor: number;
+  /** False while a menu's notes would give away a lesson's answer. */
+  readonly explains: boolean;
+  readonly showsKeys: boolean;
+  readonly takeStep: (action: RunAction) => void;
+  /** Holds back autoplay while a menu is open. */
+  readonly hold: (isHeld: boolean) => void;
+}
+
+interface PictureViewProps {
+  readonly picture: Picture;
+  /** True if changes are animated. */
+  readonly isMoving: boolean;
+  readonly control: PictureControl;
+}
+
+const MIN_TARGET_PX = 24.5;
+
+function useField(element: RefObject<HTMLElement | null>): Field {
+  const [field, setField] = useState<Field>({ width: 50, height: 24, target: 1.6 });
+  const measure = (): void => {
+    const { clientWidth, clientHeight } = element.current!;
+    const em = Number.parseFloat(getComputedStyle(element.current!).fontSize);
+    const target = Math.max(1.6, MIN_TARGET_PX / em);
+    const measured = { width: clientWidth / em, height: clientHeight / em, target };
+    if (clientWidth > 0)
+      setField((old) => (JSON.stringify(old) === JSON.stringify(measured) ? old : measured));
+  };
+  // A step can resize the field, by adding a row below it.
+  useLayoutEffect(measure);
+  useLayoutEffect(() => {
+    const observer = new ResizeObserver(measure);
+    observer.observe(element.current!);
+    return () => observer.disconnect();
+  }, []);
+  return field;
+}
+
+const placed = ({ x, y }: Box) => ({ left: `${x}em`, top: `${y}em` });
+
+function Wires({ picture, layout }: { readonly picture: Picture; readonly layout: Layout }) {
+  const { clients, leaders, acceptors, envelopes } = picture;
+  const wires = leaders
+    .filter(({ isHidden }) => !isHidden)
+    .flatMap(({ id }) =>
+      [...clients.filter((client) => client.leaders.includes(id)), ...acceptors].map(
+        (peer) => [id, peer.id] as const,
+      ),
+    );
+  return (
+    <svg class="wires" aria-hidden="true">
+      {wires.map((ends) => {
+        const [start, end] = ends.map((id) => layout.nodes.get(id)!) as [Box, Box];
+        const current = envelopes.find(
+          ({ isCurrent, from, to }) => isCurrent && ends.includes(from) && ends.includes(to),
+        );
+        return (
+          <line
+            key={ends.join()}
+            class={current && `busy ${current.colour ?? ''}`}
+            {...{ x1: `${start.x}em`, y1: `${start.y}em`, x2: `${end.x}em`, y2: `${end.y}em` }}
+          />
+        );
+      })}
+    </svg>
+  );
+}
+
+function messageStyle(envelope: Envelope, { nodes, spots }: Layout) {
+  const { x, y } = nodes.get(envelope.from)!;
+  return { ...placed(spots.get(envelope)!), '--from-x': `${x}em`, '--from-y': `${y}em` };
+}
+
+function messageClass(envelope: Envelope, { nodes, spots }: Layout): string {
+  const { from, to, status, colour = '', isNew } = envelope;
+  const direction = nodes.get(from)!.y < nodes.get(to)!.y ? 'downwards' : 'upwards';
+  const size = spots.get(envelope)!.isDot ? 'dot' : 'pill';
+  return `envelope ${size} ${direction} ${status.replace(' ', '-')} ${colour} ${isNew ? 'new' : ''}`;
+}
+
+export function PictureView({ picture, isMoving, control }: PictureViewProps) {
+  const { clients, leaders, acceptors } = picture;
+  const { run, cursor } = control;
+  const element = useRef<HTMLDivElement>(null);
+  const field = useField(element);
+  const layout = layOut(picture, field);
+  const envelopes = picture.envelopes.filter((envelope) => layout.spots.has(envelope));
+  const [selectedId, select] = useState<string | null>(null);
+  useLayoutEffect(() => select(null), [run, cursor]);
+  useEffect(() => {
+    control.hold(selectedId !== null);
+    return () => control.hold(false);
+  }, [selectedId]);
+  const requests = envelopes.filter(({ delivery, status }) => delivery && status === 'in flight');
+  const request = requests.find(({ id }) => id === selectedId);
+  const anchor = request ? layout.spots.get(request) : layout.nodes.get(selectedId ?? '');
+  const close = (): void => {
+    // A message may be about to disappear, so the focus moves to its recipient.
+    const nodes = [...element.current!.querySelectorAll<HTMLElement>('[data-key]')];
+    nodes.find(({ dataset }) => dataset.key === (request?.to ?? selectedId))?.focus();
+    select(null);
+  };
+  const opener = (id: string) => ({
+    'aria-expanded': selectedId === id,
+    onClick: (event: MouseEvent) => {
+      event.stopPropagation();
+      select(selectedId === id ? null : id);
+    },
+  });
+  const node = (id: string, classes: string, isFaulty: boolean, children: ComponentChildren) => (
+    <button
+      type="button"
+      key={id}
+      data-key={id}
+      class={`${classes}${isFaulty ? ' faulty' : ''}`}
+      style={placed(layout.nodes.get(id)!)}
+      {...opener(id)}
+    >
+      {children}
+    </button>
+  );
+  const renderMenu = (at: Box) => {
+    const drawn = requests.map(({ delivery }) => delivery!);
+    const menu = request
+      ? menuOfRequest(run, cursor, request.delivery!)
+      : menuOfNode(run, cursor, selectedId!, drawn);
+    return (
+      <MenuView
+        key={selectedId}
+        title={request ? `${request.text} to ${request.to}` : selectedId!}
+        menu={control.explains ? menu : { ...menu, notes: [] }}
+        anchor={at}
+        field={field}
+        showsKeys={control.showsKeys}
+        takeStep={control.takeStep}
+        close={close}
+      />
+    );
+  };
+  const modes = { moving: isMoving, compact: layout.isCompact, 'with-clients': clients.length > 0 };
+  const rowLabel = (text: string, id: string | undefined) =>
+    id && (
+      <span class="row-label" style={{ top: `${layout.nodes.get(id)!.y}em` }}>
+        {text}
+      </span>
+    );
+  return (
+    <div
+      class={['field', ...Object.entries(modes).flatMap(([name, isOn]) => (isOn ? name : []))].join(
+        ' ',
+      )}
+      role="group"
+      aria-label="Nodes and messages"
+      style={{ '--disc': `${layout.disc}em`, '--target': `${field.target}em` }}
+      ref={element}
+      onClick={() => select(null)}
+    >
+      <Wires picture={picture} layout={layout} />
+      {leaders.length < 3 && rowLabel('Leaders', leaders[0]?.id)}
+      {acceptors.length < 5 && rowLabel('Acceptors', acceptors[0]!.id)}
+      {clients.map((client) => {
+        const box = layout.nodes.get(client.id)!;
+        return (
+          <div
+            key={client.id}
+            class="client"
+            style={{ ...placed(box), maxWidth: `${box.width}em` }}
+          >
+            <NodeCard node={client} />
+          </div>
+        );
+      })}
+      {leaders
+        .filter(({ isHidden }) => !isHidden)
+        .map((leader) =>
+          node(
+            leader.id,
+            `leader ${leader.proposal?.colour ?? ''}`,
+            leader.isFaulty,
+            <Leader {...leader} />,
+          ),
+        )}
+      {acceptors.map((acceptor) =>
+        node(
+          acceptor.id,
+          `acceptor ${acceptor.health}`,
+          acceptor.isFaulty,
+          <Acceptor {...acceptor} />,
+        ),
+      )}
+      {envelopes.map((envelope) => (
+        <button
+          type="button"
+          key={envelope.id}
+          class={messageClass(envelope, layout)}
+          style={messageStyle(envelope, layout)}
+          title={envelope.text}
+          {...(requests.includes(envelope) ? opener(envelope.id) : { disabled: true })}
+        >
+          <Message {...envelope} isDot={layout.spots.get(envelope)!.isDot} />
+        </button>
+      ))}
+      {anchor && renderMenu(anchor)}
+    </div>
+  );
+}

@@ -1,0 +1,204 @@
+/** Says what the picture of a model run shows at one moment: its nodes, and the messages between them. */
+import { highestVote, maxBal } from '../../../model/history.js';
+import { includesQuorum, membersOf, setOf } from '../../../model/quorum.js';
+import type { Names, Vote } from '../../../model/types.js';
+import { NO_BALLOT } from '../../../model/types.js';
+import type { SceneNode } from '../cluster/scene.js';
+import { ballotLabel, valueColour, valueLabel } from '../diagram/labels.js';
+import type { Playback } from '../playback/playback.js';
+import { leaderName, leaderOf, shortValueName } from '../run/config.js';
+import type { Run } from '../run/run.js';
+import { acceptorsDownAfter } from '../run/traffic.js';
+import type { Envelope } from './envelopes.js';
+import { envelopesAt } from './envelopes.js';
+import type { Moment } from './moment.js';
+import type { Client, Participants } from './participants.js';
+import { clientMessages, clientsAt, learnersAt } from './participants.js';
+
+export interface DrawnValue {
+  readonly label: string;
+  readonly colour: string;
+}
+
+interface Figure {
+  readonly id: string;
+  /** The ballot that it leads or has promised, or ''. */
+  readonly ballot: string;
+  /** Its state in words, for screen readers. */
+  readonly description: string;
+  readonly isFaulty: boolean;
+}
+
+export interface Progress {
+  readonly replies: 'promises' | 'votes';
+  readonly received: number;
+  readonly missing: number;
+  readonly rejections: number;
+}
+
+export interface LeaderFigure extends Figure {
+  readonly isHidden: boolean;
+  readonly proposal?: DrawnValue | undefined;
+  readonly progress?: Progress;
+}
+
+export interface AcceptorFigure extends Figure {
+  readonly votes: readonly DrawnValue[];
+  /** `crashed` lasts for the step in which it crashes and restarts. */
+  readonly health: 'up' | 'crashed' | 'down';
+}
+
+export interface Picture {
+  readonly clients: readonly Client[];
+  readonly leaders: readonly LeaderFigure[];
+  readonly acceptors: readonly AcceptorFigure[];
+  readonly learners: readonly SceneNode[];
+  readonly envelopes: readonly Envelope[];
+}
+
+export interface PictureSource {
+  readonly run: Run;
+  /** Without what a lesson still hides. */
+  readonly playback: Playback;
+  readonly participants: Participants;
+  /** Set in a lesson, which shows a leader only from the step before it first acts. */
+  readonly hidesIdleLeaders: boolean;
+  /** An acceptor whose promise would give away a lesson's answer. */
+  readonly concealedAcceptor?: number | undefined;
+}
+
+interface StoredState {
+  readonly promised?: number;
+  readonly vote?: Vote | null;
+  readonly votes?: readonly (Vote | null)[];
+}
+
+const drawn = (vote: Vote, names: Names): DrawnValue => ({
+  label: valueLabel(vote, names),
+  colour: valueColour(vote, names),
+});
+
+const isFaultyAt = ({ rows }: Playback, lane: number, step: number): boolean =>
+  rows.slice(0, step).some(({ fault }) => fault?.laneIndex === lane);
+
+/** A mutant's state can have any shape. A missing field is inferred from the sent messages. */
+function acceptorAt(source: PictureSource, acceptor: number, step: number): AcceptorFigure {
+  const { run, playback, concealedAcceptor } = source;
+  const { names, rows } = playback;
+  const { state, history } = playback.clusterAt(step).acceptors[acceptor]!;
+  const stored = (state ?? {}) as StoredState;
+  const { promised = maxBal(history), vote = highestVote(history) } = stored;
+  const votes = (stored.votes ?? [vote]).filter((cast) => cast !== null);
+  const lane = run.config.leaders + acceptor;
+  const hasCrashed = rows[step - 1]?.shape === 'crash' && rows[step - 1]!.laneIndex === lane;
+  const isDown = acceptorsDownAfter(run.actions.slice(0, step)).has(acceptor);
+  const promise = promised === NO_BALLOT ? '' : ballotLabel(promised, names);
+  const ballot = acceptor === concealedAcceptor ? '?' : promise;
+  const voteTexts = votes.map(
+    (cast) => `${shortValueName(cast, names)} in ballot ${names.ballot(cast.ballot)}`,
+  );
+  return {
+    id: names.acceptor(acceptor),
+    ballot,
+    votes: votes.map((cast) => drawn(cast, names)),
+    health: isDown ? 'down' : hasCrashed ? 'crashed' : 'up',
+    isFaulty: isFaultyAt(playback, lane, step),
+    description: `promise: ${ballot || 'none'}, vote: ${voteTexts.join(', ') || 'none'}`,
+  };
+}
+
+/** Counts the replies of the first `step` steps to a ballot's prepare, or else to its proposal. */
+function progressAt(
+  { run, playback }: PictureSource,
+  ballot: number,
+  proposal: Vote | undefined,
+  step: number,
+): Progress {
+  const { protocol, rows } = playback;
+  const senders = playback.clusterAt(step).acceptors.flatMap(({ history }, acceptor) => {
+    const hasReplied = proposal
+      ? history.votes.some((vote) => vote.ballot === ballot && vote.value === proposal.value)
+      : history.promises.some((promise) => promise.ballot === ballot);
+    return hasReplied ? [acceptor] : [];
+  });
+  const quorums = proposal ? protocol.quorums.phase2 : protocol.quorums.phase1;
+  const smallestQuorum = Math.min(...quorums.map((quorum) => membersOf(quorum).length));
+  const refusers = rows
+    .slice(0, step)
+    .filter((row) => row.shape === 'refusal' && row.ballot === ballot)
+    .filter(({ value }) => value === (proposal?.value ?? null))
+    .map(({ laneIndex }) => laneIndex - run.config.leaders)
+    .filter((acceptor) => !senders.includes(acceptor));
+  const hasQuorum = includesQuorum(quorums, setOf(senders));
+  return {
+    replies: proposal ? 'votes' : 'promises',
+    received: senders.length,
+    missing: hasQuorum ? 0 : Math.max(1, smallestQuorum - senders.length),
+    rejections: hasQuorum ? 0 : new Set(refusers).size,
+  };
+}
+
+function leaderAt(source: PictureSource, leader: number, moment: Moment): LeaderFigure {
+  const { run, playback, participants, hidesIdleLeaders } = source;
+  const { names } = playback;
+  const { prepares, accepts } = playback.clusterAt(moment.leaderStep);
+  const firstStep = participants.playback.rows.findIndex(({ laneIndex }) => laneIndex === leader);
+  const figure = {
+    id: leaderName(run.config, leader),
+    isHidden: hidesIdleLeaders && (firstStep < 0 || firstStep > moment.step),
+    isFaulty: isFaultyAt(playback, leader, moment.leaderStep),
+  };
+  const ballot = Math.max(
+    NO_BALLOT,
+    ...[...prepares, ...accepts.map((proposal) => proposal.ballot)].filter(
+      (begun) => leaderOf(run.config, begun) === leader,
+    ),
+  );
+  if (ballot === NO_BALLOT) return { ...figure, ballot: '', description: 'ballot: none' };
+  // Of several proposals, as in a replicated log, the latest to be sent or voted on is shown.
+  const touched = run.actions
+    .slice(0, moment.leaderStep)
+    .filter((action) => action.kind === 'accept' || action.kind === 'vote');
+  const proposal = [...accepts, ...touched].filter((sent) => sent.ballot === ballot).at(-1);
+  const progress = progressAt(source, ballot, proposal, moment.leaderStep);
+  const proposing = proposal ? `, proposes ${shortValueName(proposal, names)}` : '';
+  return {
+    ...figure,
+    ballot: ballotLabel(ballot, names),
+    proposal: proposal && drawn(proposal, names),
+    progress,
+    description:
+      `ballot: ${names.ballot(ballot)}${proposing}, ${progress.replies}: ${progress.received}, ` +
+      `missing: ${progress.missing}, rejections: ${progress.rejections}`,
+  };
+}
+
+export function pictureAt(source: PictureSource, moment: Moment): Picture {
+  const { run, participants, hidesIdleLeaders } = source;
+  const { config } = run;
+  const isUsed = (leader: number): boolean =>
+    participants.playback.rows.some(({ laneIndex }) => laneIndex === leader);
+  const leaders = Array.from({ length: config.leaders }, (_, leader) => leader)
+    .filter((leader) => !hidesIdleLeaders || isUsed(leader))
+    .map((leader) => leaderAt(source, leader, moment));
+  const ofClients = moment.phase === 'done' ? clientMessages(participants, moment.step) : [];
+  return {
+    clients: clientsAt(participants, moment.leaderStep).filter((client) =>
+      leaders.some(({ id }) => client.leaders.includes(id)),
+    ),
+    leaders,
+    acceptors: Array.from({ length: config.acceptors }, (_, acceptor) =>
+      acceptorAt(source, acceptor, moment.acceptorStep),
+    ),
+    learners: learnersAt(participants, moment.leaderStep),
+    envelopes: [
+      ...envelopesAt(run, moment),
+      ...ofClients.map((message) => ({
+        ...message,
+        id: `${message.from} ${message.to}`,
+        isCurrent: true,
+        isNew: true,
+      })),
+    ],
+  };
+}

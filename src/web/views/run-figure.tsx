@@ -1,0 +1,71 @@
+/** The picture of a model run above its ballot table, with toggles for the timeline and the algorithm. */
+import { useState } from 'preact/hooks';
+import { NodeCard } from '../cluster/cluster-view.js';
+import { Timeline } from '../diagram/timeline.js';
+import type { Moment } from '../picture/moment.js';
+import type { PictureControl } from '../picture/picture-view.js';
+import { PictureView } from '../picture/picture-view.js';
+import { pictureAt } from '../picture/picture.js';
+import { AlgorithmPanel } from './algorithm.js';
+import type { ShownRun } from './shown-run.js';
+import { focusAt, tableAt } from './shown-run.js';
+import { BallotTableView } from './table.js';
+
+interface RunFigureProps {
+  readonly shown: ShownRun;
+  readonly moment: Moment;
+  readonly isMoving: boolean;
+  readonly goToStep: (step: number) => void;
+  readonly control: PictureControl;
+}
+
+type Toggle = 'Timeline' | 'Algorithm';
+
+export function RunFigure({ shown, moment, isMoving, goToStep, control }: RunFigureProps) {
+  const { run, playback, isConcealed } = shown;
+  // A trace may follow another variant of Paxos than the algorithm states.
+  const toggles: Toggle[] =
+    run.config.origin === undefined ? ['Timeline', 'Algorithm'] : ['Timeline'];
+  const [pressed, press] = useState<Toggle | null>(null);
+  const view = toggles.find((toggle) => toggle === pressed);
+  const picture = pictureAt(shown, moment);
+  return (
+    <section class={`board with-${view?.toLowerCase() ?? 'picture'}`} aria-label="The run">
+      <div class="views" role="group" aria-label="View">
+        {toggles.map((toggle) => (
+          <button
+            type="button"
+            key={toggle}
+            aria-pressed={toggle === view}
+            onClick={() => press(toggle === view ? null : toggle)}
+          >
+            {toggle}
+          </button>
+        ))}
+      </div>
+      <div class="picture">
+        {view === 'Timeline' ? (
+          <Timeline playback={playback} cursor={moment.step} goToStep={goToStep} />
+        ) : (
+          <PictureView picture={picture} isMoving={isMoving} control={control} />
+        )}
+        <BallotTableView
+          table={tableAt(shown, moment.acceptorStep)}
+          focus={focusAt(shown, moment.acceptorStep)}
+          playback={playback}
+          hidesOutlook={isConcealed}
+        />
+        {view !== 'Timeline' && picture.learners.length > 0 && (
+          <div class="learners">
+            {picture.learners.map((node) => (
+              <NodeCard key={node.id} node={node} />
+            ))}
+          </div>
+        )}
+      </div>
+      {view === 'Algorithm' && (
+        <AlgorithmPanel run={run} cursor={moment.step} hidesFaults={isConcealed} />
+      )}
+    </section>
+  );
+}

@@ -1,0 +1,75 @@
+/** Decides how much of the current run the page shows, so that a lesson keeps its answer. */
+import type { InvariantScope } from '../lessons/invariants.js';
+import type { AnswerCell } from '../lessons/lesson.js';
+import { LESSONS } from '../lessons/lessons.js';
+import type { PictureSource } from '../picture/picture.js';
+import type { BallotTable } from '../playback/ballot-table.js';
+import { buildBallotTable, cellKey, concealCell } from '../playback/ballot-table.js';
+import type { CellMark, TableFocus } from '../playback/focus.js';
+import { NO_FOCUS, stepDetailsAt, tableFocusOf } from '../playback/focus.js';
+import { withoutSpoilers } from '../playback/playback.js';
+import { withDoublePayment } from '../playback/replicas.js';
+import { playbackOfRun } from '../playback/run-playback.js';
+import type { LessonFlow } from './flow.js';
+import type { PageState } from './page-state.js';
+import { currentRun } from './page-state.js';
+
+export interface ShownRun extends PictureSource {
+  /** True up to the step of an unanswered question. */
+  readonly isConcealed: boolean;
+  readonly scope: InvariantScope;
+  /** The invariant that the lesson teaches, once it may be named. */
+  readonly subject: string | undefined;
+  readonly concealedCell: AnswerCell | undefined;
+  readonly answerCell: AnswerCell | null;
+}
+
+export function shownRunOf(state: PageState, { lessonRun, hidesSpoilers }: LessonFlow): ShownRun {
+  const { cursor, furthestStep, answerCell } = state;
+  const run = currentRun(state);
+  const { config } = run;
+  const lesson = state.lesson === null ? undefined : LESSONS[state.lesson - 1]!;
+  // The Lab can turn a lesson's cluster into another kind, which serves no such requests.
+  const isLessonKind =
+    lesson?.runs[0].config.isRegister === config.isRegister &&
+    lesson?.runs[0].config.slots === config.slots;
+  const requests = (isLessonKind ? lesson?.requests : undefined) ?? [];
+  const hasPayments = requests.some(({ kind }) => kind === 'pay');
+  const whole = hasPayments ? withDoublePayment(playbackOfRun(run)) : playbackOfRun(run);
+  const lastConcealedStep = hidesSpoilers ? lessonRun!.questionStep : -1;
+  const isConcealed = cursor <= lastConcealedStep;
+  const subject = lessonRun?.proofLink?.invariant ?? lesson?.invariant;
+  const concealedCell =
+    isConcealed && lessonRun!.concealsAnswerCell && cursor >= lessonRun!.questionStep - 1
+      ? lessonRun!.answerCell
+      : undefined;
+  // What a trace broke before the run began is not evaluated again, so it must not show as holding.
+  const freeScope = config.origin?.violatedRules?.length ? { subject: 'Agreement' } : 'all';
+  return {
+    run,
+    playback: hidesSpoilers ? withoutSpoilers(whole, furthestStep) : whole,
+    participants: { playback: whole, config, requests, lastConcealedStep },
+    hidesIdleLeaders: lessonRun !== null,
+    concealedAcceptor: concealedCell?.acceptor,
+    isConcealed,
+    scope: lessonRun === null ? freeScope : isConcealed ? 'goal' : { subject: subject! },
+    subject: isConcealed ? undefined : subject,
+    concealedCell,
+    answerCell,
+  };
+}
+
+export function tableAt({ playback, concealedCell }: ShownRun, step: number): BallotTable {
+  const states = Array.from({ length: step + 1 }, (_, index) => playback.clusterAt(index));
+  const table = buildBallotTable(playback.protocol, states);
+  return concealedCell ? concealCell(table, concealedCell) : table;
+}
+
+/** Marks the cells that the step concerns, and the one that illustrates a lesson's answer. */
+export function focusAt({ playback, answerCell }: ShownRun, step: number): TableFocus {
+  const details = stepDetailsAt(playback, step);
+  const focus = details ? tableFocusOf(playback.protocol, details, playback.names) : NO_FOCUS;
+  if (answerCell?.step !== step) return focus;
+  const cells = new Map<string, CellMark>(focus.cells);
+  return { ...focus, cells: cells.set(cellKey(answerCell.acceptor, answerCell.ballot), 'answer') };
+}
