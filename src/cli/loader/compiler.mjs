@@ -1,79 +1,61 @@
-// Compiles users' TypeScript with ts-node if a working one is installed. Otherwise it uses swc,
-// which is small enough to ship, so that installing paxcheck does not add a second TypeScript to a
-// project. paxcheck's own sources always get swc, because it is several times as fast.
+// Compiles paxcheck's own sources in a checkout, one file at a time. ts-node compiles the
+// maintainers' tools. The rest gets swc, which is several times as fast, and which `npm start`
+// installs. program.mjs compiles users' files.
 import { Buffer } from 'node:buffer';
+import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import process from 'node:process';
 import { fileURLToPath, URL } from 'node:url';
+import { stampOf } from './cache.mjs';
 
 /** @import * as Swc from '@swc/wasm-typescript' */
 /** @import * as TsNode from 'ts-node' */
-
-const COMPILER_OPTIONS = {
-  target: 'ES2022',
-  module: 'ESNext',
-  moduleResolution: 'bundler',
-  sourceMap: true,
-};
+/** @import { Stamps } from './cache.mjs' */
 
 /** @typedef {(source: string, path: string) => string} Compiler */
 
 const require = createRequire(import.meta.url);
-
-/** A cache key for everything, besides the source, that the compiled output depends on. */
-export const compilerKey = JSON.stringify([
-  versionOf('typescript'),
-  versionOf('ts-node'),
-  versionOf('@swc/wasm-typescript'),
-  COMPILER_OPTIONS,
-]);
-
-/** @param {string} name */
-function versionOf(name) {
-  try {
-    return /** @type {(path: string) => { version: string }} */ (require)(`${name}/package.json`)
-      .version;
-  } catch {
-    return undefined;
-  }
-}
-
-/**
- * True if ts-node is installed together with TypeScript 5 or 6. TypeScript 7 has no API that
- * ts-node can call.
- */
-const hasTsNode =
-  versionOf('ts-node') !== undefined && /^[56]\./.test(versionOf('typescript') ?? '');
-
-const OWN_FOLDERS = ['model', 'src', 'conformance'].map((name) =>
-  fileURLToPath(new URL(`../../../${name}/`, import.meta.url)),
-);
+const TOOLS_FOLDER = fileURLToPath(new URL('../../tools/', import.meta.url));
 
 /** @type {{ tsNode?: Compiler, swc?: Compiler }} */
 const compilers = {};
 
-/**
- * ts-node would compile a file in node_modules, such as a shipped example, to CommonJS.
- * @type {(path: string) => Compiler}
- */
-export const compilerFor = (path) =>
-  hasTsNode &&
-  !/[\\/]node_modules[\\/]/.test(path) &&
-  !OWN_FOLDERS.some((folder) => path.startsWith(folder))
+/** @type {(path: string, stamps: Stamps) => string} */
+export function compileOwnSource(path, stamps) {
+  const isTool = path.startsWith(TOOLS_FOLDER);
+  const compiler = require.resolve(isTool ? 'typescript' : '@swc/wasm-typescript');
+  for (const file of [path, compiler, fileURLToPath(import.meta.url)]) stamps[file] = stampOf(file);
+  const compile = isTool
     ? (compilers.tsNode ??= createTsNodeCompiler())
     : (compilers.swc ??= createSwcCompiler());
+  try {
+    return compile(readFileSync(path, 'utf8'), path);
+  } catch (error) {
+    const { diagnosticText, startLine, snippet, message } =
+      /** @type {{ diagnosticText?: string, startLine?: number, snippet?: string, message: string }} */ (
+        error
+      );
+    // oxlint-disable-next-line preserve-caught-error -- the compilers' errors cannot be sent from the hooks' thread
+    throw new SyntaxError(
+      `${path} does not compile\n` +
+        (diagnosticText ??
+          (snippet === undefined ? message : `line ${String(startLine)}: ${message}\n${snippet}`)),
+    );
+  }
+}
 
-/**
- * Creates a ts-node compiler that ignores the current folder's tsconfig.json and TypeScript, which
- * belong to the user's project.
- */
 function createTsNodeCompiler() {
   const { create } = /** @type {(name: string) => typeof TsNode} */ (require)('ts-node');
   const service = create({
     compiler: require.resolve('typescript'),
     skipProject: true,
     transpileOnly: true,
-    compilerOptions: COMPILER_OPTIONS,
+    compilerOptions: {
+      target: 'ES2022',
+      module: 'ESNext',
+      moduleResolution: 'bundler',
+      sourceMap: true,
+    },
   });
   // ts-node takes over this thread's stack traces, but has no source maps for cached files.
   const requireFromTsNode = /** @type {(name: string) => { uninstall: () => void }} */ (

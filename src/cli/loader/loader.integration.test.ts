@@ -1,103 +1,50 @@
 import { spawnSync } from 'node:child_process';
-import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import {
+  cpSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { temporaryFolder } from '../../testing/temporary-folder.js';
 
-/**
- * A temporary folder with a copy of the loader. It is outside the checkout, because the loader's
- * location determines which compilers it finds.
- */
 let folder: string;
 beforeAll(() => {
   folder = temporaryFolder();
-  cpSync(fileURLToPath(new URL('.', import.meta.url)), join(folder, 'loader'), { recursive: true });
-  writeFileSync(
-    join(folder, 'types.ts'),
-    'enum Answer { right = 42 }\nclass Asked { constructor(readonly answer: ' +
-      'Answer) {} }\nconsole.log(new Asked(Answer.right).answer);\n',
-  );
 });
 
-/** Runs types.ts through the copied loader, which can use only the bundled compiler. */
-const run = (): unknown[] => {
-  const { status, stdout, stderr } = spawnSync(
-    process.execPath,
-    ['--import', pathToFileURL(join(folder, 'loader/register.mjs')).href, join(folder, 'types.ts')],
-    { encoding: 'utf8' },
-  );
-  return [stdout, stderr, status];
-};
-
-describe('the TypeScript loader without ts-node', () => {
-  beforeAll(() =>
-    cpSync(
-      fileURLToPath(new URL('../../../node_modules/@swc', import.meta.url)),
-      join(folder, 'node_modules/@swc'),
-      { recursive: true },
-    ),
-  );
-
-  it('compiles enums and parameter properties, not only type annotations', () =>
-    expect(run()).toEqual(['42\n', '', 0]));
-
-  it('reports the location of a syntax error', () => {
-    writeFileSync(join(folder, 'broken.ts'), 'const answer: = 42;\n');
-    const { status, stderr } = spawnSync(
-      process.execPath,
-      [
-        '--import',
-        pathToFileURL(join(folder, 'loader/register.mjs')).href,
-        join(folder, 'broken.ts'),
-      ],
-      { encoding: 'utf8' },
-    );
-    expect(status).toBe(1);
-    expect(stderr).toMatch(/broken\.ts does not compile/);
-    expect(stderr).toMatch(/const answer: = 42/);
-  });
-
-  it('works alongside TypeScript 7, which ts-node cannot use', () => {
-    for (const [name, version] of [
-      ['typescript', '7.0.2'],
-      ['ts-node', '10.9.2'],
-    ] as const) {
-      mkdirSync(join(folder, 'node_modules', name), { recursive: true });
-      writeFileSync(
-        join(folder, 'node_modules', name, 'package.json'),
-        JSON.stringify({ name, version, main: 'index.js' }),
-      );
-      writeFileSync(
-        join(folder, 'node_modules', name, 'index.js'),
-        'throw new Error("not to be loaded");',
-      );
-    }
-    expect(run()).toEqual(['42\n', '', 0]);
-  });
-});
-
-it('a build compiles a file once, and replaces its entry after an edit', () => {
+it('a build compiles a file once, and again after an edit to anything that it depends on', () => {
   const root = join(folder, 'build');
   const loader = join(root, 'src/cli/loader');
-  cpSync(join(folder, 'loader'), loader, { recursive: true });
+  cpSync(fileURLToPath(new URL('.', import.meta.url)), loader, { recursive: true });
   writeFileSync(join(loader, '../main.js'), '');
-  cpSync(
-    fileURLToPath(new URL('../../../node_modules/@swc', import.meta.url)),
-    join(root, 'node_modules/@swc'),
-    { recursive: true },
+  // Nothing else is installed, not even ts-node.
+  mkdirSync(join(root, 'node_modules'));
+  const typeScript = fileURLToPath(new URL('../../../node_modules/typescript', import.meta.url));
+  symlinkSync(typeScript, join(root, 'node_modules/typescript'), 'junction');
+  writeFileSync(
+    join(root, 'a.ts'),
+    `import { Word } from './b'; class A { field?: number }
+    console.log(Word.it, Object.keys(new A()).length);`,
   );
-  const print = (word: string): string => {
-    writeFileSync(join(root, 'a.ts'), `console.log('${word}' as string);`);
+  const printAfter = (name: string, text: string): string => {
+    writeFileSync(join(root, name), text);
     const args = ['--import', pathToFileURL(join(loader, 'register.mjs')).href, 'a.ts'];
     return spawnSync(process.execPath, args, { cwd: root, encoding: 'utf8' }).stdout.trim();
   };
-  expect(['one', 'two'].map(print)).toEqual(['one', 'two']);
+  expect(printAfter('b.ts', "export const enum Word { it = 'one' }")).toBe('one 1');
+  expect(printAfter('b.ts', "export const enum Word { it = 'two' }")).toBe('two 1');
+  expect(printAfter('tsconfig.json', '{"compilerOptions":{"target":"es2020"}}')).toBe('two 0');
   const cache = join(root, '.cache/modules');
   const entries = readdirSync(cache).map((name) => join(cache, name));
   expect(entries).toHaveLength(1);
-  writeFileSync(entries[0]!, readFileSync(entries[0]!, 'utf8').replace('two', 'cached'));
-  expect(print('two')).toBe('cached');
+  writeFileSync(entries[0]!, readFileSync(entries[0]!, 'utf8').replaceAll('two', 'cached'));
+  expect(printAfter('unrelated.ts', '')).toBe('cached 0');
 });
 
 describe('the TypeScript loader of a checkout', () => {
@@ -132,10 +79,10 @@ describe('the TypeScript loader of a checkout', () => {
       }),
     ).toEqual(['a.ts\nb/index.ts\nc.mts\nd.mjs\nf.js\n', '', 0]));
 
-  it("compiles a user's module with ts-node, whose errors carry TypeScript's codes", () =>
+  it('shows the line of a syntax error', () =>
     expect(runProject({ 'main.ts': 'const answer: = 42;' })).toEqual([
       '',
-      expect.stringContaining('TS1110'),
+      expect.stringMatching(/main\.ts does not compile\nline 1: TS1110.*\nconst answer: = 42/),
       1,
     ]));
 
