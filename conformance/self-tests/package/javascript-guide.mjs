@@ -4,7 +4,14 @@
 // A block that starts with a file name in a comment is that file, a `diff` block edits the wrapper,
 // and a `bash` block is the recipe's command.
 import assert from 'node:assert/strict';
-import { copyFileSync, readFileSync, renameSync, symlinkSync, writeFileSync } from 'node:fs';
+import {
+  copyFileSync,
+  existsSync,
+  readFileSync,
+  renameSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { join, resolve } from 'node:path';
 import { readPage } from './tutorial-page.mjs';
 import { applyDiff, newFolder, UserShell } from './user-shell.mjs';
@@ -61,19 +68,33 @@ const blocksOf = (section, language) =>
     .filter((match) => match[1] === language)
     .map((match) => match[2]);
 
+const { packages } = JSON.parse(readPage('package-lock.json'));
+/** @type {(...names: string[]) => string} */
+const locked = (...names) =>
+  names.map((name) => `${name}@${packages[`node_modules/${name}`].version}`).join(' ');
+const PINNED_TOOLS = `jest@30 ${locked('@types/node', 'ajv', 'fast-check', 'ts-node', 'vite', 'vitest')}`;
+
+/** npm has already downloaded the locked versions. ts-node cannot use TypeScript 7. */
+const RELEASES = {
+  pinned: `${PINNED_TOOLS} ${locked('typescript')}`,
+  oldest: `${PINNED_TOOLS} typescript@5.8.2`,
+  newest:
+    '@types/node@latest ajv@latest fast-check@latest jest@latest ts-node@latest typescript@6 vitest@latest',
+};
+
 /**
- * Installs the archive and the recipes' tools, and returns their node_modules. The tools that
- * paxcheck itself uses get its locked versions, which npm has already downloaded.
- * @type {(archive: string) => string}
+ * Installs the archive and the recipes' tools, and returns their node_modules.
+ * @type {(archive: string, tools: string) => string}
  */
-function install(archive) {
-  const { packages } = JSON.parse(readPage('package-lock.json'));
-  const tools = ['@types/node', 'ajv', 'fast-check', 'ts-node', 'typescript', 'vite', 'vitest'].map(
-    (name) => `${name}@${packages[`node_modules/${name}`].version}`,
-  );
+function install(archive, tools) {
   const shell = new UserShell(newFolder());
-  shell.run(`npm init --yes\nnpm install --save-dev "${archive}" jest@30 ${tools.join(' ')}`);
-  return join(shell.folder, 'node_modules');
+  shell.run(`npm init --yes\nnpm install --save-dev "${archive}" ${tools}`);
+  const modules = join(shell.folder, 'node_modules');
+  assert(
+    !existsSync(join(modules, 'paxcheck/node_modules/typescript')),
+    'paxcheck has added a second TypeScript to the project.',
+  );
+  return modules;
 }
 
 /** @type {(recipe: (typeof RECIPES)[number], modules: string) => string} */
@@ -118,12 +139,15 @@ function testRecipe(recipe, modules) {
   console.log(`passed: ${heading}`);
 }
 
-const [archive] = process.argv.slice(2);
-assert(archive, 'Usage: node conformance/self-tests/package/javascript-guide.mjs PACKED.tgz');
+const [archive, releases = 'pinned'] = process.argv.slice(2);
+assert(
+  archive,
+  'Usage: node conformance/self-tests/package/javascript-guide.mjs PACKED.tgz [pinned|oldest|newest]',
+);
 assert.deepEqual(
   RECIPES.map(({ heading }) => heading),
   [...sections.keys()],
   'Each section of the guide needs an entry in RECIPES.',
 );
-const modules = install(resolve(archive));
+const modules = install(resolve(archive), RELEASES[releases]);
 for (const recipe of RECIPES) testRecipe(recipe, modules);
