@@ -41,3 +41,7 @@ export function readExport(
 
 export const isClass = (value: unknown): value is new () => unknown =>
   typeof value === 'function' && /^class\b/.test(Function.prototype.toString.call(value));
+
+/** For TypeScript that does not load, which may need a bundler or a plugin of the user's. */
+export const BUILD_FIRST_HINT =
+  'If it runs in its own project, build that first, and pass --module the JavaScript output.';

@@ -11,12 +11,15 @@ import { goToUserFolder } from '../inputs/paths.js';
 import { ignoreBrokenPipes } from './terminal/print.js';
 import { reportFailedSaves } from './terminal/save-text.js';
 import { printStrictNote } from './terminal/strict-note.js';
+import { endUserWork, keepStrayError } from './terminal/user-work.js';
 
 /** Parses the arguments, runs the named command and sets the exit code. */
 export async function start(commandName: string | undefined): Promise<void> {
   ignoreBrokenPipes();
   // Node's own exit code for an uncaught exception is 1, which means `unsafe`.
-  process.on('uncaughtException', (error) => process.exit(reportFailure(error)));
+  process.on('uncaughtException', (error) => {
+    if (!keepStrayError(error)) process.exit(reportFailure(error));
+  });
   try {
     goToUserFolder();
     const rootCommand = await createProgram(commandName);
@@ -31,4 +34,5 @@ export async function start(commandName: string | undefined): Promise<void> {
   }
   reportFailedSaves();
   printStrictNote();
+  await endUserWork();
 }

@@ -40,13 +40,6 @@ const MODULE_DUTIES: Partial<Record<Capability, string>> = {
   unsynced: 'add the method keepWrites',
 };
 
-/** Rewords text that was written for the author of an adapter. */
-export const rewordForModule = (text: string): string =>
-  text
-    .replaceAll('the answer to hello', "the module's exports")
-    .replace(/\b([Tt]he) adapter\b/g, '$1 module')
-    .replace(/\b(declares?\s+)caps\./gi, '$1capabilities.');
-
 export class Terms {
   readonly noun: 'adapter' | 'module';
 
@@ -54,15 +47,11 @@ export class Terms {
     this.noun = hello.exportedRoles === undefined ? 'adapter' : 'module';
   }
 
-  private get placeInAdapter(): string {
+  /** Where the user writes declarations. */
+  get place(): string {
+    if (this.noun === 'module') return "the module's exports";
     return this.hello.hostVersion === undefined ? 'the answer to hello' : 'the options of serve';
   }
-
-  /** Adapts advice from code that does not know the subject, such as the trace checker's. */
-  readonly reword = (advice: string): string =>
-    this.noun === 'module'
-      ? rewordForModule(advice)
-      : advice.replaceAll('the answer to hello', this.placeInAdapter);
 
   capability(name: Capability): string {
     return `${this.noun === 'module' ? 'capabilities' : 'caps'}.${name}`;
@@ -72,7 +61,7 @@ export class Terms {
   declare(name: keyof HelloAnswer, json: string): string {
     return this.noun === 'module'
       ? `export ${name} = ${json}`
-      : `declare "${name}": ${json} in ${this.placeInAdapter}`;
+      : `declare "${name}": ${json} in ${this.place}`;
   }
 
   /** Tells the user to add a capability. */

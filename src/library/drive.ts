@@ -21,9 +21,7 @@ import type {
   AnyReport,
 } from '../drive/drive.js';
 import {
-  addressToModule,
   CLUSTER_DEFAULTS,
-  DriverError,
   exportsFactory,
   readModule,
   driveClusterModule,
@@ -180,15 +178,11 @@ async function runOnModule<Options extends NameOption, Report>(
     options: [options, validator],
   });
   const { name = 'module', ...driveOptions } = omitUndefined(options);
-  try {
-    return await suite(
-      readModule(module, factoryName) as AcceptorModule & ClusterModule,
-      name,
-      driveOptions,
-    );
-  } catch (error) {
-    throw error instanceof DriverError ? addressToModule(error) : error;
-  }
+  return await suite(
+    readModule(module, factoryName) as AcceptorModule & ClusterModule,
+    name,
+    driveOptions,
+  );
 }
 
 /**

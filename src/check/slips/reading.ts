@@ -11,6 +11,8 @@ export interface Run {
 
 /** What `drive` knows beyond the events. */
 export interface AdapterFacts {
+  /** The words for what the user wrote: an adapter, a host or a module. */
+  readonly terms: { readonly place: string; readonly enable: (name: 'requests') => string };
   /** True if the event's node sent a message between that event and its next crash. */
   readonly sendsAfter: (line: number) => boolean;
   /** True if the node's last crash before the event, or its next one, kept its unsynced writes. */
@@ -32,7 +34,7 @@ export interface Reading extends Partial<Run> {
 }
 
 export const placeOfDeclarations = ({ adapter }: FailedRun): string =>
-  adapter === undefined ? 'the header' : 'the answer to hello';
+  adapter?.terms.place ?? 'the header';
 
 export const rewriteEvents = (
   { events }: Run,

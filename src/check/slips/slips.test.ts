@@ -115,6 +115,7 @@ test.each([
 test('nothing explains a lost vote that may have been sent', () =>
   expect(
     slipsIn(`${elect()}; ${vote('"x"')}; ${FORGET}`, MULTI, {
+      terms: { place: 'the answer to hello', enable: (name) => `declare caps.${name}` },
       sendsAfter: () => true,
       keepsWritesAround: () => false,
     }),

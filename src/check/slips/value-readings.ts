@@ -71,7 +71,7 @@ export function undeclaredBatch(run: FailedRun): Reading | undefined {
     ({ value }) => !isEmpty(value) && [value].flat().every((item) => holdsRequest(item, requests)),
   );
   if (batches.length === 0) return undefined;
-  const source = run.adapter ? 'declare caps.requests' : 'give each propose event an "op"';
+  const source = run.adapter?.terms.enable('requests') ?? 'give each propose event an "op"';
   const report = 'first report it as {"kind":"propose","value":...}';
   return {
     events: withProposals(run, batches),

@@ -7,7 +7,6 @@ import type { CommandUnknownOpts } from '@commander-js/extra-typings';
 import { Command } from '@commander-js/extra-typings';
 import type { Learned } from '../../drive/drive.js';
 import {
-  addressToModule,
   DriverError,
   MachineFileError,
   SUITE_DEFAULTS,
@@ -162,7 +161,6 @@ async function runLearn(
       outputOptions.strict,
     );
   } catch (error) {
-    if (error instanceof DriverError && options.module !== undefined) addressToModule(error);
     process.exitCode = reportLearnFailure(
       error,
       options.load ?? options.module ?? command[0] ?? '',

@@ -7,8 +7,9 @@ import {
   loadModule,
   runAllCleanups,
 } from '../../drive/drive.js';
+import { isTypeScript } from '../loader/files.mjs';
 import { handleInterrupts } from '../terminal/interrupt.js';
-import { redirectModuleOutput } from '../terminal/print.js';
+import { prepareForUserCode } from '../terminal/user-work.js';
 
 /**
  * Keeps the module's output out of the report, and registers the TypeScript loader if the module
@@ -18,11 +19,11 @@ export async function prepareSubjectModule(
   file: string,
 ): Promise<{ readonly path: string; readonly name: string; readonly loader?: string }> {
   const path = resolve(file);
-  redirectModuleOutput();
+  prepareForUserCode();
   // The module runs on the main thread, and may never return.
   handleInterrupts({ cleanUp: runAllCleanups });
   const name = basename(path);
-  if (!/\.m?ts$/.test(path)) return { path, name };
+  if (!isTypeScript(path)) return { path, name };
   await import('../loader/register.mjs');
   return { path, name, loader: new URL('../loader/register.mjs', import.meta.url).href };
 }

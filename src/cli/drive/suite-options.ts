@@ -9,6 +9,8 @@ import { hasFailedToSave, tryWriting } from '../terminal/save-text.js';
 import { createProgressLine } from '../terminal/progress.js';
 import { toPrintable } from '../../trace/parse/show.js';
 import { fileGuard } from '../../base/usage-error.js';
+import { limitModuleCalls, strayModuleError } from '../../drive/drive.js';
+import { unlessUserCodeFails } from '../terminal/user-work.js';
 import { printError } from '../terminal/print.js';
 
 const { restartLength, extraStates, ballots, values, seed, maxStates } = SUITE_DEFAULTS;
@@ -82,8 +84,10 @@ export async function withSuiteOptions<T>(
 ): Promise<T> {
   const progressLine = createProgressLine(format !== 'text');
   const transcript = options.transcript === undefined ? null : openTranscript(options.transcript);
+  // Any call of a module may be the one that starts something slow.
+  limitModuleCalls(Math.max(options.timeout, options.startTimeout) * 1000);
   try {
-    return await runSuite({
+    const suite = runSuite({
       seed: options.seed,
       timeout: options.timeout * 1000,
       startTimeout: options.startTimeout * 1000,
@@ -94,6 +98,7 @@ export async function withSuiteOptions<T>(
       },
       ...(transcript !== null && { transcript: transcript.writeLine }),
     });
+    return await unlessUserCodeFails(suite, strayModuleError);
   } finally {
     progressLine.clear();
     transcript?.close();

@@ -3,6 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { isAbsolute, relative, resolve, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { LimitError } from '../../base/base.js';
+import { BUILD_FIRST_HINT } from '../../base/module-exports.js';
 import { ModelError } from '../../engine/general/model-error.js';
 import { formatValue } from '../../report/explore/general/state-text.js';
 import { TraceError } from '../../trace/parse/errors.js';
@@ -82,12 +83,13 @@ export async function withModelErrors<T>(
     if (error instanceof UsageError || error instanceof LimitError || error instanceof TraceError)
       throw error;
     const isModelError = error instanceof ModelError;
+    const buildHint = phase === 'load' && file.endsWith('ts') ? ` ${BUILD_FIRST_HINT}` : '';
     const place = locate(error, resolve(file)) ?? file;
     const headline = `${place}: Cannot ${phase === 'load' ? 'load' : 'check'} the model. ${describeError(error)}`;
     throw new ModelError(
       isModelError ? error.code : 'MODEL_THREW',
       escapeLines([headline, ...contextLines(error).map(toPrintable)].join('\n')),
-      escapeLines(isModelError ? error.hint : HINTS[phase]),
+      escapeLines(isModelError ? error.hint : HINTS[phase] + buildHint),
     );
   }
 }

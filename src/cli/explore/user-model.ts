@@ -13,7 +13,9 @@ import { formatValue } from '../../report/explore/general/state-text.js';
 import { showText } from '../../trace/parse/show.js';
 import { NODE_MODEL_HINT } from '../../web/playback/model-file.js';
 import { withDefaultOptimization } from '../loader/optimization.js';
-import { printError, redirectModuleOutput } from '../terminal/print.js';
+import { printError } from '../terminal/print.js';
+import { prepareForUserCode, unlessUserCodeFails } from '../terminal/user-work.js';
+import { unlessStuck } from '../../base/stuck.js';
 import { listExportHolders, readExport } from '../../base/module-exports.js';
 import { hasFields } from '../../base/objects.js';
 import { UsageError } from '../../base/usage-error.js';
@@ -214,6 +216,13 @@ export async function loadProtocol(
   return protocol;
 }
 
+const stuckError = (): ModelError =>
+  new ModelError(
+    'MODEL_THREW',
+    'It waits for a promise that never settles.',
+    "Check each await at the top level, and in the model's exported function.",
+  );
+
 /** Loads the model and calls `check`. An error in the model is reported with its place and its run. */
 export async function withUserModel<T>(
   file: string,
@@ -225,10 +234,13 @@ export async function withUserModel<T>(
   ) => Promise<T>,
 ): Promise<T> {
   const params = parseParams(assignments);
-  redirectModuleOutput();
+  prepareForUserCode();
   const unreadNames = new Set(Object.keys(params));
   const protocol = await withModelErrors(file, 'load', () =>
-    loadProtocol(file, trackReads(params, unreadNames)),
+    unlessUserCodeFails(
+      unlessStuck(loadProtocol(file, trackReads(params, unreadNames)), stuckError),
+      (error) => error,
+    ),
   );
   let failedRun: readonly number[] = [];
   const result = await withModelErrors(

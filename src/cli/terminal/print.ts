@@ -62,6 +62,13 @@ export function redirectModuleOutput(): void {
   process.stdout.write = process.stderr.write.bind(process.stderr);
 }
 
+/** Waits until slow readers have taken all that was written. */
+export async function flushOutput(): Promise<void> {
+  const { stdout, stderr } = process;
+  for (const write of [originalWrite ?? stdout.write.bind(stdout), stderr.write.bind(stderr)])
+    await new Promise((resolve) => write('', resolve));
+}
+
 /** Streams text to standard output with backpressure. Stops early if the reader closes the pipe. */
 export async function printChunks(chunks: Iterable<string>): Promise<void> {
   const { stdout } = process;

@@ -55,9 +55,9 @@ export function decodeAnswer(
   if (!(context.tokens instanceof SlotTokenCodec))
     throw new DriverError(
       'ADAPTER_INVALID_ANSWER',
-      'The adapter reported decisions, which only a Multi-Paxos acceptor may do',
+      'The acceptor reported decisions, which only a Multi-Paxos acceptor may do',
       {},
-      'Add "profiles": ["multi"] to the answer to hello, or omit "decided".',
+      'Declare "profiles": ["multi"], or omit "decided".',
     );
   const decisions = context.tokens.decodeDecisions(wireDecisions);
   return {

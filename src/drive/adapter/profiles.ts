@@ -168,14 +168,14 @@ export function singleRoleProfileOf(
   if (hello.ballots?.shared === true)
     throw new DriverError(
       'ADAPTER_ERROR',
-      'The adapter declares shared ballots, which the tests for a single acceptor, leader or learner do not cover',
+      'The tests for a single acceptor, leader or learner do not cover shared ballots',
       {},
       'Test whole nodes with "paxcheck drive --role cluster".',
     );
   if (!profile.adoptsWholeLog) return profile;
   throw new DriverError(
     'ADAPTER_ERROR',
-    `The adapter declares the profile "${profile.id}", which has no tests for a single acceptor, leader or learner`,
+    `The profile "${profile.id}" has no tests for a single acceptor, leader or learner`,
     {},
     'Test whole nodes with "paxcheck drive --role cluster".',
   );

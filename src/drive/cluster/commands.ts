@@ -1,4 +1,5 @@
 /** What an adapter declares about an operator's commands, and what they have left untested. */
+import { Terms } from '../terms.js';
 import type { HelloAnswer, QuorumRule } from '../../trace/wire/wire.js';
 import { driveProfileOf } from '../adapter/profiles.js';
 
@@ -70,7 +71,7 @@ export function listUntestedCommands(
   const { commands = [], spares = 0, complete = [] } = hello;
   if (commands.length === 0)
     return driveProfileOf(hello).hasSlots
-      ? ['changes of members by an operator (there are no "commands" in the answer to hello)']
+      ? [`changes of members by an operator (there are no "commands" in ${new Terms(hello).place})`]
       : [];
   const { sent = 0, taken = {}, changes = 0 } = reached.commands ?? {};
   if (sent === 0) return ['commands (none was sent; only simulated runs have them)'];

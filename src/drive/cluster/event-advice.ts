@@ -46,9 +46,7 @@ export function listEventGaps(reached: ClusterCoverage): EventGap[] {
       },
     rules.length > 0 && {
       reason: `the nodes appear to violate ${rules.join(', ')}, but unreported events could explain it`,
-      remedy:
-        `Report ${Object.keys(missingEvents).join(', ')}, and list these kinds under "complete" ` +
-        'in the answer to hello.',
+      remedy: `Report ${Object.keys(missingEvents).join(', ')}, and list these kinds under "complete".`,
     },
     reads?.answered === 0 &&
       reads.sent > MAX_WITHOUT_ANSWER && {
@@ -130,7 +128,7 @@ export function adviseProtocolEvents(
   const { adoptsWholeLog, hasSlots } = driveProfileOf(hello);
   const advice =
     'Report every promise, accept and accepted event, and list these kinds ' +
-    `under "complete" in the answer to hello. ${reason}`;
+    `under "complete" in ${new Terms(hello).place}. ${reason}`;
   return hasSlots && !adoptsWholeLog
     ? `${advice} For Raft or Viewstamped Replication, first change "profiles" to ["whole-log"] ` +
         '(spec/whole-logs.md), because their events violate the rules of "multi".'

@@ -81,7 +81,7 @@ export function requireDeclaredSize(declared: number, requested: number | undefi
   if (requested === undefined || requested === declared) return;
   throw new DriverError(
     'ADAPTER_INVALID_ANSWER',
-    `The adapter declares ${declared} nodes in "nodeRoles", but --nodes is ${requested}`,
+    `"nodeRoles" lists ${declared} nodes, but --nodes is ${requested}`,
     {},
     'Leave out --nodes. To test another size, change "nodeRoles".',
   );
@@ -94,7 +94,7 @@ export function requireSavedNames(hello: HelloAnswer, schedule: RunSetup): void 
   const declared = names === undefined ? 'no "nodeRoles"' : `${names.join(', ')} in "nodeRoles"`;
   throw new DriverError(
     'ADAPTER_INVALID_ANSWER',
-    `The schedule is for the nodes ${idsOf(schedule).join(', ')}, but the adapter declares ${declared}`,
+    `The schedule is for the nodes ${idsOf(schedule).join(', ')}, but the ${new Terms(hello).noun} declares ${declared}`,
     {},
     schedule.names === undefined
       ? 'The schedule was saved without "nodeRoles". Search again, and save a new one.'

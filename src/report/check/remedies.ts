@@ -24,17 +24,17 @@ export const allOf = (...remedies: readonly Remedy[]): Remedy => join(remedies, 
 
 export interface ResultWithAudience extends CheckResult {
   /** Set if `drive` recorded the trace. Its user writes no header, and has no `--limit` option. */
-  readonly isFromAdapter?: true;
+  readonly placeOfDeclarations?: string;
 }
 
-export const raiseLimit = ({ isFromAdapter }: ResultWithAudience, name: LimitName): string =>
-  isFromAdapter
+export const raiseLimit = (result: ResultWithAudience, name: LimitName): string =>
+  result.placeOfDeclarations !== undefined
     ? `run "paxcheck check --limit ${name}=N" on the saved trace`
     : raiseLimitHint(name);
 
 /** Names the field in which the user lists the kinds of event that are always logged. */
-export const completeField = ({ isFromAdapter }: ResultWithAudience): string =>
-  `"complete" in ${isFromAdapter ? 'the answer to hello' : 'the header'}`;
+export const completeField = ({ placeOfDeclarations }: ResultWithAudience): string =>
+  `"complete" in ${placeOfDeclarations ?? 'the header'}`;
 
 const isMapped = ({ evidence }: CheckResult): boolean => evidence?.map !== undefined;
 

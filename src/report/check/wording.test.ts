@@ -35,7 +35,10 @@ test('a bare comparison is shown only with its formula, and is not marked in JSO
 
 test("an adapter's author gets other advice, but the same values", () => {
   const value = 'raise --limit slots=N';
-  const result: ResultWithAudience = { ...checkBrokenPromise(value), isFromAdapter: true };
+  const result: ResultWithAudience = {
+    ...checkBrokenPromise(value),
+    placeOfDeclarations: 'the answer to hello',
+  };
   const report = describeCheck(result).join();
   expect(report).toContain(`"${value}"`);
   expect(report).toContain('"complete" in the answer to hello');

@@ -81,7 +81,7 @@ export const profileHints = (
   profile: string,
 ): Pick<ErrorDetails, 'hint' | 'adapterHint'> => ({
   hint: `${start} "profile": "${profile}" in the header`,
-  adapterHint: `${start} "profiles": ["${profile}"] in the answer to hello`,
+  adapterHint: `${start} "profiles": ["${profile}"] among the declarations`,
 });
 
 /** The base class of errors about trace files. `expected`, `got` and `hint` are safe to print. */

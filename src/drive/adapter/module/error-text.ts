@@ -3,7 +3,6 @@ import { inspect } from 'node:util';
 import { isObject } from '../../../base/objects.js';
 import { truncateText } from '../../../report/text/lines.js';
 import type { DriveCommand, InitCommand } from '../../../trace/wire/wire.js';
-import { rewordForModule } from '../../terms.js';
 import { DriverError } from '../error.js';
 import type { AnsweringRole } from '../validate.js';
 import { findAnswerProblem } from '../validate.js';
@@ -30,12 +29,30 @@ export const formatPath = ([root = '', ...keys]: readonly string[]): string =>
 export const moduleError = (problem: string, hint: string): DriverError =>
   new DriverError('ADAPTER_INVALID_ANSWER', `The module ${problem}`, {}, hint);
 
-/** Rewords an error of a suite, which does not know whether it drives an adapter or a module. */
-export function addressToModule(error: DriverError): DriverError {
-  // An exception's text is the user's own.
-  if (error.reported === undefined) error.message = rewordForModule(error.message);
-  error.hint = rewordForModule(error.hint);
-  return error;
+const NEVER_SETTLES_HINT =
+  'Look for a lock that is not released, or a path that calls neither resolve nor reject.';
+
+/** `limitMs` is the time after which the call was given up, if it might yet have ended. */
+export function stuckCallError(command: DriveCommand, limitMs: number | undefined): DriverError {
+  const isStart = command.command === 'init';
+  const call = isStart ? "the module's factory or start()" : `the module's ${showCall(command)}`;
+  return new DriverError(
+    'ADAPTER_TIMEOUT',
+    `The promise from ${call} ${limitMs === undefined ? 'never settles' : `did not settle within ${limitMs / 1000} s`}`,
+    { command: JSON.stringify(command) },
+    NEVER_SETTLES_HINT + (limitMs === undefined ? '' : ' If it is just slow, raise --timeout.'),
+  );
+}
+
+/** For an exception in a callback, or a rejection that nothing handles. */
+export function strayModuleError(error: unknown): DriverError {
+  const reported = error instanceof Error ? (error.stack ?? error.message) : showValue(error);
+  return new DriverError(
+    'ADAPTER_ERROR',
+    `The module failed in a callback, or in a promise that nothing awaits: ${reported}`,
+    { reported },
+    'Fix this error. Let each handler await the work that it starts, so that the report can name the input.',
+  );
 }
 
 /** Shows what a method returned, why that is invalid, and a valid result. */

@@ -1,6 +1,4 @@
 import { expect, test } from 'vitest';
-import { DriverError } from '../error.js';
-import { addressToModule } from './error-text.js';
 import { readModule } from './factories.js';
 import type { NodeModule } from './module.js';
 
@@ -41,13 +39,4 @@ test('refuses a static capability of the created class, unless the module overri
   await expect(startLeader({ createLeader })).rejects.toThrow('crash outside');
   const overriding = { createLeader, capabilities: { crash: false } };
   await expect(startLeader(overriding)).resolves.toBeInstanceOf(Leader);
-});
-
-test("rewords a suite's error for a module", () => {
-  const message = 'The adapter declares caps.colocated';
-  const error = new DriverError('ADAPTER_INVALID_ANSWER', message, {}, 'Fix the answer to hello.');
-  expect(addressToModule(error)).toMatchObject({
-    message: 'The module declares capabilities.colocated',
-    hint: "Fix the module's exports.",
-  });
 });

@@ -1,7 +1,8 @@
 /**
- * The code shared by the modules of all roles that run in this process. Connections to them have no
- * timeouts, and a module cannot be killed.
+ * The code shared by the modules of all roles that run in this process. A module cannot be killed, nor
+ * stopped in an endless loop.
  */
+import { unlessStuck } from '../../../base/stuck.js';
 import type {
   DriveAnswer,
   DriveCommand,
@@ -14,7 +15,15 @@ import { inferAnsweringRole, validateAnswer } from '../connection.js';
 import { DriverError } from '../error.js';
 import { copyJson } from '../json.js';
 import type { AnsweringRole } from '../validate.js';
-import { EXCEPTION_HINT, explainInvalidAnswer } from './error-text.js';
+import { EXCEPTION_HINT, explainInvalidAnswer, stuckCallError } from './error-text.js';
+
+/** The library sets no limit, because test runners have their own. */
+let callLimitMs = Infinity;
+
+/** Sets how long this thread waits for a promise from a module. */
+export function limitModuleCalls(limitMs: number): void {
+  callLimitMs = limitMs;
+}
 
 /** Copies a message through JSON, as a pipe would, so that both sides may mutate their copy. */
 const copyThroughJson = <T extends object>(message: T): T => copyJson(message) as T;
@@ -90,7 +99,11 @@ export class InProcessConnection<R extends Responder = Responder> implements Con
   ): Promise<DriveAnswer> {
     this.record?.({ command });
     if (command.command === 'init') this.startedRole = command.role;
-    const response = (await respond(copyThroughJson(command))) as Record<string, unknown>;
+    const response = (await unlessStuck(
+      respond(copyThroughJson(command)),
+      (hasTimedOut) => stuckCallError(command, hasTimedOut ? callLimitMs : undefined),
+      callLimitMs,
+    )) as Record<string, unknown>;
     const schemaRole = this.role ?? inferAnsweringRole(command);
     const fail = (code: DriverError['code'], problem: string): DriverError => {
       const { message, hint } =

@@ -8,10 +8,10 @@ export const FAULT_TOLERANCE: LivenessProperty = {
   name: 'liveness check with nodes down',
   appliesTo: ({ down = [] }) => down.length > 0,
   rank: -1,
-  advice: () =>
+  advice: (_, { place }) =>
     'Check that a node waits only for a quorum, that its calls time out, and that another ' +
     'node can take over from the leader. If the protocol needs more nodes by design, ' +
-    'declare its "quorums" in the answer to hello.',
+    `declare its "quorums" in ${place}.`,
   untested: ({ hasChecks, hasOutages }) =>
     hasChecks &&
     (hasOutages ? FIXED_LIMITS.slowNetwork : 'liveness during faults or on a slow network'),

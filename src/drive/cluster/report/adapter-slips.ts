@@ -1,4 +1,5 @@
 /** Looks for slips of the adapter in a failed run, whose messages can rule some of them out. */
+import { Terms } from '../../terms.js';
 import { withHeaderDefaults } from '../../../check/checker.js';
 import type { CheckResult } from '../../../check/pipeline.js';
 import { withSlips } from '../../../check/slips/slips.js';
@@ -34,5 +35,9 @@ export function withAdapterSlips(result: CheckResult, cluster: DrivenCluster): C
     header: withHeaderDefaults(header),
     events: events.map((event, index) => ({ event, line: index + 1 })),
   };
-  return withSlips(result, run, 'harness', { sendsAfter, keepsWritesAround });
+  return withSlips(result, run, 'harness', {
+    terms: new Terms(cluster.hosts.hello),
+    sendsAfter,
+    keepsWritesAround,
+  });
 }

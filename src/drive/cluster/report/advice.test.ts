@@ -171,9 +171,7 @@ test.each([
   [{}, 'hello'],
   [{ exportedRoles: ['cluster'] }, 'exports'],
 ])('advice for %j names %s', (hello, place) =>
-  expect(new Terms(hello as HelloAnswer).reword('Declare it in the answer to hello.')).toContain(
-    place,
-  ),
+  expect(new Terms(hello as HelloAnswer).place).toContain(place),
 );
 
 test('a second rule is shown under Also, with its step marked', async () => {

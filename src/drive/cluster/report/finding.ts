@@ -230,6 +230,7 @@ function findingOfRun(failure: ReportedFailure, harness: ClusterHarness): Cluste
       adviseUndeclaredRoles(harness, failure) === undefined
         ? withAdapterSlips(result, run.cluster)
         : result,
+      new Terms(hosts.hello),
     ),
     // The events that these rules lack are ignored, so the adapter cannot supply them.
     ...(hosts.hello.outcomesOnly && {
@@ -238,15 +239,12 @@ function findingOfRun(failure: ReportedFailure, harness: ClusterHarness): Cluste
       ),
     }),
   };
-  const { reword } = new Terms(hosts.hello);
   return {
     ...commonFields,
     rule,
     ...(cause !== rule && { cause }),
     ...(verbatim && result.findings.some(isDamagedCommand) && { verbatim }),
-    ...(adapterResult.slips && {
-      slips: adapterResult.slips.map((slip) => ({ ...slip, remedy: reword(slip.remedy) })),
-    }),
+    ...(adapterResult.slips && { slips: adapterResult.slips }),
     severity,
     verdict: isUnfinished
       ? decideVerdict({ impacts: ['unknown'], gaps: [], tested: true })
@@ -268,11 +266,9 @@ function findingOfRun(failure: ReportedFailure, harness: ClusterHarness): Cluste
       ({ blocked: _, ...violation }) => violation,
     ),
     citedEvents: [...new Set(eventsCitedBy(result))],
-    check: describeCheck(adapterResult).map(reword),
+    check: describeCheck(adapterResult),
     // The detailed evidence gives advice on log files, which an adapter does not have.
-    verboseCheck: describeCheck(adapterResult, { verbose: true, verboseEvidence: false }).map(
-      reword,
-    ),
+    verboseCheck: describeCheck(adapterResult, { verbose: true, verboseEvidence: false }),
   };
 }
 
@@ -304,9 +300,9 @@ function harmOf({ run, harmlessTrials = 0, searchedRuns }: ReportedFailure, caus
 
 const citingEvents = (trace: Trace): Trace => ({ ...trace, citesEvents: true });
 
-const forAdapter = (result: CheckResult): ResultWithAudience => ({
+const forAdapter = (result: CheckResult, { place }: Terms): ResultWithAudience => ({
   ...result,
-  isFromAdapter: true,
+  placeOfDeclarations: place,
   trace: citingEvents(result.trace),
   ...(result.slots && {
     slots: new Map([...result.slots].map(([slot, trace]) => [slot, citingEvents(trace)])),

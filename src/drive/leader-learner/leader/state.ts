@@ -446,7 +446,7 @@ function recipients({ acceptors }: LeaderSetting, to: readonly string[] | undefi
   if (unknownId !== undefined)
     throw new DriverError(
       'ADAPTER_INVALID_ANSWER',
-      'The adapter sent a message to the unknown acceptor ' +
+      'The leader sent a message to the unknown acceptor ' +
         `${unknownId}; the acceptors are ${ids.join(', ')}`,
       {},
       'Send only to the acceptors listed as "nodes" in ' +

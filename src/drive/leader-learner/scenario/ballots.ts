@@ -131,10 +131,9 @@ export class BallotNumbering {
           : 'an integer';
       throw new DriverError(
         'ADAPTER_INVALID_ANSWER',
-        `The adapter sent the ballot ${JSON.stringify(token)}; expected ${expectedKind}`,
+        `The implementation sent the ballot ${JSON.stringify(token)}; expected ${expectedKind}`,
         {},
-        'Declare the ballot format in the answer to hello, and ' +
-          'convert ballots to that format in the adapter.',
+        'Declare the format as "ballots", and convert ballots to that format.',
       );
     }
     return this.rankAtPosition(

@@ -107,10 +107,11 @@ export async function openRoleSubject(
   const hello = withExportedRoles(await connection.start(), module);
   const { hasFastBallots, hasMutableValue, id } = singleRoleProfileOf(hello);
   requireRole(hello.roles, role);
+  const terms = new Terms(hello);
   if (isColocatedLeader({ role, caps: hello.caps ?? {} }) && (hasFastBallots || hasMutableValue))
     throw new DriverError(
       'ADAPTER_ERROR',
-      `The adapter declares caps.colocated with the profile "${id}", but colocated nodes ` +
+      `The ${terms.noun} declares ${terms.capability('colocated')} with the profile "${id}", but colocated nodes ` +
         'can be tested only in single-decree Paxos and Multi-Paxos',
       {},
       'Test whole nodes with --role cluster, or test the leader and the acceptor separately.',
