@@ -8,6 +8,9 @@ interface Wait {
   remainingMs: number;
 }
 
+/** Leaves time to compile a large project. */
+export const LOAD_LIMIT_MS = 60_000;
+
 const TICK_MS = 100;
 
 const waits = new Set<Wait>();

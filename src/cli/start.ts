@@ -13,13 +13,16 @@ import { reportFailedSaves } from './terminal/save-text.js';
 import { printStrictNote } from './terminal/strict-note.js';
 import { endUserWork, keepStrayError } from './terminal/user-work.js';
 
+function onStrayError(error: unknown): void {
+  if (!keepStrayError(error)) process.exit(reportFailure(error));
+}
+
 /** Parses the arguments, runs the named command and sets the exit code. */
 export async function start(commandName: string | undefined): Promise<void> {
   ignoreBrokenPipes();
   // Node's own exit code for an uncaught exception is 1, which means `unsafe`.
-  process.on('uncaughtException', (error) => {
-    if (!keepStrayError(error)) process.exit(reportFailure(error));
-  });
+  process.on('uncaughtException', onStrayError);
+  process.on('unhandledRejection', onStrayError);
   try {
     goToUserFolder();
     const rootCommand = await createProgram(commandName);

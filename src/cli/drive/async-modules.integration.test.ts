@@ -53,6 +53,7 @@ test.each([
   ],
   ["setTimeout(() => { throw new Error('late'); }, 600)", '', /Error: late/],
   ['', `setTimeout(() => { throw new Error('the cause'); }); ${FOREVER}`, /the cause/],
+  ["Promise.reject('boom')", '', /awaits: 'boom'/],
   ["throw new Error('before the adapter starts')", '', /before the adapter starts/],
 ])('fails without a pass after %j and %j', (setUp, onAccept, message) => {
   const { status, stdout, stderr } = drive(acceptorWith(setUp, onAccept), ...ONE_SECOND);

@@ -15,7 +15,7 @@ import { NODE_MODEL_HINT } from '../../web/playback/model-file.js';
 import { withDefaultOptimization } from '../loader/optimization.js';
 import { printError } from '../terminal/print.js';
 import { prepareForUserCode, unlessUserCodeFails } from '../terminal/user-work.js';
-import { unlessStuck } from '../../base/stuck.js';
+import { LOAD_LIMIT_MS, unlessStuck } from '../../base/stuck.js';
 import { listExportHolders, readExport } from '../../base/module-exports.js';
 import { hasFields } from '../../base/objects.js';
 import { UsageError } from '../../base/usage-error.js';
@@ -238,7 +238,7 @@ export async function withUserModel<T>(
   const unreadNames = new Set(Object.keys(params));
   const protocol = await withModelErrors(file, 'load', () =>
     unlessUserCodeFails(
-      unlessStuck(loadProtocol(file, trackReads(params, unreadNames)), stuckError),
+      unlessStuck(loadProtocol(file, trackReads(params, unreadNames)), stuckError, LOAD_LIMIT_MS),
       (error) => error,
     ),
   );

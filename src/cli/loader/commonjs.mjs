@@ -37,16 +37,31 @@ export function wrapCommonJs({ path, code, imports, imported, exported }) {
     `function (exports, require, module, __filename, __dirname) {{` +
     `${body.replace(/^#!/, '//')}\n}});\n${sourceMap}`;
   const names = exported.filter((name) => name !== 'default');
-  const assignsExports = /\bmodule\.exports\b/.test(body);
   const source = [
     `import { $run } from ${quote(pathToFileURL(path).href + DEFINITION)};`,
+    `import { follow } from ${quote(RUNTIME)};`,
     'const all = $run();',
-    ...names.map((name, index) => `const $${index} = all[${quote(name)}];`),
+    ...names.map(
+      (name, index) =>
+        `let $${index}; follow(all, ${quote(name)}, (value) => ($${index} = value));`,
+    ),
     `export { ${names.map((name, index) => `$${index} as ${quote(name)}`).join()} };`,
-    exported.includes('default') ? 'export default all.default;' : '',
-    assignsExports && !exported.includes('default') ? 'export default all;' : '',
+    // As in Node, this also offers the exports whose names are known only at run time.
+    `export default ${exported.includes('default') ? 'all.default' : 'all'};`,
   ].join('\n');
   return { source, definition };
+}
+
+/**
+ * Passes an export to `update`, now and whenever its module assigns it.
+ * @type {(exports: Record<string, unknown>, name: string, update: (value: unknown) => void) => void}
+ */
+export function follow(exports, name, update) {
+  let value = exports[name];
+  update(value);
+  if (Object.getOwnPropertyDescriptor(exports, name)?.writable !== true) return;
+  const set = (/** @type {unknown} */ assigned) => update((value = assigned));
+  Reflect.defineProperty(exports, name, { get: () => value, set });
 }
 
 /** @typedef {Record<string, unknown> & { $run?: () => unknown }} Namespace */

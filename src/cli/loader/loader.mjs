@@ -119,11 +119,22 @@ export function load(url, context, nextLoad) {
     : { format: 'module', shortCircuit: true, source };
 }
 
+/** @param {string} text */
+function moduleOfJson(text) {
+  const data = /** @type {(text: string) => object | null} */ (JSON.parse)(text);
+  const names = typeof data === 'object' && !Array.isArray(data) ? Object.keys(data ?? {}) : [];
+  const exports = names
+    .filter((name) => name !== 'default')
+    .map((name) => JSON.stringify(name))
+    .map((name, index) => `const $${index} = data[${name}]; export { $${index} as ${name} };`);
+  return `const data = JSON.parse(${JSON.stringify(text)}); export default data; ${exports.join('')}`;
+}
+
 /** @type {(url: string, context: LoadHookContext) => string | undefined} */
 function sourceAt(url, { importAttributes }) {
   // TypeScript allows an import of JSON without the attribute that Node demands.
   if (/^file:.*\.json$/.test(url) && importAttributes.type === undefined)
-    return `export default JSON.parse(${JSON.stringify(readFileSync(new URL(url), 'utf8').trim())});`;
+    return moduleOfJson(readFileSync(new URL(url), 'utf8').trim());
   const path = typeScriptPathOf(url);
   if (path === undefined) return undefined;
   const file = userFileAt(url);

@@ -67,6 +67,7 @@ function createProgram(workspace, project, path) {
     ...options,
     module: ts.ModuleKind.ESNext,
     moduleResolution: ts.ModuleResolutionKind.Bundler,
+    customConditions: ['node', ...(options.customConditions ?? [])],
     resolveJsonModule: true,
   };
   const cache = ts.createModuleResolutionCache('', (name) => name, lookup);

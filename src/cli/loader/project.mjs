@@ -30,7 +30,9 @@ function findNearest(workspace, path, name) {
 function parseConfig({ ts, system }, configPath, listsFiles) {
   const refuse = (/** @type {TypeScript.Diagnostic} */ { messageText }) => {
     const reason = ts.flattenDiagnosticMessageText(messageText, ' ');
-    throw new Error(`${configPath} cannot be read: ${reason}`);
+    throw new Error(
+      `${configPath} cannot be read: ${reason} Mend it, or install the packages that it extends.`,
+    );
   };
   const config = /** @type {TypeScript.ParsedCommandLine} */ (
     ts.getParsedCommandLineOfConfigFile(configPath, undefined, {
@@ -112,7 +114,7 @@ export function emitOptionsOf(workspace, { options }) {
   const keepsJsx = options.jsx === JsxEmit.Preserve || options.jsx === JsxEmit.ReactNative;
   /** @type {TypeScript.CompilerOptions} */
   const overrides = {
-    // Of the target, only class fields affect the meaning. Every supported Node runs these two.
+    // Targets from ES2015 on differ in meaning only by class fields. Every supported Node runs these.
     target: hasNativeFields ? ScriptTarget.ES2022 : ScriptTarget.ES2021,
     // With this kind, each file can have its own format.
     module: ModuleKind.Node16,

@@ -94,6 +94,16 @@ const PROJECTS: Readonly<Record<string, Files>> = {
       try { require('not-installed'); } catch { console.log(require('./late').late); }
       void import('./a.js').then((a) => console.log(a.b === b));`,
   },
+  'exports that change, or that only Node knows': {
+    'tsconfig.json': config({ module: 'nodenext' }),
+    'package.json': '{ "imports": { "#place": { "node": "./node.js", "default": "./web.js" } } }',
+    'node.js': 'exports.place = "node";',
+    'web.js': 'exports.place = "web";',
+    'node_modules/untyped/index.js': 'exports.extra = "extra";',
+    'count.ts': "export * from 'untyped'; export let count = 0; export const add = () => count++;",
+    'main.ts': `import { place } from '#place';
+      void import('./count.js').then(({ add, default: all }: any) => console.log(place, add(), all.count, all.extra));`,
+  },
   'a call of a namespace import': {
     'tsconfig.json': config({
       module: 'commonjs',
@@ -135,10 +145,10 @@ it.each(['commonjs', 'module'])('follows paths and baseUrl, with the type %s', (
     'package.json': JSON.stringify({ type }),
     'tsconfig.json': config({ module: 'esnext', baseUrl: 'src', paths: { '@/*': ['lib/*'] } }),
     'src/lib/a.ts': "export const a = 'a';",
-    'src/lib/b.json': '"b"',
+    'src/lib/b.json': '{ "key": "b" }',
     'src/c.tsx': "export const c = 'c';",
-    'main.ts': `import { a } from '@/a'; import b from '@/b.json'; import { c } from 'c';
-      console.log(a, b, c);`,
+    'main.ts': `import { a } from '@/a'; import * as b from '@/b.json'; import { c } from 'c';
+      console.log(a, b.key, c);`,
   });
   expect(output).toBe('a b c\n');
 });
@@ -152,10 +162,12 @@ it('mixes CommonJS with paxcheck, ES modules, import.meta and top-level await', 
   const output = load(
     {
       'tsconfig.json': config({ module: 'commonjs' }),
-      'main.mts': "import all, { one, two } from './a.js'; console.log(one, two, ...all);",
+      'main.mts':
+        "import all, { one, two, add, n } from './a.js'; add(); console.log(one, two, n, ...all);",
       'a.ts': `import { nodeProtocol } from 'paxcheck/model'; import waited from './waits';
         import { url } from './meta'; export * from './one'; export * from './two.mjs';
-        export default [typeof nodeProtocol, waited, url, /a.ts:\\d+/.exec(new Error().stack)[0]];`,
+        export default [typeof nodeProtocol, waited, url, /a.ts:\\d+/.exec(new Error().stack)[0]];
+        export let n = 2; export const add = () => n++;`,
       'one.cts': 'export const one = 1;',
       'one.ts': "export { one } from './one.cjs';",
       'two.mjs': 'export const two = 2;',
@@ -164,7 +176,7 @@ it('mixes CommonJS with paxcheck, ES modules, import.meta and top-level await', 
     },
     'main.mts',
   );
-  expect(output).toBe('1 2 function waited string a.ts:3\n');
+  expect(output).toBe('1 2 3 function waited string a.ts:3\n');
 });
 
 it.each([

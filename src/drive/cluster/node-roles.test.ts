@@ -55,7 +55,7 @@ describe('a declaration is refused', () => {
     [
       'with quorums of other nodes than the acceptors',
       { quorums: { kind: 'flexible', phase1: 4, phase2: 4 } },
-      'quorums that are invalid for its "nodeRoles"',
+      'quorums are invalid for the "nodeRoles"',
     ],
   ])('%s', async (_, fields, text) => {
     await expect(drive({ ...TEXTBOOK, ...fields } as NodeModule)).rejects.toThrow(text);
@@ -75,7 +75,7 @@ describe('the declaration fixes the size', () => {
 
   test('another --nodes is an error', async () => {
     await expect(drive(TEXTBOOK, { nodes: 3 })).rejects.toThrow(
-      '7 nodes in "nodeRoles", but --nodes is 3',
+      '"nodeRoles" lists 7 nodes, but --nodes is 3',
     );
   });
 

@@ -231,10 +231,22 @@ export function htmlFormat(version: string): SubjectFormat {
 }
 
 /** Shows a paragraph of the text report. Its first line is a heading if the others hang under it. */
-function sectionOf(paragraph: string): Html {
+function sectionOf(paragraph: string, id: string, anchors: ReadonlyMap<string, string>): Html {
   const [title = '', ...rest] = paragraph.split('\n');
   if (!/^ {1,4}\S/.test(rest[0] ?? '')) return preformatted([title, ...rest]);
-  return html`<section><h2>${title.replace(/:$/, '')}</h2>${preformatted(rest)}</section>\n`;
+  const body =
+    title === 'Rules:'
+      ? html`<pre class="scroll" tabindex="0">${rest.map((line) => linkRule(line, anchors))}</pre>`
+      : preformatted(rest);
+  return html`<section id="${id}"><h2>${title.replace(/:$/, '')}</h2>${body}</section>\n`;
+}
+
+function linkRule(line: string, anchors: ReadonlyMap<string, string>): Html {
+  const [, indentation = '', rule = '', result = ''] = /^( *)(\S*)(.*)$/s.exec(line) ?? [];
+  const anchor = anchors.get(rule);
+  return anchor === undefined
+    ? html`${line}\n`
+    : html`${indentation}<a href="#${anchor}"><code>${rule}</code></a>${result}\n`;
 }
 
 /** The page's heading has the text's first line. Only the findings know of known failures. */
@@ -242,9 +254,17 @@ function reportSections({ textLines, findings, illustration }: SubjectReport): H
   const known = findings
     .filter(({ issue, status }) => issue !== undefined || status === 'fixed')
     .map(({ title, issue }) => (issue === undefined ? title : `${title} (${issue})`));
-  const [first, ...others] = [...textLines.slice(1), ...titledList('Known failures:', known)]
+  const paragraphs = [...textLines.slice(1), ...titledList('Known failures:', known)]
     .join('\n')
     .split(/\n+\n(?=\S)/)
-    .map((paragraph) => sectionOf(paragraph.replace(/^\n+/, '')));
+    .map((paragraph) => paragraph.replace(/^\n+/, ''));
+  const anchors = new Map<string, string>();
+  for (const { id } of findings) {
+    const index = paragraphs.findIndex((text) => text.split('\n', 1)[0]!.split(' ').includes(id));
+    if (index !== -1) anchors.set(id, `f${index + 1}`);
+  }
+  const [first, ...others] = paragraphs.map((text, index) =>
+    sectionOf(text, `f${index + 1}`, anchors),
+  );
   return html`${first!}${illustration?.section ?? EMPTY_HTML}${others}`;
 }

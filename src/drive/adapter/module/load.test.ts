@@ -22,7 +22,7 @@ test.each([
   ['default.mjs', 'export default function createAcceptor() {}', 'Export it by name'],
   ['whole.cjs', 'module.exports = function createAcceptor() {};', 'is the default export'],
   ['model.mjs', 'export default { initial: 0, next() {} }', 'explore --module'],
-  ['wrapper.cts', 'import missing from "./missing"; missing();', 'Rename it to .ts'],
+  ['wrapper.cts', 'import missing from "./missing"; missing();', 'build that first'],
   ['trace.ndjson', '{"kind":"header"}', 'init --vectors'],
   ['acceptor.py', 'def deliver(): pass', 'init --template acceptor'],
 ])('says what to do with %s', async (name, text, hint) => {

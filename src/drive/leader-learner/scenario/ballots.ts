@@ -133,7 +133,7 @@ export class BallotNumbering {
         'ADAPTER_INVALID_ANSWER',
         `The implementation sent the ballot ${JSON.stringify(token)}; expected ${expectedKind}`,
         {},
-        'Declare the format as "ballots", and convert ballots to that format.',
+        'Declare "ballots" in the answer to hello or in the module\'s exports, and convert ballots to that format.',
       );
     }
     return this.rankAtPosition(
