@@ -13,6 +13,14 @@ export * from '../model/log.js';
 export * from '../model/mutants/mutant.js';
 export * from '../model/mutants/mutants.js';
 export * from '../model/names.js';
+export { linearizable } from '../model/nodes/linearizable.js';
+export type {
+  HistoryInvoke,
+  HistoryReturn,
+  HistoryState,
+  LinearizabilityCheck,
+  SequentialSpecification,
+} from '../model/nodes/linearizable.js';
 export { nodeProtocol } from '../model/nodes/node-protocol.js';
 export type * from '../model/nodes/types.js';
 export * from '../model/properties/invariants.js';

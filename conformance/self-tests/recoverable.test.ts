@@ -1,24 +1,12 @@
 import { describe, expect, it } from 'vitest';
 import paxosRetry from '../../docs/examples/paxos-retry.js';
 import { nodeProtocol } from '../../model/nodes/node-protocol.js';
-import type { NodeState } from '../../model/nodes/types.js';
-import type { Protocol, RecoverableProperty } from '../../model/protocol.js';
+import type { NodeGroup, NodeState } from '../../model/nodes/types.js';
+import type { RecoverableProperty } from '../../model/protocol.js';
 import { exploreProtocol } from '../../src/engine/general/protocol.js';
-import { exploreJson } from '../../src/report/explore/explore-json.js';
-import { describeExploration } from '../../src/report/explore/explore-text.js';
-import { moduleModel } from '../../src/report/explore/general/module-report.js';
-import { withStuckStates } from '../../src/report/explore/general/recovery-report.js';
 import { sampleOf } from '../../src/testing/sample.js';
-import { loadModelRuns } from '../../src/web/playback/model-file.js';
-
-function reportsOf<S, A>(protocol: Protocol<S, A>) {
-  const model = withStuckStates(moduleModel(protocol, 'model.ts', {}));
-  const report = { model, seconds: 0, result: exploreProtocol(protocol, { watchesFields: true }) };
-  const json = exploreJson(report);
-  const bytes = new TextEncoder().encode(JSON.stringify(json));
-  const text = describeExploration(report).join(' ').replaceAll(/\s+/g, ' ');
-  return { text, json, page: JSON.stringify(loadModelRuns([{ name: 'report.json', bytes }])) };
-}
+import { playbackOfModelRun } from '../../src/web/models/model-playback.js';
+import { reportsOf } from './model-reports.js';
 
 describe('reports on recoverable properties', () => {
   it(
@@ -204,5 +192,58 @@ describe('a recovery with nodes down', () => {
   it('refuses a goal that would take the first name for the list', () => {
     const protocol = poll(3, { acceptors: 1 }, (_, down) => down.includes('a1'));
     expect(() => exploreProtocol(protocol)).toThrow('(state, ...down)');
+  });
+});
+
+describe('reports on everyRun', () => {
+  it.each([{}, { ballots: 4, network: {} }, { proposers: 3, network: {} }])(
+    'passes correct Paxos with %j',
+    { tags: 'long' },
+    (params) => {
+      expect(reportsOf(paxosRetry({ ...params, everyRun: true })).text).toMatch(
+        /^CONFORMS.*every fair run reaches the goal of Decides/,
+      );
+    },
+  );
+
+  it.each([
+    ['nackOnly', 'can get stuck'],
+    ['timerLostInCrash', 'can get stuck'],
+    ['timerOffInPhase2', 'can get stuck'],
+    ['staleSenders', 'probably has a livelock.*seem to repeat.*but no proof.*"spare: 10"'],
+  ] as const)('finds %s', (bug, ending) => {
+    expect(reportsOf(paxosRetry({ bug, everyRun: true })).text).toMatch(
+      new RegExp(`^UNSAFE.*${ending}`),
+    );
+  });
+
+  it('shows the steps that repeat, in the text and on the page', () => {
+    const players: NodeGroup<boolean, string> = {
+      names: ['a', 'b'],
+      initial: false,
+      steps: {
+        serve: (hasServed, { self }) =>
+          hasServed || self === 'b' ? [] : { state: true, send: { to: 'b', message: 'ball' } },
+      },
+      receive: (_, message, { from }) => ({ send: { to: from, message } }),
+    };
+    const everyRun = { timers: [] };
+    const { text, page } = reportsOf(
+      nodeProtocol({
+        nodes: { players },
+        network: {},
+        properties: [{ name: 'Ends', kind: 'recoverable', everyRun, holds: () => false }],
+      }),
+    );
+    expect(text).toMatch(
+      /has a livelock.*1\. a takes step serve.*These steps repeat: 2\. b receives.* 3\. a receives.*Steps 2 to 3 can repeat/,
+    );
+    const { rows, describeStep } = playbackOfModelRun(JSON.parse(page).model.runs[0]);
+    expect(rows.map(({ actionText }) => actionText)).toEqual([
+      'a takes step serve',
+      '↻ a → b: ball',
+      '↻ b → a: ball',
+    ]);
+    expect(describeStep(3).paragraphs).toEqual([expect.stringContaining('Steps 2 to 3')]);
   });
 });

@@ -10,7 +10,7 @@ export class SearchBounds {
   neededSpare = 0;
 
   /** `spare` is added to every limit, so `Infinity` lifts the bounds. */
-  constructor(readonly spare: number) {}
+  constructor(public spare: number) {}
 
   readonly within: NodeContext['within'] = (amount, limit) => {
     // A comparison with `undefined` is false, and would disable the step in silence.

@@ -31,7 +31,10 @@ export interface ModelDescription<R> {
   /** The headline of a complete search without a violation. It may name the properties that hold. */
   readonly safeText: string | ((holdingNames: readonly string[]) => string);
   /** Returns the headline, and the meaning of the violated invariant if it is known. */
-  readonly describeViolation: (invariant: string) => {
+  readonly describeViolation: (
+    invariant: string,
+    run?: R,
+  ) => {
     headline: string;
     sentence?: string | undefined;
   };
@@ -46,6 +49,8 @@ export interface ModelDescription<R> {
   readonly finalStateLines?: (run: R, property: string) => string[];
   /** Describes a state whose recovery a limit has left open, and the run to it. */
   readonly describeUnresolved?: (run: R, property: string) => { lines: string[]; json: object };
+  /** The names of the properties that have `everyRun`. */
+  readonly goalsOfEveryRun?: readonly string[];
   /** True for a user's model, whose report also helps to find mistakes in the model itself. */
   readonly isUserModel?: boolean;
   /** The groups of nodes that have a receive handler. */
@@ -182,8 +187,10 @@ export function describeOutcome<R extends AnyRun>(report: ExploreReport<R>): str
   const failedNames = result.properties.flatMap(({ name, holds }) =>
     holds === false ? [name] : [],
   );
-  if (result.verdict === 'unsafe')
-    return model.describeViolation(selectViolation(result.properties)!.name).headline;
+  if (result.verdict === 'unsafe') {
+    const { name, run } = selectViolation(result.properties)!;
+    return model.describeViolation(name, run).headline;
+  }
   if (report.random === undefined && result.verdict === 'inconclusive') {
     const { reduction, limit } = report.result;
     const violated = reduction?.applied === true ? reduction.violatedBeyondLimit : undefined;
@@ -203,10 +210,18 @@ export function describeOutcome<R extends AnyRun>(report: ExploreReport<R>): str
   return model.safeText(result.properties.flatMap(({ name, holds }) => (holds ? [name] : [])));
 }
 
-function describeGoals(goals: readonly PropertyOutcome<unknown>[]): string {
+function describeGoals(
+  goals: readonly PropertyOutcome<unknown>[],
+  ofEveryRun: readonly string[] = [],
+): string {
   const names = goals.filter(({ holds }) => holds === true).map(({ name }) => name);
-  if (names.length === 0) return '';
-  return ` Every state can still reach the goal of ${names.join(' and of ')}, but livelocks are not detected.`;
+  const reachable = names.filter((name) => !ofEveryRun.includes(name)).join(' and of ');
+  const reached = names.filter((name) => ofEveryRun.includes(name)).join(' and of ');
+  return (
+    (reachable &&
+      ` Every state can still reach the goal of ${reachable}, but livelocks are not detected without "everyRun".`) +
+    (reached && ` Once faults have ended, every fair run reaches the goal of ${reached}.`)
+  );
 }
 
 /** Returns the sentences that say how much of the state space was searched. */
@@ -220,9 +235,11 @@ export function describeCoverage<R>(report: ExploreReport<R>): string {
   if (distinct === 0) return 'The search was still being prepared.';
   const goals = properties.filter(({ kind }) => kind === 'recoverable');
   if (complete)
-    return `The search covered every reachable state. Larger bounds were not checked.${describeGoals(goals)}`;
+    return `The search covered every reachable state. Larger bounds were not checked.${describeGoals(goals, report.model.goalsOfEveryRun)}`;
   if (limit === null && goals.some(({ holds }) => holds === false))
-    return 'The search stopped at the first stuck state.';
+    return report.model.goalsOfEveryRun?.length
+      ? 'The search stopped at the first state that can miss its goal.'
+      : 'The search stopped at the first stuck state.';
   if (limit === null) return 'The search stopped at the first safety violation.';
   const recoveryNote = goals.some(({ holds }) => holds === null)
     ? ' The limits also apply to the search for each recovery, which a lower "spare" shortens.'

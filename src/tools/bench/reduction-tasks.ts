@@ -2,7 +2,7 @@
  * Benchmark tasks for `explore --module --reduce`. Each runs the whole command, which compiles the
  * model, with and without the option.
  */
-import type { ModelSize } from './peers/models/workloads.js';
+import type { PeerModel } from './peers/models/workloads.js';
 import type { ModuleRequest, PaxcheckBuild } from './peers/paxcheck.js';
 import {
   MODULE_MODES,
@@ -19,8 +19,8 @@ interface ReductionWorkload extends ModuleRequest {
   /** The number of states without the reduction, or with it if no such search ends. */
   readonly states: number;
   /** The same model in Stateright, whose time is then the reference. */
-  readonly peerModel?: ModelSize;
-  /** Set if `peerModel` is another model, which serves only as a yardstick. */
+  readonly peerModel?: PeerModel;
+  /** Set if `peerModel` has other states, as a smaller model that serves as a yardstick does. */
   readonly peerStates?: number;
   /** A parameter that makes the model faulty. The goal then applies to finding the bug. */
   readonly bug?: string;
@@ -100,6 +100,16 @@ export const SET_WORKLOADS: readonly ReductionWorkload[] = [
 export const REDUCTION_WORKLOADS: readonly ReductionWorkload[] = [
   { ...multiPaxos(3), states: 30_475_994, goal: { maxRatio: 0.05, maxMegabytes: 250 } },
   { ...epaxos(4), states: 9_265_069, goal: { maxRatio: 0.1 } },
+  {
+    id: 'reduce-abd-register',
+    file: 'docs/examples/abd-register.ts',
+    params: ['scripts=xr,yr'],
+    states: 167_563,
+    skipsUnreduced: true,
+    peerModel: { model: 'abd', bounds: [3] },
+    peerStates: 14_790_498,
+    goal: { maxRatio: 0.5 },
+  },
   { ...multiPaxos(5), states: 3_317_735, skipsUnreduced: true },
   {
     id: 'reduce-viewstamped-replication',
@@ -125,7 +135,7 @@ export function reductionTask(
   const { skipsUnreduced = false } = workload;
   const ownReference = skipsUnreduced ? MODULE_MODES.reduced : MODULE_MODES.unreduced;
   const goalMode = bug === undefined ? MODULE_MODES.reduced : MODULE_MODES.faulty;
-  const note = peerStates === undefined ? '' : ' (Stateright checks a smaller model)';
+  const note = (peerStates ?? states) < states ? ' (Stateright checks a smaller model)' : '';
   return {
     id,
     title: [file, ...params].join(', ') + note,

@@ -133,18 +133,28 @@ function sceneOf({ actions, states }: ModelRun, cursor: number, network?: Networ
   };
 }
 
-const outcomeOf = ({ kind, property, stuckText }: ModelRun): string =>
-  `${property} is ${kind === 'Witness' ? 'satisfied' : stuckText === '' ? 'violated' : 'out of reach'}`;
+const outcomeOf = ({ kind, property, stuckText, calm }: ModelRun): string =>
+  `${property} is ${kind === 'Witness' ? 'satisfied' : stuckText === '' || calm ? 'violated' : 'out of reach'}`;
+
+const repeats = ({ calm }: ModelRun, cursor: number): boolean =>
+  cursor > (calm?.repeatStart ?? Infinity);
 
 function describeStep(run: ModelRun, cursor: number): StepDescription {
-  const { actions, recorded, stuckText, kind } = run;
+  const { actions, recorded, stuckText, kind, calm, historyTexts = [] } = run;
   const action = actions[cursor - 1];
   const isLast = cursor === actions.length;
-  const place = recorded ? `: ${recorded.places[cursor - 1]}` : '';
+  const place = recorded
+    ? `: ${recorded.places[cursor - 1]}`
+    : repeats(run, cursor)
+      ? ', which repeats'
+      : '';
+  const calmNote =
+    cursor === calm?.start ? ['From here on, there are no faults or early timers.'] : [];
+  const ending = isLast ? [stuckText, ...historyTexts, ...(recorded?.cause.split('\n') ?? [])] : [];
   return {
     title: action ? `Step ${cursor}${place}` : 'Initial state',
     outcome: isLast && !recorded ? { text: outcomeOf(run), isGood: kind === 'Witness' } : undefined,
-    paragraphs: isLast ? [stuckText, ...(recorded?.cause.split('\n') ?? [])].filter(Boolean) : [],
+    paragraphs: [...calmNote, ...ending].filter(Boolean),
     changes: action && changesAt(run, cursor),
     lists: action ? [{ title: 'Action', items: describeAction(action, displayOf) }] : [],
   };
@@ -157,12 +167,13 @@ export function playbackOfModelRun(run: ModelRun): GeneralRun {
     const clauses = describeAction(action, shortText);
     const { handled } = network[index]!;
     const isLast = index === run.actions.length - 1;
+    const actionText =
+      action.kind === 'receive'
+        ? `${action.from} → ${action.node}: ${shortText(action.message)}`
+        : clauses[0]!;
     return {
       ...PLAIN_ROW,
-      actionText:
-        action.kind === 'receive'
-          ? `${action.from} → ${action.node}: ${shortText(action.message)}`
-          : clauses[0]!,
+      actionText: repeats(run, index + 1) ? `↻ ${actionText}` : actionText,
       resultText: clauses.slice(1).join('; '),
       sentence: clauses.join('; '),
       outcomes: isLast && run.kind === 'Witness' ? [`${run.property} is satisfied`] : [],

@@ -11,6 +11,10 @@ export interface ModelRun {
   readonly property: string;
   /** Why the final state is stuck, if the property is of the kind `recoverable`. */
   readonly stuckText: string;
+  /** With `everyRun`: the number of steps before faults end, and before those that repeat. */
+  readonly calm?: { readonly start: number; readonly repeatStart: number } | undefined;
+  /** The calls of a run that is not linearizable, and then the result that no order explains. */
+  readonly historyTexts?: readonly string[] | undefined;
   /** Set for a run from a trace. `places` has the file and line of each action. */
   readonly recorded?:
     | { readonly title: string; readonly cause: string; readonly places: readonly string[] }
@@ -127,6 +131,23 @@ const recordedOf = ({ recorded }: Fields): ModelRun['recorded'] =>
       }
     : undefined;
 
+/** Appends the steps that follow once faults have ended, if the property has `everyRun`. */
+function stepsOf({ actions, states, calm }: Fields): Pick<SavedRun, 'actions' | 'states' | 'calm'> {
+  if (!isObject(calm) || !isList(actions) || !isList(states)) return { actions, states };
+  const start = actions.length;
+  const repeatStart = typeof calm.repeatStart === 'number' ? start + calm.repeatStart : Infinity;
+  return {
+    actions: actions.concat(calm.actions),
+    states: states.concat(calm.states),
+    calm: { start, repeatStart },
+  };
+}
+
+const historyTextsOf = ({ history }: Fields): string[] | undefined =>
+  isObject(history) && isList(history.calls)
+    ? [...history.calls.filter(isObject).map(({ text }) => text), history.statement].map(textOf)
+    : undefined;
+
 function savedRunsOf({ violation, invariants }: Fields): Omit<SavedRun, 'modelName'>[] {
   const savedRun = (kind: ModelRun['kind'], property: unknown, run: unknown) =>
     isObject(run)
@@ -134,8 +155,8 @@ function savedRunsOf({ violation, invariants }: Fields): Omit<SavedRun, 'modelNa
           {
             kind,
             property,
-            actions: run.actions,
-            states: run.states,
+            ...stepsOf(run),
+            historyTexts: historyTextsOf(run),
             stuckText: stuckTextOf(run),
             recorded: recordedOf(run),
           },

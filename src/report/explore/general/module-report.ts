@@ -1,11 +1,16 @@
 /** Describes a user's model, from `explore --module`, for the reports. */
 import type { Cluster, ClusterNode } from '../../../../model/nodes/cluster.js';
+import { isLinearizability } from '../../../../model/nodes/linearizable.js';
 import { clusterBehind } from '../../../../model/nodes/node-protocol.js';
 import type { Protocol } from '../../../../model/protocol.js';
+import { omitUndefined } from '../../../base/objects.js';
+import type { ClusterRun } from '../../../engine/general/nodes/recovery/stuck-run.js';
 import type { CoverageRow } from '../../../engine/general/coverage/coverage.js';
 import type { ProtocolRun } from '../../../engine/general/protocol.js';
 import { indent } from '../../text/lines.js';
 import type { GeneralModel } from './general-model.js';
+import type { RunHistory } from './history-report.js';
+import { historyLines, historyOfRun } from './history-report.js';
 import { fieldLines } from '../layout.js';
 import { runLines, statePartLines } from './module-run.js';
 import type { StatePart } from './property-reads.js';
@@ -57,6 +62,13 @@ export function moduleModel<S, A>(
     .map(([name, value]) => `${name}=${JSON.stringify(value)}`)
     .join(', ');
   const nodes = clusterBehind(protocol)?.nodes ?? [];
+  const historyFor = (run: ProtocolRun<S, A>, name: string): RunHistory | undefined =>
+    protocol.properties.some(
+      (property) =>
+        property.name === name && property.kind === 'state' && isLinearizability(property),
+    )
+      ? historyOfRun(run as ClusterRun)
+      : undefined;
   return {
     protocol,
     name: file,
@@ -67,6 +79,8 @@ export function moduleModel<S, A>(
     describeViolation: (invariant) => ({ headline: `${invariant} is violated` }),
     counterexampleLines: (run, verbose) => runLines(protocol, run, verbose),
     finalStateLines(run, name) {
+      const history = historyFor(run, name);
+      if (history !== undefined) return historyLines(history);
       const lines = finalReads(protocol, run, name).flatMap(statePartLines);
       return lines.length === 0 ? [] : ['', `In the final state, ${name} read:`, ...indent(lines)];
     },
@@ -83,6 +97,7 @@ export function moduleModel<S, A>(
       actions: transitions.map(({ action }) => toJsonValue(action)),
       states: [start, ...transitions.map(({ next }) => next)].map(toJsonValue),
       read: finalReads(protocol, { start, transitions, down }, name),
+      ...omitUndefined({ history: historyFor({ start, transitions }, name) }),
     }),
   };
 }

@@ -1,5 +1,6 @@
 /** Formats a run of a user's model. */
 import type { ClusterState } from '../../../../model/nodes/exchanges.js';
+import { isLinearizability } from '../../../../model/nodes/linearizable.js';
 import { clusterBehind } from '../../../../model/nodes/node-protocol.js';
 import { describeNodeAction, displayNodeAction } from '../../../../model/nodes/text.js';
 import type { NodeAction } from '../../../../model/nodes/types.js';
@@ -24,6 +25,11 @@ const localStatesOf = (state: unknown): unknown =>
     Object.values((state as ClusterState).nodes).flatMap((group) => Object.entries(group)),
   );
 
+const withoutHistory = (state: ClusterState): ClusterState => ({
+  ...state,
+  nodes: { ...state.nodes, history: {} },
+});
+
 /** The nodes of a group share their initial state. */
 const initialLocalLines = ({ nodes }: ClusterState): string[] =>
   Object.values(nodes).flatMap((group) => {
@@ -33,19 +39,23 @@ const initialLocalLines = ({ nodes }: ClusterState): string[] =>
   });
 
 /** Lists the initial state as step 0, and then each action with the changes that it makes. */
-export function runLines<S, A>(
+export function stepLines<S, A>(
   protocol: Protocol<S, A>,
   { start, transitions }: ProtocolRun<S, A>,
   verbose: boolean,
-): string[] {
+): string[][] {
   const isNodeModel = clusterBehind(protocol) !== undefined;
-  const states = [start, ...transitions.map(({ next }) => next)];
+  // The report draws the calls and results instead of the bookkeeping for them.
+  const hidesHistory = !verbose && protocol.properties.some(isLinearizability);
+  const states = [start, ...transitions.map(({ next }) => next)].map((state) =>
+    hidesHistory ? withoutHistory(state as ClusterState) : state,
+  );
   // A node model's actions already name the messages, so the changes to its inboxes add nothing.
   const shownStates = isNodeModel && !verbose ? states.map(localStatesOf) : states;
   const steps = [
     {
       title: 'initial state',
-      details: isNodeModel ? initialLocalLines(start as ClusterState) : stateLines(start),
+      details: isNodeModel ? initialLocalLines(states[0] as ClusterState) : stateLines(start),
     },
     ...transitions.map(({ action }, index) => ({
       title:
@@ -56,11 +66,17 @@ export function runLines<S, A>(
     })),
   ];
   const width = String(transitions.length).length;
-  return steps.flatMap(({ title, details }, index) => [
+  return steps.map(({ title, details }, index) => [
     ...wrapLine(`${String(index).padStart(width)}. ${title}`, STEP_WIDTH),
     ...details.map((line) => ' '.repeat(width + 4) + line),
   ]);
 }
+
+export const runLines = <S, A>(
+  protocol: Protocol<S, A>,
+  run: ProtocolRun<S, A>,
+  verbose: boolean,
+): string[] => stepLines(protocol, run, verbose).flat();
 
 /** Returns `path = value` lines. Each item of a long list, such as an inbox, takes one line. */
 export function statePartLines({ path, value }: StatePart): string[] {

@@ -7,7 +7,7 @@
  * model either packs its state into bits by hand or keeps every variable of Paxos.tla. models/ and
  * node-models.ts have the custom models, which measure paxcheck's general engine.
  */
-import type { ModelSize } from './models/workloads.js';
+import type { PeerModel } from './models/workloads.js';
 import type { Workload } from './workloads.js';
 
 /**
@@ -69,5 +69,5 @@ export interface Peer {
   readonly supportsAllProtocols?: true;
   readonly contenders: (bounds: Workload, encoding: ModelEncoding) => readonly Contender[];
   /** Present if the custom models have been written for this model checker too. */
-  readonly modelContenders?: (size: ModelSize) => readonly Contender[];
+  readonly modelContenders?: (size: PeerModel) => readonly Contender[];
 }

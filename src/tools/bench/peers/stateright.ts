@@ -6,7 +6,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import type { ModelSize } from './models/workloads.js';
+import type { PeerModel } from './models/workloads.js';
 import type { Contender, Peer, Program } from './peers.js';
 import type { Workload } from './workloads.js';
 import { firstLineOf, missingPrograms, matchNumber, runTool } from './tools.js';
@@ -78,7 +78,7 @@ async function prepare(
   };
 }
 
-const modelContenders = ({ model, bounds }: ModelSize): Contender[] =>
+const modelContenders = ({ model, bounds }: PeerModel): Contender[] =>
   Object.entries({ bfs: BREADTH_FIRST_PEER, dfs: FASTEST_PEER }).map(([search, contender]) => ({
     ...contender,
     prepare: async (folder) => ({

@@ -10,7 +10,7 @@ import type { ClusterState } from '../../../../../model/nodes/exchanges.js';
 import type { Outage, Recovery } from '../../frontier.js';
 import { ABSENT } from '../../tables.js';
 import { RowTable } from './row-table.js';
-import { DELIVERIES, STEPS } from './spare-model.js';
+import { PROMPT, WAITING } from './spare-model.js';
 import type { SpareModel } from './spare-model.js';
 
 /** The fields of a state. Its mark is `RECOVERS`, or the number of the last search that reached it. */
@@ -66,7 +66,7 @@ export class GoalSearch implements Recovery {
   }
 
   start(mainRow: Int32Array): boolean | undefined {
-    this.model.writeStart(this.startRow, mainRow);
+    this.model.writeStart(this.startRow, mainRow, true);
     return this.tryLaterSets(this.startWith(0));
   }
 
@@ -78,7 +78,7 @@ export class GoalSearch implements Recovery {
   outageAt(stuckState: ClusterState): Outage | undefined {
     // With one set, the answer to another thread's finding is not worth a second search.
     if (this.stuckRow === undefined && this.model.downSets.length === 1) return {};
-    this.model.writeStartOfState(this.startRow, stuckState);
+    this.model.writeStartOfState(this.startRow, stuckState, true);
     let recovers = this.tryLaterSets(this.startWith(0));
     while (recovers === undefined) recovers = this.resume();
     return recovers ? undefined : this.narrow(this.down);
@@ -186,8 +186,8 @@ export class GoalSearch implements Recovery {
     for (let list = table.items[state + LIST]!; list < 2 * nodeCount; list++) {
       const offset =
         list < nodeCount
-          ? model.listOf(source[upNodes[list]!]!, DELIVERIES)
-          : model.listOf(source[upNodes[list - nodeCount]!]!, STEPS);
+          ? model.listOf(source[upNodes[list]!]!, PROMPT)
+          : model.listOf(source[upNodes[list - nodeCount]!]!, WAITING);
       while (lists.items[offset + position] !== ABSENT) {
         views.applyMove(lists.items[offset + position++]!, row);
         if (areEqual(row, source)) continue;

@@ -1,4 +1,5 @@
 /** The memoised model in which a recovery runs: it has raised bounds, no faults and one goal. */
+import { timersOf, withMarkedBounds } from '../../../../../model/nodes/calm-run.js';
 import { withSpare } from '../../../../../model/nodes/cluster.js';
 import type { Cluster } from '../../../../../model/nodes/cluster.js';
 import type { ClusterState } from '../../../../../model/nodes/exchanges.js';
@@ -11,19 +12,20 @@ import {
   spareOf,
 } from '../../../../../model/nodes/recovery.js';
 import type { RecoverableProperty } from '../../../../../model/protocol.js';
-import { DUPLICATE, RECEIVE, STEP, tagOf } from '../causes.js';
+import { DUPLICATE, idOf, RECEIVE, STEP, tagOf } from '../causes.js';
 import { EMPTY_INBOX } from '../inboxes.js';
 import { MoveCheck } from '../symmetry/move-check.js';
 import { PropertyCheck } from '../symmetry/property-check.js';
 import { ViewColumns } from '../symmetry/view-columns.js';
 import { ABSENT, IntList } from '../../tables.js';
-import { CAUSE, INBOX, LOCAL, MOVES, Views } from '../views.js';
+import { CAUSE, INBOX, LOCAL, MOVES, OWNER, Views } from '../views.js';
 import { ViewFields } from '../view-fields.js';
 import { ImagesWithDown, MemoisedGoal } from './down-column.js';
 import type { DownSets } from './down-column.js';
 
-export const DELIVERIES = 0;
-export const STEPS = 1;
+/** The kinds of move. Deliveries are prompt. With `everyRun` only timers wait, and otherwise all steps. */
+export const PROMPT = 0;
+export const WAITING = 1;
 
 export class SpareModel {
   /** The current state: a view for each node, the number of crashes, and an index in `downSets`. */
@@ -39,9 +41,10 @@ export class SpareModel {
   /** Lists of moves, each followed by `ABSENT`. */
   readonly lists = new IntList();
   private readonly listOffsets = new ViewColumns(2);
-  /** For each view of the main search, the view in which its recovery starts. */
-  private readonly startViews = new ViewColumns(1);
-  private readonly cluster: Cluster;
+  /** For each view of the main search, the views in which its recovery starts, with and without messages. */
+  private readonly startViews = new ViewColumns(2);
+  readonly cluster: Cluster;
+  private readonly timers: readonly string[] | undefined;
   private readonly goal: MemoisedGoal;
   private readonly symmetry:
     | { readonly moves: MoveCheck; readonly goal: PropertyCheck }
@@ -54,14 +57,17 @@ export class SpareModel {
     verifiesSymmetry: boolean,
     watchesFields = false,
   ) {
-    this.cluster = withSpare(cluster, spareOf(cluster, property));
+    const raised = withSpare(cluster, spareOf(cluster, property));
+    const isCalm = property.everyRun !== undefined;
+    this.timers = isCalm ? timersOf(cluster, property) : undefined;
+    this.cluster = isCalm ? withMarkedBounds(raised) : raised;
     this.nodeCount = cluster.nodes.length;
     this.downSets = downSetsOf(cluster, property).sort((left, right) => right.length - left.length);
     this.upNodes = this.downSets.map((down) =>
       cluster.nodes.flatMap(({ name }, node) => (down.includes(name) ? [] : [node])),
     );
     this.row = new Int32Array(this.nodeCount + 2);
-    this.views = new Views(this.cluster, false, false);
+    this.views = new Views(this.cluster, isCalm, false);
     const { views, downSets, row: candidate } = this;
     const goals = downSets.map((down) => goalWithDown(property, down));
     this.fields = watchesFields ? new ViewFields(this.cluster, goals, views) : undefined;
@@ -79,21 +85,40 @@ export class SpareModel {
     return parts.reduce((sum, { bytes }) => sum + bytes, this.lists.items.byteLength);
   }
 
-  /** Writes into `row` a state of the main search, without the messages that can be lost. */
-  writeStart(row: Int32Array, mainRow: Int32Array): void {
+  /** Writes into `row` a state of the main search, perhaps without the messages that can be lost. */
+  writeStart(row: Int32Array, mainRow: Int32Array, losesMessages: boolean): void {
     const { nodeCount, startViews } = this;
     for (let node = 0; node < nodeCount; node++) {
-      const known = startViews.get(mainRow[node]!, 0);
-      row[node] = known === ABSENT ? this.learnStartView(node, mainRow[node]!) : known;
+      const known = startViews.get(mainRow[node]!, losesMessages ? 1 : 0);
+      row[node] =
+        known === ABSENT ? this.learnStartView(node, mainRow[node]!, losesMessages) : known;
     }
     row[nodeCount] = mainRow[nodeCount]!;
   }
 
   /** The same for a whole state, so the result depends on no table of the main search. */
-  writeStartOfState(row: Int32Array, { nodes, inboxes, crashes }: ClusterState): void {
+  writeStartOfState(
+    row: Int32Array,
+    { nodes, inboxes, crashes }: ClusterState,
+    losesMessages: boolean,
+  ): void {
     for (const [node, { group, name }] of this.cluster.nodes.entries())
-      row[node] = this.startViewOf(node, nodes[group]![name], () => inboxes[name]!);
+      row[node] = this.startViewOf(node, nodes[group]![name], () => inboxes[name]!, losesMessages);
     row[this.nodeCount] = crashes;
+  }
+
+  stateOfRow(): ClusterState {
+    const { cluster, views, row } = this;
+    const { items } = views.table;
+    const nodes = Object.fromEntries(
+      cluster.groups.map((group): [string, Record<string, unknown>] => [group, {}]),
+    );
+    const inboxes: Record<string, Inbox> = {};
+    for (const [node, { group, name }] of cluster.nodes.entries()) {
+      nodes[group]![name] = views.locals[node]!.values[items[row[node]! + LOCAL]!];
+      inboxes[name] = views.inboxes.valueOf(items[row[node]! + INBOX]!);
+    }
+    return { nodes, inboxes, crashes: row[this.nodeCount]! };
   }
 
   isAtGoal(): boolean {
@@ -103,40 +128,57 @@ export class SpareModel {
   }
 
   /** Returns the offset in `lists` of the view's moves of one kind. */
-  listOf(view: number, kind: typeof DELIVERIES | typeof STEPS): number {
+  listOf(view: number, kind: typeof PROMPT | typeof WAITING): number {
     const known = this.listOffsets.get(view, kind);
     return known === ABSENT ? this.learnList(view, kind) : known;
   }
 
-  private learnList(view: number, kind: typeof DELIVERIES | typeof STEPS): number {
+  private learnList(view: number, kind: typeof PROMPT | typeof WAITING): number {
     const { views, lists } = this;
     // One recovery stands for all its renamings, and the main search verifies none beyond its bounds.
     this.symmetry?.moves.verify(view, MOVES);
-    // If the network merges equal messages, only a duplicate can deliver the second of them.
-    const deliveryTags = keepsOneCopy(this.cluster.network) ? [RECEIVE, DUPLICATE] : [RECEIVE];
-    const tags = kind === STEPS ? [STEP] : deliveryTags;
     const offset = lists.length;
     for (const move of views.movesOf(view, MOVES))
-      if (tags.includes(tagOf(views.moves.items[move + CAUSE]!))) lists.push(move);
+      if (this.kindOf(view, views.moves.items[move + CAUSE]!) === kind) lists.push(move);
     lists.push(ABSENT);
     this.listOffsets.set(view, kind, offset);
     return offset;
   }
 
-  private learnStartView(node: number, mainView: number): number {
+  /** Returns undefined for a fault. */
+  private kindOf(view: number, cause: number): typeof PROMPT | typeof WAITING | undefined {
+    const { cluster, timers } = this;
+    if (tagOf(cause) === STEP) {
+      const { steps = {} } = cluster.nodes[this.views.table.items[view + OWNER]!]!;
+      return (timers?.includes(Object.keys(steps)[idOf(cause)]!) ?? true) ? WAITING : PROMPT;
+    }
+    // If the network merges equal messages, only a duplicate can deliver the second of them. Among
+    // all runs, however, some would duplicate for ever.
+    const mayDuplicate = timers === undefined && keepsOneCopy(cluster.network);
+    return tagOf(cause) === RECEIVE || (tagOf(cause) === DUPLICATE && mayDuplicate)
+      ? PROMPT
+      : undefined;
+  }
+
+  private learnStartView(node: number, mainView: number, losesMessages: boolean): number {
     const { mainViews } = this;
     const { items } = mainViews.table;
     const local = mainViews.locals[node]!.values[items[mainView + LOCAL]!];
     const readInbox = (): Inbox => mainViews.inboxes.valueOf(items[mainView + INBOX]!);
-    const view = this.startViewOf(node, local, readInbox);
-    this.startViews.set(mainView, 0, view);
+    const view = this.startViewOf(node, local, readInbox, losesMessages);
+    this.startViews.set(mainView, losesMessages ? 1 : 0, view);
     return view;
   }
 
-  private startViewOf(node: number, local: unknown, readInbox: () => Inbox): number {
+  private startViewOf(
+    node: number,
+    local: unknown,
+    readInbox: () => Inbox,
+    losesMessages: boolean,
+  ): number {
     const { cluster, views } = this;
     let view = views.viewOf(node, views.locals[node]!.idOf(local), EMPTY_INBOX);
-    if (!losesInbox(cluster, cluster.nodes[node]!))
+    if (!losesMessages || !losesInbox(cluster, cluster.nodes[node]!))
       for (const envelope of readInbox())
         view = views.viewAfterSending(node, view, views.inboxes.envelopes.idOf(envelope));
     return view;

@@ -17,6 +17,11 @@ export type ModelSize =
     }
   | { readonly model: 'epaxos'; readonly bounds: readonly [recoveries: number] };
 
+/** The register exists only for a reduced search, beside Stateright's linearizability tester. */
+export type PeerModel =
+  | ModelSize
+  | { readonly model: 'abd'; readonly bounds: readonly [replicas: number] };
+
 /** Only two models are also written as a plain `Protocol`, which takes minutes with nine members. */
 export const formsOf = ({ model, bounds }: ModelSize): ModelForm[] =>
   model === 'paxos' || (model === 'commit' && bounds[0] < 9)

@@ -1,5 +1,6 @@
 //! Checks the models in `../../models` with Stateright, on one thread.
 //! Like those models, and unlike `../main.rs`, these use ordinary data structures.
+mod abd;
 mod commit;
 mod epaxos;
 mod paxos;
@@ -10,7 +11,7 @@ use std::{env, hash::Hash, process};
 
 const USAGE: &str =
     "usage: protocols (bfs | dfs) (paxos ACCEPTORS BALLOTS VALUES | commit MEMBERS \
-    | paxos-commit MANAGERS BALLOTS | epaxos RECOVERIES)";
+    | paxos-commit MANAGERS BALLOTS | epaxos RECOVERIES | abd REPLICAS)";
 
 fn exit_with_usage() -> ! {
     eprintln!("{USAGE}");
@@ -68,6 +69,10 @@ fn main() {
         [search, "epaxos", recoveries] => {
             let recoveries = parse_bound(recoveries);
             check(epaxos::EPaxos { recoveries }, search)
+        }
+        [search, "abd", replicas] => {
+            let replicas = parse_bound(replicas);
+            check(abd::AbdRegister { replicas }, search)
         }
         [search, "commit", members] => {
             let members = parse_bound(members);
