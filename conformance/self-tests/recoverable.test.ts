@@ -217,6 +217,13 @@ describe('reports on everyRun', () => {
     );
   });
 
+  it('warns of the persistent network only', () => {
+    const textOn = (network: 'persistent' | object) =>
+      reportsOf(paxosRetry({ ballots: 1, everyRun: true, network })).text;
+    expect(textOn('persistent')).toContain('keeps arriving');
+    expect(textOn({})).not.toContain('keeps arriving');
+  });
+
   it('shows the steps that repeat, in the text and on the page', () => {
     const players: NodeGroup<boolean, string> = {
       names: ['a', 'b'],

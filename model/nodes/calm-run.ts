@@ -4,7 +4,8 @@
  * A *calm* run starts in a reachable state, with its messages in flight, and has no further fault.
  * Deliveries and ordinary steps are *prompt*. A timer fires only if nothing prompt can happen, or if
  * prompt moves could fairly return to this state for ever. A run is *fair* unless some step of a
- * node, or the delivery of some message, stays possible for ever without happening.
+ * node, or the delivery of some message, stays possible for ever without happening. A timer counts
+ * as possible while it waits.
  * A calm run fails if it ends, if it goes on fairly for ever, or if it exceeds the spare of a bound.
  */
 import type { RecoverableProperty } from '../protocol.js';

@@ -81,6 +81,7 @@ const specification = { scripts: { a: ['r'] }, initial: '', apply: OBJECTS.regis
 
 it.each([
   [{ type: 'return', id: 1, result: '' }, 'a', "a call's id"],
+  [{ type: 'fail', id: 0 }, 'a', "type: 'return'"],
   [{ type: 'return', result: '' }, 'a', "a call's id"],
   [{ type: 'return', id: 0, value: '' }, 'a', 'field value'],
   [{ type: 'return', id: 0, result: '' }, 'server', 'a sender among a'],

@@ -109,6 +109,8 @@ export function linearizable<Value, Op, Result = unknown>(
   if (!lists.every(Array.isArray) || lists.flat().length === 0)
     refuse('"scripts" of linearizable', 'a list of operations for each client', scripts);
   if (initial === undefined) refuse('"initial" of linearizable', 'a value or null', initial);
+  if (typeof (apply as unknown) !== 'function')
+    refuse('"apply" of linearizable', 'a function', apply);
   const names = Object.keys(scripts);
 
   /** Lets any of the open calls take effect, in any order. */
@@ -144,10 +146,11 @@ export function linearizable<Value, Op, Result = unknown>(
     const place = `A message from ${from} to ${HISTORY_NODE}`;
     if (!names.includes(from)) refuse(place, `a sender among ${names.join(', ')}`, from);
     assertFields(place, message, ['type', 'id', 'result']);
-    const { id, result = null } = message as HistoryReturn;
+    const { type, id, result = null } = message as Omit<HistoryReturn, 'type'> & { type: unknown };
     const { done, isOpen } = state.clients[from]!;
     const wasInvoked = Number.isInteger(id) && id >= 0 && id < done + (isOpen ? 1 : 0);
-    if (!wasInvoked) refuse(place, "{ type: 'return', id, result }, with a call's id", message);
+    if (type !== 'return' || !wasInvoked)
+      refuse(place, "{ type: 'return', id, result }, with a call's id", message);
     if (id < done || state.unexplained !== null) return undefined;
     const performed = state.explanations.filter(({ results }) => Object.hasOwn(results, from));
     const explanations = performed

@@ -51,6 +51,7 @@ export interface ModelDescription<R> {
   readonly describeUnresolved?: (run: R, property: string) => { lines: string[]; json: object };
   /** The names of the properties that have `everyRun`. */
   readonly goalsOfEveryRun?: readonly string[];
+  readonly everyRunCaveat?: string | undefined;
   /** True for a user's model, whose report also helps to find mistakes in the model itself. */
   readonly isUserModel?: boolean;
   /** The groups of nodes that have a receive handler. */
@@ -210,9 +211,9 @@ export function describeOutcome<R extends AnyRun>(report: ExploreReport<R>): str
   return model.safeText(result.properties.flatMap(({ name, holds }) => (holds ? [name] : [])));
 }
 
-function describeGoals(
+function describeGoals<R>(
   goals: readonly PropertyOutcome<unknown>[],
-  ofEveryRun: readonly string[] = [],
+  { goalsOfEveryRun: ofEveryRun = [], everyRunCaveat }: ModelDescription<R>,
 ): string {
   const names = goals.filter(({ holds }) => holds === true).map(({ name }) => name);
   const reachable = names.filter((name) => !ofEveryRun.includes(name)).join(' and of ');
@@ -220,7 +221,8 @@ function describeGoals(
   return (
     (reachable &&
       ` Every state can still reach the goal of ${reachable}, but livelocks are not detected without "everyRun".`) +
-    (reached && ` Once faults have ended, every fair run reaches the goal of ${reached}.`)
+    (reached &&
+      ` Once faults have ended, every fair run reaches the goal of ${reached}. ${everyRunCaveat ?? ''}`.trimEnd())
   );
 }
 
@@ -235,7 +237,7 @@ export function describeCoverage<R>(report: ExploreReport<R>): string {
   if (distinct === 0) return 'The search was still being prepared.';
   const goals = properties.filter(({ kind }) => kind === 'recoverable');
   if (complete)
-    return `The search covered every reachable state. Larger bounds were not checked.${describeGoals(goals, report.model.goalsOfEveryRun)}`;
+    return `The search covered every reachable state. Larger bounds were not checked.${describeGoals(goals, report.model)}`;
   if (limit === null && goals.some(({ holds }) => holds === false))
     return report.model.goalsOfEveryRun?.length
       ? 'The search stopped at the first state that can miss its goal.'

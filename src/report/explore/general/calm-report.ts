@@ -28,36 +28,61 @@ export function repeatStartOf({ transitions, cycleStart, beyond }: CalmRun): num
   return start === -1 ? undefined : start;
 }
 
-/** `stepCount` is the length of the run that leads to the calm one, and `outage` a clause or ''. */
+export const PERSISTENT_CAVEAT =
+  'On the persistent network, every message keeps arriving, which can hide a livelock or cause one. ' +
+  'Also try "network: { loss: true }".';
+
+interface CalmSetting {
+  readonly name: string;
+  readonly spare: number;
+  readonly timers: readonly string[];
+  readonly isPersistent: boolean;
+  /** A clause on the nodes that stay down, or ''. */
+  readonly outage: string;
+  /** The length of the run that leads to the calm one. */
+  readonly stepCount: number;
+}
+
+function adviseOnRepeats(calm: CalmRun, { timers, isPersistent }: CalmSetting): string {
+  const repeated = calm.transitions.slice(repeatStartOf(calm)).map(({ action }) => action);
+  const [promptStep] = [calm.beyond ?? [], repeated]
+    .flat()
+    .flatMap((action) =>
+      action.kind === 'step' && !timers.includes(action.name) ? [action.name] : [],
+    );
+  const advice =
+    promptStep === undefined
+      ? 'Look for a retry that makes no progress, or that does not wait for a timer.'
+      : `If the step ${promptStep} waits for a timer in your system, add it to "timers".`;
+  return isPersistent ? `${advice} ${PERSISTENT_CAVEAT}` : advice;
+}
+
 export function explainCalmRun(
   calm: CalmRun,
-  stepCount: number,
-  {
-    name,
-    spare,
-    outage,
-  }: { readonly name: string; readonly spare: number; readonly outage: string },
+  setting: CalmSetting,
 ): { readonly statement: string; readonly hint: string } {
-  const repeated = `Steps ${stepCount + (repeatStartOf(calm) ?? 0) + 1} to ${stepCount + calm.transitions.length}`;
-  const timersHint = 'If one of these steps waits for a timer in your system, add it to "timers".';
+  const { name, spare, outage, stepCount } = setting;
   if (calm.end === 'deadEnd')
     return {
       statement: `Nothing more can happen${outage}, and the goal of ${name} is not reached.`,
-      hint: 'Look for a timer that is not set again. If a guard only bounds the search, mark it, as in "if (!within(ballot, 3)) return;".',
+      hint:
+        'Look for a node that waits, although no timer or message will get it any further. If a ' +
+        'guard only bounds the search, mark it, as in "if (!within(ballot, 3)) return;".',
     };
   if (calm.end === 'cycle')
     return {
-      statement: `${repeated} can repeat for ever${outage}, and never reach the goal of ${name}. The cycle is fair: no step or message is kept waiting.`,
-      hint: timersHint,
+      statement:
+        `Steps ${stepCount + calm.cycleStart! + 1} to ${stepCount + calm.transitions.length} can repeat ` +
+        `for ever${outage}, and never reach the goal of ${name}. The cycle is fair: no step or ` +
+        'message stays possible throughout without happening.',
+      hint: adviseOnRepeats(calm, setting),
     };
   return {
     statement:
       `The goal of ${name} is not reached${outage}. Next, ${displayNodeAction(calm.beyond!)}, ` +
       `which would exceed a limit of "within" by more than the spare of ${spare}. ` +
       'This is evidence of a livelock, but no proof.',
-    hint:
-      `To see whether the run ends later, give the property "spare: ${2 * spare + 2}". ` +
-      `If it does not, let a node wait for a timer before it retries. ${timersHint}`,
+    hint: `To see whether the run ends later, give the property "spare: ${2 * spare + 2}". ${adviseOnRepeats(calm, setting)}`,
   };
 }
 

@@ -47,7 +47,7 @@ function callsOf({ transitions }: ClusterRun): Call[] {
 }
 
 function describeCall({ client, op, returnedInStep, result }: Call): string {
-  const ending = result === null ? 'returns' : `returns ${formatValue(result)}`;
+  const ending = `returns ${formatValue(result)}`;
   return `${client}: ${formatValue(op)} ${returnedInStep === undefined ? 'is still open' : ending}`;
 }
 

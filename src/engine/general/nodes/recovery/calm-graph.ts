@@ -52,8 +52,11 @@ export class CalmGraph {
     return edges;
   }
 
-  graphOf(states: readonly number[], kind?: typeof PROMPT): Graph {
-    return new Map(states.map((state) => [state, this.edgesOf(state, kind)]));
+  /** Fairness also counts a timer that has to wait, so each gets an edge that leads nowhere. */
+  graphOf(states: readonly number[]): Graph {
+    const waitingOf = (state: number): Edge[] =>
+      this.edgesOf(state, WAITING).map((edge) => ({ ...edge, to: ABSENT }));
+    return new Map(states.map((state) => [state, [...this.edgesOf(state), ...waitingOf(state)]]));
   }
 
   /**
@@ -61,7 +64,8 @@ export class CalmGraph {
    * whole strongly connected component. Returns true if that adds a move.
    */
   releaseTimers(states: readonly number[]): boolean {
-    const released = componentsOf(this.graphOf(states, PROMPT))
+    const prompt = new Map(states.map((state) => [state, this.edgesOf(state, PROMPT)]));
+    const released = componentsOf(prompt)
       .filter(hasFairCycle)
       .flatMap((component) => [...component.keys()])
       .filter((state) => this.table.items[state + TIMERS_FIRE] === 0)

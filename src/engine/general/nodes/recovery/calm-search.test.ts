@@ -104,7 +104,7 @@ function naiveCalmRuns(seed: number, down: readonly string[]) {
       )
       .filter((step) => step.next !== state || consumes(step)),
   );
-  function graphOf(stepsOf: (state: State) => Step[]) {
+  function graphOf(stepsOf: (state: State) => Step[], possible = stepsOf) {
     const reachable = memoizeByKey((start: State) => {
       const reached = new Set([start]);
       for (const state of reached) for (const step of stepsOf(state)) reached.add(step.next);
@@ -117,19 +117,21 @@ function naiveCalmRuns(seed: number, down: readonly string[]) {
     });
     const isFair = (members: readonly State[], taken: readonly Step[]) =>
       members
-        .flatMap(stepsOf)
+        .flatMap(possible)
         .map(unitOf)
-        .filter((unit) => members.every((state) => stepsOf(state).map(unitOf).includes(unit)))
+        .filter((unit) => members.every((state) => possible(state).map(unitOf).includes(unit)))
         .every((unit) => taken.map(unitOf).includes(unit));
     return { stepsOf, reachable, isOnFairCycle, isFair };
   }
   const prompt = graphOf((state) =>
     allSteps(state).filter(({ action }) => !('name' in action && action.name === 'retry')),
   );
-  const calm = graphOf((state) =>
-    prompt.stepsOf(state).length === 0 || prompt.isOnFairCycle(state)
-      ? allSteps(state)
-      : prompt.stepsOf(state),
+  const calm = graphOf(
+    (state) =>
+      prompt.stepsOf(state).length === 0 || prompt.isOnFairCycle(state)
+        ? allSteps(state)
+        : prompt.stepsOf(state),
+    allSteps,
   );
   const failsAt = (state: State) =>
     isBeyond(state) ||
@@ -221,6 +223,8 @@ describe('everyRun', () => {
   });
 
   const toggle = (count: number) => (count < 0 ? [] : { state: 1 - count });
+  const beat = (count: number) => (count === 0 ? { state: 1 } : []);
+  const echo = (count: number) => (count === 1 ? { state: 0 } : []);
   const finish = () => ({ state: -1 });
   const finishAtOne = (count: number) => (count === 1 ? { state: -1 } : []);
   const add: NonNullable<Counters['steps']>[string] = (count, { within }) =>
@@ -231,6 +235,7 @@ describe('everyRun', () => {
     ['one that is possible only at times need not be', { toggle, finishAtOne }, [], 'cycle'],
     ['a timer fires although other steps never end', { toggle, finish }, ['finish'], 'passes'],
     ['a timer waits while other steps get further', { add, finish }, ['add'], 'passes'],
+    ['one timer does not starve another', { beat, echo, finish }, ['beat', 'finish'], 'passes'],
     ['a prompt step can use up the spare', { add, finish }, [], 'bound'],
     ['a step that changes nothing is no way out', { idle: () => ({}) }, [], 'deadEnd'],
   ])('%s', (_, steps, timers, end) => expect(endOf(steps, timers)).toBe(end));
