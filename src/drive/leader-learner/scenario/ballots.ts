@@ -5,6 +5,7 @@
 import type { Ballot } from '../../../../model/types.js';
 import type { DriveBallot } from '../../../trace/wire/wire.js';
 import { DriverError } from '../../adapter/error.js';
+import type { Terms } from '../../terms.js';
 
 export type BallotKind = 'integer' | 'pair';
 
@@ -40,6 +41,7 @@ export class BallotNumbering {
     readonly maxCounter = Infinity,
     readonly leaderIds: readonly [string, string, string] = LEADER_IDS,
     private readonly skippedBallotCount = 0,
+    private readonly terms?: Terms,
   ) {}
 
   /**
@@ -49,7 +51,7 @@ export class BallotNumbering {
   withLargeGap(): BallotNumbering | null {
     return this.maxCounter < 2 * LARGE_RANK_GAP
       ? null
-      : new BallotNumbering(this.kind, this.maxCounter, this.leaderIds, LARGE_RANK_GAP);
+      : new BallotNumbering(this.kind, this.maxCounter, this.leaderIds, LARGE_RANK_GAP, this.terms);
   }
 
   /**
@@ -66,6 +68,7 @@ export class BallotNumbering {
           this.kind === 'pair'
             ? LEADER_IDS.length * (FIRST_TWO_DIGIT_BALLOT - 2)
             : FIRST_TWO_DIGIT_BALLOT - 1 - LEADER_IDS.length,
+          this.terms,
         );
   }
 
@@ -133,7 +136,7 @@ export class BallotNumbering {
         'ADAPTER_INVALID_ANSWER',
         `The implementation sent the ballot ${JSON.stringify(token)}; expected ${expectedKind}`,
         {},
-        'Declare "ballots" in the answer to hello or in the module\'s exports, and convert ballots to that format.',
+        `Declare the ballot format in ${this.terms?.place ?? '"ballots"'}, and convert ballots to that format.`,
       );
     }
     return this.rankAtPosition(

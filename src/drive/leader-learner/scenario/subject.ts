@@ -190,6 +190,8 @@ class ConnectedRole implements RoleSubject {
       hello.ballots?.kind ?? 'integer',
       Number(hello.ballots?.max ?? Infinity),
       isColocatedLeader({ role, caps: this.caps }) ? COLOCATED_LEADER_IDS : LEADER_IDS,
+      0,
+      this.terms,
     );
   }
 
