@@ -197,6 +197,12 @@ export const EXCEPTIONS = {
     expected: 'a leader that keeps the entries that it sent',
     got: 'a replicated log that lacks some of them after a crash',
   },
+  'conflicting-tail': {
+    rule: 'promise-reports-log',
+    text: 'a node that dropped entries without a vote did so because a later leader had other entries there',
+    expected: 'a node that keeps its entries until a vote replaces them',
+    got: "a replicated log without some entries that conflict with a later leader's",
+  },
 } as const satisfies Readonly<Record<string, Exception>>;
 
 export type ExceptionId = keyof typeof EXCEPTIONS;

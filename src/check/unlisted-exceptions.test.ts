@@ -77,6 +77,10 @@ const RUNS: Record<Exclude<ExceptionId, 'shared-ballot'>, [run: string, fields?:
     `${LOG_ELECTED}; n1 accept 1 1; n1 accepted 1 1; n2,n3 promise 2 to=n2 last=[0,0]; n2 accept 2 0; n3 accepted 2 0; n3 promise 3 to=n1 last=[0,0]; n1 promise 3 to=n1 last=[1,1]; n1 accept 3 1 last=[1,1]`,
     WHOLE_LOG,
   ],
+  'conflicting-tail': [
+    `${LOG_ELECTED}; n1 accept 1 2; n1 accepted 1 2; n2,n3 promise 2 to=n2 last=[0,0]; n2 accept 2 0; n2 accept 2 1; n1 promise 3 to=n1 last=[0,0]`,
+    { ...WHOLE_LOG, stamp: 'entry' },
+  ],
   'unstored-entry': [
     `${LOG_ELECTED}; n1 accept 1 1; n2 accepted 1 1; n1 crash; n1 restart; n1 promise 5 to=n3 last=[0,0]`,
     WHOLE_LOG,
@@ -190,6 +194,20 @@ it('does not pass if only inferred events need the exception', { tags: 'long' },
   const run = 'n1 promise 40 10:x; n2 promise 40 20:y; n3 promise 40 30:z; n3 state 40 30:z';
   const { evidence } = checkTrace(traceOf(run, { complete: [], exceptions: [] }), 'log');
   expect(evidence!.gaps).toMatchObject([{ id: 'remembered-proposal', isDefinite: false }]);
+});
+
+it('shrinks the use of an unlisted exception under the trust that it is given', () => {
+  const run = 'n1 accept 1 x; n1,n2,n3 accepted 1 x; n1 decided x';
+  const trace = traceOf(run, { profile: 'synod', complete: [], exceptions: [] });
+  expect(shrink(trace, 'strict')!.events.length).toBeLessThan(trace.events.length);
+});
+
+it('does not advise a list against a ballot that the header declares shared', () => {
+  const run = 'n1,n3 prepare 1; n1,n2 promise 1 to=n1; n1 accept 1 x; n1,n2 accepted 1 x';
+  const trace = traceOf(run, { profile: 'synod', ballots: { kind: 'integer', shared: true } });
+  const text = describeCheck(checkTrace(trace, 'log')).join();
+  expect(text).toContain('shared-ballot');
+  expect(text).not.toContain('forbid');
 });
 
 it('tells a pass how to forbid its exception, unless the header has a list', () => {

@@ -463,6 +463,10 @@ const APPENDED = `${elected('n1', 1, 'n2')}; n1 accept 1 0; n1 accept 1 2`;
 const overtakes = (length: number, report: string): string =>
   `${APPENDED}; n1 accepted 1 2; ${elected('n2', 2, 'n3')}; n2 accept 2 ${length}; n3 accepted 2 ${length};
   n1 promise 3 to=n1 last=[1,2]; n3 promise 3 to=n1 last=${report}; n1 accept 3 2 last=[1,2]`;
+/** n1 has two entries, and the leader of ballot 2 has adopted only the first. */
+const contradicted = (length: number): string =>
+  `${APPENDED}; n1 accepted 1 2; n2 accepted 1 1; n2 promise 2 to=n2 last=[1,1];
+  n3 promise 2 to=n2 last=[0,0]; n2 accept 2 1; n2 accept 2 ${length}`;
 const REPORTS_ONE_ENTRY = 'n1 crash; n1 restart; n1 promise 2 to=n3 last=[1,1]';
 
 const WHOLE_LOGS: Exception[] = [
@@ -495,6 +499,16 @@ const WHOLE_LOGS: Exception[] = [
     twins: {
       'loses an entry that it voted for': `${APPENDED}; n1 accepted 1 2; ${REPORTS_ONE_ENTRY}`,
       'loses an entry that it counted': `${APPENDED}; n2 accepted 1 2; n1 chosen 1 2; ${REPORTS_ONE_ENTRY}`,
+    },
+  },
+  {
+    name: 'conflicting-tail',
+    ...WHOLE_LOG,
+    header: { stamp: 'entry' },
+    correct: `${contradicted(2)}; n1 promise 3 to=n1 last=[1,1]`,
+    twins: {
+      'also drops the entry before the conflict': `${contradicted(2)}; n1 promise 3 to=n1 last=[0,0]`,
+      'drops an entry that no leader contradicts': `${contradicted(1)}; n1 promise 3 to=n1 last=[1,1]`,
     },
   },
   {

@@ -5,8 +5,9 @@
 import { compareEnds, isLogPrefixOf } from '../../../../../model/whole-log/whole-log.js';
 import type { AcceptEvent, PromiseEvent } from '../../../../trace/wire/wire.js';
 import type { SharedLog } from '../shared-log.js';
-import { endOfSharedLog, toComparableLogs } from '../shared-log.js';
+import { endOfSharedLog, logPrefix, toComparableLogs } from '../shared-log.js';
 import type { WholeLogCheckerState } from '../state.js';
+import { dropConflictingTail } from './dropped-tail.js';
 import { markException } from '../../../rules/context.js';
 
 /** Gives the node this log, if it lacks only entries that the node sent and never voted for. */
@@ -36,8 +37,12 @@ export function recoverStatedLog(
 ): void {
   const { stamp, endOf } = checkerState.symbols;
   const node = checkerState.node(at);
-  if (last === undefined || node.sentEntries === undefined) return;
+  if (last === undefined) return;
   const end = endOf(last);
+  const kept = logPrefix(node.log, end.length);
+  if (end.length === 0 || compareEnds(endOfSharedLog(kept, stamp), end) === 0)
+    dropConflictingTail(checkerState, at, kept);
+  if (node.sentEntries === undefined) return;
   const log = checkerState.logEndingAt(end, node.log);
   if (end.length === 0 || compareEnds(endOfSharedLog(log, stamp), end) === 0)
     recoverWithoutUnstored(checkerState, at, log);
