@@ -91,6 +91,22 @@ describe('a leader whose timer restarts at every message', () => {
   });
 });
 
+describe('a node that proposes only on its timer', () => {
+  it.each<[string, Fault | undefined]>([
+    ['colocated/node-3', undefined],
+    ['colocated/node-5', undefined],
+    ['colocated/node-3', 'counts its own vote after a refusal'],
+    ['colocated/node-5', 'counts a vote of its previous ballot'],
+  ])('in %s fails the timed copies only with a fault: %s', async (id, fault) => {
+    const node = colocatedAdapter(
+      { promisesAt: 'prepare', votesAt: 'decision', onRival: 'continue' },
+      fault,
+    );
+    const start = (init: Message) => proposingOnTimer(node(init), init);
+    expect((await rulesOf(id, start, /^pace-timed/)).length > 0).toBe(fault !== undefined);
+  });
+});
+
 describe.each(['colocated/node-5', 'colocated/multi-node-5'])('such a node in %s', (id) => {
   it('passes if it is correct', async () => {
     expect(await rulesOf(id, slowNode())).toEqual([]);

@@ -4,7 +4,7 @@
  * is complete, because each case contributes all justifications that can occur in that case.
  */
 import { groupBy, range } from '../../../model/util/lists.js';
-import { ABILITY_SENTENCES, FORMAT_RULES, ruleExplanation } from './explanations.js';
+import { ABILITY_SENTENCES, formatRulesFor, ruleExplanation } from './explanations.js';
 import type {
   Ability,
   GroupEntry,
@@ -267,7 +267,7 @@ export function buildVectorFile(id: string, role: Role, groups: readonly CaseGro
     unlisted,
     rules: {
       ...sortedRecord([...new Set(ruleIds)].map((rule) => [rule, ruleExplanation(rule, role)])),
-      ...FORMAT_RULES,
+      ...formatRulesFor(init),
     },
     abilities: ABILITY_SENTENCES,
     inputs: sortedRecord(inputs),

@@ -19,10 +19,14 @@ export const ABILITY_SENTENCES: Readonly<Record<Ability | Assumption, string>> =
 };
 
 /** The rules that belong to the file format instead of the protocol. */
-export const FORMAT_RULES: Readonly<Record<string, string>> = {
+export const formatRulesFor = ({ role }: VectorFile['init']): Readonly<Record<string, string>> => ({
   'message-format': 'An output must have one of the forms that spec/vectors.md lists for the role.',
-  progress: 'The message that the last step waits for was never sent.',
-};
+  progress:
+    'The message that the last step waits for was never sent.' +
+    (role === 'acceptor'
+      ? ' An acceptor must answer every vote with an accepted message, even if yours only stores it.'
+      : ''),
+});
 
 const MISCOUNT_ADVICE =
   "Check whether the leader counted a refusal, a repeated promise or an earlier ballot's promise. " +

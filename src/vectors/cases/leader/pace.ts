@@ -101,6 +101,31 @@ const sequences =
   ({ outline }: Candidate): string[] =>
     outline.map((_, index) => outline.slice(index, index + length).join());
 
+/** A vote of an earlier ballot after a proposal, and a rival's request just before one. */
+const RARE_OUTLINES = [
+  /\?accept 0,(accepted [^,]*,)*stale accepted/,
+  /promise [^,]*,(prepare|accept),\?accept/,
+];
+const COPIES_PER_OUTLINE = 12;
+
+/** Returns copies that wait by timeouts alone, of two kinds of case that a sample easily misses. */
+export function timedGroup(groups: readonly CaseGroup[]): CaseGroup {
+  const originals = groups
+    .filter(({ isProgress }) => !isProgress)
+    .flatMap(({ cases }) => cases)
+    .sort((a, b) => a.length - b.length);
+  const copiesOf = (outline: RegExp): TestCase[] =>
+    originals
+      .filter((steps) => outline.test(outlineOf(steps).join()))
+      .slice(0, COPIES_PER_OUTLINE)
+      .map((steps) => withTimedRetries(withTimedProposals(steps)));
+  return {
+    id: `${PACE_GROUP}-timed`,
+    about: 'The node may open a ballot for each request, and propose only on its timer.',
+    cases: RARE_OUTLINES.flatMap(copiesOf),
+  };
+}
+
 export function paceGroup(
   groups: readonly CaseGroup[],
   [slowCount, droppingCount]: PaceCounts,
