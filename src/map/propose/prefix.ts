@@ -60,12 +60,17 @@ function startsMessage(text: string, nextText = ''): boolean {
   return guessStep(callName ?? methodName ?? '') !== undefined;
 }
 
+const DIRECTION =
+  /^\W*(?:(?:in|out)(?:bound|coming|going)?|[rt]x|sen[dt]|sending|recv|rcvd|receiv(?:e|ed|ing)|got)\W*$/i;
+
 /** Returns the name in `n1`, `n1:`, `a:` or `[a]`. */
 const nodeNameIn = (text: string): string | undefined =>
-  /^(?:\[([A-Za-z][\w-]*)\]:?|([A-Za-z][\w-]*):|([A-Za-z]+-?[0-9]+))$/
-    .exec(text)
-    ?.slice(1)
-    .find(Boolean);
+  DIRECTION.test(text)
+    ? undefined
+    : /^(?:\[([A-Za-z][\w-]*)\]:?|([A-Za-z][\w-]*):|([A-Za-z]+-?[0-9]+))$/
+        .exec(text)
+        ?.slice(1)
+        .find(Boolean);
 
 /** Returns the chunks that can hold a node name: the first two after the time and level. */
 const nodeChunksOf = (chunks: readonly Chunk[]): Chunk[] =>

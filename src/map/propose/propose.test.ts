@@ -33,6 +33,28 @@ async function eventsOf(logs: Logs, otherLogs = logs): Promise<string[]> {
 
 describe('drafting a map', () => {
   it.each([
+    ['In', 'Out'],
+    ['Sent', 'Received'],
+    ['a', 'b'],
+  ])('takes %s and %s for nodes only if they are no directions', (...names) => {
+    const lines = names.map((name) => `10:00:01 INFO ${name}: PREPARE ballot=5`);
+    expect(guessNodeNames(lines)).toEqual(names[0] === 'a' ? names : []);
+  });
+
+  it('finds a ballot that is labelled ID', async () => {
+    const lines = [
+      'sending PREPARE ID=5',
+      'sending PROMISE ID=5',
+      'sending ACCEPTED ID=5 value=tea',
+    ];
+    expect(await eventsOf({ 'm1.log': lines })).toEqual([
+      'm1 prepare 5',
+      'm1 promise 5',
+      'm1 accepted 5 tea',
+    ]);
+  });
+
+  it.each([
     ['12:00:01 DEBUG ', '23:59:58 DEBUG '],
     [
       '2026-01-02T03:04:05.678+0000 7fba3a625640 10 srv.a@0(voting).log(c 1..5) ',

@@ -20,6 +20,7 @@ import { unknownImpactReason, unknownImpactRemedy } from './impact.js';
 import { commonFolder, inputFilesOf } from './places.js';
 import { findObservedFailure } from './safety-failure.js';
 import { describePassedOver } from './passed-over.js';
+import { historyProvenanceOf } from '../../trace/provenance.js';
 import { describeUntestedRecovery } from './recovery.js';
 import { hasFixedLogging } from './remedies.js';
 import { unsearchedReason, unsearchedRemedy } from './unsearched.js';
@@ -168,6 +169,15 @@ export function recoveryRows(result: CheckResult): EvidenceRow[] {
   return note === undefined ? [] : [{ label: 'untested', ...note }];
 }
 
+/** A store that refuses every compare-and-set is linearizable too. */
+function failedUpdateRows({ verdict, trace }: CheckResult): EvidenceRow[] {
+  if (verdict !== 'conforms' || historyProvenanceOf(trace.header)?.lacksAppliedCas !== true)
+    return [];
+  const remedy =
+    'check that the clients expect values that the register can have, and record success as :ok';
+  return [{ label: 'untested', text: 'no compare-and-set ever succeeded', remedy }];
+}
+
 /** A register's leader may propose any value, so only its clients can show that one is wrong. */
 function newValueRows(result: CheckResult): EvidenceRow[] {
   const { register, verdict, exercised } = result;
@@ -234,6 +244,7 @@ export function briefLimitationRows(result: CheckResult): EvidenceRow[] {
       result,
     ),
     ...newValueRows(result).filter(isRelevant),
+    ...failedUpdateRows(result),
   ];
 }
 

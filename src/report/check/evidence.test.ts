@@ -289,7 +289,7 @@ describe('the text report', () => {
     const [headline] = describeCheck(
       overrideEvidence(passingResult, { assumptions: [assumption] }),
     );
-    expect(headline).toMatch(/^CONFORMS .*fully checked from slot 42 on$/);
+    expect(headline).toMatch(/^CONFORMS .*fully checked from ballot 42 on$/);
   });
 
   it.each([0, 1])('names a fully checked part only if there is one (%i slots)', (checked) => {
@@ -445,7 +445,7 @@ describe('evidence in JSON output', () => {
       trust: 'log',
       files: ['n2.log', 'n3.log'],
       map: 'ceph',
-      checked: '7 of 20 rules exercised (9 events); fully checked from slot 42 up to slot 97',
+      checked: '7 of 20 rules exercised (9 events); fully checked from ballot 42 up to ballot 97',
       blindSpots: BLIND_SPOTS,
       gaps: GAPS,
     });

@@ -31,7 +31,16 @@ export const CONVERT_HINT =
   'to check a counterexample from Apalache, Quint or TLC, run: ' +
   'paxcheck convert --to paxos-trace FILE | paxcheck check -';
 
-const MULTILINE_JSON_HINT = `write one JSON object per line; jq -c ".[]" FILE converts an array to that form. Or, ${CONVERT_HINT}`;
+/** The hint for input that may have one record for each operation of a client, as Porcupine takes. */
+export const HISTORY_FORM_HINT =
+  'a client history needs two entries for each operation, as in ' +
+  '{"process":0,"type":"invoke","f":"write","value":1} and then the same with "type":"ok"';
+
+/** Matches the fields for an operation's start and end. */
+export const OPERATION_RECORD =
+  /"(?:call|start|invo[kc])\w*"\s*:.*"(?:return|end|complet|finish)\w*"\s*:/i;
+
+const MULTILINE_JSON_HINT = `write one JSON object per line; jq -c ".[]" FILE converts an array to that form. Note that ${HISTORY_FORM_HINT}. Or, ${CONVERT_HINT}`;
 
 /** Matches a first line that starts a JSON document of several lines. */
 const MULTILINE_JSON_START = /^\s*[{[]\s*$/;
@@ -109,7 +118,9 @@ function scanAndParseLine(line: Line, file: string, allowsWideIntegers: boolean)
     {
       expected: 'a JSON object',
       got: showJson(data),
-      hint: 'write each event as one JSON object on its own line',
+      hint: OPERATION_RECORD.test(text)
+        ? HISTORY_FORM_HINT
+        : 'write each event as one JSON object on its own line',
     },
   );
 }

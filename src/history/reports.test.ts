@@ -1,0 +1,67 @@
+import { expect, it } from 'vitest';
+import { checkTrace } from '../check/pipeline.js';
+import { describeCheck } from '../report/check/check-report.js';
+import { parseLine } from '../trace/parse/parse.js';
+import { readJepsenHistory } from './history.js';
+
+/** Checks sequential operations, each given as `f request type reply` and further fields. */
+async function checkOperations(...operations: (readonly string[])[]) {
+  const entries = operations.flatMap(([f, request, type, reply = request, rest = '']) => [
+    `{:process 0, :type :invoke, :f :${f}, :value ${request}}`,
+    `{:process 0, :type :${type}, :f :${f}, :value ${reply} ${rest}}`,
+  ]);
+  async function* input(): AsyncGenerator<Uint8Array> {
+    yield await Promise.resolve(Buffer.from(`${entries.join('\n')}\n`));
+  }
+  const result = checkTrace((await readJepsenHistory('h.edn', input()))[0]!, 'log');
+  return { ...result, text: describeCheck(result).join(' ').replaceAll(/\s+/g, ' ') };
+}
+
+const write = (value: string, reply = value) => ['write', value, 'ok', reply];
+const read = (value: string) => ['read', 'nil', 'ok', value];
+
+it.each([
+  [read('7'), /the value 7, which no operation writes.*--initial-value/],
+  [['cas', '[7 8]', 'ok'], /expected 7, which no operation writes.*--initial-value/],
+  [read('nil'), /Knossos accepts.*:fail/],
+  [read('1'), /^(?!.*(no operation writes|Knossos))/],
+])('explains the failure of %j after two writes', async (operation, explanation) => {
+  const { verdict, text } = await checkOperations(write('1'), write('2'), operation);
+  expect(verdict).toBe('unsafe');
+  expect(text).toMatch(explanation);
+});
+
+it("takes an update's value as it was stored, if reads return that form", async () => {
+  const writes = [
+    write('"a"', '{:text "a", :revision 4}'),
+    write('"b"', '{:text "b", :revision 9}'),
+  ];
+  expect((await checkOperations(...writes, read('{:text "b", :revision 9}'))).verdict).toBe(
+    'conforms',
+  );
+  expect((await checkOperations(...writes, read('{:text "a", :revision 4}'))).verdict).toBe(
+    'unsafe',
+  );
+  expect((await checkOperations(...writes, read('"b"'))).verdict).toBe('conforms');
+});
+
+it('says if no compare-and-set succeeded, and counts a failure as tested', async () => {
+  const after = (type: string) => checkOperations(write('1'), read('1'), ['cas', '[1 2]', type]);
+  const failed = await after('fail');
+  expect(failed.text).toContain('no compare-and-set ever succeeded');
+  expect(failed.notTested).not.toContain('failed-has-no-effect');
+  expect((await after('ok')).text).not.toContain('ever succeeded');
+});
+
+it("names the initial value that an error's name suggested", async () => {
+  const refusal = ['cas', '[3 4]', 'fail', '[3 4]', ':error [:precondition-failed "412"]'];
+  const { text } = await checkOperations(refusal, write('1'), read('1'));
+  expect(text).toMatch(/the initial value is nil.*--initial-value/);
+});
+
+it('shows the form of a history for one record per operation', () => {
+  const text = '[{"input":{"op":"get"},"call":1,"return":2}]';
+  expect(() => parseLine({ number: 1, text, isTerminated: true }, 'h.json')).toThrow(
+    expect.objectContaining({ hint: expect.stringContaining('"type":"invoke"') }),
+  );
+});
