@@ -62,6 +62,7 @@ type Holds = Extract<(typeof unheard.properties)[number], { kind: 'step' }>['hol
 
 it.each<[string, Holds]>([
   ['reads the action', (_, { action }) => action.kind !== 'receive'],
+  ['reads the action', (s, step) => !s.nodes.nodes.n || step.action.kind !== 'receive'],
   ['fails on a step that changes nothing', (s, { next }) => s.nodes.nodes.n !== next.nodes.nodes.n],
 ])('is off for a step invariant that %s', (reason, holds) => {
   const properties = [{ name: 'Step', kind: 'step', holds }] as const;

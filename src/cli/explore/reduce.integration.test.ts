@@ -24,7 +24,7 @@ export default ({ rounds = 10, max = 99, network, hasStepProperty, hasGoal, isSl
   },
   properties: [
     { name: 'Bounded', kind: 'state', holds: ({ nodes }) => nodes.senders.s <= max },
-    ...(hasStepProperty ? [{ name: 'AnyStep', kind: 'step', holds: () => true }] : []),
+    ...(hasStepProperty ? [{ name: 'AnyStep', kind: 'step', holds: (_, { action }) => action.kind !== 'crash' }] : []),
     ...(hasGoal ? [{ name: 'AnyGoal', kind: 'recoverable', holds: () => true }] : []),
   ],
 });`;
