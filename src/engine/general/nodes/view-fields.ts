@@ -30,8 +30,8 @@ export class ViewFields {
   noteEvaluation(index: number, source: Int32Array, candidate: Int32Array, move: number): void {
     this.noteNewValues();
     if (!this.watch.takeTurn(index)) return;
-    const next = this.stateOf(candidate);
-    const before = this.properties[index]!.kind === 'step' ? this.stateOf(source) : next;
+    const next = this.views.stateOf(candidate);
+    const before = this.properties[index]!.kind === 'step' ? this.views.stateOf(source) : next;
     this.watch.watchProperty(index, before, { action: this.views.actions.get(move)!, next });
   }
 
@@ -119,16 +119,5 @@ export class ViewFields {
     const { table, inboxes, deadMessages } = this.views;
     const ids = deadMessages?.droppedIn(table.items[view + OWNER]!, table.items[view + LOCAL]!);
     return (ids ?? []).map((id) => inboxes.envelopes.values[id]!);
-  }
-
-  private stateOf(row: Int32Array): ClusterState {
-    const nodes: Record<string, Record<string, unknown>> = {};
-    const inboxes: Record<string, Inbox> = {};
-    for (const group of this.cluster.groups) nodes[group] = {};
-    for (const [node, { name, group }] of this.cluster.nodes.entries()) {
-      nodes[group]![name] = this.localOf(row[node]!);
-      inboxes[name] = this.inboxOf(row[node]!);
-    }
-    return { nodes, inboxes, crashes: row[this.cluster.nodes.length]! };
   }
 }

@@ -45,7 +45,7 @@ export function describeCalmRun(
   const actionOf = ({ move }: Edge): NodeAction<unknown> => model.views.actions.get(move)!;
   const transitions = [...stem, ...(failure.cycle ?? [])].map((edge) => {
     graph.table.copyInto(model.row, edge.to);
-    return { action: actionOf(edge), next: model.stateOfRow() };
+    return { action: actionOf(edge), next: model.views.stateOf(model.row) };
   });
   if (failure.cycle !== undefined) return { end: 'cycle', transitions, cycleStart: stem.length };
   const beyond = graph.edgesOf(path.at(-1)!).find(({ to }) => to === BEYOND);

@@ -107,20 +107,6 @@ export class SpareModel {
     row[this.nodeCount] = crashes;
   }
 
-  stateOfRow(): ClusterState {
-    const { cluster, views, row } = this;
-    const { items } = views.table;
-    const nodes = Object.fromEntries(
-      cluster.groups.map((group): [string, Record<string, unknown>] => [group, {}]),
-    );
-    const inboxes: Record<string, Inbox> = {};
-    for (const [node, { group, name }] of cluster.nodes.entries()) {
-      nodes[group]![name] = views.locals[node]!.values[items[row[node]! + LOCAL]!];
-      inboxes[name] = views.inboxes.valueOf(items[row[node]! + INBOX]!);
-    }
-    return { nodes, inboxes, crashes: row[this.nodeCount]! };
-  }
-
   isAtGoal(): boolean {
     if (!this.goal.holds(0, ABSENT)) return false;
     this.symmetry?.goal.verify(0, ABSENT);
