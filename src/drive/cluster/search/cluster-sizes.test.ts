@@ -88,6 +88,24 @@ test('an exception among three nodes does not hide an unconfirmed violation amon
   });
 });
 
+test('a failure of three nodes gets no advice to test three, although four fail otherwise', async () => {
+  const module: NodeModule = {
+    createNode: ({ nodes }) => ({
+      propose: () => {
+        if (nodes.length === 4) throw new Error('four nodes');
+        return { events: [{ kind: 'decided', value: 'unproposed' }] };
+      },
+      deliver: () => undefined,
+    }),
+  };
+  const { findings, next } = (await drive(module, { keepGoing: true })).report;
+  expect(findings).toMatchObject([
+    { rule: 'validity', nodes: 3 },
+    { rule: 'assertion', nodes: 4 },
+  ]);
+  expect(namingNodes(next)).toEqual([]);
+});
+
 test('--nodes 4 finds that bug too, and says nothing about sizes', async () => {
   const { report } = await drive(nodeModule('half'), { nodes: 4 });
   expect(report.verdict).toBe('unsafe');
