@@ -18,7 +18,7 @@ export const DEFAULT_MAX_SECONDS = 1800;
 export const SEARCH_TIME_SHARE = 0.8;
 /** Runs beyond the minimum end sooner if liveness checks remain to be finished. */
 export const SUSPECTED_SEARCH_TIME_SHARE = 0.5;
-/** Until this share, the search pauses after each round to examine a suspected stall. */
+/** Until this share, the search pauses at once to examine a suspected stall. */
 export const EARLY_CONFIRMATION_TIME_SHARE = 0.25;
 
 export interface TimeBudget extends Pick<ClusterOptions, 'isLate'> {

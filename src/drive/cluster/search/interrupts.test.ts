@@ -139,3 +139,21 @@ test('an unsafe failure keeps a shorter run that is not yet known to be unsafe',
   expect(describeHarm(finding)[1]).toMatch(/^The verdict rests .*\) of a longer run/);
   expect(describeHarm(alone)[1]).toMatch(/^The verdict rests .*\)\.$/);
 });
+
+test('a stall is announced at the run that raises the suspicion, and the search goes on', async () => {
+  const spin = () => ({ out: [{ to: 'n1', message: 'again' }] });
+  const busy: NodeModule = { createNode: () => ({ propose: spin, deliver: spin }) };
+  const runsAtAnnouncements: number[] = [];
+  const { reached } = await driveClusterModule(busy, 'node', {
+    nodes: 3,
+    schedules: 0,
+    runs: 4,
+    actions: 10,
+    quietSteps: 30,
+    shrinkRuns: 0,
+    onFindings: (report) => {
+      if (report.findings.length > 0) runsAtAnnouncements.push(report.reached.simulatedRuns);
+    },
+  });
+  expect([runsAtAnnouncements[0], reached.simulatedRuns]).toEqual([1, 4]);
+});

@@ -263,9 +263,7 @@ class ClusterSuite {
       for (let hasMore = true; hasMore;) {
         const hasMoreRuns = await this.runSimulation();
         hasMore = (await this.runSchedules()) || hasMoreRuns;
-        // Confirming a stall costs as much as a round, in which an unsafe run may end the search.
-        while (hasMore && !this.suspects.hasStuckRun)
-          if (!(await this.examineSuspect(EARLY_CONFIRMATION_TIME_SHARE))) break;
+        if (hasMore) await this.confirmFirstStall();
         if (this.suspects.isFull) await this.examineSuspects();
       }
     } finally {
@@ -303,6 +301,7 @@ class ClusterSuite {
         if (!parseRunNumber(runNumber).has('rollingOutages'))
           await this.repeatWithMinorityDown(run, runNumber, runNumber);
         await this.repeatWithoutCrashes(run, runNumber);
+        await this.confirmFirstStall();
       }
       this.progress(
         describeProgress(this.budget, { performed: runs.performedCount, required, planned }),
@@ -406,6 +405,12 @@ class ClusterSuite {
     const continuation = this.isOver ? undefined : await this.leads.follow(run);
     if (continuation !== undefined) await triage.examine(continuation, simulatedRun);
     return run;
+  }
+
+  /** Once one stall is announced, the other suspects wait, because each costs as much as a round. */
+  private async confirmFirstStall(): Promise<void> {
+    while (!this.suspects.hasStuckRun)
+      if (!(await this.examineSuspect(EARLY_CONFIRMATION_TIME_SHARE))) return;
   }
 
   private async examineSuspects(): Promise<void> {
