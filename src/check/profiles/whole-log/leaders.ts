@@ -73,7 +73,7 @@ export function onAccept(checkerState: WholeLogCheckerState, event: AcceptEvent)
         expected: `a replicated log of length ${minLength} or more`,
         got:
           keptLength < upto
-            ? `an accept in the same ballot after a crash cut the log to length ${keptLength}`
+            ? `an accept in the same ballot after the log was cut to length ${keptLength}`
             : `a log of length ${upto}`,
         entry: minLength,
         isDefinite: upto < ballotState.statedLength,

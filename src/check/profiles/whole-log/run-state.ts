@@ -41,7 +41,7 @@ export interface NodeState {
   lengthOmittedBy: 'accepted' | 'restart' | undefined;
   /** Set while the node's log may end in entries that it has sent as a leader, but not stored. */
   sentEntries: { readonly earlierLog: SharedLog; readonly mayBeLost: boolean } | undefined;
-  /** The ballot in which the node last lost such entries, and the length that it kept. */
+  /** The ballot whose entries the node last lost or dropped, and the length that it kept. */
   shortenedLog: { readonly ballot: Ballot; readonly length: number } | undefined;
 }
 

@@ -165,10 +165,12 @@ export class WholeLogMergePolicy implements MergePolicy {
     const isOwedPromise = ({ event, ballot }: Head): boolean =>
       event.kind === 'promise' &&
       unsatisfiableHeads.some((head) => head.event.kind === 'accept' && head.ballot === ballot);
+    const proposedHeads = mergeableHeads.filter((head) => !prerequisites.awaitsProposal(head));
     return (
-      mergeableHeads.find((head) => isOwedPromise(head) && !prerequisites.awaitsProposal(head)) ??
+      proposedHeads.find(isOwedPromise) ??
       unsatisfiableCandidates.find(isUnresolved) ??
-      mergeableHeads.find((head) => !prerequisites.awaitsProposal(head)) ??
+      proposedHeads.find((head) => !prerequisites.awaitsConflict(head)) ??
+      proposedHeads[0] ??
       candidates.find(
         (head) =>
           head.event.kind !== 'accepted' && !mergeableHeads.includes(head) && isUnresolved(head),

@@ -25,21 +25,22 @@
  * checker reports it.
  *
  * Prerequisites alone allow orders in which the checker would reconstruct the wrong replicated log
- * for a node. `awaitsProposal` and `mayFollowLaterEvent` therefore delay an event further. They are
- * only preferences: if every node is blocked, such an event can be merged without a violation.
+ * for a node. `awaitsProposal`, `awaitsConflict` and `mayFollowLaterEvent` therefore delay an event
+ * further. They are only preferences: if every node is blocked, such an event is merged anyway.
  */
 import type { AcceptorSet, Quorums } from '../../../../../model/quorum.js';
 import { includesQuorum } from '../../../../../model/quorum.js';
 import type { Ballot } from '../../../../../model/types.js';
 import type { LogEnd } from '../../../../../model/whole-log/whole-log.js';
-import { compareEnds } from '../../../../../model/whole-log/whole-log.js';
+import { commonPrefixLength, compareEnds } from '../../../../../model/whole-log/whole-log.js';
 import type { PartEvent } from '../../../../trace/node-cursor.js';
 import type { AcceptEvent, PromiseEvent, TraceEvent } from '../../../../trace/wire/wire.js';
 import type { BlindSpots } from '../../../evidence/blind-spots.js';
 import type { BallotState } from '../ballot-states.js';
 import { isConfigureReady } from '../membership/changes.js';
+import { hasConflictingTail } from '../reconstruction/dropped-tail.js';
 import { needsLeaderEntries } from '../reconstruction/logs.js';
-import { endOfSharedLog } from '../shared-log.js';
+import { endOfSharedLog, toComparableLogs } from '../shared-log.js';
 import type { WholeLogCheckerState } from '../state.js';
 import type { SentMessages } from './sent-messages.js';
 
@@ -51,6 +52,13 @@ export interface Head {
   readonly ballot: Ballot | undefined;
   /** The length of the replicated log that the event refers to. */
   readonly upto: number;
+}
+
+/** Returns the length of the node's replicated log, if the event states it. */
+function statedLengthOf(event: TraceEvent): number | undefined {
+  if (event.kind === 'promise') return event.last && Number(event.last[1]);
+  if (event.kind === 'restart') return event.log && Number(event.log.at(-1)?.[1] ?? 0);
+  return event.kind === 'accepted' && event.last !== undefined ? Number(event.last) : undefined;
 }
 
 export class Prerequisites {
@@ -69,7 +77,12 @@ export class Prerequisites {
 
   /** Returns true if the event has its prerequisites, and no reason to wait longer. */
   isReady(head: Head): boolean {
-    return this.areMerged(head) && !this.mayFollowLaterEvent(head) && !this.awaitsProposal(head);
+    return (
+      this.areMerged(head) &&
+      !this.mayFollowLaterEvent(head) &&
+      !this.awaitsProposal(head) &&
+      !this.awaitsConflict(head)
+    );
   }
 
   /** Returns true if the event's prerequisites have been merged. */
@@ -184,6 +197,25 @@ export class Prerequisites {
       default:
         return false;
     }
+  }
+
+  /** Returns true if the node has lost its last entries, which no merged proposal contradicts yet. */
+  awaitsConflict({ event, upto }: Head): boolean {
+    const { checkerState } = this;
+    if (checkerState.symbols.stamp !== 'entry') return false;
+    const length = statedLengthOf(event);
+    const node = checkerState.nodes.get(event.at);
+    if (length === undefined || node === undefined || length >= node.log.length) return false;
+    if (event.kind === 'accepted') {
+      const leaderLog = this.ballotStateOf(event)?.log ?? node.log;
+      const isOverwrite = commonPrefixLength(...toComparableLogs(node.log, leaderLog)) < upto;
+      if (isOverwrite) return false;
+    }
+    const mayLoseUnstored = event.kind === 'restart' || node.sentEntries?.mayBeLost === true;
+    return (
+      (!mayLoseUnstored || length < node.votedPrefix.length) &&
+      !hasConflictingTail(checkerState, node, length)
+    );
   }
 
   /** Returns true if the event has its prerequisites, but may belong after an event that is not merged. */

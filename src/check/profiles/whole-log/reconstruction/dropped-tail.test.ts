@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { buildHeader, buildTrace } from '../../../../testing/traces.js';
-import { checkTrace } from '../../../pipeline.js';
+import { buildHeader, buildNodeTraces, buildTrace } from '../../../../testing/traces.js';
+import { checkNodeTraces, checkTrace } from '../../../pipeline.js';
 import { exceptionsIn } from '../../../precheck/precheck.js';
 
 const complete = ['promise', 'accept', 'accepted', 'decided', 'crash', 'restart'];
@@ -10,9 +10,9 @@ const ELECTED =
   'n2 promise 2 to=n2 last=[1,1]; n3 promise 2 to=n2 last=[0,0]; n2 accept 2 1';
 const CONFLICT = `${ELECTED}; n2 accept 2 2`;
 
-function outcomeOf(run: string, stamp: 'entry' | 'history' = 'entry'): string {
+function outcomeOf(run: string, fields = {}): string {
   const result = checkTrace(
-    buildTrace(buildHeader({ profile: 'whole-log', stamp, complete }), run),
+    buildTrace(buildHeader({ profile: 'whole-log', stamp: 'entry', complete, ...fields }), run),
     'harness',
   );
   return result.first?.rule ?? exceptionsIn(result).join();
@@ -39,7 +39,7 @@ it.each([
 it('does not allow it because of an older leader, or with the stamp history', () => {
   const obeysOlder = `${CONFLICT}; n2 accepted 2 2; n2 promise 3 to=n2 last=[1,1]`;
   expect(outcomeOf(obeysOlder)).toBe('promise-reports-log');
-  expect(outcomeOf(`${CONFLICT}; n1 promise 3 to=n1 last=[1,1]`, 'history')).toBe(
+  expect(outcomeOf(`${CONFLICT}; n1 promise 3 to=n1 last=[1,1]`, { stamp: 'history' })).toBe(
     'promise-reports-log',
   );
 });
@@ -47,4 +47,50 @@ it('does not allow it because of an older leader, or with the stamp history', ()
 it('blames a node that reports the dropped entries again', () => {
   const run = `${CONFLICT}; n1 promise 3 to=n1 last=[1,1]; n1 promise 4 to=n1 last=[1,3]`;
   expect(outcomeOf(run)).toBe('promise-reports-log');
+});
+
+it('blames a leader that drops its own entries and goes on in their ballot', () => {
+  const run = `${CONFLICT}; n1 crash; n1 restart promised=1 log=[[1,1]]; n1 accept 1 4`;
+  expect(outcomeOf(run)).toBe('leader-only-appends');
+});
+
+/** As in figure 8 of the Raft paper, ballot 3 takes up the entries that ballot 2 contradicts. */
+const REVIVED =
+  'n1,n2,n3 promise 1 to=n1 last=[0,0]; n1 accept 1 0; n1 accept 1 3; n1,n2 accepted 1 3; n3,n4,n5 accepted 1 1; ' +
+  'n3,n4,n5 promise 2 to=n5 last=[1,1]; n5 accept 2 1; n5 accept 2 2; ' +
+  'n1 promise 3 to=n1 last=[1,3]; n3,n4 promise 3 to=n1 last=[1,1]; n1 accept 3 3; n1 accept 3 4';
+const COMMITTED = `${REVIVED}; n1,n3,n4 accepted 3 4`;
+
+it.each([
+  ['a vote for the next leader', `${REVIVED}; n2 accepted 3 2 last=2`, 'conflicting-tail'],
+  [
+    'a restart after others have chosen the entries',
+    `${COMMITTED}; n2 crash; n2 restart promised=2 log=[[1,1]]`,
+    'conflicting-tail',
+  ],
+  [
+    'a promise after it has decided them itself',
+    `${COMMITTED}; n2 decided 3; n2 promise 4 to=n2 last=[1,1]`,
+    'promise-reports-log',
+  ],
+])('judges a drop that first shows in %s', (_, run, outcome) => {
+  const nodes = ['n1', 'n2', 'n3', 'n4', 'n5'].map((id) => ({
+    id,
+    roles: ['acceptor', 'leader', 'learner'],
+  }));
+  expect(outcomeOf(run, { nodes })).toBe(outcome);
+});
+
+it.each([
+  [
+    'restart-remembers',
+    (length: number) => `n1 crash; n1 restart promised=2 log=${length ? '[[1,1]]' : '[]'}`,
+  ],
+  ['vote-keeps-log', (length: number) => `n1 accepted 2 0 last=${length}`],
+])('in per-node order, %s waits for the proposal that conflicts', (rule, showing) => {
+  const header = buildHeader({ profile: 'whole-log', stamp: 'entry', complete });
+  const check = (length: number) =>
+    checkNodeTraces(buildNodeTraces(header, `${CONFLICT}; ${showing(length)}`), 'harness');
+  expect([check(1).verdict, exceptionsIn(check(1))]).toEqual(['conforms', ['conflicting-tail']]);
+  expect(check(0).first?.rule).toBe(rule);
 });
