@@ -45,12 +45,43 @@ it("takes an update's value as it was stored, if reads return that form", async 
   expect((await checkOperations(...writes, read('"b"'))).verdict).toBe('conforms');
 });
 
+it.each([
+  ['a string', write('1', '"1"'), write('2', '"2"'), '"1"', '"2"'],
+  [
+    'a map with a revision',
+    write('{:text "a"}', '{:text "a", :revision 1}'),
+    write('{:text "b"}', '{:text "b", :revision 2}'),
+    '{:text "a", :revision 1}',
+    '{:text "b", :revision 2}',
+  ],
+  [
+    'the result of a compare-and-set',
+    write('"a"', '{:text "a"}'),
+    ['cas', '["a" "b"]', 'ok', '[{:text "a"} {:text "b"}]'],
+    '{:text "a"}',
+    '{:text "b"}',
+  ],
+])('takes %s as the stored form', async (_, first, second, stale, current) => {
+  expect((await checkOperations(first, second, read(current))).verdict).toBe('conforms');
+  expect((await checkOperations(first, second, read(stale))).verdict).toBe('unsafe');
+});
+
+it('takes no status and no count for a stored value', async () => {
+  const statuses = [write('1', '"ok"'), write('2', '"ok"')];
+  expect((await checkOperations(...statuses, read('"ok"'))).verdict).toBe('unsafe');
+  expect((await checkOperations(read('0'), write('"a"', '0'), read('"a"'))).verdict).toBe(
+    'conforms',
+  );
+});
+
 it('says if no compare-and-set succeeded, and counts a failure as tested', async () => {
   const after = (type: string) => checkOperations(write('1'), read('1'), ['cas', '[1 2]', type]);
   const failed = await after('fail');
   expect(failed.text).toContain('no compare-and-set ever succeeded');
   expect(failed.notTested).not.toContain('failed-has-no-effect');
   expect((await after('ok')).text).not.toContain('ever succeeded');
+  const observed = await checkOperations(write('1'), ['cas', '[1 2]', 'info'], read('2'));
+  expect(observed.text).not.toContain('ever succeeded');
 });
 
 it("names the initial value that an error's name suggested", async () => {

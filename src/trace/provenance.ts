@@ -63,7 +63,7 @@ export const provenanceOf = (header: TraceHeader): MapProvenance | undefined =>
 export interface HistoryProvenance extends Pick<MapProvenance, 'unreadable'> {
   /** Set if no client saw a write in any register, so that a store that keeps nothing would pass. */
   readonly lacksObservedWrite?: true;
-  /** Set if the history has compare-and-set operations, but none that succeeded, in any register. */
+  /** Set if this register has compare-and-set operations, but none succeeded in any register. */
   readonly lacksAppliedCas?: true;
   /** The initial value, if it was inferred and a client found it. */
   readonly assumedInitial?: 0 | null;
