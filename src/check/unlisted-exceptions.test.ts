@@ -210,6 +210,20 @@ it('does not advise a list against a ballot that the header declares shared', ()
   expect(text).not.toContain('forbid');
 });
 
+it.each(Object.entries(RUNS))(
+  'advises a list against %s only if that fails the trace',
+  (_, [run, fields]) => {
+    const text = describeCheck(checkTrace(traceOf(run, fields), 'log')).join();
+    const { verdict } = checkTrace(traceOf(run, { ...fields, exceptions: [] }), 'log');
+    expect([text.includes('forbid'), verdict]).not.toEqual([true, 'conforms']);
+  },
+);
+
+it('does not advise a list against a vote that is reported as chosen', () => {
+  const [run, fields] = RUNS['reported-choice'];
+  expect(describeCheck(checkTrace(traceOf(run, fields), 'log')).join()).not.toContain('forbid');
+});
+
 it('tells a pass how to forbid its exception, unless the header has a list', () => {
   const reportOf = (fields: Fields): string =>
     describeCheck(checkTrace(traceOf(RUNS['copied-vote'][0], fields), 'log')).join();

@@ -61,7 +61,7 @@ function startsMessage(text: string, nextText = ''): boolean {
 }
 
 const DIRECTION =
-  /^\W*(?:(?:in|out)(?:bound|coming|going)?|[rt]x|sen[dt]|sending|recv|rcvd|receiv(?:e|ed|ing)|got)\W*$/i;
+  /^\W*(?:(?:in|out)(?:bound|coming|going)?|(?:in|e)gress|[rt]x|to|from|got|se?n[dt](?:s|ing)?|re?cvd?|receiv(?:e[ds]?|ing))\W*$/i;
 
 /** Returns the name in `n1`, `n1:`, `a:` or `[a]`. */
 const nodeNameIn = (text: string): string | undefined =>

@@ -35,10 +35,18 @@ describe('drafting a map', () => {
   it.each([
     ['In', 'Out'],
     ['Sent', 'Received'],
+    ['Sends', 'Receives'],
+    ['Snd', 'Rcv'],
+    ['To', 'From'],
     ['a', 'b'],
   ])('takes %s and %s for nodes only if they are no directions', (...names) => {
     const lines = names.map((name) => `10:00:01 INFO ${name}: PREPARE ballot=5`);
     expect(guessNodeNames(lines)).toEqual(names[0] === 'a' ? names : []);
+  });
+
+  it("prefers a ballot labelled n to the node's id", async () => {
+    const lines = ['id=1 sending PREPARE n=5', 'id=1 sending PROMISE n=5'];
+    expect(await eventsOf({ 'm1.log': lines })).toEqual(['m1 prepare 5', 'm1 promise 5']);
   });
 
   it('finds a ballot that is labelled ID', async () => {

@@ -14,7 +14,7 @@ export interface Step {
 const REFUSAL =
   /reject|refus|\bnack|stale|too old|ignor|abort|\bfail|\b(?:not|cannot|nothing|uncommitted)\b|n't\b/i;
 const RECEIPT =
-  /\b(?:receiv|recv|rcvd|handl|got\b|incoming|inbound|(?:in|rx)[:\]]|on (?:prepare|promise|accept|commit))/i;
+  /\b(?:receiv|re?cv|handl|got\b|incoming|inbound|ingress|(?:in|rx|from)[:\]]|on (?:prepare|promise|accept|commit))/i;
 
 /** The keyword that occurs first in a message wins. At the same position, the first entry wins. */
 const KEYWORDS: readonly (readonly [RegExp, StepKind])[] = [
@@ -65,7 +65,7 @@ const LABELS: readonly (readonly [RegExp, Role, confidence: number])[] = [
   [/^(?:from|since|first|start) (?:slot|index|instance)$/, 'from', CONFIDENCE.clear],
   [/\b(?:ballot|m?bal|bid|pn|proposal|term)$/, 'ballot', CONFIDENCE.clear],
   [/\b(?:view|epoch|era|round|rank)$|^[bn]$/, 'ballot', CONFIDENCE.ambiguous],
-  [/^id$/, 'ballot', CONFIDENCE.ambiguous],
+  [/^(?:id|prop|prepare)$/, 'ballot', CONFIDENCE.vague],
   [/\b(?:slots?|index|idx|instances?|inst|iid|decree|lsn|zxid)$/, 'slot', CONFIDENCE.clear],
   [/\b(?:position|pos|seq|row|entry|version|l?ver)$/, 'slot', CONFIDENCE.ambiguous],
   [/^(?:for|on|v)$/, 'slot', CONFIDENCE.vague],
