@@ -7,7 +7,7 @@ import {
   driveCommandLine,
   driveRoleCommandLine,
 } from '../../src/drive/drive.js';
-import type { Schedule } from '../../src/report/schedule/schedule.js';
+import type { Schedule } from '../../src/schedule/schedule.js';
 
 /**
  * Test options with two ballots. adapters/README.md has the results for three ballots, and the

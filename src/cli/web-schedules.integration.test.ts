@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import type { Schedule } from '../report/schedule/schedule.js';
+import type { Schedule } from '../schedule/schedule.js';
 import { runPaxcheck } from '../testing/cli.js';
 import { temporaryFolder } from '../testing/temporary-folder.js';
 import { runWithPage } from './testing/served-page.js';

@@ -3,7 +3,7 @@ import { closeSync, openSync, readFileSync, readSync, statSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { Command } from '@commander-js/extra-typings';
 import { count } from '../base/base.js';
-import { isScheduleText, readRecordedSchedule } from '../report/schedule/schedule-file.js';
+import { isScheduleText, readRecordedSchedule } from '../schedule/schedule-file.js';
 import { toPrintable } from '../trace/parse/show.js';
 import {
   EXPLORE_JSON_HEAD_BYTES,

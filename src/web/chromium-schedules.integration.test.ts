@@ -12,7 +12,7 @@ import { formatSchedulePage } from '../cli/drive/schedule-page.js';
 import type { NodeModule } from '../drive/adapter/module/node.js';
 import { recordedScheduleOf } from '../drive/cluster/report/recorded-schedule.js';
 import { driveClusterModule } from '../drive/cluster/search/drive.js';
-import type { NodeAction, Schedule } from '../report/schedule/schedule.js';
+import type { NodeAction, Schedule } from '../schedule/schedule.js';
 import { GOSSIP, GOSSIP_ACTIONS, MARKUP } from './models/testing/gossip-schedule.js';
 import type { OpenedPage } from './testing/chromium.nodejs.js';
 import {

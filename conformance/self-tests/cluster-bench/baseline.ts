@@ -7,7 +7,7 @@
 import { RandomChoices } from '../../../src/base/random-choices.js';
 import { isSameJson } from '../../../src/base/objects.js';
 import type { Effects, LocalNode, NodeModule } from '../../../src/drive/adapter/module/node.js';
-import { nodeIds } from '../../../src/report/schedule/schedule.js';
+import { nodeIds } from '../../../src/schedule/schedule.js';
 import { Agenda } from '../../../src/drive/cluster/simulation/agenda.js';
 import type { NodeEvent, NodeOutAnswer } from '../../../src/trace/wire/wire.js';
 import type { Operation } from './baseline-history.js';

@@ -3,7 +3,7 @@ import { count } from '../../../src/base/base.js';
 import { ClusterHarness } from '../../../src/drive/cluster/harness.js';
 import { openHosts } from '../../../src/drive/cluster/hosts.js';
 import { CLUSTER_DEFAULTS, simulationBoundsFor } from '../../../src/drive/cluster/options.js';
-import { nodeIds } from '../../../src/report/schedule/schedule.js';
+import { nodeIds } from '../../../src/schedule/schedule.js';
 import type { NodeModule } from '../../../src/drive/adapter/module/node.js';
 import { LocalClusterConnection } from '../../../src/drive/adapter/module/node.js';
 import { createDisksFor, withDisks } from '../../../src/drive/adapter/module/setup.js';

@@ -3,7 +3,7 @@ import type { DrivenCluster } from '../../../src/drive/cluster/cluster.js';
 import { ClusterHarness } from '../../../src/drive/cluster/harness.js';
 import { openHosts } from '../../../src/drive/cluster/hosts.js';
 import { CLUSTER_DEFAULTS } from '../../../src/drive/cluster/options.js';
-import { nodeIds } from '../../../src/report/schedule/schedule.js';
+import { nodeIds } from '../../../src/schedule/schedule.js';
 import { clusterTraceHeader } from '../../../src/drive/cluster/trace-recorder.js';
 import type { NodeModule } from '../../../src/drive/adapter/module/node.js';
 import { LocalClusterConnection } from '../../../src/drive/adapter/module/node.js';

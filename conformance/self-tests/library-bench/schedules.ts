@@ -2,7 +2,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { serializeSchedule } from '../../../src/drive/drive.js';
-import type { Schedule } from '../../../src/report/schedule/schedule.js';
+import type { Schedule } from '../../../src/schedule/schedule.js';
 import type { Bug } from './bugs.js';
 import { scoresOf } from './score.js';
 import type { AttributedFailure, Search } from './search.js';

@@ -5,7 +5,7 @@ import { ClusterHarness } from '../../../src/drive/cluster/harness.js';
 import type { ClusterOptions } from '../../../src/drive/cluster/options.js';
 import { CLUSTER_DEFAULTS } from '../../../src/drive/cluster/options.js';
 import type { DriveClusterOptions } from '../../../src/drive/cluster/search/drive.js';
-import { nodeIds } from '../../../src/report/schedule/schedule.js';
+import { nodeIds } from '../../../src/schedule/schedule.js';
 import type { Effects, NodeModule } from '../../../src/drive/adapter/module/node.js';
 import { LocalClusterConnection } from '../../../src/drive/adapter/module/node.js';
 import { createDisksFor } from '../../../src/drive/adapter/module/setup.js';

@@ -1,7 +1,7 @@
 /** The evidence that an error message gives about a failed child process. */
 import type { ChildProcess } from 'node:child_process';
 import { stringifyExactJson } from '../../base/exact-json.js';
-import { truncateText } from '../../report/text/lines.js';
+import { truncateText } from '../../base/truncate-text.js';
 import type { DriveCommand } from '../../trace/wire/wire.js';
 import { DriverError } from './error.js';
 

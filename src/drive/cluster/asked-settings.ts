@@ -1,7 +1,7 @@
 /** Collects the settings that the nodes of one run ask for. */
 import { isSameJson } from '../../base/objects.js';
-import type { RunSetup } from '../../report/schedule/schedule.js';
-import { setupOf } from '../../report/schedule/schedule.js';
+import type { RunSetup } from '../../schedule/schedule.js';
+import { setupOf } from '../../schedule/schedule.js';
 import { formatSetting } from '../../report/schedule/setting-text.js';
 import { canonicalJson } from '../../trace/wire/values.js';
 import type { NodeSetting } from '../../trace/wire/wire.js';

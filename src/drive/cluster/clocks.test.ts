@@ -1,6 +1,6 @@
 import { describe, expect, test, vi } from 'vitest';
 import { createThreeNodeHarness } from '../../../conformance/subjects/nodes/test-cluster.js';
-import type { NodeAction } from '../../report/schedule/schedule.js';
+import type { NodeAction } from '../../schedule/schedule.js';
 import { sampleOf } from '../../testing/sample.js';
 import type { NodeTimer } from '../../trace/wire/wire.js';
 import type { LocalNode, NodeModule } from '../adapter/module/node.js';

@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import { reconfiguringModule } from '../../../conformance/subjects/log-reconfiguration.js';
 import { createHarnessOf } from '../../../conformance/subjects/nodes/test-cluster.js';
-import { readRecordedSchedule, serializeSchedule } from '../../report/schedule/schedule-file.js';
-import type { NodeAction, Schedule } from '../../report/schedule/schedule.js';
+import { readRecordedSchedule, serializeSchedule } from '../../schedule/schedule-file.js';
+import type { NodeAction, Schedule } from '../../schedule/schedule.js';
 import type { Effects, LocalNode, NodeModule } from '../adapter/module/node.js';
 import { recordedScheduleOf } from './report/recorded-schedule.js';
 import { describeClusterReport } from './report/report-text.js';

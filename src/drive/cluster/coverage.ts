@@ -1,5 +1,5 @@
 /** Counts what the runs of a cluster search reached, and decides whether that can support a pass. */
-import type { Schedule } from '../../report/schedule/schedule.js';
+import type { Schedule } from '../../schedule/schedule.js';
 import { count, plural } from '../../base/base.js';
 import { stringifyExactJson } from '../../base/exact-json.js';
 import { canonicalJson } from '../../trace/wire/values.js';
@@ -11,9 +11,9 @@ import type { CommandCoverage } from './commands.js';
 import { RequestEntries } from './request-entries.js';
 import type { RequiredKinds } from './required-kinds.js';
 import { describeUnreportedKinds, mergeRequiredKinds, requiredKindsOf } from './required-kinds.js';
-import { ACTIONS } from '../../report/schedule/actions.js';
-import type { NodeAction } from '../../report/schedule/schedule.js';
-import { cutOf, keepsWrites } from '../../report/schedule/schedule.js';
+import { ACTIONS } from '../../schedule/actions.js';
+import type { NodeAction } from '../../schedule/schedule.js';
+import { cutOf, keepsWrites } from '../../schedule/schedule.js';
 import type { UnresolvedPrerequisite } from '../../check/evidence/types.js';
 import { ReplicaJumps } from '../../check/evidence/replica-jumps.js';
 

@@ -7,9 +7,9 @@ import {
   createHarnessOf,
   withoutSearchForHarm,
 } from '../../../conformance/subjects/nodes/test-cluster.js';
-import { readRecordedSchedule, serializeSchedule } from '../../report/schedule/schedule-file.js';
-import type { Schedule } from '../../report/schedule/schedule.js';
-import { cutOf } from '../../report/schedule/schedule.js';
+import { readRecordedSchedule, serializeSchedule } from '../../schedule/schedule-file.js';
+import type { Schedule } from '../../schedule/schedule.js';
+import { cutOf } from '../../schedule/schedule.js';
 import type { StateStore } from '../adapter/module/model-acceptor.js';
 import { createMemoryStore } from '../adapter/module/model-acceptor.js';
 import type { Effects, NodeModule } from '../adapter/module/node.js';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { createHarnessOf } from '../../../conformance/subjects/nodes/test-cluster.js';
-import type { NodeAction } from '../../report/schedule/schedule.js';
+import type { NodeAction } from '../../schedule/schedule.js';
 import type { NodeEvent } from '../../trace/wire/wire.js';
 import type { NodeModule } from '../adapter/module/node.js';
 

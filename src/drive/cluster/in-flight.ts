@@ -5,7 +5,7 @@
 import { canonicalJson } from '../../trace/wire/values.js';
 import { isSameJson } from '../../base/objects.js';
 import { fingerprintOf } from '../adapter/json.js';
-import type { Envelope } from '../../report/schedule/schedule.js';
+import type { Envelope } from '../../schedule/schedule.js';
 
 /** A message in flight. */
 export interface InFlightMessage extends Envelope {

@@ -3,7 +3,7 @@ import { nodeModule } from '../../../conformance/subjects/node.js';
 import { withoutSearchForHarm } from '../../../conformance/subjects/nodes/test-cluster.js';
 import type { NodeRoles } from '../../../conformance/subjects/separate-roles.js';
 import { LAYOUTS, separateRoles } from '../../../conformance/subjects/separate-roles.js';
-import type { Schedule } from '../../report/schedule/schedule.js';
+import type { Schedule } from '../../schedule/schedule.js';
 import type { HelloAnswer, InitCommand } from '../../trace/wire/wire.js';
 import type { Connection } from '../adapter/connection.js';
 import type { Effects, NodeModule } from '../adapter/module/node.js';

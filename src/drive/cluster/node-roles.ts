@@ -1,8 +1,8 @@
 /** Checks the declaration `nodeRoles`, and what must agree with it. layout.ts says what it means. */
 import { plural } from '../../base/base.js';
 import { joinWithAnd } from '../../base/join-with-and.js';
-import type { RunSetup } from '../../report/schedule/schedule.js';
-import { MAX_NAMED_NODES, MAX_NODES, idsOf, isNodeName } from '../../report/schedule/schedule.js';
+import type { RunSetup } from '../../schedule/schedule.js';
+import { MAX_NAMED_NODES, MAX_NODES, idsOf, isNodeName } from '../../schedule/schedule.js';
 import { rolesThatMayLog } from '../../trace/wire/validate.js';
 import type { HelloAnswer, NodeEvent, Role } from '../../trace/wire/wire.js';
 import { DriverError } from '../adapter/error.js';

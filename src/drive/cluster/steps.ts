@@ -1,9 +1,9 @@
 /** Lists what the nodes answered in each step of a finished run. */
 import type { Finding } from '../../check/rules/finding.js';
 import type { DrivenCluster } from './cluster.js';
-import { kindOfAction } from '../../report/schedule/actions.js';
-import type { NodeAction, RecordedStep, Schedule } from '../../report/schedule/schedule.js';
-import { actingNode } from '../../report/schedule/schedule.js';
+import { kindOfAction } from '../../schedule/actions.js';
+import type { NodeAction, RecordedStep, Schedule } from '../../schedule/schedule.js';
+import { actingNode } from '../../schedule/schedule.js';
 
 export interface RunSteps {
   /** What each node did as it started. */

@@ -1,6 +1,6 @@
 /** Replays crashes between a leader's own promise or vote and its request. */
 import { describe, expect, test } from 'vitest';
-import type { NodeAction } from '../../report/schedule/schedule.js';
+import type { NodeAction } from '../../schedule/schedule.js';
 import type { NodeEvent } from '../../trace/wire/wire.js';
 import type { Effects, NodeModule } from '../adapter/module/node.js';
 import { driveClusterModule } from './search/drive.js';

@@ -7,7 +7,7 @@ import type { Effects, NodeModule } from '../adapter/module/node.js';
 import { recordedScheduleOf } from './report/recorded-schedule.js';
 import type { DriveClusterOptions } from './search/drive.js';
 import { driveClusterModule } from './search/drive.js';
-import type { NodeAction } from '../../report/schedule/schedule.js';
+import type { NodeAction } from '../../schedule/schedule.js';
 
 const search = (module: NodeModule, options: DriveClusterOptions = {}) =>
   driveClusterModule(module, 'raft', {

@@ -7,7 +7,7 @@ import type { Trace } from '../../trace/trace.js';
 import { formatShortPlace } from '../check/places.js';
 import { arrowPath } from './arrow.js';
 import { describeEvent } from '../text/event.js';
-import { truncateText } from '../text/lines.js';
+import { truncateText } from '../../base/truncate-text.js';
 import type { Html } from './html.js';
 import { html, EMPTY_HTML } from './html.js';
 import type { FindingChart, ChartRow } from '../check/finding-chart.js';

@@ -1,9 +1,9 @@
 /** Formats the actions of a schedule and their messages. */
 import { stringifyExactJson } from '../../base/exact-json.js';
 import { isObject } from '../../base/objects.js';
-import { truncateText } from '../text/lines.js';
-import { kindOfAction } from './actions.js';
-import type { Envelope, NodeAction } from './schedule.js';
+import { truncateText } from '../../base/truncate-text.js';
+import { kindOfAction } from '../../schedule/actions.js';
+import type { Envelope, NodeAction } from '../../schedule/schedule.js';
 
 /** Only bulk data, such as a snapshot, should reach this limit. */
 const MAX_VALUE_CHARS = 1000;

@@ -1,4 +1,4 @@
-/** Small helpers for text reports: indentation, numbered and bulleted lists, and truncation. */
+/** Small helpers for text reports: indentation, and numbered and bulleted lists. */
 import type { HelloAnswer } from '../../trace/wire/wire.js';
 
 export const indent = (lines: readonly string[]): string[] => lines.map((line) => `  ${line}`);
@@ -21,10 +21,6 @@ export const formatImplementation = ({
     ...(version === undefined ? [] : [version]),
     ...(language === undefined ? [] : [`(${language})`]),
   ].join(' ');
-
-/** Truncates text to `maxLength` characters, including a final ellipsis. */
-export const truncateText = (text: string, maxLength: number): string =>
-  text.length <= maxLength ? text : `${text.slice(0, maxLength - 1)}…`;
 
 /** Replaces each lone surrogate with U+FFFD, because UTF-8 cannot encode one. */
 export const replaceLoneSurrogates = (text: string): string =>

@@ -4,7 +4,7 @@
  */
 import { render } from 'preact';
 import { PALETTE } from '../../report/html/palette.js';
-import { truncateText } from '../../report/text/lines.js';
+import { truncateText } from '../../base/truncate-text.js';
 import { ROW_HEIGHT, visibleArrows, createDiagramLayout, visiblePromiseBars } from './geometry.js';
 import { Glyph } from './glyph.js';
 import { CauseBand } from './cause-band.js';

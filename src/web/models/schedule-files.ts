@@ -1,5 +1,5 @@
 /** Opens the schedules that `paxcheck drive --save` writes. */
-import { isScheduleText, readRecordedSchedule } from '../../report/schedule/schedule-file.js';
+import { isScheduleText, readRecordedSchedule } from '../../schedule/schedule-file.js';
 import type { LogFile } from '../playback/trace-file.js';
 import { loadLogs } from '../playback/trace-file.js';
 import type { GeneralRun } from '../views/general-run.js';

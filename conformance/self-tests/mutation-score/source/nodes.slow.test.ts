@@ -2,7 +2,7 @@
 import { beforeAll, expect, test } from 'vitest';
 import type { ClusterModule } from '../../../../src/drive/drive.js';
 import { driveClusterModule, DriverError } from '../../../../src/drive/drive.js';
-import { setupOf } from '../../../../src/report/schedule/schedule.js';
+import { setupOf } from '../../../../src/schedule/schedule.js';
 import { KNOWN_UNSAFE } from './known-unsafe.js';
 import type { MutatedSubject } from './subjects.js';
 import { mutateNode, NODE_SUBJECTS } from './subjects.js';

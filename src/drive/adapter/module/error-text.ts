@@ -1,7 +1,7 @@
 /** Words errors in terms of a module's exports and methods. Its author never sees the protocol. */
 import { inspect } from 'node:util';
 import { isObject } from '../../../base/objects.js';
-import { truncateText } from '../../../report/text/lines.js';
+import { truncateText } from '../../../base/truncate-text.js';
 import type { DriveCommand, InitCommand } from '../../../trace/wire/wire.js';
 import { DriverError } from '../error.js';
 import type { AnsweringRole } from '../validate.js';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { createThreeNodeHarness } from '../../../../conformance/subjects/nodes/test-cluster.js';
-import { readSchedule } from '../../../report/schedule/schedule-file.js';
+import { readSchedule } from '../../../schedule/schedule-file.js';
 import type { Effects, NodeModule } from '../../adapter/module/node.js';
 
 type Reader = (read: { node: string; count: number; slot: number }) => boolean | Effects;

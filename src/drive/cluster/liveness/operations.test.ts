@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { createThreeNodeHarness } from '../../../../conformance/subjects/nodes/test-cluster.js';
-import { readSchedule, serializeSchedule } from '../../../report/schedule/schedule-file.js';
+import { readSchedule, serializeSchedule } from '../../../schedule/schedule-file.js';
 import { sampleOf } from '../../../testing/sample.js';
 import type { ClientDeed, NodeEvent } from '../../../trace/wire/wire.js';
 import type { Effects, NodeModule } from '../../adapter/module/node.js';

@@ -5,7 +5,7 @@ import { sampleOf } from '../../../testing/sample.js';
 import type { NodeEvent, NodeTimer } from '../../../trace/wire/wire.js';
 import type { Effects, LocalNode, NodeModule } from '../../adapter/module/node.js';
 import type { StuckNode } from './phase.js';
-import type { NodeAction } from '../../../report/schedule/schedule.js';
+import type { NodeAction } from '../../../schedule/schedule.js';
 
 /** Runs the actions and then a liveness phase that starts at n1. */
 async function stuckAfter(

@@ -1,6 +1,6 @@
 /** The properties that a liveness phase checks. */
 import { joinWithAnd } from '../../../base/join-with-and.js';
-import type { LivenessCheck, NodeAction } from '../../../report/schedule/schedule.js';
+import type { LivenessCheck, NodeAction } from '../../../schedule/schedule.js';
 import type { Laggard } from '../replica-positions.js';
 import { CATCH_UP } from './catch-up.js';
 import { FAULT_TOLERANCE } from './fault-tolerance.js';

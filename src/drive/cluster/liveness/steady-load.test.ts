@@ -2,7 +2,7 @@ import { expect, onTestFinished, test, vi } from 'vitest';
 import { createThreeNodeHarness } from '../../../../conformance/subjects/nodes/test-cluster.js';
 import { sampleOf } from '../../../testing/sample.js';
 import type { NodeModule } from '../../adapter/module/node.js';
-import type { LivenessCheck } from '../../../report/schedule/schedule.js';
+import type { LivenessCheck } from '../../../schedule/schedule.js';
 import { ClusterHarness } from '../harness.js';
 import { coverageLines } from '../report/coverage-text.js';
 import { driveClusterModule } from '../search/drive.js';

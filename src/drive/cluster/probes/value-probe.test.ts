@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { batches } from '../../../../conformance/subjects/designs/batches.js';
-import { readSchedule, serializeSchedule } from '../../../report/schedule/schedule-file.js';
+import { readSchedule, serializeSchedule } from '../../../schedule/schedule-file.js';
 import { sampleOf } from '../../../testing/sample.js';
 import type { NodeModule } from '../../adapter/module/node.js';
 import { recordedScheduleOf } from '../report/recorded-schedule.js';

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { logModule } from '../../../../conformance/subjects/log-node.js';
 import { sampleOf } from '../../../testing/sample.js';
 import { createMemoryStore } from '../../adapter/module/model-acceptor.js';
-import type { NodeAction } from '../../../report/schedule/schedule.js';
+import type { NodeAction } from '../../../schedule/schedule.js';
 import type { BallotToken, NodeEvent, SentMessage } from '../../../trace/wire/wire.js';
 import type { Effects, LocalNode, NodeModule } from '../../adapter/module/node.js';
 import { driveClusterModule } from '../search/drive.js';

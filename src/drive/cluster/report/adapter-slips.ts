@@ -3,7 +3,7 @@ import { Terms } from '../../terms.js';
 import { withHeaderDefaults } from '../../../check/checker.js';
 import type { CheckResult } from '../../../check/pipeline.js';
 import { withSlips } from '../../../check/slips/slips.js';
-import { keepsWrites } from '../../../report/schedule/schedule.js';
+import { keepsWrites } from '../../../schedule/schedule.js';
 import type { DrivenCluster } from '../cluster.js';
 import { stepsOf } from '../steps.js';
 

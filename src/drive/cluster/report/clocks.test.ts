@@ -4,9 +4,9 @@ import {
   readRecordedSchedule,
   readSchedule,
   serializeSchedule,
-} from '../../../report/schedule/schedule-file.js';
+} from '../../../schedule/schedule-file.js';
 import { describeSteps } from '../../../report/schedule/schedule-text.js';
-import type { NodeAction, Schedule } from '../../../report/schedule/schedule.js';
+import type { NodeAction, Schedule } from '../../../schedule/schedule.js';
 import { sampleOf } from '../../../testing/sample.js';
 import type { NodeModule } from '../../adapter/module/node.js';
 import { driveClusterModule } from '../search/drive.js';

@@ -22,8 +22,8 @@ import {
   failedCommandOf,
   failureOutputOf,
 } from '../node-failure.js';
-import type { NodeAction, RunClocks, RunSetup } from '../../../report/schedule/schedule.js';
-import { actingNode } from '../../../report/schedule/schedule.js';
+import type { NodeAction, RunClocks, RunSetup } from '../../../schedule/schedule.js';
+import { actingNode } from '../../../schedule/schedule.js';
 import { originOf, triggerOf } from '../search/distinct-failures.js';
 import type { ReportedFailure } from '../search/failures.js';
 import { findingFor } from '../search/failures.js';

@@ -1,7 +1,7 @@
 /** Describes a replica that does not catch up. */
 import { count } from '../../../base/base.js';
 import { increment } from '../../../base/counts.js';
-import type { NodeAction } from '../../../report/schedule/schedule.js';
+import type { NodeAction } from '../../../schedule/schedule.js';
 import type { Laggard } from '../replica-positions.js';
 import { triggerOf } from '../search/distinct-failures.js';
 

@@ -1,6 +1,6 @@
 /** The error with which a cluster test ends if a node or its adapter fails. */
 import { DriverError } from '../../adapter/error.js';
-import type { Schedule } from '../../../report/schedule/schedule.js';
+import type { Schedule } from '../../../schedule/schedule.js';
 import type { Shrinking } from '../shrink/shrink.js';
 import type { ClusterReport } from './report.js';
 

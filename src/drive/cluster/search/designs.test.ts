@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { readSchedule, serializeSchedule } from '../../../report/schedule/schedule-file.js';
-import type { Schedule } from '../../../report/schedule/schedule.js';
+import { readSchedule, serializeSchedule } from '../../../schedule/schedule-file.js';
+import type { Schedule } from '../../../schedule/schedule.js';
 import type { NodeModule } from '../../adapter/module/node.js';
 import { recordedScheduleOf } from '../report/recorded-schedule.js';
 import type { DriveClusterOptions } from './drive.js';

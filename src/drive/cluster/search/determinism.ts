@@ -1,6 +1,6 @@
 /** Detects nondeterministic nodes by running a schedule again and comparing their answers. */
 import { restoreExactNumbers } from '../../../base/exact-json.js';
-import { truncateText } from '../../../report/text/lines.js';
+import { truncateText } from '../../../base/truncate-text.js';
 import { canonicalJson } from '../../../trace/wire/values.js';
 import { isSameJson } from '../../../base/objects.js';
 import type { ClusterHarness, ClusterRun } from '../harness.js';

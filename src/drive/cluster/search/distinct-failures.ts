@@ -1,8 +1,8 @@
 /** Tells failures apart, so that a search that continues after one reports each only once. */
 import type { ClusterRun } from '../harness.js';
 import { ASSERTION, signatureOf } from '../node-failure.js';
-import { kindOfAction } from '../../../report/schedule/actions.js';
-import type { NodeAction } from '../../../report/schedule/schedule.js';
+import { kindOfAction } from '../../../schedule/actions.js';
+import type { NodeAction } from '../../../schedule/schedule.js';
 import { kindOf } from '../shrink/message-format.js';
 import type { Failure } from './failures.js';
 import { classifyFailure, findingFor } from './failures.js';

@@ -2,8 +2,8 @@ import { afterEach, describe, expect, it, vi } from 'vitest';
 import type { LocalNode, NodeModule } from '../../adapter/module/node.js';
 import { describeFinding } from '../report/failure-text.js';
 import { recordedScheduleOf } from '../report/recorded-schedule.js';
-import type { NodeAction } from '../../../report/schedule/schedule.js';
-import { readRecordedSchedule, serializeSchedule } from '../../../report/schedule/schedule-file.js';
+import type { NodeAction } from '../../../schedule/schedule.js';
+import { readRecordedSchedule, serializeSchedule } from '../../../schedule/schedule-file.js';
 import { driveClusterModule } from './drive.js';
 
 /** Each node decides whatever it is asked to. */

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { nodeModule } from '../../../../conformance/subjects/node.js';
-import type { Schedule } from '../../../report/schedule/schedule.js';
-import { readSchedule } from '../../../report/schedule/schedule-file.js';
+import type { Schedule } from '../../../schedule/schedule.js';
+import { readSchedule } from '../../../schedule/schedule-file.js';
 import { sampleOf } from '../../../testing/sample.js';
 import type { NodeEvent } from '../../../trace/wire/wire.js';
 import type { NodeModule } from '../../adapter/module/node.js';

@@ -6,7 +6,7 @@ import {
   withoutSearchForHarm,
 } from '../../../../conformance/subjects/nodes/test-cluster.js';
 import { driveCluster } from '../../../library/drive.js';
-import type { NodeAction } from '../../../report/schedule/schedule.js';
+import type { NodeAction } from '../../../schedule/schedule.js';
 import type { NodeModule } from '../../adapter/module/node.js';
 import type { DrivenCluster } from '../cluster.js';
 import { simulationBoundsFor } from '../options.js';

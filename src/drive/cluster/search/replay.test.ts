@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { NodeAction } from '../../../report/schedule/schedule.js';
+import type { NodeAction } from '../../../schedule/schedule.js';
 import type { NodeModule } from '../../adapter/module/node.js';
 import { driveClusterModule } from './drive.js';
 import { describeClusterReport } from '../report/report-text.js';

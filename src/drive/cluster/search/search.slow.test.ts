@@ -13,7 +13,7 @@ import type { Effects, LocalNode, NodeModule } from '../../adapter/module/node.j
 import { recordedScheduleOf } from '../report/recorded-schedule.js';
 import { describeClusterReport } from '../report/report-text.js';
 import type { ClusterReport } from '../report/report.js';
-import type { Schedule } from '../../../report/schedule/schedule.js';
+import type { Schedule } from '../../../schedule/schedule.js';
 import { MAX_EVENTS_PER_RUN } from '../trace-recorder.js';
 import type { NodeFailure } from '../report/node-failure.js';
 

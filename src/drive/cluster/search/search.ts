@@ -9,7 +9,7 @@
  */
 import { plural } from '../../../base/base.js';
 import { increment } from '../../../base/counts.js';
-import type { NodeAction } from '../../../report/schedule/schedule.js';
+import type { NodeAction } from '../../../schedule/schedule.js';
 import type { Disks } from '../../adapter/temp-folder.js';
 import { DriverError } from '../../adapter/error.js';
 import type { DrivenCluster } from '../cluster.js';

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { sharedBallotNodes } from '../../../../conformance/subjects/shared-ballots.js';
-import { readSchedule, serializeSchedule } from '../../../report/schedule/schedule-file.js';
-import type { Schedule } from '../../../report/schedule/schedule.js';
+import { readSchedule, serializeSchedule } from '../../../schedule/schedule-file.js';
+import type { Schedule } from '../../../schedule/schedule.js';
 import { singleRoleProfileOf } from '../../adapter/profiles.js';
 import { recordedScheduleOf } from '../report/recorded-schedule.js';
 import { driveClusterModule } from './drive.js';

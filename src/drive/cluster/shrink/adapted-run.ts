@@ -7,7 +7,7 @@
  */
 import { isSameJson } from '../../../base/objects.js';
 import type { DrivenCluster } from '../cluster.js';
-import type { Envelope, NodeAction } from '../../../report/schedule/schedule.js';
+import type { Envelope, NodeAction } from '../../../schedule/schedule.js';
 import { MAX_TICKS_PER_TIMEOUT, timerNameOf } from '../timers.js';
 import { isExtensionOf, kindOf } from './message-format.js';
 import { nearestMessage } from './similarity.js';

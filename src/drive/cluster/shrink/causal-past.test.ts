@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { NodeAction } from '../../../report/schedule/schedule.js';
+import type { NodeAction } from '../../../schedule/schedule.js';
 import { causalPast } from './causal-past.js';
 
 const message = (kind: 'deliver' | 'drop' | 'duplicate', from: string, to: string): NodeAction => ({

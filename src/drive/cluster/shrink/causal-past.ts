@@ -1,5 +1,5 @@
 /** Finds the steps of a run that can have influenced given steps. */
-import { actingNode } from '../../../report/schedule/schedule.js';
+import { actingNode } from '../../../schedule/schedule.js';
 import type { Step } from './adapted-run.js';
 
 /**

@@ -4,9 +4,9 @@
  * that follows its success.
  */
 import { RandomChoices } from '../../../base/random-choices.js';
-import { kindOfAction } from '../../../report/schedule/actions.js';
-import type { NodeAction } from '../../../report/schedule/schedule.js';
-import { actingNode } from '../../../report/schedule/schedule.js';
+import { kindOfAction } from '../../../schedule/actions.js';
+import type { NodeAction } from '../../../schedule/schedule.js';
+import { actingNode } from '../../../schedule/schedule.js';
 import type { Matching, Step } from './adapted-run.js';
 import { timerNameOf } from '../timers.js';
 import { kindOf, slotOf } from './message-format.js';

@@ -3,7 +3,7 @@
  * that removed such a step would only repeat the run.
  */
 import { isSameJson } from '../../../base/objects.js';
-import { actingNode } from '../../../report/schedule/schedule.js';
+import { actingNode } from '../../../schedule/schedule.js';
 import type { Step } from './adapted-run.js';
 
 /** Makes one step of the ticks that a node counts in silence and the tick at which it sends. */

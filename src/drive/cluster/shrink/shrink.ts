@@ -9,9 +9,9 @@
 import type { Finding } from '../../../check/rules/finding.js';
 import { DriverError } from '../../adapter/error.js';
 import type { ClusterHarness, ClusterRun } from '../harness.js';
-import { kindOfAction } from '../../../report/schedule/actions.js';
-import type { NodeAction, RunSetup } from '../../../report/schedule/schedule.js';
-import { actingNode, cutOf, keepsWrites } from '../../../report/schedule/schedule.js';
+import { kindOfAction } from '../../../schedule/actions.js';
+import type { NodeAction, RunSetup } from '../../../schedule/schedule.js';
+import { actingNode, cutOf, keepsWrites } from '../../../schedule/schedule.js';
 import type { StopCondition } from '../trace-recorder.js';
 import type { Matching, Step } from './adapted-run.js';
 import { AdaptedRun } from './adapted-run.js';

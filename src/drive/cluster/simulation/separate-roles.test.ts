@@ -6,8 +6,8 @@ import {
   separateRoles,
 } from '../../../../conformance/subjects/separate-roles.js';
 import { createHarnessOf } from '../../../../conformance/subjects/nodes/test-cluster.js';
-import { readSchedule, serializeSchedule } from '../../../report/schedule/schedule-file.js';
-import type { Schedule } from '../../../report/schedule/schedule.js';
+import { readSchedule, serializeSchedule } from '../../../schedule/schedule-file.js';
+import type { Schedule } from '../../../schedule/schedule.js';
 import { sampleOf } from '../../../testing/sample.js';
 import type { ClusterHarness } from '../harness.js';
 import { learnTraits } from '../probes/probes.js';

@@ -6,7 +6,7 @@ import { ClusterHarness } from '../harness.js';
 import { openHosts } from '../hosts.js';
 import type { ClusterOptions } from '../options.js';
 import { CLUSTER_DEFAULTS, simulationBoundsFor } from '../options.js';
-import { nodeIds } from '../../../report/schedule/schedule.js';
+import { nodeIds } from '../../../schedule/schedule.js';
 import type { NodeModule } from '../../adapter/module/node.js';
 import { LocalClusterConnection } from '../../adapter/module/node.js';
 import { numberRun, parseRunNumber } from './run-id.js';

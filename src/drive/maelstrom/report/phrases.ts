@@ -1,6 +1,6 @@
 /** The wording of times, operations and counts that the text report and the timeline share. */
 import { count } from '../../../base/base.js';
-import { truncateText } from '../../../report/text/lines.js';
+import { truncateText } from '../../../base/truncate-text.js';
 import type { MaelstromFault, MaelstromOperation, OperationCounts } from '../types.js';
 
 const MAX_VALUE_LENGTH = 40;

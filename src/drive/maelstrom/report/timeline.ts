@@ -2,7 +2,7 @@
 import { arrowPath } from '../../../report/html/arrow.js';
 import type { Html } from '../../../report/html/html.js';
 import { html } from '../../../report/html/html.js';
-import { truncateText } from '../../../report/text/lines.js';
+import { truncateText } from '../../../base/truncate-text.js';
 import type { MaelstromMessage, MaelstromOperation, MaelstromViolation } from '../types.js';
 import { explainViolation } from './explain.js';
 import { formatOutcome, formatPeriod, formatRequest, formatTime } from './phrases.js';

@@ -1,6 +1,7 @@
 /** The part of the text report that shows a violation: operations, faults and messages. */
 import { count } from '../../../base/base.js';
-import { indent, truncateText } from '../../../report/text/lines.js';
+import { truncateText } from '../../../base/truncate-text.js';
+import { indent } from '../../../report/text/lines.js';
 import { integerField, isClient } from '../suspect-messages.js';
 import type { MaelstromMessage, MaelstromViolation } from '../types.js';
 import type { Explanation } from './explain.js';

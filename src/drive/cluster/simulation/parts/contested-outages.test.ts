@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { scouts } from '../../../../../conformance/subjects/designs/scouts.js';
-import { readSchedule, serializeSchedule } from '../../../../report/schedule/schedule-file.js';
+import { readSchedule, serializeSchedule } from '../../../../schedule/schedule-file.js';
 import { sampleOf } from '../../../../testing/sample.js';
 import type { Effects, NodeModule } from '../../../adapter/module/node.js';
 import { createHarnessOf } from '../../../../../conformance/subjects/nodes/test-cluster.js';

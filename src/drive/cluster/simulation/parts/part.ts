@@ -1,6 +1,6 @@
 /** A fault or workload that can join a simulated run of any policy. */
 import type { RandomChoices } from '../../../../base/random-choices.js';
-import type { RunSetup } from '../../../../report/schedule/schedule.js';
+import type { RunSetup } from '../../../../schedule/schedule.js';
 import type { ClusterCoverage } from '../../coverage.js';
 import type { ClusterHarness, Outage } from '../../harness.js';
 import type { NodeHosts } from '../../hosts.js';

@@ -1,5 +1,5 @@
 /** Validates the recording in a schedule file. */
-import { isObject } from '../../base/objects.js';
+import { isObject } from '../base/objects.js';
 import type { Schedule } from './schedule.js';
 import { idsOf } from './schedule.js';
 

@@ -5,9 +5,9 @@ import {
   readRecordedSchedule,
   readSchedule,
   serializeSchedule,
-} from './schedule-file.js';
+} from '../../schedule/schedule-file.js';
 import { describeSteps } from './schedule-text.js';
-import type { NodeAction, RecordedStep, Schedule } from './schedule.js';
+import type { NodeAction, RecordedStep, Schedule } from '../../schedule/schedule.js';
 
 describe('a shortened message from n1 to n2', () => {
   it.each([

@@ -2,14 +2,14 @@
  * A schedule is the list of actions that the test harness applies to a cluster. A schedule
  * identifies messages by their content, so that it can be shrunk and replayed.
  */
-import type { ClientRequest } from '../../trace/client-request.js';
+import type { ClientRequest } from '../trace/client-request.js';
 import type {
   InitSettings,
   NodeTimer,
   SentMessage,
   TraceEvent,
   TraceHeader,
-} from '../../trace/wire/wire.js';
+} from '../trace/wire/wire.js';
 
 /** A message with its sender and recipient. */
 export interface Envelope {

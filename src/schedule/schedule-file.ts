@@ -1,6 +1,6 @@
 /** Reads and writes schedule files. */
-import { parseExactJson, stringifyExactJson } from '../../base/exact-json.js';
-import { isNestedDeeperThan, isObject } from '../../base/objects.js';
+import { parseExactJson, stringifyExactJson } from '../base/exact-json.js';
+import { isNestedDeeperThan, isObject } from '../base/objects.js';
 import { findActionProblem, formatTruncated, isCount } from './action-fields.js';
 import { findRecordingProblem } from './recording-problem.js';
 import type { Envelope, Schedule } from './schedule.js';
